@@ -151,9 +151,7 @@ public enum Hardening {
 
   /// By name; lines of one directive stay as they are, as later ones change what earlier ones said.
   private static func sorted(_ directives: [UnitFile.Directive]) -> [UnitFile.Directive] {
-    directives.enumerated()
-      .sorted { ($0.element.key, $0.offset) < ($1.element.key, $1.offset) }
-      .map(\.element)
+    directives.sorted { $0.key < $1.key }
   }
 }
 

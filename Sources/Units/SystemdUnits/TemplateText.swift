@@ -1,7 +1,11 @@
 /// What a build fills into a text: `@bindir@` of Autoconf, Meson and CMake, `{{ bindir }}`, `{% if … %}` and `<%= … %>`
 /// of others, and what sed and scripts replace, such as `{bindir}/a`, `#BINDIR#` and `PREFIX/bin`.
 public enum TemplateText {
-  private static let openings = ["{{", "{%", "{#", "<%"].map { Array($0.utf8) }
+  private static let marks = [
+    ("{{", "}}"), ("{%", "%}"), ("{#", "#}"), ("<%", "%>"), ("%{", "}"), ("${", "}"),
+  ].map {
+    (opening: Array($0.utf8), closing: Array($1.utf8))
+  }
 
   /// Whether a name or value has a place that a build fills in. What it will be is not known.
   public static func hasPlace(_ text: String) -> Bool {
@@ -46,8 +50,13 @@ public enum TemplateText {
     if first == UInt8(ascii: "@") || first == UInt8(ascii: "{"), endOfPlace(line) == line.endIndex - 1 {
       return true
     }
-    return openings.contains { line.starts(with: $0) }
+    return marks.contains { line.starts(with: $0.opening) }
       && (line.last == UInt8(ascii: "}") || line.last == UInt8(ascii: ">"))
+  }
+
+  /// What ends the comment or code that a line begins and leaves open.
+  static func closing(after line: ArraySlice<UInt8>) -> [UInt8]? {
+    marks.first { line.starts(with: $0.opening) && line.firstRange(of: $0.closing) == nil }?.closing
   }
 
   /// The index of the byte that ends the place at the start of some bytes: the first one again, or a closing brace.

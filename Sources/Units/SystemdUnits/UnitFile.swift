@@ -55,17 +55,30 @@ public struct UnitFile: Sendable {
 
   /// All values of a directive, in order.
   public func values(_ key: String, in section: String) -> [String] {
-    directives(in: section).filter { $0.key == key }.map(\.value)
+    var values: [String] = []
+    for one in sections where one.name == section {
+      for index in one.directives.indices where one.directives[index].key.utf8.count == key.utf8.count {
+        if one.directives[index].key == key { values.append(one.directives[index].value) }
+      }
+    }
+    return values
   }
 
   /// The file's text.
   public var text: String {
-    var lines = comments.map { $0.isEmpty ? "#" : "# " + $0 }
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(2_048)
+    for comment in comments { bytes += (comment.isEmpty ? "#\n" : "# \(comment)\n").utf8 }
     for section in sections where !section.directives.isEmpty {
-      if !lines.isEmpty { lines.append("") }
-      lines.append("[\(section.name)]")
-      lines += section.directives.map { "\($0.key)=\($0.value)" }
+      if !bytes.isEmpty { bytes.append(10) }
+      bytes += "[\(section.name)]\n".utf8
+      for directive in section.directives {
+        bytes += directive.key.utf8
+        bytes.append(UInt8(ascii: "="))
+        bytes += directive.value.utf8
+        bytes.append(10)
+      }
     }
-    return lines.joined(separator: "\n") + "\n"
+    return bytes.isEmpty ? "\n" : String(decoding: bytes, as: UTF8.self)
   }
 }

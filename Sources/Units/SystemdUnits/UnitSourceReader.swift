@@ -10,6 +10,8 @@ struct UnitSourceReader {
   private let isTemplate: Bool
   /// Whether lines were found that only steer a build.
   private(set) var hasControls = false
+  /// What ends the comment or code of a template that is open.
+  private var closing: [UInt8]?
   private var position = 0
 
   /// A logical line: its bytes and, where it was put together of several, where each of its parts comes from.
@@ -165,8 +167,14 @@ struct UnitSourceReader {
 
   private mutating func isComment(_ text: Range<Int>) -> Bool {
     guard let first = text.first else { return false }
+    if let end = closing {
+      if bytes[text].firstRange(of: end) != nil { closing = nil }
+      return true
+    }
     if bytes[first] == UInt8(ascii: "#") || bytes[first] == UInt8(ascii: ";") { return true }
-    guard isTemplate, TemplateText.isControl(bytes[text]) else { return false }
+    guard isTemplate else { return false }
+    closing = TemplateText.closing(after: bytes[text])
+    guard closing != nil || TemplateText.isControl(bytes[text]) else { return false }
     hasControls = true
     return true
   }

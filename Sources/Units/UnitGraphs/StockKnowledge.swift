@@ -35,6 +35,8 @@ public struct StockKnowledge: Sendable {
   public private(set) var isOpen = false
   /// Whether other files of a repository may start the units, or become units.
   public private(set) var isPart = false
+  /// Names of the units in all directories of the repository.
+  public var projectUnits: Set<String> = []
 
   /// The graph of the stock units alone.
   let base: UnitGraph

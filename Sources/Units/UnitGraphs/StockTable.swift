@@ -76,7 +76,7 @@ extension StockKnowledge {
     W=system.slice a=-.slice a=system.slice smartcard.target sockets.target W=dbus.socket
     W=systemd-initctl.socket W=systemd-journald-audit.socket W=systemd-journald-dev-log.socket
     W=systemd-journald.socket W=systemd-udevd-control.socket W=systemd-udevd-kernel.socket
-    soft-reboot.target sound.target ssh-access.target suspend-then-hibernate.target D=no
+    soft-reboot.target D=no sound.target ssh-access.target D=no suspend-then-hibernate.target D=no
     R=systemd-suspend-then-hibernate.service a=systemd-suspend-then-hibernate.service suspend.target D=no
     R=systemd-suspend.service a=systemd-suspend.service swap.target sys-fs-fuse-connections.mount D=no
     R=modprobe@fuse.service a=modprobe@fuse.service b=sysinit.target sys-kernel-config.mount D=no
@@ -104,53 +104,54 @@ extension StockKnowledge {
     b=initrd-switch-root.target b=shutdown.target systemd-ask-password-wall.path C=emergency.service
     C=shutdown.target D=no b=cryptsetup.target b=emergency.service b=paths.target b=shutdown.target
     systemd-ask-password-wall.service a=systemd-user-sessions.service systemd-backlight@.service
-    C=shutdown.target D=no b=shutdown.target b=sysinit.target systemd-battery-check.service
+    C=shutdown.target D=no b=shutdown.target b=sysinit.target systemd-battery-check.service D=no
     systemd-binfmt.service C=shutdown.target D=no a=local-fs.target a=proc-sys-fs-binfmt_misc.automount
-    a=proc-sys-fs-binfmt_misc.mount b=shutdown.target b=sysinit.target systemd-bless-boot.service
+    a=proc-sys-fs-binfmt_misc.mount b=shutdown.target b=sysinit.target systemd-bless-boot.service D=no
     systemd-boot-check-no-failures.service C=shutdown.target a=default.target a=graphical.target
-    a=multi-user.target b=boot-complete.target b=shutdown.target systemd-boot-random-seed.service
-    systemd-boot-update.service systemd-confext.service systemd-coredump.socket systemd-coredump@.service
-    systemd-cryptsetup@.service D=no b=cryptsetup.target systemd-exit.service D=no R=final.target
-    R=shutdown.target R=umount.target a=final.target a=shutdown.target a=umount.target
-    systemd-firstboot.service C=shutdown.target D=no W=first-boot-complete.target
-    a=systemd-remount-fs.service b=first-boot-complete.target b=shutdown.target b=sysinit.target
-    b=systemd-sysusers.service b=systemd-vconsole-setup.service systemd-fsck-root.service C=shutdown.target
-    D=no W=systemd-fsckd.socket a=systemd-fsckd.socket b=local-fs.target b=shutdown.target
-    systemd-fsck@.service B=%i.device C=shutdown.target D=no W=systemd-fsckd.socket a=%i.device
-    a=local-fs-pre.target a=systemd-fsck-root.service a=systemd-fsckd.socket b=shutdown.target
-    b=systemd-quotacheck.service systemd-fsckd.service D=no R=systemd-fsckd.socket b=shutdown.target
-    systemd-fsckd.socket D=no systemd-growfs-root.service D=no systemd-growfs@.service D=no
-    systemd-halt.service D=no R=final.target R=shutdown.target R=umount.target a=final.target
-    a=shutdown.target a=umount.target systemd-hibernate-resume@.service B=%i.device D=no
+    a=multi-user.target b=boot-complete.target b=shutdown.target systemd-boot-random-seed.service D=no
+    systemd-boot-update.service D=no systemd-confext.service D=no systemd-coredump.socket D=no
+    systemd-coredump@.service D=no systemd-cryptsetup@.service D=no b=cryptsetup.target
+    systemd-exit.service D=no R=final.target R=shutdown.target R=umount.target a=final.target
+    a=shutdown.target a=umount.target systemd-firstboot.service C=shutdown.target D=no
+    W=first-boot-complete.target a=systemd-remount-fs.service b=first-boot-complete.target
+    b=shutdown.target b=sysinit.target b=systemd-sysusers.service b=systemd-vconsole-setup.service
+    systemd-fsck-root.service C=shutdown.target D=no W=systemd-fsckd.socket a=systemd-fsckd.socket
+    b=local-fs.target b=shutdown.target systemd-fsck@.service B=%i.device C=shutdown.target D=no
+    W=systemd-fsckd.socket a=%i.device a=local-fs-pre.target a=systemd-fsck-root.service
+    a=systemd-fsckd.socket b=shutdown.target b=systemd-quotacheck.service systemd-fsckd.service D=no
+    R=systemd-fsckd.socket b=shutdown.target systemd-fsckd.socket D=no systemd-growfs-root.service D=no
+    systemd-growfs@.service D=no systemd-halt.service D=no R=final.target R=shutdown.target R=umount.target
+    a=final.target a=shutdown.target a=umount.target systemd-hibernate-resume@.service B=%i.device D=no
     W=local-fs-pre.target a=%i.device b=local-fs-pre.target systemd-hibernate.service D=no R=sleep.target
-    a=sleep.target systemd-homed-activate.service systemd-homed.service systemd-hostnamed.service D=dbus
-    systemd-hwdb-update.service C=shutdown.target D=no a=systemd-remount-fs.service b=shutdown.target
-    b=sysinit.target systemd-hybrid-sleep.service D=no R=sleep.target a=sleep.target
+    a=sleep.target systemd-homed-activate.service D=no systemd-homed.service D=no systemd-hostnamed.service
+    D=dbus systemd-hwdb-update.service C=shutdown.target D=no a=systemd-remount-fs.service
+    b=shutdown.target b=sysinit.target systemd-hybrid-sleep.service D=no R=sleep.target a=sleep.target
     systemd-importd.service D=dbus systemd-initctl.service D=no systemd-initctl.socket D=no
     b=sockets.target systemd-integritysetup@.service D=no b=integritysetup.target
     systemd-journal-flush.service D=no M=/var/log/journal W=systemd-journald.service
     a=systemd-journald.service a=systemd-remount-fs.service b=systemd-tmpfiles-setup.service
-    systemd-journal-gatewayd.service systemd-journal-gatewayd.socket systemd-journal-remote.service
-    systemd-journal-remote.socket systemd-journal-upload.service systemd-journald-audit.socket D=no
-    b=sockets.target u=systemd-journald.service systemd-journald-dev-log.socket D=no b=sockets.target
-    u=systemd-journald.service systemd-journald-varlink@.socket u=systemd-journald@%i.service
-    systemd-journald.service D=no R=systemd-journald.socket S=systemd-journald-audit.socket
-    S=systemd-journald-dev-log.socket S=systemd-journald.socket a=syslog.socket
-    a=systemd-journald-audit.socket a=systemd-journald-dev-log.socket a=systemd-journald.socket
-    b=sysinit.target systemd-journald.socket D=no b=sockets.target u=systemd-journald.service
-    systemd-journald@.service R=systemd-journald-varlink@%i.socket R=systemd-journald@%i.socket
-    S=systemd-journald@%i.socket a=systemd-journald-varlink@%i.socket a=systemd-journald@%i.socket
-    systemd-journald@.socket u=systemd-journald@%i.service systemd-kexec.service D=no R=final.target
-    R=shutdown.target R=umount.target a=final.target a=shutdown.target a=umount.target
-    systemd-localed.service D=dbus systemd-logind.service D=dbus W=dbus.socket W=modprobe@drm.service
-    W=user.slice a=dbus.socket a=modprobe@drm.service a=nss-user-lookup.target a=user.slice
-    systemd-machine-id-commit.service C=shutdown.target D=no a=first-boot-complete.target a=local-fs.target
-    b=shutdown.target systemd-machined.service D=dbus M=/var/lib/machines W=machine.slice a=machine.slice
+    systemd-journal-gatewayd.service D=no systemd-journal-gatewayd.socket D=no
+    systemd-journal-remote.service D=no systemd-journal-remote.socket D=no systemd-journal-upload.service
+    D=no systemd-journald-audit.socket D=no b=sockets.target u=systemd-journald.service
+    systemd-journald-dev-log.socket D=no b=sockets.target u=systemd-journald.service
+    systemd-journald-varlink@.socket u=systemd-journald@%i.service systemd-journald.service D=no
+    R=systemd-journald.socket S=systemd-journald-audit.socket S=systemd-journald-dev-log.socket
+    S=systemd-journald.socket a=syslog.socket a=systemd-journald-audit.socket
+    a=systemd-journald-dev-log.socket a=systemd-journald.socket b=sysinit.target systemd-journald.socket
+    D=no b=sockets.target u=systemd-journald.service systemd-journald@.service
+    R=systemd-journald-varlink@%i.socket R=systemd-journald@%i.socket S=systemd-journald@%i.socket
+    a=systemd-journald-varlink@%i.socket a=systemd-journald@%i.socket systemd-journald@.socket
+    u=systemd-journald@%i.service systemd-kexec.service D=no R=final.target R=shutdown.target
+    R=umount.target a=final.target a=shutdown.target a=umount.target systemd-localed.service D=dbus
+    systemd-logind.service D=dbus W=dbus.socket W=modprobe@drm.service W=user.slice a=dbus.socket
+    a=modprobe@drm.service a=nss-user-lookup.target a=user.slice systemd-machine-id-commit.service
+    C=shutdown.target D=no a=first-boot-complete.target a=local-fs.target b=shutdown.target
+    systemd-machined.service D=dbus M=/var/lib/machines W=machine.slice a=machine.slice
     systemd-makefs@.service D=no systemd-mkswap@.service D=no systemd-modules-load.service
     C=shutdown.target D=no b=shutdown.target b=sysinit.target systemd-network-generator.service
     C=initrd-switch-root.target C=shutdown.target D=no W=network-pre.target b=initrd-switch-root.target
-    b=network-pre.target b=shutdown.target b=systemd-udevd.service systemd-network-wait-online.service
-    systemd-networkd-persistent-storage.service systemd-networkd-wait-online.service
+    b=network-pre.target b=shutdown.target b=systemd-udevd.service systemd-network-wait-online.service D=no
+    systemd-networkd-persistent-storage.service D=no systemd-networkd-wait-online.service
     B=systemd-networkd.service C=shutdown.target D=no a=systemd-networkd.service b=network-online.target
     b=shutdown.target systemd-networkd-wait-online@.service B=systemd-networkd.service C=shutdown.target
     D=no a=systemd-networkd.service b=network-online.target b=shutdown.target systemd-networkd.service
@@ -161,7 +162,7 @@ extension StockKnowledge {
     systemd-nspawn@.service L=machine.slice M=/var/lib/machines/%i P=machines.target
     W=modprobe@dm_mod.service W=modprobe@loop.service W=modprobe@tun.service a=modprobe@dm-mod.service
     a=modprobe@loop.service a=modprobe@tun.service a=network.target b=machines.target systemd-oomd.service
-    systemd-oomd.socket systemd-pcrfs@.service D=no systemd-pcrphase-initrd.service
+    D=no systemd-oomd.socket D=no systemd-pcrfs@.service D=no systemd-pcrphase-initrd.service
     C=initrd-switch-root.target C=shutdown.target D=no b=cryptsetup-pre.target b=cryptsetup.target
     b=initrd-switch-root.target b=shutdown.target b=sysinit.target b=systemd-sysext.service
     systemd-pcrphase-sysinit.service C=shutdown.target D=no a=sysinit.target b=basic.target
@@ -185,44 +186,46 @@ extension StockKnowledge {
     a=sys-devices-virtual-misc-rfkill.device b=shutdown.target systemd-rfkill.socket
     B=sys-devices-virtual-misc-rfkill.device C=shutdown.target D=no M=/var/lib/systemd/rfkill
     a=sys-devices-virtual-misc-rfkill.device a=systemd-remount-fs.service b=shutdown.target
-    systemd-soft-reboot.service systemd-suspend-then-hibernate.service D=no R=sleep.target a=sleep.target
-    systemd-suspend.service D=no R=sleep.target a=sleep.target systemd-sysctl.service C=shutdown.target
-    D=no a=systemd-modules-load.service b=shutdown.target b=sysinit.target systemd-sysext.service
-    C=initrd-switch-root.target C=shutdown.target D=no a=local-fs.target b=initrd-switch-root.target
-    b=shutdown.target b=sysinit.target b=systemd-tmpfiles-setup.service systemd-sysupdate-reboot.service
-    systemd-sysupdate.service systemd-sysupdate.timer systemd-sysusers.service C=initrd-switch-root.target
-    C=shutdown.target D=no a=systemd-remount-fs.service b=initrd-switch-root.target b=shutdown.target
-    b=sysinit.target b=systemd-update-done.service systemd-time-wait-sync.service C=shutdown.target D=no
-    W=time-sync.target b=shutdown.target b=time-sync.target systemd-timedated.service D=dbus
-    systemd-timesyncd.service C=shutdown.target D=dbus D=no W=time-set.target a=systemd-sysusers.service
-    b=shutdown.target b=sysinit.target b=time-set.target systemd-tmpfiles-clean.service
-    C=initrd-switch-root.target C=shutdown.target D=no a=local-fs.target a=time-set.target
-    b=initrd-switch-root.target b=shutdown.target systemd-tmpfiles-clean.timer
-    systemd-tmpfiles-setup-dev-early.service systemd-tmpfiles-setup-dev.service C=initrd-switch-root.target
-    C=shutdown.target D=no a=systemd-sysusers.service b=initrd-switch-root.target b=local-fs-pre.target
-    b=shutdown.target b=sysinit.target b=systemd-udevd.service systemd-tmpfiles-setup.service
-    C=initrd-switch-root.target C=shutdown.target D=no a=local-fs.target a=systemd-journald.service
-    a=systemd-sysusers.service b=initrd-switch-root.target b=shutdown.target b=sysinit.target
-    systemd-tpm2-setup-early.service systemd-tpm2-setup.service systemd-udev-load-credentials.service
-    systemd-udev-settle.service D=no W=systemd-udevd.service a=systemd-udev-trigger.service
-    b=sysinit.target systemd-udev-trigger.service D=no W=systemd-udevd.service
-    a=systemd-udevd-control.socket a=systemd-udevd-kernel.socket b=sysinit.target
-    systemd-udevd-control.socket D=no b=sockets.target u=systemd-udevd.service systemd-udevd-kernel.socket
-    D=no b=sockets.target u=systemd-udevd.service systemd-udevd-varlink.socket systemd-udevd.service D=no
-    S=systemd-udevd-control.socket S=systemd-udevd-kernel.socket a=systemd-hwdb-update.service
-    a=systemd-sysusers.service b=sysinit.target systemd-update-utmp-runlevel.service C=shutdown.target D=no
-    M=/var/log/wtmp Q=systemd-update-utmp.service a=runlevel1.target a=runlevel2.target a=runlevel3.target
+    systemd-soft-reboot.service D=no systemd-suspend-then-hibernate.service D=no R=sleep.target
+    a=sleep.target systemd-suspend.service D=no R=sleep.target a=sleep.target systemd-sysctl.service
+    C=shutdown.target D=no a=systemd-modules-load.service b=shutdown.target b=sysinit.target
+    systemd-sysext.service C=initrd-switch-root.target C=shutdown.target D=no a=local-fs.target
+    b=initrd-switch-root.target b=shutdown.target b=sysinit.target b=systemd-tmpfiles-setup.service
+    systemd-sysupdate-reboot.service D=no systemd-sysupdate.service D=no systemd-sysupdate.timer D=no
+    systemd-sysusers.service C=initrd-switch-root.target C=shutdown.target D=no
+    a=systemd-remount-fs.service b=initrd-switch-root.target b=shutdown.target b=sysinit.target
+    b=systemd-update-done.service systemd-time-wait-sync.service C=shutdown.target D=no W=time-sync.target
+    b=shutdown.target b=time-sync.target systemd-timedated.service D=dbus systemd-timesyncd.service
+    C=shutdown.target D=dbus D=no W=time-set.target a=systemd-sysusers.service b=shutdown.target
+    b=sysinit.target b=time-set.target systemd-tmpfiles-clean.service C=initrd-switch-root.target
+    C=shutdown.target D=no a=local-fs.target a=time-set.target b=initrd-switch-root.target
+    b=shutdown.target systemd-tmpfiles-clean.timer systemd-tmpfiles-setup-dev-early.service D=no
+    systemd-tmpfiles-setup-dev.service C=initrd-switch-root.target C=shutdown.target D=no
+    a=systemd-sysusers.service b=initrd-switch-root.target b=local-fs-pre.target b=shutdown.target
+    b=sysinit.target b=systemd-udevd.service systemd-tmpfiles-setup.service C=initrd-switch-root.target
+    C=shutdown.target D=no a=local-fs.target a=systemd-journald.service a=systemd-sysusers.service
+    b=initrd-switch-root.target b=shutdown.target b=sysinit.target systemd-tpm2-setup-early.service D=no
+    systemd-tpm2-setup.service D=no systemd-udev-load-credentials.service D=no systemd-udev-settle.service
+    D=no W=systemd-udevd.service a=systemd-udev-trigger.service b=sysinit.target
+    systemd-udev-trigger.service D=no W=systemd-udevd.service a=systemd-udevd-control.socket
+    a=systemd-udevd-kernel.socket b=sysinit.target systemd-udevd-control.socket D=no b=sockets.target
+    u=systemd-udevd.service systemd-udevd-kernel.socket D=no b=sockets.target u=systemd-udevd.service
+    systemd-udevd-varlink.socket D=no systemd-udevd.service D=no S=systemd-udevd-control.socket
+    S=systemd-udevd-kernel.socket a=systemd-hwdb-update.service a=systemd-sysusers.service b=sysinit.target
+    systemd-update-utmp-runlevel.service C=shutdown.target D=no M=/var/log/wtmp
+    Q=systemd-update-utmp.service a=runlevel1.target a=runlevel2.target a=runlevel3.target
     a=runlevel4.target a=runlevel5.target a=systemd-update-utmp.service b=shutdown.target
     systemd-update-utmp.service C=shutdown.target D=no M=/var/log/wtmp a=auditd.service
     a=systemd-remount-fs.service a=systemd-tmpfiles-setup.service b=shutdown.target b=sysinit.target
     systemd-user-sessions.service a=home.mount a=network.target a=nss-user-lookup.target a=remote-fs.target
-    systemd-userdbd.service systemd-userdbd.socket systemd-veritysetup@.service D=no b=veritysetup.target
-    systemd-volatile-root.service C=shutdown.target D=no a=sysroot-usr.mount a=sysroot.mount
-    a=systemd-repart.service b=initrd-root-fs.target b=shutdown.target time-set.target time-sync.target
-    W=time-set.target a=time-set.target timers.target C=shutdown.target D=no W=systemd-tmpfiles-clean.timer
-    tpm2.target umount.target D=no usb-gadget.target user-runtime-dir@.service L=user-%i.slice
-    a=dbus.service user.slice b=slices.target user@.service L=user-%i.slice R=user-runtime-dir@%i.service
-    a=dbus.service a=systemd-oomd.service a=user-runtime-dir@%i.service var-lib-machines.mount
-    veritysetup-pre.target b=veritysetup.target veritysetup.target x11-common.service D=masked
+    systemd-userdbd.service D=no systemd-userdbd.socket D=no systemd-veritysetup@.service D=no
+    b=veritysetup.target systemd-volatile-root.service C=shutdown.target D=no a=sysroot-usr.mount
+    a=sysroot.mount a=systemd-repart.service b=initrd-root-fs.target b=shutdown.target time-set.target
+    time-sync.target W=time-set.target a=time-set.target timers.target C=shutdown.target D=no
+    W=systemd-tmpfiles-clean.timer tpm2.target D=no umount.target D=no usb-gadget.target
+    user-runtime-dir@.service L=user-%i.slice a=dbus.service user.slice b=slices.target user@.service
+    L=user-%i.slice R=user-runtime-dir@%i.service a=dbus.service a=systemd-oomd.service
+    a=user-runtime-dir@%i.service var-lib-machines.mount veritysetup-pre.target b=veritysetup.target
+    veritysetup.target x11-common.service D=masked
     """#
 }

@@ -28,8 +28,8 @@ struct UnitFolders {
     let isOfUsers: Bool
     /// Whether it was found in a repository, whose directories may be of hosts that have nothing in common.
     let isApart: Bool
-    /// Whether a search found it: other files of the repository may have to do with its units.
-    var isFound = false
+    /// Whether it has sources: a search found it, or a build is beside its units.
+    var isSource = false
     /// Set for another one's units with one of them from a different source.
     var alternative: Alternative?
   }
@@ -47,8 +47,8 @@ struct UnitFolders {
     /// The only file asked about, where there are several for one unit.
     let source: SourceID?
     let isOfUsers: Bool
-    /// Whether a search of a repository found the units.
-    let isFound: Bool
+    /// Whether the files are sources of a project.
+    let isSource: Bool
     fileprivate let isApart: Bool
     fileprivate var names: Set<String>
   }
@@ -77,7 +77,7 @@ struct UnitFolders {
         hosts.append(
           Host(
             entries: Array(entries[folder.range]), source: folder.alternative?.source,
-            isOfUsers: folder.isOfUsers, isFound: folder.isFound, isApart: folder.isApart, names: names))
+            isOfUsers: folder.isOfUsers, isSource: folder.isSource, isApart: folder.isApart, names: names))
       }
     }
     return hosts
@@ -242,13 +242,14 @@ struct UnitFolders {
     linkedFiles.merge(reader.linkedFiles) { $1 }
     foreign.formUnion(reader.foreign)
     made.formUnion(reader.made)
-    folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: isFound, isFound: isFound))
+    let isSource = isFound || reader.hasBuild
+    folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: isFound, isSource: isSource))
     for alternative in reader.alternatives {
       let first = entries.count
       entries += entries[range].filter { $0.path != alternative.entry.path } + [alternative.entry]
       folders.append(
         Folder(
-          range: first..<entries.count, isOfUsers: isOfUsers, isApart: true, isFound: isFound,
+          range: first..<entries.count, isOfUsers: isOfUsers, isApart: true, isSource: isSource,
           alternative: .init(
             original: range, source: alternative.entry.source, isBuilt: alternative.isBuilt)))
     }

@@ -16,6 +16,8 @@ struct UnitReader {
   private(set) var made: Set<SourceID> = []
   /// Further sources of units that there is a source of already.
   private(set) var alternatives: [Alternative] = []
+  /// Whether files of a build are beside the units.
+  private(set) var hasBuild = false
   private let root: String?
   private let searchPath: [String]
   private var paths: RootPaths
@@ -126,6 +128,7 @@ struct UnitReader {
       case .link:
         try readLink(entry.name, target: open.target(of: entry.name), in: directory)
       case .file:
+        if root == nil, UnitSourceNames.isOfBuild(entry.name) { hasBuild = true }
         // What lies beside units may be anything: it is known by name, and left alone.
         let service = directory.part.isEmpty ? Quadlet.service(of: entry.name) : nil
         let isRead = !directory.part.isEmpty || UnitName(entry.name) != nil || service != nil

@@ -8,16 +8,20 @@ enum UnitSearch {
   private static let most = 50_000
   /// Where version control and package managers keep what others wrote.
   private static let copies: Set = [".git", ".hg", ".svn", ".cache", ".tox", ".venv"]
+  /// Units there are often wrong on purpose.
+  private static let testData = [
+    "/fixtures", "/test/data", "/test-data", "/test_data", "/testdata", "/testfiles", "/tests/data",
+  ]
 
   /// The directories below one that have units, in order of path. Links are not followed, so that the search ends.
-  /// Hidden ones count where there are no others.
+  /// Hidden ones and test data count where there are no others.
   static func directories(below path: String) throws(HostError) -> [String] {
-    let found = try directories(below: path, includingHidden: false)
-    return found.isEmpty ? try directories(below: path, includingHidden: true) : found
+    let found = try directories(below: path, includingAll: false)
+    return found.isEmpty ? try directories(below: path, includingAll: true) : found
   }
 
   private static func directories(
-    below path: String, includingHidden: Bool
+    below path: String, includingAll: Bool
   ) throws(HostError) -> [String] {
     var found: [String] = []
     var open = [(path: path, depth: 0)]
@@ -29,8 +33,10 @@ enum UnitSearch {
       for entry in try entries(of: directory, isFirst: depth == 0) {
         let place = (directory == "." ? "" : directory == "/" ? "/" : directory + "/") + entry.name
         switch entry.kind {
-        case .directory where depth < deepest && isSearched(entry.name, includingHidden):
-          open.append((place, depth + 1))
+        case .directory where depth < deepest && isSearched(entry.name, includingAll):
+          if includingAll || !testData.contains(where: ("/" + place).hasSuffix) {
+            open.append((place, depth + 1))
+          }
         case .file where depth > 0 && !hasUnits: hasUnits = isUnit(entry.name, at: place)
         default: break
         }
@@ -51,9 +57,9 @@ enum UnitSearch {
   }
 
   /// Of the directories that are hidden a home's have units.
-  private static func isSearched(_ name: String, _ includingHidden: Bool) -> Bool {
+  private static func isSearched(_ name: String, _ includingAll: Bool) -> Bool {
     if name == ".config" || name == ".local" { return true }
-    let isHidden = name.hasPrefix(".") && !(includingHidden && !copies.contains(name))
+    let isHidden = name.hasPrefix(".") && !(includingAll && !copies.contains(name))
     return !isHidden && name != "node_modules"
       && !isPartOfUnit(name)
   }

@@ -116,15 +116,18 @@ public struct UnitSelection: Sendable {
     registry = folders.registry
     let asked = places.paths.isEmpty ? nil : folders.asked
     let isWhole = places.root.map(RootSurvey.isWhole) ?? false
-    for host in folders.hosts {
+    let found = folders.hosts
+    let projectUnits = found.count > 1 ? Set(folders.entries.lazy.map(\.path)) : []
+    for host in found {
       let entries = host.entries.filter { !places.isClosed || $0.layer < UnitReader.linkedLayer }
-      let stock = host.isOfUsers ? StockKnowledge.user : .standard
+      var stock = host.isOfUsers ? StockKnowledge.user : .standard
+      if host.isSource { stock.projectUnits = projectUnits }
       hosts.append(
         HostUnits(
           title: places.root ?? places.paths[0],
           files: LintTarget(entries, asked: host.source.map { [$0] } ?? asked), root: places.root,
           isAlternative: host.source != nil,
-          stock: isWhole ? stock : host.isFound ? stock.inRepository : stock.amongOthers,
+          stock: isWhole ? stock : host.isSource ? stock.inRepository : stock.amongOthers,
           linkedFiles: folders.linkedFiles))
     }
   }

@@ -18,11 +18,12 @@ struct UnitSourceNames {
     "in", "template", "tmpl", "tpl", "gotmpl", "cmake", "m4", "j2", "jinja", "jinja2", "erb", "epp",
     "mustache",
   ]
+  private static let recipes = built.union(["am", "mk", "bb", "spec"])
   /// Copies of editors and package managers, and what an administrator switched off.
   private static let copies: Set = [
     "backup", "bak", "disabled", "off", "old", "orig", "pacnew", "pacsave", "rej", "rpmnew", "rpmorig",
     "rpmsave",
-    "save", "swo", "swp", "tmp", "txt",
+    "save", "swo", "swp", "tmp", "txt", "unused",
   ]
 
   /// Files that debhelper(7) reads for one package.
@@ -64,6 +65,15 @@ struct UnitSourceNames {
     self.init(packages: packages.sorted { ($1.utf8.count, $0) < ($0.utf8.count, $1) })
   }
 
+  /// Whether a file shows that its directory has sources, and is not one that systemd reads.
+  static func isOfBuild(_ file: String) -> Bool {
+    [
+      "Makefile", "Makefile.am", "Makefile.in", "meson.build", "CMakeLists.txt", "PKGBUILD", "control",
+      "install.sh",
+    ].contains(file)
+      || file.lastIndex(of: ".").map { recipes.contains(String(file[$0...].dropFirst())) } ?? false
+  }
+
   /// The name under which a file is installed: `debian/PACKAGE.NAME.service` becomes `NAME.service`
   /// (dh_installsystemd(1), "FILES").
   func installed(_ file: String) -> String {
@@ -84,7 +94,9 @@ struct UnitSourceNames {
     let rest = parts[(type + 1)...]
     let isCopy = rest.contains { copies.contains($0) || $0.hasPrefix("dpkg-") || $0.hasPrefix("ucf-") }
     // One that ends so is a drop-in for a unit, or the settings of its program.
-    guard !rest.isEmpty, !isCopy, !rest.contains("conf") else { return nil }
+    guard !rest.isEmpty, !isCopy, !rest.contains(where: ["conf", "d", "override"].contains) else {
+      return nil
+    }
     return Variant(unit: unit, isBuilt: rest.contains(where: built.contains))
   }
 }

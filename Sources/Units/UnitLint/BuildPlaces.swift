@@ -27,11 +27,21 @@ struct BuildPlaces {
   private func isCertain(_ finding: Diagnostic) -> Bool {
     guard let span = finding.span, let source = templates[span.source] else { return true }
     if source.isPartial, !rulesOfLines.contains(finding.code) { return false }
-    return !source.assignments.contains { assignment in
-      let line =
-        assignment.keyRange.lowerBound...max(assignment.keyRange.upperBound, assignment.valueRange.upperBound)
-      return line.contains(Int(span.start))
-        && (TemplateText.hasPlace(assignment.value) || TemplateText.hasPlainPlace(assignment.value))
+    if source.isPartial, Self.rulesOfNeighbours.contains(finding.code.description) { return false }
+    guard let value = source.assignment(at: span)?.value else { return true }
+    return !TemplateText.hasPlace(value) && !TemplateText.hasPlainPlace(value)
+  }
+
+  /// What a line continues or repeats depends on the lines that the build keeps.
+  private static let rulesOfNeighbours: Set = ["SY008", "SY010", "SY011", "SY012", "SY016"]
+}
+
+extension UnitSource {
+  /// The setting that a finding points to.
+  func assignment(at span: Span) -> Assignment? {
+    assignments.first {
+      ($0.keyRange.lowerBound...max($0.keyRange.upperBound, $0.valueRange.upperBound)).contains(
+        Int(span.start))
     }
   }
 }

@@ -18,6 +18,12 @@ enum TargetProviders {
   /// Whether a unit starts after another one because it starts after the target that the other provides.
   static func order(_ provider: Int, before unit: Int, in graph: UnitGraph, _ index: GraphIndex) -> Bool {
     let node = graph.nodes[provider]
+    // The socket holds requests until its service runs.
+    if node.name.type == .service, let socket = graph.node(named: node.name.withoutType + ".socket"),
+      index.outgoing[unit].contains(where: { $0.kind == .after && Int($0.to) == socket })
+    {
+      return true
+    }
     guard node.state == .assumed else { return false }
     // systemd.socket(5), "Default Dependencies".
     if node.name.type == .socket {

@@ -41,6 +41,7 @@ public enum UnitLint {
     }
     for check in checks.host { check(context, &report) }
     report = BuildPlaces(context.set, active).certain(report)
+    report = SourceDoubts.applied(to: report, context)
     if settings.hasFormerSeverities { report = FormerSeverities.applied(to: report) }
     if settings.refusesIgnoredLines { report = refusingIgnoredLines(report, active) }
     return Suppressions.apply(to: report, context)

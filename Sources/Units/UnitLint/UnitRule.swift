@@ -2,8 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// A rule and the code that checks it. Each lives in a file in its family's folder below Rules and has
-/// a line in the family's list.
+/// A rule and the code that checks it. Each is in the file of its topic, in its family's directory below Rules.
 struct UnitRule: Sendable {
   /// What a check looks at, from the smallest thing to the largest.
   enum Check: Sendable {
@@ -117,10 +116,6 @@ final class LintContext: Sendable {
 
   /// Whether packages that nobody read may be installed as well. Only what holds whatever they bring is said then.
   var isOpen: Bool { stock.isOpen }
-
-  /// How bad it is that nothing is known to start a unit, or to be started by one; `nil` for what the rule says. Settings
-  /// of programs, recipes and templates of a repository do so too.
-  var severityOfLoneUnits: Severity? { stock.isPart ? .note : nil }
 
   /// Whether a user's manager starts the units.
   var isUser: Bool { stock.manager == .user }

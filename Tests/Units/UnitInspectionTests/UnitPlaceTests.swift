@@ -57,6 +57,7 @@ import UnitGraphs
       "p/src/user.service": "export class User = 1\n", "p/debian/a.service": Self.wrong,
       "p/etc/unit/a.service": Self.right,
       "p/.git/a.service": Self.wrong, "p/node_modules/x/a.service": Self.wrong,
+      "p/tests/data/a.service": Self.wrong,
     ]
     #expect(try findings(files, "p") == ["SY001 p/debian/a.service"])
     #expect(throws: CommandFailure.self) { try findings(["p/src/user.service": "class User = 1\n"], "p") }
@@ -267,5 +268,28 @@ import UnitGraphs
       }
     }
     #expect(try findings(files, "q") == [])
+  }
+
+  @Test func `a comment of a template may have several lines`() throws {
+    let text = Self.wrong.replacing("Restrat", with: "{#\n  Tpye=simple is\n  the default.\n#}\nRestrat")
+    #expect(try findings(["u/a.service.j2": text], "u") == ["SY001 u/a.service.j2"])
+  }
+
+  @Test func `units beside a build are sources`() throws {
+    let text = "[Unit]\nDescription=On %i\n" + Self.right
+    #expect(try findings(["u/a.service": text], "u") == ["TP001 u/a.service"])
+    #expect(try findings(["u/a.service": text, "u/meson.build": ""], "u/a.service") == [])
+  }
+
+  @Test func `a unit in another directory is no misspelling, and may have the order`() throws {
+    var files = [
+      "p/a/worker.service": "[Unit]\nRequisite=worder.service store.service\n" + Self.right,
+      "p/b/x.service": Self.right,
+    ]
+    #expect(try findings(files, "p").sorted() == ["GR010 p/a/worker.service", "GR021 p/a/worker.service"])
+    for name in ["worder", "store"] {
+      files["p/b/\(name).service"] = "[Unit]\nBefore=worker.service\n" + Self.right
+    }
+    #expect(try findings(files, "p") == [])
   }
 }

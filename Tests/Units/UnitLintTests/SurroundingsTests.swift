@@ -243,4 +243,76 @@ import UnitGraphs
     let found = UnitLint.run(LintTarget(LintHarness.entries(text)), settings).diagnostics
     #expect(found.map(\.severity) == [.warning])
   }
+
+  @Test(
+    arguments: [
+      ("[Service]\nNice=5\n", "EX008 error", nil),
+      ("[Service]\nNice=5\n[Install]\nWantedBy=multi-user.target\n", "EX008 error", "EX008 warning"),
+      ("[Unit]\nDescription=On %i\n" + service, "TP001 warning", nil),
+      (service.replacing("true", with: "a ${ARGS}"), "EN002 warning", nil),
+      (service.replacing("/bin", with: "__prefix__"), "EX004 error", nil),
+      (service.replacing("/bin", with: "<directory>"), "EX004 error", nil),
+      ("[Service]\nEnvironment=A=1\n" + service.replacing("/bin", with: "$TOP"), "EX004 error", nil),
+      (
+        "[Service]\nEnvironment=TOP=/a\n" + service.replacing("/bin", with: "${TOP}"), "EX004 error",
+        "EX004 error"
+      ),
+      ("[Service]\nEnvironment=A=${TOP}/a PORT=$PORT\n" + service, "EN005 warning", nil),
+      ("[Service]\nEnvironment=PATH=/a:$PATH\n" + service, "EN005 warning", "EN005 warning"),
+      ("[Service]\nEnvironment=PATH=__PATH__\n" + service, "EN020 warning", nil),
+      (
+        "# a.socket\n[Socket]\nListenStream=22\nAccept=yes\n[Install]\nWantedBy=sockets.target\n# a.service\n"
+          + service,
+        "TI002 error", nil
+      ),
+      (service.replacing("true", with: "a --name=x --in __DIR__ # replaced"), "SY006 warning", nil),
+      (
+        "[Unit]\nAfter=network-online.target\n" + service,
+        "GR024 warning", nil
+      ),
+      (service.replacing("/bin", with: "bin"), "EX004 error", "EX004 error"),
+      ("[Unit]\nAfter=DATABASE\n" + service, "GR013 error", nil),
+      ("[Unit]\nAfter=database\n" + service, "GR013 error", "GR013 error"),
+      ("[Unit]\nAftre=a.service\n" + service, "SY001 error", "SY001 error"),
+    ] as [(String, String, String?)])
+  func `in sources a finding weighs less if the installation can mend it`(
+    text: String, installed: String, source: String?
+  ) {
+    #expect(codes(text).contains(installed))
+    #expect(codes(text, .standard.inRepository) == [source].compactMap(\.self))
+  }
+
+  @Test func `a missing order after the network is one finding`() {
+    #expect(codes("[Unit]\nRequires=network-online.target\n" + Self.service) == ["GR025 warning"])
+  }
+
+  @Test func `an order after a socket is one after its service`() {
+    let text = "[Unit]\nRequires=other.service\n"
+    #expect(codes(text + "After=other.socket\n" + Self.service) == [])
+    #expect(codes(text + Self.service) == ["GR020 warning"])
+  }
+
+  @Test func `every rule in doubt exists`() {
+    #expect(Set(SourceDoubts.reasons.keys).subtracting(UnitLintRules.all.map(\.code.description)) == [])
+  }
+
+  @Test(arguments: [("-t", []), ("-it", ["EX033 warning"]), ("-t -i", ["EX033 warning"])])
+  func `docker refuses a terminal only with an input`(options: String, found: [String]) {
+    #expect(codes(Self.service.replacing("true", with: "docker exec \(options) a b")) == found)
+  }
+
+  @Test func `a deprecated limit beside its successor is meant`() {
+    #expect(codes("[Service]\nCPUShares=100\n" + Self.service) == ["SY020 warning"])
+    #expect(codes("[Service]\nCPUShares=100\nCPUWeight=10\n" + Self.service) == [])
+  }
+
+  @Test(arguments: ["systemd-tmpfiles-setup-dev-early.service", "systemd-tpm2-setup.service"])
+  func `a unit of a later systemd brings no default dependencies`(name: String) {
+    let early = "[Unit]\nDefaultDependencies=no\nWants=\(name)\nAfter=\(name)\nBefore=sysinit.target\n"
+    #expect(codes(early + Self.service) == [])
+  }
+
+  @Test func `a file that calls itself a drop-in needs no command`() {
+    #expect(codes("# rsyslog-drop-in.service\n[Service]\nNice=5\n") == [])
+  }
 }

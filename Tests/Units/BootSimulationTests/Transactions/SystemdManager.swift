@@ -25,7 +25,7 @@ struct SystemdManager {
   struct Run {
     var observation = Observation()
     /// Its list of units and jobs, as text.
-    fileprivate var dump = ""
+    fileprivate var dump: [UInt8] = []
     var log = ""
   }
 
@@ -46,7 +46,7 @@ struct SystemdManager {
         try HostFile.link(folder + "/" + entry.path, to: destination)
       }
     }
-    let isRoot = try HostProgram.run(["id", "-u"]).output == Array("0\n".utf8)
+    let isRoot = try HostFile.status(folder)?.owner == 0
     command =
       (isRoot ? ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"] : []) + [
         "/lib/systemd/systemd", "--test", "--system", "--no-pager", "--unit=" + target,
@@ -72,7 +72,7 @@ struct SystemdManager {
       deleted.insert(String(line[job.upperBound...].prefix { $0 != "/" }))
     }
     run.observation.deleted = deleted.sorted()
-    run.dump = String(decoding: result.output, as: UTF8.self)
+    run.dump = result.output
     run.observation.jobs = run.jobs
     return run
   }
@@ -81,7 +81,7 @@ struct SystemdManager {
 extension SystemdManager.Run {
   fileprivate var jobs: [String] {
     var jobs = Set<String>()
-    for text in lines where text.starts(with: "Action: ".utf8) {
+    for text in lines(ofJobs: true) where text.starts(with: "Action: ".utf8) {
       let words = String(Substring(text)).split(separator: " ")
       if words.count == 4 { jobs.insert("\(words[1])/\(words[3])") }
     }
@@ -92,7 +92,7 @@ extension SystemdManager.Run {
   func units() -> [String: SystemdManager.Unit] {
     var units: [String: SystemdManager.Unit] = [:]
     var unit = ""
-    for text in lines {
+    for text in lines(ofJobs: false) {
       if text.starts(with: "-> Unit ".utf8) {
         unit = String(String(Substring(text)).dropFirst(8).dropLast())
         units[unit] = SystemdManager.Unit()
@@ -111,10 +111,32 @@ extension SystemdManager.Run {
     return units
   }
 
-  /// Lines that say something of a unit or a job, without what they are indented by.
-  private var lines: [Substring.UTF8View] {
-    dump.utf8.split(separator: UInt8(ascii: "\n")).filter { $0.first == UInt8(ascii: "\t") }
-      .map { $0.drop { $0 == UInt8(ascii: "\t") } }
+  /// Lines that may say something of a unit or a job, without what they are indented by. Jobs are listed last.
+  ///
+  /// With pointers and plain loops: unoptimised, the algorithms of collections take far longer than systemd does.
+  private func lines(ofJobs: Bool) -> [Substring.UTF8View] {
+    unsafe dump.withUnsafeBufferPointer { buffer in
+      guard let bytes = buffer.baseAddress else { return [] }
+      var lines: [Substring.UTF8View] = []
+      var end = buffer.count
+      while end > 0 {
+        var start = end
+        while start > 0, unsafe bytes[start - 1] != 10 { start -= 1 }
+        var first = start
+        while first < end, unsafe bytes[first] == 9 { first += 1 }
+        defer { end = start - 1 }
+        guard first < end else { continue }
+        if first == start, ofJobs { break }
+        // "-> Unit", "Unit Load State", and dependencies with their origins in parentheses.
+        guard first > start, unsafe ofJobs || bytes[first] == 45 || bytes[first] == 85 || bytes[end - 1] == 41
+        else {
+          continue
+        }
+        let line = unsafe UnsafeBufferPointer(start: bytes + first, count: end - first)
+        lines.append(unsafe String(decoding: line, as: UTF8.self)[...].utf8)
+      }
+      return lines.reversed()
+    }
   }
 }
 

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EN005, EN012, EN016, EN017, EN020, EN021: values of Environment=.
 enum AssignedValues {
+  static let rules = [expansionRule, reservedRule, separatorRule, repeatedRule, searchPathRule, narrowRule]
+
   static let expansion = Rule(
     "EN005", "expansion-in-environment", .warning,
     finds: "`$NAME`, `$(…)` or `~/` in a value of Environment=.",

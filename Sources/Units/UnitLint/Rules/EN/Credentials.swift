@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EN007, EN010, EN014
 enum Credentials {
+  static let rules = [unitRule, unsetRule, badNameRule]
+
   static let rule = Rule(
     "EN007", "credential", .warning,
     finds: "A credential whose file does not exist, whose name is invalid, or that is set twice.",

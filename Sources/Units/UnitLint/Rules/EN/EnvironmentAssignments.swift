@@ -3,6 +3,8 @@ import SystemdUnits
 
 /// EN003, EN004
 enum EnvironmentAssignments {
+  static let rules = [unquotedRule, badNameRule]
+
   static let unquoted = Rule(
     "EN003", "unquoted-blank", .warning,
     finds: "An Environment= value that contains spaces but is not quoted.",

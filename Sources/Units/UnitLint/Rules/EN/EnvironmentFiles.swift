@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EN008, EN009, EN011, EN015, EN022: files of EnvironmentFile=.
 enum EnvironmentFiles {
+  static let rules = [ignoredRule, overriddenRule, commentRule, severalRule, expansionRule]
+
   static let ignored = Rule(
     "EN008", "ignored-line-in-environment-file", .warning,
     finds: """

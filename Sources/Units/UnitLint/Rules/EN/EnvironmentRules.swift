@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EN001, EN002
 enum EnvironmentRules {
+  static let rules = [missingFileRule, undefinedRule]
+
   static let missingFile = Rule(
     "EN001", "environment-file-missing", .error,
     finds: "An EnvironmentFile= without the prefix `-` whose file does not exist.",

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EN006, EN013, EN018, EN019: variables of command lines.
 enum VariablesInCommands {
+  static let rules = [splittingRule, loginRule, credentialsRule, severalRule]
+
   static let splitting = Rule(
     "EN006", "variable-split-or-not", .warning,
     finds: "`${NAME}` for a value with several options, or `$NAME` for a single value with spaces.",

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EX013
 enum BusNames {
+  static let rules = [unitRule, sharedRule]
+
   static let rule = Rule(
     "EX013", "bus-name", .error,
     finds: "Type=dbus without BusName=, or two services with the same BusName=.",

@@ -4,6 +4,10 @@ import UnitGraphs
 
 /// EX018, EX020, EX022, EX023, EX024, EX025, EX026: what stands in front of the arguments.
 enum CommandForms {
+  static let rules = [
+    tooLongRule, severalRule, quotedRule, builtinRule, assignmentRule, prefixesRule, zerothRule,
+  ]
+
   static let tooLong = Rule(
     "EX018", "argument-too-long", .error,
     finds: "An argument of 128 KiB or more.",

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EX016, EX035, EX036, EX037: where services keep what they run with.
 enum PlacesOfFiles {
+  static let rules = [varRunRule, unusedRule, exposedRule, noFolderRule]
+
   static let varRun = Rule(
     "EX016", "path-below-var-run", .note,
     finds: "A path in /var/run, the old name of /run.",

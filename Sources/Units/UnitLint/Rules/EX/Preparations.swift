@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EX034, EX039, EX040, EX043, EX047: what commands do that settings do better.
 enum Preparations {
+  static let rules = [sleepRule, directoryRule, removalRule, filesRule, lookupRule]
+
   static let sleep = Rule(
     "EX034", "sleep-as-order", .note,
     finds: "sleep in ExecStartPre= or ExecStartPost=.",

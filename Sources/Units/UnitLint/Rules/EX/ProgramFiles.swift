@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EX001, EX002, EX003: what `lint --root` knows of programs.
 enum ProgramFiles {
+  static let rules = [missingRule, notExecutableRule, interpreterRule]
+
   static let missing = Rule(
     "EX001", "program-missing", .error,
     finds: "A command whose program is missing from the root file system.",

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EX048, EX049
 enum RootDirectories {
+  static let rules = [twiceRule, bareRule]
+
   static let twice = Rule(
     "EX048", "path-through-root-directory", .warning,
     finds: "RootDirectory= with a program or working directory whose path repeats the new root.",

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EX017, EX027, EX028, EX029, EX046: scripts and their interpreters.
 enum Scripts {
+  static let rules = [variableRule, wordsRule, backgroundRule, relativeRule, pipelineRule]
+
   static let variable = Rule(
     "EX017", "variable-of-the-script", .warning,
     finds: "`${NAME}` in an inline script that sets NAME itself.",

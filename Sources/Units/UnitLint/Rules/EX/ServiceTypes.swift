@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EX009, EX010, EX011, EX012: whether a program does what Type= says.
 enum ServiceTypes {
+  static let rules = [foregroundRule, backgroundRule, noPIDFileRule, notifyingChildRule]
+
   static let foreground = Rule(
     "EX009", "forking-in-foreground", .error,
     finds: "Type=forking with an option that keeps the program in the foreground.",
@@ -73,11 +75,14 @@ enum ServiceTypes {
       "[Service]\nExecStart=/usr/bin/rsync --daemon --no-detach",
       "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/usr/bin/docker compose up -d",
       "[Service]\nExecStart=/usr/bin/docker run --name d -v /d:/d app:1 -d",
+      "[Service]\nType=notify\nNotifyAccess=all\nExecStart=/usr/bin/podman run --sdnotify=conmon -d app:1",
     ],
     .command { item, report in
       guard item.isMain, isForeground(item.unit), !item.unit.flag(.remainAfterExit, false) else { return }
       if ["docker", "podman", "nerdctl"].contains(item.program) {
-        guard let flag = detachment(item) else { return }
+        // podman tells systemd that conmon is the main process.
+        let handsOver = item.program == "podman" && item.unit.value(.type) == "notify"
+        guard !handsOver, let flag = detachment(item) else { return }
         report.add(
           item.at(
             flag, background,

@@ -3,6 +3,8 @@ import SystemdUnits
 
 /// EX005, EX019, EX021
 enum ShellSyntax {
+  static let rules = [unitRule, semicolonRule, globRule]
+
   static let rule = Rule(
     "EX005", "shell-syntax", .warning,
     finds: "A redirection, pipe, `&&`, `$(…)` or `~` in a command line that is not run by a shell.",

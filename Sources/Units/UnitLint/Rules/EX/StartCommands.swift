@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EX006, EX007, EX008
 enum StartCommands {
+  static let rules = [severalRule, addedRule, noneRule]
+
   static let several = Rule(
     "EX006", "several-start-commands", .error,
     finds: "More than one ExecStart= in a service that is not Type=oneshot.",

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// EX015, EX041, EX042, EX044, EX045: commands around the main process.
 enum StopCommands {
+  static let rules = [noPIDRule, needlessRule, oneshotRule, conditionRule, ignoredRule]
+
   static let noPID = Rule(
     "EX015", "kill-without-pid", .warning,
     finds: "kill in ExecReload= or ExecStop= without a process ID.",

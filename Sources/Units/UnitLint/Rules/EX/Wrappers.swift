@@ -4,6 +4,10 @@ import UnitGraphs
 
 /// EX014, EX030, EX031, EX032, EX033, EX038: programs that do what systemd does.
 enum Wrappers {
+  static let rules = [
+    accountRule, systemctlRule, killByNameRule, initScriptRule, terminalRule, daemonizerRule,
+  ]
+
   static let account = Rule(
     "EX014", "sudo-in-command", .warning,
     finds: "A program wrapped in sudo, su, runuser, doas, nohup or setsid.",
@@ -151,7 +155,10 @@ enum Wrappers {
         report.add(
           item.at(
             word, terminal, "'\(word.text)' requests a terminal, but a service has none",
-            help: "run the container without -t"))
+            help: "run the container without -t",
+            // docker refuses a terminal only together with an input.
+            severity: item.arguments.contains { ["-i", "-it", "-ti", "--interactive"].contains($0.text) }
+              ? nil : .note))
         return
       }
     })

@@ -1,12 +1,12 @@
 extension UnitLintRules {
   /// GR: what units need of each other, and in what order.
-  static let graph: [UnitRule] =
+  static let graph: [UnitRule] = [
+    ConflictRules.rules, MissingUnits.rules, NetworkOnline.rules, NetworkOrder.rules,
+    OrderingCycleRules.rules, Readiness.rules, RequirementOrder.rules, ShortLivedUnits.rules,
+    UnstartableUnits.rules, WeakLinks.rules,
     [
-      MissingUnits.requiredRule, MissingUnits.wantedRule, MissingUnits.misspeltRule,
-      MalformedDependency.unitRule, MaskedUnits.unitRule, SelfDependency.unitRule,
-      RequirementOrder.requiresRule, RequirementOrder.bindsToRule,
-      NetworkOnline.notPulledInRule, NetworkOnline.notOrderedRule,
-      UnreachableUnit.unitRule, EarlyShutdown.unitRule, FailureHandlers.unitRule,
-    ] + OrderingCycleRules.rules + NetworkOrder.rules + ConflictRules.rules + ShortLivedUnits.rules
-    + WeakLinks.rules + Readiness.rules + UnstartableUnits.rules
+      EarlyShutdown.unitRule, FailureHandlers.unitRule, MalformedDependency.unitRule, MaskedUnits.unitRule,
+      SelfDependency.unitRule, UnreachableUnit.unitRule,
+    ],
+  ].flatMap { $0 }
 }

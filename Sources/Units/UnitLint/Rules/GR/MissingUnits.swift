@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// GR010, GR011, GR012
 enum MissingUnits {
+  static let rules = [requiredRule, wantedRule, misspeltRule]
+
   static let required = Rule(
     "GR010", "required-unit-missing", .error,
     finds: "A required unit that does not exist: no file, alias or template, and not shipped with systemd.",

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// GR024 and GR025
 enum NetworkOnline {
+  static let rules = [notPulledInRule, notOrderedRule]
+
   static let notPulledIn = Rule(
     "GR024", "network-online-not-pulled-in", .warning,
     finds: "After=network-online.target in a unit that does not pull the target in.",

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// GR020 and GR021
 enum RequirementOrder {
+  static let rules = [requiresRule, bindsToRule]
+
   static let requires = Rule(
     "GR020", "requires-without-order", .warning,
     finds: "Requires= without Before= or After=.",
@@ -29,6 +31,7 @@ enum RequirementOrder {
   static let requiresRule = UnitRule(
     requires,
     nearMisses: [
+      "[Unit]\nRequires=b.target\nPartOf=b.target\n[Service]\nExecStart=/bin/true\n# b.target\n[Unit]\nDescription=b",
       "[Unit]\nRequires=basic.target dbus.socket\n[Service]\nExecStart=/bin/true",
       "# a.target\n[Unit]\nRequires=b.service\n# b.service\n[Service]\nExecStart=/bin/true",
       "[Unit]\nRequires=b.service\nBefore=b.service\n[Service]\nExecStart=/bin/true\n# b.service\n[Service]\nExecStart=/bin/true",
@@ -74,13 +77,23 @@ enum RequirementOrder {
           // Of two that require each other one line orders both.
           !(item.dependants.contains { $0.kind.isMandatory && Int($0.from) == other }
             && graph.nodes[other].name < item.unit.name),
+          // A target that the unit is part of only groups it with others.
+          key != .requires || graph.nodes[other].name.type != .target
+            || !item.dependencies.contains(where: { $0.kind == .partOf && Int($0.to) == other }),
+          // GR025 says that, with the same fix.
+          key != .requires || name != "network-online.target" || item.context.isUser,
           key != .requires || !isIdle(own, beside: other, item.context)
         else { continue }
+        // A unit in another directory may have the Before=, and local file systems are mounted before ordinary services.
+        let mayBeOrdered =
+          item.context.stock.isPart && item.context.set.index(providing: graph.nodes[other].name) == nil
+          && (item.context.stock.projectUnits.contains(name) || graph.nodes[other].name.type == .mount)
         report.add(
           item.finding(
             rule, "\(key.rawValue)=\(name) does not define an order", at: index, help: "add After=\(name)",
-            severity: severity,
-            fix: item.insertion("After=\(name)", after: index, key == .bindsTo ? .unsafe : .safe)))
+            severity: mayBeOrdered ? .note : severity,
+            fix: item.insertion(
+              "After=\(name)", after: index, key == .bindsTo || mayBeOrdered ? .unsafe : .safe)))
       }
     }
   }

@@ -41,8 +41,7 @@ enum UnreachableUnit {
       report.add(
         item.finding(
           rule, "nothing starts \(unit.name)",
-          help: "add [Install] with WantedBy=\(target), or Wants=\(unit.name) to another unit",
-          severity: item.context.severityOfLoneUnits))
+          help: "add [Install] with WantedBy=\(target), or Wants=\(unit.name) to another unit"))
     })
 }
 

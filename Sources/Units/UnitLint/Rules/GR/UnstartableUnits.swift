@@ -59,8 +59,7 @@ enum UnstartableUnits {
         report.add(
           item.finding(
             refused, "RefuseManualStart= forbids a manual start, and no unit starts this one", at: index,
-            help: "add Wants=\(item.unit.name) to another unit, or remove RefuseManualStart=",
-            severity: item.context.severityOfLoneUnits))
+            help: "add Wants=\(item.unit.name) to another unit, or remove RefuseManualStart="))
       }),
     UnitRule(
       namespace,

@@ -76,8 +76,7 @@ enum WeakLinks {
         report.add(
           item.finding(
             partOf, "nothing starts \(item.unit.name): PartOf=\(owner) only stops and restarts it", at: index,
-            help: "add [Install] with WantedBy=\(owner), or Wants=\(item.unit.name) to \(owner)",
-            severity: item.context.severityOfLoneUnits))
+            help: "add [Install] with WantedBy=\(owner), or Wants=\(item.unit.name) to \(owner)"))
       }),
     UnitRule(
       unpulled,

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// LC006, LC007
 enum PollLoops {
+  static let rules = [boundedRule, unboundedRule]
+
   static let bounded = Rule(
     "LC006", "poll-longer-than-timeout", .warning,
     finds: "A loop in ExecStartPre= or ExecStartPost= that can wait longer than TimeoutStartSec= allows.",

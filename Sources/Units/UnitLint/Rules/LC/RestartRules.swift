@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// LC001, LC002, LC003
 enum RestartRules {
+  static let rules = [onFailureRule, neverRule, oneshotRule]
+
   static let onFailure = Rule(
     "LC001", "clean-exit-is-final", .note,
     finds: "A daemon with Restart=on-failure.",

@@ -1,5 +1,4 @@
 extension UnitLintRules {
   /// MT: mounts, automounts and swaps.
-  static let mounts: [UnitRule] =
-    [MountNames.unitRule] + MountSettings.rules + MountUse.rules
+  static let mounts: [UnitRule] = [MountSettings.rules, MountUse.rules, [MountNames.unitRule]].flatMap { $0 }
 }

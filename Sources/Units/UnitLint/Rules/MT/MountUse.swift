@@ -58,8 +58,7 @@ enum MountUse {
           item.finding(
             unused, "nothing starts \(unit.name)", at: unit.index(of: .what),
             help:
-              "add [Install] with WantedBy=\(unit.name.type == .swap ? "swap.target" : "local-fs.target")",
-            severity: item.context.severityOfLoneUnits))
+              "add [Install] with WantedBy=\(unit.name.type == .swap ? "swap.target" : "local-fs.target")"))
       }),
   ]
 

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SE007, SE008, SE018, SE033: users and groups.
 enum Accounts {
+  static let rules = [missingRule, nobodyRule, dynamicRootRule, powerfulGroupRule]
+
   static let missing = Rule(
     "SE007", "account-missing", .error,
     finds:

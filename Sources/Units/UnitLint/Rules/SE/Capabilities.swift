@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SE012, SE017, SE020, SE021, SE029: capabilities.
 enum Capabilities {
+  static let rules = [lowPortRule, outsideRule, notGivenRule, privateUsersRule, allRule]
+
   static let lowPort = Rule(
     "SE012", "low-port-without-capability", .warning,
     finds: """

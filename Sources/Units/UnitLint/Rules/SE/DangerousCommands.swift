@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SE030, SE032, SE035, SE036, SE037: commands that the sandbox stops, or that open the host.
 enum DangerousCommands {
+  static let rules = [stoppedRule, openModesRule, downloadRule, containerRule, flagsRule]
+
   static let stopped = Rule(
     "SE030", "command-against-sandbox", .warning,
     finds: "A command that the unit's own sandbox blocks: modprobe, sysctl, dmesg, mount, chrt, unshare.",

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SE004, SE006, SE010: what `lint --root` knows of modes and paths.
 enum FilePermissions {
+  static let rules = [secretFileRule, exposedProgramRule, noPathRule]
+
   static let secretFile = Rule(
     "SE004", "readable-secrets", .warning,
     finds: "A world-readable environment file that contains a password, token or key.",

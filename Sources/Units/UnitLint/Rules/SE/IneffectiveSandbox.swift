@@ -5,6 +5,11 @@ import UnitGraphs
 /// SE022, SE023, SE024, SE025, SE026, SE027, SE028, SE038: settings of the sandbox that do nothing, or undo
 /// one another.
 enum IneffectiveSandbox {
+  static let rules = [
+    allowedRule, architecturesRule, orderRule, writableRule, executableRule, ownProgramRule, undoneRule,
+    joinedRule,
+  ]
+
   static let allowed = Rule(
     "SE022", "allow-list-without-deny", .warning,
     finds: "IPAddressAllow= without IPAddressDeny=, and SocketBindAllow= without SocketBindDeny=.",

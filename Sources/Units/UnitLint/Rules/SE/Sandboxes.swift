@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SE009, SE011, SE016, SE019: the sandbox against what the service does.
 enum Sandboxes {
+  static let rules = [readOnlyRule, contradictionRule, compilerRule, noUnixSocketsRule]
+
   static let readOnly = Rule(
     "SE009", "read-only-path-in-use", .warning,
     finds: "ProtectSystem= that write-protects a path where the command keeps data, logs or its PID file.",

@@ -3,6 +3,8 @@ import SystemdUnits
 
 /// SE001, SE002, SE003
 enum SecretArguments {
+  static let rules = [argumentRule, urlRule, environmentRule]
+
   static let argument = Rule(
     "SE001", "secret-in-arguments", .warning,
     finds: "A password, token or key in a program's arguments, either literally or from a variable.",

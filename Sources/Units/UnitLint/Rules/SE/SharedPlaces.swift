@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SE031, SE039, SE040, SE041: secrets and sockets where everybody finds them.
 enum SharedPlaces {
+  static let rules = [credentialRule, socketRule, outputRule, modeRule]
+
   static let credential = Rule(
     "SE031", "secret-in-unit-file", .warning,
     finds: "SetCredential= with a password, token or key in plain text.",

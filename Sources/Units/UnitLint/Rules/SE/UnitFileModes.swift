@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SE005, SE014, SE015, SE034: permission bits.
 enum UnitFileModes {
+  static let rules = [unitFileRule, openMaskRule, modeAsMaskRule, directoryRule]
+
   static let unitFile = Rule(
     "SE005", "unit-file-mode", .warning,
     finds: "A unit file that is world-writable or executable.",

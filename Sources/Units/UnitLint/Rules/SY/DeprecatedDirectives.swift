@@ -1,5 +1,6 @@
 import Diagnostics
 import SystemdUnits
+import UnitGraphs
 
 /// SY020
 enum DeprecatedDirectives {
@@ -41,6 +42,8 @@ enum DeprecatedDirectives {
       if moved.contains(item.setting.name), !isOldHome { return }
       // SY004 tells of those.
       if item.setting.section == .service, item.setting.name.hasPrefix("StartLimit") { return }
+      // Beside its successor it serves hosts with the first version of control groups.
+      let isKept = item.unit.settings.contains { new.advice.contains(" \($0.name)=") }
       report.add(
         item.atName(
           rule,
@@ -48,8 +51,12 @@ enum DeprecatedDirectives {
             ? "\(item.setting.name)= belongs in [Unit]"
             : "\(item.setting.name)= is deprecated",
           help: isOldHome ? "move the line to [Unit]" : new.advice,
-          severity: told.contains(item.setting.name) ? nil : .note,
-          fix: isOldHome ? item.move(to: .unit) : new.name.flatMap { item.renaming(to: $0, .safe) }))
+          severity: told.contains(item.setting.name) && !isKept ? nil : .note,
+          fix: isOldHome
+            ? item.move(to: .unit)
+            : new.name.flatMap {
+              item.renaming(to: $0, isKept && told.contains(item.setting.name) ? .unsafe : .safe)
+            }))
     })
 
   /// What to write instead; the name alone where nothing but the name has changed.

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SY017, SY035
 enum FileNames {
+  static let rules = [unitRule, unreadRule]
+
   static let rule = Rule(
     "SY017", "invalid-file-name", .error,
     finds: """

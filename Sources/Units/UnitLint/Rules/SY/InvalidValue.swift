@@ -3,6 +3,8 @@ import SystemdUnits
 
 /// SY013, SY034
 enum InvalidValue {
+  static let rules = [unitRule, newerRule]
+
   static let rule = Rule(
     "SY013", "invalid-directive-value", .warning,
     finds: """

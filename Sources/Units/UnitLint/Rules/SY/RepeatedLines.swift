@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SY030, SY031
 enum RepeatedLines {
+  static let rules = [lineRule, sectionRule]
+
   static let line = Rule(
     "SY030", "repeated-line", .note,
     finds: "An exact duplicate of a line in a list setting.",

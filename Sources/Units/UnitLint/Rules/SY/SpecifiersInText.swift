@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SY019, SY032
 enum SpecifiersInText {
+  static let rules = [formatRule, managerRule]
+
   static let format = Rule(
     "SY019", "specifier-in-format", .warning,
     finds: "A `%` sequence meant for date, printf, stat or a URL that is also a systemd specifier.",

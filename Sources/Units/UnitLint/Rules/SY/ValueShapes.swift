@@ -3,6 +3,8 @@ import SystemdUnits
 
 /// SY024, SY026, SY027, SY029, SY033
 enum ValueShapes {
+  static let rules = [quotedRule, commaRule, emptyRule, typographicRule, bareNumberRule]
+
   static let quoted = Rule(
     "SY024", "quoted-value", .warning,
     finds: "Quotes around a value that systemd does not unquote.",

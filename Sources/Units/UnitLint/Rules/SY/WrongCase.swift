@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// SY005
 enum WrongCase {
+  static let rules = [unitRule, sectionRule]
+
   static let rule = Rule(
     "SY005", "wrong-case", .error,
     finds: "A directive or section name with the wrong upper or lower case.",

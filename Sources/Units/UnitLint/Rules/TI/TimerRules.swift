@@ -212,8 +212,7 @@ enum TimerRules {
     if !item.unit.name.isTemplate, !item.context.index.isStarted(node), !item.context.isAlso(item.unit.name) {
       report.add(
         item.finding(
-          enabled, "nothing starts \(item.unit.name)", help: "add [Install] with WantedBy=timers.target",
-          severity: item.context.severityOfLoneUnits))
+          enabled, "nothing starts \(item.unit.name)", help: "add [Install] with WantedBy=timers.target"))
     }
     for other in item.triggered {
       let edge = other.dependants.first { edge in

@@ -4,6 +4,8 @@ import UnitGraphs
 
 /// TI001, TI003
 enum Triggers {
+  static let rules = [noUnitRule, noSpecificationRule]
+
   static let noUnit = Rule(
     "TI001", "nothing-to-trigger", .error,
     finds: "A timer, path, socket or automount whose unit does not exist.",
@@ -48,7 +50,7 @@ enum Triggers {
               ? "starts \(name), which is not among these units" : "starts \(name), which does not exist",
             at: setting,
             help: "create \(name), or choose another unit",
-            severity: state == .assumed ? item.context.severityOfLoneUnits ?? .warning : nil))
+            severity: state == .assumed ? .warning : nil))
       }
     })
 

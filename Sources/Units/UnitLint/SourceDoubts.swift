@@ -1,0 +1,104 @@
+import Diagnostics
+import SystemdUnits
+import UnitGraphs
+
+/// What the sources of a project do not show of the units that it installs, and the rules that depend on it. Their errors
+/// become warnings there, and their warnings notes. All other rules need only the lines that they point to.
+enum SourceDoubts {
+  private static let doubts: [(reason: String, rules: String)] = [
+    (
+      "the file may be installed under another name",
+      "SY017 SY035 GR015 IN003 IN004 IN011 EX030 TP001 TP003 DR001 DR002 MT001"
+    ),
+    ("a drop-in or another file may complete the unit", "EX008 EN002 EN018 SE022 SE038 TI003 MT002"),
+    (
+      "units or programs elsewhere may provide or start the unit",
+      "GR014 GR023 GR034 GR035 GR041 GR046 IN001 IN002 IN009 LC004 TI001 TI002 TI005 TI006"
+    ),
+    ("the units may never be installed together", "GR031 GR033 EX013 TI007"),
+    (
+      "the unit may be for a user's service manager, an initrd or a container",
+      "EX029 EX039 EN013 SE006 MT006"
+    ),
+    (
+      "this depends on what the program does",
+      "GR020 GR024 GR037 GR040 IN007 EX009 EX010 EX012 EX014 EX032 EX036 EX038 LC005 LC006 LC007 LC008 LC009 "
+        + "LC018 LC026 EN006 SE009 SE012 SE032 TP002 TI008 TI014 MT008"
+    ),
+  ]
+
+  static let reasons = Dictionary(
+    uniqueKeysWithValues: doubts.flatMap { doubt in
+      doubt.rules.split(separator: " ").map { (String($0), doubt.reason) }
+    })
+
+  /// Rules that reject a value for its form.
+  private static let ofValues: Set = [
+    "SY006", "SY013", "SY014", "SY015", "SY018", "SY025", "GR013", "IN005", "IN006", "EX004", "EN003",
+    "EN004",
+    "EN005", "EN020", "TI004",
+  ]
+
+  static func applied(to report: Report, _ context: LintContext) -> Report {
+    guard context.isOpen, !context.settings.hasFormerSeverities else { return report }
+    var files: [SourceID: (source: UnitSource, unit: LoadedUnit)] = [:]
+    for unit in context.set.units {
+      for case let source? in unit.fragments.map(\.source) { files[source.source] = (source, unit) }
+    }
+    var weighed = Report()
+    for var finding in report.diagnostics {
+      let file = finding.span.flatMap { files[$0.source] }
+      let isDropIn = ["drop-in", "dropin", "override"].contains { finding.unit?.contains($0) == true }
+      if finding.severity > .note, isDropIn || context.stock.isPart || file?.source.isTemplate == true {
+        weigh(&finding, in: file)
+      }
+      weighed.add(finding)
+    }
+    return weighed
+  }
+
+  private static func weigh(_ finding: inout Diagnostic, in file: (source: UnitSource, unit: LoadedUnit)?) {
+    let code = finding.code.description
+    let reason: String
+    if let known = reasons[code] {
+      // Without [Install] a file that lacks the essentials is most often a drop-in itself.
+      let isDropIn = ["EX008", "TI003", "MT002"].contains(code) && file?.unit.has(.wantedBy) != true
+      // Build systems avoid the @ of a template in file names.
+      let mayBeRenamed = code == "TI002"
+      finding.severity = finding.severity == .error && !isDropIn && !mayBeRenamed ? .warning : .note
+      reason = known
+    } else if ofValues.contains(code), let file, let span = finding.span,
+      let value = file.source.assignment(at: span)?.value,
+      mayBeReplaced(value, isProgram: code == "EX004", in: file.unit)
+        || file.source.isTemplate && ["SY015", "EX004"].contains(code)
+    {
+      finding.severity = .note
+      finding.fix = nil
+      reason = "a build or an installer may replace the value"
+    } else {
+      return
+    }
+    finding.help = [finding.help, "not certain in sources: " + reason].compactMap(\.self).joined(
+      separator: "; ")
+  }
+
+  /// Every install script has its own marks for sed or envsubst.
+  private static func mayBeReplaced(_ value: String, isProgram: Bool, in unit: LoadedUnit) -> Bool {
+    let text = isProgram ? value.prefix { $0 != " " } : value[...]
+    if text.contains("$") {
+      // Who names a variable of the unit, or $PATH, expects systemd to expand it.
+      let own = " " + unit.values(.environment).joined(separator: " ").filter { !"\"'".contains($0) }
+      return !text.split(separator: "$", omittingEmptySubsequences: false).dropFirst().contains { rest in
+        let name = rest.trimmingPrefix("{").prefix { $0.isLetter || $0.isNumber || $0 == "_" }
+        // In `PORT=$PORT` the value is an installer's.
+        return name == "PATH" || own.contains(" \(name)=") && !text.contains("\(name)=$")
+      }
+    }
+    if ["__", "%%", "%(", "{", "<", "[[", "@@"].contains(where: { text.contains($0) }) { return true }
+    return !text.contains("=")
+      && text.split { !$0.isLetter && $0 != "_" }.contains { word in
+        word.count > 3 && !word.contains(where: \.isLowercase)
+          && !["CAP_", "AF_", "SIG"].contains(where: word.hasPrefix)
+      }
+  }
+}
