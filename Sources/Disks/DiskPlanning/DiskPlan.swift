@@ -177,7 +177,7 @@ public struct DiskPlan: Sendable {
   public var partitions: [Partition] { disks.flatMap(\.partitions) }
 
   /// Everything that holds something, but for what is in LUKS.
-  var contents: [Content] {
+  public var contents: [Content] {
     var found: [Content?] = partitions.map(\.content) + disks.map(\.content)
     for array in arrays { found += array.partitions.map(\.content) + [array.content] }
     for group in volumeGroups { found += group.volumes.map(\.content) }

@@ -6,9 +6,23 @@ public struct Netboot: Sendable {
   public var serial: Sourced<String>?
   /// What it boots; `nil` for the newest kernel of the host that publishes.
   public var image: Sourced<ImageSource>?
+  /// Which drivers the built-in image has.
+  public var drivers = DriverSet.server
+  /// Packages (`firmware-…`) and directories with firmware files for these drivers.
+  public var firmwareFiles: [Sourced<String>] = []
+
+  /// Those of `firmwareFiles` that are packages.
+  public var firmwarePackages: [String] {
+    firmwareFiles.map(\.value).filter { $0.hasPrefix("firmware-") && !$0.contains("/") }
+  }
 
   /// Makes one that is known by its cards alone.
   public init() {}
+}
+
+/// A selection of drivers for disks and network cards; each contains the one before it.
+public enum DriverSet: String, CaseIterable, Sendable {
+  case virtual, server, all
 }
 
 /// Where the kernel and the first root of a network boot come from. Paths are absolute, or relative to the fleet's folder.

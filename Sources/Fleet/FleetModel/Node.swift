@@ -205,6 +205,15 @@ public struct Link: Sendable {
   /// Largest packet in bytes.
   public var mtu: Sourced<Int>?
 
+  /// The links that carry its frames: a VLAN's parent, or a bridge's members.
+  public var lowerLinks: [Name] {
+    switch kind {
+    case .vlan(_, let parent): [parent.value]
+    case .bridge(let members): members.map(\.value)
+    case .ethernet, .bond, .unmanaged: []
+    }
+  }
+
   /// Makes a link.
   public init(name: Sourced<Name>, kind: Kind, addresses: [LinkAddress], mtu: Sourced<Int>?) {
     self.name = name

@@ -49,6 +49,8 @@ public struct Service: Sendable {
   public var join: JoinStep?
   /// What happens once when the cluster is new.
   public var setup: SetupStep?
+  /// Scripts for running nodes, in the order written.
+  public var tasks: [ServiceTask] = []
   /// Must be the same on all members.
   public var posture: [PostureFact]
   /// Directives added as they are: the raw way out, marked in the report.

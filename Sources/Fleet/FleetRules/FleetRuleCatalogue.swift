@@ -11,7 +11,7 @@ public enum FleetRules {
     postureDiffers, duplicateAddress, addressOutside, addressReserved, documentationAddress,
     overlappingNetworks, groupTwice,
     leafOutlivesAuthority, reservedNodeName, directoryShared, neverReady, unknownLink, vlanTwice, unusableMTU,
-    networkOnTwoLinks, twoGateways, reservedLinkName, noAddress, bridgeMember, impossibleMethod,
+    noRoute, networkOnTwoLinks, twoGateways, reservedLinkName, noAddress, bridgeMember, impossibleMethod,
     unmatchedLink, singleReplica,
   ].sorted { $0.code < $1.code }
 
@@ -204,7 +204,8 @@ public enum FleetRules {
     instead: "a gateway only for the network that leads to the internet",
     ignoreWhen: "Both routers lead to the same networks.")
   static let reservedLinkName = Rule(
-    "FL059", "reserved-link-name", finds: "A bond, VLAN or bridge named lo, all or default.",
+    "FL059", "reserved-link-name",
+    finds: "A bond, VLAN or bridge named lo, all or default, or like a network card.",
     why: "The kernel uses lo for the loopback interface, and all and default for settings in /proc/sys/net.",
     example: "links: {all: {vlan: 20, on: lan}}", instead: "links: {storage: {vlan: 20, on: lan}}")
   static let noAddress = Rule(
@@ -213,9 +214,17 @@ public enum FleetRules {
     why: "The node starts, but nobody can reach it, and it reaches nobody.",
     example: "mac: \"52:54:00:00:01:01\"  # and no addresses",
     instead: "mac: \"52:54:00:00:01:01\"\naddresses: {lan: dhcp}")
+  static let noRoute = Rule(
+    "FL065", "no-route", .warning,
+    finds: "A node whose addresses lead to no other host, or to none of its DNS servers.",
+    why: "The node starts, but cannot be reached or resolves no names.",
+    example: "networks: {lan: {cidr: 10.0.0.0/24, dns: [9.9.9.9]}}",
+    instead: "networks: {lan: {cidr: 10.0.0.0/24, gateway: 10.0.0.1, dns: [9.9.9.9]}}",
+    ignoreWhen: "A module of your own or a routing daemon adds the route.")
   static let bridgeMember = Rule(
     "FL062", "bridge-member",
-    finds: "A member of a bridge that has an address, is a bridge, or is a member of another one.",
+    finds:
+      "A member of a bridge that has an address or a smaller MTU, is a bridge, or is a member of another one.",
     why:
       "The kernel gives everything that arrives at a member to its bridge, so the member's address is dead.",
     example: "links: {port: {mac: …, addresses: {lan: …}}, br0: {bridge: [port]}}",

@@ -73,6 +73,11 @@ enum LinkCheck {
             "\(member.value) has an address, but is a member of bridge \(bridge.name.value)",
             "move its addresses to \(bridge.name.value)"
           )
+        } else if let own = link.mtu?.value, let needed = bridge.mtu?.value, own < needed {
+          (
+            "the MTU of \(member.value) is \(own), but its bridge \(bridge.name.value) has \(needed)",
+            "set the MTU of \(member.value) to at least \(needed)"
+          )
         } else {
           nil
         }
@@ -123,41 +128,39 @@ enum LinkCheck {
 
   /// Bonds, VLANs and bridges are called as they are named here.
   private static func name(of link: Link, _ node: Node) -> Report {
-    guard ["lo", "all", "default"].contains(link.name.value.description) else { return Report() }
+    let name = link.name.value.description
+    // The kernel calls cards so until udev renames them, if it does.
+    let isOfCard = name.hasPrefix("eth") && Int(name.dropFirst(3)) != nil
+    guard isOfCard || ["lo", "all", "default"].contains(name) else { return Report() }
     return Report(
       Diagnostic(
         FleetRules.reservedLinkName, "\(link.name.value) is reserved by the kernel", at: link.name.span,
-        help: "name the interface after its purpose", node: node.name.value.description))
+        help: "name the interface after its purpose", severity: isOfCard ? .warning : nil,
+        node: node.name.value.description))
   }
 
   /// Whether a link is below itself.
   private static func isLoop(from link: Link, _ links: [Name: Link]) -> Bool {
     var seen: Set<Name> = []
-    var next = below(link)
+    var next = link.lowerLinks
     while let name = next.popLast() {
       if name == link.name.value { return true }
-      if seen.insert(name).inserted, let lower = links[name] { next += below(lower) }
+      if seen.insert(name).inserted, let lower = links[name] { next += lower.lowerLinks }
     }
     return false
   }
 
-  private static func below(_ link: Link) -> [Name] {
-    switch link.kind {
-    case .vlan(_, let carrier): [carrier.value]
-    case .bridge(let members): members.map(\.value)
-    case .ethernet, .bond, .unmanaged: []
-    }
-  }
-
   private static func size(of link: Link, _ node: Node) -> Report {
-    guard let mtu = link.mtu, mtu.value < 1280,
-      let address = link.addresses.first(where: { $0.address.value.width == 128 }),
-      mtu.span != address.network.mtu?.span
+    // A VLAN without an MTU has its parent's, and a bridge its smallest member's.
+    let inherited = node.links.filter { link.lowerLinks.contains($0.name.value) }.compactMap(\.mtu)
+    guard let mtu = link.mtu ?? inherited.min(by: { $0.value < $1.value }), mtu.value < 1280,
+      let address = link.placeOfIPv6,
+      !link.networks.contains(where: { $0.block?.value.base.width == 128 && $0.mtu?.span == mtu.span })
     else { return Report() }
     return Report(
       Diagnostic(
         FleetRules.unusableMTU, "IPv6 needs an MTU of at least 1280", at: mtu.span,
-        related: label("the address", address.address.span),
+        related: label("the address", address),
         help: "set mtu to 1280 or more", node: node.name.value.description))
   }
 

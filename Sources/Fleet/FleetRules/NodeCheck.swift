@@ -9,6 +9,7 @@ public enum NodeCheck {
     report.merge(ports(of: node))
     report.merge(directories(of: node))
     report.merge(LinkCheck.report(on: node))
+    report.merge(ReachCheck.report(on: node))
     return report
   }
 
@@ -117,9 +118,26 @@ public enum NodeCheck {
               at: place, related: clash.port.number.span.map { [Label("first used", at: $0)] } ?? [],
               help: "change one of the two ports", node: node.name.value.description))
         }
+        if node.target.isNixOS { report.merge(systemPort(port, node)) }
         owners[key, default: []].append((service.name.value, port))
       }
     }
     return report
+  }
+
+  /// Ports that every NixOS node listens on, unless a module of the user's moves them.
+  private static func systemPort(_ port: Port, _ node: Node) -> Report {
+    let number = port.number.value.description
+    let isOfSSH = number == "22" && port.transport == .tcp
+    guard isOfSSH || number == "53" && port.network == nil && !port.isLoopback else { return Report() }
+    return Report(
+      Diagnostic(
+        FleetRules.portOwnedTwice,
+        "\(port.transport.rawValue) port \(number) is already used by \(isOfSSH ? "sshd" : "systemd-resolved at 127.0.0.53")",
+        at: port.number.span ?? port.name.span,
+        help: isOfSSH
+          ? "use another port" : "set the port's `network`, so that the service listens on one address",
+        severity: !node.ownModules.isEmpty ? .note : isOfSSH ? .error : .warning,
+        node: node.name.value.description))
   }
 }

@@ -40,6 +40,13 @@ import YAMLSources
     }
   }
 
+  @Test func `a list that no file sets changes from its default`() throws {
+    #expect(
+      try service("join: {post: /a}", "join: {ok+: [204]}") == "{join: {post: /a, ok: [200, 201, 204]}}")
+    #expect(try service("join: {post: /a}", "join: {ok-: [201]}") == "{join: {post: /a, ok: [200]}}")
+    #expect(try service("join: {ok: [202]}", "join: {ok+: [204]}") == "{join: {ok: [202, 204]}}")
+  }
+
   @Test func laterValuesReplace() throws {
     #expect(
       try node("mode: bootstrap\nservices: [a, b]", "mode: join\nservices: [c]")

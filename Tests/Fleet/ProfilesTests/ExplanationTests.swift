@@ -23,6 +23,11 @@ import Testing
       try #require(Int(line.span.end) <= bytes.count)
       var found = String(decoding: bytes[Int(line.span.start)..<Int(line.span.end)], as: UTF8.self)
       if found.hasPrefix("\""), found.hasSuffix("\"") { found = String(found.dropFirst().dropLast()) }
+      if found.hasPrefix("|\n") {
+        let block = found.split(separator: "\n").dropFirst()
+        let indent = block.first?.prefix { $0 == " " }.count ?? 0
+        found = block.map { $0.dropFirst(indent) + "\n" }.joined()
+      }
       #expect(found == line.value || ["[]", "{}"].contains(line.value), "\(line.path)")
     }
   }

@@ -129,4 +129,29 @@ import Testing
       nodes: ["node01": "addresses: {lan: 10.0.0.1}\n\(disk)\(rest)\n\(machine)"])
     #expect(try fleet.node("node01").isVirtual == isVirtual)
   }
+
+  @Test func `links below a network with jumbo frames carry them, and its neighbours do not`() throws {
+    let links = """
+      links:
+        port: {mac: "52:54:00:00:00:01"}
+        front: {vlan: 1, on: port, addresses: {lan: 10.0.0.1}}
+        back: {vlan: 2, on: port}
+        br0: {bridge: [back], addresses: {storage: 10.1.0.1}}
+      """
+    let fleet = try WrittenFleet(
+      networks: "{lan: {cidr: 10.0.0.0/24}, storage: {cidr: 10.1.0.0/24, mtu: 9000}}", ports: Self.ports,
+      text: "{}",
+      nodes: ["node01": links])
+    let sizes = try fleet.node("node01").links.map { "\($0.name.value) \($0.mtu?.value ?? 0)" }
+    #expect(sizes.sorted() == ["back 9000", "br0 9000", "front 1500", "port 9000"])
+  }
+
+  @Test(arguments: [("True", true), ("TRUE", true), ("False", false)])
+  func `a boolean may have capitals`(word: String, value: Bool) throws {
+    let fleet = try WrittenFleet(
+      networks: Self.networks, ports: Self.ports, text: "{}",
+      nodes: ["node01": "addresses: {lan: 10.0.0.1}\nfirewall: \(word)\nfirst-boot: {enable: \(word)}"])
+    let node = try fleet.node("node01")
+    #expect(node.firewall?.value == value && node.firstBoot.isEnabled.value == value)
+  }
 }

@@ -75,6 +75,7 @@ import Testing
     health: {live: {http: api}, ready: {http: api}}
     join: {post: /members, json: {}}
     setup: {post: /setup, json: {}}
+    tasks: {backup: {script: 'store backup "$@"'}}
     """,
   ]
 

@@ -40,7 +40,7 @@ extension YAMLNode {
 
   /// The truth of a key, or a named default.
   func boolean(_ key: String, default value: Bool, named name: String) -> Sourced<Bool> {
-    sourced(key, { $0 == "true" ? true : $0 == "false" ? false : nil }, default: value, named: name)
+    sourced(key, Grammar.truth, default: value, named: name)
   }
 
   /// A node's addresses by network: one value or a list of them for each.

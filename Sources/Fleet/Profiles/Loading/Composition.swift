@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import FleetModel
 internal import YAMLSources
 
 /// Puts a document over another, key by key, as the schema says.
@@ -8,19 +9,21 @@ internal import YAMLSources
 struct Composition {
   /// Words that were to be taken away and were not there.
   private(set) var report = Report()
+  /// The default of `outputs`, which depends on the node's system.
+  var standardOutputs: [Output] = []
 
   mutating func merge(_ base: YAMLNode?, _ over: YAMLNode, as schema: ObjectSchema) -> YAMLNode {
-    mergeEntries(base, over) { key in schema.field(key)?.type }
+    mergeEntries(base, over, field: schema.field)
   }
 
   private mutating func merge(_ base: YAMLNode?, _ over: YAMLNode, as type: SchemaType?) -> YAMLNode {
     switch type {
     case .object(let schema)?: merge(base, over, as: schema)
-    case .map(_, let value)?: mergeEntries(base, over) { _ in value }
+    case .map(_, let value)?: mergeEntries(base, over, each: value) { _ in nil }
     case .variants(let schemas)?:
       // Another telling key makes it another thing: nothing of the old one is left.
       mergeEntries(Self.isOther(over, schemas, than: base) ? nil : base, over) { key in
-        schemas.lazy.compactMap { $0.field(key)?.type }.first
+        schemas.lazy.compactMap { $0.field(key) }.first
       }
     case .either(_, let long)?:
       if case .mapping = over.content { merge(Self.mapping(base), over, as: long) } else { over }
@@ -40,7 +43,7 @@ struct Composition {
   }
 
   private mutating func mergeEntries(
-    _ base: YAMLNode?, _ over: YAMLNode, type: (String) -> SchemaType?
+    _ base: YAMLNode?, _ over: YAMLNode, each: SchemaType? = nil, field: (String) -> Field?
   ) -> YAMLNode {
     guard case .mapping(let changes) = over.content else { return over }
     var entries = base?.entries ?? []
@@ -48,7 +51,8 @@ struct Composition {
       let (key, listOperator) = ListOperator.split(change.key)
       let index = entries.firstIndex { $0.key == key }
       let former = index.map { entries[$0].value }
-      let type = type(key)
+      let field = field(key)
+      let type = each ?? field?.type
       // A key after which nothing stands has no entries: it changes none, and is there.
       let isEmpty = change.value.isLeftOut && type?.mayBeEmpty ?? false
       if change.value.isNull, !isEmpty, listOperator == nil {
@@ -65,7 +69,7 @@ struct Composition {
           listOperator == .replace
           ? change.value.asSequence : apply(listOperator ?? .add, change.value.asSequence, to: former)
       } else if let listOperator {
-        value = apply(listOperator, change.value, to: former)
+        value = apply(listOperator, change.value, to: former ?? standardList(of: field, at: change.keySpan))
       } else {
         value = merge(former, change.value, as: type)
       }
@@ -73,6 +77,16 @@ struct Composition {
       if let index { entries[index] = entry } else { entries.append(entry) }
     }
     return YAMLNode(content: .mapping(entries), span: over.span)
+  }
+
+  /// What `key+` and `key-` change where no profile has set the list.
+  private func standardList(of field: Field?, at span: Span) -> YAMLNode {
+    var words = field?.key == "outputs" ? standardOutputs.map(\.rawValue) : []
+    if case .value(let list)? = field?.standard {
+      words = list.split { "[], ".contains($0) }.map(String.init)
+    }
+    let items = words.map { YAMLNode(content: .scalar($0, isPlain: true), span: span) }
+    return YAMLNode(content: .sequence(items), span: span)
   }
 
   /// Puts a file's content over another: tables are merged, everything else is replaced, null removes.

@@ -159,7 +159,7 @@ public struct FleetResolution {
       mode: node.tree.sourced("mode", ClusterMode.init(rawValue:), default: .join, named: "node.mode"))
     entry.hostName = node.tree.sourced("hostname", DomainName.init)
     entry.hostID = node.tree.text("host-id")
-    entry.hasFirewall = node.tree["firewall"].map { $0.scalarText == "true" } ?? node.isNixOS
+    entry.hasFirewall = node.tree["firewall"]?.scalarText.flatMap(Grammar.truth) ?? node.isNixOS
     if let netboot = node.tree["netboot"] {
       let uuid = netboot.sourced("uuid", SystemUUID.init)
       entry.machineNumbers =

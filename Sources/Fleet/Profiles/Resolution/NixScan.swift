@@ -25,6 +25,9 @@ struct NixScan {
   /// `<nixpkgs>` and the like, each as its message.
   private(set) var searchPaths: [Flaw] = []
 
+  /// Nix files by absolute path, each as its message.
+  private(set) var absoluteFiles: [Flaw] = []
+
   private let bytes: [UInt8]
   private var index = 0
   private var open: [Opening] = []
@@ -205,6 +208,11 @@ struct NixScan {
   }
 
   private mutating func add(_ path: Path) {
+    // After a `+` it is the end of another path.
+    if path.text.hasPrefix("/"), path.text.hasSuffix(".nix"), lastWord != "+" {
+      if lastWord.hasSuffix("pathExists") { optional.insert(path.text) }
+      absoluteFiles.append(Flaw(line: line(of: index), message: path.text))
+    }
     guard !path.text.hasPrefix("/"), !path.text.isEmpty else { return }
     if lastWord.hasSuffix("pathExists") { optional.insert(path.text) }
     if !paths.contains(path) { paths.append(path) }

@@ -54,8 +54,15 @@ struct ComposedNode: Sendable {
     let base = bases[words] ?? Base(words, in: profiles)
     if bases[words] == nil { bases[words] = base }
     var composition = base.composition
-    let tree = composition.merge(base.tree, settings(of: file), as: NodeSchema.node)
+    var tree = composition.merge(base.tree, settings(of: file), as: NodeSchema.node)
     let layers = base.layers + [file]
+    // Outputs come last: a later file may change the system, and with it what `outputs+` adds to.
+    composition.standardOutputs = NodeSettings.standardOutputs(
+      isNixOS: tree["target"]?["distribution"] == nil)
+    for change in layers.flatMap({ $0.entries.filter(isOutputs) }) {
+      tree = composition.merge(
+        tree, YAMLNode(content: .mapping([change]), span: tree.span), as: NodeSchema.node)
+    }
     var isWhole = base.isWhole
     // What is taken away may be in a list of a role that cannot be read.
     if isWhole, !report.hasErrors { report.merge(composition.report) }
@@ -119,10 +126,16 @@ struct ComposedNode: Sendable {
     return report
   }
 
-  /// What is composed into one tree: neither names nor overrides.
+  /// What is composed into one tree: neither names nor overrides, and not yet outputs.
   private static func settings(of layer: YAMLNode) -> YAMLNode {
     let others = ["node", "roles", "role", "override"]
-    return YAMLNode(content: .mapping(layer.entries.filter { !others.contains($0.key) }), span: layer.span)
+    return YAMLNode(
+      content: .mapping(layer.entries.filter { !others.contains($0.key) && !isOutputs($0) }), span: layer.span
+    )
+  }
+
+  private static func isOutputs(_ entry: YAMLEntry) -> Bool {
+    ListOperator.split(entry.key).name == "outputs"
   }
 
   private static func unknown(

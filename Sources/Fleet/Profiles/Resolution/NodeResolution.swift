@@ -24,6 +24,8 @@ public struct NodeResolution {
   /// Nodes that its services call by name.
   private var namedPeers: Set<Name> = []
   private var included: [SHA256Digest] = []
+  /// The same for all services of the node.
+  private var certificateNames: (names: [String], addresses: [IPAddress])?
   private var report = Report()
 
   /// Reads a node's file again and resolves everything in it. Nothing for a node of which not
@@ -82,7 +84,7 @@ public struct NodeResolution {
     node.kernelArguments = tree["kernel"]?.list("arguments") { $0 } ?? []
     node.packages = tree.list("packages") { $0 }
     node.hasNetworkFiles = tree.boolean("networkd", default: false, named: "node.networkd")
-    node.firewall = tree.sourced("firewall") { $0 == "true" }
+    node.firewall = tree.sourced("firewall", Grammar.truth)
     report.merge(settings.report)
     if composed.isNixOS { node.ownModules = tree.list("nix") { $0 }.map { ownModule($0) } }
     node.hardware = tree.text("facter").flatMap { hardware($0) }
@@ -181,9 +183,11 @@ public struct NodeResolution {
       template: template, secretsDirectory: secretsDirectory, evaluation: evaluation)
     let isOnly = context.fleet.authorities.count == 1
     let nodeName = entry.name.value
+    let names = certificateNames ?? alternativeNames(node)
+    certificateNames = names
     let service = resolution.resolve(
       nodeRequestName: { isOnly ? nodeName.description : "\(nodeName)-\($0)" },
-      altNames: alternativeNames(node))
+      altNames: names)
     report.merge(resolution.report)
     if composed.changes(name.value), let declared = context.templates[name.value] {
       report.merge(
@@ -234,7 +238,7 @@ public struct NodeResolution {
   // MARK: Network
 
   private func links() -> [Link] {
-    composed.linkNodes.map { name, node in
+    let written: [Link] = composed.linkNodes.map { name, node in
       var addresses: [LinkAddress] = []
       var automatic: [Link.AutomaticAddress] = []
       for (network, address) in node.nodeAddresses {
@@ -249,7 +253,8 @@ public struct NodeResolution {
         }
       }
       let mtu =
-        node.integer("mtu") ?? (addresses.map(\.network) + automatic.map(\.network)).compactMap(\.mtu).first
+        node.integer("mtu")
+        ?? (addresses.map(\.network) + automatic.map(\.network)).compactMap(\.mtu).min { $0.value < $1.value }
       let kind: Link.Kind =
         if let mac = node.sourced("mac", MACAddress.init) {
           .ethernet(mac)
@@ -268,6 +273,7 @@ public struct NodeResolution {
       link.automatic = automatic
       return link
     }
+    return LinkSizes.completed(written)
   }
 
   private func memberships() -> [Membership] {
@@ -348,18 +354,19 @@ public struct NodeResolution {
         reference: .hostPublicKey, path: Sourced(publicKey, origin), mode: FileMode(0o644), owner: .root))
   }
 
-  /// One delivery for each path; certificates that several services share get all their usages.
+  /// One delivery for each path; certificates that several services share get all their usages and names.
   private mutating func joinDeliveries(of node: inout Node) {
-    var usages: [String: Set<CertificateUsage>] = [:]
+    var requests: [String: CertificateRequest] = [:]
     for delivery in node.deliveries {
       if let request = delivery.reference.request {
-        usages["\(request.authority)/\(request.name)", default: []].formUnion(request.usages)
+        requests["\(request.authority)/\(request.name)", default: request].cover(request)
       }
     }
     var joined: [TargetPath: Delivery] = [:]
     for var delivery in node.deliveries {
-      if let request = delivery.reference.request, let all = usages["\(request.authority)/\(request.name)"] {
-        delivery.reference = delivery.reference.with(usages: all.sorted { $0.rawValue < $1.rawValue })
+      if let request = delivery.reference.request, let all = requests["\(request.authority)/\(request.name)"]
+      {
+        delivery.reference = delivery.reference.with(all)
       }
       if let other = joined[delivery.path.value], other.reference != delivery.reference {
         report.add(
@@ -446,6 +453,15 @@ public struct NodeResolution {
   }
 }
 
+extension CertificateRequest {
+  fileprivate mutating func cover(_ other: CertificateRequest) {
+    guard self != other else { return }
+    usages = Set(usages + other.usages).sorted { $0.rawValue < $1.rawValue }
+    names = Set(names + other.names).sorted()
+    addresses = Set(addresses + other.addresses).sorted()
+  }
+}
+
 extension SecretReference {
   /// The request of a certificate or its key.
   fileprivate var request: CertificateRequest? {
@@ -455,9 +471,7 @@ extension SecretReference {
     }
   }
 
-  fileprivate func with(usages: [CertificateUsage]) -> SecretReference {
-    guard var request else { return self }
-    request.usages = usages
+  fileprivate func with(_ request: CertificateRequest) -> SecretReference {
     if case .certificate = self { return .certificate(request) }
     return .certificateKey(request)
   }

@@ -109,6 +109,11 @@ private struct OwnModuleReading {
         file, "\(path.line)", "\(path.message) does not exist in a flake",
         help: "use `modulesPath` for NixOS' own modules, `pkgs` or `inputs.nixpkgs` for packages")
     }
+    for path in scan.absoluteFiles where !scan.optional.contains(path.message) {
+      refuse(
+        file, "\(path.line)", "a flake cannot read \(path.message)",
+        help: "copy the file to \(folder.shown("")), and refer to it by a relative path")
+    }
     for path in scan.paths where flaws.isEmpty {
       guard let target = Self.resolve(path.text, from: file) else {
         refuse(

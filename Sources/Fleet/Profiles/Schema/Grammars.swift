@@ -42,7 +42,17 @@ enum Grammar {
         (65...90).contains($0) || (97...122).contains($0) || (48...57).contains($0)
       }
   }
-  static let boolean = ScalarType("true or false", .boolean) { $0 == "true" || $0 == "false" }
+  static let boolean = ScalarType("true or false", .boolean) { truth($0) != nil }
+
+  /// The spellings of YAML 1.2's core schema.
+  static func truth(_ text: String) -> Bool? {
+    switch text {
+    case "true", "True", "TRUE": true
+    case "false", "False", "FALSE": false
+    default: nil
+    }
+  }
+
   static let address = ScalarType("an IPv4 or IPv6 address", isUnique: true) { IPAddress($0) != nil }
   static let nodeAddress = ScalarType("an IPv4 or IPv6 address, dhcp or slaac", isUnique: true) {
     NodeAddress($0) != nil

@@ -50,7 +50,9 @@ extension NodeSettings {
     _ node: YAMLNode, of name: Sourced<String>, size: Sourced<DiskRequest.Volume.Size>? = nil
   ) -> DiskContent? {
     let telling = ["format", "swap", "array", "group", "pool", "luks"]
-    let present = node.entries.filter { telling.contains($0.key) && $0.value.scalarText != "false" }
+    let present = node.entries.filter {
+      telling.contains($0.key) && $0.value.scalarText.flatMap(Grammar.truth) != false
+    }
     guard present.count < 2 else { return .several(present.map { Sourced($0.key, $0.origin) }) }
     guard let entry = present.first else { return nil }
     let word = entry.value.sourced { $0 }

@@ -85,7 +85,7 @@ enum NodeSchema {
       "machine", .object(machine), "Memory and processors of the node's QEMU virtual machine.",
       example: "{memory: 8GiB, processors: 4}"),
     Field(
-      "netboot", .object(NetbootSchema.netboot),
+      "netboot", .object(netboot),
       "How the boot server identifies the node, and what it boots.", example: "{serial: CZ1234567A}"),
     Field(
       "sysctl", .map(key: sysctlKey, value: .scalar(sysctlValue)), "sysctl settings.",
@@ -95,7 +95,7 @@ enum NodeSchema {
       example: "{modules: [br_netfilter], arguments: [console=ttyS0]}"),
     Field(
       "packages", .list(.scalar(package), minimum: 0),
-      "Packages to install on NixOS (environment.systemPackages).", example: "[htop, curl]"),
+      "Packages to install on NixOS, and on a Debian that `publish --arm` installs.", example: "[htop, curl]"),
     Field(
       "secrets-directory", .scalar(Grammar.path),
       "Default directory for delivered secrets.",
@@ -179,82 +179,6 @@ enum NodeSchema {
       ] + linkCommon),
   ]
 
-  static let target = ObjectSchema(
-    "a target",
-    [
-      Field(
-        "nixos", .scalar(release), "system.stateVersion of a NixOS node.",
-        default: .described("`25.11`, without `distribution`"), example: "\"25.11\""),
-      Field(
-        "distribution", .scalar(Grammar.fileName), "ID of the distribution in os-release.", example: "debian"),
-      Field(
-        "version", .scalar(Grammar.fileName), "VERSION_ID of the distribution in os-release.",
-        example: "\"12\""),
-      Field(
-        "systemd", .scalar(Grammar.integer(240...999, "a systemd version from 240")),
-        "systemd version that the units target.", default: .described("258 on NixOS, else 252"),
-        example: "254"),
-      Field(
-        "architecture", .scalar(Grammar.choice(Architecture.self)), "Processor architecture.",
-        default: .value("x86_64"), example: "aarch64"),
-    ])
-
-  static let access = ObjectSchema(
-    "the access settings",
-    [
-      Field(
-        "ssh", .scalar(Grammar.host), "Host name or SSH alias to connect to.",
-        default: .described("the host name with its domain"), example: "node01.my.example"),
-      Field(
-        "user", .scalar(Grammar.account), "User to log in as.", default: .value("root"), example: "operator"),
-      Field(
-        "authorized-keys", .list(.scalar(publicKey), minimum: 0), "SSH public keys that may log in.",
-        example:
-          "[ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4 operator@example]"
-      ),
-      Field(
-        "password-hash", .scalar(passwordHash),
-        """
-        Hash of root's password at the console of a NixOS node, for repairs when ssh does not answer. `mkpasswd` prints \
-        one.
-        """,
-        example:
-          "\"$6$example$bkUYAcL9mhzNB6xw4MTZWgZAtIe5MCoytvHYwFlJzYe7Z.6Tk3YU6ENCd5eyDZQ50VwZ0DCGqfvxKYPJ0Hb2l/\""
-      ),
-    ])
-
-  /// crypt(5), without the methods that are broken.
-  private static let passwordHash = ScalarType(
-    "a password hash such as $y$j9T$…, as `mkpasswd` prints it",
-    pattern: "^\\$(y|gy|7|2b|2y|6|5)\\$[./A-Za-z0-9$=,-]+$"
-  ) { text in
-    let parts = text.split(separator: "$", omittingEmptySubsequences: false)
-    return parts.count >= 4 && parts[0].isEmpty && ["y", "gy", "7", "2b", "2y", "6", "5"].contains(parts[1])
-      && (parts.last?.utf8.count ?? 0) >= 31 && text.utf8.count <= 384
-      && text.utf8.allSatisfy { byte in
-        switch byte {
-        case 36, 44...57, 61, 65...90, 97...122: true
-        default: false
-        }
-      }
-  }
-
-  static let machine = ObjectSchema(
-    "a virtual machine",
-    [
-      Field(
-        "memory", .scalar(memory), "Memory size. 8GB is 8GiB here.", default: .described("`4GiB`"),
-        example: "8GiB"),
-      Field(
-        "processors", .scalar(Grammar.integer(1...256, "a number from 1 to 256")), "Number of processors.",
-        default: .value("2"), example: "4"),
-      Field(
-        "virtual", .scalar(Grammar.boolean),
-        "Whether the node itself is a virtual machine. Servers get drivers for disk controllers, and firmware.",
-        default: .described("what the hardware report says, else whether its disks are virtio disks"),
-        example: "true"),
-    ])
-
   static let kernel = ObjectSchema(
     "the kernel",
     [
@@ -269,40 +193,6 @@ enum NodeSchema {
         "arguments", .list(.scalar(kernelWord), minimum: 0), "Kernel command line arguments.",
         example: "[console=ttyS0]"),
     ])
-
-  static let firstBoot = ObjectSchema(
-    "first-boot steps",
-    [
-      Field(
-        "enable", .scalar(Grammar.boolean), "Whether the node has first-boot units.", default: .value("true"),
-        example: "false"),
-      Field(
-        "executable", .scalar(Grammar.path), "Path of the executable on the node.",
-        default: .described(
-          "`imagegen-install` in `/run/current-system/sw/bin` on NixOS, else in `/usr/local/bin`"),
-        example: "/opt/mycloud/imagegen-install"),
-      Field(
-        "state-directory", .scalar(Grammar.fileName), "Directory for marker files, inside /var/lib.",
-        default: .value("first-boot-automation"), example: "first-boot"),
-      Field(
-        "cluster-health", .scalar(Grammar.boolean), "Whether to check every endpoint at the end.",
-        default: .value("true"), example: "false"),
-      Field(
-        "cluster-health-timeout", .scalar(Grammar.limit), "Time limit for the cluster health check.",
-        default: .value("5min"), example: "10min"),
-    ])
-
-  /// There is one in May and one in November.
-  private static let release = ScalarType("a NixOS release such as 25.11", pattern: "^[0-9]{2}\\.(05|11)$") {
-    text in
-    let bytes = Array(text.utf8)
-    return bytes.count == 5 && bytes[0..<2].allSatisfy { (48...57).contains($0) }
-      && (text.hasSuffix(".05") || text.hasSuffix(".11"))
-  }
-
-  private static let publicKey = ScalarType(
-    "an OpenSSH public key such as ssh-ed25519 AAAA… name", pattern: "^(ssh-|ecdsa-|sk-)", isUnique: true
-  ) { PublicKeyText.isWellFormed($0) }
 
   private static let sysctlKey = ScalarType(
     "a sysctl key such as net.core.somaxconn", pattern: "^[a-z0-9_]+(\\.[A-Za-z0-9_-]+)+$"
@@ -334,13 +224,6 @@ enum NodeSchema {
   ) { text in
     Grammar.fileName.accepts(text) && text.utf8.first != 43 && text.utf8.first != 45
       && text.split(separator: ".", omittingEmptySubsequences: false).allSatisfy { !$0.isEmpty }
-  }
-
-  private static let memory = ScalarType(
-    "memory in whole MiB from 128MiB to 16TiB", pattern: "^\(Grammar.sizePattern)$"
-  ) { text in
-    ByteCount.memory(text).map { $0.bytes % (1 << 20) == 0 && (128 << 20...16 << 40).contains($0.bytes) }
-      ?? false
   }
 
   private static let kernelWord = ScalarType("a kernel command line argument", pattern: "^[^ \"#]+$") {

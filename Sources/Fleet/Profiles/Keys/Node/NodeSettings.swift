@@ -77,75 +77,6 @@ struct NodeSettings {
     return Sourced(String(digest.description.prefix(8)), .standard("node.host-id"))
   }
 
-  var target: Target {
-    let node = tree["target"]
-    let isDistribution = node?["distribution"] != nil
-    let system: Sourced<Target.System> =
-      if let id = node?.text("distribution") {
-        id.map { .distribution(id: $0, version: node?["version"]?.scalarText ?? "") }
-      } else {
-        node?.text("nixos")?.map { .nixos(stateVersion: $0) }
-          ?? Sourced(.nixos(stateVersion: "25.11"), .standard("target.nixos"))
-      }
-    return Target(
-      system: system,
-      systemdVersion: node?.integer("systemd")
-        ?? Sourced(isDistribution ? 252 : 258, .standard("target.systemd")),
-      architecture: node?.sourced("architecture", Architecture.init(rawValue:))
-        ?? Sourced(.x86_64, .standard("target.architecture")))
-  }
-
-  var access: Access {
-    let node = tree["access"]
-    return Access(
-      sshHost: node?.text("ssh") ?? Sourced(fullName, .standard("access.ssh")),
-      user: node?.sourced("user", AccountName.init) ?? Sourced(.root, .standard("access.user")),
-      authorizedKeys: node?.list("authorized-keys") { $0 } ?? [])
-  }
-
-  var machine: Machine {
-    let node = tree["machine"]
-    var machine = Machine(
-      memory: node?.sourced("memory", ByteCount.memory)
-        ?? Sourced(ByteCount(bytes: 4 << 30), .standard("machine.memory")),
-      processors: node?.integer("processors") ?? Sourced(2, .standard("machine.processors")))
-    if node?["virtual"] != nil {
-      machine.isVirtual = node?.boolean("virtual", default: false, named: "machine.virtual")
-    }
-    return machine
-  }
-
-  var netboot: Netboot {
-    var netboot = Netboot()
-    guard let node = tree["netboot"] else { return netboot }
-    netboot.uuid = node.sourced("uuid", SystemUUID.init)
-    netboot.serial = node.text("serial")
-    if let image = node["image"] {
-      let kernel = image.text("kernel")
-      netboot.image =
-        kernel?.map { .kernel(path: $0, modules: image["modules"]?.scalarText) }
-        ?? image.text("package")?.map { .package($0) } ?? image.text("nixos")?.map { .nixos(folder: $0) }
-    }
-    return netboot
-  }
-
-  var firstBoot: FirstBoot {
-    let node = tree["first-boot"] ?? YAMLNode(content: .mapping([]), span: tree.span)
-    let path =
-      tree["target"]?["distribution"] == nil
-      ? "/run/current-system/sw/bin/imagegen-install" : "/usr/local/bin/imagegen-install"
-    return FirstBoot(
-      isEnabled: node.boolean("enable", default: true, named: "first-boot.enable"),
-      stateDirectory: node.text("state-directory")
-        ?? Sourced("first-boot-automation", .standard("first-boot.state-directory")),
-      executable: node.sourced("executable", TargetPath.init)
-        ?? Sourced(TargetPath(path) ?? .root, .standard("first-boot.executable")),
-      clusterHealth: node.boolean("cluster-health", default: true, named: "first-boot.cluster-health"),
-      clusterHealthTimeout: node.sourced(
-        "cluster-health-timeout", TimeSpan.init, default: .seconds(300),
-        named: "first-boot.cluster-health-timeout"))
-  }
-
   var sysctl: [(key: String, value: Sourced<String>)] {
     (tree["sysctl"]?.entries ?? []).compactMap { entry in entry.value.sourced { $0 }.map { (entry.key, $0) } }
       .sorted { $0.key < $1.key }
@@ -162,7 +93,11 @@ struct NodeSettings {
     guard tree["outputs"] == nil else {
       return Set(tree.list("outputs", Output.init(rawValue:)).map(\.value))
     }
-    return isNixOS ? Set(Output.allCases) : [.units, .files, .extraFiles, .bundle, .report]
+    return Set(Self.standardOutputs(isNixOS: isNixOS))
+  }
+
+  static func standardOutputs(isNixOS: Bool) -> [Output] {
+    isNixOS ? Output.allCases : [.units, .files, .extraFiles, .bundle, .report]
   }
 
   func secretsDirectory(isNixOS: Bool) -> TargetPath {

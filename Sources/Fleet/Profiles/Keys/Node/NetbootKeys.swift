@@ -1,7 +1,9 @@
+internal import Diagnostics
 internal import FleetModel
+internal import YAMLSources
 
-/// How a node boots from the network.
-enum NetbootSchema {
+/// `netboot`.
+extension NodeSchema {
   static let netboot = ObjectSchema(
     "network boot",
     [
@@ -14,8 +16,16 @@ enum NetbootSchema {
         example: "CZ1234567A"),
       Field(
         "image", .variants(images),
-        "What the node boots.", default: .described("the newest kernel in `/boot` where imagegen runs"),
+        "What the node boots.", default: .described("the newest full kernel in `/boot`, else Debian's"),
         example: "{package: linux-image-amd64}"),
+      Field(
+        "drivers", .scalar(Grammar.choice(DriverSet.self)),
+        "Drivers in the built-in image: for virtual machines, common servers, or all.",
+        default: .value("server"), example: "all"),
+      Field(
+        "firmware-files", .list(.scalar(place), minimum: 0),
+        "Firmware that drivers load: Debian packages named firmware-…, or directories like /lib/firmware.",
+        example: "[firmware-bnx2x]"),
     ])
 
   private static let images = [
@@ -34,7 +44,7 @@ enum NetbootSchema {
       "a package",
       [
         Field(
-          "package", .scalar(package), required: true,
+          "package", .scalar(kernelPackage), required: true,
           "Package that contains the kernel, such as linux-image-amd64.", example: "linux-image-amd64")
       ]),
     ObjectSchema(
@@ -57,7 +67,25 @@ enum NetbootSchema {
     "an absolute path, or one relative to the fleet's directory", pattern: "^[^ ]+$"
   ) { Grammar.path.accepts($0) || Grammar.sibling.accepts($0) }
 
-  private static let package = ScalarType(
+  private static let kernelPackage = ScalarType(
     "a kernel package such as linux-image-amd64", pattern: "^linux-image-[A-Za-z0-9_.+-]+$"
   ) { $0.hasPrefix("linux-image-") && Grammar.fileName.accepts($0) }
+}
+
+extension NodeSettings {
+  var netboot: Netboot {
+    var netboot = Netboot()
+    guard let node = tree["netboot"] else { return netboot }
+    netboot.uuid = node.sourced("uuid", SystemUUID.init)
+    netboot.serial = node.text("serial")
+    netboot.drivers = node.sourced("drivers", DriverSet.init)?.value ?? netboot.drivers
+    netboot.firmwareFiles = node.list("firmware-files") { $0 }
+    if let image = node["image"] {
+      let kernel = image.text("kernel")
+      netboot.image =
+        kernel?.map { .kernel(path: $0, modules: image["modules"]?.scalarText) }
+        ?? image.text("package")?.map { .package($0) } ?? image.text("nixos")?.map { .nixos(folder: $0) }
+    }
+    return netboot
+  }
 }

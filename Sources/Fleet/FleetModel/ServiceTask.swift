@@ -1,0 +1,37 @@
+/// A script for what only a service itself can do on a running node: a backup, a new user, the removal of a member.
+public struct ServiceTask: Sendable {
+  /// When it runs, besides on request.
+  public enum Trigger: String, CaseIterable, Sendable {
+    /// Only on request.
+    case manual
+    /// On each ready node, before it changes.
+    case beforeUpdate = "before-update"
+    /// On one ready node, after the last node has changed.
+    case afterRollout = "after-rollout"
+    /// On another voter, when a node leaves the cluster.
+    case removeMember = "remove-member"
+    /// In the runbook's chaos drill: it writes and reads, so it fails without a quorum.
+    case drill
+  }
+
+  /// Its name in the service.
+  public var name: Name
+  /// A POSIX shell script.
+  public var script: String
+  /// When it runs.
+  public var trigger = Trigger.manual
+  /// What it does, in one line.
+  public var description: String?
+  /// Variables besides those of the service.
+  public var environment: [EnvironmentEntry] = []
+  /// Arguments that the runbook shows.
+  public var example: [String] = []
+  /// After which it is killed.
+  public var timeout = TimeSpan.seconds(300)
+
+  /// Makes a task that runs on request.
+  public init(name: Name, script: String) {
+    self.name = name
+    self.script = script
+  }
+}

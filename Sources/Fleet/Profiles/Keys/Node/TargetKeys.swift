@@ -1,0 +1,54 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// `target`.
+extension NodeSchema {
+  static let target = ObjectSchema(
+    "a target",
+    [
+      Field(
+        "nixos", .scalar(release), "system.stateVersion of a NixOS node.",
+        default: .described("`25.11`, without `distribution`"), example: "\"25.11\""),
+      Field(
+        "distribution", .scalar(Grammar.fileName), "ID of the distribution in os-release.", example: "debian"),
+      Field(
+        "version", .scalar(Grammar.fileName), "VERSION_ID of the distribution in os-release.",
+        example: "\"12\""),
+      Field(
+        "systemd", .scalar(Grammar.integer(240...999, "a systemd version from 240")),
+        "systemd version that the units target.", default: .described("258 on NixOS, else 252"),
+        example: "254"),
+      Field(
+        "architecture", .scalar(Grammar.choice(Architecture.self)), "Processor architecture.",
+        default: .value("x86_64"), example: "aarch64"),
+    ])
+
+  /// There is one in May and one in November.
+  private static let release = ScalarType("a NixOS release such as 25.11", pattern: "^[0-9]{2}\\.(05|11)$") {
+    text in
+    let bytes = Array(text.utf8)
+    return bytes.count == 5 && bytes[0..<2].allSatisfy { (48...57).contains($0) }
+      && (text.hasSuffix(".05") || text.hasSuffix(".11"))
+  }
+}
+
+extension NodeSettings {
+  var target: Target {
+    let node = tree["target"]
+    let isDistribution = node?["distribution"] != nil
+    let system: Sourced<Target.System> =
+      if let id = node?.text("distribution") {
+        id.map { .distribution(id: $0, version: node?["version"]?.scalarText ?? "") }
+      } else {
+        node?.text("nixos")?.map { .nixos(stateVersion: $0) }
+          ?? Sourced(.nixos(stateVersion: "25.11"), .standard("target.nixos"))
+      }
+    return Target(
+      system: system,
+      systemdVersion: node?.integer("systemd")
+        ?? Sourced(isDistribution ? 252 : 258, .standard("target.systemd")),
+      architecture: node?.sourced("architecture", Architecture.init(rawValue:))
+        ?? Sourced(.x86_64, .standard("target.architecture")))
+  }
+}

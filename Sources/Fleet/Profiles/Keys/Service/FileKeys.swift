@@ -1,0 +1,111 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// `files`, `environment` and `environment-file`.
+extension ServiceSchema {
+  static let file = ObjectSchema(
+    "a file",
+    [
+      Field(
+        "path", .scalar(Grammar.path), "Path of the file.", default: .described("`/etc/SERVICE/NAME.FORMAT`"),
+        example: "/etc/store/store.toml"),
+      Field(
+        "mode", .scalar(Grammar.mode), "Permissions of the file.", default: .value("0644"),
+        example: "\"0640\""),
+      Field(
+        "owner", .scalar(Grammar.account), "Owner of the file.", default: .value("root"), example: "store"),
+      Field(
+        "toml", .content, "Content as a TOML table.", example: "{listen: {listen: api}, node: {node: name}}"),
+      Field(
+        "json", .content, "Content as a JSON value.", example: "{listen: {listen: api}, node: {node: name}}"),
+      Field(
+        "env", .map(key: Grammar.variable, value: word), "Content as environment variables.",
+        example: "{NODE_NAME: {node: name}}"),
+      Field(
+        "text", .value(Grammar.lines), "Content as plain text.", example: "maintenance window on Sundays"),
+    ])
+
+  static let environmentFile = ObjectSchema(
+    "an environment file",
+    [
+      Field("path", .scalar(Grammar.path), required: true, "Path of the file.", example: "/etc/store/env"),
+      Field(
+        "mode", .scalar(Grammar.mode), "Permissions of the file.", default: .value("0640"),
+        example: "\"0600\""),
+      Field(
+        "owner", .scalar(Grammar.account), "Owner of the file.", default: .value("root"), example: "store"),
+      Field(
+        "entries", .map(key: Grammar.variable, value: word), required: true, "Variables, in order.",
+        example: "{NODE_NAME: {node: name}}"),
+    ])
+}
+
+extension ServiceResolution {
+  mutating func files() {
+    let service = evaluation.service.name.value
+    // Paths first: the content of one file may name another.
+    for (name, node) in template.tree.named("files") {
+      let format = ["toml", "json", "env", "text"].first { node[$0] != nil } ?? "text"
+      let suffix = format == "text" ? "conf" : format
+      let standard = TargetPath("/etc/\(service)/\(name.value).\(suffix)") ?? .root
+      evaluation.service.files.append(
+        ConfigurationFile(
+          name: name, path: node.sourced("path", TargetPath.init, default: standard, named: "file.path"),
+          content: .text(Sourced("", node.origin)),
+          mode: node.sourced("mode", FileMode.init, default: FileMode(0o644), named: "file.mode"),
+          owner: node.sourced("owner", AccountName.init, default: .root, named: "file.owner")))
+    }
+    for (index, (name, node)) in template.tree.named("files").enumerated() {
+      guard let content = fileContent(name: name, node) else { continue }
+      evaluation.service.files[index].content = content
+    }
+    evaluation.service.files.sort { $0.name.value < $1.name.value }
+  }
+
+  private mutating func fileContent(name: Sourced<Name>, _ node: YAMLNode) -> ConfigurationFile.Content? {
+    let formats = node.entries.filter { ["toml", "json", "env", "text"].contains($0.key) }
+    guard formats.count == 1, let format = formats.first else {
+      evaluation.add(
+        Diagnostic(
+          ProfileRules.exclusiveKeys, "file \(name.value) needs exactly one of: toml, json, env, text",
+          at: node.span,
+          related: formats.map { Label("\($0.key) is here", at: $0.keySpan) },
+          help: formats.isEmpty ? "add one of them" : "keep one of them"))
+      return nil
+    }
+    switch format.key {
+    case "toml":
+      guard case .mapping(let entries) = format.value.content, !Reference.isReference(entries) else {
+        evaluation.add(
+          Diagnostic(
+            ProfileRules.wrongType, "toml is \(format.value.kindName); expected a mapping",
+            at: format.value.span))
+        return nil
+      }
+      return evaluation.content(format.value).map(ConfigurationFile.Content.toml)
+    case "json": return evaluation.content(format.value).map(ConfigurationFile.Content.json)
+    case "env": return .environment(variables(format.value))
+    default: return evaluation.text(format.value).map(ConfigurationFile.Content.text)
+    }
+  }
+
+  private mutating func variables(_ node: YAMLNode) -> [EnvironmentEntry] {
+    var entries: [EnvironmentEntry] = []
+    for entry in node.entries {
+      guard let name = VariableName(entry.key), let value = evaluation.text(entry.value) else { continue }
+      entries.append(EnvironmentEntry(name: Sourced(name, entry.origin), value: value))
+    }
+    return entries
+  }
+
+  mutating func environment() {
+    if let node = template.tree["environment"] { evaluation.service.environment = variables(node) }
+    guard let node = template.tree["environment-file"] else { return }
+    guard let path = node.sourced("path", TargetPath.init), let entries = node["entries"] else { return }
+    evaluation.service.environmentFile = EnvironmentFile(
+      path: path, entries: variables(entries),
+      mode: node.sourced("mode", FileMode.init, default: FileMode(0o640), named: "environment-file.mode"),
+      owner: node.sourced("owner", AccountName.init, default: .root, named: "environment-file.owner"))
+  }
+}

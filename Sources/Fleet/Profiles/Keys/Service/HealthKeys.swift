@@ -1,0 +1,102 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// `health`.
+extension ServiceSchema {
+  private static let probeCommon = [
+    Field("quorum", .scalar(Grammar.name), "Group whose majority it waits for.", example: "store")
+  ]
+
+  static let probes =
+    [
+      ObjectSchema(
+        "a TCP probe",
+        [Field("tcp", .scalar(Grammar.name), required: true, "Name of the port.", example: "api")]
+          + probeCommon)
+    ]
+    + ["http", "https"].map { scheme in
+      ObjectSchema(
+        "an HTTP probe",
+        [
+          Field(scheme, .scalar(Grammar.name), required: true, "Name of the port.", example: "api"),
+          Field("path", .value(Grammar.urlPath), "URL path.", default: .value("/"), example: "/health"),
+          Field(
+            "json", .map(key: Grammar.fileName, value: .value(Grammar.text)),
+            "Fields that the response must contain.", example: "{status: healthy}"),
+          Field("body", .value(Grammar.text), "Full response to expect.", example: "ok"),
+          Field(
+            "status", statuses, "Statuses that mean the service is healthy.", default: .value("[200]"),
+            example: "[200, 204]"),
+        ] + probeCommon)
+    } + [
+      ObjectSchema(
+        "a DNS probe",
+        [
+          Field("dns", .scalar(Grammar.name), required: true, "Name of the port.", example: "dns"),
+          Field(
+            "name", .value(Grammar.domain), required: true, "Name to query.", example: "health.my.example"),
+          Field("answer", .value(Grammar.address), "Address to expect.", example: "192.168.100.11"),
+        ] + probeCommon),
+      ObjectSchema(
+        "a command probe",
+        [
+          Field(
+            "command", .list(word, minimum: 1), required: true,
+            "Command that exits with 0 if the service is healthy.", example: "[/usr/bin/store, status]")
+        ]
+          + probeCommon),
+    ]
+}
+
+extension ServiceResolution {
+  mutating func health() -> Health {
+    var health = Health()
+    let node = template.tree["health"]
+    health.live = node?["live"].flatMap { probe($0) }
+    health.ready = node?["ready"].flatMap { probe($0) }
+    return health
+  }
+
+  private mutating func probe(_ node: YAMLNode) -> Health.Probe? {
+    let quorum = node.sourced("quorum", Name.init)
+    if let quorum, evaluation.context.fleet.groups[quorum.value] == nil {
+      withEvaluation { $0.unknownGroup(quorum.value.description, at: quorum.span) }
+    }
+    let kind: Health.Probe.Kind? =
+      if let port = port(node, "tcp") {
+        .tcp(port)
+      } else if let port = port(node, "https") ?? port(node, "http") {
+        http(node, port: port, isSecure: node["https"] != nil)
+      } else if let port = port(node, "dns") {
+        .dns(
+          port: port, name: value("name", of: node, as: Grammar.domain)?.value ?? "",
+          answer: value("answer", of: node, as: Grammar.address).flatMap { IPAddress($0.value) })
+      } else if let command = node["command"] {
+        .command(command.elements.compactMap { textOutsideUnit($0) })
+      } else {
+        nil
+      }
+    guard let kind else { return nil }
+    var probe = Health.Probe(kind: kind, origin: node.origin, quorum: quorum?.value)
+    // 200 alone is what holds without the key.
+    let statuses = node.list("status", Grammar.decimal)
+    if statuses.map(\.value) != [200] { probe.statuses = statuses }
+    probe.address = address(ofPort: (node.text("tcp") ?? node.text("dns"))?.value)
+    return probe
+  }
+
+  private mutating func http(_ node: YAMLNode, port: Sourced<PortNumber>, isSecure: Bool) -> Health.Probe.Kind
+  {
+    let host = ownHost(forPort: node.text(isSecure ? "https" : "http")?.value)
+    let path = value("path", of: node, as: Grammar.urlPath)?.value ?? "/"
+    let url = "\(isSecure ? "https" : "http")://\(host):\(port.value)\(path)"
+    var fields: [(key: String, value: String)] = []
+    for entry in node["json"]?.entries ?? [] {
+      fields.append((entry.key, withEvaluation { $0.text(entry.value) }?.value ?? ""))
+    }
+    return .http(
+      url: Sourced(url, node.origin), secure: isSecure, fields: fields,
+      body: value("body", of: node, as: Grammar.text)?.value)
+  }
+}

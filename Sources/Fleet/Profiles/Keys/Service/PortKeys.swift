@@ -1,0 +1,58 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// `ports`.
+extension ServiceSchema {
+  static let ports = Port.TransportProtocol.allCases.map { transport in
+    ObjectSchema(
+      "a \(transport.rawValue.uppercased()) port",
+      [
+        Field(transport.rawValue, .value(Grammar.port), required: true, "Port number.", example: "2379"),
+        Field(
+          "network", .scalar(Grammar.name), "Network to bind to.", default: .described("all"), example: "lan"),
+        Field(
+          "from", .list(.scalar(Grammar.choice(Port.Scope.self)), minimum: 1),
+          "Who may connect. With `[local]`, the service only listens on the loopback interface.",
+          default: .described("the node alone, although the service listens on all interfaces"),
+          example: "[peers, clients]"),
+      ])
+  }
+}
+
+extension ServiceResolution {
+  /// The ports, which later references name.
+  mutating func ports() -> [Port] {
+    let ports = template.tree.named("ports").compactMap { name, node -> Port? in
+      for transport in Port.TransportProtocol.allCases {
+        guard let numberNode = node[transport.rawValue], let text = evaluation.text(numberNode) else {
+          continue
+        }
+        guard let number = Grammar.decimal(text.value).flatMap(PortNumber.init) else {
+          if numberNode.scalarText == nil {
+            evaluation.add(
+              Diagnostic(
+                ProfileRules.invalidValue, "\"\(text.value)\" is not a port", at: numberNode.span,
+                related: text.span.map { [Label("the value comes from here", at: $0)] } ?? [],
+                help: "use a number from 1 to 65535"))
+          }
+          return nil
+        }
+        let network = node.sourced("network", Name.init)
+        if let network, evaluation.context.fleet.networks[network.value] == nil {
+          evaluation.add(
+            Diagnostic(
+              MeaningRules.unknownNetwork, "no network named \(network.value)", at: network.span,
+              help: "declare it under networks in fleet.yaml"))
+        }
+        let scopes = node.list("from", Port.Scope.init(rawValue:))
+        return Port(
+          name: name, transport: transport, number: Sourced(number, text.origin), network: network,
+          scopes: scopes.isEmpty ? [Sourced(.local, .standard("port.from"))] : scopes)
+      }
+      return nil
+    }
+    evaluation.service.ports = ports
+    return ports
+  }
+}

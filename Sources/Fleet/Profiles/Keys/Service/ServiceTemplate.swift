@@ -1,0 +1,85 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// A service as declared: what is the same on every node is decoded, what refers to the node is kept
+/// as a tree. Made once for all nodes that override nothing.
+struct ServiceTemplate: Sendable {
+  /// Everything that is the same on every node.
+  var fixed: Service
+  /// The whole document, for what is evaluated per node.
+  let tree: YAMLNode
+  /// Declared parameters.
+  let parameters: [Name: Parameter]
+  /// Certificates and secrets, by name, in order.
+  let credentials: [(name: Sourced<Name>, node: YAMLNode)]
+  /// The folder payloads are relative to.
+  let folder: ProfileFolder
+
+  /// Whether its health is asked for by https on a port for the node alone: then its certificate has to say `localhost`.
+  var isSecureOnLoopback: Bool {
+    (tree["health"]?.entries ?? []).contains { probe in
+      guard let port = probe.value["https"]?.scalarText, let from = tree["ports"]?[port]?["from"]?.elements
+      else { return false }
+      return !from.isEmpty && from.allSatisfy { $0.scalarText == "local" }
+    }
+  }
+
+  /// A declared parameter.
+  struct Parameter: Sendable {
+    let name: Sourced<Name>
+    let type: ParameterType
+    let standard: Sourced<String>?
+  }
+}
+
+/// Decodes what a service is on every node.
+struct ServiceDecoder {
+  let tree: YAMLNode
+  let folder: ProfileFolder
+  var report = Report()
+
+  init(_ tree: YAMLNode, folder: ProfileFolder) {
+    self.tree = tree
+    self.folder = folder
+  }
+
+  mutating func decode() -> ServiceTemplate? {
+    guard let name = tree.sourced("service", Name.init) else { return nil }
+    let text = name.value.description
+    var service = Service(
+      name: name, unitName: tree.text("unit-name") ?? Sourced(text, name.origin),
+      description: tree.text("description") ?? Sourced(text, .standard("service.description")),
+      start: start(),
+      identity: tree.sourced("user", AccountName.init).map(Identity.account)
+        ?? .dynamic(.standard("service.user")),
+      sandbox: sandbox())
+    service.documentation = tree.list("documentation") { $0 }
+    service.programs = programs(of: name.value)
+    service.runtimeDirectory = tree.text("runtime-directory")
+    service.workingDirectory = tree.sourced("working-directory", TargetPath.init)
+    service.writablePaths = tree.list("writes", TargetPath.init)
+    service.limits = (tree["limits"]?.entries ?? []).compactMap { entry in
+      entry.value.sourced { $0 }.map { (entry.key, $0) }
+    }.sorted { $0.name < $1.name }
+    service.state = state(of: text)
+    service.dependencies = dependencies()
+    service.rawDirectives = rawDirectives()
+    service.instances = tree.list("instances") { $0 }
+    report.merge(ServiceCheck.report(on: tree))
+    return ServiceTemplate(
+      fixed: service, tree: tree, parameters: parameters(), credentials: tree.named("credentials"),
+      folder: folder)
+  }
+
+  private func dependencies() -> [Dependency] {
+    Dependency.Strength.allCases.flatMap { strength in
+      tree.list(strength.rawValue, DependencyName.init).map { word in
+        Dependency(
+          strength: strength, service: Sourced(word.value.service, word.origin),
+          point: word.value.point ?? .started,
+          unit: "")
+      }
+    }
+  }
+}

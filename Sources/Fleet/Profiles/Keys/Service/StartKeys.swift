@@ -1,0 +1,46 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// `start`.
+extension ServiceSchema {
+  static let start = ObjectSchema(
+    "the start settings",
+    [
+      Field(
+        "type", .scalar(Grammar.choice(StartPolicy.Kind.self)), "Type=.", default: .value("exec"),
+        example: "notify"),
+      Field(
+        "notifies", .scalar(Grammar.choice(StartPolicy.Notification.self)),
+        "With type notify: whether the notification means live or ready.", default: .described("`live`"),
+        example: "ready"),
+      Field(
+        "estimate", .scalar(Grammar.duration), "Estimated start time.", default: .value("1s"), example: "15s"),
+      Field("timeout", .scalar(Grammar.limit), "TimeoutStartSec=.", default: .value("90s"), example: "5min"),
+      Field(
+        "stop-timeout", .scalar(Grammar.limit), "TimeoutStopSec=.", default: .value("90s"), example: "2min"),
+      Field(
+        "restart", .scalar(Grammar.choice(StartPolicy.Restart.self)), "Restart=.", default: .value("always"),
+        example: "on-failure"),
+      Field("restart-delay", .scalar(Grammar.limit), "RestartSec=.", default: .value("5s"), example: "10s"),
+      Field(
+        "pid-file", .scalar(Grammar.path), "PIDFile=, for type forking.", example: "/run/store/store.pid"),
+    ])
+}
+
+extension ServiceDecoder {
+  func start() -> StartPolicy {
+    let start = tree["start"] ?? YAMLNode(content: .mapping([]), span: tree.span)
+    let time = { (key: String, seconds: Int) in
+      start.sourced(key, TimeSpan.init, default: .seconds(seconds), named: "start.\(key)")
+    }
+    var policy = StartPolicy(
+      kind: start.sourced("type", StartPolicy.Kind.init(rawValue:), default: .exec, named: "start.type"),
+      estimate: time("estimate", 1), timeout: time("timeout", 90), stopTimeout: time("stop-timeout", 90),
+      restart: start.sourced(
+        "restart", StartPolicy.Restart.init(rawValue:), default: .always, named: "start.restart"),
+      restartDelay: time("restart-delay", 5), pidFile: start.sourced("pid-file", TargetPath.init))
+    policy.notifies = start.sourced("notifies", StartPolicy.Notification.init(rawValue:))
+    return policy
+  }
+}

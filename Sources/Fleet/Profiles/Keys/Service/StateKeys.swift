@@ -1,0 +1,28 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// `state`.
+extension ServiceSchema {
+  static let state = ObjectSchema(
+    "a state directory",
+    [
+      Field(
+        "path", .scalar(Grammar.relativePath), "Path inside /var/lib.",
+        default: .described("the service name"), example: "store/data"),
+      Field("size", .scalar(Grammar.size), "Expected size.", example: "10GiB"),
+    ])
+}
+
+extension ServiceDecoder {
+  func state(of service: String) -> [StateDirectory] {
+    tree.named("state").compactMap { name, node in
+      if let size = node.sourced(ByteCount.init) {
+        return StateDirectory(name: name, path: Sourced(service, .standard("state.path")), size: size)
+      }
+      return StateDirectory(
+        name: name, path: node.text("path") ?? Sourced(service, .standard("state.path")),
+        size: node.sourced("size", ByteCount.init))
+    }
+  }
+}

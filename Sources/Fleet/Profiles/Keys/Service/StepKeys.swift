@@ -1,0 +1,203 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// `join` and `setup`.
+extension ServiceSchema {
+  static let retry = ObjectSchema(
+    "a retry policy",
+    [
+      Field(
+        "attempts", .scalar(Grammar.integer(1...100, "a number from 1 to 100")), "Number of attempts.",
+        default: .value("5"), example: "10"),
+      Field(
+        "backoff", .list(.scalar(Grammar.limit), minimum: 2, maximum: 2),
+        "First and maximum pause. The pause doubles after each attempt.", default: .value("[1s, 16s]"),
+        example: "[2s, 30s]"),
+    ])
+
+  /// How a request differs from a plain POST of JSON.
+  private static let form = [
+    Field(
+      "method", .scalar(Grammar.choice(RequestForm.Method.self)), "Method of the request.",
+      default: .value("POST"),
+      example: "PUT"),
+    Field(
+      "headers", .map(key: Grammar.headerName, value: .scalar(Grammar.text)),
+      "Headers of the request. They are readable on the node, so they must not contain secrets.",
+      example: "{X-Cluster: store}"),
+  ]
+
+  /// How long a step of the first boot goes on trying.
+  private static let patience = [
+    Field(
+      "retry", .object(retry), "Number of attempts and the pauses between them.",
+      example: "{attempts: 10, backoff: [2s, 30s]}"),
+    Field(
+      "health-timeout", .scalar(Grammar.limit), "How long to wait until the service is healthy.",
+      default: .value("2min"), example: "10min"),
+  ]
+
+  static let join = ObjectSchema(
+    "a join step",
+    [
+      Field(
+        "when", .scalar(Grammar.choice(JoinStep.Moment.self)),
+        "When to join: before the service starts, once it is live, or once it is ready.",
+        default: .value("after-live"), example: "after-ready"),
+      Field(
+        "post", .value(Grammar.urlPath), required: true, "URL path for the request.", example: "/members"),
+      Field(
+        "to", .scalar(Grammar.dependencyPort), "Leader and port to ask, such as leader.api.",
+        default: .value("leader.api"), example: "leader.admin"),
+      Field(
+        "leader-srv", .scalar(Grammar.serviceRecords),
+        "DNS SRV records that name the leader. Without any, the node asks the group's leader.",
+        example: "_store._tcp.my.example"),
+      Field(
+        "json", .content, required: true, "JSON body of the request.",
+        example: "{name: {node: name}, address: {address: raft}}"),
+      Field(
+        "address", .scalar(Grammar.name), "Port that peers use to reach this node.", default: .value("raft"),
+        example: "peers"),
+      Field("ok", statuses, "Statuses that mean success.", default: .value("[200, 201]"), example: "[204]"),
+      Field(
+        "member", statuses, "Statuses that mean the node is already a member.", default: .value("[409]"),
+        example: "[409, 422]"),
+    ] + form + patience)
+
+  static let setup = ObjectSchema(
+    "a setup step",
+    [
+      Field(
+        "post", .value(Grammar.urlPath), required: true, "URL path for the request.", example: "/setup"),
+      Field(
+        "port", .scalar(Grammar.name), "Name of the port to ask.", default: .value("api"), example: "admin"),
+      Field(
+        "json", .content, required: true, "JSON body of the request.", example: "{cluster: {node: fleet}}"),
+      Field("ok", statuses, "Statuses that mean success.", default: .value("[200, 201]"), example: "[204]"),
+      Field(
+        "done", statuses, "Statuses that mean the setup was already done.", default: .value("[409]"),
+        example: "[409, 422]"),
+    ] + form + patience)
+}
+
+extension ServiceResolution {
+  mutating func join() -> JoinStep? {
+    guard let node = template.tree["join"] else { return nil }
+    let service = evaluation.service.name.value
+    guard let group = evaluation.context.group(of: service) else {
+      withEvaluation {
+        $0.add(
+          Diagnostic(
+            MeaningRules.noGroup, "\(service) joins a cluster, but no group is declared for it",
+            at: node.span,
+            help: "add one under groups in fleet.yaml"))
+      }
+      return nil
+    }
+    let leaderPort = node.sourced("to") { Name(String($0.dropFirst(7))) }?.value.description ?? "api"
+    let addressPort = node["address"]?.scalarText ?? "raft"
+    guard let path = value("post", of: node, as: Grammar.urlPath), let bodyNode = node["json"],
+      let api = namedPort(leaderPort, at: node["to"] ?? node),
+      let raft = namedPort(addressPort, at: node["address"] ?? node)
+    else { return nil }
+    checkLeader(of: group, by: api, at: node["to"] ?? node)
+    let body = withEvaluation { $0.content(bodyNode) } ?? .table([], bodyNode.origin)
+    let address = evaluation.entry.addresses.first {
+      raft.network == nil || $0.network == raft.network?.value
+    }
+    if address == nil {
+      let place = (node["address"] ?? node).span
+      withEvaluation {
+        _ = $0.unreachable("\($0.lack(of: $0.entry)) for port \(addressPort)", at: place)
+      }
+    }
+    var step = JoinStep(
+      moment: node.sourced("when", JoinStep.Moment.init(rawValue:), default: .afterLive, named: "join.when"),
+      path: path,
+      leaderPort: api.number, leaderURL: leaderURL(of: group, port: api),
+      raftAddress: Sourced(
+        "\(address?.address.value.bracketed ?? "0.0.0.0"):\(raft.number.value)", raft.number.origin),
+      body: body, accepted: statuses(node, "ok", [200, 201]), alreadyMember: statuses(node, "member", [409]),
+      retry: retry(node["retry"]), healthTimeout: healthTimeout(node), group: group.name.value)
+    step.leaderRecords = node.text("leader-srv")
+    step.form = form(node)
+    return step
+  }
+
+  mutating func setup() -> SetupStep? {
+    guard let node = template.tree["setup"] else { return nil }
+    guard let path = value("post", of: node, as: Grammar.urlPath), let bodyNode = node["json"],
+      let port = port(node, "port", default: "api")
+    else {
+      return nil
+    }
+    let body = withEvaluation { $0.content(bodyNode) } ?? .table([], bodyNode.origin)
+    let name = node["port"]?.scalarText ?? "api"
+    var step = SetupStep(
+      port: port, path: path, body: body, accepted: statuses(node, "ok", [200, 201]),
+      alreadyDone: statuses(node, "done", [409]), retry: retry(node["retry"]),
+      healthTimeout: healthTimeout(node))
+    step.server = "\(scheme(ofPort: name))://\(ownHost(forPort: name)):\(port.value)"
+    step.form = form(node)
+    return step
+  }
+
+  private func form(_ node: YAMLNode) -> RequestForm {
+    RequestForm(
+      method: node.sourced("method", RequestForm.Method.init(rawValue:)).flatMap {
+        $0.value == .post ? nil : $0
+      },
+      headers: (node["headers"]?.entries ?? []).compactMap { entry in
+        entry.value.scalarText.map { (name: entry.key, value: Sourced($0, entry.value.origin)) }
+      }.sorted { $0.name < $1.name })
+  }
+
+  private mutating func namedPort(_ name: String, at node: YAMLNode) -> Port? {
+    if let port = evaluation.service.ports.first(where: { $0.name.value.description == name }) { return port }
+    withEvaluation { evaluation in
+      evaluation.add(
+        Diagnostic(
+          ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(name)",
+          at: node.span,
+          help: Evaluation.suggestion(
+            for: name, among: evaluation.service.ports.map(\.name.value.description))))
+    }
+    return nil
+  }
+
+  /// A node that joins has to reach the leader: by a network they share.
+  private mutating func checkLeader(of group: QuorumGroup, by port: Port, at node: YAMLNode) {
+    let context = evaluation.context
+    guard let leader = context.entry(group.leader.value), leader.name.value != evaluation.entry.name.value,
+      !context.incomplete.contains(leader.name.value)
+    else { return }
+    guard evaluation.commonNetwork(with: leader, wanted: port.network?.value) == nil else {
+      let service = group.service.value
+      withEvaluation { _ = $0.isOpen(port, of: service, to: leader, at: node) }
+      return
+    }
+    let network = port.network.map { "are not both in network \($0.value)" } ?? "have no common network"
+    withEvaluation { evaluation in
+      _ = evaluation.unreachable(
+        "\(evaluation.entry.name.value) and its leader \(leader.name.value) \(network)",
+        at: node.span)
+    }
+  }
+
+  private func healthTimeout(_ node: YAMLNode) -> Sourced<TimeSpan> {
+    node.sourced("health-timeout", TimeSpan.init, default: .seconds(120), named: "step.health-timeout")
+  }
+
+  private func retry(_ node: YAMLNode?) -> RetryPolicy {
+    let pauses = node?.list("backoff", TimeSpan.init) ?? []
+    let pause = { (index: Int, seconds: Int) in
+      pauses.indices.contains(index)
+        ? pauses[index] : Sourced(TimeSpan.seconds(seconds), .standard("retry.backoff"))
+    }
+    return RetryPolicy(
+      attempts: node?.integer("attempts") ?? Sourced(5, .standard("retry.attempts")), firstDelay: pause(0, 1),
+      longestDelay: pause(1, 16))
+  }
+}

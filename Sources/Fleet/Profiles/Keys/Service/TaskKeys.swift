@@ -1,0 +1,54 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// `tasks`.
+extension ServiceSchema {
+  static let task = ObjectSchema(
+    "a task",
+    [
+      Field(
+        "script", .scalar(Grammar.lines), required: true,
+        """
+        Shell script, run with `sh -eu` in the service's working directory and with its variables: as the service's \
+        static user, or else as root.
+        """, example: "'store backup \"$@\"'"),
+      Field(
+        "when", .scalar(Grammar.choice(ServiceTask.Trigger.self)),
+        """
+        When `imagegen deploy` runs it: on each node before its update, on one node after a rollout, or on another \
+        voter to remove the node $MEMBER. The runbook's chaos drill uses a drill task to write and read.
+        """, default: .value("manual"), example: "before-update"),
+      Field("description", .scalar(Grammar.text), "One-line description.", example: "Write a backup"),
+      Field(
+        "environment", .map(key: Grammar.variable, value: word), "More variables for the script.",
+        example: "{NODE: {node: name}}"),
+      Field(
+        "example", .list(.scalar(Grammar.text), minimum: 0), "Arguments that the runbook shows.",
+        example: "[--full]"),
+      Field(
+        "timeout", .scalar(Grammar.limit), "Time after which the script is killed.", default: .value("5min"),
+        example: "30min"),
+    ])
+}
+
+extension ServiceResolution {
+  /// The service's tasks, in the order written.
+  mutating func tasks() -> [ServiceTask] {
+    template.tree.named("tasks").compactMap { name, node in
+      guard let script = node.text("script") else { return nil }
+      var task = ServiceTask(name: name.value, script: script.value)
+      if let trigger = node.sourced("when", ServiceTask.Trigger.init(rawValue:)) {
+        task.trigger = trigger.value
+      }
+      if let timeout = node.sourced("timeout", TimeSpan.init) { task.timeout = timeout.value }
+      task.description = node.text("description")?.value
+      task.example = node.list("example") { $0 }.map(\.value)
+      task.environment = (node["environment"]?.entries ?? []).compactMap { entry in
+        guard let name = VariableName(entry.key), let value = textOutsideUnit(entry.value) else { return nil }
+        return EnvironmentEntry(name: Sourced(name, entry.origin), value: value)
+      }
+      return task
+    }
+  }
+}

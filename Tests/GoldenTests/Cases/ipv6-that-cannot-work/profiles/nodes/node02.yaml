@@ -1,0 +1,12 @@
+node: node02
+roles: [server]
+links:
+  port: {mac: "52:54:00:00:00:02", mtu: 1000}
+  tagged: {vlan: 2, on: port, addresses: {lan: 10.1.0.12, six: slaac}}
+kernel: {arguments: [ipv6.disable=1]}
+disk:
+  layout: lvm
+  device: /dev/disk/by-id/virtio-lab-node02
+  serial: lab-node02
+  size: 40GiB
+  volumes: {root: 20GiB, data: rest}

@@ -1,0 +1,1 @@
+{ imports = [ /etc/nixos/hardware-configuration.nix ]; }
