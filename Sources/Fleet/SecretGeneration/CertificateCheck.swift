@@ -4,9 +4,11 @@ internal import FleetModel
 /// Something a certificate or key is wrong in.
 struct CertificateFinding {
   /// What mends it.
-  enum Remedy {
+  enum Remedy: Equatable {
     /// The certificate is minted anew, its key may stay.
     case renewCertificate
+    /// The same, and without being asked: names that lead to no other machine give the key no new power.
+    case addLoopback
     /// Neither half is of use.
     case renewBoth
     /// Nothing a run of the tool could do.
@@ -17,6 +19,8 @@ struct CertificateFinding {
   /// What follows the file's name: "has no name node01".
   var message: String
   var remedy: Remedy
+
+  var isExpiry: Bool { rule == CertificateRules.expired || rule == CertificateRules.expiresSoon }
 }
 
 /// Holds what is in the store against what is asked for. Pure: bytes, a request and a time.
@@ -215,7 +219,7 @@ enum CertificateCheck {
       findings.append(
         CertificateFinding(
           rule: CertificateRules.missingNames, message: "does not cover \(missing.joined(separator: ", "))",
-          remedy: .renewCertificate))
+          remedy: missing.allSatisfy(["localhost", "127.0.0.1"].contains) ? .addLoopback : .renewCertificate))
     }
     if !surplus.isEmpty {
       findings.append(

@@ -28,6 +28,13 @@ public struct CertificateFacts: Hashable, Sendable {
   /// Identifies the key that signed it (RFC 5280 4.2.1.1).
   public let issuerKeyIdentifier: [UInt8]?
 
+  /// All certificates of a PEM text that can be read, in its order.
+  public static func all(in pem: [UInt8]) -> [CertificateFacts] {
+    pem.ranges(of: Array("-----BEGIN CERTIFICATE-----".utf8)).compactMap {
+      try? CertificateFacts(pem: Array(pem[$0.lowerBound...]))
+    }
+  }
+
   /// Reads the first certificate of a PEM text.
   public init(pem: [UInt8]) throws(CertificateError) {
     do throws(OpenSSLError) {

@@ -65,7 +65,8 @@ extension CertificateRules {
     example: "-----BEGIN ENCRYPTED PRIVATE KEY----- in node01.key, which the node could not open",
     instead: "-----BEGIN PRIVATE KEY----- in node01.key")
 
-  static let missingMaterial = Rule(
+  /// What `imagegen secrets` would create.
+  public static let missingMaterial = Rule(
     "CE012", "missing-material", .warning,
     finds: "Secrets that the fleet needs but that do not exist yet.",
     why: "The build continues, but no node can be deployed until you create them with `imagegen secrets`.",

@@ -44,7 +44,7 @@ extension CertificateRules {
     finds: "An expired certificate.",
     why: "Every peer rejects it.",
     example: "notAfter=Jan  1 00:00:00 2025 GMT",
-    instead: "delete the certificate, keep its key, and run `imagegen secrets`")
+    instead: "imagegen secrets FLEET   # renews certificates of nodes and clients; --rotate replaces a CA")
 
   static let expiresSoon = Rule(
     "CE035", "certificate-expires-soon", .warning,
@@ -54,7 +54,7 @@ extension CertificateRules {
       """,
     why: "When it expires, all of the node's TLS connections fail.",
     example: "12 days left of 365",
-    instead: "delete the certificate, keep its key, and run `imagegen secrets`",
+    instead: "imagegen secrets FLEET   # renews certificates of nodes and clients; --rotate replaces a CA",
     ignoreWhen: "You shut the node down before then.")
 
   static let notYetValid = Rule(

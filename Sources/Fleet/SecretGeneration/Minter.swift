@@ -54,7 +54,10 @@ struct Minter {
     if own.isMintable {
       let (maker, count) = (maker, made.count)
       try attempt(own) { () throws(MintingFailure) in
-        try maker.makeAuthority(authority, fleet: fleet)
+        let name = authority.name.value
+        try maker.makeAuthority(
+          authority, fleet: fleet, named: name.description,
+          as: (.authorityKey(name), .authorityCertificate(name)))
         return true
       }
       if made.count == count { return }
@@ -92,7 +95,7 @@ struct Minter {
       do throws(MintingFailure) {
         try maker.makeCertificate(
           request, of: node, kind: kind, validity: validity, root: root, rootKey: key,
-          rootIsStrict: isStrict)
+          rootIsStrict: isStrict, renews: item.state == .due)
         failure = nil
       } catch {
         failure = error
@@ -145,16 +148,7 @@ struct Minter {
 
   /// Notes what became of a piece. A failure of the host ends the run, any other is a finding.
   private mutating func record(_ item: MintingPlan.Item, _ failure: MintingFailure?) throws(HostError) {
-    let reason: String
-    switch failure {
-    case nil:
-      made.append(item)
-      return
-    case .host(let error): throw error
-    case .store(let error): reason = error.message
-    case .openSSL(let error): reason = error.message
-    case .selfCheck(let text): reason = text
-    }
+    guard let reason = try failure?.reason() else { return made.append(item) }
     let names = item.files.map(\.path).joined(separator: " and ")
     report.add(
       Diagnostic(

@@ -23,6 +23,8 @@ public struct MintingPlan: Sendable {
       case missing
       /// Its private half is there, the other can be made from it: an earlier run was interrupted.
       case incomplete
+      /// A certificate that is issued again, for the same key.
+      case due
       /// It is there and cannot be used; the report says why.
       case unusable
       /// It is there, in order, and not what the profile asks for; the report says why.
@@ -39,7 +41,15 @@ public struct MintingPlan: Sendable {
     public let span: Span?
 
     /// Whether minting it makes it right.
-    public var isMintable: Bool { state == .missing || state == .incomplete }
+    public var isMintable: Bool { state == .missing || state == .incomplete || state == .due }
+
+    /// Whether it is valid from the moment it is made, so that the clock matters.
+    public var isDated: Bool {
+      switch subject {
+      case .authority, .certificate: true
+      case .hostKey, .secret, .releaseKey: false
+      }
+    }
 
     /// The node it belongs to; `nil` for the fleet's.
     public var node: Name? {

@@ -59,6 +59,20 @@ public struct MintingRequest: Sendable {
   public var hasReleaseKey: Bool
   /// A further key to sign bundles with: `keys/release-NAME.key`.
   public var furtherReleaseKey: Name?
+  /// Certificates of people and applications, besides those that exist.
+  public var clients: [ClientCertificate] = []
+  /// Which existing certificates are issued again.
+  public var renewal = Renewal.none
+
+  /// Which existing certificates are issued again. They keep their keys.
+  public enum Renewal: Sendable {
+    /// None: what is wrong with them is reported.
+    case none
+    /// Those that expire soon, and those of the other CA in a rotation.
+    case due
+    /// All of them, with the names and usages that the profiles have now.
+    case all
+  }
 
   /// Lists what a fleet needs.
   public init(

@@ -8,7 +8,7 @@ struct Planner {
   private typealias Subject = StoreInspection.Subject
 
   private let request: MintingRequest
-  private let nodes: [NodeSecrets]
+  private var nodes: [NodeSecrets]
   private let now: Int
   private let passphrases: Passphrases
   private var store: StoreInspection
@@ -28,6 +28,7 @@ struct Planner {
   }
 
   mutating func plan() throws(HostError) -> Checked<MintingPlan> {
+    if let clients = try ClientCertificate.all(request.clients, in: store.folder) { nodes.append(clients) }
     for authority in request.authorities { try lookAt(authority) }
     for node in nodes where node.hasHostKey { try lookAtHostKey(of: node) }
     for secret in request.secrets where secret.scope.value == .fleet {
@@ -214,11 +215,24 @@ struct Planner {
     }
     defer { wipe(&keyText) }
     let isStrict = !lenientAuthorities.contains(authority.name.value)
-    let now = now
-    return stateOfPair(keyFile, keyText, file, text, subject) { key, certificate throws(OpenSSLError) in
-      try CertificateCheck.findings(
+    let successor = SecretFile.authority(authority.name.value, generation: "new").certificate
+    let isRotated = try store.folder.state(of: successor) != .missing
+    var culprit = keyFile
+    do throws(OpenSSLError) {
+      let key = try PrivateKey(pem: keyText)
+      culprit = file
+      let certificate = try X509Certificate(pem: text)
+      let findings = try CertificateCheck.findings(
         certificate, key: key, request: request, root: root, authority: authority, rootIsStrict: isStrict,
         now: now)
+      if try self.request.renewal.includes(certificate, findings, root: root, isRotated: isRotated) {
+        return .due
+      }
+      store.add(findings, of: file, key: keyFile, subject)
+      return findings.contains { $0.rule.severity == .error } ? .mismatched : .present
+    } catch {
+      store.addUnreadable(culprit, error.message, subject)
+      return .unusable
     }
   }
 
@@ -244,24 +258,6 @@ struct Planner {
     key: SecretFile, certificate: SecretFile
   ) {
     (.certificateKey(request, of: node), .certificate(request, of: node))
-  }
-
-  /// Parses a pair and lets `check` say what is wrong with it.
-  private mutating func stateOfPair(
-    _ keyFile: SecretFile, _ keyText: [UInt8], _ file: SecretFile, _ text: [UInt8], _ subject: Subject,
-    check: (borrowing PrivateKey, borrowing X509Certificate) throws(OpenSSLError) -> [CertificateFinding]
-  ) -> MintingPlan.Item.State {
-    var culprit = keyFile
-    do throws(OpenSSLError) {
-      let key = try PrivateKey(pem: keyText)
-      culprit = file
-      let findings = try check(key, X509Certificate(pem: text))
-      store.add(findings, of: file, key: keyFile, subject)
-      return findings.contains { $0.rule.severity == .error } ? .mismatched : .present
-    } catch {
-      store.addUnreadable(culprit, error.message, subject)
-      return .unusable
-    }
   }
 
   /// A key without its certificate: an interrupted run's, which the next one goes on with.

@@ -10,6 +10,16 @@ enum MintingFailure: Error {
   /// The new certificate did not pass its own check.
   case selfCheck(String)
 
+  /// The reason for a finding. A failure of the host is thrown: it ends the run.
+  func reason() throws(HostError) -> String {
+    switch self {
+    case .host(let error): throw error
+    case .store(let error): error.message
+    case .openSSL(let error): error.message
+    case .selfCheck(let text): text
+    }
+  }
+
   /// Runs something of libcrypto's.
   static func openSSL<Value: ~Copyable>(
     _ body: () throws(OpenSSLError) -> Value
@@ -62,11 +72,12 @@ struct SecretMaker {
   }
 
   /// Makes an authority's certificate, and its key unless an earlier run did.
-  func makeAuthority(_ authority: Authority, fleet: Name) throws(MintingFailure) {
-    let name = authority.name.value
-    let key = try takeOrMakeKey(.authorityKey(name), authority.key.value)
+  func makeAuthority(_ authority: Authority, fleet: Name, named name: String, as files: SecretFile.Pair)
+    throws(MintingFailure)
+  {
+    let key = try takeOrMakeKey(files.key, authority.key.value)
     let contents = X509Certificate.Contents(
-      organization: fleet.description, commonName: name.description, isAuthority: true, usages: [],
+      organization: fleet.description, commonName: name, isAuthority: true, usages: [],
       names: [], addresses: [], validity: start...end(ofDays: authority.days.value), serial: try serial())
     let text = try MintingFailure.openSSL { () throws(OpenSSLError) in
       try X509Certificate.selfSigned(contents, key: key).pem()
@@ -76,14 +87,14 @@ struct SecretMaker {
       try CertificateCheck.rootFindings(X509Certificate(pem: text), key)
     }
     if let finding = findings.first { throw .selfCheck("the new certificate \(finding.message)") }
-    try add(text, .authorityCertificate(name))
+    try add(text, files.certificate)
   }
 
   /// Makes a node's certificate, and its key unless an earlier run did. An authority that was made
   /// elsewhere may be one that strict programs refuse: then the new certificate's check is lenient too.
   func makeCertificate(
     _ request: CertificateRequest, of node: Name, kind: Authority.Key, validity: ClosedRange<Int>,
-    root: borrowing X509Certificate, rootKey: borrowing PrivateKey, rootIsStrict: Bool
+    root: borrowing X509Certificate, rootKey: borrowing PrivateKey, rootIsStrict: Bool, renews: Bool
   ) throws(MintingFailure) {
     let key = try takeOrMakeKey(.certificateKey(request, of: node), kind)
     let contents = X509Certificate.Contents(
@@ -99,7 +110,9 @@ struct SecretMaker {
     {
       throw .selfCheck("the new certificate failed its check: \(reason)")
     }
-    try add(text, .certificate(request, of: node))
+    let file = SecretFile.certificate(request, of: node)
+    guard renews else { return try add(text, file) }
+    try MintingFailure.store { () throws(SecretError) in try folder.replace(file, with: text) }
   }
 
   /// Makes an ssh host key, or the public half of one that is there.

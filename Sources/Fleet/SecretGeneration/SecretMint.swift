@@ -19,8 +19,8 @@ public enum SecretMint {
 
   /// Mints what a plan lacks, and returns what was made with all that stands in the way of the rest.
   ///
-  /// The folder is locked and looked at again first, so a plan that is out of date does no harm. What
-  /// exists is never replaced. Of a pair the private half is written first: a run that is cut short
+  /// The folder is locked and looked at again first, so a plan that is out of date does no harm. Only
+  /// certificates that are due are replaced. Of a pair the private half is written first: a run that is cut short
   /// leaves a key that the next one goes on with.
   ///
   /// - Parameters:

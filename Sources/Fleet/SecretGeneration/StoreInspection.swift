@@ -33,6 +33,8 @@ struct StoreInspection {
     for finding in findings {
       let help =
         switch finding.remedy {
+        case .renewCertificate where finding.isExpiry && file.folder != SecretFile.authorities, .addLoopback:
+          "run `imagegen secrets` to renew it"
         case .renewCertificate: removal(of: [file])
         case .renewBoth: removal(of: [key, file])
         case .none(let help): help

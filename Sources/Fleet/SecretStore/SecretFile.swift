@@ -70,6 +70,17 @@ extension SecretFile {
     SecretFile(folder: authorities, name: "\(authority).crt")
   }
 
+  /// A private key and its certificate.
+  public typealias Pair = (key: SecretFile, certificate: SecretFile)
+
+  /// The files of one of the CAs of a rotation: `authorities/CA.old.key`.
+  public static func authority(_ authority: Name, generation: String) -> Pair {
+    (
+      SecretFile(folder: authorities, name: "\(authority).\(generation).key"),
+      SecretFile(folder: authorities, name: "\(authority).\(generation).crt")
+    )
+  }
+
   /// A node's certificate.
   public static func certificate(_ request: CertificateRequest, of node: Name) -> SecretFile {
     SecretFile(folder: node.description, name: "\(request.name).crt")

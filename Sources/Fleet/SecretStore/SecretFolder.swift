@@ -51,11 +51,14 @@ public struct SecretFolder: Hashable, Sendable {
   }
 
   /// The keys that sign bundles and the public halves of such keys, those of others too, in order of name.
-  public func releaseFiles() throws(HostError) -> [SecretFile] {
+  public func releaseFiles() throws(HostError) -> [SecretFile] { try sharedFiles().filter(\.isOfRelease) }
+
+  /// The files in `keys`, in order of name.
+  public func sharedFiles() throws(HostError) -> [SecretFile] {
     guard try HostFile.status(path + "/" + SecretFile.keys) != nil,
       let keys = try HostFolder(path).openIfThere(SecretFile.keys)
     else { return [] }
-    return try keys.list().compactMap { SecretFile(SecretFile.keys + "/" + $0.name) }.filter(\.isOfRelease)
+    return try keys.list().compactMap { SecretFile(SecretFile.keys + "/" + $0.name) }
   }
 
   /// The bytes of a file; a certificate as PEM, however it was saved. Its kind and mode are those of the file that is read, not of one that was
@@ -109,6 +112,24 @@ public struct SecretFolder: Hashable, Sendable {
     try writer.sync()
     try folder.renameNew(temporary, to: file.name)
     return true
+  }
+
+  /// Replaces a file in one step, and syncs it before the next file changes.
+  public func replace(_ file: SecretFile, with bytes: [UInt8]) throws(SecretError) {
+    do throws(HostError) {
+      let folder = try HostFolder(path).open(file.folder)
+      try folder.replace(file.name, with: bytes, mode: file.mode)
+      try folder.sync()
+    } catch {
+      throw .host(error)
+    }
+  }
+
+  /// Removes a file.
+  public func remove(_ file: SecretFile) throws(SecretError) {
+    do throws(HostError) { try HostFolder(path).open(file.folder).remove(file.name) } catch {
+      throw .host(error)
+    }
   }
 
   /// Keeps the folder out of a user's git repository.
