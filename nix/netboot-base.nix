@@ -27,6 +27,7 @@
     hostName = "installer";
     useDHCP = false;
     useNetworkd = true;
+    networkmanager.enable = lib.mkForce false;
     wireless.enable = lib.mkForce false;
   };
 

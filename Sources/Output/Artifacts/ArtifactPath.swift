@@ -6,10 +6,19 @@ public struct ArtifactPath: Hashable, Comparable, Sendable, CustomStringConverti
 
   /// Checks and takes a path; `nil` when it does not follow the grammar.
   public init?(_ text: String) {
-    let parts = text.split(separator: "/", omittingEmptySubsequences: false)
-    guard text.utf8.count <= 1024, text.utf8.allSatisfy({ (33...126).contains($0) }),
-      parts.allSatisfy({ !$0.isEmpty && $0 != "." && $0 != ".." })
-    else { return nil }
+    var (length, dots) = (0, 0)
+    var isName: Bool { length > 2 || length > dots }
+    for byte in text.utf8 {
+      guard (33...126).contains(byte) else { return nil }
+      if byte == UInt8(ascii: "/") {
+        guard isName else { return nil }
+        (length, dots) = (0, 0)
+      } else {
+        length += 1
+        if byte == UInt8(ascii: ".") { dots += 1 }
+      }
+    }
+    guard isName, text.utf8.count <= 1024 else { return nil }
     description = text
   }
 

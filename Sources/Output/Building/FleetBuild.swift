@@ -9,6 +9,7 @@ public import Pipeline
 internal import Profiles
 internal import Publishing
 internal import SecretGeneration
+internal import Synchronization
 
 /// Builds nodes of one fleet: side by side into a stage, which then takes the place of the previous results.
 public struct FleetBuild {
@@ -72,7 +73,7 @@ public struct FleetBuild {
     try sources.frames.check()
     if outcome.report.hasErrors { return outcome }
     outcome.report.merge(job.dates.report(on: part.context.fleet))
-    outcome.report.merge(try keepOthers(in: stage, &gathering, &shared))
+    outcome.report.merge(try keepOthers(in: stage, job.services, &gathering, &shared))
     outcome.report.merge(try writeFleet(gathering, job, &shared))
     if outcome.report.hasErrors { return outcome }
     try stage.writeSums(of: shared.written, kept: shared.kept)
@@ -132,7 +133,8 @@ public struct FleetBuild {
 
   /// Takes over the results of nodes that are not built now.
   private func keepOthers(
-    in stage: borrowing FleetStage, _ gathering: inout FleetGathering, _ shared: inout SharedFiles
+    in stage: borrowing FleetStage, _ services: StagedPaths, _ gathering: inout FleetGathering,
+    _ shared: inout SharedFiles
   ) throws(PublishingError) -> Report {
     guard !part.isWhole else { return Report() }
     var report = Report()
@@ -147,6 +149,9 @@ public struct FleetBuild {
         if let path = ArtifactPath("flake/nodes/\(name)"), try stage.keep(path) {
           hasFlakeFolder = true
           shared.kept.append(path)
+          for module in SharedServices.imports(of: try stage.former("\(path)/services.nix") ?? []) {
+            if services.claim(module), try stage.keep(module) { shared.kept.append(module) }
+          }
         }
       }
       guard gathering.needs(name, hasFlakeFolder: hasFlakeFolder) else { continue }
@@ -196,11 +201,18 @@ public struct FleetBuild {
 /// Files that belong to the fleet and not to a node's directory.
 private struct SharedFiles {
   var written: [StagedFile] = []
-  /// Directories of the previous results that stay as they are.
+  /// Files and directories of the previous results that stay as they are.
   var kept: [ArtifactPath] = []
 }
 
-/// What every node's task needs; none of it changes.
+/// Files that several nodes have: the first to ask puts one into the stage.
+private final class StagedPaths: Sendable {
+  private let paths = Mutex<Set<ArtifactPath>>([])
+
+  func claim(_ path: ArtifactPath) -> Bool { paths.withLock { $0.insert(path).inserted } }
+}
+
+/// What every node's task needs.
 private struct NodeJob: Sendable {
   struct Outcome: Sendable {
     let report: Report
@@ -218,6 +230,7 @@ private struct NodeJob: Sendable {
   let writer: StageWriter
   let origins: OriginTexts
   let dates: CertificateDates
+  let services = StagedPaths()
 
   func run(_ name: Name) -> Result<Outcome, PublishingError> {
     let built = NodeBuilding.build(name, in: context, inputs: inputs, environment: environment)
@@ -229,7 +242,8 @@ private struct NodeJob: Sendable {
       let staged = try writer.write(
         products.tree, node: name.description, header: header(of: products), origin: texts.text)
       var collisions: [ArtifactPath] = []
-      let flake = try writer.write(ArtifactTree(products.flake, collisions: &collisions))
+      let new = products.flake.filter { !SharedServices.contains($0) || services.claim($0.path) }
+      let flake = try writer.write(ArtifactTree(new, collisions: &collisions))
       var report = built.report
       report.merge(dates.report(on: products.node))
       var outcome = Outcome(

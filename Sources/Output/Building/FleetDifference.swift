@@ -77,11 +77,24 @@ public struct FleetDifference {
       try changes(products.tree.artifacts, among: tree, of: name, in: name, shownIn: "")
       + changes(
         products.flake, among: tree, of: name, in: "flake/nodes/" + name, shownIn: "flake/nodes/\(name)/")
+      + editedServices(of: name, among: tree)
     return NodeChanges(
       node: "\(part.context.fleet.name.value)/\(name)",
       entries: changes.map { entry($0, NodeBuilding.meaning(of: $0, on: node)) },
       disks: node.machineDisks.map(\.device.value.description),
       dependants: NodeUnits.dependants(on: node))
+  }
+
+  /// Shared modules that a node goes on importing, and that are not as a build wrote them. Other changes of its units show
+  /// in its `services.nix`.
+  private func editedServices(of node: String, among tree: [Artifact]) -> [FileChange] {
+    let (old, new) = (written(for: node), ComparedFiles(tree))
+    return SharedServices.imports(of: old.bytes(of: "flake/nodes/\(node)/services.nix") ?? []).compactMap {
+      path in
+      let (was, next) = (old.bytes(of: path.description), new.bytes(of: path.description))
+      guard next != nil, was != next else { return nil }
+      return FileChange(path.description, was == nil ? .added : .changed, former: old, next: new)
+    }
   }
 
   /// Changes of what all nodes of the flake share. As a build does, it keeps the nodes that are not asked about.
@@ -99,6 +112,7 @@ public struct FleetDifference {
     do throws(HostError) { program = try .installed() } catch { throw .host(error) }
     let files = gathering.flake(for: part.context.fleet, program: program).value ?? []
     return try changes(files, among: files, of: nil, in: "flake", shownIn: "flake/")
+      .filter { !$0.path.hasPrefix(SharedServices.directory) || !own.contains($0.path) }
       .filter { !$0.path.hasPrefix("flake/nodes/") || $0.path.split(separator: "/").count == 3 }.map {
         ($0, NixEmission.meaning(ofShared: $0))
       }

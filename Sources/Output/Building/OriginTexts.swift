@@ -8,7 +8,7 @@ internal import Profiles
 struct OriginTexts: Sendable {
   private let profiles: ProfileSet
   private let registry: SourceRegistry
-  private var texts: [SourceID: SourceText] = [:]
+  private var texts: [SourceID: (name: String, text: SourceText?)] = [:]
 
   /// Reads what all nodes of a fleet share; a node's own file is added where it is built.
   init(_ profiles: ProfileSet, registry: SourceRegistry) {
@@ -28,22 +28,24 @@ struct OriginTexts: Sendable {
     switch origin {
     case .standard(let name): return "default " + name
     case .profile(let span):
-      guard let file = place(of: span.source) else { return "profile" }
       // A node's file may name an address of another node: that one is read for it.
-      guard let text = texts[span.source] ?? text(of: span.source) else { return file.relative }
-      return "\(file.relative):\(text.position(of: Int(span.start)).line)"
+      guard let file = texts[span.source] ?? text(of: span.source) else { return "profile" }
+      guard let text = file.text else { return file.name }
+      return "\(file.name):\(text.position(of: Int(span.start)).line)"
     }
   }
 
   /// The same for a line of the fleet's; `nil` for one of another fleet.
-  func place(_ span: Span) -> String? { place(of: span.source) == nil ? nil : text(.profile(span)) }
+  func place(_ span: Span) -> String? {
+    texts[span.source] == nil && place(of: span.source) == nil ? nil : text(.profile(span))
+  }
 
   private func place(of source: SourceID) -> (relative: String, path: String)? {
     registry.path(of: source).flatMap(profiles.place)
   }
 
   /// The file was read a moment ago: if it is gone now, the manifest names no line.
-  private func text(of source: SourceID) -> SourceText? {
-    place(of: source).flatMap { SourceFile.bytes($0.path) }.map { SourceText($0) }
+  private func text(of source: SourceID) -> (name: String, text: SourceText?)? {
+    place(of: source).map { file in (file.relative, SourceFile.bytes(file.path).map { SourceText($0) }) }
   }
 }

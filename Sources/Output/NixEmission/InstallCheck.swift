@@ -6,6 +6,8 @@ internal import FleetModel
 enum InstallCheck {
   /// The netboot image and the kexec image of NixOS unpack into memory; field reports have them killed below this.
   private static let memory = ByteCount(bytes: 2 << 30)
+  /// A kernel, its modules, firmware and systemd take about as much.
+  private static let system = ByteCount(bytes: 2 << 30)
 
   static func report(on node: Node) -> Report {
     var report = Report()
@@ -26,6 +28,31 @@ enum InstallCheck {
           at: memory.span ?? node.name.span,
           help: "set the machine's memory to at least 2GiB", node: name))
     }
+    if let firmware = node.disk?.firmware, firmware.value.hasBIOS,
+      node.target.architecture.value.rawValue != "x86_64"
+    {
+      report.add(
+        Diagnostic(
+          .systemDoesNotFit, "\(node.target.architecture.value.rawValue) machines have no BIOS",
+          at: firmware.span,
+          help: "set `firmware: uefi`", node: name))
+    }
+    report.merge(store(of: node))
     return report
+  }
+
+  private static func store(of node: Node) -> Report {
+    let volumes = node.disk?.volumes ?? []
+    let holder = ["/nix/store", "/nix", "/"].lazy.compactMap { path in
+      volumes.first { $0.mountPoint.value == path }
+    }
+    guard let size = holder.first?.size, case .bytes(let bytes) = size.value, bytes < system else {
+      return Report()
+    }
+    return Report(
+      Diagnostic(
+        .systemDoesNotFit, "\(bytes) is too small for the Nix store", at: size.span,
+        help: "give the volume 10GiB or more: each update adds a system", severity: .warning,
+        node: node.name.value.description))
   }
 }

@@ -19,6 +19,12 @@ struct NetworkModule {
     return isInHosts ? .function(.attributes(["lib"], isOpen: true), .set(module)) : .set(module)
   }
 
+  /// Reports what `expression` does.
+  func check(_ report: inout Report) {
+    checkLinks(&report)
+    _ = Firewall(node).options(&report)
+  }
+
   private func networking(_ report: inout Report) -> NixSet {
     var set = NixSet()
     set.add("hostName", node.hostName.map(\.description))

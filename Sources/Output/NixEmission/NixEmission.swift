@@ -9,7 +9,7 @@ public import SystemdUnits
 ///
 /// Nothing of a secret is in any of them: all of it lands in the world-readable Nix store.
 public enum NixEmission {
-  /// `flake/nodes/NODE/…`, relative to the fleet's folder.
+  /// `flake/nodes/NODE/…` and what it imports of `flake/services`, relative to the fleet's folder.
   ///
   /// - Parameters:
   ///   - node: a NixOS node.
@@ -19,23 +19,24 @@ public enum NixEmission {
   ///   - contents: the text of each service's configuration and environment files, by path on the
   ///     node.
   ///   - hardwareReport: the bytes of the file that `node.hardware` was read from.
+  ///   - shared: what other nodes have printed already.
   public static func nodeFiles(
     for node: Node, plan: DiskPlan?, units: [UnitFile], contents: [TargetPath: [UInt8]] = [:],
-    hardwareReport: [UInt8]? = nil
+    hardwareReport: [UInt8]? = nil, shared: SharedServices = SharedServices()
   ) -> Checked<[Artifact]> {
-    var report = checkNode(node, hasDisk: plan != nil)
+    var report = checkNode(node, plan: plan)
     if let plan { report.merge(OwnModuleCheck.report(on: node, plan: plan)) }
-    let services = ServicesModule(node, units: units, contents: contents).expression(&report)
+    var services = ServicesModule(node, units: units, contents: contents, shared: shared)
     var modules: [(String, NixExpression)] = [
       ("configuration.nix", ConfigurationModule(node, plan: plan).expression),
       ("hardware.nix", HardwareModule(node, plan: plan).expression),
       ("network.nix", NetworkModule(node).expression(&report)),
-      ("services.nix", services),
+      ("services.nix", services.expression(&report)),
     ]
     if let plan { modules.append(("disko.nix", DiskoModule(plan).expression)) }
-    report.merge(OwnDiskCheck.report(on: node, plan: plan))
     let folder = "flake/nodes/\(node.name.value)/"
     var files = modules.compactMap { file($0.1, at: folder + $0.0, node.name.origin, &report) }
+    files += services.imports
     if let own = node.ownDisks, let text = own.text, let path = ArtifactPath(folder + "disko.nix") {
       files.append(Artifact(path, kind: .nix, content: .bytes(text), origin: own.file.origin))
     }
@@ -48,6 +49,20 @@ public enum NixEmission {
         Artifact(path, kind: .configuration, content: .bytes(hardwareReport), origin: found.path.origin))
     }
     return Checked(report.hasErrors ? nil : files, report)
+  }
+
+  /// What `nodeFiles` finds. Printing takes a third of a check's time, and finds something only beside a user's modules and
+  /// in files with a NUL: profiles cannot contain one.
+  public static func report(
+    on node: Node, plan: DiskPlan?, units: [UnitFile], contents: [TargetPath: [UInt8]]
+  ) -> Report {
+    guard node.ownModules.isEmpty, !contents.values.contains(where: { $0.contains(0) }),
+      units.allSatisfy(UnitOptions.canExpress)
+    else { return nodeFiles(for: node, plan: plan, units: units, contents: contents).report }
+    var report = checkNode(node, plan: plan)
+    _ = Programs(of: node, &report)
+    NetworkModule(node).check(&report)
+    return report
   }
 
   /// The flake around the nodes: `flake/{flake.nix,flake.lock,fleet.json,modules,payloads}`; no file
@@ -103,7 +118,7 @@ public enum NixEmission {
     }
   }
 
-  private static func checkNode(_ node: Node, hasDisk: Bool) -> Report {
+  private static func checkNode(_ node: Node, plan: DiskPlan?) -> Report {
     var report = Report()
     let name = node.name
     if node.access.authorizedKeys.isEmpty {
@@ -113,7 +128,7 @@ public enum NixEmission {
           help: "add an operator's public key to `authorized-keys` under `access`",
           node: name.value.description))
     }
-    if node.disk == nil, node.ownDisks == nil, !hasDisk {
+    if node.disk == nil, node.ownDisks == nil, plan == nil {
       report.add(
         Diagnostic(
           .noDisk, "\(name.value) runs NixOS but has no disk layout", at: name.span,
@@ -121,6 +136,7 @@ public enum NixEmission {
     }
     report.merge(HardwareCheck.report(on: node))
     report.merge(InstallCheck.report(on: node))
+    report.merge(OwnDiskCheck.report(on: node, plan: plan))
     return report
   }
 

@@ -9,7 +9,7 @@ public enum NixRules {
     .unitNotForNixOS, .linkWithoutCard, .diskNotFound, .diskFoundSmaller, .otherMachine,
     .undeliveredSecrets, .installerMemory, .noOnNodeProgram, .otherFirmware, .noReportOption,
     .laterStateVersion,
-    .pinOfOtherBranch, .ownFileSystem, .optionTwice,
+    .pinOfOtherBranch, .ownFileSystem, .optionTwice, .systemDoesNotFit,
     .noDiskoDevices, .noRootFileSystem, .secretInMemory, .stateInMemory, .unknownOwnDisks,
   ]
 }
@@ -216,6 +216,12 @@ extension Rule {
     instead: "the same module without its fileSystems",
     ignoreWhen: "The line is inside a condition that does not apply to this node.")
 
+  static let systemDoesNotFit = Rule(
+    "NX027", "layout-unfit-for-system",
+    finds: "A disk layout for BIOS on an ARM machine, or with less than 2GiB for the Nix store.",
+    why: "The installation fails after it has wiped the disks.",
+    example: "disk: {volumes: {root: 500MiB}}", instead: "disk: {volumes: {root: 20GiB}}",
+    ignoreWhen: "The Nix store is on another disk.")
   static let optionTwice = Rule(
     "NX026", "option-set-twice",
     finds: "A Nix module of your own that sets an option to another value than the generated configuration.",

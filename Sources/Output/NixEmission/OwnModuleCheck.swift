@@ -19,10 +19,10 @@ enum OwnModuleCheck {
   private static func check(
     _ file: OwnModule.File, of module: OwnModule, on node: Node, plan: DiskPlan
   ) -> Report {
-    let outline = NixOutline(String(decoding: file.bytes, as: UTF8.self))
+    let settings = NixSettings(file.bytes).all
     let twice = Set(plan.mounts.map(\.mountPoint)).filter { mountPoint in
-      outline.values.contains { path, lines in
-        path.starts(with: ["fileSystems", mountPoint]) && setsDevice(path, lines)
+      settings.contains {
+        $0.option.starts(with: ["fileSystems", mountPoint]) && setsDevice($0.option, $0.value)
       }
     }
     guard let first = twice.min() else { return Report() }
@@ -35,8 +35,7 @@ enum OwnModuleCheck {
   }
 
   /// Options and the like are merged; a priority or a condition is on purpose.
-  private static func setsDevice(_ path: NixOutline.Path, _ lines: [String]) -> Bool {
-    let text = lines.joined(separator: " ")
+  private static func setsDevice(_ path: NixOutline.Path, _ text: String) -> Bool {
     guard !["mkForce", "mkOverride", "mkIf", "mkDefault", "mkVMOverride"].contains(where: text.contains)
     else {
       return false
@@ -52,22 +51,21 @@ enum OwnModuleCheck {
     guard !node.ownModules.isEmpty else { return report }
     var generated: [NixOutline.Path: String] = [:]
     for case .bytes(let bytes) in files.map(\.content) {
-      generated.merge(single(in: NixOutline(String(decoding: bytes, as: UTF8.self)))) { first, _ in first }
+      for setting in NixSettings(bytes).all where isSingle(setting.value) {
+        generated[setting.option] = setting.value
+      }
     }
     for module in node.ownModules {
       for file in module.files where file.path.hasSuffix(".nix") {
         let text = String(decoding: file.bytes, as: UTF8.self)
-        let values = single(in: NixOutline(text))
-        let conditions = ["mkIf", "mkMerge", "mkOverride"]
-        for (option, value) in values.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-          guard let other = generated[option], other != value else { continue }
-          let name = option.joined(separator: ".")
+        let settings = NixSettings(file.bytes).all
+        for setting in settings {
+          guard let (message, help) = conflict(setting, among: settings, generated) else { continue }
           report.add(
             Diagnostic(
-              .optionTwice,
-              "\(file.path.drop { $0 != "/" }.dropFirst()) sets \(name) to \(value), but imagegen sets it to \(other)",
-              at: module.path.span, help: "write `\(name) = lib.mkForce \(value);`, or remove the line",
-              severity: conditions.contains(where: text.contains) ? .warning : .error,
+              .optionTwice, "\(file.path.drop { $0 != "/" }.dropFirst()) sets \(message)",
+              at: module.path.span, help: "\(help), or remove line \(setting.line)",
+              severity: ["mkIf", "mkMerge", "mkOverride"].contains(where: text.contains) ? .warning : .error,
               node: node.name.value.description))
         }
       }
@@ -75,15 +73,40 @@ enum OwnModuleCheck {
     return report
   }
 
-  /// Options with a text, number or truth. Texts of several lines may be of a kind that adds up.
-  private static func single(in outline: NixOutline) -> [NixOutline.Path: String] {
-    outline.values.compactMapValues { lines in
-      guard lines.count == 1, lines[0].hasSuffix(";") else { return nil }
-      let value = String(lines[0].dropLast())
-      let isText =
-        value.hasPrefix("\"") && value.utf8.count { $0 == UInt8(ascii: "\"") } == 2 && !value.contains("\\n")
-        && !value.contains("${")
-      return isText || value == "true" || value == "false" || Int(value) != nil ? value : nil
+  private static func conflict(
+    _ setting: NixSettings.Setting, among own: [NixSettings.Setting], _ generated: [NixOutline.Path: String]
+  ) -> (message: String, help: String)? {
+    let (name, value) = (setting.option.joined(separator: "."), setting.value)
+    if isSingle(value), let other = generated[setting.option], other != value {
+      return (
+        "\(name) to \(value), but imagegen sets it to \(other)", "write `\(name) = lib.mkForce \(value);`"
+      )
     }
+    guard let (option, help) = incompatible[name], generated[option] == "true",
+      value == "true" || value.hasPrefix("''") || value.hasPrefix("\"") && value != "\"\"",
+      !own.contains(where: { $0.option == option && $0.value != "true" })
+    else { return nil }
+    return ("\(name), which does not work with imagegen's \(option.joined(separator: "."))", help)
+  }
+
+  /// Lines of a usual configuration.nix that NixOS refuses beside a generated option.
+  private static let incompatible: [String: (option: NixOutline.Path, help: String)] = {
+    let gateway = (["networking", "useNetworkd"], "set `gateway` in the network instead")
+    let rules = (["networking", "nftables", "enable"], "use networking.firewall.extraInputRules instead")
+    let loader = "choose the boot loader with `firmware` in the disk layout"
+    return [
+      "boot.loader.grub.enable": (["boot", "loader", "systemd-boot", "enable"], loader),
+      "boot.loader.systemd-boot.enable": (["boot", "loader", "grub", "enable"], loader),
+      "networking.defaultGateway": gateway, "networking.defaultGateway6": gateway,
+      "networking.firewall.extraCommands": rules, "networking.firewall.extraStopCommands": rules,
+    ]
+  }()
+
+  /// Whether a value is a string, number or boolean. Strings of several lines may be of a type that adds up.
+  private static func isSingle(_ value: String) -> Bool {
+    let isText =
+      value.hasPrefix("\"") && value.hasSuffix("\"") && value.utf8.count { $0 == UInt8(ascii: "\"") } == 2
+      && !value.contains("\\n") && !value.contains("${")
+    return isText || value == "true" || value == "false" || Int(value) != nil
   }
 }

@@ -12,7 +12,12 @@ struct Programs {
   private(set) var usesSelf = false
   private(set) var usesInputs = false
 
-  init(system: String) { self.system = system }
+  init(of node: Node, _ report: inout Report) {
+    system = node.target.architecture.value.nixSystem
+    for service in node.services {
+      for program in service.programs { add(program, of: service, node: node, &report) }
+    }
+  }
 
   /// The binding `packages`.
   var packages: NixSet {
@@ -21,7 +26,7 @@ struct Programs {
     return set
   }
 
-  mutating func add(_ program: Program, of service: Service, node: Node, _ report: inout Report) {
+  private mutating func add(_ program: Program, of service: Service, node: Node, _ report: inout Report) {
     let serviceName = service.name.value.description
     let name = program.name.value.description
     guard let nix = program.nix else {

@@ -1,25 +1,27 @@
+internal import Artifacts
 internal import Diagnostics
 internal import FleetModel
 internal import NodeUnits
 internal import SystemdUnits
 
-/// `services.nix`: units, first boot and configuration files of the node's services.
+/// `services.nix`: commands, credentials and configuration files of the node's services. It imports the rest of each unit.
 struct ServicesModule {
   private let node: Node
   private let units: [UnitFile]
   private let contents: [TargetPath: [UInt8]]
+  private let shared: SharedServices
+  /// The modules that `expression` imports.
+  private(set) var imports: [Artifact] = []
 
-  init(_ node: Node, units: [UnitFile], contents: [TargetPath: [UInt8]]) {
+  init(_ node: Node, units: [UnitFile], contents: [TargetPath: [UInt8]], shared: SharedServices) {
+    self.shared = shared
     self.node = node
     self.units = units
     self.contents = contents
   }
 
-  func expression(_ report: inout Report) -> NixExpression {
-    var programs = Programs(system: node.target.architecture.value.nixSystem)
-    for service in node.services {
-      for program in service.programs { programs.add(program, of: service, node: node, &report) }
-    }
+  mutating func expression(_ report: inout Report) -> NixExpression {
+    let programs = Programs(of: node, &report)
     let steps = units.filter { isFirstBoot($0) }.sorted { $0.name < $1.name }
     var module = NixSet()
     addUnits(to: &module, programs, &report)
@@ -35,7 +37,22 @@ struct ServicesModule {
         startsGroup: true)
     }
     let hasTriggers = units.contains { !triggers(of: $0).isEmpty }
-    return wrapped(module, programs, hasSteps: !steps.isEmpty, hasTriggers: hasTriggers)
+    return wrapped(importing(module), programs, hasSteps: !steps.isEmpty, hasTriggers: hasTriggers)
+  }
+
+  private mutating func share(_ unit: UnitFile, at option: [String], _ report: inout Report) {
+    if let module = shared.module(of: unit, at: option, &report) { imports.append(module) }
+  }
+
+  private func importing(_ module: NixSet) -> NixSet {
+    guard !imports.isEmpty else { return module }
+    let paths = imports.map {
+      SharedServices.imported + $0.path.description.dropFirst(SharedServices.directory.utf8.count)
+    }
+    var whole = NixSet()
+    whole.add("imports", to: .list(paths.map { .path([.literal($0)]) }), node.name.origin)
+    whole.add(contentsOf: module)
+    return whole
   }
 
   /// First-boot units are those that run the on-node executable.
@@ -52,16 +69,18 @@ struct ServicesModule {
     return [path.description, Programs.profilePath(path.lastComponent)]
   }
 
-  private func addUnits(to module: inout NixSet, _ programs: Programs, _ report: inout Report) {
+  private mutating func addUnits(to module: inout NixSet, _ programs: Programs, _ report: inout Report) {
     var kinds: [String: NixSet] = [:]
     for unit in units.sorted(by: { $0.name < $1.name }) where !isFirstBoot(unit) {
-      guard let options = UnitOptions(unit, references: programs.references) else {
+      guard let options = UnitOptions(unit, references: programs.references, where: SharedServices.isOfNode)
+      else {
         report.add(
           Diagnostic(
             .unitNotForNixOS, "\(unit.name) cannot be expressed as a NixOS option", at: node.name.span,
             help: "define it in your own Nix module", unit: unit.name, node: node.name.value.description))
         continue
       }
+      share(unit, at: ["systemd", options.kind, options.name], &report)
       var set = options.options
       let triggers = triggers(of: unit)
       if let first = triggers.first {
@@ -109,7 +128,7 @@ struct ServicesModule {
 
   /// The steps are data of the same table that writes the native units; the module adds nothing to
   /// them. What they do is read from the configuration file on the node, at run time.
-  private func firstBoot(_ steps: [UnitFile], _ report: inout Report) -> NixSet {
+  private mutating func firstBoot(_ steps: [UnitFile], _ report: inout Report) -> NixSet {
     let policy = node.firstBoot
     var references = PathReferences()
     for path in executables { references.add(path, [.interpolation(.reference("cfg", "executable"))]) }
@@ -129,7 +148,10 @@ struct ServicesModule {
     set.add("package", to: package, policy.executable.origin)
     var units = NixSet()
     for step in steps {
-      guard let options = UnitOptions(step, references: references) else { continue }
+      guard let options = UnitOptions(step, references: references, where: SharedServices.isOfNode) else {
+        continue
+      }
+      share(step, at: ["services", "first-boot-automation", "steps", options.name], &report)
       units.add(options.name, set: options.options)
     }
     set.add("steps", to: .set(units), policy.isEnabled.origin)

@@ -12,29 +12,41 @@ struct UnitOptions {
   /// Its options.
   let options: NixSet
 
-  /// - Parameter references: paths in commands and credentials that NixOS has elsewhere.
-  init?(_ unit: UnitFile, references: PathReferences) {
-    guard let dot = unit.name.lastIndex(of: "."), dot != unit.name.startIndex,
-      let kind = Self.kinds.first(where: { $0.suffix == unit.name[unit.name.index(after: dot)...] })
-    else { return nil }
+  /// - Parameters:
+  ///   - references: paths in commands and credentials that NixOS has elsewhere.
+  ///   - isTaken: which of its directives.
+  init?(_ unit: UnitFile, references: PathReferences, where isTaken: (UnitFile.Directive) -> Bool) {
+    guard let kind = Self.kind(of: unit) else { return nil }
     self.kind = kind.attribute
-    name = String(unit.name[..<dot])
+    name = String(unit.name.dropLast(kind.suffix.utf8.count + 1))
     var options = NixSet()
-    for section in unit.sections {
+    for var section in unit.sections {
+      section.directives = section.directives.filter(isTaken)
       switch section.name {
       case "Unit": Self.addUnit(section, to: &options, references)
       case "Install":
         // Instances are wanted, never the template.
         if !name.hasSuffix("@") { Self.addLists(section, Self.installs, to: &options) }
       default:
-        guard section.name == kind.section else { return nil }
         options.add(kind.option, set: Self.config(section.directives, references))
       }
     }
     self.options = options
   }
 
-  private static let kinds: [(suffix: String, attribute: String, section: String, option: String)] = [
+  private typealias Kind = (suffix: String, attribute: String, section: String, option: String)
+
+  /// Whether NixOS has options for the unit's type and for all its sections.
+  static func canExpress(_ unit: UnitFile) -> Bool { kind(of: unit) != nil }
+
+  private static func kind(of unit: UnitFile) -> Kind? {
+    kinds.first { kind in
+      unit.name.utf8.count > kind.suffix.utf8.count + 1 && unit.name.hasSuffix("." + kind.suffix)
+        && unit.sections.allSatisfy { $0.name == "Unit" || $0.name == "Install" || $0.name == kind.section }
+    }
+  }
+
+  private static let kinds: [Kind] = [
     ("service", "services", "Service", "serviceConfig"), ("target", "targets", "", ""),
     ("timer", "timers", "Timer", "timerConfig"), ("socket", "sockets", "Socket", "socketConfig"),
     ("path", "paths", "Path", "pathConfig"), ("slice", "slices", "Slice", "sliceConfig"),

@@ -16,7 +16,7 @@ public enum NodeFiles {
     if node.outputs.contains(.units) { collector.add(units) }
     if node.outputs.contains(.files) { collector.addConfiguration() }
     if node.outputs.contains(.extraFiles) { collector.addDeliveries() }
-    if node.target.isNixOS, node.outputs.contains(.nixos) { collector.addDiskKey() }
+    if node.outputs.contains(node.target.isNixOS ? .nixos : .netboot) { collector.addDiskKey() }
     return Checked(collector.artifacts.sorted { $0.path < $1.path }, collector.report)
   }
 

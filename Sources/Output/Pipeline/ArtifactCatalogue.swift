@@ -33,15 +33,22 @@ enum ArtifactCatalogue {
       meaning: { change, _ in MachineEmission.meaning(of: change) }),
     Entry(output: .bundle, emit: bundle, meaning: BundleEmission.meaning(of:on:)),
     Entry(
-      output: .report, emit: { $0.environment.makesPages ? NodeReport.artifacts(for: $0) : Checked([]) },
+      output: .report, emit: { $0.environment.makesViews ? NodeReport.artifacts(for: $0) : Checked([]) },
       meaning: { change, _ in NodeReport.meaning(of: change) }),
   ]
 
   private static func nixFiles(_ draft: NodeDraft) -> Checked<[Artifact]> {
     guard draft.node.target.isNixOS else { return Checked([]) }
+    guard draft.environment.makesViews else {
+      return Checked(
+        [],
+        NixEmission.report(
+          on: draft.node, plan: draft.plan, units: draft.units, contents: contents(of: draft)))
+    }
     let nix = NixEmission.nodeFiles(
       for: draft.node, plan: draft.plan, units: draft.units, contents: contents(of: draft),
-      hardwareReport: draft.node.hardware.flatMap { draft.environment.text($0.path.value) })
+      hardwareReport: draft.node.hardware.flatMap { draft.environment.text($0.path.value) },
+      shared: draft.environment.services)
     let plan = NixEmission.installPlan(for: draft.node)
     var report = nix.report
     report.merge(plan.report)

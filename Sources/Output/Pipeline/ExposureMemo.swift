@@ -32,7 +32,7 @@ final class ExposureMemo: Sendable {
   }
 
   /// What differs from service to service and says nothing of the sandbox.
-  private static let apart: Set<String> = [
+  private static let apart = [
     "Environment", "EnvironmentFile", "LoadCredential", "RemainAfterExit", "StateDirectory",
     "SuccessExitStatus",
     "Type", "WorkingDirectory",
@@ -43,7 +43,8 @@ final class ExposureMemo: Sendable {
     var key = ""
     for directive in unit.directives(in: "Service")
     where !Self.apart.contains(directive.key)
-      && !["Exec", "Restart", "Timeout"].contains(where: directive.key.hasPrefix)
+      && !directive.key.hasPrefix("Exec") && !directive.key.hasPrefix("Restart")
+      && !directive.key.hasPrefix("Timeout")
     {
       key += directive.key
       key += "="

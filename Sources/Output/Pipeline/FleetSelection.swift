@@ -11,6 +11,8 @@ public struct FleetSelection {
     public let nodes: [Name]
     /// Whether these are all the fleet's nodes.
     public let isWhole: Bool
+    /// Whether each node was asked for by its own name.
+    public let isByName: Bool
   }
 
   public private(set) var parts: [Part] = []
@@ -78,7 +80,10 @@ public struct FleetSelection {
     report.merge(loaded.report)
     guard let context = loaded.value else { return }
     let nodes = chosen.map { $0.sorted() } ?? profiles.nodes.map(\.name)
-    parts.append(Part(context: context, nodes: nodes, isWhole: nodes.count == profiles.nodes.count))
+    parts.append(
+      Part(
+        context: context, nodes: nodes, isWhole: nodes.count == profiles.nodes.count, isByName: chosen != nil)
+    )
   }
 
   private struct Candidate {

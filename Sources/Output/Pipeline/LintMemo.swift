@@ -18,7 +18,7 @@ final class LintMemo: Sendable {
   }
 
   /// Values with paths and arguments that may contain a node's name and addresses. No rule looks at those.
-  private static let named: Set<String> = ["Environment", "ExecStart", "LoadCredential"]
+  private static let named = ["Environment", "ExecStart", "LoadCredential"]
 
   private static func key(of units: [UnitFile], _ node: Node) -> SHA256Digest {
     let words = ([node.name.value.description] + node.addresses.map(\.address.value.description)).map {

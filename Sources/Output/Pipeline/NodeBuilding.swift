@@ -18,7 +18,7 @@ public struct NodeProducts: Sendable {
   public let source: SourceID
   /// The files of its folder.
   public let tree: ArtifactTree
-  /// Its files in the fleet's flake.
+  /// Its files in the fleet's flake, those included that it shares with other nodes.
   public let flake: [Artifact]
   /// The digest of everything it was made from.
   public let inputs: SHA256Digest
@@ -55,7 +55,7 @@ public enum NodeBuilding {
     report.merge(units.report)
     guard let unitFiles = units.value, !report.hasErrors else { return Checked(nil, report) }
     // Pages show the graph; a check needs it only for units that are new.
-    let graph = environment.makesPages ? UnitGraph(UnitSet(generated: unitFiles)) : nil
+    let graph = environment.makesViews ? UnitGraph(UnitSet(generated: unitFiles)) : nil
     report.merge(
       environment.lint.report(on: unitFiles, of: node) {
         var settings = LintSettings()
@@ -140,5 +140,5 @@ extension BuildEnvironment {
       }
     ]),
     frame: { _, _, _ in nil }, fingerprint: { _, _ in nil }, text: { _ in [] }, place: { _ in nil },
-    makesPages: false)
+    makesViews: false)
 }

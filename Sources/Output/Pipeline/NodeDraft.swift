@@ -4,6 +4,7 @@ public import Diagnostics
 public import Digests
 internal import DiskPlanning
 public import FleetModel
+internal import NixEmission
 internal import SystemdUnits
 internal import UnitGraphs
 
@@ -27,7 +28,8 @@ struct NodeDraft {
 
   /// The artifacts below a folder of the node.
   func artifacts(below folder: String) -> [Artifact] {
-    artifacts.filter { $0.path.description.hasPrefix(folder + "/") }
+    let prefix = folder + "/"
+    return artifacts.filter { $0.path.description.hasPrefix(prefix) }
   }
 }
 
@@ -45,10 +47,12 @@ public struct BuildEnvironment: Sendable {
   public var text: @Sendable (String) -> [UInt8]?
   /// The name of a profile's line in the fleet's folder, `services/iam.yaml:12`, for what reports explain.
   public var place: @Sendable (Span) -> String?
-  /// Whether pages and pictures are made. They are views of the rest, and nothing is found in them.
-  public var makesPages: Bool
+  /// Whether pages, pictures and Nix files are made. They are views of the rest, and nothing is found in them.
+  public var makesViews: Bool
   /// Units that are linted already.
   let lint = LintMemo()
+  /// Modules of units that are printed already.
+  let services = SharedServices()
   /// Scores that are known already.
   let exposures = ExposureMemo()
   /// Boots that are simulated already.
@@ -61,9 +65,9 @@ public struct BuildEnvironment: Sendable {
     toolVersion: String, signing: BundleSigning, frame: @escaping BundleEmission.FrameSize,
     fingerprint: @escaping @Sendable (SecretReference, Name) -> SHA256Digest?,
     text: @escaping @Sendable (String) -> [UInt8]?, place: @escaping @Sendable (Span) -> String?,
-    makesPages: Bool = true
+    makesViews: Bool = true
   ) {
-    self.makesPages = makesPages
+    self.makesViews = makesViews
     self.toolVersion = toolVersion
     self.signing = signing
     self.frame = frame

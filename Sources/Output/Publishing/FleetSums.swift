@@ -19,13 +19,14 @@ extension StageWriter {
         let digests = DigestList.read(try former.folder.read(NodeManifest.sumsName, limit: 256 << 20))
       {
         return digests.filter { path, _ in
-          path.indices.contains { path[$0] == "/" && folders.contains(String(path[..<$0])) }
+          folders.contains(path)
+            || path.indices.contains { path[$0] == "/" && folders.contains(String(path[..<$0])) }
         }
       }
       // Results of earlier versions have no list.
       var digests: [String: SHA256Digest] = [:]
       let own = OwnResults(results)
-      for folder in kept {
+      for folder in kept where try HostFile.status(results + "/" + folder)?.kind == .directory {
         for entry in try HostFile.list(results + "/" + folder) where own.contains(folder + "/" + entry.name) {
           let bytes = try HostFile.read("\(results)/\(folder)/\(entry.name)", limit: 64 << 20)
           digests[folder + "/" + entry.name] = SHA256.digest(of: bytes)

@@ -40,15 +40,3 @@ struct Markdown {
     text += block
   }
 }
-
-/// A word of a POSIX shell command: quoted where the shell would read it otherwise.
-func shellWord(_ word: String) -> String {
-  let isPlain =
-    !word.isEmpty
-    && word.utf8.allSatisfy {
-      (48...57).contains($0) || (64...90).contains($0) || (97...122).contains($0)
-        || [37, 43, 44, 45, 46, 47, 58, 61, 95].contains($0)
-    }
-  if isPlain { return word }
-  return "'" + word.split(separator: "'", omittingEmptySubsequences: false).joined(separator: "'\\''") + "'"
-}

@@ -1,3 +1,4 @@
+import Encodings
 import FleetModel
 
 /// What a runbook takes from a fleet and from the nodes it was given in full.
@@ -34,8 +35,6 @@ struct RunbookFacts {
 
   func node(_ name: Name) -> Node? { places[name].map { nodes[$0] } }
 
-  func group(of service: Name) -> QuorumGroup? { groups.first { $0.service.value == service } }
-
   /// The group's voters that are known in full, in the group's order.
   func voters(of group: QuorumGroup) -> [Node] {
     group.voters.compactMap { node($0.value) }.prefix(Self.listLimit).map { $0 }
@@ -64,50 +63,26 @@ extension Node {
   /// `root@magnus`, as ssh and scp take it.
   var sshTarget: String { "\(access.user.value)@\(access.sshHost.value)" }
 
-  /// A command that runs on the node.
-  func remote(_ command: String) -> String {
-    "ssh \(shellWord(sshTarget)) \(shellWord(command))"
+  /// As commands take it.
+  var operand: String { "\(fleet)/\(name.value)" }
+
+  /// Where the markers of the first boot are.
+  var markerDirectory: String {
+    (firstBoot.stateDirectory.value.hasPrefix("/") ? "" : "/var/lib/") + firstBoot.stateDirectory.value
   }
 
-  /// Where the certificate of the authority is that vouches for the service's own certificate: clients
-  /// check with it. A certificate for servers alone is the service's face to clients.
-  func authorityPath(for service: Service) -> TargetPath? {
-    let paths = Set(service.credentials.map(\.path))
-    let own = servers.filter { paths.contains($0.path) }
-    let requests = own.isEmpty ? servers : own
-    let request = requests.first { $0.request.usages == [.server] } ?? requests.first
-    let authority = request?.request.authority
-    let delivery = deliveries.first {
-      if case .authorityCertificate(let name) = $0.reference { name == authority } else { false }
-    }
-    return delivery?.path.value ?? clusterConfig?.tls?.authorityPath
-  }
+  /// The command that runs a shell command on the node.
+  func run(_ command: String) -> String { "imagegen run \(operand) -c \(shellWord(command))" }
 
-  private var servers: [(path: TargetPath, request: CertificateRequest)] {
-    deliveries.compactMap { delivery in
-      guard case .certificate(let request) = delivery.reference, request.usages.contains(.server)
-      else { return nil }
-      return (delivery.path.value, request)
-    }
+  /// The command that runs a task on the node, with the arguments of its example.
+  func run(_ task: ServiceTask, of service: Service) -> String {
+    let arguments = task.example.isEmpty ? [] : ["--"] + task.example.map(shellWord)
+    return (["imagegen run", operand, "\(service.name.value).\(task.name)"] + arguments).joined(
+      separator: " ")
   }
 }
 
 extension Service {
   /// What is started; a pattern for the instances of a template.
   var startedUnit: String { instances.isEmpty ? unit : "\(unitName.value)@*.service" }
-
-  /// A command that asks the service how it is, to be run on the node.
-  func command(for probe: Health.Probe, on node: Node) -> String {
-    switch probe.kind {
-    case .tcp(let port): return "ss -Hltn 'sport = :\(port.value)' | grep -q ."
-    case .http(let url, let secure, _, _):
-      let authority = secure ? node.authorityPath(for: self).map { " --cacert \($0)" } ?? "" : ""
-      return "curl -fsS --max-time 10\(authority) \(shellWord(url.value))"
-    case .dns(let port, let name, let answer):
-      // dig(1) is content with an empty answer.
-      let wanted = answer.map { "-Fx \($0)" } ?? "."
-      return "dig +short +time=3 @127.0.0.1 -p \(port.value) \(shellWord(name)) A | grep \(wanted)"
-    case .command(let words): return words.map { shellWord($0.value) }.joined(separator: " ")
-    }
-  }
 }

@@ -100,9 +100,11 @@ import Testing
       try await place.build()
       let other = Array("#!/bin/sh\nexec true\n".utf8)
       try HostFile.write(other, to: "\(place.folder)/profiles/unibus/payloads/other", mode: 0o755)
+      let former = try HostFile.read(
+        "\(place.folder)/profiles/unibus/payloads/membershipd-standin", limit: 1 << 20)
       try place.edit(
         "services/membershipd.yaml",
-        "payloads/membershipd-standin, sha256: 7c7c746caac464f17928f25cdf76c78821e463ef5790a69c43edecdc6eeff2ee",
+        "payloads/membershipd-standin, sha256: \(SHA256.digest(of: former))",
         "payloads/other, sha256: \(SHA256.digest(of: other))")
       let changes = try place.changes(of: "homer")
       #expect(changes.restarts == ["membershipd-cluster.service"])
@@ -205,6 +207,31 @@ import Testing
       // The other nodes keep their results.
       try await place.build("homer")
       for node in ["homer", "magnus", "datardos"] { #expect(try place.changes(of: node).entries.isEmpty) }
+    }
+  }
+
+  // MARK: Shared services
+
+  @Test func `nodes share a unit's module, and keep theirs until they are built`() async throws {
+    try await Workshop.with("plasmacloud") { place in
+      let results = place.settings.out + "/plasmacloud"
+      func modules() throws -> [String] {
+        try HostFile.list(results + "/flake/services").map(\.name).filter { $0.hasPrefix("k8shost-") }
+      }
+      try await place.build()
+      let first = try modules()
+      try #require(first.count == 1)
+      try place.edit("services/k8shost.yaml", "description: ", "description: New ")
+      try await place.build("node01")
+      #expect(try modules().count == 2)
+      let changes = try place.changes(of: "node02")
+      #expect(changes.words("flake/nodes/node02/services.nix") == "restarts k8shost.service")
+      #expect(!changes.entries.contains { $0.path.hasPrefix("flake/services/") })
+      try await place.build("node02", "node03")
+      let last = try modules()
+      try #require(last.count == 1 && last != first)
+      try HostFile.removeTree(results + "/flake/services/" + last[0])
+      #expect(try place.changes(of: "node01").entries.map(\.path) == ["flake/services/" + last[0]])
     }
   }
 }

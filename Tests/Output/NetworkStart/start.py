@@ -1,150 +1,140 @@
-"""Starts the networkd files of nodes in a QEMU guest: start.py OUT, the folder of a built fleet.
+"""Starts the networkd files of nodes, each in a network namespace of one QEMU guest, and compares them with the profiles.
 
-The guest has Debian's cloud kernel, this machine's systemd-networkd, three cards for the nodes and one for a router, all on
-one switch inside QEMU. Exits with 1 when a node does not reach what it must, and with 3 when a program is missing.
+usage: start.py OUT [NODE...]
+
+OUT is the directory of the built fleet. Exits with 1 when a node is not as its profile says, and with 3 when a program is missing.
 """
 
-import os
+import collections
+import ipaddress
+import json
 import re
-import shutil
-import socket
-import subprocess
 import sys
 import tempfile
-import threading
-import time
 from pathlib import Path
 
-# By node: a host behind the default router, one behind another router, and one on another network.
-MUST_REACH = {
-    "leased": ["198.51.100.1", "10.40.0.1"],
-    "announced": ["2001:db8:ffff::1"],
-    "dual": ["198.51.100.1", "2001:db8:ffff::1", "10.40.0.1"],
-    "rented": ["198.51.100.1", "2001:db8:ffff::1"],
-    "several": ["198.51.100.1"],
-    "failover": ["198.51.100.1"],
-    "rack": ["198.51.100.1", "10.31.0.1", "10.40.0.1"],
-    "host": ["198.51.100.1", "2001:db8:ffff::1"],
-}
-MODULES = ["virtio_pci", "virtio_net", "bonding", "8021q", "bridge"]
-PROGRAMS = ["/usr/lib/systemd/systemd-networkd", "/usr/lib/systemd/systemd-udevd", "udevadm", "dnsmasq", "nsenter", "unshare"]
-CARDS = [f"52:54:00:99:00:0{number}" for number in range(4)]
-MINUTES = 15
+from guest import CABLES, CARDS, IP, NETWORKD, CommandError, Guest, missing, started
+from sites import INTERNET, Attachment, Site, sites
+
+HERE = Path(__file__).resolve().parent
+NODE = "nsenter -n/run/netns/node"
+SWITCH = "nsenter -n/run/netns/switch"
+counts: collections.Counter[str] = collections.Counter()
 
 
-def put(root, path):
-    """A program with the libraries it is linked to, at its own path."""
-    linked = subprocess.run(["ldd", path], check=False, capture_output=True, text=True).stdout
-    for file in [path, *re.findall(r"/\S+", linked)]:
-        if not os.path.exists(root + file):
-            os.makedirs(os.path.dirname(root + file), exist_ok=True)
-            shutil.copy(file, root + file)
+def files(out: Path, site: Site) -> dict[str, str]:
+    """What the guest needs for a node, whose cards get the MAC addresses of the guest's."""
+    texts = {"switch": "\n".join(site.switch()) + "\n", "servers": "\n".join(site.servers()) + "\n"}
+    for path in (out / site.name / "files/etc/systemd/network").iterdir():
+        text = path.read_text()
+        for card, own in zip(site.cards, CARDS, strict=False):
+            text = text.replace(card, own)
+        texts[f"network/{path.name}"] = text
+    return {f"nodes/{site.name}/{path}": text for path, text in texts.items()}
 
 
-def take_nodes(out, root):
-    """Each node's files, its cards named as the guest's are."""
-    for node in MUST_REACH:
-        folder = f"{out}/{node}/files/etc/systemd/network"
-        texts = {name: Path(folder, name).read_text() for name in sorted(os.listdir(folder))}
-        cards = dict.fromkeys(re.findall(r"PermanentMACAddress=(\S+)", "".join(texts.values())))
-        os.makedirs(f"{root}/nodes/{node}")
-        for name, text in texts.items():
-            for card, own in zip(cards, CARDS):
-                text = text.replace(card, own)
-            with open(f"{root}/nodes/{node}/{name}", "w") as file:
-                file.write(text)
+def start(guest: Guest, site: Site) -> None:
+    # The kernel hands back the cards of the previous namespaces a moment after their end.
+    guest.soon("ls -d " + " ".join(f"/sys/class/net/eth{number}" for number in range(2 * CABLES)))
+    lines = ["netns add node", "netns add switch"]
+    for cable in range(len(site.cards)):
+        lines += [f"link set eth{cable} mtu 1500 netns node", f"link set eth{cable + CABLES} netns switch"]
+    guest.run(f"echo '{';'.join(lines)}' | tr ';' '\\n' | {IP} -batch -")
+    guest.run(f"{SWITCH} sh -c 'cd /proc/sys/net/ipv6/conf; echo 1 >all/forwarding; for i in *; do echo 0 >$i/accept_dad; done'")
+    guest.run(f"{SWITCH} {IP} -batch /nodes/{site.name}/switch && {SWITCH} dnsmasq -C /nodes/{site.name}/servers")
+    guest.run(f"rm -rf /run/systemd; mkdir /run/systemd; cp -r /nodes/{site.name}/network /run/systemd/; {NODE} {IP} link set lo up")
+    # With a read-only /sys networkd does not wait for udev.
+    guest.run(f"{IP} netns exec node sh -c 'mount -o remount,ro /sys; exec {NETWORKD}' >/run/log 2>&1 &")
+    guest.soon("test -e /run/systemd/netif/state")
+    guest.run(f"{NODE} {NETWORKD}-wait-online --timeout=90")
 
 
-def make_root(out, root, release):
-    for folder in ["bin", "dev", "etc", "proc", "run", "sys", "tmp", "usr/lib/udev/rules.d", "var/lib/misc"]:
-        os.makedirs(f"{root}/{folder}")
-    shutil.copy(shutil.which("busybox"), f"{root}/bin/busybox")
-    own = {os.path.basename(program) for program in PROGRAMS}
-    for applet in subprocess.run(["busybox", "--list"], capture_output=True, text=True, check=True).stdout.split():
-        if applet not in own | {"busybox"}:
-            os.symlink("busybox", f"{root}/bin/{applet}")
-    for program in PROGRAMS:
-        put(root, shutil.which(program))
-    files = []
-    for module in MODULES:
-        shown = subprocess.run(
-            ["modprobe", "-S", release, "--show-depends", module], check=False, capture_output=True, text=True
-        ).stdout
-        files += [file for file in re.findall(r"^insmod (\S+)", shown, re.MULTILINE) if file not in files]
-    for file in files:
-        os.makedirs(os.path.dirname(root + file), exist_ok=True)
-        shutil.copy(file, root + file)
-    rules = "/usr/lib/udev/rules.d"
-    for name in ["50-udev-default.rules", "75-net-description.rules", "80-net-setup-link.rules", "99-systemd.rules"]:
-        shutil.copy(f"{rules}/{name}", f"{root}{rules}/{name}")
-    texts = {
-        "modules": "\n".join(files) + "\n",
-        "tries": "".join(f"{node} {' '.join(addresses)}\n" for node, addresses in MUST_REACH.items()),
-        "etc/passwd": "root:x:0:0::/:/bin/sh\nsystemd-network:x:998:998::/:/bin/false\n",
-        "etc/group": "root:x:0:\nsystemd-network:x:998:\n",
-        "etc/machine-id": "0123456789abcdef0123456789abcdef\n",
-        "etc/dnsmasq.conf": "",
-    }
-    for path, text in texts.items():
-        with open(f"{root}/{path}", "w") as file:
-            file.write(text)
-    shutil.copy(os.path.join(os.path.dirname(__file__), "init"), f"{root}/init")
-    os.chmod(f"{root}/init", 0o755)
-    take_nodes(out, root)
+def stop(guest: Guest) -> None:
+    guest.run(f"kill -9 $({IP} netns pids node) $({IP} netns pids switch); {IP} -all netns delete")
 
 
-def start(work, release):
-    """The guest's lines."""
-    cards = []
-    for number, card in enumerate(CARDS):
-        cards += ["-netdev", f"hubport,id=port{number},hubid=0"]
-        cards += ["-device", f"virtio-net-pci,netdev=port{number},mac={card},id=card{number},romfile="]
-    words = ["-M", "q35", "-m", "512", "-display", "none", "-no-reboot", "-nic", "none", "-serial", "stdio"]
-    words += ["-kernel", f"/boot/vmlinuz-{release}", "-initrd", f"{work}/initrd", *cards]
-    words += ["-append", "console=ttyS0 quiet panic=1 net.ifnames=0 no_timer_check", "-monitor", f"unix:{work}/monitor,server,nowait"]
-    guest = subprocess.Popen(["qemu-system-x86_64", *words], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
-    limit = threading.Timer(60 * MINUTES, guest.kill)
-    limit.start()
-    try:
-        for line in guest.stdout:
-            line = line.decode(errors="replace").strip()
-            if line.startswith("pull "):
-                with socket.socket(socket.AF_UNIX) as monitor:
-                    monitor.connect(f"{work}/monitor")
-                    monitor.sendall(f"set_link card{int(line.split()[1])} off\n".encode())
-                    time.sleep(1)
-            yield line
-            if line == "finished":
-                return
-    finally:
-        limit.cancel()
-        guest.kill()
-        guest.wait()
+def expect(what: str, found: object, wanted: object) -> None:
+    if found != wanted:
+        raise CommandError(f"{what} is {found}, not {wanted}")
 
 
-def main(out):
-    missing = [name for name in [*PROGRAMS, "busybox", "qemu-system-x86_64", "modprobe", "cpio"] if not shutil.which(name)]
-    kernels = sorted(name for name in os.listdir("/lib/modules") if os.path.exists(f"/boot/vmlinuz-{name}"))
-    if missing or not kernels:
-        print(f"start.py: missing: {', '.join(missing) or 'a kernel in /boot'}", file=sys.stderr)
+def reach(guest: Guest, site: Site) -> None:
+    """Hosts in each network and behind its routers answer, and the routers reach each fixed address."""
+    for one in site.attachments:
+        if site.far_end(one.link):
+            for host in filter(None, [one.neighbour, *one.routes]):
+                guest.soon(f"{NODE} ping -c 1 -W 1 {host}")
+            for address in sorted(set(one.addresses) - {"dhcp", "slaac"}):
+                guest.soon(f"{SWITCH} ping -c 1 -W 1 {address.split('/')[0]}")
+
+
+def compare(guest: Guest, site: Site, one: Attachment) -> None:
+    name, link = site.interface(one.link), site.links[one.link]
+    if {"dhcp", "slaac"} & set(one.addresses):
+        guest.soon(f"{NODE} {IP} -o address show dev {name} to {one.block} | grep dynamic")
+    (shown,) = json.loads(guest.run(f"{NODE} {IP} -json address show dev {name}"))
+    found = [
+        ("slaac" if item.get("mngtmpaddr") else "dhcp") if item.get("dynamic") else f"{item['local']}/{item['prefixlen']}"
+        for item in shown["addr_info"]
+        if ipaddress.ip_address(item["local"]) in one.block
+    ]
+    wanted = [word if word.isalpha() or "/" in word else f"{word}/{one.block.prefixlen}" for word in one.addresses]
+    expect(f"the list of addresses of {name}", sorted(found), sorted(wanted))
+    counts["addresses"] += len(wanted)
+    sizes = [int(other.network["mtu"]) for other in site.attachments if other.link == one.link and "mtu" in other.network]
+    mtu = int(link.get("mtu", min(sizes, default=1500)))
+    expect(f"the MTU of {name}", shown["mtu"], mtu)
+    if one.neighbour and site.far_end(one.link):
+        guest.soon(f"{NODE} ping -c 1 -W 1 -s {mtu - 48} {one.neighbour}")
+    for host, router in one.routes.items():
+        (route,) = json.loads(guest.run(f"{NODE} {IP} -json route get {host}"))
+        expect(f"the interface to {host}", route["dev"], name)
+        if route.get("protocol") != "ra" or not {"dhcp", "slaac"} & set(one.addresses):
+            expect(f"the router to {host}", route.get("gateway"), router)
+        counts["routes"] += 1
+    for server in one.network.get("dns", []):
+        guest.run(f"grep ^DNS= /run/systemd/netif/state | grep -wF {server}")
+        guest.soon(f"{NODE} nslookup -type=a far.example {server} | grep -wF {INTERNET[4]}")
+        counts["name-servers"] += 1
+
+
+def check(guest: Guest, site: Site) -> None:
+    start(guest, site)
+    reach(guest, site)
+    for one in site.attachments:
+        compare(guest, site, one)
+    for cable in (site.cards.index(mac) for link in site.links.values() for mac in link.get("bond", [])):
+        guest.plug(cable, "off")
+        try:
+            guest.soon(f"{NODE} {IP} link show eth{cable} | grep NO-CARRIER")
+            reach(guest, site)
+        except CommandError as error:
+            raise CommandError(f"without cable {cable}: {error}") from error
+        finally:
+            guest.plug(cable, "on")
+        counts["pulled-cables"] += 1
+    expect("what networkd rejects", re.findall(r".*(?:Unknown|Invalid|Failed to parse|ignoring).*", guest.run("cat /run/log")), [])
+    counts["nodes-started"] += 1
+
+
+def main(out: Path, names: list[str]) -> int:
+    if missing():
+        print(f"start.py: missing: {', '.join(missing())}", file=sys.stderr)
         return 3
-    with tempfile.TemporaryDirectory() as work:
-        make_root(out, f"{work}/root", kernels[-1])
-        pack = "find . | cpio -o -H newc --quiet -R 0:0 | gzip -1 > ../initrd"
-        subprocess.run(["sh", "-c", pack], cwd=f"{work}/root", check=True)
-        lines = list(start(work, kernels[-1]))
-    reached = [line.split()[1:] for line in lines if line.startswith("reached ")]
-    wrong = [line for line in lines if line.startswith("said ")]
-    wrong += [f"{node} does not reach {address}" for node, address, answer in reached if answer != "yes"]
-    expected = sum(map(len, MUST_REACH.values())) + len(MUST_REACH["rack"])
-    if len(reached) != expected:
-        wrong += [f"{len(reached)} of {expected} addresses were tried; the guest ended with:", *lines[-10:]]
-    for line in wrong:
-        print(line, file=sys.stderr)
-    print(f"figure: nodes {len(MUST_REACH)}")
-    print(f"figure: addresses {len(reached)}")
-    return 1 if wrong else 0
+    chosen = [site for site in sites(HERE.parent / "NixEvaluation/networks") if site.name in names or not names]
+    texts = {path: text for site in chosen for path, text in files(out, site).items()}
+    with tempfile.TemporaryDirectory() as work, started(Path(work), texts) as guest:
+        for site in chosen:
+            try:
+                check(guest, site)
+            except CommandError as error:
+                state = guest.run(f"{NODE} {IP} -brief address; {NODE} {IP} route; tail -n 5 /run/log; true")
+                print(f"{site.name}: {error}\n{state}", file=sys.stderr)
+            stop(guest)
+    for name, count in sorted(counts.items()):
+        print(f"figure: {name} {count}")
+    return 0 if counts["nodes-started"] == len(chosen) > 0 else 1
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1]))
+    sys.exit(main(Path(sys.argv[1]), sys.argv[2:]))

@@ -20,11 +20,18 @@ import Testing
     return try #require(file.text)
   }
 
+  /// Writes a `services.nix` that is the node's, merged with what it imports.
+  private func writeServices(_ files: [Artifact], with tool: NixTool) throws {
+    for file in files { try tool.write(Array(#require(file.text).utf8), to: file.path.description) }
+    let merge = #filePath.replacing("NixEmissionTests/NodeFilesTests.swift", with: "NixEvaluation/merged.nix")
+    try tool.write(Array("import \(merge) ./flake/nodes/node01/services.nix".utf8), to: "services.nix")
+  }
+
   @Test func `Every file of a node parses`() throws {
     let tool = try NixTool()
     let files = try files()
     #expect(
-      files.map(\.path.description).sorted()
+      files.filter { !SharedServices.contains($0) }.map(\.path.description).sorted()
         == ["configuration", "disko", "hardware", "network", "services"].map {
           "flake/nodes/node01/\($0).nix"
         })
@@ -62,7 +69,7 @@ import Testing
 
   @Test func `NixOS gets the units that other systems get`() throws {
     let tool = try NixTool()
-    try tool.write(Array(text("services.nix", in: files()).utf8), to: "services.nix")
+    try writeServices(files(), with: tool)
     let module = try tool.json(of: Array(Self.services.utf8))
     #expect(module == expectedServices.filter { !$0.isNewline })
     try tool.remove()
@@ -137,7 +144,7 @@ import Testing
     var unit = Fixture.units[0]
     unit.name = "chainfire@.service"
     let tool = try NixTool()
-    try tool.write(Array(text("services.nix", in: files(node, units: [unit])).utf8), to: "services.nix")
+    try writeServices(files(node, units: [unit]), with: tool)
     let probe = """
       let
         self.packages.x86_64-linux.chainfire-server = "C";

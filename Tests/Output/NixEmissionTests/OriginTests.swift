@@ -28,13 +28,18 @@ import Testing
     let node = Fixture.node()
     var report = Report()
     let plan = try #require(DiskPlanner.plan(Fixture.disk).value)
+    var services = ServicesModule(
+      node, units: Fixture.units, contents: Fixture.contents, shared: SharedServices())
+    let shared = Fixture.units.compactMap { unit in
+      UnitOptions(unit, references: PathReferences()) { !SharedServices.isOfNode($0) }
+    }
     let trees = [
       ConfigurationModule(node, plan: plan).expression,
       HardwareModule(node, plan: plan).expression,
       NetworkModule(node).expression(&report), DiskoModule(plan).expression,
-      ServicesModule(node, units: Fixture.units, contents: Fixture.contents).expression(&report),
+      services.expression(&report),
     ]
-    let found = Set(trees.flatMap(origins))
+    let found = Set((trees + shared.map { .set($0.options) }).flatMap(origins))
     for case .standard(let name) in found { #expect(name.contains(".")) }
     let lines = [
       "host", "hostid", "mac", "192.168.100.11", "192.168.100.1", "lan.ntp", "port 2379", "port 2380", "key",

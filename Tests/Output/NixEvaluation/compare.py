@@ -2,6 +2,7 @@
 
     compare.py node EVALUATED NODE-FOLDER PROFILES...   units, fstab, firewall, tables, users; figures on standard output
     compare.py installer EVALUATED FLAKE TOPLEVELS      the installer, and what others are told to build
+    compare.py network EVALUATED NODE-FOLDER            networkd's files, against those of the same node on Debian
     compare.py test                                     the normaliser's own tests
 
 A difference is printed, and makes the exit status 1.
@@ -14,6 +15,7 @@ import shlex
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 # What NixOS writes otherwise and means the same; nothing else is forgiven. Each has a test below.
 LISTS = {"After", "Before", "BindsTo", "Conflicts", "PartOf", "Requires", "RequiresMountsFor", "Upholds", "WantedBy",
@@ -33,7 +35,7 @@ def normalised(text):
         if line.startswith("["):
             section = line.strip("[]")
             continue
-        if OWN.match(line):
+        if OWN.match(line) or line.startswith("X-Restart-Triggers="):
             continue
         key, value = line.split("=", 1)
         value = STORE.sub(PROFILE, value)
@@ -54,6 +56,7 @@ def test():
          'Environment="TZDIR=/nix/store/x"\nEnvironment="LOCALE_ARCHIVE=/nix/store/x"\n', "[Service]\n"),
         ("a program's path", f"[Service]\nExecStart=/nix/store/{'a' * 32}-x-1.0/bin/x --y\n",
          "[Service]\nExecStart=/run/current-system/sw/bin/x --y\n"),
+        ("what NixOS restarts a unit for", "[Unit]\nX-Restart-Triggers=/nix/store/x\n", "[Unit]\n"),
         ("a blank at the end", "[Service]\nExecStart=/bin/x \n", "[Service]\nExecStart=/bin/x\n"),
         ("comments and empty lines", "# x\n\n[Service]\n\nType=exec\n", "[Service]\nType=exec\n"),
     ]
@@ -291,6 +294,22 @@ def installer(evaluated_path, flake, toplevels):
     return not said
 
 
+def network(evaluated_path: str, folder: str) -> bool:
+    """NixOS writes the files that other hosts get, with `true` and `false` for `yes` and `no`."""
+
+    def directives(text: str) -> list[tuple[str, str, int, str]]:
+        return normalised(text.replace("=true\n", "=yes\n").replace("=false\n", "=no\n"))
+
+    evaluated = json.loads(Path(evaluated_path).read_text())
+    ours = {path.name: directives(path.read_text()) for path in Path(folder, "files/etc/systemd/network").iterdir()}
+    theirs = {name: directives(text) for name, text in evaluated["networkd"].items()}
+    said = evaluated["failed"] + evaluated["warnings"]
+    said += [f"{name} is {theirs.get(name)}, not {ours.get(name)}" for name in ours | theirs if ours.get(name) != theirs.get(name)]
+    for text in said:
+        print(f"{folder}: {text}", file=sys.stderr)
+    return not said
+
+
 def node(evaluated_path, folder, *profiles):
     evaluated = json.load(open(evaluated_path))
     install = json.load(open(f"{folder}/install.json"))
@@ -319,4 +338,4 @@ def node(evaluated_path, folder, *profiles):
 
 if __name__ == "__main__":
     verb, *words = sys.argv[1:]
-    sys.exit(0 if {"installer": installer, "node": node, "test": test}[verb](*words) else 1)
+    sys.exit(0 if {"installer": installer, "network": network, "node": node, "test": test}[verb](*words) else 1)

@@ -149,6 +149,7 @@ in
     inherit (config.networking) useDHCP;
     interfaces = builtins.attrNames config.networking.interfaces;
   };
+  networkd = lib.mapAttrs (_: one: plain one.text) config.systemd.network.units;
   variant = config.system.nixos.variant_id;
   etc = lib.mapAttrs (_: one: plain (toString (one.text or ""))) (
     lib.filterAttrs (_: one: one.enable && (one.text or null) != null) config.environment.etc

@@ -238,12 +238,25 @@ let
       };
   };
 
+  postgresql = make {
+    name = "postgresql";
+    more = {
+      psqlSchema = "17";
+      withJIT = postgresql;
+      withoutJIT = postgresql;
+      withPackages = _: postgresql;
+      installedExtensions = [ ];
+      pkgs = { };
+    };
+  };
+
   names = builtins.filter (name: !(lib ? ${name}) && !(builtins ? ${name})) words;
 
   all = lib.genAttrs names (name: make { inherit name; });
 
   self =
     all
+    // lib.genAttrs (builtins.filter (lib.hasPrefix "postgresql") names) (_: postgresql)
     # Sets of packages, each of which may have any.
     // lib.genAttrs [ "perlPackages" "python3Packages" "unixtools" "xorg" ] (_: all)
     // {

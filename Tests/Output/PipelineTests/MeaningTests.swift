@@ -21,7 +21,7 @@ import Testing
   /// What a build writes for the nodes of a fleet, reports included.
   private func products(of fleet: ProjectFleet) throws -> [NodeProducts] {
     var environment = BuildEnvironment.none
-    environment.makesPages = true
+    environment.makesViews = true
     let folder = fleet.context.profiles.folder
     environment.text = { try? HostFile.read(folder + "/" + $0, limit: 1 << 20) }
     return try fleet.nodes.map { node in

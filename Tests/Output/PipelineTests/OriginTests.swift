@@ -46,11 +46,12 @@ import Testing
       let units = try ProjectFleet.units(of: node)
       let disk = try #require(node.disk)
       let plan = try #require(DiskPlanner.plan(disk).value)
+      var services = ServicesModule(node, units: units, contents: [:], shared: SharedServices())
       let modules: [(String, NixExpression)] = [
         ("configuration", ConfigurationModule(node, plan: plan).expression),
         ("hardware", HardwareModule(node, plan: plan).expression),
         ("network", NetworkModule(node).expression(&report)), ("disko", DiskoModule(plan).expression),
-        ("services", ServicesModule(node, units: units, contents: [:]).expression(&report)),
+        ("services", services.expression(&report)),
       ]
       for (name, module) in modules {
         let bindings = bindings(of: module)

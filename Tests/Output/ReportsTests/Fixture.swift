@@ -88,6 +88,9 @@ struct Fixture {
         name: said(try #require(Name("api"))), transport: .tcp, number: said(port), network: nil,
         scopes: [said(.peers)])
     ]
+    var write = ServiceTask(name: try #require(Name("write")), script: "stored write")
+    (write.trigger, write.example) = (.drill, ["a b"])
+    service.tasks = [write]
     service.posture = [
       PostureFact(key: "store", value: said("kv")), PostureFact(key: "replicas", value: said("3")),
     ]

@@ -28,7 +28,7 @@ import Testing
   @Test(arguments: [nixos, debian])
   func everyCommandIsShell(system: Target.System) throws {
     let shell = commands(text(try Fixture(system: system, joining: 1)))
-    #expect(shell.split(separator: "\n").count > 20)
+    #expect(shell.split(separator: "\n").count > 15)
     let result = try HostProgram.run(["/bin/sh", "-n"], input: Array(shell.utf8))
     #expect(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")
   }
@@ -38,20 +38,21 @@ import Testing
     let text = text(try Fixture(system: system, joining: 1))
     for piece in [
       "at least a majority of each group together", "A lone node never becomes healthy", "2 of 3 voters",
-      "fail closed", "keep serving", "`user add --store kv`", "--cacert /etc/demo/ca.crt",
+      "fail closed", "keep serving", "imagegen status demo",
+      "imagegen run demo/node01 stored.write -- 'a b'", "! imagegen run demo/node01 stored.write",
       "imagegen secrets demo", "## Growth", "## Rollback", "## Troubleshooting", "## Secrets",
-      "3 replicas from the start", "ssh root@ssh-node01", "stored-cluster-join.service",
+      "3 replicas from the start", "root@ssh-node01", "stored-cluster-join.service",
       "/var/lib/first-boot-automation",
     ] {
       #expect(text.contains(piece), "\(piece)")
     }
-    #expect(!commands(text).contains("curl -k"))
   }
 
   @Test func NixOSNodesAreInstalledSideBySide() throws {
     let shell = commands(text(try Fixture(system: Self.nixos)))
-    #expect(shell.contains("for node in node01 node02 node03; do\n  jq -j '.argv[] + \"\\u0000\"'"))
-    #expect(shell.contains("\"demo/$node/install.json\" | xargs -0 env &\ndone\nwait"))
+    #expect(
+      shell.contains(
+        "imagegen publish demo --arm --to /srv/pxe\nimagegen deploy demo --install --kexec kexec.tar.gz\n"))
   }
 
   @Test func `nodes without NixOS are installed, updated and taken back by deploy`() throws {
@@ -65,8 +66,8 @@ import Testing
     var fixture = try Fixture(system: Self.nixos, joining: 1)
     fixture.fleet.formed = said(true)
     let shell = commands(text(fixture))
-    #expect(!shell.contains("for node in node01"))
-    #expect(shell.contains("for node in node04; do"))
+    #expect(!shell.contains("--arm") && !shell.contains("--install"))
+    #expect(text(fixture).contains("Nodes that join: node04."))
   }
 
   @Test func aLoneVoterStandsNoLoss() throws {

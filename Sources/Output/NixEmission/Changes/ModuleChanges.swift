@@ -5,6 +5,7 @@ extension NixEmission {
   /// What a change of a node's own files in the flake, or of its `install.json`, means; `nil` for others.
   public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {
     if ["install.json", diskPlanName].contains(change.path) { return DiskChanges.meaning(ofPlan: change) }
+    if change.path.hasPrefix(SharedServices.directory) { return module(change, on: node) }
     switch change.path(below: "flake/nodes/\(node.name.value)") {
     case HardwareModule.reportName: return ChangeMeaning(.reboot, "takes effect at the next boot")
     case "disko.nix": return DiskChanges.meaning(ofLayout: change)
@@ -37,8 +38,16 @@ struct ModuleChange {
   init?(_ change: FileChange, on node: Node) {
     guard let texts = change.texts else { return nil }
     self.node = node
-    former = NixOutline(texts.former)
-    next = NixOutline(texts.next)
+    former = Self.outline(texts.former, among: change.former)
+    next = Self.outline(texts.next, among: change.next)
+  }
+
+  /// A module with the shared ones that it imports.
+  private static func outline(_ text: String, among files: ComparedFiles) -> NixOutline {
+    let shared = SharedServices.imports(of: Array(text.utf8)).flatMap {
+      files.bytes(of: $0.description) ?? []
+    }
+    return NixOutline(text + String(decoding: shared, as: UTF8.self))
   }
 
   var meaning: ChangeMeaning {
@@ -63,7 +72,7 @@ struct ModuleChange {
     let elements = { (outline: NixOutline) in
       Set(
         (outline.values[["imports"]] ?? []).joined(separator: " ").split(separator: " ").filter {
-          !["[", "];"].contains($0) && !$0.hasPrefix("./")
+          !["[", "];"].contains($0) && !$0.hasPrefix("./") && !$0.hasPrefix(SharedServices.imported)
         })
     }
     return elements(former) == elements(next)

@@ -46,7 +46,7 @@ extension ModuleTexts {
               fi
           ''
           + lib.optionalString (disk.serial != null) ''
-            found=$(lsblk --nodeps --noheadings --output SERIAL ${device} | tr -d '[:space:]')
+            found=$(serial ${device} | tr -d '[:space:]')
             if [ "$found" != ${lib.escapeShellArg disk.serial} ]; then
               refuse ${shown} "has serial number '$found', not" ${lib.escapeShellArg disk.serial}
             fi
@@ -88,6 +88,14 @@ extension ModuleTexts {
             echo "imagegen: $*" >&2
             wrong=yes
           }
+          # imagegen's boot image has no lsblk.
+          serial() {
+            if command -v lsblk > /dev/null; then
+              lsblk --nodeps --noheadings --output SERIAL "$1"
+            else
+              imagegen-disks | grep "^$(basename "$(readlink -f "$1")") " | cut -d ' ' -f 2
+            fi
+          }
           marked() { dd if="$1" bs=4096 skip=255 count=1 2> /dev/null | tr -d '\000' | grep '^IMAGEGEN-' || true; }
           ${lib.concatStrings (lib.mapAttrsToList check cfg)}
           ${lib.optionalString (firmware == "uefi") ''
@@ -98,6 +106,8 @@ extension ModuleTexts {
           ''}
           # Booted by imagegen's own image, the disk is given once for each time that an operator armed the node.
           claims=$(command -v imagegen-claim || true)
+          # deploy --install claims the disk in that image, and says so here after kexec.
+          if [ -e "''${IMAGEGEN_RUN:-/run/imagegen}/carried" ]; then claims=yes; fi
           if [ -z "$wrong" ] && [ -n "$claims" ] && [ ! -e "''${IMAGEGEN_RUN:-/run/imagegen}/claimed" ]; then
             imagegen-claim > /dev/null || wrong=yes
           fi

@@ -34,6 +34,7 @@ extension ModuleTexts {
           hostName = "installer";
           useDHCP = false;
           useNetworkd = true;
+          networkmanager.enable = lib.mkForce false;
           wireless.enable = lib.mkForce false;
         };
 

@@ -113,6 +113,9 @@ public struct NixSet: Sendable {
       Binding(content: .value(path: path, value), origin: origin, startsGroup: startsGroup))
   }
 
+  /// Adds all that another set has.
+  mutating func add(contentsOf other: NixSet) { bindings += other.bindings }
+
   /// Adds `key = "text";`.
   public mutating func add(_ key: String, _ text: Sourced<String>) {
     add(key, to: .literal(text.value), text.origin)

@@ -228,6 +228,7 @@ public struct NixPrinter {
   /// below it.
   private mutating func writeValue(_ value: NixExpression, depth: Int) {
     put(" ")
+    if case .string = value { return write(value, depth: depth) }
     if !value.isBreakable || value.opensOnItsLine { return write(value, depth: depth) }
     if writeInline(value, in: .free) { return }
     bytes.removeLast()

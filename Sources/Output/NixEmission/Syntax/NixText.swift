@@ -1,7 +1,7 @@
 /// The spelling of strings, identifiers and numbers (Nix manual, "Values" and "Identifiers").
 enum NixText {
   /// The words that are no identifiers though they look like some; `or` is one in places.
-  private static let keywords: Set<String> = [
+  private static let keywords = [
     "assert", "else", "if", "in", "inherit", "let", "or", "rec", "then", "with",
   ]
 
@@ -16,7 +16,7 @@ enum NixText {
       }
       isFirst = false
     }
-    return !isFirst && !keywords.contains(text)
+    return !isFirst && (text.utf8.count > 7 || !keywords.contains(text))
   }
 
   /// Writes the inside of `"…"`. Line feeds and carriage returns are escaped as well: unescaped, Nix
