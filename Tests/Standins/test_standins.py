@@ -1,5 +1,6 @@
 """The stand-ins keep the manners that bundles, first boot and the lab count on."""
 
+import http.client
 import json
 import os
 import pathlib
@@ -96,12 +97,14 @@ class StandinCase(unittest.TestCase):
         data = None if body is None else json.dumps(body).encode()
         request = urllib.request.Request(f"{scheme}://{address}{path}", data=data, method=method)
         try:
-            with urllib.request.urlopen(request, timeout=PATIENCE, context=self.certificates) as answer:
+            try:
+                answer = urllib.request.urlopen(request, timeout=PATIENCE, context=self.certificates)
+            except urllib.error.HTTPError as refusal:
+                answer = refusal
+            with answer:
                 status, text = answer.status, answer.read()
-        except urllib.error.HTTPError as answer:
-            status, text = answer.code, answer.read()
-            answer.close()
-        except OSError:
+        # A program that ends while it answers leaves half an answer.
+        except (OSError, http.client.HTTPException):
             return 0, None
         try:
             return status, json.loads(text)

@@ -8,7 +8,7 @@ struct Activation {
   let root: String
   let console: Console
 
-  /// How long a unit may take to become active, and to live.
+  /// How long a unit may take to become active, and to live, unless it asks for more.
   static let patience = 120_000
 
   /// Why a release is not to stay.
@@ -21,7 +21,6 @@ struct Activation {
 
   /// Stops what is gone, starts what is new or changed, and waits until all of it lives. `also`: units to start in any case.
   func run(from old: InstalledRelease?, to new: InstalledRelease, also: [String] = []) throws(Failure) {
-    try reload()
     let changed = try prepare(from: old, to: new, self.changed(from: old, to: new) + also)
     if !changed.isEmpty {
       let daemons = changed.filter { !isStep($0, new) }
@@ -31,7 +30,7 @@ struct Activation {
         try startAnew(changed)
       } else if !daemons.isEmpty {
         do throws(Failure) {
-          try systemctl(["restart"] + daemons)
+          try systemctl(["restart"] + daemons, patience: patience(for: daemons, new))
         } catch {
           throw crash(among: daemons) ?? error
         }
@@ -51,8 +50,7 @@ struct Activation {
     if let release {
       try run(from: release, to: release, also: idle)
     } else {
-      try reload()
-      stop(unsettled)
+      try reload(without: unsettled)
       settle()
     }
     return true
@@ -64,7 +62,6 @@ struct Activation {
   /// they may need nodes that are down.
   /// `changed`: what differs between the two, found while both were on the disk.
   func goBack(from new: InstalledRelease, to old: InstalledRelease?, changed: [String]) throws(Failure) {
-    try reload()
     if let old {
       let changed = try prepare(from: new, to: old, changed)
       if !changed.isEmpty {
@@ -73,7 +70,7 @@ struct Activation {
         try Watch(activation: self, release: old, names: daemons, isWayBack: true).wait()
       }
     } else {
-      stop(new.manifest.units.flatMap { UnitText.names($0) }.sorted())
+      try reload(without: new.manifest.units.flatMap { UnitText.names($0) }.sorted())
     }
     settle()
   }
@@ -114,7 +111,7 @@ struct Activation {
     let interrupted = unsettled
     let names = Set(new.manifest.units.flatMap { UnitText.names($0) })
     let before = Set((old?.manifest.units ?? []).flatMap { UnitText.names($0) } + interrupted)
-    stop(before.filter { !names.contains($0) }.sorted())
+    try reload(without: before.filter { !names.contains($0) }.sorted())
     try makeState(new)
     let wanted = Set(changed + interrupted)
     return new.manifest.units.filter { $0.isEnabled }.flatMap { UnitText.names($0) }.filter {
@@ -137,8 +134,12 @@ struct Activation {
     }
   }
 
-  /// Has the manager read its units again.
-  private func reload() throws(Failure) { try systemctl(["daemon-reload"], .manager) }
+  /// Has the manager read its units again. Those whose files are gone stop first: afterwards it would not know their
+  /// `ExecStop=`, and a firewall would stay closed.
+  private func reload(without gone: [String] = []) throws(Failure) {
+    stop(gone)
+    try systemctl(["daemon-reload"], .manager)
+  }
 
   /// Units that a boot would start and that run something else than they did: their own file, or one that they read, is not
   /// what it was.
@@ -173,21 +174,36 @@ struct Activation {
 
   /// Whether a unit does something once, and has ended when it is done.
   func isStep(_ name: String, _ release: InstalledRelease) -> Bool {
+    values(of: "Type", in: name, release) == ["oneshot"]
+  }
+
+  /// How long these services may take, in milliseconds: as long as the slowest one's profile allows, up to a day.
+  func patience(for names: [String], _ release: InstalledRelease) -> Int {
+    let limits = names.filter { !isStep($0, release) }.flatMap {
+      values(of: "TimeoutStartSec", in: $0, release)
+    }
+    let seconds = limits.compactMap { $0.hasSuffix("s") ? UInt32($0.dropLast()) : nil }.max() ?? 0
+    return max(Self.patience, Int(min(seconds, 86_400)) * 1000)
+  }
+
+  private func values(of key: String, in name: String, _ release: InstalledRelease) -> [String] {
     guard let unit = release.manifest.units.first(where: { UnitText.names($0).contains(name) }) else {
-      return false
+      return []
     }
     do throws(NodeFailure) {
       let path = Places.stored(Places.units + unit.name, in: release.id)
-      return UnitText.values(of: "Type", in: try tree.read(path, limit: UnitText.limit) ?? []) == ["oneshot"]
+      return UnitText.values(of: key, in: try tree.read(path, limit: UnitText.limit) ?? [])
     } catch {
-      return false
+      return []
     }
   }
 
   // MARK: The manager
 
-  private func systemctl(_ words: [String], _ code: ExitCode = .rolledBack) throws(Failure) {
-    let status = manage(words)
+  private func systemctl(_ words: [String], _ code: ExitCode = .rolledBack, patience: Int = Self.patience)
+    throws(Failure)
+  {
+    let status = manage(words, patience: patience)
     guard status != 0 else { return }
     let hint = root == "/" ? "" : "; use --no-start for a root that does not run"
     throw Failure(
@@ -195,9 +211,10 @@ struct Activation {
   }
 
   /// With the root, which systemctl(1) refuses for these verbs: units of the running system are not those of another root.
-  private func manage(_ words: [String]) -> Int32 {
+  private func manage(_ words: [String], patience: Int = Self.patience) -> Int32 {
     let command = ["systemctl"] + (root == "/" ? [] : ["--root=" + root]) + words
-    return tree.calls.run(command, input: [], outputLimit: 4096, milliseconds: 300_000).status
+    // A unit may have to stop first.
+    return tree.calls.run(command, input: [], outputLimit: 4096, milliseconds: 180_000 + patience).status
   }
 
   /// One that is not loaded has stopped, which systemctl(1) calls a failure.
@@ -255,16 +272,20 @@ struct Activation {
 
   func restarts(of name: String) -> Restarts {
     let run = tree.calls.run(
-      ["systemctl", "show", "--property=NRestarts,SubState,ExecMainCode,ExecMainStatus", name], input: [],
+      ["systemctl", "show", "--property=NRestarts,SubState,ExecMainCode,ExecMainStatus,Result", name],
+      input: [],
       outputLimit: 256, milliseconds: 30_000)
     var values: [String: String] = [:]
     for (key, value) in UnitText.assignments(run.output) { values[key] = value }
     // 1 is CLD_EXITED of waitid(2); the others are signals.
     let how = values["ExecMainCode"] == "1" ? "exit status" : "signal"
+    let status = values["ExecMainStatus"] ?? "0"
+    // The main process is not the cause if it never ran, or if systemd ended it after a timeout.
+    let result = values["Result"] ?? "unknown"
     return Restarts(
       name: name, count: values["NRestarts"].flatMap { Int($0) } ?? 0,
       isDown: ["auto-restart", "failed"].contains(values["SubState"] ?? ""),
-      end: "\(how) \(values["ExecMainStatus"] ?? "")")
+      end: status == "0" || result == "timeout" ? "result \(result)" : "\(how) \(status)")
   }
 
   /// The unit that fails most often: others may only have failed because they need it.
@@ -363,7 +384,8 @@ private struct Watch {
 
   func wait() throws(Activation.Failure) {
     var units = units
-    let deadline = calls.milliseconds() + Activation.patience
+    let patience = activation.patience(for: units.map { $0.name }, release)
+    let deadline = calls.milliseconds() + patience
     var pause = 100
     while true {
       var waiting: [Unit] = []
@@ -376,7 +398,7 @@ private struct Watch {
         throw activation.crash(among: units.map { $0.name })
           ?? Activation.Failure(
             code: .rolledBack,
-            message: "\(units[0].name) is not running after \(Activation.patience / 1000) s")
+            message: "\(units[0].name) is not running after \(patience / 1000) s")
       }
       // A process that dies at once was active for a moment: it is asked again a second later.
       calls.pause(milliseconds: units.contains { $0.since != nil } ? 1000 : pause)

@@ -36,7 +36,7 @@ public final class Console {
       return write(Self.clean("\(service): \(message)\(told)") + [10], true)
     }
     let members = [
-      JSONValue.Member("timestamp", .string(Timestamp(secondsSince1970: calls.seconds()).text)),
+      JSONValue.Member("timestamp", .string(Timestamp(secondsSince1970: calls.seconds()).withOffset)),
       .init("level", .string(level)),
       .init("service", .string(service)), .init("operation", .string(operation)),
       .init("message", .string(String(decoding: Self.clean(message), as: UTF8.self))),
@@ -65,4 +65,9 @@ public final class Console {
   private static func clean(_ text: String) -> [UInt8] {
     text.utf8.map { (32...126).contains($0) ? $0 : 63 }
   }
+}
+
+extension Timestamp {
+  /// As `date -Iseconds` writes it: `2025-12-12T10:00:00+00:00`.
+  var withOffset: String { String(decoding: Array(text.utf8.dropLast()), as: UTF8.self) + "+00:00" }
 }

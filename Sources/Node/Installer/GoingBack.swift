@@ -6,6 +6,7 @@ internal import InstallerCalls
 extension Session {
   func rollback() throws(Refusal) -> ExitCode {
     if try pending() != nil { return try revert() }
+    if options.ifUnconfirmed { return .done }
     let (old, new) = try asRefusal { () throws(NodeFailure) in
       (try InstalledRelease.at(tree, Places.current), try InstalledRelease.at(tree, Places.previous))
     }

@@ -38,6 +38,8 @@ final class InstallOptions {
   var isForGood = false
   /// Back when time is up, and only where nobody has confirmed the release.
   var unlessConfirmed = false
+  /// `rollback` leaves a release only if that is unconfirmed, so it can be repeated.
+  var ifUnconfirmed = false
   /// What else stands on the line.
   var words: [String] = []
 
@@ -53,7 +55,7 @@ final class InstallOptions {
       let (name, inline) = split(word)
       switch name {
       case "--": options.words += Array(rest); rest = []
-      case "--json", "--no-start", "--live", "--for-good", "--unless-confirmed":
+      case "--json", "--no-start", "--live", "--for-good", "--unless-confirmed", "--if-unconfirmed":
         guard inline == nil else { return .failure(UsageError("\(name) takes no value")) }
         options.set(name)
       case "--root", "--keys", "--secrets", "--from", "--skip", "--allow-downgrade", "--timeout",
@@ -106,6 +108,7 @@ final class InstallOptions {
     case "--live": isLive = true
     case "--for-good": isForGood = true
     case "--unless-confirmed": unlessConfirmed = true
+    case "--if-unconfirmed": ifUnconfirmed = true
     default: noStart = true
     }
   }

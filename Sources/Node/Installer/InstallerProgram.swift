@@ -115,6 +115,7 @@ public enum InstallerProgram {
     }
     let isRollback = verb.name == "rollback"
     if options.isForGood, !isRollback { return "--for-good is an option of rollback" }
+    if options.ifUnconfirmed, !isRollback { return "--if-unconfirmed is an option of rollback" }
     if options.unlessConfirmed, !options.isForGood { return "--unless-confirmed needs --for-good" }
     if options.confirmWithin != nil, !["install", "secrets"].contains(verb.name) {
       return "--confirm-within is an option of install and secrets"
@@ -200,6 +201,7 @@ public enum InstallerProgram {
         "  --run RUN              act for the rollout that holds this node",
         "  --for-good             rollback: whatever its health; the release that it leaves is removed",
         "  --unless-confirmed     rollback: wait until the time to confirm is up, and stay if somebody has confirmed",
+        "  --if-unconfirmed       rollback: do nothing unless the active release is unconfirmed",
         "  --manifest FILE        check, plan: use the beginning of a bundle; - is standard input",
         "  --from DIR             secrets: the new files, at their paths on the node",
         "  --for TIME             hold: how long; ends by itself",

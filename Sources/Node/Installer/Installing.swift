@@ -381,7 +381,9 @@ extension Session {
   ) throws(Refusal) -> ExitCode {
     if !options.noStart {
       do throws(Activation.Failure) {
-        try activation.run(from: old, to: new)
+        // A release is only confirmed if all its services run, also unchanged ones that were down before.
+        let idle = options.confirmWithin == nil ? [] : activation.idle(new).map { $0.name }
+        try activation.run(from: old, to: new, also: idle)
       } catch {
         console.say("ERROR", error.message)
         return try goBack(switching, from: new, to: old, error.code)

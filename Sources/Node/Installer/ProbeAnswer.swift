@@ -2,17 +2,26 @@ internal import Encodings
 
 /// Whether an answer over HTTP says what a probe asks for.
 enum ProbeAnswer {
-  /// Every field of the JSON object has its value, and the body is the text, space around it left out.
-  static func holds(_ bytes: [UInt8], _ fields: [(key: String, value: String)], _ body: String?) -> Bool {
-    if let body, !trimmed(bytes[...]).elementsEqual(trimmed(Array(body.utf8)[...])) { return false }
-    guard !fields.isEmpty else { return true }
+  /// What differs; `nil` if every field of the JSON object has its value, and the body is the text, space around it left out.
+  static func difference(_ bytes: [UInt8], _ fields: [(key: String, value: String)], _ body: String?)
+    -> String?
+  {
+    if let body, !trimmed(bytes[...]).elementsEqual(trimmed(Array(body.utf8)[...])) {
+      return "the body is not \(body)"
+    }
+    guard !fields.isEmpty else { return nil }
     do throws(JSONError) {
       let value = try JSONReader.parse(
         bytes, limits: JSONLimits(bytes: WebClient.limit, depth: 32, takesAnyNumber: true))
-      for field in fields where value[field.key].flatMap({ text($0) }) != field.value { return false }
-      return true
+      for field in fields {
+        guard let found = value[field.key].flatMap({ text($0) }) else { return "\(field.key) is missing" }
+        if found != field.value {
+          return "\(field.key) is \(WebClient.words(Array(found.utf8)) ?? "empty"), not \(field.value)"
+        }
+      }
+      return nil
     } catch {
-      return false
+      return "the body is not JSON"
     }
   }
 

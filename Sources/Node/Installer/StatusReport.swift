@@ -21,6 +21,7 @@ extension Session {
       console.result(
         .object([
           "active": release.map { .string($0.id) }, "node": release.map { .string($0.manifest.target.node) },
+          "fleet": release.map { .string($0.manifest.target.fleet) },
           "version": release.map { .string($0.manifest.version) },
           "sequence": release.map { .integer($0.manifest.sequence) },
           "waived": release.map { .strings($0.waived) }, "previous": previous.map { .string($0) },

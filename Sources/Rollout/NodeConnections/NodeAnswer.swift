@@ -1,57 +1,62 @@
 internal import Encodings
-internal import Host
 
 /// What was found on a node.
 public struct NodeAnswer: Hashable, Sendable {
   /// SHA-256 of the installer, in hexadecimal; `nil` if there is none.
   public let installer: String?
-  /// What the installer says; `nil` without one.
+  /// What it runs; `nil` for a bare machine.
   public let status: NodeStatus?
   /// As `uname -m` says it.
   public let architecture: String
   /// `debian 12`.
   public let system: String
+  /// Changes with every boot.
+  public let bootID: String
+  /// `FLEET/NODE`, if the machine was given to a node.
+  public let identity: String?
   /// Whether the node trusts any release key.
   public let hasKeys: Bool
-
-  /// Asks everything with one command. A member is missing where the node has nothing to say.
-  static let question = """
-    if program=$(command -v imagegen-install); then
-      echo "installer $(sha256sum <"$program" | cut -c 1-64)"
-      echo "status $(imagegen-install status --json 2>/dev/null)"
-      echo "attest $(imagegen-install attest --json 2>/dev/null)"
-    fi
-    echo "architecture $(uname -m)"
-    (. /etc/os-release && echo "system $ID $VERSION_ID")
-    for key in /etc/imagegen/keys.d/*.pub; do [ ! -e "$key" ] || echo "key $key"; done
-
-    """
+  /// Whether a switch or another installation is in progress.
+  public let isBusy: Bool
+  /// Whether the node was removed from its clusters.
+  public let isRemoved: Bool
+  /// Whether the installed kernel or libraries take effect only after a reboot.
+  public let needsReboot: Bool
+  /// SHA-256 of the secret files that exist, by path.
+  public let secrets: [String: String]
+  /// The certificate files that exist, by path.
+  public let certificates: [String: [UInt8]]
 
   /// Reads the answer.
-  init(_ output: [UInt8]) {
-    var values: [Substring: Substring] = [:]
+  init(_ output: [UInt8], to question: NodeQuestion = NodeQuestion()) {
+    var values: [String: String] = [:]
     for line in String(decoding: output, as: UTF8.self).split(separator: "\n") {
       guard let space = line.firstIndex(of: " ") else { continue }
-      values[line[..<space]] = line[line.index(after: space)...]
+      values[String(line[..<space])] = String(line[line.index(after: space)...])
     }
-    installer = values["installer"].map(String.init)
-    status = values["status"].flatMap(Self.json).flatMap {
-      NodeStatus(status: $0, attest: values["attest"].flatMap(Self.json))
+    let json = { (key: String) in values[key].flatMap { try? JSONReader.parse(Array($0.utf8)) } }
+    let files = { (kind: String, paths: [String]) in
+      paths.enumerated().reduce(into: [String: String]()) { $0[$1.element] = values["\(kind).\($1.offset)"] }
     }
-    architecture = String(values["architecture"] ?? "")
-    system = String(values["system"] ?? "")
+    let report = json("status")
+    installer = values["installer"].map { String($0.prefix(64)) }
+    status =
+      NodeStatus(nixos: values, status: report)
+      ?? report.flatMap { NodeStatus(status: $0, attest: json("attest")) }
+    architecture = values["architecture"] ?? ""
+    system = values["system"] ?? ""
+    bootID = values["boot"] ?? ""
+    identity = values["identity"] ?? report?["fleet"]?.text.map { "\($0)/\(report?["node"]?.text ?? "")" }
     hasKeys = values["key"] != nil
+    isBusy = values["switch"] == "running" || report?["running"] == .bool(true)
+    isRemoved = values["removed"] != nil
+    needsReboot = values["reboot"] != nil
+    secrets = files("secret", question.secrets).mapValues { String($0.prefix(64)) }
+    certificates = files("certificate", question.certificates).compactMapValues {
+      Base64.decode(Array($0.utf8))
+    }
   }
 
-  private static func json(_ text: Substring) -> JSONValue? { try? JSONReader.parse(Array(text.utf8)) }
-}
-
-extension NodeShell {
-  /// Asks a node what it runs.
-  public func ask(
-    _ host: RemoteHost, route: Route = .shared, seconds: Int = 30
-  ) async throws(ConnectionFailure) -> NodeAnswer {
-    let result = try await run(NodeAnswer.question, on: host, route: route, seconds: seconds)
-    return NodeAnswer(result.output)
-  }
+  /// Whether the machine runs NixOS.
+  public var isNixOS: Bool { system.hasPrefix("nixos") }
 }

@@ -16,12 +16,14 @@ public struct NodeShell: Sendable {
 
   /// A directory of this run alone: the configuration, and the sockets of shared connections.
   public let directory: String
+  private let knownHosts: String
   private var configuration: String { directory + "/config" }
 
   /// Writes the configuration.
   ///
   /// - Parameter knownHosts: The file with the pinned host keys.
   public init(hosts: [RemoteHost], knownHosts: String) throws(HostError) {
+    self.knownHosts = knownHosts
     // The path of a socket has at most 108 bytes.
     let base = HostEnvironment.value("XDG_RUNTIME_DIR") ?? "/tmp"
     directory = try HostFile.makeTemporaryDirectory(
@@ -31,16 +33,17 @@ public struct NodeShell: Sendable {
   }
 
   /// Ends shared connections and removes the directory.
-  public func close(_ hosts: [RemoteHost]) async {
-    await withTaskGroup { group in
-      for host in hosts {
-        group.addTask {
-          _ = try? await HostProgram.runAside(
-            ["ssh", "-F", configuration, "-O", "exit", "--", host.destination], seconds: 5)
-        }
-      }
+  public func close() async {
+    for socket in (try? HostFile.list(directory)) ?? [] where socket.kind != .file {
+      _ = try? await local(
+        ["ssh", "-F", "none", "-S", "\(directory)/\(socket.name)", "-O", "exit", "node"], seconds: 5)
     }
     try? HostFile.removeTree(directory)
+  }
+
+  /// Ends the shared connection of a node, which would only notice after a while that the node has gone.
+  public func disconnect(_ host: RemoteHost) async {
+    _ = try? await local(["ssh", "-F", configuration, "-O", "exit", "--", host.destination], seconds: 5)
   }
 
   /// The configuration. The first value of a keyword wins, so the operator's own file adds jump hosts and keys only; jump
@@ -81,7 +84,12 @@ public struct NodeShell: Sendable {
   }
 
   /// Where commands are looked for: a login without a terminal may leave out those of the administrator.
-  private static let path = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH\n"
+  static let path = """
+    PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+    [ ! -e /etc/NIXOS ] || PATH=/var/lib/imagegen/bin:/run/wrappers/bin:/run/current-system/sw/bin:$PATH
+    export PATH
+
+    """
 
   /// Runs a shell script, by default as root. It travels through standard input, so that the node's process list does not show it;
   /// `input` follows it.
@@ -92,14 +100,26 @@ public struct NodeShell: Sendable {
     route: Route = .shared,
     seconds: Int = 60, asRoot: Bool = true
   ) async throws(ConnectionFailure) -> HostProgram.Result {
-    let script = Self.path + script
+    // In braces, a script that was cut off on its way does not run at all.
+    let script = "{\n" + Self.path + script + "\n}\n"
     // The shell reads the script byte by byte up to its end, and leaves the rest to the commands in it.
     let program = "eval \"$(head -c \(script.utf8.count))\""
     let words =
       (asRoot && host.needsSudo ? ["sudo", "-n", "--"] : []) + ["sh", "-c", program, "imagegen"] + arguments
-    return try await ssh(
-      options(route) + ["--", host.destination, words.map(Self.quoted).joined(separator: " ")],
+    let result = try await local(
+      ["ssh"] + options(route) + ["--", host.destination, words.map(shellWord).joined(separator: " ")],
       input: Array(script.utf8) + input, seconds: seconds)
+    switch ConnectionFailure(status: result.status, errors: result.errors) {
+    case nil: return result
+    case .otherHostKey(let shown, _):
+      throw .otherHostKey(shown: shown, pinned: await pinnedFingerprint(of: host))
+    case let failure?: throw failure
+    }
+  }
+
+  private func pinnedFingerprint(of host: RemoteHost) async -> String? {
+    let listed = try? await local(["ssh-keygen", "-l", "-f", knownHosts, "-F", host.destination], seconds: 5)
+    return listed.flatMap { ConnectionFailure.fingerprint(in: String(decoding: $0.output, as: UTF8.self)) }
   }
 
   /// Copies a file into a directory of the account's own, and continues where an earlier copy was cut off.
@@ -109,8 +129,8 @@ public struct NodeShell: Sendable {
     async throws(ConnectionFailure)
   {
     let batch = "\(resumes ? "reput" : "put") \(Self.word(path)) \(Self.word(name))\n"
-    let result = try await command(
-      ["sftp", "-q", "-F", configuration, "-b", "-", host.destination], input: Array(batch.utf8),
+    let result = try await local(
+      ["sftp", "-q", "-F", configuration, "-b", "-", "--", host.bracketed], input: Array(batch.utf8),
       seconds: 3600)
     guard result.status == 0 else {
       throw ConnectionFailure(status: 255, errors: result.errors)
@@ -135,20 +155,14 @@ public struct NodeShell: Sendable {
     return words.count >= 3 ? "\(words[1]) \(words[2])" : nil
   }
 
-  private func options(_ route: Route) -> [String] {
-    ["-F", configuration] + (route == .fresh ? ["-o", "ControlPath=none"] : [])
+  func options(_ route: Route) -> [String] {
+    // The limit includes the key exchange, and a node that starts all its services may be slow to answer.
+    ["-F", configuration] + (route == .fresh ? ["-o", "ControlPath=none", "-o", "ConnectTimeout=20"] : [])
   }
 
-  private func ssh(
-    _ words: [String], input: [UInt8], seconds: Int
-  ) async throws(ConnectionFailure) -> HostProgram.Result {
-    let result = try await command(["ssh"] + words, input: input, seconds: seconds)
-    if let failure = ConnectionFailure(status: result.status, errors: result.errors) { throw failure }
-    return result
-  }
-
-  private func command(
-    _ words: [String], input: [UInt8], seconds: Int
+  /// Runs a program on the operator's machine.
+  func local(
+    _ words: [String], input: [UInt8] = [], seconds: Int
   ) async throws(ConnectionFailure) -> HostProgram.Result {
     guard HostProgram.find(words[0]) != nil else { throw .noProgram("\(words[0]) is not installed here") }
     do throws(HostError) {
@@ -158,7 +172,4 @@ public struct NodeShell: Sendable {
       throw .silent("\(words[0]) took longer than \(seconds) s")
     }
   }
-
-  /// A word for the node's shell.
-  static func quoted(_ text: String) -> String { "'" + text.replacing("'", with: "'\\''") + "'" }
 }

@@ -14,6 +14,9 @@ public struct RemoteHost: Hashable, Sendable {
     self.user = user
   }
 
+  /// The destination where a colon would end it.
+  var bracketed: String { destination.contains(":") ? "[\(destination)]" : destination }
+
   /// Whether commands need sudo(8).
   var needsSudo: Bool { user != "root" }
 }

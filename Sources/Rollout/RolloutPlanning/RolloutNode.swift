@@ -4,9 +4,9 @@ public import FleetModel
 public struct RolloutNode: Hashable, Sendable {
   /// What it was found to be.
   public enum State: Hashable, Sendable {
-    /// A release is active, and all its services are ready.
+    /// A release is active, and it serves at least one of its groups.
     case ready
-    /// A release is active, but its services are not ready.
+    /// A release is active, but it serves none of its groups.
     case unready
     /// It answers, and has no release yet.
     case bare
@@ -25,10 +25,13 @@ public struct RolloutNode: Hashable, Sendable {
   public let isStale: Bool
   /// Whether a new machine becomes a member of a cluster that exists already.
   public let joins: Bool
+  /// Groups whose service is not ready on it, although others are.
+  let downIn: Set<Name>
   var isJoining: Bool { joins && state == .bare }
 
   /// Describes a node.
-  public init(_ name: Name, _ state: State, isStale: Bool, joins: Bool = false) {
+  public init(_ name: Name, _ state: State, isStale: Bool, joins: Bool = false, downIn: Set<Name> = []) {
+    self.downIn = downIn
     self.name = name
     self.state = state
     self.isStale = isStale

@@ -71,15 +71,16 @@ public struct RolloutPlan: Hashable, Sendable {
   public init(_ nodes: [RolloutNode], groups: [QuorumGroup], starts: [[Name]], choices: Choices = Choices()) {
     let stale = nodes.filter { $0.isStale && $0.state != .silent }
     guard !stale.isEmpty else { return }
-    let groups = groups.map { Group($0, size: choices.sizes[$0.name.value]) }.sorted { $0.name < $1.name }
+    var groups = groups.map { Group($0, size: choices.sizes[$0.name.value], nodes) }.sorted {
+      $0.name < $1.name
+    }
     if nodes.allSatisfy({ $0.state == .bare || $0.state == .silent }), !stale.contains(where: \.isJoining) {
       form(stale, starts, groups)
       return
     }
-    var up = Set(nodes.filter(\.state.isUp).map(\.name))
     let down = stale.filter { !$0.state.isUp && !$0.isJoining }.map(\.name).sorted()
     if !down.isEmpty { waves.append(Wave(kind: .repair, nodes: down, interrupts: [])) }
-    up.formUnion(down)
+    groups.repair(down)
     // A new node in the place of a voter that was lost comes before the updates: its group still counts the lost one. One
     // that makes its group larger comes after them: the others know its name only then.
     let joining = stale.filter(\.isJoining).map(\.name).sorted()
@@ -87,8 +88,18 @@ public struct RolloutPlan: Hashable, Sendable {
     let replacing = Set(groups.filter { $0.size == $0.voters.count }.flatMap(\.voters)).intersection(joining)
     // Each voter has caught up before the next one joins.
     waves += replacing.sorted().map { Wave(kind: .join, nodes: [$0], interrupts: []) }
-    up.formUnion(replacing)
-    update(stale.filter(\.state.isUp).map(\.name), groups, up, choices)
+    groups.repair(replacing)
+    var running = stale.filter(\.state.isUp)
+    // A node that is down in one group and serves another: its update may be what lets the first spare a voter.
+    while let index = running.firstIndex(where: { node in
+      !node.downIn.isEmpty
+        && groups.allSatisfy { $0.spares([node.name]) || choices.interrupted.contains($0.name) }
+    }) {
+      let name = running.remove(at: index).name
+      update([name], groups, choices)
+      groups.repair([name])
+    }
+    update(running.map(\.name), groups, choices)
     waves += joining.filter { voters.contains($0) && !replacing.contains($0) }.map {
       Wave(kind: .join, nodes: [$0], interrupts: [])
     }
@@ -105,7 +116,7 @@ public struct RolloutPlan: Hashable, Sendable {
       if let node = group.voters.first(where: chosen.contains),
         group.voters.count - missing.count < group.majority
       {
-        refusals.append(refusal(of: node, group, down: missing, isStart: true))
+        refusals.append(Self.refusal(of: node, group, down: missing, isStart: true))
       }
     }
     guard refusals.isEmpty else { return }
@@ -114,8 +125,7 @@ public struct RolloutPlan: Hashable, Sendable {
     }
   }
 
-  /// - Parameter up: Voters that are ready once the repairs are done.
-  private mutating func update(_ names: [Name], _ groups: [Group], _ up: Set<Name>, _ choices: Choices) {
+  private mutating func update(_ names: [Name], _ groups: [Group], _ choices: Choices) {
     let leaders = Set(groups.map(\.leader))
     let order = names.sorted { left, right in
       let ranks = [left, right].map { $0 == choices.canary ? 0 : leaders.contains($0) ? 2 : 1 }
@@ -129,9 +139,9 @@ public struct RolloutPlan: Hashable, Sendable {
     var next: [Name: Int] = [:]
     for name in order {
       let own = memberships[name] ?? []
-      let short = own.filter { !$0.keepsMajority(up, without: name) }
+      let short = own.filter { !$0.spares([name]) }
       if let group = short.first(where: { !choices.interrupted.contains($0.name) }) {
-        refusals.append(refusal(of: name, group, down: group.voters.filter { !up.contains($0) }))
+        refusals.append(Self.refusal(of: name, group, down: group.down))
         continue
       }
       // The first node changes alone: it shows whether the release works.
@@ -147,15 +157,18 @@ public struct RolloutPlan: Hashable, Sendable {
     waves += rounds.map { Wave(kind: .update, nodes: $0.nodes.sorted(), interrupts: $0.interrupts.sorted()) }
   }
 
-  /// Whether every group that a node votes in keeps a majority without it.
-  public static func canSpare(_ node: Name, up: Set<Name>, groups: [QuorumGroup], choices: Choices) -> Bool {
-    groups.lazy.map { Group($0, size: choices.sizes[$0.name.value]) }.allSatisfy { group in
-      !group.voters.contains(node) || choices.interrupted.contains(group.name)
-        || group.keepsMajority(up, without: node)
+  /// Why nodes cannot be away together now; `nil` if they can.
+  public static func refusal(
+    toSpare away: Set<Name>, among nodes: [RolloutNode], groups: [QuorumGroup], choices: Choices
+  ) -> Refusal? {
+    for group in groups.lazy.map({ Group($0, size: choices.sizes[$0.name.value], nodes) })
+    where !choices.interrupted.contains(group.name) && !group.spares(away) {
+      return group.up.intersection(away).min().map { refusal(of: $0, group, down: group.down) }
     }
+    return nil
   }
 
-  private func refusal(of node: Name, _ group: Group, down: [Name], isStart: Bool = false) -> Refusal {
+  private static func refusal(of node: Name, _ group: Group, down: [Name], isStart: Bool = false) -> Refusal {
     Refusal(
       node: node, group: group.name, down: down.sorted(), majority: group.majority, size: group.size,
       isStart: isStart)
@@ -171,14 +184,28 @@ private struct Group {
   let size: Int
   var majority: Int { size / 2 + 1 }
 
-  init(_ group: QuorumGroup, size: Int?) {
+  /// Voters that serve it.
+  var up: Set<Name>
+  var down: [Name] { voters.filter { !up.contains($0) } }
+
+  init(_ group: QuorumGroup, size: Int?, _ nodes: [RolloutNode]) {
     name = group.name.value
     voters = group.voters.map(\.value)
     leader = group.leader.value
     self.size = min(size ?? voters.count, voters.count)
+    up = Set(voters).intersection(
+      nodes.lazy.filter { $0.state.isUp && !$0.downIn.contains(group.name.value) }.map(\.name))
   }
 
-  func keepsMajority(_ up: Set<Name>, without away: Name) -> Bool {
-    voters.count { up.contains($0) && $0 != away } >= majority
+  /// Whether it loses nothing, or keeps its majority.
+  func spares(_ away: Set<Name>) -> Bool {
+    up.isDisjoint(with: away) || up.subtracting(away).count >= majority
+  }
+}
+
+extension [Group] {
+  /// Counts nodes as up from here on: a rollout goes on only once they are.
+  fileprivate mutating func repair(_ nodes: some Collection<Name>) {
+    for index in indices { self[index].up.formUnion(self[index].voters.filter(nodes.contains)) }
   }
 }

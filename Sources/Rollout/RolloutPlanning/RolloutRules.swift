@@ -29,7 +29,7 @@ public enum RolloutRules {
     finds: "A node that answers with another SSH host key than the pinned one.",
     why: "Either the machine was installed again, or another machine answers at its address.",
     example: "node01 ssh-ed25519 AAAA…  # secrets/FLEET/known_hosts, from before the reinstallation",
-    instead: "remove that line, then pin the new key with --pin")
+    instead: "compare the new key with the console, then pin it with --pin")
 
   /// A login or privileges that are missing.
   public static let noAccess = Rule(
@@ -86,14 +86,12 @@ public enum RolloutRules {
     example: "ND015: /var has 1 GiB free, the release needs 3 GiB",
     instead: "mend the reason, or waive the rule with --skip if it can be waived")
 
-  /// Nodes that this version cannot update.
+  /// Nodes for which nothing was built.
   public static let unsupported = Rule(
-    "RO011", "not-a-bundle-node",
-    finds: "A node that is not updated with a bundle.",
-    why:
-      "`deploy` updates nodes without NixOS. NixOS nodes are updated with nixos-rebuild and the fleet's flake.",
-    example: "imagegen deploy node01  # a NixOS node",
-    instead: "nixos-rebuild switch --flake path:out/plasmacloud/flake#node01 --target-host root@node01")
+    "RO011", "no-release",
+    finds: "A node without a bundle, or whose NixOS system Nix cannot evaluate.",
+    why: "`deploy` installs what `build` and Nix produce on your machine.",
+    example: "outputs: [units]", instead: "outputs: [units, files, extra-files, bundle]")
 
   /// Addresses that no network routes.
   public static let documentationAddress = Rule(
@@ -101,6 +99,30 @@ public enum RolloutRules {
     finds: "A node or peer whose address is reserved for documentation.",
     why: "No network routes such an address: the nodes would not find each other.",
     example: "addresses: {public: 192.0.2.10}", instead: "addresses: {public: 10.0.0.10}")
+
+  /// An empty machine that would not join.
+  public static let secondCluster = Rule(
+    "RO013", "cannot-join",
+    finds: "An empty machine in a running cluster that would bootstrap, or ask itself to join.",
+    why: "The node starts a second cluster of the same name, or never becomes a member.",
+    example: "fleet: {name: etcd, formed: false}  # and node02 was installed again",
+    instead: "fleet: {name: etcd, formed: true}")
+
+  /// A CA that changes without an overlap.
+  public static let distrust = Rule(
+    "RO014", "ca-without-overlap",
+    finds:
+      "A CA file that changes so much that updated nodes and the others reject each other's certificates.",
+    why: "The cluster splits while the rollout goes from node to node.",
+    example: "--step trust, --step sign, deploy", instead: "--step trust, deploy, --step sign, deploy")
+
+  /// A member that nothing can remove.
+  public static let noRemoval = Rule(
+    "RO015", "no-member-removal",
+    finds: "The removal of a node whose service has no task that removes a member.",
+    why: "The cluster goes on counting the node as a voter, so it tolerates one failure less.",
+    example: "imagegen deploy etcd --remove node02  # without such a task",
+    instead: "tasks: {leave: {when: remove-member, script: 'store member remove \"$MEMBER\"'}}")
 
   /// A release that did not work.
   public static let failed = Rule(
@@ -136,12 +158,28 @@ public enum RolloutRules {
     finds: "A certificate on a node that ends within 30 days.",
     why: "Peers and clients refuse an expired certificate.",
     example: "clients.crt ends in 12 days",
-    instead: "imagegen secrets FLEET && imagegen deploy FLEET --yes")
+    instead: "imagegen secrets FLEET && imagegen deploy FLEET --secrets-only --yes")
+
+  /// A task that did not work.
+  public static let task = Rule(
+    "RO024", "task-failed",
+    finds: "A task or command that exits with a status other than 0, or exceeds its timeout.",
+    why: "A rollout stops there: a node is not updated without the backup that its service asks for.",
+    example: "tasks: {backup: {when: before-update, script: store backup /full-disk}}",
+    instead: "imagegen run NODE backup  # until it works")
+
+  /// Work that was left undone.
+  public static let interrupted = Rule(
+    "RO025", "interrupted",
+    finds: "A rollout or an installation that was interrupted.",
+    why: "The fleet runs two releases, or a node's services may not run.",
+    example: "Ctrl-C during imagegen deploy etcd --yes", instead: "imagegen deploy etcd --resume --yes")
 
   /// All of them, in order of code.
   public static let all = [
     silentNode, hostKey, otherHostKey, noAccess, majority, wrongNode, secrets, held, edited, refused,
     unsupported,
-    documentationAddress, failed, lost, unhealthy, expiry,
+    documentationAddress, secondCluster, distrust, noRemoval, failed, lost, unhealthy, expiry, task,
+    interrupted,
   ]
 }

@@ -86,7 +86,7 @@ class NodeCase(unittest.TestCase):
         lines = [json.loads(line) for line in ran.stderr.splitlines()]
         for line in lines:
             self.assertEqual(list(line)[:5], ["timestamp", "level", "service", "operation", "message"])
-            self.assertRegex(line["timestamp"], f"^{TIME}Z$")
+            self.assertRegex(line["timestamp"], rf"^{TIME}\+00:00$")
         return ran.returncode, [f"{line['level']} {line['message']}" for line in lines], ran.stdout, lines
 
     def marker(self, name):

@@ -387,6 +387,13 @@ class FirstBoot(NodeCase):
         status, said, _, _ = self.run_step("setup", "iam")
         self.assertEqual((status, said[-1]), (1, "ERROR Initial setup failed after 3 attempts"))
 
+    def test_the_answer_of_a_setup_is_kept_for_root_and_not_logged(self):
+        service = self.serve((200, '{"status":"healthy"}'), (201, '{"token":"first"}'))
+        self.configure(setup=service.port)
+        self.assertEqual(self.run_step("setup", "iam")[:2], (0, ["INFO Initial setup complete"]))
+        kept = self.root / STATE / "iam-admin.json"
+        self.assertEqual((kept.read_text(), kept.stat().st_mode & 0o777), ('{"token":"first"}', 0o600))
+
     # The whole
 
     def test_cluster_health_tells_everybody(self):

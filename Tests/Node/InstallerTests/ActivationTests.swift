@@ -14,6 +14,8 @@ import Testing
 
     /// By unit, and whether the active release is the second one.
     var fate: (_ unit: String, _ isSecond: Bool) -> Fate = { _, _ in .runs }
+    /// What systemd says of the last run of a unit.
+    var end = "ExecMainCode=1\nExecMainStatus=7"
     private var running: [String: (fate: Fate, restarts: Int)] = [:]
     private let demo: Demo
     /// The name of the first release.
@@ -40,7 +42,7 @@ import Testing
       guard let unit = units.last else { return NodeRun(status: 0, output: []) }
       if words.contains("show") {
         let state = running[unit]
-        let text = "NRestarts=\(state?.restarts ?? 0)\nExecMainCode=1\nExecMainStatus=7\n"
+        let text = "NRestarts=\(state?.restarts ?? 0)\n\(end)\n"
         let phase = state?.fate == .crashes ? "auto-restart" : state?.fate == .fails ? "failed" : "start"
         return NodeRun(status: 0, output: Array((text + "SubState=\(phase)\n").utf8))
       }
@@ -71,9 +73,17 @@ import Testing
     }
   }
 
-  @Test func `a service that keeps crashing is named at once, and not the unit that waits for it`() throws {
+  @Test(arguments: [
+    ("ExecMainCode=1\nExecMainStatus=7\nResult=exit-code", "exit status 7"),
+    ("ExecMainCode=0\nExecMainStatus=0\nResult=resources", "result resources"),
+    ("ExecMainCode=2\nExecMainStatus=15\nResult=timeout", "result timeout"),
+  ])
+  func `a service that keeps crashing is named at once, and not the unit that waits for it`(
+    end: String, cause: String
+  ) throws {
     try Demo.with { demo in
       let manager = Manager(demo)
+      manager.end = end
       let releases = try demo.releases()
       try #require(
         demo.run("install", releases[0], "--secrets", demo.secrets, calls: manager.calls()).status == 0)
@@ -84,7 +94,7 @@ import Testing
       let outcome = demo.run("install", second, calls: calls)
       #expect(outcome.status == 40)
       #expect(
-        outcome.errors.contains("demo.service fails with exit status 7 (restarts: 5)"), "\(outcome.errors)")
+        outcome.errors.contains("demo.service fails with \(cause) (restarts: 5)"), "\(outcome.errors)")
       #expect(outcome.errors.contains("rolled back to magnus 0.1.0\n"), "\(outcome.errors)")
       #expect(calls.seconds() - began < 60)
       #expect(manager.isRunning("demo.service"))
@@ -121,6 +131,24 @@ import Testing
       #expect(outcome.errors.contains("no release was installed before"), "\(outcome.errors)")
       #expect(!outcome.errors.contains("rolled back to"), "\(outcome.errors)")
       #expect(demo.run("status").output == "no release is installed\n")
+    }
+  }
+
+  @Test(arguments: [("30s", 120), ("600s", 600), ("-1s", 120)])
+  func `a service that is starting gets the time that its unit allows`(limit: String, seconds: Int) throws {
+    try Demo.with { demo in
+      let manager = Manager(demo)
+      manager.fate = { unit, _ in unit == "slow.service" ? .starts : .runs }
+      var draft = Demo.draft(1)
+      draft.manifest.units.append(
+        BundleManifest.Unit(name: "slow.service", isEnabled: true, instances: [], live: nil, ready: nil))
+      draft.add(
+        "etc/systemd/system/slow.service",
+        "[Service]\nExecStart=/bin/sh\nTimeoutStartSec=\(limit)\n[Install]\nWantedBy=multi-user.target\n",
+        .unit)
+      let release = try demo.write(draft.bytes(demo.signer), "slow")
+      let outcome = demo.run("install", release, "--secrets", demo.secrets, calls: manager.calls())
+      #expect(outcome.errors.contains("slow.service is not running after \(seconds) s"), "\(outcome.errors)")
     }
   }
 

@@ -16,6 +16,8 @@ import Testing
     case first, upgrade, rollback, stage, staged, secrets
     /// Back for good; from a release that waits to be confirmed; the same once its time is up.
     case forGood, revert, expiry
+    /// Back, as a rollout asks for it after a failed health check.
+    case withdrawal
     /// A release that waits to be confirmed, and what confirms it.
     case unconfirmed, confirm
 
@@ -38,6 +40,7 @@ import Testing
       case .secrets: (install, ["secrets", "--from", demo.folder + "/renewed", "--no-start"])
       case .forGood: (install, ["rollback", "--for-good", "--no-start"])
       case .revert: ([install[0], waiting], ["rollback", "--no-start"])
+      case .withdrawal: ([install[0], waiting], ["rollback", "--if-unconfirmed", "--no-start"])
       case .expiry:
         ([install[0], waiting], ["rollback", "--for-good", "--unless-confirmed", "--no-start"])
       case .unconfirmed: ([install[0]], waiting)
@@ -59,7 +62,8 @@ import Testing
     let invariants =
       switch what {
       case .first: Invariants(demo: demo, before: snapshot, old: nil, new: one)
-      case .rollback, .forGood, .revert, .expiry: Invariants(demo: demo, before: snapshot, old: two, new: one)
+      case .rollback, .forGood, .revert, .expiry, .withdrawal:
+        Invariants(demo: demo, before: snapshot, old: two, new: one)
       case .secrets:
         Invariants(demo: demo, before: snapshot, old: two, new: (name: two.name + ".2", files: two.files))
       default: Invariants(demo: demo, before: snapshot, old: one, new: two)

@@ -315,7 +315,7 @@ import Testing
       #expect(outcome.status == 10)
       let value = try JSONReader.parse(Array(outcome.errors.utf8.dropLast()))
       #expect(value["level"]?.text == "ERROR" && value["operation"]?.text == "verify")
-      #expect(value["timestamp"]?.text == "2027-01-15T08:00:00Z")
+      #expect(value["timestamp"]?.text == "2027-01-15T08:00:00+00:00")
       #expect(value["message"]?.text?.contains("no?ne") == true)
     }
   }

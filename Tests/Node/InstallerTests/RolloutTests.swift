@@ -146,6 +146,18 @@ import Testing
     }
   }
 
+  @Test func `rollback --if-unconfirmed never leaves a confirmed release`() throws {
+    try with { demo, manager, releases in
+      for (options, version) in [(["--confirm-within", "1m"], "0.1.0"), ([], "0.2.0")] {
+        #expect(demo.run(["install", releases[1]] + options, calls: manager.calls()).status == 0)
+        for _ in 0..<2 {
+          #expect(demo.run("rollback", "--if-unconfirmed", calls: manager.calls()).status == 0)
+          #expect(status(demo)["version"]?.text == version)
+        }
+      }
+    }
+  }
+
   @Test func `a release that nobody confirms goes, after a reboot as well`() throws {
     try with { demo, manager, releases in
       let words = ["rollback", "--for-good", "--unless-confirmed"]

@@ -34,8 +34,8 @@ struct NodeShellTests {
       ConnectionFailure.noHostKey
     ),
     (
-      "@    WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!     @\nHost key verification failed.",
-      .otherHostKey
+      "@    WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!     @\nSHA256:a+b/c.\r\nHost key verification failed.",
+      .otherHostKey(shown: "SHA256:a+b/c", pinned: nil)
     ),
     (
       "ssh: connect to host node01 port 22: Connection refused",
@@ -49,8 +49,8 @@ struct NodeShellTests {
   }
 
   @Test func `a word for the shell stays one word`() throws {
-    let word = "a 'b' $(c) \"d\"\\"
-    let result = try HostProgram.run(["sh", "-c", "printf %s " + NodeShell.quoted(word)])
+    let word = "a 'b' '\u{301} $(c) \"d\"\\"
+    let result = try HostProgram.run(["sh", "-c", "printf %s " + shellWord(word)])
     #expect(result.output == Array(word.utf8))
   }
 }

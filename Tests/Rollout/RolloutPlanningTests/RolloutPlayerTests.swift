@@ -8,12 +8,14 @@ import Testing
 private struct Player {
   /// Voters of each group, as bits.
   let groups: [Int]
-  /// Nodes that are up.
-  var up: Int
+  /// Nodes that are up, for each group.
+  var up: [Int]
+
+  mutating func repair(_ nodes: Int) { up = up.map { $0 | nodes } }
 
   /// Whether nodes may be away at the same time: no group that they are up in may be left without more than half.
   func allows(_ away: Int) -> Bool {
-    groups.allSatisfy { group in
+    zip(groups, up).allSatisfy { group, up in
       group & up & away == 0 || 2 * (group & up & ~away).nonzeroBitCount > group.nonzeroBitCount
     }
   }
@@ -23,7 +25,7 @@ private struct Player {
     if open == 0 { return true }
     for index in 0..<8 where open & 1 << index != 0 && allows(1 << index) {
       var next = self
-      next.up |= 1 << index
+      next.repair(1 << index)
       if next.canFinish(open & ~(1 << index)) { return true }
     }
     return false
@@ -34,7 +36,7 @@ struct RolloutPlayerTests {
   @Test func `no plan takes a majority away, and none is refused that has an order`() throws {
     var generator = SeededGenerator(seed: SeededGenerator.seed)
     var (planned, refused) = (0, 0)
-    for _ in 0..<1000 {
+    while planned + refused < 1000 {
       let count = Int.random(in: 1...7, using: &generator)
       let names = try (0..<count).map { try #require(Name("n\($0)")) }
       let sources = names.map { Sourced($0, .standard("test")) }
@@ -53,18 +55,26 @@ struct RolloutPlayerTests {
         let name = Sourced(try #require(Name("g\(number)")), .standard("test"))
         return QuorumGroup(name: name, service: name, voters: voters, leader: voters[0])
       }
+      // The service of one group may be down on a node that serves others.
+      let failed = names.map { _ in
+        masks.indices.filter { _ in Int.random(in: 0..<6, using: &generator) == 0 }
+      }
       var choices = RolloutPlan.Choices()
       choices.width = Int.random(in: 1...3, using: &generator)
       let plan = RolloutPlan(
         names.indices.map {
-          RolloutNode(names[$0], states[$0], isStale: stale[$0], joins: states[$0] == .bare)
+          RolloutNode(
+            names[$0], states[$0], isStale: stale[$0], joins: states[$0] == .bare,
+            downIn: Set(failed[$0].map { groups[$0].name.value }))
         },
         groups: groups, starts: [], choices: choices)
 
-      var player = Player(groups: masks, up: 0)
+      var player = Player(groups: masks, up: masks.map { _ in 0 })
       var open = 0
       for index in names.indices {
-        if states[index] == .ready { player.up |= 1 << index }
+        for group in masks.indices where states[index] == .ready && !failed[index].contains(group) {
+          player.up[group] |= 1 << index
+        }
         if stale[index], states[index] != .silent { open |= 1 << index }
       }
       guard plan.refusals.isEmpty else {
@@ -78,7 +88,7 @@ struct RolloutPlayerTests {
         let away = wave.nodes.reduce(0) { $0 | 1 << (names.firstIndex(of: $1) ?? 0) }
         #expect(player.allows(away), "\(states) \(masks) \(wave)")
         #expect(away & ~open == 0, "changed twice, or for nothing")
-        player.up |= away
+        player.repair(away)
         open &= ~away
       }
       #expect(open == 0, "left out: \(states) \(masks) \(open)")

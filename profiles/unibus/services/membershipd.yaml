@@ -11,7 +11,7 @@ parameters:
 
 # The product's own program is not public: the payload is a stand-in, kept in payloads/.
 program:
-  membershipd: {payload: payloads/membershipd-standin, sha256: 7c7c746caac464f17928f25cdf76c78821e463ef5790a69c43edecdc6eeff2ee, path: /opt/unibus/membershipd, executable: membershipd}
+  membershipd: {payload: payloads/membershipd-standin, sha256: f5f832c862c9f864586033cc3e132af54dcb8e250609fadaf9969b3ee9e2bb32, path: /opt/unibus/membershipd, executable: membershipd}
 working-directory: /opt/unibus
 user: unibus
 writes: [/opt/unibus/local_files]
@@ -69,6 +69,7 @@ credentials:
   data-plane:
     certificate: clients
     usage: [server]
+    localhost: true
     paths:
       certificate: /opt/unibus/tls/server.crt
       key: /opt/unibus/tls/server.key
@@ -108,7 +109,11 @@ sandbox: {preset: network-daemon}
 # A lone node takes connections and never serves /healthz: that needs two of three.
 health:
   live: {tcp: client}
-  ready: {https: http, path: /healthz, quorum: membershipd}
+  ready:
+    https: http
+    path: /healthz
+    json: {auth: {posture: auth}, acl: true, tls: {posture: tls}, cluster: true, store: {posture: store}}
+    quorum: membershipd
 
 posture:
   auth: enforce
@@ -117,3 +122,27 @@ posture:
   store: kv
   replicas: {parameter: replicas}
   cluster-name: {node: fleet}
+
+# They log in with the node's internal identity, so the first admin of an empty store is added like any user.
+tasks:
+  add-user:
+    description: Add a user, with their own public key. Any member takes it; nothing is replaced or deleted.
+    script: ./membershipd user add --store kv "$@"
+    example: [--handle, alice, --role, member, --sign-pub, "ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff"]
+  users: {description: List the users., script: ./membershipd user list --store kv}
+  promote:
+    description: Copy the users of this node's SQLite store, from its time as a single node, into the cluster.
+    script: ./membershipd migrate-to-kv --db local_files/unibus.db
+  replicate:
+    description: Give existing streams KV_REPLICAS replicas, in place. A restart alone only applies it to new ones.
+    when: after-rollout
+    script: |
+      for stream in KV_UNIBUS_users KV_UNIBUS_rooms KV_UNIBUS_members KV_UNIBUS_room_keys KV_UNIBUS_rooms_by_member \
+        KV_UNIBUS_nonces OBJ_UNIBUS_blobs; do
+        ./membershipd stream update "$stream" --replicas "$KV_REPLICAS"
+      done
+  routes:
+    description: Check that all servers are routed, and that the meta group has a leader.
+    when: after-rollout
+    script: ./membershipd server report
+  write: {description: Write a value and read it., when: drill, script: ./membershipd nonce check}

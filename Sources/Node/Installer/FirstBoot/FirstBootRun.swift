@@ -190,15 +190,20 @@ struct Markers {
     return try tree.status("\(folder)/.\(name)") != nil
   }
 
-  /// Writes one so that a crash leaves it whole or leaves none.
   func write(_ name: String) throws(NodeFailure) {
+    try keep(
+      Array((Timestamp(secondsSince1970: tree.calls.seconds()).withOffset + "\n").utf8), as: "." + name,
+      mode: 0o644)
+  }
+
+  /// Writes a file so that a crash leaves it whole or leaves none.
+  func keep(_ bytes: [UInt8], as name: String, mode: UInt32) throws(NodeFailure) {
     // Other steps may be making them as well.
     for made in try tree.makeFolders(folder) { try tree.sync(Places.parent(made)) }
-    let (path, fresh) = ("\(folder)/.\(name)", "\(folder)/.\(name).new")
+    let (path, fresh) = ("\(folder)/\(name)", "\(folder)/\(name).new")
     try tree.remove(fresh)
-    let text = Timestamp(secondsSince1970: tree.calls.seconds()).text.dropLast() + "+00:00\n"
-    try tree.create(fresh, mode: 0o644, isDurable: true) { file throws(NodeFailure) in
-      try tree.write(Array(text.utf8), to: file, fresh)
+    try tree.create(fresh, mode: mode, isDurable: true) { file throws(NodeFailure) in
+      try tree.write(bytes, to: file, fresh)
     }
     try tree.rename(fresh, to: path)
     try tree.sync(folder)

@@ -152,7 +152,7 @@ struct FirstBootStep {
     }
     guard waitFor(service.ready ?? service.live, setup.patience) else { return .gaveUp }
     switch send(setup, to: [own(setup)], what: "Setup request") {
-    case .accepted: return mark("initialized", "Initial setup complete")
+    case .accepted(let answer): return mark("initialized", "Initial setup complete", answer: answer)
     case .already(let status): return mark("initialized", "Initial setup was done before (HTTP \(status))")
     case .refused:
       console.say("ERROR", "Initial setup failed after \(setup.retry.attempts) attempts")
@@ -173,7 +173,8 @@ struct FirstBootStep {
   // MARK: Requests
 
   private enum Sent {
-    case accepted
+    /// With the body of the answer.
+    case accepted([UInt8])
     case already(Int)
     case refused
   }
@@ -189,7 +190,7 @@ struct FirstBootStep {
       var words: String?
       switch answer(url, request.message) {
       case .status(let status, let body):
-        if request.accepted.contains(status) { return .accepted }
+        if request.accepted.contains(status) { return .accepted(body) }
         if request.already.contains(status) { return .already(status) }
         reason = "HTTP \(status)"
         words = WebClient.words(body)
@@ -219,8 +220,10 @@ struct FirstBootStep {
     return answer
   }
 
-  private func mark(_ marker: String, _ message: String?) -> StepOutcome {
+  /// - Parameter answer: Of a setup. The service sends its first tokens only once, so they are kept, for root alone.
+  private func mark(_ marker: String, _ message: String?, answer: [UInt8] = []) -> StepOutcome {
     do throws(NodeFailure) {
+      if !answer.isEmpty { try markers.keep(answer, as: "\(service.name)-admin.json", mode: 0o600) }
       try markers.write("\(service.name)-\(marker)")
     } catch {
       console.say("ERROR", error.message)

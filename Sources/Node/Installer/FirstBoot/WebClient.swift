@@ -150,8 +150,8 @@ struct Prober {
             reason = "HTTP \(status)"
             continue
           }
-          if ProbeAnswer.holds(answer, fields, body) { return nil }
-          reason = "unexpected response"
+          guard let difference = ProbeAnswer.difference(answer, fields, body) else { return nil }
+          reason = "unexpected response: \(difference)"
         }
       }
       return reason

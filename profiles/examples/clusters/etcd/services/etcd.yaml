@@ -2,6 +2,7 @@ service: etcd
 description: etcd key-value store
 program:
   server: {payload: payloads/etcd, sha256: 0000000000000000000000000000000000000000000000000000000000000000}
+  client: {payload: payloads/etcdctl, sha256: 0000000000000000000000000000000000000000000000000000000000000000}
 command: [{program: server}, --config-file, {file: config}]
 start: {type: notify, notifies: ready, estimate: 5s, timeout: 120s, restart: always}
 ports:
@@ -20,9 +21,9 @@ files:
       listen-peer-urls: "https://0.0.0.0:2380"
       initial-advertise-peer-urls: {address: peer, as: "https://{address}:{port}"}
       advertise-client-urls: {address: client, as: "https://{address}:{port}"}
-      initial-cluster: {each: etcd, port: peer, as: "{name}=https://{address}:{port}", join: ","}
+      initial-cluster: {each: etcd, include: self, port: peer, as: "{name}=https://{address}:{port}", join: ","}
       initial-cluster-token: {node: fleet}
-      initial-cluster-state: new
+      initial-cluster-state: {node: cluster-state}
       auto-compaction-retention: "2"
       enable-grpc-gateway: true
       client-transport-security:
@@ -39,3 +40,30 @@ join:
   to: leader.client
   address: peer
   json: {peerURLs: [{address: peer, as: "https://{address}:{port}"}]}
+  member: [409, 412]
+environment:
+  ETCDCTL_ENDPOINTS: {address: client, as: "https://{address}:{port}"}
+  ETCDCTL_CACERT: {authority: client}
+  ETCDCTL_CERT: {certificate: client}
+  ETCDCTL_KEY: {key: client}
+working-directory: /opt/etcd
+tasks:
+  members: {description: List the members and the leader., script: ./etcdctl endpoint status --cluster --write-out table}
+  backup:
+    description: Save a snapshot as /var/backups/etcd.db.
+    when: before-update
+    script: umask 077 && ./etcdctl snapshot save /var/backups/etcd.db
+  write:
+    description: Write a value and read it.
+    when: drill
+    script: ./etcdctl put /drill $$ && test "$(./etcdctl get --print-value-only /drill)" = $$
+  leave:
+    when: remove-member
+    environment:
+      PEERS: {each: etcd, port: peer, as: "{name}=https://{address}:{port}", join: " "}
+    # Also by its address: a member that never started has no name.
+    script: |
+      url=$(printf '%s\n' $PEERS | sed -n "s/^$MEMBER=//p")
+      members=$(./etcdctl member list)
+      id=$(echo "$members" | awk -F ', ' -v name="$MEMBER" -v url="$url" '$3 == name || $4 == url { print $1 }')
+      [ -z "$id" ] || ./etcdctl member remove "$id"

@@ -1,28 +1,23 @@
 internal import BundleEmission
 internal import Bundles
 internal import Digests
-internal import Encodings
 internal import Host
 internal import NodeConnections
 
-/// The release of a node as `build` wrote it.
-public struct BuiltRelease: Hashable, Sendable {
-  /// The digest that the node names it by.
+/// The release of a node as it was built: a bundle, or a NixOS system.
+public struct BuiltRelease: Sendable {
+  /// What the node names it by: the digest of the bundle's manifest, or a store path.
   public let digest: String
-  /// Its version.
+  /// Its name for people.
   public let version: String
-  /// Its sequence.
-  public let sequence: Int
-  /// The bundle's path.
-  let bundle: String
-  /// Bytes of the bundle.
-  let size: Int
-  /// The directory with the secrets.
-  let secrets: String
-  /// Secret files that do not exist yet.
-  let missingSecrets: Int
-  /// Whether anyone has signed it.
-  let isSigned: Bool
+  /// The file and its bytes; `nil` for a NixOS system.
+  let bundle: (path: String, size: Int)?
+  /// Whether anyone has signed the bundle; `nil` for a NixOS system.
+  let isSigned: Bool?
+
+  init(system path: String) {
+    (digest, version, bundle, isSigned) = (path, NodeStatus.Release(system: path).version, nil, nil)
+  }
 
   /// Reads a node's directory in `out/FLEET`; `nil` if it has no bundle.
   init?(node: String) {
@@ -34,22 +29,18 @@ public struct BuiltRelease: Hashable, Sendable {
     guard let manifest = start.manifest, let digest = start.digest else { return nil }
     self.digest = digest.description
     version = manifest.version
-    sequence = manifest.sequence
-    bundle = folder + "/" + name
-    self.size = size
-    secrets = node + "/extra-files"
+    bundle = (folder + "/" + name, size)
     isSigned = start.signatures != nil
-    let outline = (try? HostFile.read(node + "/manifest.json", limit: 64 << 20)).flatMap {
-      try? JSONReader.parse($0)
-    }
-    missingSecrets = outline?["missing"]?.elements?.count ?? 0
   }
 
   /// Whether it is what a node runs, whatever secrets it was installed with.
-  func isActive(in status: NodeStatus?) -> Bool { status?.release?.id.hasPrefix(digest) ?? false }
+  func isActive(in status: NodeStatus?) -> Bool { status?.release?.digest == digest }
 
   /// The beginning of the bundle, which a node can check before it has the rest.
-  func head() throws(HostError) -> [UInt8] { try Self.head(of: bundle).bytes }
+  func head() throws(HostError) -> [UInt8]? {
+    guard let bundle else { return nil }
+    return try Self.head(of: bundle.path).bytes
+  }
 
   /// The members that `BundleStart` reads, and the size of the whole file.
   private static func head(of bundle: String) throws(HostError) -> (bytes: [UInt8], size: Int) {

@@ -1,0 +1,31 @@
+internal import Encodings
+
+/// The commands that messages offer. They keep the operator's directories and decisions, so they work when pasted.
+public struct NextCommands: Sendable {
+  private let fleet: String
+  private let words: [String]
+  private let places: [String]
+  private let decisions: [String]
+
+  /// - Parameters:
+  ///   - words: The verb that runs now, and what it was asked for.
+  ///   - places: Options that name directories.
+  ///   - decisions: Options that every `deploy` of this fleet needs again, such as waived rules.
+  public init(fleet: String, words: [String], places: [String], decisions: [String] = []) {
+    (self.fleet, self.words, self.places, self.decisions) = (fleet, words, places, decisions)
+  }
+
+  /// The command that runs now.
+  public var again: String { line(words) }
+
+  /// A verb for the whole fleet.
+  public func command(_ verb: String, _ options: String...) -> String { line([verb, fleet] + options) }
+
+  private func line(_ words: [String]) -> String {
+    let end = words.firstIndex(of: "--") ?? words.endIndex
+    var words = words
+    words.insert(
+      contentsOf: (words.first == "deploy" && !words.contains("--remove") ? decisions : []) + places, at: end)
+    return (["imagegen"] + words).map(shellWord).joined(separator: " ")
+  }
+}

@@ -1,0 +1,102 @@
+public import FleetModel
+public import NodeConnections
+internal import NodeUnits
+internal import SecretStore
+
+/// A node that takes part in a rollout: how it is reached, and what it should run.
+public struct DeploymentNode: Sendable {
+  /// What a rollout needs to know of a service.
+  struct Service: Sendable {
+    let name: Name
+    let units: [String]
+    /// The unit that makes the node a member of the service's cluster.
+    let joinUnit: String?
+    /// Its data, and the markers that say that the node is a member.
+    let memberFiles: [String]
+    /// Secrets that systemd hands to it.
+    let credentials: [String]
+    let tasks: [NodeTask]
+  }
+
+  /// The node.
+  public let name: Name
+  /// How it is reached.
+  public let host: RemoteHost
+  /// `FLEET/NODE`.
+  let identity: String
+  /// What ssh may call it.
+  let pins: HostKeyPins.Host
+  let isNixOS: Bool
+  /// Whether `build` writes a bundle or a NixOS system for it.
+  let hasRelease: Bool
+  /// As `uname -m` says it.
+  let architecture: String
+  /// Whether it joins a cluster that exists.
+  let joins: Bool
+  /// The groups that it votes in.
+  let groups: [QuorumGroup]
+  let services: [Service]
+  let secrets: DeliveredSecrets
+  /// How long its slowest service may take until it is ready, in seconds.
+  let startSeconds: Int
+  /// What was built for it. Nix has to be asked for that of a NixOS node.
+  public internal(set) var release: BuiltRelease?
+
+  init(_ node: Node, results: String) {
+    name = node.name.value
+    host = RemoteHost(
+      node: name.description, destination: node.access.sshHost.value, user: node.access.user.value.description
+    )
+    identity = "\(node.fleet)/\(name)"
+    pins = HostKeyPins.Host(node)
+    architecture = node.target.architecture.value.rawValue
+    isNixOS = node.target.isNixOS
+    hasRelease = node.outputs.contains(isNixOS ? .nixos : .bundle)
+    joins = node.mode.value == .join
+    groups = node.memberships.filter(\.votes).map(\.group)
+    services = node.services.map { service in
+      let markers = ["joined", "initialized"].map {
+        "\(node.firstBoot.stateDirectory.value)/.\(service.name.value)-\($0)"
+      }
+      return Service(
+        name: service.name.value, units: service.startedUnits,
+        joinUnit: service.join != nil && node.firstBoot.isEnabled.value ? service.joinUnit : nil,
+        memberFiles: (service.state.map(\.path.value) + markers).map { "/var/lib/" + $0 },
+        credentials: service.credentials.map(\.path.description),
+        tasks: service.tasks.map { NodeTask($0, of: service) })
+    }
+    secrets = DeliveredSecrets(node, directory: "\(results)/\(name)/extra-files")
+    startSeconds = (node.services.map(\.start.timeout.value.milliseconds).max() ?? 0) / 1000
+    release = hasRelease && !isNixOS ? BuiltRelease(node: "\(results)/\(name)") : nil
+  }
+
+  var tasks: [NodeTask] { services.flatMap(\.tasks) }
+
+  func service(of group: QuorumGroup) -> Service? { services.first { $0.name == group.service.value } }
+
+  /// The services that make the node a member of a cluster.
+  var clusterServices: [Service] {
+    services.filter { service in
+      service.joinUnit != nil || groups.contains { $0.service.value == service.name }
+    }
+  }
+
+  /// Their units.
+  var clusterUnits: [String] { clusterServices.flatMap { $0.units + [$0.joinUnit].compactMap(\.self) } }
+
+  /// Units that may read one of these secrets. A secret that is no unit's credential may be read by any.
+  func readers(of paths: [String]) -> [String] {
+    let isShared = paths.contains { path in
+      secrets.ofServices.contains(path) && !services.contains { $0.credentials.contains(path) }
+    }
+    return services.filter { isShared || $0.credentials.contains(where: paths.contains) }.flatMap(\.units)
+  }
+
+  var question: NodeQuestion {
+    var question = NodeQuestion()
+    question.secrets = secrets.paths
+    question.certificates = secrets.certificates
+    question.units = services.flatMap { service in service.units.map { "\(service.name):\($0)" } }
+    return question
+  }
+}

@@ -1,0 +1,53 @@
+public import FleetModel
+internal import RolloutPlanning
+
+/// What an operator decides about a rollout.
+public struct DeploymentChoices: Sendable {
+  /// What the nodes should have afterwards.
+  public enum Goal: Sendable {
+    /// The release that was built, and the secrets that exist now.
+    case release
+    /// The release that they have, and the secrets that exist now.
+    case secrets
+    /// The release that they had before the last rollout.
+    case rollback
+  }
+
+  /// Which nodes reboot.
+  public enum Reboot: String, CaseIterable, Sendable {
+    case never, needed, always
+  }
+
+  /// What the nodes should have afterwards.
+  public var goal = Goal.release
+  /// The nodes that may change.
+  public var nodes: Set<Name> = []
+  /// The node that changes first.
+  public var canary: Name?
+  /// Groups that may lose their majority.
+  public var interrupted: Set<Name> = []
+  /// Nodes that change at the same time where no group forbids it.
+  public var width = 1
+  /// Rules of the nodes that are waived.
+  public var skipped: [String] = []
+  /// Which nodes reboot.
+  public var reboot = Reboot.never
+  /// Seconds after its switch in which a node must be ready and reached; `nil` for what its services may need.
+  public var confirmWithin: Int?
+
+  /// Makes the default choices.
+  public init() {}
+
+  func confirmation(of node: DeploymentNode) -> Int {
+    confirmWithin ?? min(max(120, node.startSeconds + 30), 86_400)
+  }
+
+  var skipOptions: [String] { skipped.flatMap { ["--skip", $0] } }
+
+  /// What decides the order.
+  func order(sizes: [Name: Int]) -> RolloutPlan.Choices {
+    var order = RolloutPlan.Choices()
+    (order.canary, order.interrupted, order.width, order.sizes) = (canary, interrupted, width, sizes)
+    return order
+  }
+}

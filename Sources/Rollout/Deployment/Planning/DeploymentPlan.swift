@@ -1,0 +1,72 @@
+public import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// What a rollout would do, from what was built and what the nodes answered. Carrying it out takes this same value.
+public struct DeploymentPlan: Sendable {
+  let choices: DeploymentChoices
+  /// The chosen nodes and all voters.
+  let nodes: [DeploymentNode]
+  /// `nil` if the nodes were not asked: each one then counts as ready, with an earlier release.
+  let survey: FleetSurvey?
+  /// Nodes that change, by name.
+  let steps: [Name: DeploymentStep]
+  /// The last rollout.
+  let earlier: RunRecord?
+  /// What decided the order, and the order.
+  let order: RolloutPlan.Choices
+  let rollout: RolloutPlan
+  /// What speaks against it.
+  public internal(set) var report = Report()
+
+  /// - Parameter starts: The steps in which a new fleet starts.
+  init(
+    _ nodes: [DeploymentNode], groups: [QuorumGroup], steps: [Name: DeploymentStep], survey: FleetSurvey?,
+    earlier: RunRecord?, choices: DeploymentChoices, starts: () -> [[Name]]
+  ) {
+    (self.nodes, self.steps, self.survey, self.earlier, self.choices) = (
+      nodes, steps, survey, earlier, choices
+    )
+    let states = nodes.map { node in
+      survey?.state(of: node, isStale: steps[node.name] != nil, interrupted: choices.interrupted)
+        ?? RolloutNode(node.name, .ready, isStale: steps[node.name] != nil)
+    }
+    let isNew = states.allSatisfy { $0.state == .bare || $0.state == .silent }
+    order = choices.order(sizes: survey?.sizes(of: groups) ?? [:])
+    rollout = RolloutPlan(states, groups: groups, starts: isNew ? starts() : [], choices: order)
+  }
+
+  /// Chosen nodes that are as they should be, in order of name.
+  var unchanged: [Name] { choices.nodes.filter { steps[$0] == nil }.sorted() }
+
+  /// Tasks that follow the last wave, each with the node that runs it. A rollout that stopped still owes them.
+  var finalTasks: [(task: NodeTask, node: DeploymentNode)] {
+    guard choices.goal == .release else { return [] }
+    let owed = Set(earlier?.isComplete == false ? earlier?.nodes.map(\.name) ?? [] : [])
+    // What they do may need the new release on every node of the service.
+    let behind = nodes.filter {
+      !choices.nodes.contains($0.name) && $0.release?.isActive(in: survey?[$0.name]?.status) != true
+    }
+    var seen = Set(behind.flatMap(\.tasks).map(\.name))
+    return nodes.filter { steps[$0.name]?.action == .install || owed.contains($0.name.description) }.flatMap {
+      node in
+      node.tasks.filter { $0.declared.trigger == .afterRollout && seen.insert($0.name).inserted }.map {
+        ($0, node)
+      }
+    }
+  }
+
+  /// Tasks that a node runs before it gets another release. A service that is down has nothing to save.
+  func tasks(before step: DeploymentStep) -> [NodeTask] {
+    guard step.action == .install, step.former?.digest != step.target else { return [] }
+    let running = step.answer?.status?.services.map(\.unit) ?? []
+    return step.node.services.filter { service in
+      survey?.isReady(service, on: step.node) ?? true
+        && (running.isEmpty || service.units.contains(where: running.contains))
+    }.flatMap(\.tasks).filter { $0.declared.trigger == .beforeUpdate }
+  }
+
+  /// Whether there is nothing to do.
+  public var isEmpty: Bool { steps.isEmpty && finalTasks.isEmpty }
+}

@@ -1,0 +1,107 @@
+internal import BringUp
+public import Diagnostics
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// Gathers what a plan is made of: the last rollout, what was built, and what the nodes answer.
+extension FleetDeployment {
+  /// Plans a rollout.
+  ///
+  /// - Parameters:
+  ///   - resumes: Only the nodes of the last rollout change, to the same releases.
+  ///   - isOffline: Neither the nodes nor Nix are asked.
+  public func plan(_ choices: DeploymentChoices, resumes: Bool, isOffline: Bool) async throws(CommandFailure)
+    -> DeploymentPlan
+  {
+    var choices = choices
+    let earlier = try lastRollout(isNeeded: resumes || choices.goal == .rollback)
+    if resumes || choices.goal == .rollback { choices.nodes = choices.nodes.filter { earlier?[$0] != nil } }
+    var nodes = nodes.filter { choices.nodes.contains($0.name) || !$0.groups.isEmpty }
+    // Nobody is contacted for a fleet whose addresses are still those of the example.
+    let survey =
+      isOffline || PlanCheck.placeholders(of: nodes, in: fleet).hasErrors
+      ? nil : await settledSurvey(of: nodes)
+    var report = Report()
+    if let survey, choices.goal == .release {
+      report = await evaluate(&nodes, survey, width: min(choices.width, 4))
+    }
+    var steps: [Name: DeploymentStep] = [:]
+    for node in nodes where choices.nodes.contains(node.name) {
+      if resumes, let built = node.release, built.digest != earlier?[node.name]?.digest {
+        throw CommandFailure(
+          status: .findings, message: "\(node.name) was built again since that rollout",
+          help: "run `\(next.command("deploy", "--yes"))` to roll out the new build")
+      }
+      steps[node.name] = DeploymentStep(node, survey?[node.name], earlier: earlier?[node.name], choices)
+    }
+    for (name, preview) in await previews(of: Array(steps.values), choices) { steps[name]?.preview = preview }
+    var plan = DeploymentPlan(
+      nodes, groups: groups, steps: steps, survey: survey, earlier: earlier, choices: choices
+    ) {
+      BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)
+    }
+    report.merge(PlanCheck(plan: plan, fleet: fleet, next: next, run: runName.text).report)
+    plan.report = report
+    return plan
+  }
+
+  private func lastRollout(isNeeded: Bool) throws(CommandFailure) -> RunRecord? {
+    let record: RunRecord?
+    do throws(HostError) { record = try RunRecord(in: records) } catch { throw .environment(error) }
+    guard isNeeded, record == nil else { return record }
+    throw CommandFailure(
+      status: .findings, message: "\(records) has no earlier rollout", help: "run `\(next.command("deploy"))`"
+    )
+  }
+
+  /// Asks the nodes, and waits for the switches that a killed run of this operator has left running.
+  private func settledSurvey(of nodes: [DeploymentNode]) async -> FleetSurvey {
+    var survey = FleetSurvey()
+    var open = nodes
+    _ = await Deadline(seconds: 300).poll { () -> Bool? in
+      survey.answers.merge(await FleetSurvey(open, shell).answers) { $1 }
+      open = open.filter {
+        survey[$0.name]?.isBusy == true && survey[$0.name]?.status?.lease?.run == runName.text
+      }
+      return open.isEmpty ? true : nil
+    }
+    return survey
+  }
+
+  /// Has Nix name the systems of the NixOS nodes that have answered.
+  private func evaluate(_ nodes: inout [DeploymentNode], _ survey: FleetSurvey, width: Int) async -> Report {
+    let asked = nodes.filter { $0.isNixOS && $0.hasRelease && survey[$0.name] != nil }
+    let systems = await FleetSurvey.each(asked, width: width) { node -> Result<String, FleetFlake.Failure> in
+      do throws(FleetFlake.Failure) { return .success(try await flake.evaluate(node.name)) } catch {
+        return .failure(error)
+      }
+    }
+    var report = Report()
+    for index in nodes.indices {
+      switch systems[nodes[index].name] {
+      case nil: break
+      case .success(let path): nodes[index].release = BuiltRelease(system: path)
+      case .failure(let failure):
+        report.merge(
+          nodes[index].finding(
+            RolloutRules.unsupported, "has no system to deploy: \(failure.message)",
+            help: "fix the cause, then run `\(next.again)`"))
+      }
+    }
+    return report
+  }
+
+  /// What the nodes say of the bundles that they would get.
+  private func previews(of steps: [DeploymentStep], _ choices: DeploymentChoices) async -> [Name: NodePreview]
+  {
+    let asked = steps.filter {
+      $0.action == .install && $0.former != nil && $0.answer?.status?.isInterrupted == false
+    }
+    return await FleetSurvey.each(asked.map(\.node)) { node in
+      guard let head = try? node.release?.head() else { return nil }
+      return try? await shell.preview(head, options: choices.skipOptions, on: node.host)
+    }.compactMapValues(\.self)
+  }
+}

@@ -1,0 +1,191 @@
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// Everything that speaks against a plan, found before anything changes.
+struct PlanCheck {
+  let plan: DeploymentPlan
+  let fleet: Fleet
+  let next: NextCommands
+  /// The name under which this operator holds leases.
+  let run: String
+
+  var report: Report {
+    var report = Report()
+    for node in plan.nodes {
+      report.merge(access(to: node))
+      if let step = plan.steps[node.name] {
+        report.merge(material(of: step))
+        report.merge(refusals(of: step))
+        report.merge(membership(of: step))
+      } else if plan.choices.nodes.contains(node.name),
+        let broken = plan.survey?[node.name]?.status?.broken.first
+      {
+        report.merge(
+          node.finding(
+            RolloutRules.unhealthy, "needs no change, but \(broken) is not ready",
+            help: "run `\(next.command("status"))`", severity: .warning))
+      }
+    }
+    // A node that cannot be asked for such a reason is not down: the majorities follow once it is mended.
+    let causes = [RolloutRules.hostKey, RolloutRules.otherHostKey, RolloutRules.noAccess].map(\.code)
+    if !report.diagnostics.contains(where: { causes.contains($0.code) }) { report.merge(majorities) }
+    report.merge(TrustCheck(plan: plan, next: next).report)
+    report.merge(Self.placeholders(of: plan.nodes, in: fleet))
+    return report
+  }
+
+  /// Addresses that were never set.
+  static func placeholders(of nodes: [DeploymentNode], in fleet: Fleet) -> Report {
+    var report = Report()
+    let names = Set(nodes.map(\.name))
+    for entry in fleet.roster where names.contains(entry.name.value) {
+      for address in entry.addresses.map(\.address) where address.value.isDocumentation {
+        report.add(
+          Diagnostic(
+            RolloutRules.documentationAddress, "address \(address.value) is reserved for documentation",
+            at: address.span, help: "set the address that \(entry.name.value) has",
+            node: entry.name.value.description))
+      }
+    }
+    return report
+  }
+
+  private func access(to node: DeploymentNode) -> Report {
+    switch plan.survey?.answers[node.name] {
+    case nil: return Report()
+    case .failure(let failure):
+      // A voter that is left out only counts as down.
+      return plan.steps[node.name] == nil && failure.isSilence ? Report() : node.finding(failure, next)
+    case .success(let answer):
+      if let lease = answer.status?.lease, lease.run != run {
+        return node.finding(
+          RolloutRules.held, "is held by the rollout \(lease.run) since \(lease.since)",
+          help: "wait for it, then run `\(next.again)`; if it has died, its lease ends in \(lease.seconds) s")
+      }
+      guard !answer.isBusy else {
+        return node.finding(
+          RolloutRules.held, "is installing a release", help: "wait for it, then run `\(next.again)`")
+      }
+      return node.identityFindings(answer)
+    }
+  }
+
+  /// What the operator's side lacks.
+  private func material(of step: DeploymentStep) -> Report {
+    let node = step.node
+    guard step.sendsSecrets else { return Report() }
+    guard node.hasRelease else {
+      return node.finding(
+        RolloutRules.unsupported, "has no release to deploy",
+        help: "add \(node.isNixOS ? "nixos" : "bundle") to its outputs")
+    }
+    guard node.isNixOS || node.release != nil else {
+      return node.finding(
+        RolloutRules.secrets, "has no bundle in the output directory", help: "run `\(next.command("build"))`")
+    }
+    let missing = node.secrets.missing
+    guard !missing.isEmpty || node.release?.isSigned == false else { return Report() }
+    return node.finding(
+      RolloutRules.secrets,
+      missing.isEmpty ? "has an unsigned bundle" : "needs secrets that do not exist: \(Self.some(missing))",
+      help: "run `\(next.command("secrets"))`, then `\(next.again)`")
+  }
+
+  /// What the node itself has against the step.
+  private func refusals(of step: DeploymentStep) -> Report {
+    var report = Report()
+    let node = step.node
+    guard let status = step.answer?.status else { return report }
+    if step.action == .install, !status.differences.isEmpty, !status.isInterrupted {
+      let isWaived = plan.choices.skipped.contains("ND041")
+      report.merge(
+        node.finding(
+          RolloutRules.edited, "has files that were changed by hand: \(Self.some(status.differences))",
+          help: isWaived
+            ? nil
+            : "copy what you need into the profile, then run `\(next.again) --skip ND041` to replace them",
+          severity: isWaived ? .warning : nil))
+    }
+    if case .rollback(let release) = step.action, !node.isNixOS, status.unconfirmed == nil,
+      status.previous?.hasPrefix(release) != true
+    {
+      report.merge(
+        node.finding(
+          RolloutRules.refused, "no longer has the release that it ran before the rollout",
+          help: "restore the earlier profiles, increase release.sequence, and run `\(next.command("deploy"))`"
+        ))
+    }
+    // The plan counts the voters itself, and knows which of them it repairs first.
+    for refusal in step.preview?.refusals ?? [] where !["ND038", "ND041"].contains(refusal.rule) {
+      report.merge(
+        node.finding(
+          RolloutRules.refused,
+          "refuses the release: \(refusal.rule.map { "\($0): " } ?? "")\(refusal.message)",
+          help: (refusal.help ?? "fix this on the node") + ", then run `\(next.again)`"))
+    }
+    return report
+  }
+
+  /// An empty machine in a running cluster has to join it, and needs another member to ask.
+  private func membership(of step: DeploymentStep) -> Report {
+    let node = step.node
+    let isForming =
+      plan.earlier?.isComplete == false && plan.earlier?.nodes.allSatisfy { $0.former == nil } == true
+    let isUnfinished = isForming && plan.earlier?[node.name] != nil && step.answer?.isRemoved == false
+    guard step.isFirst, step.action == .install else { return Report() }
+    for group in node.groups where node.service(of: group)?.joinUnit != nil {
+      let isRunning = group.voters.contains {
+        $0.value != node.name && plan.survey?[$0.value]?.status?.release != nil
+      }
+      if isRunning, !node.joins, !isUnfinished {
+        return node.finding(
+          RolloutRules.secondCluster, "would bootstrap \(group.name.value), which is already running",
+          help: "set `formed: true` in fleet.yaml; if \(node.name) was a member, run "
+            + "`\(next.command("deploy", "--remove", node.name.description))` first")
+      }
+      if node.joins, group.leader.value == node.name {
+        return node.finding(
+          RolloutRules.secondCluster, "would ask itself to join \(group.name.value)",
+          help: isRunning
+            ? "set `leader` of the group to a voter that is running"
+            : "set `formed: false` in fleet.yaml to start a new cluster")
+      }
+    }
+    return Report()
+  }
+
+  private var majorities: Report {
+    var report = Report()
+    for refusal in plan.rollout.refusals {
+      let down = refusal.down.listed
+      let verb = refusal.down.count == 1 ? "is" : "are"
+      let need = "group \(refusal.group) needs \(refusal.majority) of \(refusal.size) voters"
+      let (message, help) =
+        if refusal.isStart {
+          (
+            "\(need) to start, and \(down) \(verb) missing",
+            "run `\(next.command("deploy"))` to start them together"
+          )
+        } else if down.isEmpty {
+          (
+            "\(need) and cannot spare \(refusal.node)",
+            "run `\(next.again) --interrupt \(refusal.group)` to accept the interruption"
+          )
+        } else {
+          (
+            "\(need) and cannot spare \(refusal.node): \(down) \(verb) down",
+            "repair \(down), then run `\(next.again)`"
+          )
+        }
+      report.add(
+        Diagnostic(RolloutRules.majority, message, at: nil, help: help, node: refusal.node.description))
+    }
+    return report
+  }
+
+  private static func some(_ paths: [String]) -> String {
+    paths.prefix(3).joined(separator: ", ") + (paths.count > 3 ? " and \(paths.count - 3) more" : "")
+  }
+}

@@ -1,0 +1,111 @@
+internal import Diagnostics
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// Carries out a plan: everything is staged on all nodes before the first one switches, then wave follows wave. The first
+/// failure ends the run.
+struct DeploymentRun: Sendable {
+  private let plan: DeploymentPlan
+  private let context: RunContext
+  private var switches: [Name: NodeSwitch] = [:]
+
+  /// Reads the secrets now: a build may replace the output directory during the run.
+  init(_ plan: DeploymentPlan, flake: FleetFlake, _ context: RunContext) throws(CommandFailure) {
+    self.plan = plan
+    self.context = context
+    for wave in plan.rollout.waves {
+      for step in wave.nodes.compactMap({ plan.steps[$0] }) {
+        guard let secrets = step.sendsSecrets ? step.node.secrets.archive() : [] else {
+          throw CommandFailure(
+            status: .environment,
+            message: "tar cannot read the secrets of \(step.node.name) in the output directory",
+            help: "run `\(context.next.command("build"))`")
+        }
+        let updater: any NodeUpdater =
+          step.node.isNixOS
+          ? NixOSUpdater(step: step, secrets: secrets, flake: flake, shell: context.shell)
+          : BundleUpdater(
+            step: step, secrets: secrets,
+            isWithoutMajority: wave.kind == .repair || !wave.interrupts.isEmpty
+              || step.node.groups.contains { plan.order.sizes[$0.name.value] ?? .max < $0.voters.count },
+            context: context)
+        switches[step.node.name] = NodeSwitch(step: step, updater: updater, context: context)
+      }
+    }
+  }
+
+  func carryOut() async -> Report {
+    let nodes = plan.nodes.filter { switches[$0.name] != nil }
+    // Each evaluation of a NixOS system takes about a gigabyte.
+    var report = await context.each(
+      nodes, width: nodes.contains(where: \.isNixOS) ? min(plan.choices.width, 4) : 16
+    ) {
+      node throws(ConnectionFailure) in try await switches[node.name]?.stage() ?? Report()
+    }
+    for wave in plan.rollout.waves where !report.hasErrors { report.merge(await change(wave)) }
+    for (task, node) in plan.finalTasks where !report.hasErrors {
+      report.merge(await context.run(task, on: node))
+    }
+    return report
+  }
+
+  private func change(_ wave: RolloutPlan.Wave) async -> Report {
+    let steps = wave.nodes.compactMap { plan.steps[$0] }
+    let nodes = steps.map(\.node)
+    var report = Report()
+    for step in steps where !HostInterruption.isWanted {
+      for task in plan.tasks(before: step) where !report.hasErrors {
+        report.merge(await context.run(task, on: step.node))
+      }
+    }
+    if !report.hasErrors { report = await gate(nodes) }
+    guard !report.hasErrors else { return report }
+    // Nodes of one wave may wait for each other, so none waits for its turn.
+    report = await context.each(nodes, width: 256) { node throws(ConnectionFailure) in
+      try await switches[node.name]?.run() ?? Report()
+    }
+    guard plan.choices.reboot != .never else { return report }
+    // Nodes that were down together are voters now.
+    for part in wave.kind == .update ? [nodes] : nodes.map({ [$0] }) where !report.hasErrors {
+      report = await gate(part)
+      guard !report.hasErrors else { break }
+      report = await context.each(part) { node throws(ConnectionFailure) in
+        try await switches[node.name]?.reboot() ?? Report()
+      }
+    }
+    return report
+  }
+
+  /// Waits until the nodes' groups can spare them: what the plan found may have changed since.
+  private func gate(_ nodes: [DeploymentNode]) async -> Report {
+    guard let first = nodes.first else { return Report() }
+    let groups = nodes.flatMap(\.groups)
+    let voters = Set(groups.flatMap(\.voters).map(\.value))
+    // The plan does without the voters that were silent, and each question would wait for them again.
+    let asked = plan.nodes.filter { voters.contains($0.name) && plan.survey?[$0.name] != nil }
+    var refusal: RolloutPlan.Refusal?
+    _ = await Deadline(seconds: context.choices.confirmation(of: first) / 2).poll { () -> Bool? in
+      let survey = await FleetSurvey(asked, context.shell)
+      refusal = RolloutPlan.refusal(
+        toSpare: Set(nodes.map(\.name)), among: asked.map { survey.state(of: $0) }, groups: groups,
+        choices: plan.order)
+      return refusal == nil || HostInterruption.isWanted ? true : nil
+    }
+    let resume =
+      plan.choices.goal == .release && plan.steps.values.allSatisfy { $0.action == .install }
+      ? context.next.command("deploy", "--resume", "--yes") : context.next.again
+    guard !HostInterruption.isWanted else {
+      return first.finding(
+        RolloutRules.interrupted, "was next when the rollout was interrupted",
+        help: "run `\(resume)` to continue")
+    }
+    guard let refusal else { return Report() }
+    let down = refusal.down.listed
+    return (plan.steps[refusal.node]?.node ?? first).finding(
+      RolloutRules.majority,
+      "cannot be spared by group \(refusal.group) now" + (down.isEmpty ? "" : "; not ready: \(down)"),
+      help: (down.isEmpty ? "" : "repair \(down), then ") + "run `\(resume)`")
+  }
+}

@@ -1,0 +1,75 @@
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// The leases of a run: on the nodes that change, and on the other voters of their groups. Without those, two operators who
+/// each update one node would take two voters at once.
+struct Leases: Sendable {
+  private let nodes: [DeploymentNode]
+  private let survey: FleetSurvey
+  private let context: RunContext
+
+  init(changing: [DeploymentNode], among all: [DeploymentNode], survey: FleetSurvey, _ context: RunContext) {
+    let names = Set(changing.map(\.name))
+    let voters = Set(changing.flatMap(\.groups).flatMap(\.voters).map(\.value))
+    nodes = all.filter { node in
+      guard let answer = survey[node.name] else { return false }
+      return names.contains(node.name) || voters.contains(node.name) && answer.status?.release != nil
+    }
+    self.survey = survey
+    self.context = context
+  }
+
+  /// Does the work while it holds and renews the leases.
+  func holding(_ supplies: Supplies, _ work: () async -> Report) async -> Report {
+    // One node first: of two runs that start together, one then gets all leases.
+    var report = Report()
+    for part in [nodes.prefix(1), nodes.dropFirst()] where !report.hasErrors {
+      report = await context.each(Array(part)) { node throws(ConnectionFailure) in
+        try await take(node, supplies)
+      }
+    }
+    if !report.hasErrors {
+      let renewal = Task { await renew() }
+      report.merge(await work())
+      renewal.cancel()
+      await renewal.value
+    }
+    let released = await FleetSurvey.each(nodes) {
+      (try? await context.shell.release(context.name.text, on: $0.host)) != nil
+    }
+    if released.values.allSatisfy(\.self) { context.name.forget() }
+    return report
+  }
+
+  private func take(_ node: DeploymentNode, _ supplies: Supplies) async throws(ConnectionFailure) -> Report {
+    guard let planned = survey[node.name] else { return Report() }
+    var report = try await supplies.bring(to: node, planned, context)
+    if !report.hasErrors { report = try await context.hold(node) }
+    guard !report.hasErrors else { return report }
+    // Only now can nothing else change the node; and an older installer did not name its fleet.
+    let answer = try await context.shell.ask(node.host)
+    guard answer.status?.release?.id == planned.status?.release?.id else {
+      return node.finding(
+        RolloutRules.held, "has changed since the plan was made", help: "run `\(context.next.again)`")
+    }
+    return node.identityFindings(answer)
+  }
+
+  private func renew() async {
+    while (try? await Task.sleep(for: .seconds(context.leaseSeconds / 4))) != nil {
+      _ = await FleetSurvey.each(nodes) { try? await context.hold($0) }
+    }
+  }
+}
+
+extension RunContext {
+  /// How long other operators wait for a run that has died.
+  fileprivate var leaseSeconds: Int { 2 * min(choices.confirmWithin ?? 120, 120) }
+
+  /// Takes or renews the lease of a node.
+  func hold(_ node: DeploymentNode) async throws(ConnectionFailure) -> Report {
+    refusal(try await shell.hold(name.text, seconds: leaseSeconds, on: node.host), node, "is not free")
+  }
+}

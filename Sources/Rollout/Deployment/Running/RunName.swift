@@ -1,0 +1,37 @@
+internal import Host
+
+/// The name under which a rollout holds its leases: who runs it, where, and a random part.
+///
+/// It is kept in `out/.deploy/FLEET/lease-PID` while the rollout runs. The next rollout takes over the name of one that has
+/// died, so an operator never waits for a lease of their own.
+struct RunName: Sendable {
+  let text: String
+  private let directory: String
+  /// The file of the rollout that has died.
+  private let inherited: String?
+  private var path: String { "\(directory)/lease-\(HostMachine.process)" }
+
+  init(in directory: String) {
+    self.directory = directory
+    let read = { (path: String) in
+      (try? HostFile.read(path, limit: 4096)).map { String(decoding: $0, as: UTF8.self) }
+    }
+    let who = "\(HostEnvironment.value("USER") ?? "root")@\(read("/proc/sys/kernel/hostname") ?? "operator")"
+    let owner = String(decoding: who.utf8.filter { $0 > 32 && $0 < 127 }.prefix(180), as: UTF8.self) + "/"
+    inherited = ((try? HostFile.list(directory)) ?? []).map(\.name).first { name in
+      name.hasPrefix("lease-") && read("\(directory)/\(name)")?.hasPrefix(owner) == true
+        && (try? HostFile.status("/proc/\(name.dropFirst(6))")) == nil
+    }.map { "\(directory)/\($0)" }
+    text = inherited.flatMap(read) ?? owner + String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16)
+  }
+
+  /// Makes the name this process's own. Of two processes that inherit it, the rename lets one win.
+  func claim() throws(HostError) {
+    if let inherited { return try HostFile.rename(inherited, to: path) }
+    try HostFile.makeDirectories(directory, mode: 0o755)
+    try HostFolder(directory).replace("lease-\(HostMachine.process)", with: Array(text.utf8), mode: 0o644)
+  }
+
+  /// For when no node has a lease of this name any more.
+  func forget() { try? HostFile.removeTree(path) }
+}

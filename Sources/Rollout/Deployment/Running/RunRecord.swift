@@ -1,0 +1,64 @@
+internal import Encodings
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+
+/// What the operator's side remembers of the last rollout of a release, in `out/.deploy/FLEET/last.json`. The nodes know
+/// best what they run: this only says what was decided, so that the same rollout can go on or be taken back.
+struct RunRecord: Sendable {
+  /// A node that the rollout changes.
+  struct Node: Sendable {
+    let name: String
+    /// The release it gets, as a digest or a store path.
+    let digest: String
+    /// The release it had; `nil` for none.
+    let former: String?
+  }
+
+  private var byName: [String: Node] = [:]
+  /// Whether all nodes have changed, and the tasks after them have run.
+  var isComplete = false
+
+  var nodes: [Node] { byName.values.sorted { $0.name < $1.name } }
+  subscript(node: Name) -> Node? { byName[node.description] }
+
+  /// Nodes that got the same build from the rollout before stay part of it, so a canary is taken back with the rest.
+  init(_ plan: DeploymentPlan, of nodes: [DeploymentNode]) {
+    for node in nodes {
+      if let entry = plan.earlier?[node.name], entry.digest == node.release?.digest {
+        byName[entry.name] = entry
+      }
+      if let step = plan.steps[node.name], step.action == .install, step.former?.digest != step.target {
+        byName[node.name.description] = Node(
+          name: node.name.description, digest: step.target, former: step.former?.digest)
+      }
+    }
+  }
+
+  /// Reads the record; `nil` for none.
+  init?(in directory: String) throws(HostError) {
+    guard try HostFile.status(directory + "/last.json") != nil else { return nil }
+    let bytes = try HostFile.read(directory + "/last.json", limit: 16 << 20)
+    guard let value = try? JSONReader.parse(bytes), let nodes = value["nodes"]?.elements else { return nil }
+    for node in nodes {
+      guard let name = node["node"]?.text, let digest = node["release"]?.text else { continue }
+      byName[name] = Node(name: name, digest: digest, former: node["former"]?.text)
+    }
+    isComplete = value["complete"] != .bool(false)
+  }
+
+  /// Writes the record in one step.
+  func write(to directory: String) throws(HostError) {
+    let value = JSONValue.object([
+      "version": .integer(1), "complete": .bool(isComplete),
+      "nodes": .array(
+        nodes.map { node in
+          .object([
+            "node": .string(node.name), "release": .string(node.digest),
+            "former": node.former.map { .string($0) },
+          ])
+        }),
+    ])
+    try HostFolder(directory).replace("last.json", with: value.pretty, mode: 0o644)
+  }
+}

@@ -1,0 +1,43 @@
+public import Diagnostics
+public import Encodings
+internal import FleetModel
+
+/// What a fleet runs, in a few lines, and what needs attention.
+public struct FleetOverview: Sendable {
+  /// What needs attention.
+  public let report: Report
+  /// The release, and a line for each group.
+  public private(set) var text: String
+  /// The cells of each node.
+  public let rows: [[String]]
+  /// The nodes and the quorum groups, for programs.
+  public let members: [JSONValue.Member]
+
+  /// Describes the answers of a fleet.
+  ///
+  /// - Parameter now: Seconds since 1970.
+  public init(_ deployment: FleetDeployment, _ survey: FleetSurvey, now: Int) {
+    let nodes = deployment.nodes.map {
+      NodeOverview($0, survey.answers[$0.name], next: deployment.next, now: now)
+    }
+    report = nodes.reduce(into: Report()) { $0.merge($1.report) }
+    rows = nodes.map(\.cells)
+    text = "\(deployment.fleet.name.value): release \(deployment.fleet.release.version.value)\n"
+    var groups: [JSONValue] = []
+    for group in deployment.groups {
+      let voters = Set(group.voters.map(\.value))
+      let ready = deployment.nodes.count {
+        voters.contains($0.name) && survey.isReady($0.service(of: group), on: $0)
+      }
+      text += "  group \(group.name.value): \(ready) of \(voters.count) voters ready"
+      text += ready < group.majority ? ", no majority\n" : "\n"
+      groups.append(
+        .object([
+          "name": .string(group.name.value.description), "voters": .integer(voters.count),
+          "ready": .integer(ready),
+          "majority": .integer(group.majority),
+        ]))
+    }
+    members = [.init("nodes", .array(nodes.map { .object($0.members) })), .init("groups", .array(groups))]
+  }
+}

@@ -1,0 +1,125 @@
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+internal import SecretGeneration
+
+/// One node in `status`: a row for people, an object for programs, and what needs attention.
+struct NodeOverview {
+  private(set) var report = Report()
+  private(set) var members: [JSONValue.Member] = []
+  var cells: [String] { [node.name.description, release, health, notes.joined(separator: "; ")] }
+
+  private let node: DeploymentNode
+  private let next: NextCommands
+  private var release = "no release"
+  private var health = ""
+  private var notes: [String] = []
+
+  /// Certificates that expire sooner need attention.
+  private static let days = 30
+
+  /// - Parameter now: Seconds since 1970.
+  init(_ node: DeploymentNode, _ answer: FleetSurvey.Answer?, next: NextCommands, now: Int) {
+    self.node = node
+    self.next = next
+    add("name", .string(node.name.description))
+    switch answer {
+    case nil: break
+    case .failure(let failure):
+      report = node.finding(failure, next)
+      release = "unknown"
+      add("reachable", .bool(false))
+      add("reason", .string(failure.message), note: failure.message)
+    case .success(let answer):
+      report = node.identityFindings(answer)
+      add("reachable", .bool(true))
+      add("system", .string(answer.system))
+      guard let status = answer.status, let active = status.release else { return }
+      describe(active, status)
+      guard !answer.isRemoved else {
+        add("removed", .bool(true), note: "removed from its clusters")
+        return
+      }
+      describeHealth(status)
+      describeSecrets(answer, now: now)
+      if answer.needsReboot { add("rebootDue", .bool(true), note: "reboot due") }
+    }
+  }
+
+  private mutating func add(_ key: String, _ value: JSONValue, note: String? = nil) {
+    members.append(.init(key, value))
+    if let note { notes.append(note) }
+  }
+
+  private mutating func describe(_ active: NodeStatus.Release, _ status: NodeStatus) {
+    release = active.version
+    add("release", .string(active.id))
+    add("version", .string(active.version))
+    if let sequence = active.sequence { add("sequence", .integer(sequence)) }
+    if let built = node.release {
+      add("current", .bool(built.isActive(in: status)))
+      if !built.isActive(in: status) {
+        release += built.version == active.version ? ", built again since" : ", built: \(built.version)"
+      }
+    }
+    if let seconds = status.unconfirmed {
+      add("unconfirmedSeconds", .integer(seconds), note: "unconfirmed, goes back in \(seconds) s")
+    }
+    if let lease = status.lease { add("heldBy", .string(lease.run), note: "held by \(lease.run)") }
+    if !status.isBootDefault { add("bootDefault", .bool(false), note: "boots another system") }
+    if status.isInterrupted {
+      add("interrupted", .bool(true), note: "interrupted")
+      report.merge(
+        node.finding(
+          RolloutRules.interrupted, "has an interrupted installation",
+          help: "run `\(next.command("deploy", "--yes"))`"))
+    } else if let first = status.differences.first {
+      add(
+        "changedFiles", .strings(status.differences),
+        note: "files changed by hand: \(status.differences.count)")
+      report.merge(
+        node.finding(
+          RolloutRules.edited, "has files that differ from the signed release, such as \(first)",
+          help: "run `imagegen-install attest` on the node to see them"))
+    }
+  }
+
+  private mutating func describeHealth(_ status: NodeStatus) {
+    health = status.broken.isEmpty ? "ready" : "not ready"
+    add("ready", .bool(status.broken.isEmpty))
+    if !status.broken.isEmpty { add("notReady", .strings(status.broken)) }
+    for unit in status.broken {
+      let reason = status.services.first { $0.unit == unit }?.reason.map { " (\($0))" } ?? ""
+      report.merge(
+        node.finding(
+          RolloutRules.unhealthy, "is not ready: \(unit)\(reason)",
+          help: "run `journalctl -u \(unit)` on the node"))
+    }
+  }
+
+  private mutating func describeSecrets(_ answer: NodeAnswer, now: Int) {
+    let changed = node.secrets.changed(on: answer)
+    if !changed.isEmpty {
+      add("changedSecrets", .strings(changed), note: "secrets to deploy: \(changed.count)")
+    }
+    let ends = answer.certificates.flatMap { path, pem in
+      CertificateFacts.all(in: pem).map { ($0.notAfter, path) }
+    }
+    guard let (end, path) = ends.min(by: <) else { return }
+    let days = (end - now) / 86_400
+    add("certificateDays", .integer(days), note: "certificates: \(days) days")
+    guard days < Self.days else { return }
+    let rotation = node.secrets.authorities.first { $0.path == path }.map {
+      next.command("secrets", "--rotate", $0.name.description, "--step", "trust")
+    }
+    report.merge(
+      node.finding(
+        RolloutRules.expiry,
+        "has a certificate that \(end < now ? "has expired" : "expires in \(days) days"): \(path)",
+        help:
+          "run `\(rotation ?? next.command("secrets"))`, then `\(next.command("deploy", "--secrets-only", "--yes"))`",
+        severity: end < now ? .error : nil))
+  }
+}

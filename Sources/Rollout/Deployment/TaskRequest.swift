@@ -1,0 +1,54 @@
+public import Diagnostics
+internal import FleetModel
+public import Host
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// What an operator asks one node to run.
+public enum TaskRequest: Sendable {
+  /// `TASK` or `SERVICE.TASK`, and its arguments.
+  case task(String, arguments: [String])
+  /// A shell command, as root.
+  case command(String)
+
+  /// Runs it; what it printed, unless the node could not be reached.
+  public func run(on node: DeploymentNode, of deployment: FleetDeployment) async throws(CommandFailure)
+    -> Checked<HostProgram.Result>
+  {
+    let task = try task(of: node)
+    let result: HostProgram.Result
+    do throws(ConnectionFailure) {
+      if let task {
+        result = try await task.run(words, on: node.host, deployment.shell)
+      } else {
+        result = try await deployment.shell.run(
+          "sh -c \"$1\" </dev/null\n", words, on: node.host, seconds: 3600)
+      }
+    } catch {
+      return Checked(nil, node.finding(error, deployment.next))
+    }
+    guard result.status != 0 else { return Checked(result) }
+    let name = task.map { "task \($0.name)" } ?? "the command"
+    return Checked(
+      result, node.finding(RolloutRules.task, "failed in \(name): exit status \(result.status)", help: nil))
+  }
+
+  private var words: [String] {
+    switch self {
+    case .task(_, let arguments): arguments
+    case .command(let script): [script]
+    }
+  }
+
+  private func task(of node: DeploymentNode) throws(CommandFailure) -> NodeTask? {
+    guard case .task(let word, _) = self else { return nil }
+    let found = node.tasks.filter { $0.name == word || $0.declared.name.description == word }
+    if found.count == 1 { return found[0] }
+    let names = (found.isEmpty ? node.tasks : found).map(\.name)
+    throw CommandFailure(
+      status: .findings,
+      message: "\(node.name) has \(found.isEmpty ? "no task" : "several tasks") named \(word)",
+      help: names.isEmpty
+        ? "declare it under tasks in a service" : "use one of: " + names.joined(separator: ", "))
+  }
+}

@@ -1,0 +1,34 @@
+internal import Host
+
+/// The steps of a rollout on a NixOS node.
+extension NodeShell {
+  private static let nixosProgram = NixOSScript.functions + "\"$@\"\n"
+
+  /// Copies a system and everything it needs into the node's Nix store.
+  public func copy(system: String, to host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
+    // Nix accepts unsigned paths only from root and from trusted users.
+    let program = host.needsSudo ? "?remote-program=sudo%20-n%20nix-store" : ""
+    return Outcome(
+      try await local(
+        [
+          "env", "NIX_SSHOPTS=" + options(.fresh).joined(separator: " "), "nix",
+          "--extra-experimental-features",
+          "nix-command", "copy", "--substitute-on-destination", "--to",
+          "ssh://\(host.user)@\(host.bracketed)\(program)", system,
+        ], seconds: 4 * 3600))
+  }
+
+  /// Calls a function of the script for NixOS nodes, over a connection of its own.
+  public func nixos(_ words: [String], on host: RemoteHost, seconds: Int = 600)
+    async throws(ConnectionFailure) -> Outcome
+  {
+    try await command(Self.nixosProgram, words, on: host, route: .fresh, seconds: seconds)
+  }
+
+  /// Calls such a function as a unit of the node; see `begin`.
+  public func begin(nixos words: [String], secrets: [UInt8] = [], on host: RemoteHost)
+    async throws(ConnectionFailure) -> Outcome
+  {
+    try await begin(Self.nixosProgram, words, secrets: secrets, on: host)
+  }
+}

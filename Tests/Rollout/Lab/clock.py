@@ -1,0 +1,61 @@
+"""A node with a wrong clock. Hosts in namespaces share this machine's, so this one is a virtual machine."""
+
+import json
+import pathlib
+import subprocess
+import time
+
+from lab import ROOT, LabCase, eventually
+
+SYSTEM = ROOT / ".build/rollout-guest"
+NETWORK = r"[Match]\nType=ether\n[Network]\nAddress=10.77.0.11/24\nLinkLocalAddressing=no\n"
+
+
+class WrongClock(LabCase):
+    nodes = ()
+
+    @classmethod
+    def setUpClass(cls):
+        if not (SYSTEM / "etc/ssh/ssh_host_ed25519_key.pub").exists():
+            packages = "systemd-sysv,udev,dbus,openssh-server,curl"
+            subprocess.run(["unshare", "--mount", "debootstrap", "--variant=minbase", f"--include={packages}", "bookworm", SYSTEM],
+                           check=True, stdout=subprocess.DEVNULL)
+        super().setUpClass()
+
+    def boot(self):
+        kernel = str(max(pathlib.Path("/boot").glob("vmlinuz-*-cloud-amd64")))
+        self.lab.run(f"""cd "{SYSTEM}"; install -D $LAB/operator.pub root/.ssh/authorized_keys
+            printf '{NETWORK}' >etc/systemd/network/lan.network; systemctl --root=. enable systemd-networkd
+            mkfs.ext4 -q -d . $LAB/disk 2G; ip tuntap add guest mode tap; ip link set guest master br0 up""")
+        self.lab.start(f"""exec qemu-system-x86_64 -accel tcg -m 512 -nographic -rtc base=2020-01-01 -kernel {kernel} \
+            -initrd {kernel.replace("vmlinuz", "initrd.img")} -append 'root=/dev/vda rw console=ttyS0 quiet' \
+            -drive file=$LAB/disk,format=raw,if=virtio -nic tap,ifname=guest,script=no,downscript=no,model=virtio""").until("login:")
+        return self.lab.run(f"ssh-keygen -lf '{SYSTEM}/etc/ssh/ssh_host_ed25519_key.pub'").split()[1]
+
+    def state(self):
+        # An emulated machine that is going back may not answer within ssh's time limit.
+        ask = "imagegen run node01 -c 'imagegen-install status --json 2>/dev/null'"
+        return json.loads(self.lab.run(f"for _ in $(seq 10); do {ask} 2>/dev/null && exit; done; {ask}"))
+
+    def test_15_a_release_is_refused_before_its_date_and_the_countdown_ignores_the_clock(self):
+        lab = self.lab
+        lab.run("rm profiles/etcd/nodes/node0[23].yaml")
+        lab.edit("fleet.yaml", "(?s)authorities:.*", 'defaults: {mode: bootstrap, target: {distribution: debian, version: "12"}}')
+        lab.edit("fleet.yaml", "2026-01-01", time.strftime("%F", time.gmtime()))
+        lab.edit("services/etcd.yaml", "(?s)program:.*", "program: {main: {path: /bin/sleep}}\ncommand: [{program: main}, infinity]")
+        lab.run("imagegen secrets etcd")
+        lab.run(f"until imagegen deploy etcd --pin node01={self.boot()}; do [ $? = 3 ]; sleep 2; done")
+        said = lab.run('"$IMAGEGEN" deploy etcd --yes', 1)
+        self.assertIn("ND036", said)
+        lab.run('imagegen run node01 -c "date --set @$(date +%s)"')
+        self.assertIn("ND035", lab.run('"$IMAGEGEN" deploy etcd --yes', 1))
+        lab.follow(said)
+
+        lab.release()
+        run = lab.start("exec imagegen deploy etcd --yes --confirm-within 60").until("switches")
+        eventually(lambda: "unconfirmed" in self.state())
+        run.kill()
+        lab.run("imagegen run node01 -c 'date --set \"+5 years\"; sleep 3'")
+        self.assertLessEqual({"unconfirmed", "heldBy"}, set(self.state()))
+        lab.run("imagegen run node01 -c 'date --set \"-10 years\"'")
+        eventually(lambda: self.state()["version"] == "0.1.0", 240)

@@ -1,0 +1,30 @@
+"""The services of the example fleet plasmacloud, with their stand-ins, on Debian hosts."""
+
+from lab import NODES, LabCase
+
+
+class Runbook(LabCase):
+    example = "profiles/plasmacloud"
+
+    def test_every_command_of_the_runbook_works_and_a_member_leaves(self):
+        lab = self.lab
+        lab.edit("fleet.yaml", "target: .*", 'target: {distribution: debian, version: "12", systemd: 252}')
+        lab.edit("fleet.yaml", "lan: .*", "lan: {cidr: 10.77.0.0/24, names: hosts-file}")
+        lab.edit("roles/control-plane.yaml", r"services: .*", "services: [chainfire, flaredb, iam, flashdns]")
+        for node, address in NODES.items():
+            (lab.profiles / f"nodes/{node}.yaml").write_text(
+                f"node: {node}\nroles: [control-plane]\nmode: bootstrap\n"
+                f"addresses: {{lan: {address}}}\naccess: {{ssh: {address}}}\n")
+        lab.pin()
+        lab.play_runbook()
+        lab.wait_until_well()
+        self.assertEqual(lab.on("node01", "stat -c %a /var/lib/first-boot-automation/iam-admin.json"), "600")
+        written = lab.run("imagegen run node01 chainfire.write").strip()
+        read = "curl -fsS --cacert /run/credentials/chainfire.service/tls.ca https://node02.plasma.local:2379/api/v1/kv/drill"
+        self.assertEqual(lab.on("node02", read), written)
+
+        lab.deploy("--remove node03")
+        for service in ("chainfire", "flaredb"):
+            members = lab.run(f"imagegen run node01 {service}.members", 1)
+            self.assertEqual([f'"{node}"' in members for node in NODES], [True, True, False])
+            lab.on("node03", f"test ! -e /var/lib/private/{service} -a ! -e /var/lib/first-boot-automation/.{service}-initialized")
