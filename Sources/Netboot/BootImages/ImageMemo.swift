@@ -16,10 +16,12 @@ struct ImageMemo {
     let version: String
     /// Modules that were asked for and that the kernel does not have.
     let missing: [String]
-    /// Which of `KernelModules.drivers` it has.
+    /// Which of `Drivers.known` it has.
     let drivers: [String]
     let kernel: StoredFile
     let base: StoredFile
+    /// The directories in its /lib/firmware.
+    var firmware: [String] = []
   }
 
   private struct Stamp: Equatable {

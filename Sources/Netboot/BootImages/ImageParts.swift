@@ -1,17 +1,20 @@
 internal import Diagnostics
+internal import FleetModel
 internal import Host
 internal import NetbootEmission
 
 /// Gathers on this host what the built-in image is made of.
 enum ImageParts {
   /// Programs beside busybox, the first that is there of each line: an ssh server, and what busybox has in a lesser
-  /// form. nixos-anywhere asks for setsid with `--wait`, and busybox's shell would not run that one.
+  /// form. nixos-anywhere asks for setsid with `--wait`, and busybox's shell would not run that one; it
+  /// starts kexec with bash.
   private static let programs = [
-    ["/usr/sbin/dropbear"], ["/usr/bin/setsid"], ["/bin/dash"],
+    ["/usr/sbin/dropbear"], ["/usr/bin/setsid"], ["/bin/dash"], ["/bin/bash"], ["/usr/bin/dropbearkey"],
+    ["/usr/bin/dropbearconvert"],
   ]
   private static let fileLimit = 256 << 20
 
-  private static let moduleLists = ["modules.dep", "modules.builtin"]
+  private static let moduleLists = ["modules.dep", "modules.builtin", "modules.alias"]
 
   private static var busybox: String? { HostProgram.find("/bin/busybox") ?? HostProgram.find("busybox") }
 
@@ -20,7 +23,7 @@ enum ImageParts {
     let parts: BuiltInImage.Parts
     /// Modules that the kernel has neither as a file nor inside.
     let missing: [String]
-    /// Which of `KernelModules.drivers` it has.
+    /// Which of `Drivers.known` it has.
     let drivers: [String]
     /// The files of this host that all of it rests on.
     let files: [String]
@@ -39,8 +42,9 @@ enum ImageParts {
   /// - Parameters:
   ///   - wanted: Modules beyond the usual drivers.
   ///   - installer: The on-node program, linked statically; `nil` for the one beside this program, where there is one.
+  ///   - firmware: Directories with firmware files.
   static func gather(
-    _ source: KernelSource, wanted: [String], installer: String?
+    _ source: KernelSource, set: DriverSet, firmware: [String], wanted: [String], installer: String?
   ) throws(CommandFailure) -> Gathered {
     do throws(HostError) {
       guard let busybox = busybox else {
@@ -73,15 +77,18 @@ enum ImageParts {
           files["bin/imagegen-install"] = try HostFile.read(own, limit: fileLimit)
         }
       }
-      let (modules, missing, drivers, sources) = try modules(source, wanted: wanted)
+      let (modules, missing, drivers, sources) = try modules(source, set: set, wanted: wanted)
       places += moduleLists.map { source.modules + "/" + $0 }.filter {
         ((try? HostFile.status($0)) ?? nil) != nil
       }
       places += sources
-      let parts = BuiltInImage.Parts(
+      var parts = BuiltInImage.Parts(
         busybox: try HostFile.read(busybox, limit: fileLimit),
         applets: applets.split(separator: "\n").map(String.init), modules: modules,
         programs: files.sorted { $0.key < $1.key }.map { (path: $0.key, bytes: $0.value) })
+      for (name, path) in try FirmwareFiles.find(for: sources, in: firmware) {
+        parts.firmware.append((name, try unpacked(path, HostFile.read(path, limit: fileLimit)).bytes))
+      }
       return Gathered(parts: parts, missing: missing, drivers: drivers, files: places)
     } catch {
       throw CommandFailure(
@@ -91,7 +98,7 @@ enum ImageParts {
   }
 
   private static func modules(
-    _ source: KernelSource, wanted: [String]
+    _ source: KernelSource, set: DriverSet, wanted: [String]
   ) throws(HostError) -> (
     files: [(path: String, bytes: [UInt8])], missing: [String], drivers: [String], sources: [String]
   ) {
@@ -102,12 +109,17 @@ enum ImageParts {
       dependencies: try list("modules.dep"), builtIn: (try? list("modules.builtin")) ?? "")
     var files: [(path: String, bytes: [UInt8])] = []
     var sources: [String] = []
-    for path in known.order(for: KernelModules.drivers + wanted).paths {
+    let paths = known.order(for: Drivers.names(in: set, of: known) + wanted).paths
+    for path in paths {
       sources.append(source.modules + "/" + path)
       let bytes = try HostFile.read(source.modules + "/" + path, limit: fileLimit)
       files.append(try unpacked("\(source.version)/\(path)", bytes))
     }
-    let drivers = KernelModules.drivers.filter(known.has)
+    let aliases = (try? HostFile.read(source.modules + "/modules.alias", limit: fileLimit)) ?? []
+    files += known.lists(for: paths, aliases: aliases).map { ("\(source.version)/\($0.name)", $0.bytes) }
+    let drivers = Drivers.known.filter {
+      known.has($0) && known.order(for: [$0]).paths.allSatisfy(paths.contains)
+    }
     return (files, known.order(for: wanted).missing, drivers, sources)
   }
 

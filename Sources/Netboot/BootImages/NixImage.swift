@@ -43,7 +43,7 @@ struct NixImage {
       kernel: (name, try HostFile.read(folder + "/" + name, limit: fileLimit)), initrd: initrd,
       words: [start] + words.filter { $0 != start },
       contents: ImageContents(
-        name: "the NixOS image", drivers: KernelModules.drivers.filter(known.has), hasInit: survey.hasInit))
+        name: "the NixOS image", drivers: Drivers.known.filter(known.has), hasInit: survey.hasInit))
     return (image, "")
   }
 }

@@ -1,7 +1,7 @@
 internal import Diagnostics
 public import FleetModel
 internal import Host
-internal import NetbootEmission
+public import NetbootEmission
 
 /// What `--kernel` and its neighbours choose.
 public struct ImageOptions: Sendable {
@@ -18,6 +18,8 @@ public struct ImageOptions: Sendable {
   public var jobs = 1
   /// The boot server's root, which remembers images and has their files.
   public var root = ""
+  /// What serves, if nodes are being armed: they keep the kernel with which they have reported their hardware.
+  public var armedOver: BootPlan?
 
   public init() {}
 }
@@ -31,15 +33,32 @@ struct NodeImage {
   let words: [String]
   /// Whether a node's identity is loaded behind it. A NixOS image has its configuration in itself.
   let takesOverlay: Bool
-  let contents: ImageContents
+  /// `nil` for one that was checked when it was published.
+  let contents: ImageContents?
+  var kernelVersion: String?
+
+  /// Bytes of memory to boot it: compressed and unpacked at once, beside the kernel's own.
+  var memory: Int {
+    (96 << 20) + kernel.size + initrds.reduce(0) { $0 + $1.file.size } * (takesOverlay ? 6 : 2)
+  }
 }
 
 /// Which image a node boots.
 enum ImageChoice: Hashable {
   /// imagegen's own with this kernel, as `--kernel` names one.
-  case builtIn(kernel: String?, modules: String?)
+  case builtIn(kernel: String?, modules: String?, Hardware)
+  /// imagegen's own, as the root has it.
+  case published(kernel: StoredFile, base: StoredFile, version: String)
   /// What Nix built in this folder.
   case nixos(folder: String)
+
+  struct Hardware: Hashable {
+    let drivers: DriverSet
+    let firmwarePackages: [String]
+    let firmwareDirectories: [String]
+    /// Only matters for the default kernel.
+    let takesCloud: Bool
+  }
 }
 
 /// A node with the folder of its fleet.
@@ -52,23 +71,49 @@ public struct PlacedNode: Sendable {
     self.folder = folder
   }
 
-  /// `--kernel` is for every node that boots imagegen's own image, whatever its profile says.
+  /// `--kernel` is for every node that boots imagegen's own image, whatever its profile says; but arming changes no kernel.
   func choice(_ options: ImageOptions) -> ImageChoice {
-    let (kernel, modules) = (options.kernel, options.modules)
+    var (kernel, modules) = (options.kernel, options.modules)
+    if options.armedOver != nil, node.netboot.image != nil { (kernel, modules) = (nil, nil) }
     switch node.netboot.image?.value {
     case .nixos(let folder): return .nixos(folder: place(folder))
     case .kernel(let path, let own) where kernel == nil:
-      return .builtIn(kernel: place(path), modules: modules ?? own.map(place))
-    case .package(let name) where kernel == nil: return .builtIn(kernel: "debian:\(name)", modules: modules)
-    default: return .builtIn(kernel: kernel, modules: modules)
+      (kernel, modules) = (place(path), modules ?? own.map(place))
+    case .package(let name) where kernel == nil: kernel = "debian:\(name)"
+    default: break
+    }
+    if let former = options.armedOver?.machine(node.name.value, in: node.fleet), former.hasHardware(of: node),
+      let version = former.kernelVersion, let base = former.initrds.first?.file
+    {
+      return .published(kernel: former.kernel, base: base, version: version)
+    }
+    let hardware = ImageChoice.Hardware(
+      drivers: node.netboot.drivers, firmwarePackages: node.netboot.firmwarePackages,
+      firmwareDirectories: firmwareDirectories.map(\.value), takesCloud: kernel == nil && takesCloudKernel)
+    return .builtIn(kernel: kernel, modules: modules, hardware)
+  }
+
+  /// Virtual machines have emulated SATA and SAS controllers too, for which the cloud kernel has no drivers.
+  private var takesCloudKernel: Bool {
+    node.seemsVirtual
+      && !node.machineDisks.contains { disk in
+        ["ata", "scsi", "usb", "wwn"].contains {
+          disk.device.value.description.hasPrefix("/dev/disk/by-id/\($0)-")
+        }
+      }
+  }
+
+  private var firmwareDirectories: [Sourced<String>] {
+    node.netboot.firmwareFiles.filter { !node.netboot.firmwarePackages.contains($0.value) }.map {
+      $0.map(place)
     }
   }
 
   /// What can be said of the choice before anything is read.
   func imageReport(_ options: ImageOptions) -> Report {
     switch choice(options) {
-    case .nixos: return Report()
-    case .builtIn(let kernel, _):
+    case .nixos, .published: return Report()
+    case .builtIn(let kernel, _, _):
       var report = Report()
       let name = node.name.value.description
       if node.target.architecture.value != .x86_64 {
@@ -86,6 +131,13 @@ public struct PlacedNode: Sendable {
           Diagnostic(
             NetbootRules.imageNotWhole, "kernel \(kernel) does not exist", at: node.netboot.image?.span,
             help: "give an absolute path, or one relative to the fleet's directory", node: name))
+      }
+      for directory in firmwareDirectories where (try? HostFile.list(directory.value)) == nil {
+        report.add(
+          Diagnostic(
+            NetbootRules.firmwareMissing, "firmware directory \(directory.value) does not exist",
+            at: directory.span,
+            help: "give a package named firmware-…, or a path relative to the fleet's directory", node: name))
       }
       return report
     }

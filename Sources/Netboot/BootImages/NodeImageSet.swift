@@ -34,7 +34,10 @@ public struct NodeImageSet: Sendable {
   public func plan(over former: BootPlan, server: String?, isProxy: Bool? = nil) -> BootPlan {
     var plan = former
     for machine in machines { plan.put(machine) }
-    for subnet in subnets where !plan.subnets.contains(subnet) { plan.subnets.append(subnet) }
+    for subnet in subnets where !plan.subnets.contains(subnet) {
+      plan.subnets.removeAll { $0.block == subnet.block }
+      plan.subnets.append(subnet)
+    }
     // What machines of former plans boot through stays.
     plan.loaders.merge(loaders) { $1 }
     if let server { plan.server = server }
@@ -60,7 +63,9 @@ public struct NodeImageSet: Sendable {
         guard let image = try image(choice, for: sharing.map(\.node)) else { return }
         images[choice] = image
       }
-      if let image = images[choice] { report.merge(ImageFitness.report(on: placed.node, image.contents)) }
+      guard let image = images[choice] else { continue }
+      if let contents = image.contents { report.merge(ImageFitness.report(on: placed.node, contents)) }
+      report.merge(ImageFitness.report(on: placed.node, needing: image.memory, for: "the boot image"))
     }
     guard !report.hasErrors else { return }
     try addLoaders(options.ipxe)
@@ -104,8 +109,16 @@ public struct NodeImageSet: Sendable {
       var machine = BootMachine(node, kernel: image.kernel, initrds: initrds, commandLine: line)
     else { return }
     machine.words = image.words.filter { !machine.words.contains($0) } + machine.words
+    machine.kernelVersion = image.kernelVersion
     machines.append(machine)
-    if machine.cards.allSatisfy({ $0.address == nil }) {
+    if let link = node.taggedBootLink {
+      unreachable.add(
+        Diagnostic(
+          NetbootRules.taggedBoot, "\(node.name.value) has IPv4 addresses only in tagged VLANs",
+          at: link.span,
+          help: "give its boot interface an address in the untagged network",
+          node: node.name.value.description))
+    } else if machine.cards.allSatisfy({ $0.address == nil }) {
       unreachable.add(
         Diagnostic(
           NetbootRules.noBootAddress, "\(node.name.value) has no IPv4 address for DHCP to give it",
@@ -121,16 +134,23 @@ public struct NodeImageSet: Sendable {
     _ choice: ImageChoice, for nodes: [Node]
   ) throws(CommandFailure) -> NodeImage? {
     switch choice {
-    case .builtIn(let kernel, let modules):
-      let source = try KernelSource.find(kernel, modules: modules)
-      defer { source.clean() }
-      let wanted = Set(nodes.flatMap { $0.kernelModules.map(\.value) }).sorted()
-      let image = try builtIn(source, wanted: wanted)
+    case .published(let kernel, let base, let version):
+      if options.kernel != nil {
+        notes.append("--arm keeps the published kernel \(version); publish without --arm to change it")
+      }
+      return NodeImage(
+        kernel: kernel, initrds: [("base", base)], words: [], takesOverlay: true, contents: nil,
+        kernelVersion: version)
+    case .builtIn(let kernel, let modules, let hardware):
+      let source = try KernelSource.find(kernel, modules: modules, takesCloud: hardware.takesCloud)
+      let wanted = Set(nodes.flatMap { ($0.kernelModules + $0.bootModules).map(\.value) }).sorted()
+      let image = try builtIn(source, hardware, wanted: wanted)
       for module in image.missing { notes.append("kernel \(image.version) has no module \(module)") }
       return NodeImage(
         kernel: image.kernel, initrds: [("base", image.base)], words: [], takesOverlay: true,
         contents: ImageContents(
-          name: "kernel \(image.version)", drivers: image.drivers, hasInit: true))
+          name: "kernel \(image.version)", drivers: image.drivers, hasInit: true, firmware: image.firmware),
+        kernelVersion: image.version)
     case .nixos(let folder):
       let read: (image: NixImage?, reason: String)
       do throws(HostError) { read = try NixImage.read(folder) } catch { throw .environment(error) }
@@ -154,19 +174,23 @@ public struct NodeImageSet: Sendable {
 
   /// The image that all nodes share: the one that this root remembers, or else one made now.
   private mutating func builtIn(
-    _ source: KernelSource, wanted: [String]
+    _ source: KernelSource, _ hardware: ImageChoice.Hardware, wanted: [String]
   ) throws(CommandFailure) -> ImageMemo.Image {
     let memo = ImageMemo(root: options.root)
-    let key = ImageParts.key(source, wanted: wanted, installer: options.installer)
-    // What a package was unpacked into is gone when this ends.
-    if source.temporary == nil, let image = memo.image(for: key) { return image }
+    let key =
+      ImageParts.key(source, wanted: wanted, installer: options.installer) + [hardware.drivers.rawValue]
+    var firmware = hardware.firmwareDirectories
+    for package in hardware.firmwarePackages { firmware.append(try FirmwareFiles.directory(of: package)) }
+    // The memo would not notice a new file in these directories.
+    if firmware.isEmpty, let image = memo.image(for: key) { return image }
     let kernel: StoredFile
     do throws(HostError) {
       kernel = put("vmlinuz", try HostFile.read(source.kernel, limit: 256 << 20))
     } catch {
       throw .environment(error)
     }
-    let gathered = try ImageParts.gather(source, wanted: wanted, installer: options.installer)
+    let gathered = try ImageParts.gather(
+      source, set: hardware.drivers, firmware: firmware, wanted: wanted, installer: options.installer)
     let base: StoredFile
     do throws(ArchiveError) {
       base = put(
@@ -178,8 +202,8 @@ public struct NodeImageSet: Sendable {
     }
     let image = ImageMemo.Image(
       key: key, version: source.version, missing: gathered.missing, drivers: gathered.drivers, kernel: kernel,
-      base: base)
-    if source.temporary == nil { made.append((image, gathered.files)) }
+      base: base, firmware: gathered.parts.firmware.map { String($0.path.prefix { $0 != "/" }) })
+    if firmware.isEmpty { made.append((image, gathered.files)) }
     return image
   }
 
@@ -216,7 +240,8 @@ public struct NodeImageSet: Sendable {
     }
   }
 
-  mutating func put(_ name: String, _ bytes: [UInt8]) -> StoredFile {
+  /// Adds a file for the store.
+  package mutating func put(_ name: String, _ bytes: [UInt8]) -> StoredFile {
     let file = StoredFile(name: name, digest: SHA256.digest(of: bytes), size: bytes.count)
     files[file.path] = bytes
     return file

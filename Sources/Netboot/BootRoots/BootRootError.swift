@@ -19,6 +19,8 @@ public enum BootRootError: Error, Hashable, Sendable {
   case unknownMachine(String, count: Int)
   /// Machines, each with its firmware, without a passing boot test, and the command that makes one.
   case unproved([String], command: String)
+  /// Why addresses cannot be lent to unknown machines.
+  case discovery([String])
   /// There is no generation to go back to.
   case nothingBefore
 
@@ -37,6 +39,7 @@ public enum BootRootError: Error, Hashable, Sendable {
         ? "node \(name) is not published in this root"
         : "node name \(name) is ambiguous: several fleets have it"
     case .unproved(let machines, _): "no passing boot test for: " + machines.joined(separator: ", ")
+    case .discovery(let faults): "cannot discover machines: " + faults.joined(separator: "; ")
     case .nothingBefore: "there is no previous generation"
     }
   }
@@ -47,12 +50,13 @@ public enum BootRootError: Error, Hashable, Sendable {
     case .host(let error) where error.isLackOfSpace: "free some space on the disk of the boot server's root"
     case .host, .wrongPath, .nothingBefore: nil
     case .foreign(let work): work.help
+    case .discovery: "use --discover FIRST-LAST with free addresses, `any` with --dhcp proxy, or `none`"
     case .busy: "wait until the other run has finished"
     case .changed: "publish again; if it happens again, find out what writes to the file"
     case .unreadable:
       "use the version of imagegen that created it, or publish everything to an empty directory"
     case .unknownMachine(_, let count):
-      count == 0 ? "run `imagegen publish --list` to see the generations" : "use FLEET/NODE"
+      count == 0 ? "run `imagegen publish --list --to DIR` to see the machines" : "use FLEET/NODE"
     case .unproved(_, let command): "run `\(command)`"
     }
   }
@@ -60,7 +64,7 @@ public enum BootRootError: Error, Hashable, Sendable {
   /// The same as a command's failure.
   public var failure: CommandFailure {
     switch self {
-    case .unknownMachine, .nothingBefore, .unproved, .foreign:
+    case .unknownMachine, .nothingBefore, .unproved, .foreign, .discovery:
       CommandFailure(status: .findings, message: message, help: help)
     default: CommandFailure(status: .environment, message: message, help: help)
     }

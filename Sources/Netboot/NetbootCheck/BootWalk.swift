@@ -96,7 +96,7 @@ public struct BootWalk: Sendable {
     _ server: BootServer, _ firmware: Firmware, _ mac: String, _ numbers: [String: String],
     _ fails: @escaping (Int, String) -> Bool, _ fetches: inout [ChainFetch]
   ) -> ChainEnd {
-    guard server.macs.contains(mac) || server.dhcp == nil else {
+    guard server.macs.contains(mac) || server.dhcp?.answersUnknown != false else {
       return .stuck("DHCP has no entry for \(mac)")
     }
     let tags = server.machines.first { $0.macs.contains(mac) }?.tags ?? []

@@ -55,7 +55,10 @@ public enum ChainLint {
           Diagnostic(
             ChainRules.addressTwice, "\(machine.address) is already assigned to another machine",
             at: machine.span,
-            related: [Label("the first", at: other)], help: "assign one of them another address"))
+            related: [Label("the first", at: other)],
+            help:
+              "assign one of them another address, or remove the old one with `imagegen publish NODE --retire`"
+          ))
       }
       for mac in machine.macs {
         if let other = macs.updateValue(machine.span, forKey: mac) {
@@ -63,7 +66,9 @@ public enum ChainLint {
             Diagnostic(
               ChainRules.macTwice, "\(mac) already belongs to another machine", at: machine.span,
               related: [Label("the first", at: other)],
-              help: "correct the MAC address in one of the two profiles"))
+              help:
+                "correct the MAC address in one of the two profiles, or remove the old machine with `imagegen publish NODE --retire`"
+            ))
         }
         var scripts = [tree.script(of: mac)]
         if machine.tags.contains("grub") { scripts.append("\(tree.generation)/tftp/grub/mac/\(mac).cfg") }

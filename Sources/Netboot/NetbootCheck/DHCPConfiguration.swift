@@ -30,6 +30,8 @@ struct DHCPConfiguration: Sendable {
   private(set) var machines: [String: Set<String>] = [:]
   /// Whether another server gives the addresses.
   private(set) var isProxy = false
+  /// Whether machines without an entry get an answer.
+  private(set) var answersUnknown = false
   /// Tags whose clients get HTTPClient sent back.
   private(set) var echoed: Set<String> = []
 
@@ -59,6 +61,7 @@ struct DHCPConfiguration: Sendable {
           architectures.append((nil, code, span))
           boots.append(Boot(tags: tags, name: name, span: span, architecture: code))
         }
+      case "dhcp-ignore": answersUnknown = tags.count > 1
       case "dhcp-range": if words.dropFirst().first == "proxy" { isProxy = true }
       case "dhcp-option-force": if words.suffix(2) == ["60", "HTTPClient"] { echoed.formUnion(tags) }
       default: break

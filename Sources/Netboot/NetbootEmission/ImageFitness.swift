@@ -5,13 +5,16 @@ public import FleetModel
 public struct ImageContents: Hashable, Sendable {
   /// What it is called in messages: `kernel 6.1.0-56-cloud-amd64`.
   public var name: String
-  /// Which of `KernelModules.drivers` it has, as files or inside the kernel.
+  /// Which of `Drivers.known` it has, as files or inside the kernel.
   public var drivers: [String]
   /// Whether the program that `init=` names is in it.
   public var hasInit: Bool
+  /// The directories in its /lib/firmware; `nil` for an image of Nix, which has drivers and firmware in its store too.
+  public var firmware: [String]?
 
   /// Makes contents.
-  public init(name: String, drivers: [String], hasInit: Bool) {
+  public init(name: String, drivers: [String], hasInit: Bool, firmware: [String]? = nil) {
+    self.firmware = firmware
     self.name = name
     self.drivers = drivers
     self.hasInit = hasInit
@@ -27,14 +30,12 @@ public enum ImageFitness {
     let span: Span?
   }
 
-  private static let network = [
-    "virtio_net", "hv_netvsc", "xen-netfront", "e1000", "e1000e", "igb", "igc", "ixgbe", "i40e", "ice", "tg3",
-    "bnxt_en", "r8169", "mlx4_en", "mlx5_core", "ena", "gve", "vmxnet3",
-  ]
+  private static let network = Drivers.virtualCards + Drivers.serverCards
   /// Cards that QEMU emulates; its addresses start with 52:54:00.
   private static let emulated = ["virtio_net", "e1000", "e1000e", "igb", "vmxnet3"]
   private static let adapters = [
-    "virtio_scsi", "ahci", "ata_piix", "megaraid_sas", "mpt3sas", "hv_storvsc",
+    "virtio_scsi", "ahci", "ata_piix", "megaraid_sas", "mpt3sas", "hv_storvsc", "vmw_pvscsi", "hpsa",
+    "smartpqi", "aacraid", "mpi3mr", "isci", "mptsas", "mptspi", "sym53c8xx",
   ]
 
   /// What an image lacks for a node.
@@ -51,12 +52,77 @@ public enum ImageFitness {
           at: need.span, help: "use another kernel, such as netboot: {image: {package: linux-image-amd64}}",
           node: name))
     }
+    if let firmware = contents.firmware {
+      if !report.hasErrors { checkServer(node, contents, &report) }
+      checkNamed(node, contents, firmware: firmware, &report)
+    }
     if !contents.hasInit {
       report.add(
         Diagnostic(
           NetbootRules.initMissing, "\(contents.name) does not contain the program that init= names",
           at: node.netboot.image?.span ?? node.name.span,
           help: "build kernel, initrd and netboot.ipxe from the same system", node: name))
+    }
+    return report
+  }
+
+  /// A profile does not say which controller or card a physical machine has, unless it names the driver: so the image needs
+  /// all common ones.
+  private static func checkServer(_ node: Node, _ contents: ImageContents, _ report: inout Report) {
+    guard !node.seemsVirtual else { return }
+    let named = Set((node.kernelModules + node.bootModules).map { KernelModules.name(of: $0.value) })
+    let common = ["ahci", "megaraid_sas", "mpt3sas", "smartpqi", "igb", "ixgbe", "i40e", "tg3", "bnxt_en"]
+    for need in needs(of: node) where named.isDisjoint(with: need.drivers) {
+      let missing = need.drivers.filter { common.contains($0) && !contents.drivers.contains($0) }
+      guard !missing.isEmpty else { continue }
+      report.add(
+        Diagnostic(
+          NetbootRules.driverMissing,
+          "\(contents.name) lacks drivers that \(need.what) of a physical machine may need: \(missing.joined(separator: ", "))",
+          at: need.span,
+          help: """
+            use netboot: {image: {package: linux-image-amd64}, drivers: server}, name the driver in kernel: {modules: […]}, \
+            or set machine: {virtual: true}
+            """, node: node.name.value.description))
+    }
+  }
+
+  /// Drivers that the profile names.
+  private static func checkNamed(
+    _ node: Node, _ contents: ImageContents, firmware: [String], _ report: inout Report
+  ) {
+    for module in node.kernelModules + node.bootModules {
+      let name = KernelModules.name(of: module.value)
+      guard let driver = Drivers.known.first(where: { KernelModules.name(of: $0) == name }) else { continue }
+      if !contents.drivers.contains(driver) {
+        report.add(
+          Diagnostic(
+            NetbootRules.driverMissing, "\(contents.name) does not have the driver \(driver)",
+            at: module.span,
+            help: "use another kernel, such as netboot: {image: {package: linux-image-amd64}}",
+            node: node.name.value.description))
+      } else if let need = Drivers.firmware[driver], !firmware.contains(need.directory) {
+        report.add(
+          Diagnostic(
+            NetbootRules.firmwareMissing, "the boot image has no firmware files for \(driver)",
+            at: module.span,
+            help: "add netboot: {firmware-files: [\(need.package)]}", node: node.name.value.description))
+      }
+    }
+  }
+
+  /// Refuses a machine with less memory than something needs.
+  public static func report(on node: Node, needing bytes: Int, for what: String) -> Report {
+    var report = Report()
+    let memory = node.machine.memory
+    if memory.value.bytes < bytes {
+      report.add(
+        Diagnostic(
+          NetbootRules.memory,
+          "\(what) needs about \(bytes >> 20)MiB of memory, but \(node.name.value) has \(memory.value)",
+          at: memory.span ?? node.name.span,
+          help: "give the machine more memory, and set it in machine: {memory: …}",
+          node: node.name.value.description))
     }
     return report
   }
@@ -77,6 +143,8 @@ public enum ImageFitness {
         needs.append(Need(what: what, drivers: ["ahci", "ata_piix"], span: disk.device.span))
       case _ where last.hasPrefix("scsi-") || last.hasPrefix("wwn-") || last.hasPrefix("sd"):
         needs.append(Need(what: what, drivers: adapters, span: disk.device.span))
+      case _ where last.hasPrefix("usb-"):
+        needs.append(Need(what: what, drivers: ["usb-storage"], span: disk.device.span))
       default: break
       }
     }

@@ -51,6 +51,22 @@ public enum NetbootEmission {
 }
 
 extension Node {
+  /// Whether its profile, its disks or its MAC addresses say that it is a virtual machine.
+  public var seemsVirtual: Bool {
+    if let said = machine.isVirtual?.value ?? hardware?.isVirtual { return said }
+    // VMware, Hyper-V, Xen, VirtualBox, Proxmox. QEMU and clouds use locally administered addresses.
+    let makers: [UInt64] = [0x005056, 0x000c29, 0x00155d, 0x00163e, 0x080027, 0xbc2411]
+    return hasVirtioDisks
+      || macAddresses.allSatisfy { $0.value.bits >> 41 & 1 == 1 || makers.contains($0.value.bits >> 24) }
+  }
+
+  /// A VLAN, if all of its IPv4 addresses are in VLANs: firmware and the boot image send untagged frames.
+  public var taggedBootLink: Sourced<Name>? {
+    let addressed = links.filter { $0.addresses.contains { $0.address.value.width == 32 } }
+    return addressed.allSatisfy { if case .vlan = $0.kind { true } else { false } }
+      ? addressed.first?.name : nil
+  }
+
   /// Addresses of all its network cards, in order of links, each once.
   var macAddresses: [Sourced<MACAddress>] { cards.map(\.address) }
 

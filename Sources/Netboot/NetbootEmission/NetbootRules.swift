@@ -108,9 +108,62 @@ public enum NetbootRules {
     instead: "outputs: [netboot]\nmac: \"52:54:00:00:01:01\"\naddresses: {lan: 192.168.100.11}",
     ignoreWhen: "Another DHCP server gives the addresses: use --dhcp proxy.")
 
+  /// A driver without its files.
+  public static let firmwareMissing = Rule(
+    "NB041", "image-lacks-firmware",
+    finds: "A driver in a node's profile whose firmware files are not in the boot image.",
+    why: "The driver loads, but the network card gets no link.",
+    example: "kernel: {modules: [bnx2x]}",
+    instead: "kernel: {modules: [bnx2x]}\nnetboot: {firmware-files: [firmware-bnx2x]}")
+
+  /// An armed machine that waits for another installer.
+  public static let notInstallable = Rule(
+    "NB042", "not-installed-automatically", .warning,
+    finds: "An armed node without NixOS whose system or disk layout imagegen cannot install.",
+    why: "The machine boots the image and waits there.",
+    example: "target: {distribution: debian, version: \"12\"}\ndisk: {layout: zfs, …}",
+    instead: "target: {distribution: debian, version: \"12\"}\ndisk: {layout: mirror, …}",
+    ignoreWhen: "You install the node yourself, over SSH from the boot image.")
+
+  /// Everything of a network boot is in memory.
+  public static let memory = Rule(
+    "NB043", "image-exceeds-memory",
+    finds: "A boot image or installation that needs more memory than the node has.",
+    why: "The kernel cannot unpack the initrd, or kills the installer.",
+    example: "machine: {memory: 128MiB}", instead: "machine: {memory: 2GiB}")
+
+  /// DHCP requests of firmware have no tag.
+  public static let taggedBoot = Rule(
+    "NB044", "netboot-on-tagged-vlan",
+    finds: "A published node whose IPv4 addresses are all in tagged VLANs.",
+    why: "Firmware and the boot image send untagged frames, so DHCP has no address for them in that network.",
+    example: "a card without addresses that carries a VLAN with one",
+    instead: "an address of the switch port's untagged network on the card",
+    ignoreWhen: "Another DHCP server gives addresses in the untagged network: use --dhcp proxy.")
+
+  /// The guards of `deploy --install`.
+  public static let installRefused = Rule(
+    "NB045", "installation-refused",
+    finds: """
+      A machine that `deploy --install` must not wipe: it is not armed, not the profile's, not pinned, or needed by its \
+      cluster.
+      """,
+    why: "An installation destroys the data on the disks, and sends the node's secrets to the machine.",
+    example: "imagegen deploy node01 --install  # while node01 runs",
+    instead: "imagegen publish node01 --arm --to /srv/pxe  # first, then boot it from the network")
+
+  /// An installation that began.
+  public static let installFailed = Rule(
+    "NB046", "installation-failed",
+    finds: "An installation that ended with an error or exceeded a time limit of install.json.",
+    why: "The machine waits in the installer, and its disks may be empty.",
+    example: "imagegen deploy node01 --install --yes  # with a flake that does not build",
+    instead: "the same command again after the correction, before the machine restarts")
+
   /// All of them, in order of code.
   public static let all = [
     noAddress, commandLineLength, commandLineWord, reservedWord, diskSerial, driverMissing, initMissing,
-    architecture, imageNotWhole, signedChain, noBootAddress,
+    architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, notInstallable, memory,
+    taggedBoot, installRefused, installFailed,
   ]
 }

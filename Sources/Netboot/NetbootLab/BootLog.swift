@@ -35,10 +35,12 @@ public struct BootLog: Sendable {
   ///     dnsmasq-tftp: failed sending /srv/pxe/current/tftp/undionly.kpxe to 192.168.100.11
   public mutating func event(ofNames line: String, size: (String) -> Int?) -> BootEvent? {
     guard let colon = line.firstRange(of: ": ") else { return nil }
-    let words = line[colon.upperBound...].split(separator: " ").map(String.init)
+    // The root's path may contain spaces.
+    let words = line[colon.upperBound...].replacing(root + "/", with: "/").split(separator: " ").map(
+      String.init)
     if line.hasPrefix("dnsmasq-dhcp") { return lease(words) }
     guard line.hasPrefix("dnsmasq-tftp"), let address = words.last else { return nil }
-    let path = words.first { $0.hasPrefix("/") }.map(below)
+    let path = words.first { $0.hasPrefix("/") }.map { String($0.dropFirst()) }
     if words.first == "sent", let path {
       return event(step(of: path), at: address, path: path, bytes: size(path))
     }
@@ -88,6 +90,8 @@ public struct BootLog: Sendable {
     if path.hasPrefix("report/") {
       return event(.report, at: address, path: String(path.dropFirst(7)), bytes: bytes)
     }
+    // A waiting machine asks for its orders every ten seconds.
+    if path.hasSuffix("?order") { return nil }
     var problem: String?
     if status != 200 {
       problem = status == 404 ? "not found" : "status \(status)"
@@ -126,9 +130,5 @@ public struct BootLog: Sendable {
     if let mac = cards[address], let node = node(ofCard: mac) { return node }
     guard let address = IPAddress(address) else { return nil }
     return plan.machines.first { $0.cards.contains { $0.address == address } }.map { "\($0.node)" }
-  }
-
-  private func below(_ path: String) -> String {
-    path.hasPrefix(root + "/") ? String(path.dropFirst(root.utf8.count + 1)) : path
   }
 }

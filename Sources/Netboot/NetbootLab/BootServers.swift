@@ -13,7 +13,7 @@ public struct BootServers: Sendable {
   /// Programs that are needed, and the packages of Debian that have them.
   static let programs = [("dnsmasq", "dnsmasq-base"), ("nginx", "nginx-light"), ("ip", "iproute2")]
 
-  private let root: String
+  var root: ServedRoot
   private let card: String
   private let logs: String
   private let advertises: Bool
@@ -29,7 +29,7 @@ public struct BootServers: Sendable {
   ///   - advertises: Whether to say by IPv6 that there is no router, for which iPXE waits 15 s; only in a network of
   ///     one's own.
   public init(root: ServedRoot, card: String, logs: String, advertises: Bool) {
-    self.root = root.path
+    self.root = root
     self.card = card
     self.logs = logs
     self.advertises = advertises
@@ -60,19 +60,34 @@ public struct BootServers: Sendable {
     do throws(HostError) {
       try HostFile.makeDirectories(logs + "/nginx", mode: 0o755)
       try HostFile.write(Array(webConfiguration.utf8), to: logs + "/nginx.conf", mode: 0o644)
-      // Not as the user of its own that it would become: the kernel forgets then that it ends with this program, and a
-      // root below a home folder could not be read.
-      var words = [
-        paths[0], "--keep-in-foreground", "--conf-file=\(root)/current/dhcp/dnsmasq.conf",
-        "--interface=\(card)", "--bind-interfaces", "--user=root", "--group=", "--no-ping",
-        "--dhcp-leasefile=\(logs)/leases", "--pid-file=", "--log-facility=-",
-      ]
-      if advertises {
-        words += ["--enable-ra", "--dhcp-range=fd00:100::,ra-only", "--ra-param=\(card),high,4,1800"]
-      }
-      try crew.start(Self.names, words)
       try crew.start(
         Self.web, [paths[1], "-c", logs + "/nginx.conf", "-p", logs, "-e", "stderr"])
+    } catch {
+      throw .host(error)
+    }
+    try startNames(in: &crew)
+  }
+
+  /// Starts dnsmasq.
+  func startNames(in crew: inout HostCrew) throws(LabError) {
+    let configuration = root.isCopy ? logs + "/dnsmasq.conf" : root.path + "/current/dhcp/dnsmasq.conf"
+    // Not as the user of its own that it would become: the kernel forgets then that it ends with this program, and a
+    // root below a home folder could not be read.
+    var words = [
+      try Self.find("dnsmasq", package: "dnsmasq-base"), "--keep-in-foreground",
+      "--conf-file=\(configuration)",
+      "--interface=\(card)", "--bind-interfaces", "--user=root", "--group=", "--no-ping",
+      "--dhcp-leasefile=\(logs)/leases", "--pid-file=", "--log-facility=-",
+    ]
+    if advertises {
+      words += ["--enable-ra", "--dhcp-range=fd00:100::,ra-only", "--ra-param=\(card),high,4,1800"]
+    }
+    do throws(HostError) {
+      if root.isCopy {
+        try HostFile.write(
+          Array(BootTree.dnsmasq(of: root.plan, root: root.path).utf8), to: configuration, mode: 0o644)
+      }
+      try crew.start(Self.names, words)
     } catch {
       throw .host(error)
     }
@@ -81,16 +96,18 @@ public struct BootServers: Sendable {
   /// One process, so that nothing is left when it ends; what nginx would write elsewhere goes to the logs.
   private var webConfiguration: String {
     let folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
-      .map { "  \($0)_temp_path \(logs)/nginx;\n" }.joined()
+      .map { "  \($0)_temp_path nginx;\n" }.joined()
+    let published = "include \(ServerPaths.word(root.path + "/current/dhcp/nginx.conf"));"
+    let site = root.isCopy ? ServerPaths(root: root.path).nginx : published
     return OwnWork.serverStart + """
-      pid \(logs)/nginx.pid;
+      pid nginx.pid;
       error_log stderr notice;
       events { worker_connections 512; }
       http {
       \(folders)  log_format events escape=json '\(BootLog.format)';
-        access_log \(logs)/http.log;
+        access_log http.log;
         access_log /dev/stdout events;
-        include \(root)/current/dhcp/nginx.conf;
+        \(site)
       }
 
       """

@@ -55,6 +55,8 @@ public struct BootService: ~Copyable {
   private var servers: BootServers
   private var log: BootLog
   private let names: HostWriter
+  /// Whether dnsmasq was ended so that it reads its configuration again.
+  private var isRestarting = false
 
   /// The number of the generation that serves.
   public var generation: Int { root.generation }
@@ -147,9 +149,13 @@ public struct BootService: ~Copyable {
   /// What happens next, within this time.
   public mutating func next(milliseconds: Int) throws(LabError) -> Happening {
     if try LabError.host({ () throws(HostError) in try root.update() }) {
-      log.plan = root.plan
-      crew.reload(BootServers.names)
-      return .generation
+      isRestarting = isRestarting || BootTree.needsRestart(from: log.plan, to: root.plan)
+      (log.plan, servers.root) = (root.plan, root)
+      guard isRestarting else {
+        crew.reload(BootServers.names)
+        return .generation
+      }
+      crew.end(BootServers.names)
     }
     switch try next({ crew throws(HostError) in try crew.next(milliseconds: min(milliseconds, 500)) }) {
     case .line(BootServers.names, let text):
@@ -162,6 +168,10 @@ public struct BootService: ~Copyable {
       try hear(BootServers.web, text)
       if let event = log.event(ofWeb: text) { return .event(event) }
     case .line(let name, let text): return .machine(name: name, line: text)
+    case .ended(BootServers.names, _) where isRestarting:
+      isRestarting = false
+      try servers.startNames(in: &crew)
+      return .generation
     case .ended(let member, let status):
       if [BootServers.names, BootServers.web].contains(member) {
         throw servers.end(of: member, status: status)

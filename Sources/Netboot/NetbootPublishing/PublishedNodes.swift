@@ -9,9 +9,14 @@ internal import Profiles
 /// The nodes that a command publishes, and what is to be said of them.
 public struct PublishedNodes: Sendable {
   package let nodes: [PlacedNode]
+  let releases: [Name: Release]
+  /// Fleets that were asked for as a whole.
+  let wholeFleets: Set<Name>
   public let report: Report
   public let registry: SourceRegistry
+}
 
+extension PublishedNodes {
   /// Selects nodes. What is checked of a profile is what a boot rests on: the fleet's rules, the node, its
   /// disks and its command line. Units and files are `build`'s, and nothing of them is published.
   ///
@@ -24,13 +29,14 @@ public struct PublishedNodes: Sendable {
     if !operands.isEmpty, !selected.report.diagnostics.isEmpty {
       selected = try await Self.select(operands, profiles, jobs, isNarrow: false)
     }
-    (nodes, report, registry) = selected
+    self = selected
   }
 
   private nonisolated(nonsending) static func select(
     _ operands: [String], _ profiles: String, _ jobs: Int, isNarrow: Bool
-  ) async throws(CommandFailure) -> (nodes: [PlacedNode], report: Report, registry: SourceRegistry) {
-    let selection = try FleetSelection(profiles: profiles, operands: operands, isNarrow: isNarrow)
+  ) async throws(CommandFailure) -> Self {
+    let selection = try FleetSelection(
+      profiles: profiles, operands: operands, isNarrow: isNarrow, takesFleets: true)
     var report = selection.report
     var nodes: [PlacedNode] = []
     for part in selection.parts where !selection.report.hasErrors {
@@ -40,13 +46,18 @@ public struct PublishedNodes: Sendable {
         report.merge(checked.report)
         if let node = checked.value, node.outputs.contains(.netboot) {
           nodes.append(PlacedNode(node: node, folder: part.context.profiles.folder))
-        } else if !operands.isEmpty, !report.hasErrors {
+        } else if part.isByName, !report.hasErrors {
           throw .usage(
-            "netboot is not among the outputs of \(name)", help: "add `outputs+: [netboot]` to its profile")
+            "netboot is not among the outputs of \(name)",
+            help: "set `outputs+: [netboot]` in its profile")
         }
       }
     }
-    return (nodes, report, selection.registry)
+    let releases = selection.parts.map { ($0.context.fleet.name.value, $0.context.fleet.release) }
+    let whole = selection.parts.filter { !$0.isByName }.map(\.context.fleet.name.value)
+    return Self(
+      nodes: nodes, releases: Dictionary(releases) { $1 }, wholeFleets: Set(whole), report: report,
+      registry: selection.registry)
   }
 
   private static func checked(_ name: Name, in context: FleetContext) -> Checked<Node> {
@@ -58,7 +69,7 @@ public struct PublishedNodes: Sendable {
     if let request = node.disk { report.merge(DiskPlanner.plan(request).report) }
     if node.outputs.contains(.netboot) { report.merge(NetbootEmission.artifacts(for: node).report) }
     // Nothing boots by them. Let go here, where several nodes are worked on at a time.
-    (node.services, node.deliveries) = ([], [])
+    node.services = []
     return Checked(node, report)
   }
 }

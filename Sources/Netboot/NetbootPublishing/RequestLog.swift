@@ -32,3 +32,41 @@ enum RequestLog {
     return result.output
   }
 }
+
+/// A log that the web server is still writing.
+struct LogTail: ~Copyable {
+  private var reader: HostReader
+  private var offset = 0
+  /// The beginning of a line whose end is not written yet.
+  private var rest: [UInt8] = []
+
+  init(_ path: String) throws(CommandFailure) {
+    do throws(HostError) { reader = try HostReader(path) } catch { throw .environment(error) }
+  }
+
+  /// The lines with reports that are new since the last call.
+  mutating func reports() throws(CommandFailure) -> String {
+    var text = ""
+    do throws(HostError) {
+      let path = reader.path
+      let now = try? HostReader(path).status
+      let isRotated =
+        now.map { [inode = reader.status.inode, offset] in $0.inode != inode || $0.size < offset } ?? false
+      while case let bytes = try reader.read(1 << 20), !bytes.isEmpty {
+        offset += bytes.count
+        var lines = (rest + bytes).split(separator: 10, omittingEmptySubsequences: false)
+        rest = Array(lines.removeLast().suffix(1 << 16))
+        text += lines.map { String(decoding: $0, as: UTF8.self) + "\n" }.filter {
+          $0.contains("GET /report/")
+        }.joined()
+      }
+      if isRotated {
+        reader = try HostReader(path)
+        (offset, rest) = (0, [])
+      }
+    } catch {
+      throw .environment(error)
+    }
+    return text
+  }
+}

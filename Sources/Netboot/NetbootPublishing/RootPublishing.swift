@@ -1,13 +1,14 @@
 package import BootImages
 internal import BootRoots
 public import Diagnostics
+internal import FleetModel
 internal import Host
 internal import NetbootCheck
 internal import NetbootEmission
 
 /// What `imagegen publish` is to put into a boot server's root.
 public struct PublishRequest: Sendable {
-  /// Nodes by name; none means all.
+  /// Nodes or fleets by name; none means all.
   public var nodes: [String] = []
   public var profiles = "profiles"
   public var secrets = "secrets"
@@ -35,13 +36,32 @@ public struct PublishRequest: Sendable {
   public var signingCertificate: String?
   /// Lets the nodes' disks be wiped, once.
   public var isArming = false
-  /// Whether `nodes` is empty and installed machines are armed all the same.
+  /// Whether installed machines are armed although they were not named.
   public var armsInstalled = false
   /// Is shown what is about to be armed; `false` stops everything.
   public var confirm: @Sendable ([ArmedMachine]) -> Bool = { _ in true }
   /// Checks everything and writes nothing.
   public var isTrial = false
   public var requiresProof = false
+  /// Where Debian's packages come from: a URL or a file of apt sources.
+  public var mirror: String?
+  /// Is told of work that takes minutes.
+  public var tell: @Sendable (String) -> Void = { _ in }
+  /// `nil` keeps what was.
+  var discovery: [DiscoveryRange]?
+
+  /// Takes the values of `--discover`.
+  public mutating func discover(_ words: [String]) throws(CommandFailure) {
+    guard !words.isEmpty else { return }
+    discovery = []
+    for word in words where words != ["none"] {
+      guard let range = DiscoveryRange(word) else {
+        throw .usage(
+          "--discover needs a range of IPv4 addresses, not \(word)", help: "use FIRST-LAST, `any` or `none`")
+      }
+      discovery?.append(range)
+    }
+  }
 
   public init() {}
 
@@ -60,8 +80,11 @@ public struct ArmedMachine: Sendable {
   public let name: String
   /// Device, serial number and size of each disk.
   public let disks: [(device: String, serial: String?, bytes: Int)]
+  /// Whether it installs Debian without another command.
+  public let installsItself: Bool
 
-  init(_ machine: BootMachine) {
+  init(_ machine: BootMachine, installsItself: Bool) {
+    self.installsItself = installsItself
     name = "\(machine.fleet)/\(machine.node)"
     disks = machine.disks.map { ($0.device, $0.serial, $0.bytes) }
   }
@@ -73,7 +96,7 @@ public struct Publication: Sendable {
   public private(set) var generation: Int?
   /// Machines whose disks may be wiped from now on, or would be.
   public private(set) var armed: [ArmedMachine] = []
-  /// Installed machines that `--all --arm` left alone.
+  /// Installed machines that were not armed with the rest of their fleet.
   public private(set) var spared: [String] = []
   /// Whether whoever was asked said no.
   public private(set) var isRefused = false
@@ -82,6 +105,10 @@ public struct Publication: Sendable {
   public private(set) var notes: [String] = []
   public private(set) var report: Report
   public private(set) var registry: SourceRegistry
+  /// What armed machines install, by `FLEET/NODE`.
+  private var systems: [String: [StoredFile]] = [:]
+  /// Fleets of which all nodes are published.
+  private var wholeFleets: Set<Name> = []
 
   /// Publishes nodes as a root's next generation, after every boot of every machine was played.
   public nonisolated(nonsending) init(_ request: PublishRequest) async throws(CommandFailure) {
@@ -91,9 +118,23 @@ public struct Publication: Sendable {
     let selected = try await PublishedNodes(request.nodes, profiles: request.profiles, jobs: request.jobs)
     (report, registry) = (selected.report, selected.registry)
     guard !report.hasErrors else { return }
-    var images = try NodeImageSet(of: selected.nodes, request.images)
+    wholeFleets = selected.wholeFleets
+    // Images take minutes, so they are made before the root is locked.
+    let mayInstall =
+      request.isArming || selected.nodes.contains { !$0.node.target.isNixOS && $0.node.disk != nil }
+    let served = (mayInstall ? try? ServedRoot(request.root).plan : nil) ?? BootPlan()
+    var options = request.images
+    if request.isArming { options.armedOver = served }
+    var images = try NodeImageSet(of: selected.nodes, options)
     report.merge(images.report)
     notes = images.notes
+    guard !report.hasErrors else { return }
+    if !images.unreachable.hasErrors || request.isProxy ?? served.isProxy {
+      let payloads = try await DebianPayloads(
+        selected, kernels: installing(images, request, over: served), &images, request)
+      report.merge(payloads.report)
+      systems = payloads.systems
+    }
     guard !report.hasErrors else { return }
     do throws(BootRootError) {
       if request.isTrial {
@@ -104,6 +145,25 @@ public struct Publication: Sendable {
     } catch {
       throw error.failure
     }
+  }
+
+  /// The kernels of the machines that get armed now, or were armed to install themselves, by `FLEET/NODE`.
+  private func installing(_ images: NodeImageSet, _ request: PublishRequest, over served: BootPlan)
+    -> [String: String]
+  {
+    var kernels: [String: String] = [:]
+    for machine in images.machines {
+      let former = served.machine(machine.node, in: machine.fleet)
+      if request.isArming ? !isSpared(former, request) : former?.system.isEmpty == false {
+        kernels[machine.identity] = machine.kernelVersion ?? ""
+      }
+    }
+    return kernels
+  }
+
+  private func isSpared(_ machine: BootMachine?, _ request: PublishRequest) -> Bool {
+    guard let machine, case .installed = machine.state else { return false }
+    return wholeFleets.contains(machine.fleet) && !request.armsInstalled
   }
 
   /// Refuses others' work before images are made, which takes minutes.
@@ -168,28 +228,53 @@ public struct Publication: Sendable {
     if !plan.isProxy { report.merge(images.unreachable) }
     guard !report.hasErrors else { return nil }
     machines = images.machines.map { "\($0.fleet)/\($0.node)" }
+    plan.discovery = request.discovery ?? plan.discovery
+    let published = Set(machines)
+    let retired = plan.retire {
+      wholeFleets.contains($0.fleet) && !published.isEmpty && !published.contains($0.identity)
+    }
+    notes += retired.map {
+      "\($0) is retired: its fleet no longer has it, or it does not boot from the network"
+    }
+    guard plan.discoveryFaults.isEmpty else { throw .discovery(plan.discoveryFaults) }
     if request.requiresProof { try Self.requireProofs(of: images, plan, root) }
     if request.isArming {
       for machine in images.machines {
-        let planned = plan.machines.first { $0.fleet == machine.fleet && $0.node == machine.node }
-        if request.nodes.isEmpty, !request.armsInstalled, case .installed? = planned?.state {
+        if isSpared(plan.machine(machine.node, in: machine.fleet), request) {
           spared.append("\(machine.fleet)/\(machine.node)")
           continue
         }
-        try plan.arm(machine.node, in: machine.fleet, nonce: Self.nonce)
-        armed.append(ArmedMachine(machine))
+        try plan.arm(machine.node, in: machine.fleet, at: HostClock.secondsSince1970, nonce: Self.nonce)
+        armed.append(ArmedMachine(machine, installsItself: systems[machine.identity] != nil))
       }
       if !request.isTrial, !armed.isEmpty, !request.confirm(armed) {
         isRefused = true
         return nil
       }
     }
+    giveSystems(to: images.machines, in: &plan, over: former)
     if let maker {
       try BootRootError.host { () throws(HostError) in
         try images.unify(images.machines, in: &plan, over: former, with: maker)
       }
     }
+    if !former.machines.isEmpty, BootTree.needsRestart(from: former, to: plan) {
+      notes.append("dnsmasq.conf changes: restart dnsmasq, as SIGHUP does not read it again")
+    }
     return plan
+  }
+
+  private mutating func giveSystems(
+    to machines: [BootMachine], in plan: inout BootPlan, over former: BootPlan
+  ) {
+    for machine in machines {
+      guard let index = plan.index(of: machine.node, in: machine.fleet) else { continue }
+      if plan.machines[index].state.armedNonce != nil {
+        plan.machines[index].system = systems[machine.identity] ?? []
+      } else if former.machine(machine.node, in: machine.fleet)?.state.armedNonce != nil {
+        notes.append("\(machine.identity) is no longer armed: its profile has different disks now")
+      }
+    }
   }
 
   /// Plays every boot of every machine; whether none goes wrong.
@@ -224,7 +309,7 @@ public struct Publication: Sendable {
   ) throws(BootRootError) {
     var missing: [(node: String, firmware: String)] = []
     for (machine, firmware) in zip(images.machines, images.firmware) {
-      guard let planned = plan.machines.first(where: { $0.node == machine.node && $0.fleet == machine.fleet })
+      guard let planned = plan.machine(machine.node, in: machine.fleet)
       else { continue }
       // It boots from its disk.
       if case .installed = planned.state { continue }

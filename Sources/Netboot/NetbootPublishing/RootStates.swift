@@ -1,5 +1,6 @@
 internal import BootRoots
 public import Diagnostics
+internal import FleetModel
 internal import Host
 internal import NetbootEmission
 
@@ -39,7 +40,11 @@ public struct RootStates: Sendable {
       var machines = plan.machines
       if let nodes {
         machines = []
-        for word in nodes { machines.append(try Self.machine(word, in: plan)) }
+        for word in nodes {
+          let fleet = plan.machines.filter { "\($0.fleet)" == word }
+          let isNode = fleet.isEmpty || plan.machines.contains { "\($0.node)" == word }
+          machines += isNode ? [try Self.machine(word, in: plan)] : fleet
+        }
       }
       for machine in machines {
         plan.set(
@@ -48,6 +53,31 @@ public struct RootStates: Sendable {
       }
       let generation = try await root.publish(plan, over: served, why: isInstalled ? "installed" : "disarm")
       return (generation, machines.count)
+    }
+  }
+
+  /// Removes machines: DHCP no longer knows them, and their addresses are free. Returns the new generation.
+  public nonisolated(nonsending) func retire(_ nodes: [String]) async throws(CommandFailure) -> Int {
+    try await with { root async throws(BootRootError) in
+      let served = try root.served()
+      var plan = served.plan
+      var sightings = root.root.sightings
+      var names: Set<String> = []
+      for word in nodes {
+        let machine = try Self.machine(word, in: plan)
+        names.insert(machine.identity)
+        for card in machine.cards { sightings[card.mac] = nil }
+      }
+      _ = plan.retire { names.contains($0.identity) }
+      try root.root.keep(sightings)
+      return try await root.publish(plan, over: served, why: "retire")
+    }
+  }
+
+  /// The machines that are published or were seen.
+  public nonisolated(nonsending) func machines() async throws(CommandFailure) -> [ListedMachine] {
+    try await with { root async throws(BootRootError) in
+      ListedMachine.all(in: try root.served().plan, root.root.sightings)
     }
   }
 
@@ -68,8 +98,41 @@ public struct RootStates: Sendable {
   public nonisolated(nonsending) func take(
     reports log: String
   ) async throws(CommandFailure) -> (nodes: [String], generation: Int)? {
-    let text = try RequestLog.read(log)
-    return try await with { root async throws(BootRootError) in
+    try await take(text: RequestLog.read(log))
+  }
+
+  /// Takes the reports of a log and of what is added to it, across rotations, until the process is ended.
+  ///
+  /// - Parameters:
+  ///   - installed: Gets the nodes that boot from their disks now, and the generation.
+  ///   - failed: Gets what went wrong; the same lines are tried again.
+  public nonisolated(nonsending) func follow(
+    reports log: String, installed: ([String], Int) -> Void, failed: (CommandFailure) -> Void
+  ) async throws(CommandFailure) -> Never {
+    var tail = try LogTail(log)
+    var pending = ""
+    while true {
+      do throws(CommandFailure) {
+        pending += try tail.reports()
+        if !pending.isEmpty, let (nodes, generation) = try await take(text: pending) {
+          installed(nodes, generation)
+        }
+        pending = ""
+      } catch {
+        failed(error)
+        HostMachine.pause(milliseconds: 10_000)
+      }
+      HostMachine.pause(milliseconds: 1000)
+    }
+  }
+
+  private nonisolated(nonsending) func take(text: String) async throws(CommandFailure) -> (
+    nodes: [String], generation: Int
+  )? {
+    try await with { root async throws(BootRootError) in
+      var sightings = root.root.sightings
+      Sighting.update(&sightings, from: text, now: HostClock.secondsSince1970)
+      try root.root.keep(sightings)
       let served = try root.served()
       var plan = served.plan
       let done = plan.take(reports: InstallReport.all(in: text))

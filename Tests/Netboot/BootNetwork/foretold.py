@@ -14,6 +14,8 @@ with open(simulated, encoding="utf-8") as file:
     fetches = json.load(file)["fetches"]
 with open(log, encoding="utf-8") as file:
     requests = re.findall(r'"GET /(\S*) HTTP/1.." (\d+) (\d+)', file.read())
+# After its boot, a machine keeps asking for its orders.
+requests = [line for line in requests if not line[0].endswith("?order")]
 with open(served, encoding="utf-8") as file:
     said = [line for line in map(json.loads, file) if line.get("node") == "node01"]
 

@@ -69,6 +69,43 @@ import Testing
     #expect(try place.run("imagegen-claim").status == 4)
   }
 
+  @Test func `a repeatable installation begins again until it is marked as installed`() throws {
+    let place = try GuestPlace(node: Self.node())
+    _ = try place.look()
+    try place.text("cmdline", "imagegen.nonce=\(Self.nonce)\n")
+    #expect(
+      try place.run("imagegen-claim --repeatable --check && imagegen-mark vda && echo empty").output
+        == "empty\n")
+    #expect(try place.run("imagegen-claim --repeatable && imagegen-claim --repeatable").status == 0)
+    #expect(try place.run("imagegen-claim").status == 6)
+    for state in ["claimed", "installed"] {
+      let marking = "imagegen-mark vda \(Self.nonce) $(imagegen-fact fleet)/node01 \(state)"
+      #expect(
+        try place.run(marking + " && imagegen-claim --repeatable").errors.contains("for this nonce before"))
+    }
+  }
+
+  @Test(arguments: [
+    ("by-id/ata-INTEL_SSD_S1", "sda"), ("by-id/scsi-36b82", "sda"), ("by-id/wwn-0x6b83", "sdb"),
+    ("by-id/usb-Flash_S2-0:0", "sdb"),
+    ("by-id/nvme-eui.25", "nvme0n1"), ("by-id/nvme-SAMSUNG_N_2", "nvme0n2"),
+    ("by-path/pci-0000:18:00.0-nvme-1", "nvme0n1"),
+    ("by-path/pci-0000:03:00.0-scsi-0:2:1:0", "sdb"), ("by-id/scsi-36b8", ""), ("by-id/nvme-SAMSUNG_N", ""),
+  ])
+  func `a path without a serial number finds its one disk, or none`(path: String, name: String) throws {
+    let place = try GuestPlace(node: Self.node())
+    try place.text("etc/imagegen/node", "disk main /dev/disk/\(path) - 512\n")
+    let disks = """
+      cd $IMAGEGEN_RUN
+      add() { mkdir -p $1; echo $2 > $1/serial; echo $3 > $1/wwid; echo $4 > $1/nsid; echo 8 > $1/size; ln -s $PWD/$1 ../block/; }
+      add 0000:03:00.0/host4/4:2:0:0/block/sda S1 naa.6b82; add 0000:03:00.0/host4/4:2:1:0/block/sdb S2 naa.6b83
+      add 0000:18:00.0/nvme0/nvme0n1 N eui.25 1; add 0000:18:00.0/nvme0/nvme0n2 N eui.26 2
+      """
+    try #require(try place.run(disks).status == 0)
+    #expect(try place.look().output.isEmpty == !name.isEmpty)
+    #expect(try place.run("cat $IMAGEGEN_RUN/target").output.dropLast() == name)
+  }
+
   @Test func everyProgramIsAShellScriptWithoutFaults() throws {
     let place = try GuestPlace(node: Self.node())
     let names = try HostFile.list(place.folder + "/sbin").map { "\(place.folder)/sbin/\($0.name)" }

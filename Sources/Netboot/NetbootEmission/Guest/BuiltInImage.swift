@@ -11,10 +11,12 @@ public enum BuiltInImage {
     public var busybox: [UInt8]
     /// Names of its programs, as `busybox --list` gives them.
     public var applets: [String]
-    /// Files to be loaded, in order, by their path below `/lib/modules`.
+    /// Modules and the lists that modprobe reads, by their path below `/lib/modules`.
     public var modules: [(path: String, bytes: [UInt8])]
     /// Further programs and their libraries, by their path.
     public var programs: [(path: String, bytes: [UInt8])]
+    /// By their path below `/lib/firmware`.
+    public var firmware: [(path: String, bytes: [UInt8])] = []
 
     /// Makes parts.
     public init(
@@ -35,7 +37,11 @@ public enum BuiltInImage {
     ("imagegen-forget", GuestWiping.forget), ("imagegen-installed", GuestWiping.installed),
     ("imagegen-mark", GuestWiping.mark), ("imagegen-network", GuestInit.network),
     ("imagegen-report", GuestReport.report), ("imagegen-say", GuestInit.say),
-    ("imagegen-tell", GuestReport.tell),
+    ("imagegen-tell", GuestReport.tell), ("imagegen-drivers", GuestHardware.drivers),
+    ("imagegen-is", GuestHardware.links), ("imagegen-inventory", GuestHardware.inventory),
+    ("imagegen-order", GuestOrders.order), ("imagegen-fetch", GuestOrders.fetch),
+    ("imagegen-stage", GuestOrders.stage), ("imagegen-follow", GuestOrders.follow),
+    ("nohup", GuestInit.nohup),
   ]
 
   /// The base's members.
@@ -47,6 +53,8 @@ public enum BuiltInImage {
       ArchiveMember("tmp", mode: 0o1777, .directory), ArchiveMember("root", mode: 0o700, .directory),
       ArchiveMember("root/.ssh", mode: 0o700, .directory),
       ArchiveMember("etc/dropbear", mode: 0o700, .directory),
+      // Where ssh-copy-id, and so nixos-anywhere, puts keys for dropbear.
+      ArchiveMember("etc/dropbear/authorized_keys", mode: 0o777, .link("../../root/.ssh/authorized_keys")),
       ArchiveMember("bin/busybox", mode: 0o755, .file(parts.busybox)),
       program("init", GuestInit.start), program("etc/imagegen/lease", GuestInit.lease),
       text("etc/inittab", GuestInit.table(hasShell: hasShell)),
@@ -55,11 +63,10 @@ public enum BuiltInImage {
       ArchiveMember("etc/shadow", mode: 0o600, .file(Array("root:*:0:0:99999:7:::\n".utf8))),
       text("etc/shells", "/bin/sh\n"),
       text("etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files dns\n"),
-      // nixos-anywhere takes a machine for an installer by this, and leaves out kexec.
+      // Not ID=nixos: the image has no Nix, so nixos-anywhere has to kexec into NixOS's installer.
       text(
         "etc/os-release",
         "ID=imagegen\nNAME=imagegen\nVARIANT_ID=installer\nPRETTY_NAME=\"imagegen boot image\"\n"),
-      text("etc/imagegen/modules", parts.modules.map { $0.path + "\n" }.joined()),
     ]
     members += programs.map { program("sbin/\($0.name)", $0.text) }
     // A program that is given takes the place of busybox's own. busybox's shell would run its own all the same (Debian
@@ -68,8 +75,11 @@ public enum BuiltInImage {
       let target = applet == "sh" && given.contains("dash") ? "dash" : "busybox"
       members.append(ArchiveMember("bin/\(applet)", mode: 0o777, .link(target)))
     }
-    members.append(ArchiveMember("sbin/init", mode: 0o777, .link("../bin/busybox")))
-    members.append(ArchiveMember("sbin/reboot", mode: 0o777, .link("../bin/busybox")))
+    // The kernel runs /sbin/modprobe for file systems and ciphers.
+    members += ["init", "reboot", "modprobe"].map {
+      ArchiveMember("sbin/\($0)", mode: 0o777, .link("../bin/busybox"))
+    }
+    members += parts.firmware.map { ArchiveMember("lib/firmware/\($0.path)", mode: 0o644, .file($0.bytes)) }
     members += parts.modules.map { ArchiveMember("lib/modules/\($0.path)", mode: 0o644, .file($0.bytes)) }
     members += parts.programs.map { ArchiveMember($0.path, mode: 0o755, .file($0.bytes)) }
     return members
@@ -93,6 +103,7 @@ public enum BuiltInImage {
       "memory \(node.machine.memory.value.bytes)",
     ]
     lines += node.macAddresses.map { "mac \($0.value)" }
+    lines += (node.bootModules + node.kernelModules).map { "module \($0.value)" }
     if let uuid = node.netboot.uuid { lines.append("uuid \(uuid.value)") }
     if let serial = node.netboot.serial { lines.append("serial \(serial.value)") }
     for disk in node.machineDisks {

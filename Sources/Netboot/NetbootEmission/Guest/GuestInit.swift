@@ -14,13 +14,31 @@ enum GuestInit {
     mkdir -p /run/imagegen
     # The kernel's own messages would run into ours.
     echo 3 > /proc/sys/kernel/printk
-    while read -r module; do
-      insmod "/lib/modules/$module" 2> /dev/null || echo "$module" >> /run/imagegen/not-loaded
-    done < /etc/imagegen/modules
-    hostname "$(imagegen-fact host)"
+    ln -s /proc/self/fd /dev/fd
+    # --modules may name a directory that is not called like the kernel.
+    [ -e "/lib/modules/$(uname -r)" ] || ln -s /lib/modules/* "/lib/modules/$(uname -r)"
+    imagegen-fact module | xargs modprobe -q -a sd_mod 2> /dev/null
+    imagegen-drivers
+    hostname "$(imagegen-fact host || echo unknown)"
+    # In OpenSSH's format too: NixOS's installer and the installed Debian keep this key, so one fingerprint is enough.
+    mkdir -p /etc/ssh
+    key=/etc/dropbear/dropbear_ed25519_host_key
+    dropbearkey -t ed25519 -f $key 2> /dev/null > /run/imagegen/key
+    grep '^ssh-' /run/imagegen/key > /etc/ssh/ssh_host_ed25519_key.pub
+    (umask 077; dropbearconvert dropbear openssh $key /etc/ssh/ssh_host_ed25519_key 2> /dev/null)
     ip link set lo up
-    imagegen-network
+    imagegen-network || reboot -f
+    # Controllers find their disks in the background.
+    for _ in 1 2 3 4 5 6 7 8 9 10; do
+      imagegen-drivers
+      imagegen-disks | imagegen-fit 0 | grep -q 'is not there' || break
+      sleep 1
+    done
     imagegen-report
+    # The profile's paths, which udev would make.
+    while read -r _ name path; do
+      [ -e "$path" ] || { mkdir -p "${path%/*}" && ln -s "/dev/$name" "$path"; }
+    done < /run/imagegen/matched
     exec /bin/busybox init
 
     """
@@ -28,9 +46,17 @@ enum GuestInit {
   /// `/etc/inittab` of busybox's init: no login on the console, which anybody may stand before.
   static func table(hasShell: Bool) -> String {
     (hasShell
-      ? "::respawn:/usr/sbin/dropbear -F -R -s -j -k -P /run/dropbear.pid\n" : "")
-      + "::ctrlaltdel:/sbin/reboot\n"
+      ? "::respawn:/usr/sbin/dropbear -F -s -j -k -P /run/dropbear.pid\n" : "")
+      + "::respawn:/sbin/imagegen-follow\n::ctrlaltdel:/sbin/reboot\n"
   }
+
+  /// Debian's busybox has none, and nixos-anywhere starts kexec with it.
+  static let nohup = """
+    #!/bin/sh
+    trap '' HUP
+    exec "$@"
+
+    """
 
   /// `imagegen-fact KEY`: lines of what the profile says of this node, without their key.
   static let fact = """
@@ -57,29 +83,33 @@ enum GuestInit {
   /// `imagegen-network`: DHCP on the card that the profile knows.
   static let network = """
     #!/bin/sh
-    # imagegen-network: DHCP on the card with an address that the profile gives this node; on every card that has a
-    # cable where the profile gives none. Written by imagegen.
-    macs=$(imagegen-fact mac)
-    tries=0
-    while [ "$tries" -lt 5 ]; do
+    # imagegen-network: DHCP on the cards that the profile gives this node, and then on the others too: one may have been
+    # replaced. Fails after ten minutes. Written by imagegen.
+    macs=$(imagegen-fact mac | tr '\\n' ' ')
+    while [ "$(cut -d . -f 1 /proc/uptime)" -lt 600 ]; do
       for card in /sys/class/net/*; do
-        name=${card##*/}
-        [ "$name" != lo ] || continue
+        [ ! -e "$card/device" ] || ip link set "${card##*/}" up
+      done
+      for card in /sys/class/net/*; do
+        [ -e "$card/device" ] && [ "$(cat "$card/carrier" 2> /dev/null)" = 1 ] || continue
         address=$(cat "$card/address")
-        case " $(echo "$macs" | tr '\\n' ' ') " in
-          "  " | *" $address "*) ;;
-          *) continue ;;
-        esac
-        ip link set "$name" up
-        if udhcpc -i "$name" -n -q -t 5 -T 2 -x "hostname:$(hostname)" -s /etc/imagegen/lease > /dev/null 2>&1; then
+        case " $macs" in " " | *" $address "*) ;; *) continue ;; esac
+        # udhcpc stays, to renew the lease.
+        if udhcpc -i "${card##*/}" -n -C -V imagegen -t 5 -T 2 -x "hostname:$(hostname)" -s /etc/imagegen/lease > /dev/null 2>&1; then
           echo "$address" > /run/imagegen/mac
           exit 0
         fi
       done
-      tries=$((tries + 1))
+      rounds=$((${rounds:-0} + 1))
+      # Another card may be in another network, so it gets its turn only if none of the profile's exists.
+      if [ "$rounds" -ge 5 ] && [ -z "$(for mac in $macs; do grep -l "$mac" /sys/class/net/*/address; done)" ]; then macs=; fi
+      if [ $((rounds % 30)) = 5 ]; then
+        imagegen-say "IMAGEGEN-NETWORK none: no card of this node got an address; still trying"
+        imagegen-inventory 2> /dev/null | while read -r line; do imagegen-say "IMAGEGEN-$line"; done
+      fi
       sleep 1
+      imagegen-drivers
     done
-    imagegen-say "IMAGEGEN-NETWORK none: no card of this node got an address"
     exit 1
 
     """

@@ -6,7 +6,7 @@ enum GuestReport {
     #!/bin/sh
     # imagegen-report: says which machine this is, and whether it is what the profile says. Written by imagegen.
     run=${IMAGEGEN_RUN:-/run/imagegen}
-    node=$(imagegen-fact node)
+    node=$(imagegen-fact node || echo unknown)
     mac=$(cat "$run/mac" 2> /dev/null || echo none)
     # Numbers of firmware may hold anything.
     plain() { tr -d ' \\n\\000' | tr -c 'A-Za-z0-9._:-' '_'; }
@@ -21,6 +21,10 @@ enum GuestReport {
     while read -r name number bytes; do
       imagegen-say "IMAGEGEN-DISK $name serial=$number bytes=$bytes"
     done < "$run/disks"
+    imagegen-inventory > "$run/inventory"
+    while read -r line; do imagegen-say "IMAGEGEN-$line"; done < "$run/inventory"
+    key=$(grep -s -o 'SHA256:.*' "$run/key")
+    imagegen-say "IMAGEGEN-HOSTKEY $node=$key"
     imagegen-say "IMAGEGEN-CMDLINE $(cat /proc/cmdline)"
     if [ "$fit" = yes ]; then
       imagegen-say "IMAGEGEN-FIT yes"
@@ -32,7 +36,13 @@ enum GuestReport {
     if [ -s "$run/target" ]; then
       mark=$(imagegen-mark "$(cat "$run/target")" | sed -n 's/^IMAGEGEN-\\(NONCE\\|NUMBER\\|STATE\\) //p' | tr '\\n' '.')
     fi
-    imagegen-tell fit "fit=$fit&mac=$mac&uuid=$uuid&serial=$serial&memory=$memory&disks=${disks%,}&mark=${mark:-none}"
+    query() { tr -d '\\n' | tr -c 'A-Za-z0-9._:,/-' + | cut -c 1-2000; }
+    listed() { sed -n "s/^$1 \\([^ ]*\\).*/\\1,/p" "$run/inventory" | query; }
+    if [ -d /sys/firmware/efi ]; then more=firmware=uefi; else more=firmware=bios; fi
+    more="$more&product=$(cat /sys/class/dmi/id/product_name 2> /dev/null | query)&key=$key&reason=$(head -n 1 "$run/fit" | query)"
+    more="$more&links=$(listed LINK)&undriven=$(listed UNDRIVEN)"
+    rm -f "$run/untold"
+    imagegen-tell fit "fit=$fit&mac=$mac&uuid=$uuid&serial=$serial&memory=$memory&disks=$(echo "${disks%,}" | query)&mark=${mark:-none}&$more"
     # The report of a finished installation may have been lost: the machine would stay armed forever.
     imagegen-installed --again
     imagegen-say "IMAGEGEN-READY $node"
@@ -46,15 +56,19 @@ enum GuestReport {
     # Written by imagegen.
     run=${IMAGEGEN_RUN:-/run/imagegen}
     server=$(cat "$run/server" 2> /dev/null)
+    url="http://$server/report/$(imagegen-fact node || echo unknown)/$1?$2"
+    # NixOS's installer has curl only.
+    if command -v wget > /dev/null; then get='wget -q -O'; else get='curl -f -s -S -o'; fi
     tries=0
     while [ "$tries" -lt 5 ]; do
       # An answer without content is one all the same; a server of files alone says 404 and logs it. Not -T: with it wget
       # of Debian 12's busybox crashes.
-      timeout 10 wget -q -O /dev/null "http://$server/report/$(imagegen-fact node)/$1?$2" > "$run/told" 2>&1 && exit 0
-      grep -q '404\\|204' "$run/told" && exit 0
+      timeout 10 $get /dev/null "$url" > "$run/told" 2>&1 && exit 0
+      grep -q ' 404\\| 204 ' "$run/told" && exit 0
       tries=$((tries + 1))
       sleep 2
     done
+    : > "$run/untold"
     imagegen-say "IMAGEGEN-UNTOLD $1: $server: $(tr '\\n' ' ' < "$run/told")"
     exit 1
 
@@ -77,6 +91,10 @@ enum GuestReport {
       if [ -z "$serial" ] && [ -r "$disk/device/vpd_pg80" ]; then
         serial=$(tail -c +5 "$disk/device/vpd_pg80" | tr -d ' \\n\\000')
       fi
+      # A USB disk has that of its USB device.
+      if [ -z "$serial" ] && [ -e "$disk/device/../../../../idVendor" ]; then
+        serial=$(cat "$disk/device/../../../../serial" 2> /dev/null | tr -d ' \\n\\000')
+      fi
       # The kernel counts sectors of 512 bytes whatever the disk has.
       echo "$name ${serial:-none} $(($(cat "$disk/size") * 512))"
     done
@@ -84,7 +102,7 @@ enum GuestReport {
     """
 
   /// `imagegen-fit MEMORY < DISKS`: reasons why this machine is not the profile's; status 1 where there is one. It leaves
-  /// the name of the first disk in `target`.
+  /// the name of the first disk in `target`, and those of all in `matched`.
   static let fit = """
     #!/bin/sh
     # imagegen-fit MEMORY: reads what imagegen-disks writes, and says why this machine is not the one of the profile.
@@ -93,6 +111,7 @@ enum GuestReport {
     firmware=${IMAGEGEN_FIRMWARE:-/sys/class/dmi/id}
     cat > "$run/found"
     rm -f "$run/target"
+    : > "$run/matched"
     unfit=0
     wrong() { echo "$*"; unfit=1; }
     plain() { tr -d ' \\n\\000' | tr 'A-F' 'a-f'; }
@@ -107,34 +126,28 @@ enum GuestReport {
       found=$(plain < "$firmware/product_$fact" 2> /dev/null)
       [ "$found" = "$wanted" ] || wrong "its firmware has the $fact ${found:-none}, and the profile says $wanted"
     done
-    # same NAME NUMBER DEVICE SERIAL: whether a disk is the profile's: by its serial number, which is also the end of its
-    # name in by-id, by its world wide name, or by the kernel's name of it.
-    same() {
-      if [ "$4" != - ]; then [ "$2" = "$4" ]; return; fi
-      link=${3#/dev/disk/by-id/}
-      case $link in
-        "$3") [ "/dev/$1" = "$3" ] ;;
-        wwn-0x* | nvme-eui.* | nvme-nvme.*)
-          id=$(cat "${IMAGEGEN_BLOCK:-/sys/block}/$1/wwid" "${IMAGEGEN_BLOCK:-/sys/block}/$1/device/wwid" 2> /dev/null | head -n 1)
-          [ -n "$id" ] && { [ "wwn-0x${id#naa.}" = "$link" ] || [ "wwn-0x${id#eui.}" = "$link" ] || [ "nvme-$id" = "$link" ]; }
-          ;;
-        *) [ "$2" != none ] && { [ "${link%"_$2"}" != "$link" ] || [ "${link%"-$2"}" != "$link" ]; } ;;
-      esac
-    }
     imagegen-fact disk > "$run/wanted"
     while read -r disk device serial bytes; do
-      line=
-      while read -r name number size; do
-        same "$name" "$number" "$device" "$serial" || continue
-        line=found
+      count=0
+      # The volumes of one RAID controller and the namespaces of one NVMe disk share a serial number: the path decides then.
+      sharing=$(cut -d ' ' -f 2 "$run/found" | grep -c -x -F -e "$serial")
+      while read -r other number room; do
+        [ "$serial" = - ] || [ "$number" = "$serial" ] || continue
+        if [ "$serial" = - ] || [ "$sharing" -gt 1 ]; then imagegen-is "$other" "$number" "$device" || continue; fi
+        count=$((count + 1)) name=$other size=$room
+      done < "$run/found"
+      if [ "$count" = 1 ]; then
         if [ "$size" -lt "$bytes" ]; then
           wrong "disk $disk ($name) has $size bytes, and the profile says $bytes"
-        elif [ ! -e "$run/target" ]; then
-          echo "$name" > "$run/target"
+        elif grep -q " $name " "$run/matched"; then
+          wrong "disk $disk ($name) is also another disk of the profile"
+        else
+          echo "$disk $name $device" >> "$run/matched"
+          [ -e "$run/target" ] || echo "$name" > "$run/target"
         fi
-        break
-      done < "$run/found"
-      if [ -z "$line" ]; then
+      elif [ "$count" -gt 1 ] || [ "$sharing" -gt 1 ]; then
+        wrong "several disks match disk $disk; set its device to a path with the world wide name"
+      else
         if [ "$serial" != - ]; then
           wrong "disk $disk with serial number $serial is not there; there are: $(cut -d ' ' -f 2 "$run/found" | tr '\\n' ' ')"
         else

@@ -21,7 +21,7 @@ enum GuestWiping {
       exit 0
     fi
     number=$(read_mark | sed -n 's/^IMAGEGEN-NUMBER //p')
-    if [ "$4" = claimed ] || [ -z "$number" ]; then number=$(head -c 8 /dev/urandom | od -A n -t x1 | tr -d ' \\n'); fi
+    if [ "$4" != installed ] || [ -z "$number" ]; then number=$(head -c 8 /dev/urandom | od -A n -t x1 | tr -d ' \\n'); fi
     former=$(read_mark | sed -n 's/^IMAGEGEN-\\(NONCE\\|FORMER\\) //p' | grep -v -x -F -e "$2" | head -n 70)
     text=$(
       printf 'IMAGEGEN-NONCE %s\\nIMAGEGEN-NUMBER %s\\nIMAGEGEN-OWNER %s\\nIMAGEGEN-STATE %s\\n' "$2" "$number" "$3" "$4"
@@ -37,10 +37,13 @@ enum GuestWiping {
     #!/bin/sh
     # imagegen-claim: may this disk be wiped? Once for each nonce that an operator armed, and only on the machine of the
     # profile. Writes the nonce to the disk before it says yes. Written by imagegen.
+    # --check writes nothing. --repeatable is for an installer whose system marks the disk as installed before it does any
+    # work: until then, the same nonce may begin again.
     # 0 yes; 4 not armed; 5 not the machine of the profile; 6 the disk was given to somebody else, or for this nonce before;
     # 7 the disk failed
     run=${IMAGEGEN_RUN:-/run/imagegen}
     refuse() { echo "imagegen-claim: $2" >&2; exit "$1"; }
+    case " $* " in *" --repeatable "*) state=installing ;; *) state=claimed ;; esac
     nonce=
     known=
     for word in $(cat "${IMAGEGEN_CMDLINE:-/proc/cmdline}"); do
@@ -60,13 +63,18 @@ enum GuestWiping {
     name=$(cat "$run/target")
     owner=$(imagegen-fact fleet)/$(imagegen-fact node)
     imagegen-mark "$name" > "$run/mark" || refuse 7 "cannot read $name"
-    if grep -q -x -e "IMAGEGEN-NONCE $nonce" -e "IMAGEGEN-FORMER $nonce" "$run/mark"; then
+    if [ "$state" = installing ] && grep -q -x "IMAGEGEN-NONCE $nonce" "$run/mark" &&
+      grep -q -x "IMAGEGEN-STATE installing" "$run/mark"; then
+      known=$(echo "$nonce" | cut -c 1-16)
+    elif grep -q -x -e "IMAGEGEN-NONCE $nonce" -e "IMAGEGEN-FORMER $nonce" "$run/mark"; then
       refuse 6 "$name was given for this nonce before"
     fi
-    was=$(sed -n 's/^IMAGEGEN-OWNER //p' "$run/mark")
-    if [ -n "$was" ] && [ "$was" != "$owner" ]; then
-      refuse 6 "$name belongs to $was; if $owner may have it, run imagegen-forget $name"
-    fi
+    while read -r _ disk _; do
+      was=$(imagegen-mark "$disk" | sed -n 's/^IMAGEGEN-OWNER //p')
+      if [ -n "$was" ] && [ "$was" != "$owner" ]; then
+        refuse 6 "$disk belongs to $was; if $owner may have it, run imagegen-forget $disk"
+      fi
+    done < "$run/matched"
     # The command line has the first 16 digits of the orders that the server knows of, and a hyphen behind those whose
     # installation had not ended when it armed this node.
     last=$(sed -n 's/^IMAGEGEN-NONCE \\(.\\{16\\}\\).*/\\1/p' "$run/mark")
@@ -79,7 +87,8 @@ enum GuestWiping {
         *) refuse 6 "$name was installed since by an order that this boot server does not know; read its reports, then arm again" ;;
       esac
     fi
-    imagegen-mark "$name" "$nonce" "$owner" claimed || refuse 7 "$name does not keep what is written"
+    case " $* " in *" --check "*) exit 0 ;; esac
+    imagegen-mark "$name" "$nonce" "$owner" "$state" || refuse 7 "$name does not keep what is written"
     # Whoever partitions the disk during this boot asks for this.
     : > "$run/claimed"
     echo "${IMAGEGEN_DEVICES:-/dev}/$name"
@@ -102,10 +111,11 @@ enum GuestWiping {
       imagegen-mark "$name" > "$run/mark" 2> /dev/null
       grep -q -x "IMAGEGEN-NONCE $nonce" "$run/mark" && grep -q -x "IMAGEGEN-STATE installed" "$run/mark" || exit 0
     elif [ -n "$name" ] && imagegen-mark "$name" 2> /dev/null | grep -q -x "IMAGEGEN-NONCE $nonce"; then
-      imagegen-mark "$name" "$nonce" "$(imagegen-fact fleet)/$(imagegen-fact node)" installed
+      imagegen-mark "$name" "$nonce" "$(imagegen-fact fleet)/$(imagegen-fact node)" installed || exit
       # Whoever partitions the disk after this needs another order.
       rm -f "$run/claimed"
     fi
+    : > "$run/installed"
     number=$(imagegen-mark "$name" 2> /dev/null | sed -n 's/^IMAGEGEN-NUMBER //p')
     imagegen-tell installed "nonce=${nonce:-none}&number=${number:-none}"
 

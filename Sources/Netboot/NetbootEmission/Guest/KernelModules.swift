@@ -1,15 +1,5 @@
 /// The modules of a kernel, as depmod(8) lists them: which files there are, and what each needs first.
 public struct KernelModules: Sendable {
-  /// Drivers that a machine may need before it has a root: disks, network cards, what QEMU and clouds have.
-  /// What a kernel does not have of them is left out.
-  public static let drivers = [
-    "virtio_pci", "virtio_blk", "virtio_scsi", "virtio_net", "virtio_rng", "nvme", "ahci", "ata_piix",
-    "sd_mod",
-    "megaraid_sas", "mpt3sas", "hv_storvsc", "hv_netvsc", "xen-blkfront", "xen-netfront", "e1000", "e1000e",
-    "igb",
-    "igc", "ixgbe", "i40e", "ice", "tg3", "bnxt_en", "r8169", "mlx4_en", "mlx5_core", "ena", "gve", "vmxnet3",
-  ]
-
   /// By name, with hyphens as underscores: the path below the modules' folder.
   private let paths: [String: String]
   /// By path: the paths it needs, those that must be loaded first last (modules.dep(5)).
@@ -53,6 +43,31 @@ public struct KernelModules: Sendable {
     return (order, missing)
   }
 
+  /// Names of the modules in some directories, in order.
+  func names(below directories: [String]) -> [String] {
+    paths.filter { _, path in directories.contains(where: path.hasPrefix) }.keys.sorted()
+  }
+
+  /// `modules.dep` and `modules.alias` of a directory that has only these files, uncompressed.
+  ///
+  /// - Parameter aliases: The kernel's `modules.alias`.
+  public func lists(for files: [String], aliases: [UInt8]) -> [(name: String, bytes: [UInt8])] {
+    let dependencies = files.map { file in
+      Self.uncompressed(file) + ":" + (needs[file] ?? []).map { " " + Self.uncompressed($0) }.joined() + "\n"
+    }
+    let names = Set(files.map { Array(Self.name(of: $0).utf8)[...] })
+    let lines = aliases.split(separator: 10).filter { line in
+      line.lastIndex(of: 32).map { names.contains(line[($0 + 1)...]) } ?? false
+    }
+    return [
+      ("modules.dep", Array(dependencies.joined().utf8)), ("modules.alias", lines.flatMap { $0 + [10] }),
+    ]
+  }
+
+  private static func uncompressed(_ path: String) -> String {
+    path.hasSuffix(".ko") ? path : String(path[..<(path.lastIndex(of: ".") ?? path.endIndex)])
+  }
+
   /// Whether the kernel has a module, as a file or inside.
   public func has(_ name: String) -> Bool {
     let plain = Self.name(of: name)
@@ -60,7 +75,7 @@ public struct KernelModules: Sendable {
   }
 
   /// `kernel/drivers/block/virtio_blk.ko` -> `virtio_blk`.
-  private static func name(of path: String) -> String {
+  static func name(of path: String) -> String {
     let file = path.split(separator: "/").last ?? ""
     return String(file.prefix { $0 != "." }.map { $0 == "-" ? "_" : $0 })
   }

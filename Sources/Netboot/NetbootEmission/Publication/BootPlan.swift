@@ -106,6 +106,16 @@ public struct BootMachine: Hashable, Sendable {
   /// What its disk had on it when the machine last reported.
   var reported: DiskMark?
 
+  /// When it was armed, in seconds since 1970.
+  public internal(set) var armedAt: Int?
+  /// What `uname -r` says in the built-in image; `nil` for other images, and for those of former versions.
+  public var kernelVersion: String?
+  /// What it installs by itself while it is armed: `install.cpio`, then the files that this names by digest.
+  public var system: [StoredFile] = []
+
+  /// `FLEET/NODE`.
+  public var identity: String { "\(fleet)/\(node)" }
+
   /// A unified kernel image, for firmware that fetches by HTTP.
   public struct Unified: Hashable, Sendable {
     /// The nonce on its command line; `nil` for one that may wipe nothing.
@@ -155,6 +165,7 @@ public struct BootMachine: Hashable, Sendable {
     let known = former.filter { !$0.hasPrefix(nonce.prefix(16)) }
     return ["imagegen.nonce=\(nonce)"]
       + (known.isEmpty ? [] : ["imagegen.former=" + known.joined(separator: ",")])
+      + system.prefix(1).map { "imagegen.install=\($0.digest)" }
   }
 
   public static func == (left: BootMachine, right: BootMachine) -> Bool {
@@ -164,6 +175,8 @@ public struct BootMachine: Hashable, Sendable {
       && left.unified == right.unified && left.bootsByGRUB == right.bootsByGRUB
       && left.reportsTo == right.reportsTo && left.disks == right.disks && left.former == right.former
       && left.reported == right.reported && left.installation == right.installation
+      && left.armedAt == right.armedAt && left.kernelVersion == right.kernelVersion
+      && left.system == right.system
       && left.initrds.elementsEqual(right.initrds) { $0 == $1 }
   }
 
@@ -205,6 +218,12 @@ public struct BootPlan: Sendable {
   /// Whether another server gives machines their addresses, and this one says what to boot alone.
   public private(set) var isProxy = false
 
+  /// Where machines without a profile get addresses; none get an answer if it is empty.
+  public var discovery: [DiscoveryRange] = []
+
+  /// Whether UEFI HTTP boot has programs for single machines.
+  var hasUnified: Bool { !isProxy && server != nil && machines.contains { !$0.unified.isEmpty } }
+
   /// Makes an empty plan.
   public init() {
     machines = []
@@ -212,17 +231,51 @@ public struct BootPlan: Sendable {
     loaders = [:]
   }
 
+  /// Where a machine is among the machines, or would be.
+  private func place(of node: Name, in fleet: Name) -> Int {
+    var (low, high) = (0, machines.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if (machines[middle].fleet, machines[middle].node) < (fleet, node) {
+        low = middle + 1
+      } else {
+        high = middle
+      }
+    }
+    return low
+  }
+
+  public func index(of node: Name, in fleet: Name) -> Int? {
+    let index = place(of: node, in: fleet)
+    return index < machines.count && machines[index].node == node && machines[index].fleet == fleet
+      ? index : nil
+  }
+
+  public func machine(_ node: Name, in fleet: Name) -> BootMachine? {
+    index(of: node, in: fleet).map { machines[$0] }
+  }
+
   /// Puts a machine in the place of the one of its name, whose state stays.
   public mutating func put(_ machine: BootMachine) {
     var machine = machine
-    if let index = machines.firstIndex(where: { $0.fleet == machine.fleet && $0.node == machine.node }) {
-      (machine.state, machine.former) = (machines[index].state, machines[index].former)
-      (machine.reported, machine.installation) = (machines[index].reported, machines[index].installation)
+    if let index = index(of: machine.node, in: machine.fleet) {
+      machine.takeHistory(of: machines[index])
       machines[index] = machine
     } else {
-      machines.append(machine)
-      machines.sort { ($0.fleet, $0.node) < ($1.fleet, $1.node) }
+      machines.insert(machine, at: place(of: machine.node, in: machine.fleet))
     }
+  }
+
+  /// Removes machines, and the subnets in which no other has an address; returns their names.
+  public mutating func retire(where isRetired: (BootMachine) -> Bool) -> [String] {
+    let names = machines.filter(isRetired).map(\.identity)
+    machines.removeAll(where: isRetired)
+    let addresses = machines.flatMap { $0.cards.compactMap(\.address) }
+    let discovery = discovery
+    subnets.removeAll { subnet in
+      !addresses.contains(where: subnet.block.contains) && !discovery.contains { $0.isInside(subnet) }
+    }
+    return names
   }
 
   /// Says who gives addresses. Where that is another server, machines are told by their command line where to report.
@@ -256,6 +309,7 @@ public struct BootPlan: Sendable {
       files.insert(machine.kernel)
       files.formUnion(machine.initrds.map(\.file))
       files.formUnion(machine.unified.map(\.file))
+      files.formUnion(machine.system)
     }
     // In order of path: it starts with the digest.
     return files.sorted { ($0.digest, $0.name) < ($1.digest, $1.name) }
@@ -282,7 +336,16 @@ extension BootMachine {
       state: .discover)
     uuid = node.netboot.uuid?.value
     serial = node.netboot.serial?.value
-    disks = node.machineDisks.map { disk in
+    disks = Self.disks(of: node)
+  }
+
+  /// Whether a profile still describes these disks and network cards.
+  public func hasHardware(of node: Node) -> Bool {
+    disks == Self.disks(of: node) && cards.map(\.mac) == node.macAddresses.map(\.value).sorted()
+  }
+
+  private static func disks(of node: Node) -> [Disk] {
+    node.machineDisks.map { disk in
       Disk(
         device: disk.device.value.description, serial: MachineDisk.serial(of: disk),
         bytes: Int(clamping: disk.size.value.bytes))

@@ -33,6 +33,7 @@ extension BootPlan {
       "loaders": .object(
         loaders.sorted { $0.key < $1.key }.map { JSONValue.Member($0.key, $0.value.json) }),
       "server": server.map { .string($0) }, "proxy": isProxy ? .bool(true) : nil,
+      "discovery": discovery.isEmpty ? nil : .strings(discovery.map(\.description)),
     ]).members ?? []
   }
 
@@ -60,6 +61,7 @@ extension BootPlan {
       self.loaders[member.key] = file
     }
     server = json["server"]?.text
+    discovery = (json["discovery"]?.elements ?? []).compactMap { $0.text.flatMap(DiscoveryRange.init) }
     set(isProxy: json["proxy"] == .bool(true))
   }
 }
@@ -81,8 +83,6 @@ extension StoredFile {
 }
 
 extension BootMachine {
-  fileprivate var identity: String { "\(fleet)/\(node)" }
-
   fileprivate var json: JSONValue {
     .object([
       "fleet": .string("\(fleet)"), "node": .string("\(node)"), "host": .string(host),
@@ -106,6 +106,8 @@ extension BootMachine {
       "grub": bootsByGRUB ? .bool(true) : nil, "state": .string(state.word),
       "nonce": state.nonce.map { .string($0) }, "former": former.isEmpty ? nil : .strings(former),
       "installation": installation.map { .string($0) }, "reported": reported.map { .string($0.text) },
+      "armedAt": armedAt.map { .integer($0) }, "kernelVersion": kernelVersion.map { .string($0) },
+      "system": system.isEmpty ? nil : .array(system.map(\.json)),
       "disks": disks.isEmpty
         ? nil
         : .array(
@@ -138,6 +140,11 @@ extension BootMachine {
       else { return nil }
       unified.append(Unified(nonce: value["nonce"]?.text, source: source, file: file))
     }
+    for value in json["system"]?.elements ?? [] {
+      guard let file = StoredFile(json: value) else { return nil }
+      system.append(file)
+    }
+    (armedAt, kernelVersion) = (json["armedAt"]?.number, json["kernelVersion"]?.text)
     bootsByGRUB = json["grub"] == .bool(true)
     uuid = json["uuid"]?.text.flatMap(SystemUUID.init)
     serial = json["serial"]?.text

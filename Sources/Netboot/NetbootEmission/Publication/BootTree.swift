@@ -29,10 +29,12 @@ public enum BootTree {
         dispatcher(
           folder: folder(of: number), isByUUID: plan.machines.contains { $0.uuid != nil },
           isBySerial: plan.machines.contains { $0.serial != nil })
-      ), ("http/unknown.ipxe", unknown),
+      ), ("http/unknown.ipxe", plan.discoverer.map { discovery(with: $0) } ?? unknown),
       ("tftp/\(firstScript)", first(isProxy: plan.isProxy)),
       ("dhcp/dnsmasq.conf", DHCPFiles.configuration(of: plan, root: root)),
-      ("dhcp/nginx.conf", DHCPFiles.webServer(root: root)),
+      ("dhcp/nginx.conf", ServerPaths(root: root).nginx),
+      ("dhcp/dnsmasq-portable.conf", DHCPFiles.configuration(of: plan, root: nil)),
+      ("dhcp/nginx-portable.conf", ServerPaths.locations),
     ]
     if plan.loaders[GRUBTree.shim] != nil { texts.append(GRUBTree.first) }
     for (place, machine) in plan.machines.enumerated() {
@@ -102,6 +104,24 @@ public enum BootTree {
       """
   }
 
+  /// Whether dnsmasq must be restarted: SIGHUP reads the files of single machines again, but not its configuration.
+  public static func needsRestart(from former: BootPlan, to plan: BootPlan) -> Bool {
+    DHCPFiles.configuration(of: former, root: "") != DHCPFiles.configuration(of: plan, root: "")
+  }
+
+  /// dnsmasq's configuration for a root in this directory.
+  public static func dnsmasq(of plan: BootPlan, root: String) -> String {
+    DHCPFiles.configuration(of: plan, root: root)
+  }
+
+  /// A machine's image without its identity and keys: it can only report.
+  private static func discovery(with model: BootMachine) -> String {
+    var machine = model.withoutHistory
+    machine.initrds = Array(machine.initrds.prefix(1))
+    machine.words = ["console=ttyS0,115200", "console=tty0", "panic=30"]
+    return MachineScript(machine).image(as: "unknown", root: "../../..")
+  }
+
   /// For machines that no profile knows: says what a profile needs, and starts nothing.
   private static let unknown = """
     #!ipxe
@@ -138,12 +158,12 @@ struct MachineScript {
 
   var text: String {
     if case .installed = machine.state { return local }
-    return image
+    return image(as: "\(machine.node)", root: "../../../..")
   }
 
-  private var image: String {
+  func image(as name: String, root: String) -> String {
     BootScript.tried(
-      node: "\(machine.node)", state: machine.state.word, setup: ["set s ../../../../store/sha256"],
+      node: name, state: machine.state.word, setup: ["set s \(root)/store/sha256"],
       kernel: ("kernel", uri(of: machine.kernel)), words: machine.commandLine,
       initrds: machine.initrds.map { ($0.name, uri(of: $0.file)) })
   }

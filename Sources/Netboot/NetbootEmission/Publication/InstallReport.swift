@@ -66,32 +66,10 @@ public struct DiskReport: Hashable, Sendable {
   }
 }
 
-/// A request that is a report: `GET /report/NODE/WHAT?KEY=VALUE&…`.
-private struct ReportLine {
-  let node: String
-  let what: String
-  private let values: [Substring]
-
-  subscript(key: String) -> String? {
-    values.first { $0.hasPrefix(key + "=") }.map { String($0.dropFirst(key.utf8.count + 1)) }
-  }
-
-  static func all(in log: String) -> [ReportLine] { log.split(separator: "\n").compactMap(ReportLine.init) }
-
-  private init?(_ line: Substring) {
-    guard let start = line.firstRange(of: "GET /report/")?.upperBound else { return nil }
-    let words = line[start...].prefix { $0 != " " && $0 != "\"" }.split(separator: "?", maxSplits: 1)
-    let path = (words.first ?? "").split(separator: "/", omittingEmptySubsequences: false)
-    guard path.count == 2, words.count == 2 else { return nil }
-    (node, what) = (String(path[0]), String(path[1]))
-    values = words[1].split(separator: "&")
-  }
-}
-
 extension BootPlan {
   /// Sets what a machine does; nothing where there is none of that name. What it was armed with is remembered.
   public mutating func set(_ state: BootState, of node: Name, in fleet: Name) {
-    guard let index = machines.firstIndex(where: { $0.fleet == fleet && $0.node == node }) else { return }
+    guard let index = index(of: node, in: fleet) else { return }
     machines[index].become(state)
   }
 
@@ -102,14 +80,15 @@ extension BootPlan {
   ///
   /// - Parameter nonce: Makes one that no machine ever had.
   public mutating func arm<Failure>(
-    _ node: Name, in fleet: Name, nonce: () throws(Failure) -> String
+    _ node: Name, in fleet: Name, at time: Int? = nil, nonce: () throws(Failure) -> String
   ) throws(Failure) {
-    guard let index = machines.firstIndex(where: { $0.fleet == fleet && $0.node == node }) else { return }
+    guard let index = index(of: node, in: fleet) else { return }
     let machine = machines[index]
     if machine.state.armedNonce != nil, machine.reported.map(machine.knows) ?? true { return }
     let fresh = try nonce()
     if let mark = machine.reported { machines[index].remember(mark.number, isInstalled: mark.isInstalled) }
     machines[index].become(.armed(nonce: fresh))
+    machines[index].armedAt = time
   }
 
   /// Lets machines boot from their disks that reported so with a nonce they are or were armed with; returns their names.
@@ -137,18 +116,20 @@ extension BootPlan {
   public mutating func takeStates(of other: BootPlan) {
     for index in machines.indices {
       let machine = machines[index]
-      let same = other.machines.first { $0.node == machine.node && $0.fleet == machine.fleet }
-      machines[index].state = same?.state ?? .discover
-      machines[index].former = same?.former ?? machine.former
-      machines[index].installation = same?.installation
-      machines[index].reported = same?.reported ?? machine.reported
+      if let same = other.machine(machine.node, in: machine.fleet) {
+        machines[index].takeHistory(of: same)
+      } else {
+        machines[index].become(.discover)
+      }
     }
   }
 
   /// Keeps what disks said of themselves, for the next time that their machines are armed; whether anything is new.
   public mutating func take(disks reports: [DiskReport]) -> Bool {
     var isNew = false
-    for report in reports {
+    for report in Dictionary(reports.map { ($0.mac, $0) }, uniquingKeysWith: { $1 }).values.sorted(by: {
+      $0.mac < $1.mac
+    }) {
       for index in machines.indices
       where machines[index].cards.contains(where: { $0.mac == report.mac })
         && machines[index].reported != report.mark
@@ -167,7 +148,21 @@ extension BootMachine {
     var machine = self
     (machine.state, machine.former) = (.discover, [])
     (machine.installation, machine.reported) = (nil, nil)
+    (machine.armedAt, machine.system) = (nil, [])
     return machine
+  }
+
+  /// Takes the state of the same node in another plan. An order to wipe is for the disks that were shown with it, so it
+  /// ends when they are different ones.
+  mutating func takeHistory(of other: BootMachine) {
+    (state, former, armedAt, system) = (other.state, other.former, other.armedAt, other.system)
+    (reported, installation) = (other.reported, other.installation)
+    let isShown = disks.allSatisfy { disk in
+      other.disks.contains { ($0.device, $0.serial) == (disk.device, disk.serial) }
+    }
+    // Former versions recorded no disks.
+    let isRecorded = !other.disks.isEmpty || other.armedAt != nil
+    if state.armedNonce != nil, isRecorded, !isShown { become(.discover) }
   }
 
   fileprivate mutating func become(_ state: BootState) {
@@ -179,6 +174,7 @@ extension BootMachine {
     default: break
     }
     self.state = state
+    if state.armedNonce == nil { (armedAt, system) = (nil, []) }
   }
 
   fileprivate func knows(_ mark: DiskMark) -> Bool {

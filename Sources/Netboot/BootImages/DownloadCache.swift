@@ -1,0 +1,77 @@
+package import Diagnostics
+internal import Host
+
+/// `$XDG_CACHE_HOME/imagegen`: what takes a download to make. Deleting it loses nothing but time.
+package enum DownloadCache {
+  private static var directory: String {
+    let own = HostEnvironment.value("XDG_CACHE_HOME").flatMap { $0.hasPrefix("/") ? $0 : nil }
+    // A system service has no HOME.
+    return (own ?? HostEnvironment.value("HOME").map { $0 + "/.cache" } ?? "/var/cache") + "/imagegen"
+  }
+
+  /// The directory of an entry. One that is missing is filled under another name, so a killed run leaves no half of it.
+  package static func entry(_ name: String, fill: (String) throws(CommandFailure) -> Void)
+    throws(CommandFailure) -> String
+  {
+    let path = "\(directory)/\(name)"
+    let stage: String
+    do throws(HostError) {
+      if try HostFile.status(path) != nil { return path }
+      try HostFile.makeDirectories(directory, mode: 0o755)
+      stage = try HostFile.makeTemporaryDirectory(prefix: ".new", in: directory)
+    } catch {
+      throw CommandFailure(
+        status: .environment, message: error.message, help: "set XDG_CACHE_HOME to a writable directory")
+    }
+    defer { try? HostFile.removeTree(stage) }
+    try fill(stage)
+    do throws(HostError) {
+      try HostFolder(stage).syncFileSystem()
+      try HostFile.rename(stage, to: path)
+    } catch {
+      // Unless another run was quicker.
+      if (try? HostFile.status(path)) == nil { throw .environment(error) }
+    }
+    return path
+  }
+
+  /// The output of a program; its errors are the failure's message.
+  @discardableResult
+  package static func run(
+    _ words: [String], in directory: String? = nil, failure: String, help: String
+  ) throws(CommandFailure) -> String {
+    let reason: String
+    do throws(HostError) {
+      let program = HostProgram.find(words[0]) ?? HostProgram.find("/sbin/" + words[0]) ?? words[0]
+      let result = try HostProgram.run([program] + words.dropFirst(), directory: directory, seconds: 7200)
+      if result.status == 0 { return String(decoding: result.output, as: UTF8.self) }
+      let lines = String(decoding: result.errors, as: UTF8.self).split(separator: "\n")
+      reason = String(lines.first { $0.hasPrefix("E: ") }?.dropFirst(3) ?? lines.last ?? "\(words[0]) failed")
+    } catch {
+      reason = error.message
+    }
+    throw CommandFailure(status: .environment, message: "\(failure): \(reason)", help: help)
+  }
+
+  /// The directory into which apt's current version of a package is unpacked; installs nothing.
+  static func unpacked(
+    _ package: String, failure: String, help: String,
+    finish: (String) throws(CommandFailure) -> Void = { _ in }
+  ) throws(CommandFailure) -> String {
+    // 'URI' FILE SIZE DIGEST
+    let listed = try run(
+      ["apt-get", "download", "--print-uris", "--", package], in: "/proc", failure: failure, help: help)
+    let file = String(listed.split(separator: " ").dropFirst().first ?? "\(package).deb")
+    return try entry(String(file.dropLast(".deb".count))) { stage throws(CommandFailure) in
+      for words in [["apt-get", "-qq", "download", "--", package], ["dpkg-deb", "-x", file, "."]] {
+        try run(words, in: stage, failure: failure, help: help)
+      }
+      try? HostFile.removeTree("\(stage)/\(file)")
+      // Since Debian 13 everything is below /usr.
+      if (try? HostFile.status(stage + "/lib")) == nil {
+        try? HostFolder(stage).symlink("lib", to: "usr/lib")
+      }
+      try finish(stage)
+    }
+  }
+}

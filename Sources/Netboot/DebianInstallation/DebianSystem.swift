@@ -1,0 +1,106 @@
+public import Archives
+public import Diagnostics
+internal import Digests
+internal import DiskPlanning
+internal import Encodings
+public import FleetModel
+public import NetbootEmission
+internal import NodeUnits
+
+/// The Debian that an armed node installs by itself. Nothing of it is secret.
+public struct DebianSystem: Sendable {
+  /// What is fetched besides the installation's own archive.
+  public struct Payload: Sendable {
+    public var root: StoredFile
+    /// The first release, of a node that needs no secrets for it.
+    public var bundle: StoredFile?
+    /// The public keys that sign releases.
+    public var keys: [(name: String, bytes: [UInt8])] = []
+
+    public init(root: StoredFile) { self.root = root }
+  }
+
+  let suite: String
+  private let node: Node
+  private let layout: LayoutScript
+
+  /// The system of a node; none for NixOS or without a disk, and none with warnings if it cannot be installed.
+  public static func of(_ node: Node) -> Checked<DebianSystem> {
+    guard case .distribution(let id, let version) = node.target.system.value, let request = node.disk,
+      let plan = DiskPlanner.plan(request).value
+    else { return Checked(nil, Report()) }
+    let suite = id == "debian" ? RootRecipe.suites[version] : nil
+    var obstacles = Obstacle.all(node, request, plan)
+    if suite == nil {
+      obstacles = [Obstacle("it runs \(id) \(version)", node.target.system.span, "use Debian 12 or 13")]
+    }
+    var report = Report()
+    for obstacle in obstacles {
+      report.add(
+        Diagnostic(
+          NetbootRules.notInstallable, "\(node.name.value) will not install itself: \(obstacle.reason)",
+          at: obstacle.span ?? node.name.span, help: obstacle.help + ", or install the node yourself",
+          node: node.name.value.description))
+    }
+    guard let suite, obstacles.isEmpty else { return Checked(nil, report) }
+    return Checked(DebianSystem(suite: suite, node: node, layout: LayoutScript(plan)), report)
+  }
+
+  /// Beyond those of every node.
+  var packages: [String] {
+    node.packages.map(\.value) + node.netboot.firmwarePackages + layout.packages
+      + (suite == "bookworm" ? [] : ["login", "systemd-cryptsetup"])
+  }
+
+  /// Bytes of memory that the installation needs: the files stay in memory, and tools and boot image need some.
+  public func memory(for payload: Payload) -> Int {
+    payload.root.size + (payload.bundle?.size ?? 0) + (512 << 20)
+  }
+
+  /// The members of `install.cpio`. The boot image runs `prepare`.
+  public func members(_ payload: Payload) -> [ArchiveMember] {
+    let settings: KeyValuePairs = [
+      "root_digest": payload.root.digest.description,
+      "bundle_digest": payload.bundle?.digest.description ?? "",
+      "passphrases": (node.disk?.passphrases ?? []).map { DiskPlan.passphrasePath(of: $0.secret.value) }
+        .joined(separator: " "),
+      "firmware": node.firmware?.rawValue ?? "", "user": node.access.user.value.description,
+      "identity": "\(node.fleet)/\(node.name.value)", "volume_groups": layout.groups.joined(separator: " "),
+      "boot_modules": node.bootModules.map(\.value).joined(separator: " "),
+    ]
+    var texts = [
+      ("settings", settings.map { "\($0)=\(shellWord($1))\n" }.joined()),
+      ("prepare", InstallerScripts.prepare), ("disks", InstallerScripts.disks),
+      ("install", InstallerScripts.install),
+      ("layout", layout.text),
+      ("authorized_keys", node.access.authorizedKeys.map { $0.value + "\n" }.joined()),
+    ]
+    texts += (files + SystemScripts.files).map { ("files" + $0, $1) }
+    return texts.map { ArchiveMember($0, mode: $1.hasPrefix("#!") ? 0o755 : 0o644, .file(Array($1.utf8))) }
+      + payload.keys.map {
+        ArchiveMember("files/etc/imagegen/keys.d/\($0.name)", mode: 0o644, .file($0.bytes))
+      }
+  }
+
+  private var files: [(String, String)] {
+    let arguments = KernelCommandLine.consoles(for: node) + node.kernelArguments.map(\.value)
+    // Quoted for GRUB, and again for the shell that reads the file.
+    let line = shellWord(arguments.map(shellWord).joined(separator: " "))
+    let address = node.addresses.first.map { "\($0.address.value)" } ?? "127.0.1.1"
+    return [
+      ("/etc/hostname", "\(node.hostName.value)\n"),
+      (
+        "/etc/hosts",
+        "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n\(address) \(node.fullName) \(node.hostName.value)\n"
+      ),
+      (
+        "/etc/default/grub",
+        "GRUB_TIMEOUT=2\nGRUB_DISTRIBUTOR=Debian\nGRUB_TERMINAL=console\nGRUB_CMDLINE_LINUX=\(line)\n"
+      ),
+    ]
+      // A release's own files in /etc take precedence over these.
+      + NodeUnits.networkFiles(for: node).map { file in
+        ("/usr/local/lib" + file.path.dropFirst("/etc".count), file.lines.map { $0 + "\n" }.joined())
+      }
+  }
+}

@@ -1,0 +1,61 @@
+internal import Diagnostics
+internal import DiskPlanning
+internal import FleetModel
+
+/// Something in a profile that the Debian installer cannot make, or that Debian could not boot.
+struct Obstacle {
+  let reason: String
+  let span: Span?
+  let help: String
+
+  init(_ reason: String, _ span: Span?, _ help: String) {
+    (self.reason, self.span, self.help) = (reason, span, help)
+  }
+
+  static func all(_ node: Node, _ request: DiskRequest, _ plan: DiskPlan) -> [Obstacle] {
+    var found: [Obstacle] = []
+    func add(_ reason: String, _ span: Span?, _ help: String) { found.append(Obstacle(reason, span, help)) }
+    let layout = request.layout.span
+    if case .nixos = node.netboot.image?.value {
+      add("it boots a NixOS image", node.netboot.image?.span, "remove `image` from `netboot`")
+    }
+    if node.access.authorizedKeys.isEmpty {
+      add("no key could log in to it", node.name.span, "add `access: {authorized-keys: […]}`")
+    }
+    if !plan.pools.isEmpty {
+      add("Debian's kernel has no ZFS", layout, "use the layout mirror, lvm or btrfs")
+    }
+    if plan.firmware.value == .none {
+      add("its disk has no boot loader", plan.firmware.span, "set `firmware`")
+    }
+    if plan.disks.first?.partitions.isEmpty ?? true {
+      add("its first disk has no partition table to keep the order to wipe in", layout, "add partitions")
+    }
+    for system in plan.inMemory
+    where ["/", "/etc", "/usr", "/var", "/var/lib"].contains(system.mountPoint.value) {
+      add("Debian needs \(system.mountPoint.value) on a disk", system.mountPoint.span, "add a volume for it")
+    }
+    if request.layout.value == .custom,
+      plan.mounts.contains(where: { $0.mountPoint == "/boot" && $0.format == "vfat" })
+    {
+      add("dpkg cannot update kernels on FAT", layout, "mount the ESP at /boot/efi")
+    }
+    if let way = request.unlocking?.ways.first {
+      add(
+        "unlocking by \(way.value.rawValue) is only available on NixOS", way.span, "unlock it at the console")
+    }
+    if let type = plan.partitions.compactMap(\.hybridType).first {
+      add("a hybrid MBR is only available on NixOS", type.span, "remove it")
+    }
+    for content in plan.contents {
+      if case .encrypted(let luks) = content, let file = luks.keyFile {
+        add("a key file is only available on NixOS", file.span, "use a secret")
+      }
+      if case .fileSystem(let system)? = content.innermost, LayoutScript.formats[system.format.value] == nil {
+        add(
+          "the installer cannot create \(system.format.value)", system.format.span, "use ext4, xfs or btrfs")
+      }
+    }
+    return found
+  }
+}

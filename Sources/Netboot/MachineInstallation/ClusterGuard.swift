@@ -1,0 +1,31 @@
+internal import Deployment
+internal import FleetModel
+
+/// Keeps an installation from harming a cluster that runs.
+struct ClusterGuard {
+  let isFormed: Bool
+  let groups: [QuorumGroup]
+  let chosen: Set<Name>
+  /// The voters that are not chosen.
+  let others: RunningVoters
+
+  func objection(to node: Name, wasInstalled: Bool) -> Objection? {
+    if isFormed, chosen.count > 1 {
+      return Objection("belongs to a fleet that has formed", "install one node at a time")
+    }
+    for group in groups where group.voters.contains(where: { $0.value == node }) {
+      let ready = others.ready[group.name.value] ?? 0
+      if isFormed, ready < group.majority {
+        return Objection(
+          "cannot be spared by group \(group.name.value): it needs \(group.majority) other voters that are ready, and has \(ready)",
+          "bring the other voters back first: this disk may have the only copy of the data")
+      }
+      if !isFormed, wasInstalled, group.voters.contains(where: { others.answering.contains($0.value) }) {
+        return Objection(
+          "was installed before, and would start a second cluster beside the running voters of \(group.name.value)",
+          "set `formed: true` in fleet.yaml, then run `imagegen deploy FLEET --remove \(node)`")
+      }
+    }
+    return nil
+  }
+}

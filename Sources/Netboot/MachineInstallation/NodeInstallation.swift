@@ -1,0 +1,152 @@
+internal import DiskPlanning
+internal import Encodings
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+internal import SecretStore
+
+/// The installation of one node, on a machine that has passed all checks.
+struct NodeInstallation: Sendable {
+  let node: Node
+  let system: WaitingMachine.System
+  let request: InstallRequest
+  let shell: NodeShell
+  /// Has `known_hosts`.
+  let directory: String
+  let tell: @Sendable (String) -> Void
+
+  private var results: String { "\(request.out)/\(node.fleet)/\(node.name.value)" }
+  private static let retry = "correct that, then run the same command again before the machine restarts"
+
+  func carryOut() async throws(Objection) {
+    if node.target.isNixOS { try await installNixOS() } else { try await sendPassphrases() }
+  }
+
+  /// A Debian node does the rest by itself.
+  private func sendPassphrases() async throws(Objection) {
+    for secret in (node.disk?.passphrases ?? []).map(\.secret.value) {
+      let bytes = try host { () throws(HostError) in
+        try HostFile.read("\(results)/disk-keys/\(secret)", limit: 1 << 20)
+      }
+      try await send(bytes, to: DiskPlan.passphrasePath(of: secret))
+    }
+    tell(
+      "has what it needs and installs Debian by itself; `imagegen publish --list --to DIR` shows how far it is"
+    )
+  }
+
+  private func installNixOS() async throws(Objection) {
+    if system == .image {
+      // NixOS's installer has neither the order nor the programs that mark the disk and report.
+      let luggage = try await run(
+        """
+        set -e
+        cd /run/imagegen
+        [ -e claimed ] || imagegen-claim >&2
+        mkdir -p bin && cp /sbin/imagegen-* bin/ && cp /etc/imagegen/node /proc/cmdline .
+        tar -c -f - bin node cmdline server claimed
+        """)
+      tell("claimed its disk")
+      try await nixosAnywhere(["kexec"])
+      try await send(luggage, to: "/run/imagegen/carried")
+      try await run("cd /run/imagegen && tar -x -f carried")
+    }
+    try await nixosAnywhere(["disko", "install"])
+    if system != .installer {
+      // Another kernel may have another name for the disk. A report that is lost is repeated at the next network boot.
+      try await run(
+        """
+        cd /run/imagegen && sync && basename "$(readlink -f "$1")" > target || exit
+        PATH=$PWD/bin:$PATH IMAGEGEN_NODE=$PWD/node IMAGEGEN_CMDLINE=$PWD/cmdline imagegen-installed || [ -e installed ]
+        """, node.machineDisks.prefix(1).map(\.device.value.description))
+    }
+    try await nixosAnywhere(["reboot"])
+    tell(
+      system == .installer
+        ? "is installed; if a boot server knows it, run `imagegen publish --installed`" : "is installed")
+  }
+
+  /// Runs phases of `install.json` within their time limits.
+  private func nixosAnywhere(_ phases: [String]) async throws(Objection) {
+    tell("nixos-anywhere: " + phases.joined(separator: ", "))
+    let plan = try? JSONReader.parse(HostFile.read(results + "/install.json", limit: 64 << 20))
+    guard var words = plan?["argv"]?.elements?.compactMap(\.text),
+      let index = words.dropLast().firstIndex(of: "--phases")
+    else {
+      throw Objection("has no install.json in \(results)", "add nixos to its `outputs`")
+    }
+    words[index + 1] = phases.joined(separator: ",")
+    if let kexec = request.kexec { words += ["--kexec", WorkingFolder().absolute(kexec)] }
+    let seconds = phases.reduce(0) { $0 + (plan?["timeLimits"]?[$1]?.number ?? 3600) }
+    let result: HostProgram.Result
+    do throws(HostError) {
+      let start =
+        ["env", "--chdir", request.out] + (try checkingHostKeys()) + [
+          "timeout", "--foreground", "\(seconds)",
+        ]
+      result = try await HostProgram.runAside(start + words, limit: 1 << 30, seconds: seconds + 60)
+    } catch {
+      throw Objection("is not installed: \(error.message)", Self.retry)
+    }
+    guard result.status == 0 else {
+      let reason = result.status == 124 ? "took longer than \(seconds) s" : "exited with \(result.status)"
+      throw Objection(
+        "is not installed: nixos-anywhere \(reason) in \(words[index + 1]): \(Self.end(of: result))",
+        Self.retry)
+    }
+  }
+
+  /// Variables for nixos-anywhere. It turns host key checks off, and ssh takes the first value of an option: so it gets an
+  /// ssh that has turned them on before.
+  private func checkingHostKeys() throws(HostError) -> [String] {
+    let programs = "\(directory)/\(node.name.value).bin"
+    let script = """
+      #!/bin/sh
+      PATH=${PATH#*"${0%/*}":} exec ssh -o StrictHostKeyChecking=yes -o "UserKnownHostsFile=\\"${0%/*}/../\(HostKeyPins.name)\\"" \\
+        -o GlobalKnownHostsFile=none -o "HostKeyAlias=$IMAGEGEN_HOST" -o BatchMode=yes "$@"
+
+      """
+    try HostFile.makeDirectories(programs, mode: 0o700)
+    try HostFile.write(Array(script.utf8), to: programs + "/ssh", mode: 0o700)
+    // On a file system with noexec, the shell would silently take the next ssh.
+    guard HostProgram.find(programs + "/ssh") != nil else {
+      throw HostError(operation: "run programs in", path: programs, errno: 13)
+    }
+    return [
+      "PATH=\(programs):\(HostEnvironment.value("PATH") ?? "/usr/bin:/bin")",
+      "IMAGEGEN_HOST=\(node.access.sshHost.value)",
+    ]
+  }
+
+  /// Inside the script: busybox's head would read what follows it too.
+  private func send(_ bytes: [UInt8], to path: String) async throws(Objection) {
+    let text = String(decoding: Base64.standard(bytes), as: UTF8.self)
+    try await run(
+      "umask 077; mkdir -p \"${1%/*}\" && echo \(text) | base64 -d > \"$1.new\" && mv \"$1.new\" \"$1\"",
+      [path])
+  }
+
+  @discardableResult
+  private func run(_ script: String, _ arguments: [String] = []) async throws(Objection) -> [UInt8] {
+    let result: HostProgram.Result
+    do throws(ConnectionFailure) {
+      result = try await shell.run(
+        script, arguments, on: node.installer, route: .fresh, seconds: 600)
+    } catch {
+      throw Objection(error.message, Self.retry)
+    }
+    guard result.status == 0 else { throw Objection("is not installed: \(Self.end(of: result))", Self.retry) }
+    return result.output
+  }
+
+  private func host<Value>(_ body: () throws(HostError) -> Value) throws(Objection) -> Value {
+    do throws(HostError) { return try body() } catch {
+      throw Objection("is not installed: \(error.message)", Self.retry)
+    }
+  }
+
+  private static func end(of result: HostProgram.Result) -> String {
+    String(decoding: result.errors.suffix(4096), as: UTF8.self).split(whereSeparator: \.isNewline).suffix(4)
+      .joined(separator: "; ")
+  }
+}

@@ -1,0 +1,86 @@
+/// How the boot image finds out what a machine has.
+enum GuestHardware {
+  static let drivers = #"""
+    #!/bin/sh
+    # imagegen-drivers: loads the drivers of the devices that this machine has. Written by imagegen.
+    seen=/run/imagegen/aliases
+    [ -e "$seen" ] || echo none > "$seen"
+    # A controller's driver brings new devices.
+    while cat /sys/bus/*/devices/*/modalias 2> /dev/null | sort -u | grep -v -x -F -f "$seen" > "$seen.new"; do
+      cat "$seen.new" >> "$seen"
+      tr '\n' '\000' < "$seen.new" | xargs -0 modprobe -q -a 2> /dev/null
+    done
+    exit 0
+
+    """#
+
+  static let links = #"""
+    #!/bin/sh
+    # imagegen-is DISK SERIAL PATH: whether udev would give the disk this path; the image has no udev. Written by imagegen.
+    disk=${IMAGEGEN_BLOCK:-/sys/block}/$1
+    place=$(readlink -f "$disk")
+    id=$(cat "$disk/wwid" "$disk/device/wwid" 2> /dev/null | head -n 1)
+    link=${3##*/}
+    case $3 in
+      /dev/disk/by-id/wwn-0x*) [ "wwn-0x${id#naa.}" = "$link" ] || [ "wwn-0x${id#eui.}" = "$link" ] ;;
+      /dev/disk/by-id/nvme-eui.* | /dev/disk/by-id/nvme-nvme.* | /dev/disk/by-id/nvme-uuid.*) [ "nvme-$id" = "$link" ] ;;
+      /dev/disk/by-id/scsi-3*) [ "scsi-3${id#naa.}" = "$link" ] ;;
+      /dev/disk/by-id/scsi-2*) [ "scsi-2${id#eui.}" = "$link" ] ;;
+      /dev/disk/by-id/*)
+        [ "$2" != none ] || exit 1
+        unit=${place%/block/*}
+        case $link in
+          *[_-]"$2" | usb-*_"$2-0:${unit##*:}" | nvme-*_"$2_$(cat "$disk/nsid" 2> /dev/null)") ;;
+          *) exit 1 ;;
+        esac
+        ;;
+      /dev/disk/by-path/*)
+        # A namespace with several paths is below its subsystem, and its controller is on the bus.
+        case $place in */nvme-subsystem/*) place=$(readlink -f "${place%/*}/${1%n*}") ;; esac
+        pci=pci-$(echo "$place" | tr / '\n' | grep -E '^[0-9a-f]{4,}:..:..\..$' | tail -n 1)
+        unit=${place%/block/*}
+        unit=${unit##*/}
+        case $1:$place in
+          nvme*) [ "$pci-nvme-$(cat "$disk/nsid")" = "$link" ] ;;
+          vd*) [ "$pci" = "${link#virtio-}" ] ;;
+          */ata[0-9]*)
+            port=$pci-ata-$(cat "${place%%/host[0-9]*}"/ata_port/*/port_no)
+            [ "$port" = "$link" ] || [ "$port.$(echo "$unit" | cut -d : -f 3)" = "$link" ]
+            ;;
+          *) [ "$pci-scsi-0:${unit#*:}" = "$link" ] ;;
+        esac
+        ;;
+      *) [ "/dev/$1" = "$3" ] ;;
+    esac
+
+    """#
+
+  static let inventory = #"""
+    #!/bin/sh
+    # imagegen-inventory: a line for each network card, each disk's path, and each storage or network device without a driver.
+    # Written by imagegen.
+    sys=${IMAGEGEN_SYS:-/sys}
+    for card in "$sys"/class/net/*; do
+      [ -e "$card/device" ] || continue
+      driver=$(readlink "$card/device/driver")
+      echo "CARD $(cat "$card/address") driver=${driver##*/}"
+    done
+    for device in "$sys"/bus/pci/devices/*; do
+      [ -e "$device/class" ] && [ ! -e "$device/driver" ] || continue
+      read -r class < "$device/class"
+      case $class in 0x01*) kind=storage ;; 0x02*) kind=network ;; *) continue ;; esac
+      echo "UNDRIVEN $kind:$(cut -c 3- "$device/vendor"):$(cut -c 3- "$device/device") pci=${device##*/}"
+    done
+    dmesg 2> /dev/null | sed -n 's/.*Direct firmware load for \([^ ]*\) failed.*/UNDRIVEN firmware:\1/p' | sort -u
+    while read -r name serial _; do
+      id=$(cat "$sys/block/$name/wwid" "$sys/block/$name/device/wwid" 2> /dev/null | head -n 1)
+      case $name:$serial:$id in
+        nvme*:eui.* | nvme*:nvme.* | nvme*:uuid.*) echo "LINK $name:nvme-$id" ;;
+        *:naa.*) echo "LINK $name:wwn-0x${id#naa.}" ;;
+        vd*:none:*) ;;
+        vd*) echo "LINK $name:virtio-$serial" ;;
+      esac
+    done < "${IMAGEGEN_RUN:-/run/imagegen}/disks"
+
+    """#
+}

@@ -1,0 +1,96 @@
+public import Encodings
+public import FleetModel
+
+/// What a machine last said of itself. Any machine on the boot network can say anything, so this is a hint for operators
+/// and decides nothing.
+public struct Sighting: Hashable, Sendable {
+  public let mac: MACAddress
+  private var facts: [String: String] = [:]
+
+  private static let keys = [
+    "time", "fit", "reason", "stage", "product", "uuid", "serial", "memory", "firmware", "disks", "links",
+    "undriven", "key",
+  ]
+
+  /// Seconds since 1970.
+  public var time: Int { facts["time"].flatMap { Int($0) } ?? 0 }
+  /// Whether the machine matches its profile.
+  public var fits: Bool? { facts["fit"].map { $0 == "yes" } }
+  /// Why it does not.
+  public var reason: String? { text("reason") }
+  /// How far its installation is.
+  public var stage: String? { text("stage") }
+  public var product: String? { text("product") }
+  public var memory: Int? { facts["memory"].flatMap { Int($0) } }
+  /// The fingerprint of its SSH host key.
+  public var hostKey: String? { facts["key"] }
+  /// `network:14e4:168e`, `firmware:FILE`.
+  public var undriven: [String] { list("undriven").map(String.init) }
+
+  public var disks: [BootMachine.Disk] {
+    list("disks").compactMap { entry in
+      let parts = entry.split(separator: ":")
+      guard parts.count >= 3, let bytes = parts.last.flatMap({ Int($0) }) else { return nil }
+      let serial = parts.dropFirst().dropLast().joined(separator: ":")
+      let link = list("links").first { $0.hasPrefix(parts[0] + ":") }?.dropFirst(parts[0].count + 1)
+      return BootMachine.Disk(
+        device: link.map { "/dev/disk/by-id/\($0)" } ?? "/dev/\(parts[0])",
+        serial: serial == "none" ? nil : serial,
+        bytes: bytes)
+    }
+  }
+
+  /// The lines that a node file for this machine needs.
+  public var profile: [String] {
+    var lines = ["mac: \"\(mac)\""]
+    if let uuid = facts["uuid"].flatMap(SystemUUID.init) { lines.append("netboot: {uuid: \(uuid)}") }
+    if let memory, memory < 4 << 30 { lines.append("machine: {memory: \(memory >> 20)MiB}") }
+    for (index, disk) in disks.enumerated() {
+      let serial = disk.serial.map { "serial: \"\($0)\", " } ?? ""
+      lines.append(
+        """
+        \(index == 0 ? "" : "# or ")disk: {layout: single-ext4, device: "\(disk.device)", \(serial)size: \(disk.bytes >> 30)GiB, \
+        firmware: \(facts["firmware"] == "bios" ? "bios" : "uefi"), volumes: {root: rest}}
+        """)
+    }
+    return lines
+  }
+
+  private func text(_ key: String) -> String? { facts[key]?.replacing("+", with: " ") }
+  private func list(_ key: String) -> [Substring] { facts[key]?.split(separator: ",") ?? [] }
+
+  /// Adds the reports of an access log to what is known.
+  ///
+  /// - Parameter now: The time of lines that have none.
+  public static func update(_ known: inout [MACAddress: Sighting], from log: String, now: Int) {
+    for line in ReportLine.all(in: log) where ["fit", "stage"].contains(line.what) {
+      guard let mac = line["mac"].flatMap(MACAddress.init) else { continue }
+      let time = line.time ?? now
+      guard time >= known[mac]?.time ?? 0 else { continue }
+      var sighting = Sighting(mac: mac) { line[$0] }
+      if line.what == "stage" { sighting.facts.merge(known[mac]?.facts ?? [:]) { new, _ in new } }
+      sighting.facts["time"] = "\(time)"
+      known[mac] = sighting
+    }
+  }
+
+  /// Keeps only characters that mean nothing to a terminal or inside a quoted YAML string.
+  private init(mac: MACAddress, value: (String) -> String?) {
+    self.mac = mac
+    for key in Self.keys {
+      let text = (value(key) ?? "").prefix(4096).filter {
+        $0.isASCII && ($0.isLetter || $0.isNumber || "._:,/+-".contains($0))
+      }
+      if !text.isEmpty { facts[key] = text }
+    }
+  }
+
+  public var json: JSONValue {
+    .object([.init("mac", .string("\(mac)"))] + facts.map { .init($0.key, .string($0.value)) }).sorted
+  }
+
+  public init?(json: JSONValue) {
+    guard let mac = json["mac"]?.text.flatMap(MACAddress.init) else { return nil }
+    self.init(mac: mac) { json[$0]?.text }
+  }
+}

@@ -1,0 +1,65 @@
+public import Encodings
+internal import FleetModel
+internal import NetbootEmission
+
+/// A machine of `publish --list`: a published node, or one that booted without a profile.
+public struct ListedMachine: Sendable {
+  private let machine: BootMachine?
+  private let seen: Sighting?
+
+  /// The published ones first.
+  static func all(in plan: BootPlan, _ sightings: [MACAddress: Sighting]) -> [ListedMachine] {
+    var unknown = sightings
+    let known = plan.machines.map { machine in
+      let own = machine.cards.compactMap { unknown.removeValue(forKey: $0.mac) }
+      return ListedMachine(machine: machine, seen: own.max { $0.time < $1.time })
+    }
+    return known + unknown.values.sorted { $0.mac < $1.mac }.map { ListedMachine(machine: nil, seen: $0) }
+  }
+
+  private var mac: String { (seen?.mac ?? machine?.cards.first?.mac).map { "\($0)" } ?? "-" }
+  private var state: String { machine?.state.word ?? "unknown" }
+  private var fits: Bool? { machine == nil ? nil : seen?.fits }
+  private var lastSeen: String? { seen.map { Timestamp(secondsSince1970: $0.time).text } }
+  private var armedSince: String? { machine?.armedAt.map { Timestamp(secondsSince1970: $0).text } }
+  private var stage: String? { machine?.state.armedNonce == nil ? nil : seen?.stage }
+  private var profile: [String]? { machine == nil ? seen?.profile : nil }
+
+  public static let columns = ["MACHINE", "MAC", "STATE", "LAST SEEN", "FITS", "ARMED SINCE"]
+
+  public var row: [String] {
+    [machine?.identity, mac, state, lastSeen, fits.map { $0 ? "yes" : "no" }, armedSince].map { $0 ?? "-" }
+  }
+
+  /// What needs more than a cell.
+  public var remarks: [String] {
+    let name = machine?.identity ?? mac
+    var lines = [seen?.reason, stage.map { "installation: \($0)" }].compactMap { $0.map { "\(name): \($0)" } }
+    lines += (seen?.undriven ?? []).map { "\(name): the image lacks a driver or file for \($0)" }
+    if let profile {
+      lines.append(
+        "\(name): no profile has this \(seen?.product ?? "machine"); check these lines and add them to a node:"
+      )
+      lines += profile.map { "  " + $0 }
+    }
+    return lines
+  }
+
+  public var json: JSONValue {
+    let disks = seen?.disks.map { disk in
+      JSONValue.object([
+        "device": .string(disk.device), "serial": disk.serial.map(JSONValue.string),
+        "bytes": .integer(disk.bytes),
+      ])
+    }
+    return .object([
+      "name": machine.map { .string($0.identity) }, "mac": .string(mac), "state": .string(state),
+      "lastSeen": lastSeen.map(JSONValue.string), "fits": fits.map(JSONValue.bool),
+      "reason": seen?.reason.map(JSONValue.string), "armedSince": armedSince.map(JSONValue.string),
+      "stage": stage.map(JSONValue.string), "product": seen?.product.map(JSONValue.string),
+      "memory": seen?.memory.map(JSONValue.integer), "disks": disks.map(JSONValue.array),
+      "undriven": seen.map { .strings($0.undriven) }, "hostKeyHint": seen?.hostKey.map(JSONValue.string),
+      "profile": profile.map { .strings($0) },
+    ])
+  }
+}
