@@ -155,6 +155,12 @@ let package = Package(
       "Netboot/BootImages",
       ["Archives", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission"]),
     module(
+      "Netboot/DebianInstallation",
+      [
+        "Archives", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "NetbootEmission",
+        "NodeUnits",
+      ]),
+    module(
       "Netboot/BootRoots",
       [
         "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NetbootCheck",
@@ -163,9 +169,18 @@ let package = Package(
     module(
       "Netboot/NetbootPublishing",
       [
-        "BootImages", "BootRoots", "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host",
-        "NetbootCheck",
-        "NetbootEmission", "Pipeline", "Profiles",
+        "Archives", "BootImages", "BootRoots", "Building", "DebianInstallation", "Diagnostics",
+        "DiskPlanning",
+        "Encodings", "FleetModel", "Host", "MachineInstallation", "NetbootCheck", "NetbootEmission",
+        "Pipeline", "Profiles",
+        "SecretStore",
+      ]),
+    module(
+      "Netboot/MachineInstallation",
+      [
+        "Deployment", "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host", "NetbootEmission",
+        "NodeConnections",
+        "Pipeline", "Profiles", "SecretStore",
       ]),
     module(
       "Netboot/NetbootLab",
@@ -191,7 +206,7 @@ let package = Package(
     module(
       "Output/Pictures",
       ["BootSimulation", "Diagnostics", "DiskPlanning", "FleetModel", "SystemdUnits", "UnitGraphs"]),
-    module("Output/Reports", ["Artifacts", "FleetModel"]),
+    module("Output/Reports", ["Artifacts", "Encodings", "FleetModel"]),
     module(
       "Output/Pipeline",
       [
@@ -240,7 +255,8 @@ let package = Package(
       "Rollout/Deployment",
       [
         "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
-        "NodeConnections", "Pipeline", "Profiles", "RolloutPlanning", "SecretStore",
+        "NodeConnections", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration",
+        "SecretStore",
       ]),
 
     // Tool: the command line
@@ -258,7 +274,8 @@ let package = Package(
       "Tool/ImagegenCommands",
       [
         "AllRules", "BringUp", "Building", "CommandLineKit", "Deployment", "DiagnosticRendering",
-        "Diagnostics", "Encodings", "FleetModel", "Host", "NetbootLab", "NetbootPublishing", "Pipeline",
+        "Diagnostics", "Encodings", "FleetModel", "Host", "NetbootLab",
+        "NetbootPublishing", "Pipeline",
         "Profiles", "SecretGeneration", "SecretStore", "UnitInspection",
       ]),
     .executableTarget(
@@ -311,6 +328,7 @@ let package = Package(
       ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
     tests(of: "Netboot/NetbootCheck", ["Diagnostics", "Encodings", "NetbootEmission"]),
     tests(of: "Netboot/NetbootLab", ["BootRoots", "Digests", "Encodings", "FleetModel", "NetbootEmission"]),
+    tests(of: "Netboot/MachineInstallation", ["Deployment", "Diagnostics", "FleetModel"]),
     tests(of: "Netboot/BootRoots", ["Digests", "Host"]),
     tests(of: "Output/Artifacts", ["Diagnostics"]),
     tests(

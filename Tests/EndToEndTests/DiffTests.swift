@@ -84,7 +84,7 @@ import Testing
         ("nodes/node01/disko.nix", "imageSize = \"100G\"", "imageSize = \"90G\"", "content"),
         ("nodes/node01/disko.nix", "\"umask=0077\"", "\"umask=0022\"", "reboot"),
         ("nodes/node01/disko.nix", "size = \"80G\"", "size = \"70G\"", "wipe"),
-        ("nodes/node01/services.nix", "RestartSec = \"10s\"", "RestartSec = \"11s\"", "restart"),
+        ("nodes/node01/services.nix", "--config", "--other", "restart"),
       ]
       // A run for all files together, one for each change that a file has.
       var waiting = cases

@@ -8,8 +8,8 @@ import Testing
   /// What each command prints, one line for each way in which it does; none for commands that print only help.
   private static let prints: [String: [String]] = [
     "init": [], "prove": [], "serve": [], "pin": [],
-    // It asks nodes; scripts/rollout has some.
-    "status": [],
+    // They ask nodes; scripts/rollout has some.
+    "status": [], "run": [],
     "deploy": ["plasmacloud/node01 --offline", "plasmacloud/node01 --offline --format json"],
     "check": ["--format json", "--explain plasmacloud/node01", "--explain plasmacloud/node01 --format json"],
     "build": ["plasmacloud/node01 --format json"],

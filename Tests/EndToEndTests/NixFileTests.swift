@@ -15,7 +15,7 @@ import Testing
       try place.require("build", "--all", "--profiles", "profiles/examples", "--out", "out/grown")
       let files = try place.files("out").filter { $0.hasSuffix(".nix") }
       // For each of nine nodes five, for each of three fleets the flake and its modules.
-      #expect(files.count == 9 * 5 + 3 * 6)
+      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 5 + 3 * 6)
       let parsed = try nix(["--parse"] + files.map { place.out + "/" + $0 })
       #expect(parsed.status == 0, "\(parsed.errors)")
     }
@@ -102,13 +102,15 @@ import Testing
 
   /// services.nix with the packages where a running system has them.
   private func services(_ place: Workplace, _ node: String) throws -> JSONValue {
+    let merge = #filePath.replacing(
+      "EndToEndTests/NixFileTests.swift", with: "Output/NixEvaluation/merged.nix")
     let expression = """
       let
         system = "/run/current-system/sw";
         fleet = builtins.fromJSON (builtins.readFile \(place.out)/plasmacloud/flake/fleet.json);
         package = name: { inherit name; value = system; };
         self.packages.x86_64-linux = builtins.listToAttrs (map package fleet.packages.x86_64-linux);
-        module = import \(place.out)/plasmacloud/flake/nodes/\(node)/services.nix {
+        module = import \(merge) \(place.out)/plasmacloud/flake/nodes/\(node)/services.nix {
           inherit self;
           config.services.first-boot-automation = module.services.first-boot-automation;
           config.environment.etc = builtins.mapAttrs (name: _: { source = name; }) module.environment.etc;

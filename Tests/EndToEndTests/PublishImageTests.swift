@@ -106,9 +106,9 @@ import Testing
         """
         set -eu
         zstd -q -d -c pxe/store/sha256/*/*/base.cpio | cpio -i -d --quiet --no-absolute-filenames -D "$(mkdir -p image; echo image)" \\
-          'lib/modules/*' etc/imagegen/modules
+          'lib/modules/*'
         test "$(cat image/lib/modules/6.1.0/kernel/virtio_net.ko)" = "module virtio_net"
-        grep -qx 6.1.0/kernel/virtio_net.ko image/etc/imagegen/modules
+        grep -qx kernel/virtio_net.ko: image/lib/modules/6.1.0/modules.dep
         """)
     }
   }

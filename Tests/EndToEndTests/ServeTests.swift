@@ -58,8 +58,8 @@ import Testing
       #expect(unproved.errors.contains("no passing boot test for: plasmacloud/node01 with uefi"))
       #expect(unproved.errors.contains("help: run `imagegen prove plasmacloud/node01 --to"))
       try place.copy(place.folder + "/pxe", to: place.folder + "/copy")
-      let copied = try place.run("serve", "--from", "copy")
-      #expect(copied.status == 3 && copied.errors.contains("it was published as"), "\(copied.errors)")
+      let copied = try place.run("serve", "--from", "copy", "--interface", "missing0")
+      #expect(copied.status == 3 && copied.errors.contains("missing0 does not exist"), "\(copied.errors)")
       try place.edit("pxe/current/http/boot.ipxe", "#!ipxe", "#ipxe")
       let broken = try place.run("serve", "--from", "pxe")
       #expect(

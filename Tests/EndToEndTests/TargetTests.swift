@@ -58,7 +58,7 @@ import Testing
     ]
     + [
       ["--list"], ["--collect"], ["--rollback"], ["--reports", "log"], ["--disarm", node],
-      ["--installed", node],
+      ["--installed", node], ["--retire", node],
     ].map { words in
       Writer(
         option: "publish " + words[0], words: ["publish", "--to", "TARGET"] + words, creates: false,
@@ -84,17 +84,19 @@ import Testing
     NODE|PATH bandwidth closed compare estimates fail firmware from matrix mode netboot nodes out recorded root \
     secrets serial stop systemd-version target user uuid
     """,
-    "bringup": "FLEET only out runbook secrets", "secrets": "FLEET check out passphrase-file",
+    "bringup": "FLEET only out runbook secrets",
+    "secrets": "FLEET ca check client out passphrase-file renew rotate step",
     "prove": "NODE accel firmware grub installer ipxe kernel modules out secrets server timeout",
     "publish": """
     NODE again all arm dhcp dry-run grub installer ipxe kernel modules out require-proof secrets server sign-cert \
-    sign-key uki yes
+    sign-key uki yes discover follow mirror
     """,
     // It writes results as `build` does.
     "deploy": """
-    NODE all canary interrupt offline out pin resume rollback secrets secrets-only skip without yes
+    NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip without yes \
+    dry-run install kexec wipe
     """,
-    "status": "FLEET out secrets",
+    "status": "FLEET out secrets", "run": "NODE TASK command out secrets",
     "serve": "address from interface localaddr out secrets segment", "schema": "out secrets",
     "completions": "SHELL out secrets", "man": "out secrets",
   ]

@@ -10,7 +10,7 @@ import Testing
     "secrets",
     "prove",
     "publish",
-    "serve", "deploy", "status",
+    "serve", "deploy", "status", "run",
     "schema",
     "completions", "man",
   ]

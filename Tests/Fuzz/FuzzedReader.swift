@@ -56,7 +56,7 @@ enum FuzzedReader: String, CaseIterable {
     case .response:
       guard case .status(let status, let body)? = WebClient.answer(bytes) else { return }
       precondition(!(100..<200).contains(status) && body.count < bytes.count, "an answer has a header")
-      _ = ProbeAnswer.holds(body, [(key: "status", value: "ok")], nil)
+      _ = ProbeAnswer.difference(body, [(key: "status", value: "ok")], nil)
       precondition(
         WebClient.words(body)?.utf8.allSatisfy { (32...126).contains($0) } ?? true, "words fit on a line")
     case .unitText: Self.unitText(bytes)
@@ -112,7 +112,7 @@ enum FuzzedReader: String, CaseIterable {
       ["stage", "bundle"], ["hold", "run", "--for", "1m"], ["health", "--steady", "1s"],
       ["confirm", "0123456789ab"],
       ["rollback", "--for-good", "--unless-confirmed"], ["rollback", "--for-good"],
-      ["secrets", "--from", "/"],
+      ["rollback", "--if-unconfirmed"], ["secrets", "--from", "/"],
       ["recover"], ["gc"], ["detect"],
     ] {
       var said: [UInt8] = []

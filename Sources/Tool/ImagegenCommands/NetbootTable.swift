@@ -24,7 +24,8 @@ extension ToolTable {
   static let image = [
     OptionSpec(
       "kernel", .one("FILE"),
-      help: "kernel file, or debian[:PACKAGE] to take it from a Debian package; default: the newest in /boot"
+      help:
+        "kernel file, or debian[:PACKAGE] to take it from a Debian package; default: the newest full kernel in /boot, else Debian's"
     ),
     OptionSpec(
       "modules", .one("DIR"),
@@ -51,12 +52,16 @@ extension ToolTable {
       Builds the boot image (kernel, busybox, drivers, ssh, and a small archive for each node), writes the \
       iPXE scripts and the dnsmasq and nginx configuration, and switches the server to the new generation \
       with one rename. A node boots the image and reports whether its hardware matches its profile. --arm \
-      allows one installation that wipes its disk. After --installed, or once the node has reported its \
+      allows one installation that wipes its disk; a Debian node then installs itself. \
+      After --installed, or once the node has reported its \
       installation, it boots from disk.
       """,
     usage: "[NODE... | --all] --to DIR",
     operands: [
-      OperandSpec("NODE", .any, help: "node name; use FLEET/NODE if two fleets have a node of that name")
+      OperandSpec(
+        "NODE", .any,
+        help:
+          "node name, or a fleet's for all its nodes; use FLEET/NODE if two fleets have a node of that name")
     ],
     options: [
       OptionSpec(
@@ -77,7 +82,15 @@ extension ToolTable {
           """
       ),
       OptionSpec("arm", help: "allow one installation that wipes these nodes' disks"),
-      OptionSpec("again", help: "with --all --arm: arm installed nodes too"),
+      OptionSpec(
+        "mirror", .one("URL"), help: "Debian mirror, or file of apt sources, for armed Debian nodes"),
+      OptionSpec(
+        "discover", .many("FIRST-LAST"),
+        help:
+          "addresses for unknown machines, which then report their hardware; `any` with --dhcp proxy; remembered until `none`"
+      ),
+      OptionSpec("retire", help: "remove these nodes from the boot server"),
+      OptionSpec("again", help: "with --arm and --all or a fleet: arm installed nodes too"),
       OptionSpec("yes", help: "arm without asking"),
       OptionSpec("dry-run", help: "check everything, show what would be armed, and write nothing"),
       OptionSpec("disarm", help: "revoke --arm: these nodes boot the image and only report"),
@@ -85,10 +98,11 @@ extension ToolTable {
       OptionSpec(
         "reports", .one("LOG"),
         help: "read an HTTP access log and mark nodes that reported their installation as installed"),
+      OptionSpec("follow", help: "with --reports: keep running, and read what is added to the log"),
       OptionSpec(
         "require-proof",
         help: "refuse to publish nodes without a passing boot test; see imagegen prove --to DIR"),
-      OptionSpec("list", help: "list generations and show which one is served"),
+      OptionSpec("list", help: "list generations, and machines with their state and last report"),
       OptionSpec(
         "rollback", help: "publish the previous generation's content again; nodes keep their install state"),
       OptionSpec(

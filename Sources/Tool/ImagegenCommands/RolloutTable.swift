@@ -15,12 +15,32 @@ extension ToolTable {
       .init("imagegen status etcd --format json", "print the same for a program"),
     ])
 
+  static let run = CommandSpec(
+    "run", summary: "run a task of a service, or a command, on a running node",
+    discussion: """
+      Services declare tasks for what only they can do, such as adding a user. Connects as deploy does, with the \
+      pinned host key, and prints the output when the task has ended. Exits with 1 if the task fails, and with 3 if \
+      the node does not answer.
+      """,
+    usage: "NODE TASK [-- ARGUMENT...] | NODE --command SCRIPT",
+    operands: [
+      OperandSpec("NODE", .one, help: "node name, or FLEET/NODE"),
+      OperandSpec("TASK", .any, help: "task name or SERVICE.TASK, then its arguments"),
+    ],
+    options: [
+      OptionSpec("command", short: "c", .one("SCRIPT"), help: "run this shell command as root instead")
+    ],
+    examples: [
+      .init("imagegen run etcd/node01 members", "run the task members"),
+      .init("imagegen run etcd/node01 -c 'journalctl -u etcd -n 20'", "show the end of a service's log"),
+    ])
+
   static let deploy = CommandSpec(
     "deploy", summary: "install releases on running nodes, without losing a quorum",
     discussion: """
       Builds the nodes and prints which ones would change, in which order and why. With --yes, it does that: copies \
       and checks all releases first, then updates one voter of a group at a time, and only while the others are ready. \
-      A node whose new release does not work, or that can no longer be reached, goes back by itself. Never wipes a disk.
+      A node whose new release does not work, or that can no longer be reached, goes back by itself. Only --install wipes disks.
       """,
     usage: "NODE... | --all",
     operands: [
@@ -43,9 +63,19 @@ extension ToolTable {
       OptionSpec("offline", help: "plan without asking the nodes, from what was built last"),
       OptionSpec(
         "secrets-only", help: "keep the releases, and send the secrets and certificates that exist now"),
+      OptionSpec(
+        "reboot", .choice(["never", "needed", "always"]), standard: "never",
+        help: "reboot the nodes, in the same order; needed: those whose kernel has changed"),
+      OptionSpec(
+        "confirm-within", .one("TIME"),
+        help:
+          "time for a node to become ready before it goes back; default: the longest start timeout plus 30s, at least 2min"
+      ),
+      OptionSpec(
+        "remove", .one("NODE"), help: "only remove this node from its clusters, to retire or replace it"),
       OptionSpec("resume", help: "continue the last rollout"),
       OptionSpec("rollback", help: "take back what the last rollout changed"),
-    ],
+    ] + InstallCommand.options,
     examples: [
       .init("imagegen deploy etcd", "show what an update of the fleet would do"),
       .init("imagegen deploy etcd --yes --canary node03", "do it, node03 first"),

@@ -9,6 +9,33 @@ internal import Pipeline
 
 /// One run of a command: its options, the fleets it works on and what was found in them.
 struct Session {
+  /// The options that every command takes.
+  static let options = [
+    OptionSpec(
+      "profiles", .one("DIR"), standard: "profiles",
+      help: """
+        directory that contains the fleets, or a single fleet's directory; if the working directory has none, the \
+        nearest directory above it that has profiles is used for --out and --secrets, too
+        """),
+    OptionSpec("out", .one("DIR"), standard: "out", help: "where to write results"),
+    OptionSpec("secrets", .one("DIR"), standard: "secrets", help: "where secrets are stored"),
+    OptionSpec(
+      "format",
+      .choice(["text", "json", "sarif", "github", "junit", "dot", "mermaid", "svg"]), standard: "text",
+      help: """
+        output format; sarif, github and junit: lint only; dot and mermaid: graph only; svg: graph and \
+        simulate
+        """
+    ),
+    OptionSpec(
+      "jobs", short: "j", .one("N"),
+      help: "number of nodes to build in parallel; default: number of processors"),
+    OptionSpec("quiet", short: "q", help: "print only findings and results"),
+    OptionSpec(
+      "color", .choice(["auto", "always", "never"]), standard: "auto",
+      help: "when to colour findings; NO_COLOR is honoured"),
+  ]
+
   let arguments: ParsedArguments
   let format: OutputFormat
   let jobs: Int

@@ -12,34 +12,10 @@ enum ToolTable {
     summary: "turns YAML profiles into everything a node needs to boot and run",
     commands: [
       initialize, check, build, diff, list, pin, lint, explain, graph, simulate, bringUp, secrets, prove,
-      publish, serve, deploy, status,
+      publish, serve, deploy, status, run,
       schema, completions, man,
     ],
-    common: [
-      OptionSpec(
-        "profiles", .one("DIR"), standard: "profiles",
-        help: """
-          directory that contains the fleets, or a single fleet's directory; if the working directory has none, the \
-          nearest directory above it that has profiles is used for --out and --secrets, too
-          """),
-      OptionSpec("out", .one("DIR"), standard: "out", help: "where to write results"),
-      OptionSpec("secrets", .one("DIR"), standard: "secrets", help: "where secrets are stored"),
-      OptionSpec(
-        "format",
-        .choice(["text", "json", "sarif", "github", "junit", "dot", "mermaid", "svg"]), standard: "text",
-        help: """
-          output format; sarif, github and junit: lint only; dot and mermaid: graph only; svg: graph and \
-          simulate
-          """
-      ),
-      OptionSpec(
-        "jobs", short: "j", .one("N"),
-        help: "number of nodes to build in parallel; default: number of processors"),
-      OptionSpec("quiet", short: "q", help: "print only findings and results"),
-      OptionSpec(
-        "color", .choice(["auto", "always", "never"]), standard: "auto",
-        help: "when to colour findings; NO_COLOR is honoured"),
-    ],
+    common: Session.options,
     exitStatus: [
       .init(0, "success; no findings at error level"), .init(1, "invalid input, or findings at error level"),
       .init(2, "invalid command line"),
@@ -281,33 +257,6 @@ enum ToolTable {
       .init(
         "imagegen simulate --netboot --from /srv/pxe --nodes 50 node01",
         "estimate 50 such nodes booting from the network at once"),
-    ])
-
-  private static let secrets = CommandSpec(
-    "secrets", summary: "generate missing secrets",
-    discussion: """
-      Generates certificate authorities, node certificates, host keys, passwords and the key that signs \
-      bundles. Never replaces an existing file. No other command creates secrets. A CA key of your own may \
-      be PEM, DER or PKCS#12, and stays encrypted if it is. The file of an intermediate CA's certificate must \
-      also contain those of the CAs above it, up to the root.
-      """,
-    operands: [OperandSpec("FLEET", .one, help: "the fleet")],
-    options: [
-      OptionSpec(
-        "check", help: "report missing or invalid secrets and create nothing; exit with 1 if there are any"),
-      OptionSpec(
-        "release-key", .one("NAME"),
-        help: "only generate another key that signs bundles, keys/release-NAME.key, if it does not exist"),
-      OptionSpec(
-        "passphrase-file", .many("FILE"),
-        help: """
-          read the passphrase of an encrypted CA key from the first line of FILE, or of standard input if it \
-          is -; a terminal is asked
-          """),
-    ],
-    examples: [
-      .init("imagegen secrets plasmacloud", "generate plasmacloud's missing secrets"),
-      .init("imagegen secrets --check plasmacloud", "list them without creating any"),
     ])
 
   private static let pin = CommandSpec(

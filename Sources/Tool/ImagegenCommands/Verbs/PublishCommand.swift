@@ -1,5 +1,7 @@
 internal import CommandLineKit
+internal import DiagnosticRendering
 internal import Diagnostics
+internal import Encodings
 internal import Host
 internal import NetbootPublishing
 
@@ -15,7 +17,10 @@ enum PublishCommand {
     }
     let root = RootStates(options.root, secrets: session.secrets)
     switch action {
-    case .list: return try list(await root.generations())
+    case .list: return try list(await root.generations(), await root.machines(), session)
+    case .retire:
+      let generation = try await root.retire(options.nodes)
+      session.tell("retired \(options.nodes.joined(separator: ", ")); published generation \(generation)")
     case .collect:
       let collected = try await root.collect()
       session.tell(
@@ -32,12 +37,20 @@ enum PublishCommand {
       let (generation, former) = try await root.rollBack()
       session.tell("published generation \(generation): same content as \(former), current install states")
     case .reports(let log):
+      let tell = { (nodes: [String], generation: Int) in
+        let done = nodes.isEmpty ? "" : "\(nodes.joined(separator: ", ")): now boots from disk; "
+        session.tell("\(done)published generation \(generation)")
+      }
+      if session.arguments.flag("follow") {
+        try await root.follow(reports: log, installed: tell) {
+          Console.say("warning: \($0.message); trying again\n")
+        }
+      }
       guard let (nodes, generation) = try await root.take(reports: log) else {
         session.tell("no node has reported an installation")
         return .done
       }
-      let done = nodes.isEmpty ? "" : "\(nodes.joined(separator: ", ")): now boots from disk; "
-      session.tell("\(done)published generation \(generation)")
+      tell(nodes, generation)
     case .disarm, .installed:
       let (generation, count) = try await root.set(
         isInstalled: action == .installed, of: options.isAll ? nil : options.nodes)
@@ -54,6 +67,8 @@ enum PublishCommand {
       session.tell("note: with --dhcp proxy, firmware can boot over PXE but not over HTTP")
     }
     var request = options.request(session)
+    try request.discover(session.arguments.values("discover"))
+    request.tell = { session.tell($0) }
     let asks = request.isArming && !options.isAnswered && HostQuestion.isPossible
     request.confirm = { machines in
       Console.say(table(machines))
@@ -80,7 +95,7 @@ enum PublishCommand {
     guard count > 0 else {
       throw CommandFailure(
         status: .findings, message: "no node has netboot among its outputs",
-        help: "add `outputs+: [netboot]` to a node's profile")
+        help: "set `outputs+: [netboot]` in a node's profile")
     }
     let what = count == 1 ? published.machines[0] : "\(count) nodes"
     if options.isTrial {
@@ -104,16 +119,34 @@ enum PublishCommand {
       }
       if machine.disks.isEmpty { text += "  \(machine.name)  no disk in its profile: nothing is wiped\n" }
     }
+    let unattended = machines.filter(\.installsItself).map(\.name)
+    if !unattended.isEmpty {
+      text += "Debian is installed without another question on: \(unattended.joined(separator: ", "))\n"
+    }
     return text
   }
 
-  private static func list(_ generations: [RootStates.Generation]) throws(CommandFailure) -> ExitStatus {
+  private static func list(
+    _ generations: [RootStates.Generation], _ machines: [ListedMachine], _ session: Session
+  ) throws(CommandFailure) -> ExitStatus {
+    if session.format == .json {
+      let list = generations.map {
+        JSONValue.object(["name": .string($0.name), "serving": .bool($0.isServing)])
+      }
+      try session.show(
+        Report(), sources: SourceRegistry(),
+        members: [.init("machines", .array(machines.map(\.json))), .init("generations", .array(list))])
+      return .done
+    }
     var text = ""
     for generation in generations {
       let machines = generation.machines.map { "\($0.name) \($0.state)" }
       let names = machines.isEmpty ? "-" : machines.joined(separator: ", ")
       text += "\(generation.isServing ? "*" : " ") \(generation.name)  \(names)\n"
     }
+    text += "\n" + TextTable.text([ListedMachine.columns] + machines.map(\.row))
+    let remarks = machines.flatMap(\.remarks)
+    if !remarks.isEmpty { text += "\n" + remarks.joined(separator: "\n") + "\n" }
     try Console.print(text)
     return .done
   }
@@ -127,7 +160,7 @@ enum PublishCommand {
 private struct PublishOptions {
   /// What is done instead of publishing nodes.
   enum Action: Equatable {
-    case list, rollback, collect, disarm, installed
+    case list, rollback, collect, disarm, installed, retire
     case reports(log: String)
   }
 
@@ -151,12 +184,15 @@ private struct PublishOptions {
     (root, nodes, isAll) = (path, arguments.operands, arguments.flag("all"))
     let actions: [(word: String, action: Action)] = [
       ("list", .list), ("rollback", .rollback), ("collect", .collect), ("disarm", .disarm),
-      ("installed", .installed), ("reports", .reports(log: arguments.value("reports") ?? "")),
+      ("installed", .installed), ("retire", .retire),
+      ("reports", .reports(log: arguments.value("reports") ?? "")),
     ].filter { arguments.flag($0.0) }
     guard actions.count <= 1, actions.isEmpty || !arguments.flag("arm") else {
       throw .usage(
         "--\(actions[0].word) cannot be combined with another action",
-        help: "use only one of --list, --rollback, --collect, --arm, --disarm, --installed and --reports")
+        help:
+          "use only one of --list, --rollback, --collect, --arm, --disarm, --installed, --retire and --reports"
+      )
     }
     action = actions.first?.action
     isProxy = arguments.value("dhcp").map { $0 == "proxy" }
@@ -166,8 +202,10 @@ private struct PublishOptions {
 
   /// Refuses what would have no effect: somebody who writes it expects one.
   private func check(action: String) throws(CommandFailure) {
-    let takesNodes = ["disarm", "installed"].contains(action)
-    let allowed: Set = takesNodes ? ["to", "all", action] : ["to", action]
+    let takesNodes = ["disarm", "installed", "retire"].contains(action)
+    let allowed: Set = [
+      "to", action, ["disarm": "all", "installed": "all", "reports": "follow"][action] ?? action,
+    ]
     for option in ToolTable.publish.options
     where arguments.flag(option.long) && !allowed.contains(option.long) {
       throw .usage("--\(option.long) has no effect with --\(action)", help: "remove --\(option.long)")
@@ -177,7 +215,9 @@ private struct PublishOptions {
     }
     guard !takesNodes || isAll != !nodes.isEmpty else {
       throw .usage(
-        isAll ? "--all cannot be combined with node names" : "--\(action) needs a node name or --all",
+        isAll
+          ? "--all cannot be combined with node names"
+          : "--\(action) needs a node name\(allowed.contains("all") ? " or --all" : "")",
         help: "run `imagegen publish --\(action) NODE --to \(root)`")
     }
   }
@@ -191,6 +231,9 @@ private struct PublishOptions {
     }
     for option in ["yes", "again"] where arguments.flag(option) && !arguments.flag("arm") {
       throw .usage("--\(option) has no effect without --arm", help: "remove --\(option)")
+    }
+    if arguments.flag("follow") {
+      throw .usage("--follow has no effect without --reports", help: "remove --follow")
     }
     for option in ["sign-key", "sign-cert"] where arguments.flag(option) && !arguments.flag("uki") {
       throw .usage("--\(option) has no effect without --uki", help: "add --uki, or remove --\(option)")
@@ -223,6 +266,7 @@ private struct PublishOptions {
     request.signingCertificate = arguments.value("sign-cert")
     request.isArming = arguments.flag("arm")
     request.armsInstalled = arguments.flag("again")
+    request.mirror = arguments.value("mirror")
     request.isTrial = isTrial
     request.requiresProof = arguments.flag("require-proof")
     return request

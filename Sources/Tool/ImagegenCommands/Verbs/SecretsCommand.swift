@@ -1,5 +1,6 @@
 internal import SecretGeneration
 internal import CommandLineKit
+internal import Deployment
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
@@ -38,6 +39,8 @@ enum SecretsCommand {
       return .findings
     }
     var request = MintingRequest(fleet: part.context.fleet, nodes: nodes, hasReleaseKey: true)
+    let options = try CertificateOptions(session.arguments, fleet: part.context.fleet)
+    (request.renewal, request.clients) = (options.renewal, options.clients)
     if let word = session.arguments.value("release-key") {
       guard let name = Name(word) else {
         throw .usage("--release-key needs a name of lower-case letters, digits and hyphens, not \(word)")
@@ -50,6 +53,37 @@ enum SecretsCommand {
     let folder = SecretFolder(session.secrets + "/" + part.context.fleet.name.value.description)
     let passphrases = try passphrases(session)
     let now = HostClock.secondsSince1970
+    let epoch = part.context.fleet.release.epoch.value
+    if let (authority, step) = options.rotation {
+      try checkClock(now, released: epoch)
+      let rotation = AuthorityRotation(authority, fleet: request.fleet, in: folder, now: now)
+      do throws(HostError) { report.merge(try rotation.advance(to: step, patience: patience)) } catch {
+        throw .environment(error)
+      }
+    }
+    if !report.hasErrors {
+      report.merge(try complete(request, in: folder, session, now: now, released: epoch, passphrases))
+    }
+    if !session.arguments.flag("check"), !report.hasErrors { try pin(hosts, in: folder, session) }
+    if let (authority, step) = options.rotation, !report.hasErrors {
+      let next = session.nextCommands(part, words: [])
+      let then = step.next.map {
+        ", then `\(next.command("secrets", "--rotate", authority.name.value.description, "--step", $0.rawValue))`"
+      }
+      session.tell(
+        "run `\(next.command("deploy", "--secrets-only", "--yes"))`\(then ?? " to finish the rotation")")
+    }
+    try session.show(report, sources: selection.registry)
+    let isLacking = report.diagnostics.contains { $0.code == CertificateRules.missingMaterial.code }
+    return report.hasErrors || isLacking ? .findings : .done
+  }
+
+  /// Creates what is missing and renews what is due; with `--check`, only says what that is.
+  private static func complete(
+    _ request: MintingRequest, in folder: SecretFolder, _ session: Session, now: Int, released epoch: Int,
+    _ passphrases: Passphrases
+  ) throws(CommandFailure) -> Report {
+    var report = Report()
     let planned: Checked<MintingPlan>
     do throws(HostError) {
       planned = try SecretMint.plan(request, in: folder, now: now, passphrases: passphrases)
@@ -61,15 +95,13 @@ enum SecretsCommand {
       report.merge(planned.report)
       if let plan = planned.value { report.merge(plan.lacks) }
     } else if let plan = planned.value, !lacks.isEmpty {
-      try checkClock(now, for: lacks, released: part.context.fleet.release.epoch.value)
+      if lacks.contains(where: \.isDated) { try checkClock(now, released: epoch) }
       report.merge(try mint(plan, folder, session, now: now, passphrases))
     } else {
       report.merge(planned.report)
     }
     if lacks.isEmpty, !report.hasErrors { session.tell("no secrets missing in \(folder.path)") }
-    if !session.arguments.flag("check"), !report.hasErrors { try pin(hosts, in: folder, session) }
-    try session.show(report, sources: selection.registry)
-    return report.hasErrors || session.arguments.flag("check") && !lacks.isEmpty ? .findings : .done
+    return report
   }
 
   private static func mint(
@@ -84,9 +116,15 @@ enum SecretsCommand {
     }
     let made = minted.value ?? []
     for item in made {
-      session.tell("created " + item.files.map { "\(folder.path)/\($0.path)" }.joined(separator: ", "))
+      let files = item.files.filter { item.state != .due || !$0.isPrivate }.map {
+        "\(folder.path)/\($0.path)"
+      }
+      session.tell((item.state == .due ? "renewed " : "created ") + files.joined(separator: ", "))
     }
-    session.tell("\(made.count) created, \(plan.items.count - made.count) kept")
+    let renewed = made.count { $0.state == .due }
+    session.tell(
+      "\(made.count - renewed) created, \(renewed > 0 ? "\(renewed) renewed, " : "")\(plan.items.count - made.count) kept"
+    )
     return minted.report
   }
 
@@ -112,18 +150,10 @@ enum SecretsCommand {
 
   /// Refuses to date certificates by a clock that is clearly wrong: they would have ended before they begin, or begin after
   /// every node has given up.
-  private static func checkClock(
-    _ now: Int, for items: [MintingPlan.Item], released epoch: Int
-  ) throws(CommandFailure) {
-    let isDated = items.contains { item in
-      switch item.subject {
-      case .authority, .certificate: true
-      case .hostKey, .secret, .releaseKey: false
-      }
-    }
+  private static func checkClock(_ now: Int, released epoch: Int) throws(CommandFailure) {
     let year = { (seconds: Int) in CalendarDate(daysSince1970: seconds / 86_400).year }
     // imagegen is younger than 2025, and no release is 20 years old.
-    guard isDated, !(2025...max(2025, year(epoch)) + 20).contains(year(now)) else { return }
+    guard !(2025...max(2025, year(epoch)) + 20).contains(year(now)) else { return }
     throw CommandFailure(
       status: .environment, message: "the clock of this machine is wrong: it is in the year \(year(now))",
       help: "set the clock, then run the command again: certificates are valid from now on")

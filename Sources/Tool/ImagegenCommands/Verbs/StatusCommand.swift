@@ -9,29 +9,19 @@ internal import Pipeline
 /// `imagegen status`: what the nodes of a fleet run.
 enum StatusCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
-    let selection = try FleetSelection(
-      profiles: session.profiles, fleet: session.arguments.operands.first ?? "")
+    let operands = session.arguments.operands
+    let selection = try FleetSelection(profiles: session.profiles, fleet: operands.first ?? "")
     var report = selection.report.errors
-    guard let part = selection.parts.first, !report.hasErrors else {
-      try session.show(report, sources: selection.registry)
-      return .findings
+    var members: [JSONValue.Member] = []
+    if let part = selection.parts.first, !report.hasErrors {
+      report = try await session.withNodes(of: part, words: operands) { deployment throws(CommandFailure) in
+        let overview = FleetOverview(deployment, await deployment.survey(), now: HostClock.secondsSince1970)
+        if session.format == .text { try Console.print(overview.text + TextTable.text(overview.rows)) }
+        members = overview.members
+        return overview.report
+      }
     }
-    let loaded = try await FleetDeployment.load(
-      part.context, out: session.out, secrets: session.secrets, jobs: session.jobs)
-    report.merge(loaded.report.errors)
-    guard let deployment = loaded.value else {
-      try session.show(report, sources: selection.registry)
-      return .findings
-    }
-    let survey = await deployment.survey()
-    await deployment.close()
-    let overview = FleetOverview(deployment, survey, now: HostClock.secondsSince1970)
-    report.merge(overview.report)
-    if session.format == .text { try Console.print(overview.text + TextTable.text(overview.rows)) }
-    try session.show(
-      report, sources: selection.registry,
-      members: [.init("nodes", overview.nodes), .init("groups", overview.groups)])
-    if overview.hasSilence { return .environment }
-    return report.hasErrors ? .findings : .done
+    try session.show(report, sources: selection.registry, members: members)
+    return report.rolloutStatus
   }
 }

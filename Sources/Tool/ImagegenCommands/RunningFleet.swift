@@ -1,0 +1,36 @@
+internal import CommandLineKit
+internal import Deployment
+internal import Diagnostics
+internal import FleetModel
+internal import Pipeline
+internal import Profiles
+
+extension Session {
+  /// The commands that messages about a fleet offer, with the directories that were given to this one.
+  ///
+  /// - Parameters:
+  ///   - words: What follows the verb of this command.
+  ///   - decisions: Options that every `deploy` of this fleet needs again.
+  func nextCommands(_ part: FleetSelection.Part, words: [String], decisions: [String] = []) -> NextCommands {
+    NextCommands(
+      fleet: part.context.fleet.name.value.description, words: [arguments.verb] + words,
+      places: arguments.words(of: "profiles", "out", "secrets"), decisions: decisions)
+  }
+
+  /// Works with the running nodes of a fleet.
+  nonisolated(nonsending) func withNodes(
+    of part: FleetSelection.Part, words: [String], decisions: [String] = [],
+    _ work: nonisolated(nonsending) (FleetDeployment) async throws(CommandFailure) -> Report
+  ) async throws(CommandFailure) -> Report {
+    try await FleetDeployment.with(
+      part.context, out: out, secrets: secrets, jobs: jobs,
+      next: nextCommands(part, words: words, decisions: decisions), work)
+  }
+}
+
+extension ParsedArguments {
+  /// Those of these options with values that were given, as one would type them again.
+  func words(of options: String...) -> [String] {
+    options.filter(flag).flatMap { option in values(option).flatMap { ["--" + option, $0] } }
+  }
+}

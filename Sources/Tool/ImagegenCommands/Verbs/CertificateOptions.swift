@@ -1,0 +1,48 @@
+internal import CommandLineKit
+internal import Diagnostics
+internal import FleetModel
+internal import SecretGeneration
+
+/// The options of `secrets` that concern certificates.
+struct CertificateOptions {
+  let renewal: MintingRequest.Renewal
+  private(set) var clients: [ClientCertificate] = []
+  private(set) var rotation: (authority: Authority, step: AuthorityRotation.Step)?
+
+  init(_ arguments: ParsedArguments, fleet: Fleet) throws(CommandFailure) {
+    if let one = ["check", "release-key"].first(where: arguments.flag),
+      let other = ["renew", "client", "rotate"].first(where: arguments.flag)
+    {
+      throw .usage("--\(one) cannot be combined with --\(other)", help: "remove one of them")
+    }
+    guard arguments.flag("rotate") == arguments.flag("step") else {
+      throw .usage("--rotate and --step must be used together", help: "begin with --rotate CA --step trust")
+    }
+    if arguments.flag("ca"), !arguments.flag("client") {
+      throw .usage("--ca needs --client", help: "add --client NAME")
+    }
+    renewal = arguments.flag("check") ? .none : arguments.flag("renew") ? .all : .due
+    for word in arguments.values("client") {
+      guard let name = Name(word) else {
+        throw .usage("--client needs a name of lower-case letters, digits and hyphens, not \(word)")
+      }
+      clients.append(
+        ClientCertificate(name, authority: try Self.authority(arguments.value("ca"), of: fleet).name.value))
+    }
+    if let step = arguments.value("step").flatMap(AuthorityRotation.Step.init) {
+      rotation = (try Self.authority(arguments.value("rotate"), of: fleet), step)
+    }
+  }
+
+  /// - Parameter word: `nil` for the only one.
+  private static func authority(_ word: String?, of fleet: Fleet) throws(CommandFailure) -> Authority {
+    let found = fleet.authorities.values.filter { word == nil || $0.name.value.description == word }
+    if found.count == 1 { return found[0] }
+    let names = fleet.authorities.keys.map(\.description).sorted()
+    throw .usage(
+      word.map { "\(fleet.name.value) has no CA named \($0)" }
+        ?? "--client needs --ca: \(fleet.name.value) has \(names.count) CAs",
+      help: names.isEmpty
+        ? "declare one under authorities in fleet.yaml" : "use one of: " + names.joined(separator: ", "))
+  }
+}

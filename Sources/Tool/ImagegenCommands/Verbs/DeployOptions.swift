@@ -1,0 +1,100 @@
+internal import CommandLineKit
+internal import Deployment
+internal import Diagnostics
+internal import FleetModel
+
+/// The arguments of `deploy`.
+struct DeployOptions {
+  private let arguments: ParsedArguments
+  private var confirmWithin: Int?
+  private(set) var pins: [(node: String, fingerprint: String)] = []
+
+  var isAnswered: Bool { arguments.flag("yes") }
+  var isOffline: Bool { arguments.flag("offline") }
+  var resumes: Bool { arguments.flag("resume") }
+  /// The node that leaves its clusters.
+  var removed: String? { arguments.value("remove") }
+  /// Whether the results are written again first.
+  var builds: Bool { !["offline", "resume", "rollback", "remove"].contains(where: arguments.flag) }
+
+  /// What to type for the same plan.
+  var words: [String] {
+    arguments.operands + arguments.words(of: "canary", "remove")
+      + ["all", "secrets-only", "resume", "rollback", "yes"].filter(arguments.flag).map { "--" + $0 }
+  }
+
+  /// Options that hold for the next rollout as well.
+  var decisions: [String] { arguments.words(of: "without", "interrupt", "skip", "reboot", "confirm-within") }
+
+  /// Options, and those that have no effect beside them.
+  private static let conflicts = [
+    ("offline", ["yes", "resume", "rollback", "pin", "remove"]), ("resume", ["rollback", "secrets-only"]),
+    ("rollback", ["secrets-only"]),
+    (
+      "remove",
+      [
+        "all", "resume", "rollback", "secrets-only", "canary", "without", "interrupt", "skip", "reboot",
+        "confirm-within",
+      ]
+    ),
+  ]
+
+  init(_ arguments: ParsedArguments) throws(CommandFailure) {
+    self.arguments = arguments
+    guard arguments.flag("all") == arguments.operands.isEmpty else {
+      throw .usage(
+        arguments.flag("all")
+          ? "--all cannot be combined with node names" : "deploy needs a node, a fleet or --all",
+        help: "run `imagegen deploy FLEET`")
+    }
+    for (option, others) in Self.conflicts where arguments.flag(option) {
+      if let other = others.first(where: arguments.flag) {
+        throw .usage("--\(option) cannot be combined with --\(other)", help: "remove one of them")
+      }
+    }
+    for word in arguments.values("pin") {
+      let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
+      guard parts.count == 2, parts[1].hasPrefix("SHA256:") else {
+        throw .usage(
+          "--pin needs NODE=SHA256:…, not \(word)",
+          help: "run `imagegen deploy` without --pin to see the keys")
+      }
+      pins.append((parts[0], parts[1]))
+    }
+    if let word = arguments.value("confirm-within") {
+      guard let seconds = Int(word) ?? TimeSpan(word).map({ $0.milliseconds / 1000 }),
+        (15...86_400).contains(seconds)
+      else {
+        throw .usage(
+          "--confirm-within needs a time from 15s to 24h, not \(word)", help: "use, for example: 5min")
+      }
+      confirmWithin = seconds
+    }
+  }
+
+  /// What the options mean for a fleet.
+  func choices(for deployment: FleetDeployment, nodes: [Name], jobs: Int) throws(CommandFailure)
+    -> DeploymentChoices
+  {
+    var choices = DeploymentChoices()
+    choices.goal =
+      arguments.flag("rollback") ? .rollback : arguments.flag("secrets-only") ? .secrets : .release
+    choices.nodes = Set(nodes)
+    for word in arguments.values("without") { choices.nodes.remove(try deployment.node(word).name) }
+    if let word = arguments.value("canary") { choices.canary = try deployment.node(word).name }
+    for word in arguments.values("interrupt") {
+      guard let name = Name(word), deployment.fleet.groups[name] != nil else {
+        let known = deployment.fleet.groups.keys.map(\.description).sorted()
+        throw CommandFailure(
+          status: .findings, message: "\(deployment.fleet.name.value) has no quorum group \(word)",
+          help: known.isEmpty ? "remove --interrupt" : "use one of: \(known.joined(separator: ", "))")
+      }
+      choices.interrupted.insert(name)
+    }
+    choices.width = jobs
+    choices.skipped = arguments.values("skip")
+    choices.reboot = arguments.value("reboot").flatMap(DeploymentChoices.Reboot.init) ?? .never
+    choices.confirmWithin = confirmWithin
+    return choices
+  }
+}

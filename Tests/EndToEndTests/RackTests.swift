@@ -1,0 +1,253 @@
+import Encodings
+import Host
+import Testing
+
+/// A rack's life through `imagegen publish`, with a kernel of a few bytes and a stand-in for mmdebstrap.
+@Suite struct RackTests {
+  private struct Rack {
+    let place: Workplace
+
+    func write(_ path: String, _ text: String) throws {
+      try HostFile.makeDirectories(WorkingFolder.parent(of: "\(place.folder)/\(path)"), mode: 0o755)
+      try HostFile.write(Array(text.utf8), to: "\(place.folder)/\(path)", mode: 0o755)
+    }
+
+    func node(_ name: String, _ number: Int = 1, layout: String = "layout: lvm", _ more: String = "") throws {
+      try write(
+        "rack/nodes/\(name).yaml",
+        """
+        node: \(name)
+        mac: "52:54:00:0a:00:0\(number)"
+        addresses: {net\(number): 10.\(number).0.11}
+        disk: {\(layout), device: /dev/disk/by-id/virtio-\(name), serial: \(name), size: 20GiB, volumes: {root: 8GiB}}
+        \(more)
+
+        """)
+    }
+
+    /// What it prints on both streams.
+    @discardableResult
+    func run(_ line: String, to root: String = "pxe", status: Int32 = 0) throws -> String {
+      let outcome = try place.run(
+        ["publish", "--profiles", "rack", "--to", root] + line.split(separator: " ").map(String.init),
+        environment: [
+          "PATH": "\(place.folder)/bin:\(HostEnvironment.value("PATH") ?? "")",
+          "XDG_CACHE_HOME": place.folder + "/cache",
+        ])
+      try #require(outcome.status == status, "\(line): \(outcome.errors)")
+      return outcome.output + outcome.errors
+    }
+
+    @discardableResult
+    func publish(_ line: String, status: Int32 = 0) throws -> String {
+      try run(line + " --kernel boot/vmlinuz-6", status: status)
+    }
+
+    func script(_ node: String) throws -> String { try place.text("pxe/current/http/node/rack-\(node).ipxe") }
+  }
+
+  private func with(_ body: (Rack) throws -> Void) throws {
+    try Workplace.with { place in
+      let rack = Rack(place: place)
+      try rack.write("boot/vmlinuz-6", "a kernel")
+      try rack.write("lib/modules/6/modules.dep", "")
+      try rack.write(
+        "lib/modules/6/modules.builtin", "virtio_pci.ko\nvirtio_blk.ko\nvirtio_net.ko\nbnx2x.ko\n")
+      try rack.write("bin/mmdebstrap", "#!/bin/sh\ncd \(place.folder) && echo run >> runs && tar -c boot\n")
+      try rack.write(
+        "rack/fleet.yaml",
+        """
+        fleet: {schema: 1, name: rack, domain: example.internal, formed: false}
+        release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
+        networks:
+          net1: {cidr: 10.1.0.0/24, gateway: 10.1.0.254, dns: [10.1.0.253]}
+          net2: {cidr: 10.2.0.0/24, gateway: 10.2.0.254}
+        defaults:
+          target: {distribution: debian, version: "12", systemd: 252}
+          outputs: [units, files, netboot]
+          access: {user: root, authorized-keys: [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4]}
+
+        """)
+      try rack.node("a1")
+      try rack.node("b1", 2)
+      try body(rack)
+    }
+  }
+
+  @Test func `a Debian node that adds netboot keeps its other outputs, and gets its disk's passphrase`()
+    throws
+  {
+    try with { rack in
+      let fleet = try rack.place.text("rack/fleet.yaml").replacing(
+        "outputs: [units, files, netboot]", with: "outputs+: [netboot]")
+      try rack.write("rack/fleet.yaml", fleet + "secrets: {disk: {kind: password, per: node}}\n")
+      try rack.node("a1", layout: "layout: lvm, encryption: {secret: disk}", "outputs-: [report]")
+      try rack.place.require("secrets", "rack", "--profiles", "rack")
+      try rack.place.require("build", "a1", "--profiles", "rack")
+      let written = try ["bundle", "netboot", "report", "vm"].filter {
+        try HostFile.status("\(rack.place.folder)/out/rack/a1/\($0)") != nil
+      }
+      #expect(written == ["bundle", "netboot"])
+      #expect(try rack.place.text("out/rack/a1/disk-keys/disk") == rack.place.text("secrets/rack/a1/disk"))
+    }
+  }
+
+  @Test func `a fleet's name arms and disarms its nodes, and spares installed ones`() throws {
+    try with { rack in
+      try rack.publish("rack")
+      try rack.run("b1 --installed")
+      #expect(try rack.run("rack --arm").contains("because they are installed: rack/b1"))
+      let armed = { try ["a1", "b1"].filter { try rack.script($0).contains("imagegen.install=") } }
+      #expect(try armed() == ["a1"])
+      try rack.run("a1 b1 --arm")
+      #expect(try armed() == ["a1", "b1"])
+      try rack.run("rack --disarm")
+      #expect(try armed() == [])
+    }
+  }
+
+  @Test func `the root file system is built once for a release, and only for armed nodes`() throws {
+    try with { rack in
+      try rack.publish("--all")
+      #expect(try rack.run("--all --arm --dry-run").contains("without another question on: rack/a1, rack/b1"))
+      #expect(try HostFile.status(rack.place.folder + "/runs") == nil)
+      try rack.run("a1 --arm")
+      try rack.run("b1 --arm")
+      try rack.publish("--all")
+      #expect(try rack.place.text("runs") == "run\n" && rack.script("a1").contains("imagegen.install="))
+      try rack.run("a1 --disarm")
+      try rack.run("--rollback")
+      #expect(
+        try !rack.script("a1").contains("imagegen.install=")
+          && rack.script("b1").contains("imagegen.install="))
+      try rack.place.edit("rack/fleet.yaml", "sequence: 1", "sequence: 2")
+      try rack.run("a1 --arm")
+      #expect(try rack.place.text("runs") == "run\nrun\n")
+    }
+  }
+
+  @Test func `the installer's scripts pass shellcheck, and a kernel argument stays text`() throws {
+    try with { rack in
+      try rack.node("a1", 1, "kernel: {arguments: ['x=$(id);y']}")
+      try rack.publish("a1 --arm")
+      let script = """
+        mkdir in && cd in && cpio -i -d --quiet < "$(find ../pxe -name install.cpio)" &&
+        grep -r -l '^#!' . | xargs shellcheck --severity=warning --exclude=SC2034 &&
+        . files/etc/default/grub && echo "$GRUB_CMDLINE_LINUX"
+        """
+      let result = Outcome(try HostProgram.run(["sh", "-c", script], directory: rack.place.folder))
+      #expect(result.output == "console=ttyS0,115200 console=tty0 'x=$(id);y'\n", "\(result.errors)")
+    }
+  }
+
+  @Test func `a root file system that fails to build arms nothing`() throws {
+    try with { rack in
+      try rack.publish("a1")
+      try rack.write("bin/mmdebstrap", "#!/bin/sh\necho 'E: Unable to locate package x' >&2; exit 25\n")
+      #expect(try rack.run("a1 --arm", status: 3).contains("Unable to locate package x"))
+      #expect(try !rack.script("a1").contains("nonce") && rack.place.names("cache/imagegen").isEmpty)
+    }
+  }
+
+  @Test func `arming keeps the published kernel, and a different disk ends the order`() throws {
+    try with { rack in
+      try rack.publish("a1")
+      #expect(try rack.run("a1 --arm --kernel missing").contains("--arm keeps the published kernel 6"))
+      try rack.place.edit("rack/nodes/a1.yaml", "virtio-a1, serial: a1", "virtio-new, serial: new")
+      #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
+    }
+  }
+
+  @Test func `a node whose file is gone is retired, and its addresses are free`() throws {
+    try with { rack in
+      try rack.publish("--all --arm")
+      try HostFile.removeTree(rack.place.folder + "/rack/nodes/a1.yaml")
+      try rack.node("a9")
+      #expect(try rack.publish("a9", status: 1).contains("--retire"))
+      #expect(
+        try rack.publish("--all").contains("rack/a1 is retired") && !rack.script("a9").contains("nonce"))
+      try rack.run("b1 --retire")
+      #expect(try rack.place.names("pxe/current/dhcp/hosts.d") == ["rack-a9"])
+    }
+  }
+
+  @Test func `each subnet has its own router, and a new one needs a restart of dnsmasq`() throws {
+    try with { rack in
+      try rack.publish("a1")
+      try rack.place.edit("rack/fleet.yaml", "10.1.0.254", "10.1.0.1")
+      #expect(try rack.publish("--all").contains("restart dnsmasq"))
+      let routers = try rack.place.text("pxe/current/dhcp/dnsmasq.conf").split(separator: "\n").filter {
+        $0.contains("router")
+      }
+      #expect(
+        routers == [
+          "dhcp-option=tag:net-10.1.0.0-24,option:router,10.1.0.1",
+          "dhcp-option=tag:net-10.2.0.0-24,option:router,10.2.0.254",
+        ])
+    }
+  }
+
+  @Test func `an unknown machine is listed with lines that make a valid profile`() throws {
+    try with { rack in
+      #expect(
+        try rack.publish("--all --discover 10.1.0.5-10.1.0.20", status: 1).contains(
+          "10.1.0.11, which is in use"))
+      try rack.publish("--all --discover 10.1.0.100-10.1.0.120")
+      let query =
+        "mac=02:00:00:00:00:09&product=\u{1b}[2JR740&disks=vda:new:42949672960&links=vda:virtio-new,&firmware=bios"
+      try rack.write(
+        "log",
+        "10.1.0.100 - - [02/Jan/2026:03:04:05 +0130] \"GET /report/unknown/fit?\(query) HTTP/1.1\" 204\n")
+      try rack.run("--reports log")
+      let found = try JSONReader.parse(Array(rack.run("--list --format json").utf8))["machines"]?.elements?
+        .last
+      #expect(
+        found?["lastSeen"]?.text?.hasPrefix("2026-01-02T01:34:05") == true
+          && found?["product"]?.text == "2JR740")
+      let lines =
+        ["node: c1", "addresses: {net1: 10.1.0.12}"] + (found?["profile"]?.elements?.compactMap(\.text) ?? [])
+      try rack.write("rack/nodes/c1.yaml", lines.joined(separator: "\n"))
+      try rack.publish("c1")
+      #expect(try !rack.run("--list").contains("unknown"))
+    }
+  }
+
+  @Test(arguments: [
+    ("machine: {virtual: false}", "NB006"), ("kernel: {modules: [smartpqi]}", "NB006"),
+    ("kernel: {modules: [bnx2x]}", "NB041"),
+    ("netboot: {firmware-files: [missing]}", "NB041"), ("machine: {memory: 512MiB}", "NB043"),
+  ])
+  func `a node that could not boot or install is refused`(line: String, code: String) throws {
+    try with { rack in
+      try rack.node("a1", 1, line)
+      #expect(try rack.publish("a1 --arm", status: 1).contains("error[\(code)]"))
+    }
+  }
+
+  @Test func `a node with addresses only in a VLAN needs another DHCP server`() throws {
+    try with { rack in
+      let links = "{lan: {mac: \"52:54:00:0a:00:01\"}, top: {vlan: 2, on: lan, addresses: {net1: 10.1.0.11}}}"
+      try rack.write("rack/nodes/a1.yaml", "node: a1\nlinks: \(links)\n")
+      #expect(try rack.publish("a1", status: 1).contains("error[NB044]"))
+      try rack.publish("a1 --dhcp proxy --server 10.1.0.1")
+    }
+  }
+
+  @Test func `a layout that Debian cannot boot is armed without an installer`() throws {
+    try with { rack in
+      try rack.node("a1", layout: "layout: zfs")
+      #expect(
+        try rack.publish("a1 --arm").contains("warning[NB042]")
+          && !rack.script("a1").contains("imagegen.install"))
+    }
+  }
+
+  @Test(arguments: ["--install --all", "--install", "a1 --install --rollback", "a1 --wipe serial"])
+  func `deploy installs only nodes that are named`(line: String) throws {
+    try with { rack in
+      let words = ["deploy", "--profiles", "rack"] + line.split(separator: " ").map(String.init)
+      let outcome = try rack.place.run(words)
+      #expect(outcome.status == 2 && outcome.errors.contains("--install"))
+    }
+  }
+}
