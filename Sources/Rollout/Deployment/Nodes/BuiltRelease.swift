@@ -1,0 +1,52 @@
+internal import BundleEmission
+internal import Bundles
+internal import Digests
+internal import Host
+internal import NodeConnections
+
+/// The release of a node as it was built: a bundle, or a NixOS system.
+public struct BuiltRelease: Sendable {
+  /// What the node names it by: the digest of the bundle's manifest, or a store path.
+  public let digest: String
+  /// Its name for people.
+  public let version: String
+  /// The file and its bytes; `nil` for a NixOS system.
+  let bundle: (path: String, size: Int)?
+  /// Whether anyone has signed the bundle; `nil` for a NixOS system.
+  let isSigned: Bool?
+
+  init(system path: String) {
+    (digest, version, bundle, isSigned) = (path, NodeStatus.Release(system: path).version, nil, nil)
+  }
+
+  /// Reads a node's directory in `out/FLEET`; `nil` if it has no bundle.
+  init?(node: String) {
+    let folder = node + "/bundle"
+    guard let name = try? HostFile.list(folder).map(\.name).first(where: { $0.hasSuffix(".tar") }),
+      let (head, size) = try? Self.head(of: folder + "/" + name)
+    else { return nil }
+    let start = BundleStart(head)
+    guard let manifest = start.manifest, let digest = start.digest else { return nil }
+    self.digest = digest.description
+    version = manifest.version
+    bundle = (folder + "/" + name, size)
+    isSigned = start.signatures != nil
+  }
+
+  /// Whether it is what a node runs, whatever secrets it was installed with.
+  func isActive(in status: NodeStatus?) -> Bool { status?.release?.digest == digest }
+
+  /// The beginning of the bundle, which a node can check before it has the rest.
+  func head() throws(HostError) -> [UInt8]? {
+    guard let bundle else { return nil }
+    return try Self.head(of: bundle.path).bytes
+  }
+
+  /// The members that `BundleStart` reads, and the size of the whole file.
+  private static func head(of bundle: String) throws(HostError) -> (bytes: [UInt8], size: Int) {
+    let reader = try HostReader(bundle)
+    var bytes = try reader.read(64 << 10)
+    if BundleStart(bytes).signatures == nil { bytes += try reader.read(BundleStart.limit - bytes.count) }
+    return (Array(bytes.prefix(BundleStart(bytes).size)), reader.status.size)
+  }
+}
