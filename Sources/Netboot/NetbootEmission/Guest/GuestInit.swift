@@ -87,16 +87,18 @@ enum GuestInit {
     # replaced. Fails after ten minutes. Written by imagegen.
     macs=$(imagegen-fact mac | tr '\\n' ' ')
     while [ "$(cut -d . -f 1 /proc/uptime)" -lt 600 ]; do
+      # Other cards stay down: a driver that hangs while it opens its card blocks all networking.
+      cards=
       for card in /sys/class/net/*; do
-        [ ! -e "$card/device" ] || ip link set "${card##*/}" up
+        [ -e "$card/device" ] || continue
+        case " $macs" in " " | *" $(cat "$card/address") "*) ;; *) continue ;; esac
+        ip link set "${card##*/}" up && cards="$cards $card"
       done
-      for card in /sys/class/net/*; do
-        [ -e "$card/device" ] && [ "$(cat "$card/carrier" 2> /dev/null)" = 1 ] || continue
-        address=$(cat "$card/address")
-        case " $macs" in " " | *" $address "*) ;; *) continue ;; esac
+      for card in $cards; do
+        [ "$(cat "$card/carrier" 2> /dev/null)" = 1 ] || continue
         # udhcpc stays, to renew the lease.
         if udhcpc -i "${card##*/}" -n -C -V imagegen -t 5 -T 2 -x "hostname:$(hostname)" -s /etc/imagegen/lease > /dev/null 2>&1; then
-          echo "$address" > /run/imagegen/mac
+          cat "$card/address" > /run/imagegen/mac
           exit 0
         fi
       done
