@@ -122,10 +122,13 @@ struct OutcomeSearch {
   /// one neither touches the other nor what belongs to it. Where all can fail nothing is set apart, because
   /// then it counts what was deleted before.
   private func regions(_ state: JobRepair.State) -> [[Int32]] {
-    let types = types(state, repair.units)
+    // A deletion may take a unit's stop job and uncover its start job, which closes a cycle that was not there before.
+    // So every job counts as a start here.
+    let asStarts = { (units: [Int32]) in self.types(state, units).map { $0.map { _ in JobType.start } } }
+    let types = asStarts(repair.units)
     let knots = order.knots(repair.units, types, order.live(repair.units, types))
     let needed = repair.units.filter { repair.matters($0, state) }
-    let neededTypes = self.types(state, needed)
+    let neededTypes = asStarts(needed)
     let canFail = !order.knots(needed, neededTypes, order.live(needed, neededTypes)).isEmpty
     guard knots.count > 1, !canFail else { return knots.isEmpty ? [] : [repair.units] }
     var regions: [(units: [Int32], touched: Set<Int32>)] = []

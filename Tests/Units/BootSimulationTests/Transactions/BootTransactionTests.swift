@@ -37,6 +37,17 @@ import UnitGraphs
       ]) == ["b c start"])
   }
 
+  /// systemd does this in about one run of a hundred.
+  @Test func `a cycle is broken that only appears after another was`() throws {
+    let units = RandomUnits(seed: 37)
+    let name = try #require(UnitName(units.target))
+    let graph = UnitGraph(
+      loading: name, of: UnitSet(entries: units.entries), stock: .none, countsInstall: false)
+    let found = BootTransaction.outcomes(of: graph, target: try #require(graph.node(named: units.target)))
+    let deleted = found.outcomes.map { $0.deleted.map { graph.nodes[$0].name.description } }
+    #expect(deleted.contains(["s1.timer", "s2.service", "sysinit.target"]))
+  }
+
   @Test func `of a ring any job may go that nothing needs`() throws {
     #expect(
       try outcomes([

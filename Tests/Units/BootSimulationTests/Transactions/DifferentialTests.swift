@@ -10,6 +10,8 @@ import UnitGraphs
   /// Runs until every predicted outcome is seen. The rarest that eight units have, but for those that say so,
   /// comes once in some two hundred runs; that none of 3,000 shows it is chance once in three million.
   private static let runs = 3_000
+  /// Runs of every set, at least: systemd's rare outcomes take hundreds to appear.
+  private static let leastRuns = HostEnvironment.value("IMAGEGEN_DIFFERENTIAL_RUNS").flatMap { Int($0) } ?? 1
 
   private struct Verdict {
     var problems: [String] = []
@@ -94,7 +96,7 @@ import UnitGraphs
     var unseen = Set(predicted.outcomes.filter { !$0.isRare }.map { observation($0, graph) })
     verdict.outcomes = all.count
     let limit = units.count <= 8 ? runs : 2
-    while verdict.runs < limit, verdict.problems.isEmpty, verdict.runs == 0 || !unseen.isEmpty {
+    while verdict.problems.isEmpty, verdict.runs < (unseen.isEmpty ? leastRuns : max(limit, leastRuns)) {
       let run = try manager.run()
       verdict.runs += 1
       if verdict.runs == 1 { verdict.problems = try lastingProblems(run, manager, graph, host) }
