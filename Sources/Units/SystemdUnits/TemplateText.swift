@@ -1,16 +1,16 @@
 /// What a build fills into a text: `@bindir@` of Autoconf, Meson and CMake, `{{ bindir }}`, `{% if … %}` and `<%= … %>`
 /// of others, and what sed and scripts replace, such as `{bindir}/a`, `#BINDIR#` and `PREFIX/bin`.
 public enum TemplateText {
-  private static let marks = [
-    ("{{", "}}"), ("{%", "%}"), ("{#", "#}"), ("<%", "%>"), ("%{", "}"), ("${", "}"),
-  ].map {
-    (opening: Array($0.utf8), closing: Array($1.utf8))
+  /// Whether a file is a template, whatever its name.
+  public static func isTemplate(_ bytes: [UInt8]) -> Bool {
+    hasPlace(bytes) || TemplateLines.hasControl(bytes)
   }
 
   /// Whether a name or value has a place that a build fills in. What it will be is not known.
   public static func hasPlace(_ text: String) -> Bool {
     text.utf8.contains {
       $0 == UInt8(ascii: "@") || $0 == UInt8(ascii: "{") || $0 == UInt8(ascii: "<") || $0 == UInt8(ascii: "#")
+        || $0 == UInt8(ascii: "%")
     } && hasPlace(Array(text.utf8))
   }
 
@@ -23,7 +23,11 @@ public enum TemplateText {
         return next == UInt8(ascii: "{") || next == UInt8(ascii: "%") || isBraced(bytes, at: start)
       case UInt8(ascii: "#"):
         return endOfPlace(bytes[start...]).map { isConstant(bytes[(start + 1)..<$0]) } ?? false
-      case UInt8(ascii: "<"): return next == UInt8(ascii: "%")
+      case UInt8(ascii: "<"): return next == UInt8(ascii: "%") || next == UInt8(ascii: "?")
+      case UInt8(ascii: "["): return bytes[start...].starts(with: "[% ".utf8)
+      case UInt8(ascii: "%"):
+        return next == UInt8(ascii: "(") && bytes[(start + 2)...].drop(while: isName).starts(with: ")s".utf8)
+      case UInt8(ascii: "$"): return next == UInt8(ascii: "{") && isExpression(bytes[(start + 2)...])
       case UInt8(ascii: "@"):
         return (start == 0 || !isName(bytes[start - 1])) && endOfPlace(bytes[start...]) != nil
       default: return false
@@ -42,21 +46,6 @@ public enum TemplateText {
       return slash - start > 2 && isConstant(bytes[start..<slash])
         && ![UInt8(ascii: "$"), UInt8(ascii: "/"), UInt8(ascii: "."), UInt8(ascii: "-")].contains(former)
     }
-  }
-
-  /// Whether a line without blanks around says nothing to systemd: a condition, a loop, or a place for whole lines.
-  public static func isControl(_ line: ArraySlice<UInt8>) -> Bool {
-    guard let first = line.first else { return false }
-    if first == UInt8(ascii: "@") || first == UInt8(ascii: "{"), endOfPlace(line) == line.endIndex - 1 {
-      return true
-    }
-    return marks.contains { line.starts(with: $0.opening) }
-      && (line.last == UInt8(ascii: "}") || line.last == UInt8(ascii: ">"))
-  }
-
-  /// What ends the comment or code that a line begins and leaves open.
-  static func closing(after line: ArraySlice<UInt8>) -> [UInt8]? {
-    marks.first { line.starts(with: $0.opening) && line.firstRange(of: $0.closing) == nil }?.closing
   }
 
   /// The index of the byte that ends the place at the start of some bytes: the first one again, or a closing brace.
@@ -80,12 +69,18 @@ public enum TemplateText {
     return bytes[end + 1] == UInt8(ascii: "/") && !isName(former) && former != UInt8(ascii: "/")
   }
 
+  /// Whether what follows `${` is code of Mako, Terraform or Maven, which neither systemd nor a shell would take.
+  private static func isExpression(_ bytes: ArraySlice<UInt8>) -> Bool {
+    let rest = bytes.drop(while: isName)
+    return [".", "(", " ", "'", "\"", "['"].contains { rest.starts(with: $0.utf8) }
+  }
+
   private static func isConstant(_ name: some Collection<UInt8>) -> Bool {
     name.allSatisfy { $0 < UInt8(ascii: "a") }
       && name.contains { $0 >= UInt8(ascii: "A") && $0 != UInt8(ascii: "_") }
   }
 
-  private static func isName(_ byte: UInt8) -> Bool {
+  static func isName(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
       UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"):

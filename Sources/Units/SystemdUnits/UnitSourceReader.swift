@@ -171,12 +171,14 @@ struct UnitSourceReader {
       if bytes[text].firstRange(of: end) != nil { closing = nil }
       return true
     }
-    if bytes[first] == UInt8(ascii: "#") || bytes[first] == UInt8(ascii: ";") { return true }
-    guard isTemplate else { return false }
-    closing = TemplateText.closing(after: bytes[text])
-    guard closing != nil || TemplateText.isControl(bytes[text]) else { return false }
-    hasControls = true
-    return true
+    if isTemplate {
+      closing = TemplateLines.closing(after: bytes[text])
+      if closing != nil || TemplateLines.isControl(bytes[text]) {
+        hasControls = true
+        return true
+      }
+    }
+    return bytes[first] == UInt8(ascii: "#") || bytes[first] == UInt8(ascii: ";")
   }
 
   private func trimmed(_ range: Range<Int>) -> Range<Int> { Self.trim(bytes[range], range) }

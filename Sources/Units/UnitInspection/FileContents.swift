@@ -45,7 +45,7 @@ enum FileContents {
       var text = line.drop { $0 == 0x20 || $0 == 0x09 }
       while let last = text.last, last <= 0x20 { text.removeLast() }
       guard let first = text.first, first != UInt8(ascii: "#"), first != UInt8(ascii: ";"),
-        !TemplateText.isControl(text)
+        !TemplateLines.isControl(text)
       else { continue }
       return hasUnitSection(Array(text))
     }

@@ -146,7 +146,7 @@ struct UnitFolders {
     entries.append(
       UnitFolderEntry(
         path: "stdin.\(type?.rawValue ?? "target")", content: .file(bytes), source: source,
-        isTemplate: TemplateText.hasPlace(bytes)))
+        isTemplate: TemplateText.isTemplate(bytes)))
     folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: true))
     asked.insert(source)
     guard !FileContents.sections(of: bytes).isEmpty else {

@@ -226,7 +226,7 @@ struct UnitReader {
   ) {
     let source = registry.register(shown)
     var isTemplate = false
-    if root == nil, case .file(let bytes) = content { isTemplate = TemplateText.hasPlace(bytes) }
+    if root == nil, case .file(let bytes) = content { isTemplate = TemplateText.isTemplate(bytes) }
     entries.append(
       UnitFolderEntry(path: name, content: content, source: source, layer: layer, isTemplate: isTemplate))
   }

@@ -34,9 +34,8 @@ enum SourceDoubts {
 
   /// Rules that reject a value for its form.
   private static let ofValues: Set = [
-    "SY006", "SY013", "SY014", "SY015", "SY018", "SY025", "GR013", "IN005", "IN006", "EX004", "EN003",
-    "EN004",
-    "EN005", "EN020", "TI004",
+    "SY006", "SY013", "SY014", "SY015", "SY018", "SY024", "SY025", "SY026", "GR010", "GR011", "GR012",
+    "GR013", "IN005", "IN006", "IN010", "EX004", "EN003", "EN004", "EN005", "EN020", "TI004", "MT001",
   ]
 
   static func applied(to report: Report, _ context: LintContext) -> Report {
@@ -60,14 +59,7 @@ enum SourceDoubts {
   private static func weigh(_ finding: inout Diagnostic, in file: (source: UnitSource, unit: LoadedUnit)?) {
     let code = finding.code.description
     let reason: String
-    if let known = reasons[code] {
-      // Without [Install] a file that lacks the essentials is most often a drop-in itself.
-      let isDropIn = ["EX008", "TI003", "MT002"].contains(code) && file?.unit.has(.wantedBy) != true
-      // Build systems avoid the @ of a template in file names.
-      let mayBeRenamed = code == "TI002"
-      finding.severity = finding.severity == .error && !isDropIn && !mayBeRenamed ? .warning : .note
-      reason = known
-    } else if ofValues.contains(code), let file, let span = finding.span,
+    if ofValues.contains(code), let file, let span = finding.span,
       let value = file.source.assignment(at: span)?.value,
       mayBeReplaced(value, isProgram: code == "EX004", in: file.unit)
         || file.source.isTemplate && ["SY015", "EX004"].contains(code)
@@ -75,6 +67,13 @@ enum SourceDoubts {
       finding.severity = .note
       finding.fix = nil
       reason = "a build or an installer may replace the value"
+    } else if let known = reasons[code] {
+      // Without [Install] a file that lacks the essentials is most often a drop-in itself.
+      let isDropIn = ["EX008", "TI003", "MT002"].contains(code) && file?.unit.has(.wantedBy) != true
+      // Build systems avoid the @ of a template in file names.
+      let mayBeRenamed = code == "TI002"
+      finding.severity = finding.severity == .error && !isDropIn && !mayBeRenamed ? .warning : .note
+      reason = known
     } else {
       return
     }

@@ -113,6 +113,39 @@ import UnitGraphs
       ]))
   }
 
+  @Test(arguments: [
+    ("% if a >= 1:", "% else:", "% endif", "${' '.join(units)}"),
+    ("%if 0%{?suse}", "%else", "%endif", "b.service"),
+    ("%{ if a ~}", "%{ else ~}", "%{ endif ~}", "${var.unit}"),
+    ("[% IF a %]", "[% ELSE %]", "[% END %]", "[% unit %]"),
+    ("<#if a>", "<#else>", "</#if>", "${units['a']}"),
+    ("<?php if ($a): ?>", "<?php else: ?>", "<?php endif ?>", "<?= $unit ?>"),
+    ("#ifdef A", "#else", "#endif", "b.service"),
+    ("m4_ifdef(`A',", "dnl or", ")m4_dnl", "b.service"),
+    ("__BEGIN__", "$OTHER", "%(rest)s", "%(unit)s"),
+  ])
+  func `a template is recognised by its lines, and its mistakes are still found`(
+    begin: String, other: String, end: String, unit: String
+  ) throws {
+    let text = """
+      [Unit]
+      After=\(unit)
+      [Service]
+      \(begin)
+      ExecStart=/bin/a
+      \(other)
+      ExecStart=/bin/b
+      \(end)
+      Restrat=no
+      """
+    #expect(try findings(["u/a.service": text], "u") == ["SY001 u/a.service"])
+  }
+
+  @Test func `a variable after a forgotten backslash makes no template`() throws {
+    let text = "[Service]\nExecStart=/bin/a\n  $OPTIONS\n[Install]\nWantedBy=multi-user.target\n"
+    #expect(try findings(["u/a.service": text], "u") == ["SY011 u/a.service"])
+  }
+
   @Test func `a fix of a template leaves what the build fills in`() throws {
     let text = "{% if a %}\n[Service]\nExecStart=@bindir@/a\nStandardOutput=syslog\n{% endif %}\n"
     try UnitTree.with(["u/a.service.in": text]) { tree in

@@ -1,0 +1,52 @@
+/// Whole lines that belong to a template language and never reach systemd: conditions, loops and placeholders for lines.
+public enum TemplateLines {
+  /// Jinja and Go, ERB, Terraform, Mako, Template Toolkit, PHP, FreeMarker, Nomad Pack.
+  private static let tags = [
+    ("{{", "}}"), ("{%", "%}"), ("{#", "#}"), ("<%", "%>"), ("%{", "}"), ("${", "}"), ("[%", "%]"),
+    ("<?", "?>"),
+    ("<#", ">"), ("</#", ">"), ("[[ ", "]]"), ("[[-", "]]"),
+  ].map { (opening: Array($0.utf8), closing: Array($1.utf8)) }
+
+  /// Mako and RPM, m4.
+  private static let statements = [
+    "% ", "%if", "%el", "%end", "%for ", "m4_", "ifdef(", "ifelse(", "dnl ", "')", ")m4_dnl",
+  ].map { Array($0.utf8) }
+
+  /// The C preprocessor, Cheetah and Velocity. Only a block's end tells their lines from comments.
+  private static let blockEnds = ["#endif", "#end if", "#end for"].map { Array($0.utf8) }
+
+  /// What install scripts put around a name for sed, envsubst or Python.
+  private static let placeholders = [
+    ("@", "@"), ("@@", "@@"), ("{", "}"), ("__", "__"), ("%", "%"), ("%%", "%%"), ("%(", ")s"), ("$", ""),
+    ("<", ">"),
+  ].map { (opening: Array($0.utf8), closing: Array($1.utf8)) }
+
+  /// Whether a trimmed line of a template is one of these.
+  public static func isControl(_ line: ArraySlice<UInt8>) -> Bool {
+    guard let first = line.first, let last = line.last, !(0x41...0x5a).contains(first) else { return false }
+    if tags.contains(where: { line.starts(with: $0.opening) }) { return "}>]".utf8.contains(last) }
+    return statements.contains { line.starts(with: $0) } || blockEnds.contains { line.starts(with: $0) }
+      || placeholders.contains { opening, closing in
+        let name = line.dropFirst(opening.count).dropLast(closing.count)
+        return line.starts(with: opening) && line.suffix(closing.count).elementsEqual(closing)
+          && !name.isEmpty
+          && name.allSatisfy(TemplateText.isName)
+      }
+  }
+
+  /// Whether a file has such a line. An indented or continued one may be part of a command.
+  static func hasControl(_ bytes: [UInt8]) -> Bool {
+    var isContinued = false
+    for var line in bytes.split(separator: 0x0a) {
+      while let last = line.last, last <= 0x20 { line.removeLast() }
+      if !isContinued, isControl(line) { return true }
+      isContinued = line.last == UInt8(ascii: "\\")
+    }
+    return false
+  }
+
+  /// What ends the comment or code that a line begins and leaves open.
+  static func closing(after line: ArraySlice<UInt8>) -> [UInt8]? {
+    tags.first { line.starts(with: $0.opening) && line.firstRange(of: $0.closing) == nil }?.closing
+  }
+}
