@@ -191,9 +191,9 @@ public struct NodeResolution {
     report.merge(resolution.report)
     if composed.changes(name.value), let declared = context.templates[name.value] {
       report.merge(
-        PeerListCheck.report(on: service, declared: declared, evaluation: resolution.withEvaluation { $0 }))
+        PeerListCheck.report(on: service, declared: declared, evaluation: resolution.evaluation))
     }
-    namedPeers.formUnion(resolution.withEvaluation { $0.namedPeers })
+    namedPeers.formUnion(resolution.evaluation.namedPeers)
     node.deliveries += resolution.deliveries
     node.services.append(service)
   }

@@ -90,6 +90,4 @@ struct ServiceResolution {
         at: variable.span,
         help: nearest.map { "did you mean \($0)?" } ?? "set it in environment or environment-file"))
   }
-
-  mutating func withEvaluation<Result>(_ body: (inout Evaluation) -> Result) -> Result { body(&evaluation) }
 }

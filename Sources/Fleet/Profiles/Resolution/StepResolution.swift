@@ -14,33 +14,29 @@ extension ServiceResolution {
 
   /// A word of a health check or a task: outside of a unit, nothing knows where Nix keeps a program.
   mutating func textOutsideUnit(_ word: YAMLNode) -> Sourced<String>? {
-    withEvaluation { evaluation in
-      let program = evaluation.service.programs.first {
-        $0.name.value.description == word["program"]?.scalarText
-      }
-      guard let program, program.nix != nil, evaluation.isNixOS else { return evaluation.text(word) }
-      evaluation.add(
-        Diagnostic(
-          ProfileRules.unknownReference, "{program: \(program.name.value)} has no fixed path on NixOS",
-          at: word.span,
-          help:
-            "write /run/current-system/sw/bin/\(program.executable.value), and add its package to packages")
-      )
-      return nil
+    let program = evaluation.service.programs.first {
+      $0.name.value.description == word["program"]?.scalarText
     }
+    guard let program, program.nix != nil, evaluation.isNixOS else { return evaluation.text(word) }
+    evaluation.add(
+      Diagnostic(
+        ProfileRules.unknownReference, "{program: \(program.name.value)} has no fixed path on NixOS",
+        at: word.span,
+        help:
+          "write /run/current-system/sw/bin/\(program.executable.value), and add its package to packages")
+    )
+    return nil
   }
 
   /// The text of a key that takes references, which are held against its grammar once they are replaced.
   mutating func value(_ key: String, of node: YAMLNode, as grammar: ScalarType) -> Sourced<String>? {
-    guard let value = node[key], let text = withEvaluation({ $0.text(value) }) else { return nil }
+    guard let value = node[key], let text = evaluation.text(value) else { return nil }
     guard value.scalarText == nil, !grammar.accepts(text.value) else { return text }
-    withEvaluation {
-      $0.add(
-        Diagnostic(
-          ProfileRules.invalidValue, "\"\(text.value)\" is not \(grammar.expected)", at: value.span,
-          related: text.span.flatMap { $0 == value.span ? nil : [Label("the value comes from here", at: $0)] }
-            ?? []))
-    }
+    evaluation.add(
+      Diagnostic(
+        ProfileRules.invalidValue, "\"\(text.value)\" is not \(grammar.expected)", at: value.span,
+        related: text.span.flatMap { $0 == value.span ? nil : [Label("the value comes from here", at: $0)] }
+          ?? []))
     return nil
   }
 
@@ -68,14 +64,12 @@ extension ServiceResolution {
     if let port = evaluation.service.ports.first(where: { $0.name.value.description == word.value }) {
       return Sourced(port.number.value, word.origin)
     }
-    withEvaluation { evaluation in
-      let known = evaluation.service.ports.map(\.name.value.description).sorted()
-      evaluation.add(
-        Diagnostic(
-          ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(word.value)",
-          at: word.span ?? node.span,
-          help: Evaluation.suggestion(for: word.value, among: known)))
-    }
+    let known = evaluation.service.ports.map(\.name.value.description).sorted()
+    evaluation.add(
+      Diagnostic(
+        ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(word.value)",
+        at: word.span ?? node.span,
+        help: Evaluation.suggestion(for: word.value, among: known)))
     return nil
   }
 

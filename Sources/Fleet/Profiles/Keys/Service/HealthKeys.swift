@@ -61,7 +61,7 @@ extension ServiceResolution {
   private mutating func probe(_ node: YAMLNode) -> Health.Probe? {
     let quorum = node.sourced("quorum", Name.init)
     if let quorum, evaluation.context.fleet.groups[quorum.value] == nil {
-      withEvaluation { $0.unknownGroup(quorum.value.description, at: quorum.span) }
+      evaluation.unknownGroup(quorum.value.description, at: quorum.span)
     }
     let kind: Health.Probe.Kind? =
       if let port = port(node, "tcp") {
@@ -93,7 +93,7 @@ extension ServiceResolution {
     let url = "\(isSecure ? "https" : "http")://\(host):\(port.value)\(path)"
     var fields: [(key: String, value: String)] = []
     for entry in node["json"]?.entries ?? [] {
-      fields.append((entry.key, withEvaluation { $0.text(entry.value) }?.value ?? ""))
+      fields.append((entry.key, evaluation.text(entry.value)?.value ?? ""))
     }
     return .http(
       url: Sourced(url, node.origin), secure: isSecure, fields: fields,

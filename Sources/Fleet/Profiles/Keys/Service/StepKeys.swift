@@ -87,13 +87,11 @@ extension ServiceResolution {
     guard let node = template.tree["join"] else { return nil }
     let service = evaluation.service.name.value
     guard let group = evaluation.context.group(of: service) else {
-      withEvaluation {
-        $0.add(
-          Diagnostic(
-            MeaningRules.noGroup, "\(service) joins a cluster, but no group is declared for it",
-            at: node.span,
-            help: "add one under groups in fleet.yaml"))
-      }
+      evaluation.add(
+        Diagnostic(
+          MeaningRules.noGroup, "\(service) joins a cluster, but no group is declared for it",
+          at: node.span,
+          help: "add one under groups in fleet.yaml"))
       return nil
     }
     let leaderPort = node.sourced("to") { Name(String($0.dropFirst(7))) }?.value.description ?? "api"
@@ -103,15 +101,14 @@ extension ServiceResolution {
       let raft = namedPort(addressPort, at: node["address"] ?? node)
     else { return nil }
     checkLeader(of: group, by: api, at: node["to"] ?? node)
-    let body = withEvaluation { $0.content(bodyNode) } ?? .table([], bodyNode.origin)
+    let body = evaluation.content(bodyNode) ?? .table([], bodyNode.origin)
     let address = evaluation.entry.addresses.first {
       raft.network == nil || $0.network == raft.network?.value
     }
     if address == nil {
       let place = (node["address"] ?? node).span
-      withEvaluation {
-        _ = $0.unreachable("\($0.lack(of: $0.entry)) for port \(addressPort)", at: place)
-      }
+      _ = evaluation.unreachable(
+        "\(evaluation.lack(of: evaluation.entry)) for port \(addressPort)", at: place)
     }
     var step = JoinStep(
       moment: node.sourced("when", JoinStep.Moment.init(rawValue:), default: .afterLive, named: "join.when"),
@@ -133,7 +130,7 @@ extension ServiceResolution {
     else {
       return nil
     }
-    let body = withEvaluation { $0.content(bodyNode) } ?? .table([], bodyNode.origin)
+    let body = evaluation.content(bodyNode) ?? .table([], bodyNode.origin)
     let name = node["port"]?.scalarText ?? "api"
     var step = SetupStep(
       port: port, path: path, body: body, accepted: statuses(node, "ok", [200, 201]),
@@ -156,14 +153,12 @@ extension ServiceResolution {
 
   private mutating func namedPort(_ name: String, at node: YAMLNode) -> Port? {
     if let port = evaluation.service.ports.first(where: { $0.name.value.description == name }) { return port }
-    withEvaluation { evaluation in
-      evaluation.add(
-        Diagnostic(
-          ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(name)",
-          at: node.span,
-          help: Evaluation.suggestion(
-            for: name, among: evaluation.service.ports.map(\.name.value.description))))
-    }
+    evaluation.add(
+      Diagnostic(
+        ProfileRules.unknownReference, "\(evaluation.service.name.value) has no port named \(name)",
+        at: node.span,
+        help: Evaluation.suggestion(
+          for: name, among: evaluation.service.ports.map(\.name.value.description))))
     return nil
   }
 
@@ -175,15 +170,13 @@ extension ServiceResolution {
     else { return }
     guard evaluation.commonNetwork(with: leader, wanted: port.network?.value) == nil else {
       let service = group.service.value
-      withEvaluation { _ = $0.isOpen(port, of: service, to: leader, at: node) }
+      _ = evaluation.isOpen(port, of: service, to: leader, at: node)
       return
     }
     let network = port.network.map { "are not both in network \($0.value)" } ?? "have no common network"
-    withEvaluation { evaluation in
-      _ = evaluation.unreachable(
-        "\(evaluation.entry.name.value) and its leader \(leader.name.value) \(network)",
-        at: node.span)
-    }
+    _ = evaluation.unreachable(
+      "\(evaluation.entry.name.value) and its leader \(leader.name.value) \(network)",
+      at: node.span)
   }
 
   private func healthTimeout(_ node: YAMLNode) -> Sourced<TimeSpan> {
