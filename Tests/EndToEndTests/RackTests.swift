@@ -168,6 +168,8 @@ import Testing
         try rack.publish("--all").contains("rack/a1 is retired") && !rack.script("a9").contains("nonce"))
       try rack.run("b1 --retire")
       #expect(try rack.place.names("pxe/current/dhcp/hosts.d") == ["rack-a9"])
+      try rack.run("rack --retire")
+      #expect(try !rack.place.text("pxe/current/manifest.json").contains("a9.cpio"))
     }
   }
 

@@ -38,14 +38,7 @@ public struct RootStates: Sendable {
       let served = try root.served()
       var plan = served.plan
       var machines = plan.machines
-      if let nodes {
-        machines = []
-        for word in nodes {
-          let fleet = plan.machines.filter { "\($0.fleet)" == word }
-          let isNode = fleet.isEmpty || plan.machines.contains { "\($0.node)" == word }
-          machines += isNode ? [try Self.machine(word, in: plan)] : fleet
-        }
-      }
+      if let nodes { machines = try Self.machines(nodes, in: plan) }
       for machine in machines {
         plan.set(
           isInstalled ? .installed(nonce: machine.state.nonce) : .discover, of: machine.node,
@@ -63,8 +56,7 @@ public struct RootStates: Sendable {
       var plan = served.plan
       var sightings = root.root.sightings
       var names: Set<String> = []
-      for word in nodes {
-        let machine = try Self.machine(word, in: plan)
+      for machine in try Self.machines(nodes, in: plan) {
         names.insert(machine.identity)
         for card in machine.cards { sightings[card.mac] = nil }
       }
@@ -79,6 +71,17 @@ public struct RootStates: Sendable {
     try await with { root async throws(BootRootError) in
       ListedMachine.all(in: try root.served().plan, root.root.sightings)
     }
+  }
+
+  /// A word names a fleet unless a node has that name.
+  private static func machines(_ words: [String], in plan: BootPlan) throws(BootRootError) -> [BootMachine] {
+    var machines: [BootMachine] = []
+    for word in words {
+      let fleet = plan.machines.filter { "\($0.fleet)" == word }
+      let isNode = fleet.isEmpty || plan.machines.contains { "\($0.node)" == word }
+      machines += isNode ? [try machine(word, in: plan)] : fleet
+    }
+    return machines
   }
 
   private static func machine(_ word: String, in plan: BootPlan) throws(BootRootError) -> BootMachine {
