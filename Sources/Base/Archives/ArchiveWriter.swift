@@ -25,6 +25,10 @@ public enum ArchiveWriter {
       sorted[member.path] = member
     }
     var handle = try WritingHandle.writing(compression)
+    var size = 0
+    for case .file(let bytes) in members.map(\.content) { size += bytes.count }
+    // An array that grows copies a boot image several times.
+    handle.collected.bytes.reserveCapacity(size + 256 * sorted.count)
     let order = sorted.values.sorted { $0.path.utf8.lexicographicallyPrecedes($1.path.utf8) }
     for (index, member) in order.enumerated() { try handle.add(member, number: index + 1) }
     let bytes = try handle.finish()
@@ -52,7 +56,7 @@ private final class Collected {
 /// Owns a `struct archive` that writes.
 @safe private struct WritingHandle: ~Copyable {
   private let archive: OpaquePointer
-  private let collected = Collected()
+  let collected = Collected()
 
   /// Apart from opening, because what has a `deinit` cannot fail halfway through its initializer.
   private init(owning archive: OpaquePointer) { unsafe self.archive = archive }

@@ -195,8 +195,9 @@ public struct NodeImageSet: Sendable {
     do throws(ArchiveError) {
       base = put(
         "base.cpio",
+        // Level 9 takes twice as long and saves 3 %.
         try ArchiveWriter.cpio(
-          BuiltInImage.base(gathered.parts), compression: .zstd(level: 9, threads: options.jobs)))
+          BuiltInImage.base(gathered.parts), compression: .zstd(level: 6, threads: options.jobs)))
     } catch {
       throw CommandFailure(status: .environment, message: "cannot build the boot image: \(error)", help: nil)
     }

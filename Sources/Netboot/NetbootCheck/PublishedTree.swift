@@ -112,16 +112,20 @@ enum ChainAddress {
     return plain(uri, from: base.lastIndex(of: "/").map { String(base[..<$0]) } ?? "")
   }
 
+  /// On bytes: this runs for every file of every machine, and substrings take several times as long.
   private static func plain(_ uri: String, from folder: String) -> String? {
-    var parts = folder.pieces(at: "/")
-    for part in uri.pieces(at: "/") {
-      switch part {
-      case ".": break
-      case "..": if parts.popLast() == nil { return nil }
-      default: parts.append(part)
+    let (slash, dot) = (UInt8(ascii: "/"), UInt8(ascii: "."))
+    var path: [UInt8] = []
+    for part in Array((folder + "/" + uri).utf8).split(separator: slash) where part != [dot] {
+      if part == [dot, dot] {
+        guard !path.isEmpty else { return nil }
+        path.removeSubrange((path.lastIndex(of: slash) ?? 0)...)
+      } else {
+        if !path.isEmpty { path.append(slash) }
+        path += part
       }
     }
-    return parts.joined(separator: "/")
+    return String(decoding: path, as: UTF8.self)
   }
 }
 
