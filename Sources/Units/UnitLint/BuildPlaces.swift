@@ -28,8 +28,32 @@ struct BuildPlaces {
     guard let span = finding.span, let source = templates[span.source] else { return true }
     if source.isPartial, !rulesOfLines.contains(finding.code) { return false }
     if source.isPartial, Self.rulesOfNeighbours.contains(finding.code.description) { return false }
-    guard let value = source.assignment(at: span)?.value else { return true }
-    return !TemplateText.hasPlace(value) && !TemplateText.hasPlainPlace(value)
+    guard let line = source.assignment(at: span) else { return true }
+    return !TemplateText.hasPlace(line.value) && !TemplateText.hasPlainPlace(line.value)
+      || Self.holdsForAnyValue(finding, line.key, line.value)
+  }
+
+  /// Whether a build fills in some of a line.
+  static func isFilledIn(_ item: SettingCase, ofTemplate: Bool) -> Bool {
+    let setting = item.setting
+    if TemplateText.hasPlace(setting.value) || TemplateText.hasPlace(setting.name) { return true }
+    // CMake fills in `${bindir}` as well; commands have variables of that form.
+    return ofTemplate
+      && (setting.kind != .exec && setting.value.contains("${") || TemplateText.hasPlainPlace(setting.value))
+  }
+
+  /// Whether a finding about such a line rests on a name alone.
+  static func holdsForAnyValue(_ finding: Diagnostic, _ name: String, _ value: String) -> Bool {
+    // Anything else may be a placeholder itself, or a part of the command above.
+    guard name.allSatisfy({ $0.isLetter || $0.isNumber }), name.contains(where: \.isLowercase) else {
+      return false
+    }
+    switch finding.code.description {
+    case "SY001", "SY003", "SY004", "SY005", "SY020": return true
+    // Unless the build fills in where the secret is.
+    case "SE003": return !["/", "file", "path"].contains(where: value.lowercased().contains)
+    default: return false
+    }
   }
 
   /// What a line continues or repeats depends on the lines that the build keeps.

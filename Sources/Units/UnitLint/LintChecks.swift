@@ -65,14 +65,16 @@ struct LintChecks {
       }
       for number in index..<end {
         let setting = unit.settings[number]
-        if TemplateText.hasPlace(setting.value) || TemplateText.hasPlace(setting.name) { continue }
-        // CMake fills in `${bindir}` as well; commands have variables of that form.
-        if fragment.source?.isTemplate == true,
-          setting.kind != .exec && setting.value.contains("${") || TemplateText.hasPlainPlace(setting.value)
-        {
+        let one = SettingCase(owner: item, index: number, setting: setting)
+        if BuildPlaces.isFilledIn(one, ofTemplate: fragment.source?.isTemplate == true) {
+          var found = Report()
+          run(one, &found)
+          for finding in found.diagnostics
+          where BuildPlaces.holdsForAnyValue(finding, setting.name, setting.value) {
+            report.add(finding)
+          }
           continue
         }
-        let one = SettingCase(owner: item, index: number, setting: setting)
         run(one, &report)
         guard one.setting.kind == .exec, commands < Self.maximum, !one.setting.value.isEmpty else { continue }
         commands += runCommands(of: one, &report)

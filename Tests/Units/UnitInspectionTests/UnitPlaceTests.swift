@@ -141,6 +141,17 @@ import UnitGraphs
     #expect(try findings(["u/a.service": text], "u") == ["SY001 u/a.service"])
   }
 
+  @Test(arguments: [
+    ("Restrat={{ restart }}", ["SY001"]), ("After=@unit@", ["SY003"]), ("user=<%= user %>", ["SY005"]),
+    ("Environment=DB_PASSWORD={{ password }}", ["SE003"]), ("Environment=API_KEY={{ key_file }}", []),
+    ("Restart={{ restart }}", []), ("Limit{{ kind }}={{ limit }}", []),
+    ("KillMode=none", ["LC012"]), ("KillMode=none\nExecStop=/bin/stop", []), ("StandardOutput=syslog", []),
+  ])
+  func `a template's line is a warning if it does harm with any value`(line: String, codes: [String]) throws {
+    let text = "[Service]\nExecStart=/bin/a\n\(line)\n[Install]\nWantedBy=multi-user.target\n"
+    #expect(try findings(["u/a.service.j2": text], "u") == codes.map { $0 + " u/a.service.j2" })
+  }
+
   @Test func `a variable after a forgotten backslash makes no template`() throws {
     let text = "[Service]\nExecStart=/bin/a\n  $OPTIONS\n[Install]\nWantedBy=multi-user.target\n"
     #expect(try findings(["u/a.service": text], "u") == ["SY011 u/a.service"])

@@ -29,6 +29,8 @@ enum DeprecatedDirectives {
           item.atValue(
             rule, "'\(item.setting.value)' is deprecated; the new name is \(new)",
             help: "write \(new), or remove the line",
+            // Every version of systemd translates it.
+            severity: item.context.settings.hasFormerSeverities ? nil : .note,
             fix: item.replacing(0..<item.setting.value.utf8.count, by: new, .safe)))
         return
       }
