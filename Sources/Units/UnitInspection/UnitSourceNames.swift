@@ -69,7 +69,7 @@ struct UnitSourceNames {
   static func isOfBuild(_ file: String) -> Bool {
     [
       "Makefile", "Makefile.am", "Makefile.in", "meson.build", "CMakeLists.txt", "PKGBUILD", "control",
-      "install.sh",
+      "install.sh", "go.mod", "Cargo.toml", "package.json", "pyproject.toml", "setup.py", "pom.xml",
     ].contains(file)
       || file.lastIndex(of: ".").map { recipes.contains(String(file[$0...].dropFirst())) } ?? false
   }

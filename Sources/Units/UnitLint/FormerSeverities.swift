@@ -16,3 +16,8 @@ enum FormerSeverities {
     return former
   }
 }
+
+extension LintContext {
+  /// The severity of a finding that is true, but in a unit that works as its author meant; `nil` for the rule's own.
+  func note(if isHarmless: Bool) -> Severity? { isHarmless && !settings.hasFormerSeverities ? .note : nil }
+}

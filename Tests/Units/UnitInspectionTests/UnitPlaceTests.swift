@@ -146,6 +146,9 @@ import UnitGraphs
     ("Environment=DB_PASSWORD={{ password }}", ["SE003"]), ("Environment=API_KEY={{ key_file }}", []),
     ("Restart={{ restart }}", []), ("Limit{{ kind }}={{ limit }}", []),
     ("KillMode=none", ["LC012"]), ("KillMode=none\nExecStop=/bin/stop", []), ("StandardOutput=syslog", []),
+    ("SysVStartPriority=9", []), ("BlockIOAccounting=yes", []), ("WantedBy=multi-user.target", []),
+    ("Restart=always\n[Unit]\nStartLimitIntervalSec=0", ["LC027"]),
+    ("Restart=always\nRestartSec=0\n[Unit]\nStartLimitIntervalSec=0", []),
   ])
   func `a template's line is a warning if it does harm with any value`(line: String, codes: [String]) throws {
     let text = "[Service]\nExecStart=/bin/a\n\(line)\n[Install]\nWantedBy=multi-user.target\n"

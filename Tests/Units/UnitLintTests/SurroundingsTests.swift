@@ -248,6 +248,9 @@ import UnitGraphs
     arguments: [
       ("[Service]\nNice=5\n", "EX008 error", nil),
       ("[Service]\nNice=5\n[Install]\nWantedBy=multi-user.target\n", "EX008 error", "EX008 warning"),
+      ("[Unit]\nWants=network-online.target\n" + service, "GR025 warning", nil),
+      (service.replacing("true", with: "true >/dev/null 2>&1"), "EX005 warning", nil),
+      (service.replacing("true", with: "true > /run/a"), "EX005 warning", "EX005 warning"),
       ("[Unit]\nDescription=On %i\n" + service, "TP001 warning", nil),
       (service.replacing("true", with: "a ${ARGS}"), "EN002 warning", nil),
       (service.replacing("/bin", with: "__prefix__"), "EX004 error", nil),

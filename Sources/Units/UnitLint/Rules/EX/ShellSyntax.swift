@@ -1,5 +1,6 @@
 import Diagnostics
 import SystemdUnits
+import UnitGraphs
 
 /// EX005, EX019, EX021
 enum ShellSyntax {
@@ -38,10 +39,15 @@ enum ShellSyntax {
       guard !item.command.runsInShell,
         let word = item.arguments.first(where: { !$0.isQuoted && isSyntax($0.text) })
       else { return }
+      // In the sources of a working project, the program evidently ignores these words.
+      let onlySilences = item.arguments.drop { $0.range != word.range }.allSatisfy {
+        [">", "2>", "&>", "2>&1"].contains($0.text) || $0.text.hasSuffix("/dev/null")
+      }
       report.add(
         item.at(
           word, rule, "'\(word.text)' is passed to the program as is: no shell runs this line",
-          help: "run the line with /bin/sh -c '…', or quote the word if you mean it literally"))
+          help: "run the line with /bin/sh -c '…', or quote the word if you mean it literally",
+          severity: item.setting.context.note(if: onlySilences && item.setting.context.stock.isPart)))
     })
 
   static let semicolonRule = UnitRule(

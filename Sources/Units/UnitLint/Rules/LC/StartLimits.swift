@@ -123,7 +123,7 @@ enum StartLimits {
         report.add(
           item.finding(
             storm, "nothing slows down the restarts", at: index, help: "set RestartSec= to a few seconds",
-            fix: fix))
+            severity: item.context.note(if: item.unit.has(.restartSec)), fix: fix))
       }),
     UnitRule(
       handler,

@@ -55,12 +55,13 @@ enum StopRules {
           // Whoever manages control groups of its own, as container engines do, leaves containers running.
           item.setting.value == "none" || !item.unit.isDelegated
         else { return }
-        let mayStopItself = item.unit.has(.execStop) && !item.context.settings.hasFormerSeverities
         let isNone = item.setting.value == "none"
         report.add(
           item.atValue(
             killMode, "\(isNone ? "no process is" : "only the main process is") stopped with the unit",
-            help: "use KillMode=mixed", severity: isNone && !mayStopItself ? nil : .note,
+            help: "use KillMode=mixed",
+            // A stop command may end the processes itself.
+            severity: isNone ? item.context.note(if: item.unit.has(.execStop)) : .note,
             fix: item.replacing(0..<item.setting.value.utf8.count, by: "mixed", .unsafe)))
       }),
     UnitRule(

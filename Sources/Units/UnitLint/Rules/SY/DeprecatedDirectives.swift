@@ -30,7 +30,7 @@ enum DeprecatedDirectives {
             rule, "'\(item.setting.value)' is deprecated; the new name is \(new)",
             help: "write \(new), or remove the line",
             // Every version of systemd translates it.
-            severity: item.context.settings.hasFormerSeverities ? nil : .note,
+            severity: item.context.note(if: true),
             fix: item.replacing(0..<item.setting.value.utf8.count, by: new, .safe)))
         return
       }
@@ -53,7 +53,8 @@ enum DeprecatedDirectives {
             ? "\(item.setting.name)= belongs in [Unit]"
             : "\(item.setting.name)= is deprecated",
           help: isOldHome ? "move the line to [Unit]" : new.advice,
-          severity: told.contains(item.setting.name) && !isKept ? nil : .note,
+          severity: told.contains(item.setting.name) && !isKept
+            ? item.context.note(if: item.setting.name == "BlockIOAccounting") : .note,
           fix: isOldHome
             ? item.move(to: .unit)
             : new.name.flatMap {
@@ -70,7 +71,7 @@ enum DeprecatedDirectives {
     static func rewritten(_ advice: String) -> Replacement { .init(name: nil, advice: advice) }
   }
 
-  /// Those that systemd 252 warns of itself; the others it still takes without a word.
+  /// Settings for the first version of control groups, which later versions of systemd drop.
   private static let told: Set<String> = [
     "MemoryLimit", "CPUShares", "StartupCPUShares", "BlockIOWeight", "StartupBlockIOWeight",
     "BlockIOAccounting",

@@ -34,9 +34,13 @@ enum UnknownDirective {
           help: meant.map { "did you mean \($0)=?" }
             ?? "remove the line, or rename the key to X-… if another program reads it",
           // A later systemd or another program may know what is like nothing that we know.
-          severity: meant == nil ? .warning : nil,
+          severity: meant == nil
+            ? item.context.note(if: obsolete.contains(item.setting.name)) ?? .warning : nil,
           fix: meant.flatMap { item.renaming(to: $0, .unsafe) }))
     })
+
+  /// Removed before the first version that the catalogue knows, and needed by none since.
+  private static let obsolete: Set = ["SysVStartPriority", "FsckPassNo", "IgnoreOnSnapshot", "BusPolicy"]
 }
 
 extension UnitSection {

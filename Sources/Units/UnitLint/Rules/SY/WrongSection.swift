@@ -23,6 +23,9 @@ enum WrongSection {
         return
       }
       let fits = home.isTaken(by: item.unit.name.type)
+      let isAlsoThere = item.unit.settings.prefix(LintChecks.maximum).contains {
+        $0.directive != nil && $0.name == item.setting.name && $0.value == item.setting.value
+      }
       report.add(
         item.atName(
           rule,
@@ -30,7 +33,7 @@ enum WrongSection {
           help: fits
             ? "move the line to [\(home.rawValue)]"
             : "remove the line: \(item.unit.name.type.rawValue) units do not support it",
-          fix: fits ? item.move(to: home) : nil))
+          severity: item.context.note(if: isAlsoThere), fix: fits ? item.move(to: home) : nil))
     })
 }
 
