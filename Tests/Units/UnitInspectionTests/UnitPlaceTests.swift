@@ -146,6 +146,7 @@ import UnitGraphs
     ("Environment=DB_PASSWORD={{ password }}", ["SE003"]), ("Environment=API_KEY={{ key_file }}", []),
     ("Restart={{ restart }}", []), ("Limit{{ kind }}={{ limit }}", []),
     ("KillMode=none", ["LC012"]), ("KillMode=none\nExecStop=/bin/stop", []), ("StandardOutput=syslog", []),
+    ("StandardOutput=file:/tmp/a", ["SE040"]), ("StandardOutput=file:/home/a/log", []),
     ("SysVStartPriority=9", []), ("BlockIOAccounting=yes", []), ("WantedBy=multi-user.target", []),
     ("Restart=always\n[Unit]\nStartLimitIntervalSec=0", ["LC027"]),
     ("Restart=always\nRestartSec=0\n[Unit]\nStartLimitIntervalSec=0", []),

@@ -40,14 +40,14 @@ enum ShellSyntax {
         let word = item.arguments.first(where: { !$0.isQuoted && isSyntax($0.text) })
       else { return }
       // In the sources of a working project, the program evidently ignores these words.
-      let onlySilences = item.arguments.drop { $0.range != word.range }.allSatisfy {
-        [">", "2>", "&>", "2>&1"].contains($0.text) || $0.text.hasSuffix("/dev/null")
+      let onlyDetaches = item.arguments.drop { $0.range != word.range }.allSatisfy {
+        [">", "2>", "&>", "2>&1", "&"].contains($0.text) || $0.text.hasSuffix("/dev/null")
       }
       report.add(
         item.at(
           word, rule, "'\(word.text)' is passed to the program as is: no shell runs this line",
           help: "run the line with /bin/sh -c '…', or quote the word if you mean it literally",
-          severity: item.setting.context.note(if: onlySilences && item.setting.context.stock.isPart)))
+          severity: item.setting.context.note(if: onlyDetaches && item.setting.context.stock.isPart)))
     })
 
   static let semicolonRule = UnitRule(

@@ -86,7 +86,9 @@ enum SharedPlaces {
       report.add(
         item.atValue(
           output, "systemd opens \(path) as root, and other users can place a link there",
-          help: "log to the journal, or to a file in /var/log"))
+          help: "log to the journal, or to a file in /var/log",
+          // Only its owner can write to a home directory.
+          severity: item.context.note(if: path.isBelow("/home"))))
     })
 
   static let modeRule = UnitRule(
