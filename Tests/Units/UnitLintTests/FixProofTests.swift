@@ -37,6 +37,18 @@ import UnitGraphs
     #expect(settled.texts == before)
   }
 
+  @Test(arguments: [
+    "[unit]\nRequires=docker.service\n", "[Unit]\nrequires=docker.service\n",
+    "[Service]\nRequires=docker.service\n",
+    "[Service]\nConditionPathExists=/a\n", "[Unit]\nUser=web\n",
+    "[Service]\nExecStartPre=/bin/a %FIND_PORT\n",
+  ])
+  func `a safe fix does not change whether a unit starts`(lines: String) {
+    let found = UnitLint.run(LintTarget(LintHarness.entries(lines + Self.run)), stock: .standard.amongOthers)
+    #expect(found.diagnostics.contains { $0.fix != nil })
+    #expect(settle(lines + Self.run).texts.joined().contains(lines))
+  }
+
   @Test func `of two units that require each other one gets an order`() {
     let settled = settle(
       "# a.service\n[Unit]\nRequires=b.service\n\(Self.run)# b.service\n[Unit]\nRequires=a.service\n\(Self.run)"

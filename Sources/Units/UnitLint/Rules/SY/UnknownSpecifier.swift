@@ -24,12 +24,15 @@ enum UnknownSpecifier {
       for offset in Specifiers.offsets(in: item.setting.value)
       where !Specifiers.isKnown(bytes[offset + 1], version: item.context.settings.systemdVersion) {
         let letter = Character(Unicode.Scalar(bytes[offset + 1]))
+        // An install script may replace `%FIND_PORT`, and would leave the added % behind.
+        let mayBePlaceholder =
+          bytes[(offset + 1)...].prefix(3).count { (0x41...0x5a).contains($0) || $0 == 0x5f } == 3
         report.add(
           item.atValue(
             rule, "%\(letter) is not a specifier", offset..<offset + 2,
             help: "write %%\(letter) for the literal text",
             severity: kind == .exec ? .error : .warning,
-            fix: item.replacing(offset..<offset + 1, by: "%%", .safe)))
+            fix: item.replacing(offset..<offset + 1, by: "%%", mayBePlaceholder ? .unsafe : .safe)))
       }
     })
 }

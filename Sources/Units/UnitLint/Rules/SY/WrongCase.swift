@@ -27,8 +27,7 @@ enum WrongCase {
         item.atName(
           rule, "unknown directive \(item.setting.name)=: names are case-sensitive",
           help: "write \(meant.name)=",
-          // A command that never ran would run from then on.
-          fix: item.renaming(to: meant.name, meant.kind == .exec ? .unsafe : .safe)))
+          fix: item.renaming(to: meant.name, item.mayPreventStart ? .unsafe : .safe)))
     })
 
   /// The same for sections, which are no settings.
@@ -42,7 +41,8 @@ enum WrongCase {
           item.finding(
             rule, "unknown section [\(section.name)]: names are case-sensitive", at: section.text,
             help: "write [\(meant)]",
-            fix: Fix(.safe, [.init(item.source.span(section.text), "[\(meant)]")])))
+            // Every line of the section would take effect for the first time.
+            fix: Fix(.unsafe, [.init(item.source.span(section.text), "[\(meant)]")])))
       }
     })
 }

@@ -38,6 +38,12 @@ enum WrongSection {
 }
 
 extension SettingCase {
+  /// Whether a unit that works while systemd ignores this line may fail once it takes effect.
+  var mayPreventStart: Bool {
+    ["requi", "bindsto", "conflicts", "condition", "assert", "exec", "user", "group"]
+      .contains(where: setting.name.lowercased().hasPrefix)
+  }
+
   /// Moves the setting's lines to another section of the file, which is made if there is none.
   func move(to section: UnitSection) -> Fix? {
     guard let source = fragment.source, let index = setting.assignment,
@@ -53,7 +59,7 @@ extension SettingCase {
     // A line feed that is missing at the end of the file is made up for.
     let addition = Fix.Edit(
       end, (isEnded ? "" : "\n") + (lines == nil ? "\n[\(section.rawValue)]\n" : "") + text)
-    return Fix(.safe, [removal, addition].sorted { $0.span < $1.span })
+    return Fix(mayPreventStart ? .unsafe : .safe, [removal, addition].sorted { $0.span < $1.span })
   }
 }
 
