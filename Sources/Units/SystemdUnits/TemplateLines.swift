@@ -3,8 +3,7 @@ public enum TemplateLines {
   /// Jinja and Go, ERB, Terraform, Mako, Template Toolkit, PHP, FreeMarker, Nomad Pack.
   private static let tags = [
     ("{{", "}}"), ("{%", "%}"), ("{#", "#}"), ("<%", "%>"), ("%{", "}"), ("${", "}"), ("[%", "%]"),
-    ("<?", "?>"),
-    ("<#", ">"), ("</#", ">"), ("[[ ", "]]"), ("[[-", "]]"),
+    ("<?", "?>"), ("<#", ">"), ("</#", ">"), ("[[ ", "]]"), ("[[-", "]]"),
   ].map { (opening: Array($0.utf8), closing: Array($1.utf8)) }
 
   /// Mako and RPM, m4.

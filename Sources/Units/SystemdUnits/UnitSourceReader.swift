@@ -50,7 +50,10 @@ struct UnitSourceReader {
     var last = line
     while last.endsWithBackslash, position < bytes.count {
       last = nextLine()
-      if isComment(trimmed(last.text)) {
+      let part = trimmed(last.text)
+      // Here `$OPTIONS` is an argument, even in a template.
+      let isVariable = closing == nil && bytes[part].first == UInt8(ascii: "$")
+      if !isVariable, isComment(part) {
         // A comment does not end the continuation, whatever it ends with itself.
         last.endsWithBackslash = true
       } else {

@@ -147,6 +147,7 @@ import UnitGraphs
     ("Restart={{ restart }}", []), ("Limit{{ kind }}={{ limit }}", []),
     ("KillMode=none", ["LC012"]), ("KillMode=none\nExecStop=/bin/stop", []), ("StandardOutput=syslog", []),
     ("StandardOutput=file:/tmp/a", ["SE040"]), ("StandardOutput=file:/home/a/log", []),
+    ("ExecStop=/bin/a \\\n  $OPTIONS\nRestrat=no", ["SY001"]),
     ("SysVStartPriority=9", []), ("BlockIOAccounting=yes", []), ("WantedBy=multi-user.target", []),
     ("Restart=always\n[Unit]\nStartLimitIntervalSec=0", ["LC027"]),
     ("Restart=always\nRestartSec=0\n[Unit]\nStartLimitIntervalSec=0", []),
