@@ -143,6 +143,17 @@ class FirstBoot(NodeCase):
         self.assertEqual(self.run_step("join", "chainfire")[:2], (0, [
             "WARN no SRV records for _chainfire._tcp.example; asking the configured leader instead", "INFO Successfully joined cluster"]))
 
+    def test_records_that_come_late_are_found(self):
+        gone, leader = self.serve((503, "{}")), self.serve((200, "{}"))
+        names = NameServer()
+        self.addCleanup(names.close)
+        (self.root / "etc/resolv.conf").write_text(f"nameserver [127.0.0.1]:{names.port}\n")
+        self.configure(f"https://127.0.0.1:{gone.port}", records="_chainfire._tcp.example", attempts=40, longest=500)
+        with subprocess.Popen([PROGRAM, "join", "chainfire", "--root", str(self.root)], stderr=subprocess.DEVNULL) as joining:
+            self.wait_until(lambda: gone.requests)
+            names.services = [(10, 0, leader.port, "127.0.0.1")]
+        self.assertEqual((joining.returncode, len(leader.requests)), (0, 1))
+
     # Requests as other software wants them
 
     def test_method_headers_and_the_words_of_the_server(self):

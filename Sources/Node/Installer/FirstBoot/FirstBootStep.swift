@@ -62,12 +62,21 @@ struct FirstBootStep {
     guard let join = service.join else { throw ConfigurationFault("\(service.name) has no cluster to join") }
     if let outcome = try alreadyMember() { return outcome }
     try demand(isBootstrap: false)
-    let leaders = try leaders()
+    var discovered = leadersInDNS()
+    var leaders = try leaders(discovered: discovered)
     let problems = Preflight(run: run, plan: plan, facts: facts).problems(leaders: leaders)
     for problem in problems { console.say("ERROR", "Preflight failed: \(problem)") }
     guard problems.isEmpty else { return .gaveUp }
     guard waitFor(probeBeforeJoining, join.patience) else { return .gaveUp }
-    switch send(join, to: leaders, what: "Join request") {
+    let sent = send(join, what: "Join request") { attempt in
+      // When a rack is switched on, its name server may be later than this node.
+      if attempt > 1, discovered.isEmpty {
+        discovered = leadersInDNS()
+        leaders += discovered.filter { !leaders.contains($0) }
+      }
+      return leaders[(attempt - 1) % leaders.count]
+    }
+    switch sent {
     case .accepted: return mark("joined", "Successfully joined cluster")
     case .already(let status):
       console.say("WARN", "Node already member of cluster (HTTP \(status))")
@@ -112,7 +121,7 @@ struct FirstBootStep {
 
   /// Whom to ask: those of the command line, then the leader that an operator wrote into cluster-config.json, then those
   /// that the DNS names where the profile says so, then the profile's.
-  private func leaders() throws(ConfigurationFault) -> [String] {
+  private func leaders(discovered: [String]) throws(ConfigurationFault) -> [String] {
     let configured = try facts?.leader(of: service, in: plan)
     let isChanged =
       service.leader.map { built in configured.map { !ClusterFacts.isSame($0, built) } ?? false } ?? false
@@ -120,21 +129,25 @@ struct FirstBootStep {
       console.say(
         "WARN", "asking \(configured), the leader in cluster-config.json; first-boot.json has \(built)")
     }
-    var leaders: [String] =
+    let preferred: [String] =
       isChanged && run.options.leaderRecords == nil ? [configured].compactMap { $0 } : []
-    if let name = run.options.leaderRecords ?? service.leaderRecords {
-      let scheme = service.leader.flatMap { WebAddress($0)?.scheme } ?? "https"
-      let found = NameTable(tree: run.tree).leaders(name, scheme: scheme)
-      if found.isEmpty {
-        console.say("WARN", "no SRV records for \(name); asking the configured leader instead")
-      }
-      leaders += found
+    if let leaderRecords, discovered.isEmpty {
+      console.say("WARN", "no SRV records for \(leaderRecords); asking the configured leader instead")
     }
+    let leaders = preferred + discovered
     if !leaders.isEmpty { return leaders }
     guard let leader = configured ?? service.leader else {
       throw ConfigurationFault("no leader configured for \(service.name)")
     }
     return [leader]
+  }
+
+  private var leaderRecords: String? { run.options.leaderRecords ?? service.leaderRecords }
+
+  private func leadersInDNS() -> [String] {
+    guard let leaderRecords else { return [] }
+    let scheme = service.leader.flatMap { WebAddress($0)?.scheme } ?? "https"
+    return NameTable(tree: run.tree).leaders(leaderRecords, scheme: scheme)
   }
 
   // MARK: First accounts
@@ -151,7 +164,7 @@ struct FirstBootStep {
       throw ConfigurationFault(error.message)
     }
     guard waitFor(service.ready ?? service.live, setup.patience) else { return .gaveUp }
-    switch send(setup, to: [own(setup)], what: "Setup request") {
+    switch send(setup, what: "Setup request", to: { _ in own(setup) }) {
     case .accepted(let answer): return mark("initialized", "Initial setup complete", answer: answer)
     case .already(let status): return mark("initialized", "Initial setup was done before (HTTP \(status))")
     case .refused:
@@ -181,10 +194,12 @@ struct FirstBootStep {
 
   /// Posts until somebody says yes, or it was so before, or the tries are used up. A request whose answer got lost is
   /// made again: who was taken in by it is told that they are a member.
-  private func send(_ request: FirstBootPlan.Request, to servers: [String], what: String) -> Sent {
+  private func send(_ request: FirstBootPlan.Request, what: String, to serverOfAttempt: (Int) -> String)
+    -> Sent
+  {
     var delay = request.retry.first
     for attempt in 1...request.retry.attempts {
-      let server = servers[(attempt - 1) % servers.count]
+      let server = serverOfAttempt(attempt)
       let url = (server.utf8.last == 47 ? String(server.dropLast()) : server) + request.path
       var reason = ""
       var words: String?
