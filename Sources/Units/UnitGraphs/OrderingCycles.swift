@@ -51,11 +51,13 @@ extension UnitGraph {
       edges.lazy.filter { edge in
         edge.kind == .triggers && [.path, .timer].contains(nodes[Int(edge.from)].name.type)
       }.map { Int($0.to) })
+    var ordered = Set<Int>()
     for edge in edges where edge.kind.isOrdering && nodes[Int(edge.owner)].unit != nil {
       for end in [Int(edge.from), Int(edge.to)] where nodes[end].state == .stock && nodes[end].unit == nil {
-        if !Self.isOfOtherBoots(nodes[end].name), !later.contains(end) { found.insert(end) }
+        ordered.insert(end)
       }
     }
+    found.formUnion(ordered.subtracting(later).filter { !Self.isOfOtherBoots(nodes[$0].name) })
     return found.sorted().map { (Int32(truncatingIfNeeded: boot), Int32(truncatingIfNeeded: $0)) }
   }
 
