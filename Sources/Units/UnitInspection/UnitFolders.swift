@@ -262,6 +262,23 @@ struct UnitFolders {
     if case .success(let place) = paths.place(of: Self.absolute(root)), place.kind != .directory {
       throw .usage("--root needs a directory, and \(root) is a file")
     }
+    let range = take(try reader(ofRoot: root, isOfUsers: isOfUsers), isOfUsers: isOfUsers)
+    if ask(about: range, where: { _ in true }) { return }
+    // Packages for the desktop have user units alone.
+    if range.isEmpty, !isOfUsers {
+      folders.removeLast()
+      let ofUsers = take(try reader(ofRoot: root, isOfUsers: true), isOfUsers: true)
+      if ask(about: ofUsers, where: { _ in true }) { return }
+    }
+    throw noUnits(
+      in: root, range,
+      help: """
+        --root needs a directory with etc/systemd/system or usr/lib/systemd/system; omit it to name a directory \
+        of units
+        """)
+  }
+
+  private func reader(ofRoot root: String, isOfUsers: Bool) throws(CommandFailure) -> UnitReader {
     var reader = UnitReader(registry, root: root, isOfUsers: isOfUsers)
     do throws(HostError) {
       _ = try HostFolder(root)
@@ -269,14 +286,7 @@ struct UnitFolders {
     } catch {
       throw CommandFailure(status: error.isAbsence ? .usage : .environment, message: error.message, help: nil)
     }
-    let range = take(reader, isOfUsers: isOfUsers)
-    guard !ask(about: range, where: { _ in true }) else { return }
-    throw noUnits(
-      in: root, range,
-      help: """
-        --root needs a directory with etc/systemd/system or usr/lib/systemd/system; omit it to name a directory \
-        of units
-        """)
+    return reader
   }
 
   /// Whether a name ends like a unit's, or is that of a file that belongs to one. A unit's name that systemd refuses
