@@ -73,6 +73,11 @@ extension DependencyFacts {
         for word in unit.names(at: index) {
           installed.append(.init(kind: kind, name: word, setting: Int32(truncatingIfNeeded: index)))
         }
+      } else if key == .alias {
+        for (name, kind) in unit.names(at: index).compactMap(unit.dependant) {
+          installed.append(
+            .init(kind: kind, name: name.description, setting: Int32(truncatingIfNeeded: index)))
+        }
       }
     }
     hasDefaultDependencies = unit.flag(.defaultDependencies, true)

@@ -66,6 +66,18 @@ public final class LoadedUnit: Sendable {
     self.aliases = all
   }
 
+  /// What `Alias=TARGET.wants/NAME` asks for: systemctl(1) still takes this older form of `WantedBy=TARGET`.
+  public func dependant(inAlias word: String) -> (name: UnitName, kind: DependencyKind)? {
+    let parts = word.split(separator: "/")
+    guard parts.count == 2, let link = UnitName(String(parts[1])), link == name || link.template == name
+    else { return nil }
+    for (suffix, kind) in [(".wants", DependencyKind.wants), (".requires", .requires)]
+    where parts[0].hasSuffix(suffix) {
+      return UnitName(String(parts[0].dropLast(suffix.count))).map { ($0, kind) }
+    }
+    return nil
+  }
+
   /// The fragment that a setting of `settings` stands in.
   public func fragment(of setting: Int) -> UnitFragment {
     if ends.count == 1 { return fragments[0] }

@@ -21,6 +21,7 @@ enum MalformedDependency {
       let names = item.names
       guard names.contains(where: isMalformed) else { return }
       for word in UnitWords.split(item.setting.value, .names).words where isMalformed(word.text) {
+        if item.setting.key == .alias, item.unit.dependant(inAlias: word.text) != nil { continue }
         let meant = proposal(for: word.text, item.context)
         report.add(
           item.atValue(

@@ -171,7 +171,7 @@ enum LinkRules {
               alias.type == unit.name.type && alias.type.mayHaveAliases
                 && (alias.isTemplate == unit.name.isTemplate || (alias.isInstance && unit.name.isTemplate))
             } ?? false
-          guard !isFit else { continue }
+          guard !isFit, unit.dependant(inAlias: text) == nil else { continue }
           report.add(
             item.finding(
               kind, "\(text) is not a valid alias for \(unit.name)", at: index,
