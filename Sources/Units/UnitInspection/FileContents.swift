@@ -12,6 +12,11 @@ enum FileContents {
   private static let maximumPath = 4_096
 
   init(_ bytes: [UInt8]) {
+    // As most units start.
+    if bytes.starts(with: "[Unit]".utf8) {
+      self = .unit
+      return
+    }
     if let target = Self.link(bytes) {
       self = .link(target: target)
       return

@@ -35,8 +35,8 @@ enum BusNames {
     .host { context, report in
       var owners: [String: LoadedUnit] = [:]
       for unit in context.set.units
-      where unit.name.type == .service && !unit.isMasked && !unit.name.isTemplate && !unit.isOfInitrd {
-        guard let index = unit.index(of: .busName) else { continue }
+      where unit.name.type == .service && !unit.isMasked && !unit.name.isTemplate {
+        guard let index = unit.index(of: .busName), !unit.isOfInitrd else { continue }
         let name = unit.settings[index].value
         guard let first = owners[name] else {
           owners[name] = unit
