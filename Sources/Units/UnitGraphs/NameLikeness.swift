@@ -38,7 +38,8 @@ public enum NameLikeness {
       $0.last == UInt8(ascii: "d") || $0.last == UInt8(ascii: "s") ? $0.dropLast() : $0[...]
     }
     if stems[0] == stems[1] { return false }
-    let isLonger = word.starts(with: other) || other.starts(with: word)
+    // Two more letters make another word: glusterd, glusterfsd.
+    let isLonger = word.starts(with: other) || other.starts(with: word) || abs(word.count - other.count) > 1
     let limit = isLonger || shorter < 8 ? 1 : 2
     return SpellingHints.distance(word, other, limit: limit) != nil
   }

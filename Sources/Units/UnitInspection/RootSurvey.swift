@@ -73,6 +73,7 @@ struct RootSurvey {
   private mutating func files(for set: UnitSet) -> KnownFiles {
     var files = KnownFiles()
     files.isComplete = isWhole
+    files.isOfPackage = !isWhole
     for path in KnownFiles.paths(namedBy: set).prefix(Self.maximum) { add(path, to: &files) }
     for unit in set.units {
       for value in unit.values(.environmentFile) {

@@ -9,6 +9,8 @@ public struct KnownFiles: Sendable {
   public var environmentFiles: [String: [UInt8]] = [:]
   /// Whether an environment file that is not among them does not exist.
   public var isComplete = false
+  /// Whether these are the files of one package, before its scripts ran and an administrator configured it.
+  public var isOfPackage = false
   /// What is at a path that somebody looked at.
   public var paths: [String: KnownPath] = [:]
   /// Paths that tmpfiles.d(5) makes at boot.
@@ -139,7 +141,9 @@ extension KnownFiles {
   public mutating func add(udevRules bytes: [UInt8]) {
     for line in bytes.split(separator: 0x0a) where line.first != UInt8(ascii: "#") {
       var rest = String(decoding: line, as: UTF8.self)[...]
-      while let key = rest.firstRange(of: "ENV{SYSTEMD_WANTS}") {
+      while let key = rest.firstRange(of: "ENV{SYSTEMD_WANTS}")
+        ?? rest.firstRange(of: "ENV{SYSTEMD_USER_WANTS}")
+      {
         rest = rest[key.upperBound...]
         let parts = rest.split(separator: "\"", maxSplits: 2, omittingEmptySubsequences: false)
         guard parts.count == 3, parts[0] == "=" || parts[0] == "+=" else { continue }

@@ -44,6 +44,7 @@ enum EnvironmentRules {
       "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/serverd --port ${PORT} $MAINPID",
       "[Service]\nExecStart=/bin/sh -c 'echo $$HOME'", "[Service]\nExecStart=:/bin/serverd ${PORT}",
       "[Service]\nEnvironmentFile=/etc/elsewhere.env\nExecStart=/bin/serverd ${PORT}",
+      "[Service]\nExecStartPre=systemctl set-environment PORT=80\nExecStart=/bin/serverd ${PORT}",
     ],
     .unit { item, report in
       let commands: [SettingKey] = [
@@ -87,13 +88,15 @@ enum EnvironmentRules {
         help: "set a default with Environment=", severity: .note)
     case .none:
       let meant = SpellingHints.nearest(to: name, among: known)
+      let isLeftToAdministrator = item.context.settings.files.isOfPackage && item.unit.has(.environmentFile)
       return item.finding(
         undefined,
         "\(name) is not defined; it becomes \(reference.isBraced ? "an empty argument" : "no argument")",
         at: index,
         help: meant.map { "did you mean \($0)?" } ?? "set it with Environment= or EnvironmentFile=",
         // `$OPTIONS` is the way to optional arguments, which an administrator may set.
-        severity: !reference.isBraced && meant == nil ? .note : nil)
+        severity: meant != nil
+          ? nil : reference.isBraced ? item.context.note(if: isLeftToAdministrator) : .note)
     }
   }
 }
@@ -121,7 +124,8 @@ struct UnitEnvironment {
     }
     for value in unit.values(.passEnvironment) { names.formUnion(UnitWords.names(value)) }
     for value in unit.values(.environmentFile) { add(file: value, files) }
-    if unit.has(.pamName) { rest = .unknown }
+    let asksManager = unit.values(.execStartPre).contains { $0.contains(" set-environment ") }
+    if unit.has(.pamName) || asksManager { rest = .unknown }
     let directories: [(SettingKey, String)] = [
       (.stateDirectory, "STATE_DIRECTORY"), (.cacheDirectory, "CACHE_DIRECTORY"),
       (.logsDirectory, "LOGS_DIRECTORY"),

@@ -72,6 +72,7 @@ enum ServiceTypes {
       "[Service]\nType=forking\nExecStart=/usr/sbin/appd --daemonize",
       "[Service]\nExecStart=/usr/sbin/appd --daemonize=no",
       "[Service]\nExecStart=/usr/sbin/appd --daemonize no",
+      "[Service]\nExecStart=/usr/sbin/appd --daemonize --nofork",
       "[Service]\nExecStart=/usr/bin/rsync --daemon --no-detach",
       "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/usr/bin/docker compose up -d",
       "[Service]\nExecStart=/usr/bin/docker run --name d -v /d:/d app:1 -d",
@@ -93,7 +94,7 @@ enum ServiceTypes {
       // To many programs --daemon only means to run and serve.
       let flags = ["--daemonize", "--fork", "--detach", "--background", "-daemonize"]
       guard let position = item.arguments.firstIndex(where: { flags.contains($0.text) }),
-        !item.hasArgument("--no-detach", "--foreground", "--no-fork", "--nodaemon")
+        !item.hasArgument("--no-detach", "--foreground", "--no-fork", "--nofork", "--nodaemon", "--nodetach")
       else { return }
       let word = item.arguments[position]
       let next = item.arguments.dropFirst(position + 1).first?.text ?? ""
@@ -101,9 +102,7 @@ enum ServiceTypes {
       report.add(
         item.at(
           word, background, "'\(word.text)' probably sends the program to the background",
-          help: "remove it, or use Type=forking",
-          // Of --daemon about as many programs stay in the foreground as not.
-          severity: word.text == "--daemon" ? .note : .warning))
+          help: "remove it, or use Type=forking", severity: .warning))
     })
 
   static let noPIDFileRule = UnitRule(

@@ -130,11 +130,14 @@ enum Wrappers {
           || item.arguments.first?.text.isBelow("/etc/init.d") == true
             && CommandCase.shells.contains(item.program)
       else { return }
+      // Some scripts have an action of their own for systemd, which stays in the foreground.
+      let hasOwnAction = !item.arguments.contains { ["start", "restart"].contains($0.text) }
       report.add(
         item.atProgram(
           initScript, "the unit wraps an init script", help: "start the program that the init script starts",
           // A command that ends has no main process to find.
-          severity: item.unit.value(.type) == "oneshot" || !item.isMain ? .note : nil))
+          severity: item.unit.value(.type) == "oneshot" || !item.isMain
+            ? .note : item.setting.context.note(if: hasOwnAction)))
     })
 
   static let terminalRule = UnitRule(

@@ -68,20 +68,24 @@ enum ConflictRules {
     UnitRule(
       enabled,
       nearMisses: [
-        "# a.service\n[Unit]\nConflicts=rescue.service\n[Service]\nExecStart=/bin/true\n" + install
+        "# a.service\n[Unit]\nConflicts=rescue.service\n[Service]\nExecStart=/bin/true\n" + install,
+        "# a.service\n[Unit]\nConflicts=a@main.service\n[Service]\nExecStart=/bin/true\n" + install
+          + "# a@.service\n[Service]\nExecStart=/bin/true\n" + install,
       ],
       .unit { item, report in
         item.eachConflict { other, setting in
           let index = item.context.index
           guard let own = item.node, index.isStartedAtBoot(own), index.isStartedAtBoot(other),
             !index.pullsIn(own, other), !index.pullsIn(other, own), anchor(own, other, item.context) == nil,
-            !item.isAlternative(to: other)
+            !item.isAlternative(to: other), !isInstanceToEnable(other, item.context)
           else { return }
           let name = item.context.name(of: Int32(other))
           report.add(
             item.finding(
               enabled, "conflicts with \(name), but both start at boot", at: setting,
-              related: reasons(item, other), help: "disable one of the two"))
+              related: reasons(item, other), help: "disable one of the two",
+              // Its scripts decide which of its units a package enables.
+              severity: item.context.note(if: item.context.settings.files.isOfPackage)))
         }
       }),
     UnitRule(
@@ -134,6 +138,14 @@ enum ConflictRules {
         }
       }),
   ]
+
+  /// Whether only its template's [Install] starts an instance, which does not say that anybody enables this one.
+  private static func isInstanceToEnable(_ node: Int, _ context: LintContext) -> Bool {
+    context.graph.nodes[node].name.isInstance
+      && context.index.dependants(on: node).allSatisfy { edge in
+        if case .install = edge.origin { true } else { !edge.kind.pullsIn }
+      }
+  }
 
   /// The first unit by name whose start requires both of two units.
   private static func anchor(_ first: Int, _ second: Int, _ context: LintContext) -> Int? {

@@ -88,10 +88,11 @@ enum RequirementOrder {
         let mayBeOrdered =
           item.context.stock.isPart && item.context.set.index(providing: graph.nodes[other].name) == nil
           && (item.context.stock.projectUnits.contains(name) || graph.nodes[other].name.type == .mount)
+        let offersNothing = key == .requires && [.timer, .path].contains(graph.nodes[other].name.type)
         report.add(
           item.finding(
             rule, "\(key.rawValue)=\(name) does not define an order", at: index, help: "add After=\(name)",
-            severity: mayBeOrdered ? .note : severity,
+            severity: mayBeOrdered ? .note : item.context.note(if: offersNothing) ?? severity,
             fix: item.insertion(
               "After=\(name)", after: index, key == .bindsTo || mayBeOrdered ? .unsafe : .safe)))
       }

@@ -29,7 +29,7 @@ enum UnreachableUnit {
         [.service, .socket, .path].contains(unit.name.type),
         let node = item.node, !item.context.index.isStarted(node), !unit.has(.busName),
         !item.context.isAlso(unit.name), !unit.has(.partOf), !unit.isOfInitrd, !item.hasPublicAlias,
-        !item.context.settings.files.startedByDevices.contains(unit.name.description),
+        !item.isWantedByDevice,
         // Others use it to be stopped and restarted together.
         !item.dependants.contains(where: { $0.kind == .partOf })
       else { return }
@@ -41,7 +41,8 @@ enum UnreachableUnit {
       report.add(
         item.finding(
           rule, "nothing starts \(unit.name)",
-          help: "add [Install] with WantedBy=\(target), or Wants=\(unit.name) to another unit"))
+          help: "add [Install] with WantedBy=\(target), or Wants=\(unit.name) to another unit",
+          severity: item.severityIfUnstarted))
     })
 }
 

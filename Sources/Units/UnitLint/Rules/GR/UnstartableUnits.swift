@@ -54,12 +54,13 @@ enum UnstartableUnits {
         guard let index = item.unit.index(of: .refuseManualStart), item.unit.flag(.refuseManualStart, false),
           item.unit.hasFile, let node = item.node, !item.unit.name.isTemplate, !item.unit.has(.busName),
           ![.target, .slice, .device].contains(item.unit.name.type), !item.context.index.isStarted(node),
-          !item.context.stock.has(item.unit.name)
+          !item.context.stock.has(item.unit.name), !item.isWantedByDevice
         else { return }
         report.add(
           item.finding(
             refused, "RefuseManualStart= forbids a manual start, and no unit starts this one", at: index,
-            help: "add Wants=\(item.unit.name) to another unit, or remove RefuseManualStart="))
+            help: "add Wants=\(item.unit.name) to another unit, or remove RefuseManualStart=",
+            severity: item.severityIfUnstarted))
       }),
     UnitRule(
       namespace,
@@ -90,12 +91,13 @@ enum UnstartableUnits {
       .unit { item, report in
         guard let index = item.unit.index(of: .stopWhenUnneeded), item.unit.flag(.stopWhenUnneeded, false),
           item.isDaemon, !item.unit.name.isTemplate, !item.dependants.contains(where: \.kind.pullsIn),
-          !item.context.stock.has(item.unit.name)
+          !item.context.stock.has(item.unit.name), !item.isWantedByDevice
         else { return }
         report.add(
           item.finding(
             unneeded, "no unit needs this one, so systemd stops it as soon as it has started", at: index,
-            help: "remove StopWhenUnneeded=, or add Wants=\(item.unit.name) to another unit"))
+            help: "remove StopWhenUnneeded=, or add Wants=\(item.unit.name) to another unit",
+            severity: item.severityIfUnstarted))
       }),
     UnitRule(
       deepSlice, nearMisses: ["[Service]\nExecStart=/bin/true\nSlice=a-b-c-d.slice"],

@@ -70,13 +70,14 @@ enum WeakLinks {
       .unit { item, report in
         guard let index = item.unit.indices(of: .partOf).first, item.unit.hasFile, let node = item.node,
           !item.unit.name.isTemplate, !item.unit.has(.busName), !item.context.index.isStarted(node),
-          !item.context.isAlso(item.unit.name), !item.hasPublicAlias
+          !item.context.isAlso(item.unit.name), !item.hasPublicAlias, !item.isWantedByDevice
         else { return }
         let owner = item.unit.settings[index].value
         report.add(
           item.finding(
             partOf, "nothing starts \(item.unit.name): PartOf=\(owner) only stops and restarts it", at: index,
-            help: "add [Install] with WantedBy=\(owner), or Wants=\(item.unit.name) to \(owner)"))
+            help: "add [Install] with WantedBy=\(owner), or Wants=\(item.unit.name) to \(owner)",
+            severity: item.severityIfUnstarted))
       }),
     UnitRule(
       unpulled,

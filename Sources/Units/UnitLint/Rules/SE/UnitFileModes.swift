@@ -59,9 +59,15 @@ enum UnitFileModes {
     })
 
   static let modeAsMaskRule = UnitRule(
-    modeAsMask, nearMisses: ["[Service]\nUMask=0137\nExecStart=/a", "[Service]\nUMask=0077\nExecStart=/a"],
+    modeAsMask,
+    nearMisses: [
+      "[Service]\nUMask=0137\nExecStart=/a", "[Service]\nUMask=0077\nExecStart=/a",
+      "[Service]\nUMask=0777\nProtectSystem=strict\nExecStart=/a",
+    ],
     .settings(of: [.uMask]) { item, report in
       guard let mask = mode(item.setting.value), mask & 0o600 != 0 else { return }
+      // In the sandbox of a service that creates no files, this is meant.
+      if mask & 0o777 == 0o777, item.unit.has(.protectSystem) { return }
       let meant = String(~mask & 0o777, radix: 8)
       report.add(
         item.atValue(

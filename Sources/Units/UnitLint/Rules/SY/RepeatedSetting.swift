@@ -17,7 +17,10 @@ enum RepeatedSetting {
       "# a.path\n[Path]\nPathChanged=/a\nPathChanged=/b\n[Install]\nWantedBy=paths.target\n"
         + "# a.service\n[Service]\nExecStart=/bin/true",
       "[Service]\nType=oneshot\nExecStart=/bin/true\nExecStart=/bin/true x\nUser=a\nUser=a",
+      "[Service]\nExecStart=/bin/true\nRestrictRealtime=yes\nRestrictRealtime=true\nRestartSec=60\nRestartSec=1min",
+      "[Service]\nExecStart=/bin/true\nUMask=027\nUMask=0027\nKillSignal=INT\nKillSignal=SIGINT",
     ],
+    fires: ["[Service]\nExecStart=/bin/true\nRestrictRealtime=yes\nRestrictRealtime=false"],
     .unit { item, report in
       for fragment in item.unit.fragments where item.context.isAsked(fragment) {
         var last: [DirectiveCatalogue.Row: Int] = [:]
@@ -29,7 +32,7 @@ enum RepeatedSetting {
             !DirectiveCatalogue.standard[row].isList, DirectiveCatalogue.standard[row].isSingle
           else { continue }
           if let former = last.updateValue(index, forKey: row),
-            fragment.settings[former].value != setting.value,
+            !isSame(fragment.settings[former].value, setting.value, as: setting.kind),
             !fragment.settings[former].value.isEmpty, !setting.value.isEmpty
           {
             report.add(finding(item, fragment, setting, fragment.settings[former]))
@@ -37,6 +40,19 @@ enum RepeatedSetting {
         }
       }
     })
+
+  private static func isSame(_ one: String, _ other: String, as kind: DirectiveKind?) -> Bool {
+    func agree<Value: Equatable>(_ read: (String) -> Value?) -> Bool {
+      read(one).map { $0 == read(other) } ?? (one == other)
+    }
+    switch kind {
+    case .boolean: return agree(ValueReading.boolean)
+    case .seconds: return agree { ValueReading.seconds($0) }
+    case .mode: return agree { Int($0, radix: 8) }
+    case .signal: return agree { $0.trimmingPrefix("SIG") }
+    default: return one == other
+    }
+  }
 
   private static func finding(
     _ item: UnitCase, _ fragment: UnitFragment, _ setting: UnitSetting, _ former: UnitSetting

@@ -68,10 +68,12 @@ enum InstanceRules {
       ], .setting(checkPlain)),
     UnitRule(
       dashes,
-      nearMisses: [template("%I") + user("web1"), template("%i") + user("web-1")],
+      nearMisses: [
+        template("%I") + user("web1"), template("%i") + user("web-1"), template("%I") + user("-"),
+      ],
       .unit { item, report in
         guard item.unit.name.isTemplate, let (index, offset) = item.specifier("I") else { return }
-        let instance = item.instances.first { $0.utf8.contains(UInt8(ascii: "-")) }
+        let instance = item.instances.first { $0 != "-" && $0.utf8.contains(UInt8(ascii: "-")) }
         // An instance that holds an escape was named by systemd-escape: a slash is meant.
         guard let instance, !item.instances.contains(where: { $0.utf8.contains(UInt8(ascii: "\\")) }) else {
           return
