@@ -399,7 +399,7 @@ if Context.environment["IMAGEGEN_DEBIAN_ROOT"] != nil {
     .testTarget(
       name: "DebianPackagesTests",
       dependencies: ["Diagnostics", "Hardening", "Host", "Encodings", "SystemdUnits", "UnitGraphs"],
-      path: "Tests/Units/DebianPackages", exclude: ["packages", "unpack"], swiftSettings: strict))
+      path: "Tests/Units/DebianPackages", exclude: ["download", "packages", "unpack"], swiftSettings: strict))
 }
 
 // The fuzzer, for `scripts/fuzz` alone: its `main` is libFuzzer's. The files that it shares with tests are links.
