@@ -141,12 +141,12 @@ extension KnownFiles {
   public mutating func add(udevRules bytes: [UInt8]) {
     for line in bytes.split(separator: 0x0a) where line.first != UInt8(ascii: "#") {
       var rest = String(decoding: line, as: UTF8.self)[...]
-      while let key = rest.firstRange(of: "ENV{SYSTEMD_WANTS}")
-        ?? rest.firstRange(of: "ENV{SYSTEMD_USER_WANTS}")
-      {
+      while let key = rest.firstRange(of: "ENV{SYSTEMD_") {
         rest = rest[key.upperBound...]
         let parts = rest.split(separator: "\"", maxSplits: 2, omittingEmptySubsequences: false)
-        guard parts.count == 3, parts[0] == "=" || parts[0] == "+=" else { continue }
+        guard parts.count == 3, ["WANTS}=", "WANTS}+="].contains(parts[0].trimmingPrefix("USER_")) else {
+          continue
+        }
         startedByDevices.formUnion(parts[1].split(separator: " ").map(String.init))
       }
     }

@@ -45,6 +45,14 @@ import Testing
     #expect(try codes(files, isWhole: true) == [])
   }
 
+  @Test func `one rule of udev may start units of both managers`() throws {
+    var files = ["usr/lib/systemd/user/a.service": Self.service]
+    #expect(try codes(files, isWhole: true) == ["GR035"])
+    files["usr/lib/udev/rules.d/9.rules"] =
+      #"ENV{SYSTEMD_USER_WANTS}+="a.service", ENV{SYSTEMD_WANTS}="b.service""#
+    #expect(try codes(files, isWhole: true) == [])
+  }
+
   @Test(arguments: [("clustred", ["EX001"]), ("clusterfsd", [])])
   func `a similar program may be another package's`(name: String, expected: [String]) throws {
     let text = "[Service]\nExecStart=/usr/bin/\(name)\n" + Self.install
