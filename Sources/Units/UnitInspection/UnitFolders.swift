@@ -262,14 +262,12 @@ struct UnitFolders {
     if case .success(let place) = paths.place(of: Self.absolute(root)), place.kind != .directory {
       throw .usage("--root needs a directory, and \(root) is a file")
     }
-    let range = take(try reader(ofRoot: root, isOfUsers: isOfUsers), isOfUsers: isOfUsers)
-    if ask(about: range, where: { _ in true }) { return }
+    var found = try reader(ofRoot: root, isOfUsers: isOfUsers)
     // Packages for the desktop have user units alone.
-    if range.isEmpty, !isOfUsers {
-      folders.removeLast()
-      let ofUsers = take(try reader(ofRoot: root, isOfUsers: true), isOfUsers: true)
-      if ask(about: ofUsers, where: { _ in true }) { return }
-    }
+    let lacksSystemUnits = !isOfUsers && found.entries.isEmpty
+    if lacksSystemUnits { found = try reader(ofRoot: root, isOfUsers: true) }
+    let range = take(found, isOfUsers: isOfUsers || lacksSystemUnits)
+    guard !ask(about: range, where: { _ in true }) else { return }
     throw noUnits(
       in: root, range,
       help: """

@@ -20,4 +20,7 @@ enum FormerSeverities {
 extension LintContext {
   /// The severity of a finding that is true, but in a unit that works as its author meant; `nil` for the rule's own.
   func note(if isHarmless: Bool) -> Severity? { isHarmless && !settings.hasFormerSeverities ? .note : nil }
+
+  /// The same for a finding that a package's scripts, another package or an administrator may settle.
+  var noteInPackage: Severity? { note(if: settings.files.isOfPackage) }
 }

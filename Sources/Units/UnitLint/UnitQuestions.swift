@@ -22,9 +22,6 @@ extension UnitCase {
   /// Whether a device wants the unit, by a rule of udev.
   var isWantedByDevice: Bool { context.settings.files.startedByDevices.contains(unit.name.description) }
 
-  /// The severity of a finding that nothing starts the unit. A package's scripts and generators may, or another package.
-  var severityIfUnstarted: Severity? { context.note(if: context.settings.files.isOfPackage) }
-
   /// Whether the unit has a file here that says what it is; links to files elsewhere do not.
   var isKnown: Bool { unit.hasFile && unit.fragments.first?.isKnown == true }
 

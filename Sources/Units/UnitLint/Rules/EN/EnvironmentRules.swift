@@ -88,15 +88,15 @@ enum EnvironmentRules {
         help: "set a default with Environment=", severity: .note)
     case .none:
       let meant = SpellingHints.nearest(to: name, among: known)
-      let isLeftToAdministrator = item.context.settings.files.isOfPackage && item.unit.has(.environmentFile)
+      var unlessMisspelt = item.unit.has(.environmentFile) ? item.context.noteInPackage : nil
+      // `$OPTIONS` is the way to optional arguments, which an administrator may set.
+      if !reference.isBraced { unlessMisspelt = .note }
       return item.finding(
         undefined,
         "\(name) is not defined; it becomes \(reference.isBraced ? "an empty argument" : "no argument")",
         at: index,
         help: meant.map { "did you mean \($0)?" } ?? "set it with Environment= or EnvironmentFile=",
-        // `$OPTIONS` is the way to optional arguments, which an administrator may set.
-        severity: meant != nil
-          ? nil : reference.isBraced ? item.context.note(if: isLeftToAdministrator) : .note)
+        severity: meant == nil ? unlessMisspelt : nil)
     }
   }
 }

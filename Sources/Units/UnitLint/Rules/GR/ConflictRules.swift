@@ -85,7 +85,7 @@ enum ConflictRules {
               enabled, "conflicts with \(name), but both start at boot", at: setting,
               related: reasons(item, other), help: "disable one of the two",
               // Its scripts decide which of its units a package enables.
-              severity: item.context.note(if: item.context.settings.files.isOfPackage)))
+              severity: item.context.noteInPackage))
         }
       }),
     UnitRule(

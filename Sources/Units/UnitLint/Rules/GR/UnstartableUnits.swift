@@ -60,7 +60,7 @@ enum UnstartableUnits {
           item.finding(
             refused, "RefuseManualStart= forbids a manual start, and no unit starts this one", at: index,
             help: "add Wants=\(item.unit.name) to another unit, or remove RefuseManualStart=",
-            severity: item.severityIfUnstarted))
+            severity: item.context.noteInPackage))
       }),
     UnitRule(
       namespace,
@@ -97,7 +97,7 @@ enum UnstartableUnits {
           item.finding(
             unneeded, "no unit needs this one, so systemd stops it as soon as it has started", at: index,
             help: "remove StopWhenUnneeded=, or add Wants=\(item.unit.name) to another unit",
-            severity: item.severityIfUnstarted))
+            severity: item.context.noteInPackage))
       }),
     UnitRule(
       deepSlice, nearMisses: ["[Service]\nExecStart=/bin/true\nSlice=a-b-c-d.slice"],
