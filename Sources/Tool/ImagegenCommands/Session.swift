@@ -71,7 +71,9 @@ struct Session {
       switch arguments.value("color") {
       case "always": true
       case "never": false
-      default: HostTerminal.isTerminal(stream) && (HostEnvironment.value("NO_COLOR") ?? "").isEmpty
+      default:
+        HostTerminal.isTerminal(stream) && (HostEnvironment.value("NO_COLOR") ?? "").isEmpty
+          && HostEnvironment.value("TERM") != "dumb"
       }
   }
 

@@ -20,7 +20,7 @@ extension FailureImpact {
     .object([
       "unit": .string(unit), "seenInTime": .bool(isSeenInTime), "retried": .bool(isRetried),
       "conditional": isConditional ? .bool(true) : nil, "mostStarts": mostStarts.map { .integer($0) },
-      "neverStart": Self.json(neverStart),
+      "skipAlong": Self.json(skipAlong), "neverStart": Self.json(neverStart),
       "comeBack": comeBack.isEmpty ? nil : .strings(comeBack), "startAnyway": Self.json(startAnyway),
       "doWithout": Self.json(doWithout), "stop": Self.json(stop), "restart": Self.json(restart),
       "handlers": Self.json(handlers), "stopAlong": Self.json(stopAlong),

@@ -59,7 +59,7 @@ extension FailureImpact {
       text += Self.lines("never start at boot", neverStart)
     } else {
       text +=
-        "  systemd considers it started at once (Type=simple), so dependent units start before it fails\n"
+        "  systemd considers it started as soon as it runs (Type=simple or exec), so dependent units start\n"
       text += Self.lines("start at boot, then stop", neverStart)
     }
     if !neverStart.isEmpty {
@@ -84,7 +84,9 @@ extension FailureImpact {
     text += isRetried ? "  systemd restarts it (Restart=, Upholds=)" : "  systemd does not restart it"
     text += mostStarts.map { ", and gives up after \($0) failures in a row\n" } ?? "\n"
     if isConditional {
-      text += "  if a condition skips it, it counts as started, and no other unit is affected\n"
+      text += "  if a condition skips it, it counts as started"
+      text += skipAlong.isEmpty ? ", and no other unit is affected\n" : "\n"
+      text += Self.lines("do not stay up then", skipAlong)
     }
     text += Self.lines("stop when an operator stops it", stopAlong)
     return text

@@ -27,6 +27,8 @@ public struct FailureImpact: Hashable, Sendable {
   public let isSeenInTime: Bool
   /// Whether a condition may skip the unit, which then counts as started (systemd.unit(5), "Conditions and Asserts").
   public let isConditional: Bool
+  /// Units that do not stay up then, as they are bound to it and start after it.
+  public let skipAlong: [Effect]
   /// After how many starts systemd gives up on it; `nil` where it is not restarted, or forever.
   public let mostStarts: Int?
   /// Whether it is tried again by itself: `Restart=` of its own, or `Upholds=` of another's.
@@ -143,6 +145,7 @@ public struct FailureModel: Sendable {
     let back = comingBack(lost.filter { asked.contains($0) || isUpheld($0) }, of: lost)
     return FailureImpact(
       unit: jobs.name(failed), isSeenInTime: isSeenInTime, isConditional: isConditional(failed),
+      skipAlong: isConditional(failed) ? effects(bound(to: failed, waiting)) : [],
       mostStarts: restarts ? mostStarts(failed) : nil, isRetried: restarts || isUpheld(failed),
       neverStart: effects(down),
       comeBack: back.sorted().map(jobs.name),
@@ -262,19 +265,29 @@ public struct FailureModel: Sendable {
     }
   }
 
-  /// Whether a command before the main process may fail: the start then fails as well, whatever `Type=` says.
+  /// Whether the start job waits for a command that may fail: the start then fails as well, whatever `Type=` says.
   private func failsEarly(_ position: Int) -> Bool {
     guard let unit = jobs.unit(position) else { return false }
-    return unit.indices(of: .execStartPre).contains { index in
+    return [SettingKey.execCondition, .execStartPre, .execStartPost].flatMap(unit.indices(of:)).contains {
+      index in
       unit.commands(at: index).contains { !$0.ignoresFailure }
     }
   }
 
   private func isConditional(_ position: Int) -> Bool {
     jobs.unit(position)?.settings.contains {
-      $0.kind == .condition && $0.name.hasPrefix("Condition") && !$0.value.isEmpty
+      ($0.key == .execCondition || $0.kind == .condition && $0.name.hasPrefix("Condition"))
+        && !$0.value.isEmpty
     }
       ?? false
+  }
+
+  private func bound(to position: Int, _ waiting: Set<Int>) -> Spread {
+    var bound = Spread(position)
+    for link in dependants[position] where link.kind == .bindsTo && waiting.contains(link.position) {
+      bound.add(link.position, link.kind, because: position)
+    }
+    return bound
   }
 
   /// systemd.unit(5), `StartLimitIntervalSec=`: five starts in ten seconds, where nothing else is set.

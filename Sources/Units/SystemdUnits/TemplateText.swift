@@ -29,7 +29,9 @@ public enum TemplateText {
         return next == UInt8(ascii: "(") && bytes[(start + 2)...].drop(while: isName).starts(with: ")s".utf8)
       case UInt8(ascii: "$"): return next == UInt8(ascii: "{") && isExpression(bytes[(start + 2)...])
       case UInt8(ascii: "@"):
-        return (start == 0 || !isName(bytes[start - 1])) && endOfPlace(bytes[start...]) != nil
+        guard let end = endOfPlace(bytes[start...]) else { return false }
+        // After a name it may be an instance or a mail address, unless it is in capitals: `python@VERSION@`.
+        return start == 0 || !isName(bytes[start - 1]) || isConstant(bytes[(start + 1)..<end])
       default: return false
       }
     }
@@ -52,7 +54,10 @@ public enum TemplateText {
   private static func endOfPlace(_ bytes: ArraySlice<UInt8>) -> Int? {
     let name = bytes.dropFirst()
     let last = bytes.first == UInt8(ascii: "{") ? UInt8(ascii: "}") : bytes.first
-    guard let end = name.firstIndex(where: { !isName($0) }), bytes[end] == last, end > name.startIndex
+    // Makefiles and Maven also write `@private-libs@` and `@project.version@`.
+    let marks = last == UInt8(ascii: "@") ? "-.".utf8 : "".utf8
+    guard let end = name.firstIndex(where: { !isName($0) && !marks.contains($0) }), bytes[end] == last,
+      end > name.startIndex
     else { return nil }
     return end
   }

@@ -19,7 +19,8 @@ public enum NameLikeness {
     let (words, others) = (words(of: name), words(of: other))
     guard words.count == others.count else { return words.joined() == others.joined() }
     let pairs = zip(words, others).filter { $0 != $1 }
-    guard pairs.count == 1, let (word, meant) = pairs.first else { return false }
+    // Without a different word, only - and _ can be mixed up.
+    guard pairs.count == 1, let (word, meant) = pairs.first else { return pairs.isEmpty && name != other }
     return isMisspelt(Array(word.utf8), for: Array(meant.utf8))
   }
 
@@ -38,10 +39,22 @@ public enum NameLikeness {
       $0.last == UInt8(ascii: "d") || $0.last == UInt8(ascii: "s") ? $0.dropLast() : $0[...]
     }
     if stems[0] == stems[1] { return false }
+    // So does one other letter in a short word, unless a finger slipped: mysql, mssql; reader, render.
+    let changes = zip(word, other).filter { $0 != $1 }
+    if word.count == other.count, shorter < 8, changes.count == 1 {
+      return isSlip([changes[0].0, changes[0].1])
+    }
     // Two more letters make another word: glusterd, glusterfsd.
     let isLonger = word.starts(with: other) || other.starts(with: word) || abs(word.count - other.count) > 1
     let limit = isLonger || shorter < 8 ? 1 : 2
     return SpellingHints.distance(word, other, limit: limit) != nil
+  }
+
+  /// Whether two letters are vowels, or neighbours on the keyboard.
+  private static func isSlip(_ pair: [UInt8]) -> Bool {
+    let rows = Array("qwertyuiop asdfghjkl zxcvbnm".utf8)
+    return pair.allSatisfy("aeiou".utf8.contains) || rows.firstRange(of: pair) != nil
+      || rows.firstRange(of: pair.reversed()) != nil
   }
 
   private static func digits(_ word: [UInt8]) -> [UInt8] { word.filter { (0x30...0x39).contains($0) } }
@@ -50,6 +63,10 @@ public enum NameLikeness {
 extension StockKnowledge {
   /// In a set with more units every name is like another, and nobody could look through them for each.
   private static let mostNames = 4_096
+  /// Targets whose names no package gives to a unit of another type, as some do with `network`.
+  private static let onlyTargets: Set = [
+    "graphical", "local-fs", "multi-user", "network-online", "remote-fs", "sysinit",
+  ]
 
   /// Whether a unit exists nowhere that the set is used: its name is misspelt, or it is a target of the system that a
   /// user's manager lacks.
@@ -70,6 +87,8 @@ extension StockKnowledge {
       if NameLikeness.isMisspelt(name, for: unit.name) { return unit.name }
       for alias in unit.aliases where NameLikeness.isMisspelt(name, for: alias) { return alias }
     }
-    return name.type == .target ? targets.first { NameLikeness.isMisspelt(name, for: $0) } : nil
+    if name.type == .target { return targets.first { NameLikeness.isMisspelt(name, for: $0) } }
+    return Self.onlyTargets.contains(name.withoutType)
+      ? targets.first { $0.withoutType == name.withoutType } : nil
   }
 }

@@ -23,12 +23,31 @@ enum FileContents {
     }
     let lines = bytes.split(separator: 0x0a).map { $0.drop { $0 == 0x20 || $0 == 0x09 || $0 == 0x0d } }
       .filter { !$0.isEmpty && $0.first != UInt8(ascii: "#") && $0.first != UInt8(ascii: ";") }
-    // A file with neither a section nor a setting was never meant for systemd.
-    let isForeign =
-      lines.first.map { $0.starts(with: "[D-BUS Service]".utf8) || $0.starts(with: "<".utf8) } ?? false
-      || (!lines.isEmpty
-        && !lines.contains { $0.first == UInt8(ascii: "[") || $0.contains(UInt8(ascii: "=")) })
+    let hasOtherHeader = lines.first.map { $0.starts(with: "[D-BUS Service]".utf8) } ?? false
+    let isForeign = hasOtherHeader || !lines.isEmpty && !lines.contains(where: Self.isOnlyInUnits)
     self = isForeign ? .foreign : .unit
+  }
+
+  /// Whether a line is a section of units, in any case, or a directive that other formats do not have.
+  private static func isOnlyInUnits(_ line: ArraySlice<UInt8>) -> Bool {
+    let word = String(
+      decoding: line.prefix { $0 != UInt8(ascii: "=") }.filter { $0 > 0x20 && $0 < 0x7f }, as: UTF8.self)
+    if word.hasPrefix("[") {
+      return UnitSection.allCases.contains { word.lowercased().hasPrefix("[\($0.rawValue.lowercased())]") }
+    }
+    return line.contains(UInt8(ascii: "="))
+      && SettingKey(rawValue: word).map { ![.type, .user, .group].contains($0) } ?? false
+  }
+
+  /// A name under which systemd would accept a text: its sections give the type, a mount's path the rest.
+  static func unitName(for bytes: [UInt8]) -> String {
+    let sections = sections(of: bytes)
+    let type = UnitType.allCases.first { UnitSection(of: $0).map(sections.contains) ?? false } ?? .target
+    let text = String(decoding: bytes, as: UTF8.self)
+    let key = type == .swap ? "What=" : "Where="
+    let path = text.split(whereSeparator: \.isNewline).last { $0.hasPrefix(key) }?.dropFirst(key.count)
+    let name = path.flatMap { UnitEscaping.escape(path: String($0)) }
+    return (name ?? (text.contains("%i") || text.contains("%I") ? "stdin@" : "stdin")) + "." + type.rawValue
   }
 
   private static func link(_ bytes: [UInt8]) -> String? {

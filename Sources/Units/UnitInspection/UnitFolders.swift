@@ -18,6 +18,8 @@ struct UnitFolders {
   private var read: [String: Int] = [:]
   /// Services that are made of other files.
   private var made: Set<SourceID> = []
+  /// Quadlets and init scripts.
+  private(set) var converted: Set<SourceID> = []
   /// Files that are no units although their names end so, by their place.
   private var foreign: Set<String> = []
   /// Whether all units are a user's.
@@ -132,20 +134,17 @@ struct UnitFolders {
     return ask(about: try folder(parent)) { $0.hasPrefix(name + "/") }
   }
 
-  /// Adds the unit that the program is given on its standard input. Its sections say which type it has.
+  /// Adds the unit that the program is given on its standard input.
   private mutating func addInput() throws(CommandFailure) {
     let bytes: [UInt8]
     do throws(HostError) { bytes = try HostFile.readInput(limit: 1 << 20) } catch {
       throw .environment(error)
     }
-    let type = UnitType.allCases.first { type in
-      UnitSection(of: type).map { FileContents.sections(of: bytes).contains($0) } ?? false
-    }
     let source = registry.register(UnitPlaces.input)
     let range = entries.count..<entries.count + 1
     entries.append(
       UnitFolderEntry(
-        path: "stdin.\(type?.rawValue ?? "target")", content: .file(bytes), source: source,
+        path: FileContents.unitName(for: bytes), content: .file(bytes), source: source,
         isTemplate: TemplateText.isTemplate(bytes)))
     folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: true))
     asked.insert(source)
@@ -162,7 +161,8 @@ struct UnitFolders {
     if let last = parts.last, last.hasSuffix(".d"), name.hasSuffix(".conf") {
       parts.removeLast()
       name = last + "/" + name
-    } else if UnitName(name) == nil, UnitSourceNames.variant(name) == nil {
+    } else if UnitName(name) == nil, UnitSourceNames.variant(name) == nil, !GeneratedUnits.mayBeQuadlet(name)
+    {
       return false
     }
     let parent = parts.isEmpty ? "." : parts == [""] ? "/" : parts.joined(separator: "/")
@@ -242,6 +242,7 @@ struct UnitFolders {
     linkedFiles.merge(reader.linkedFiles) { $1 }
     foreign.formUnion(reader.foreign)
     made.formUnion(reader.made)
+    converted.formUnion(reader.converted)
     let isSource = isFound || reader.hasBuild
     folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: isFound, isSource: isSource))
     for alternative in reader.alternatives {
@@ -290,11 +291,12 @@ struct UnitFolders {
   /// Whether a name ends like a unit's, or is that of a file that belongs to one. A unit's name that systemd refuses
   /// is worth a finding.
   private static func isUnit(_ name: String) -> Bool {
-    name.contains("/") || UnitType(rawValue: String(name.split(separator: ".").last ?? "")) != nil
+    if let slash = name.firstIndex(of: "/") { return UnitSearch.isPartOfUnit(String(name[..<slash])) }
+    return UnitType(rawValue: String(name.split(separator: ".").last ?? "")) != nil
   }
 
   private static func mayBeUnit(_ name: String) -> Bool {
-    isUnit(name) || UnitName.resembled(by: name) != nil
+    name.contains("/") || isUnit(name) || UnitName.resembled(by: name) != nil
   }
 
   private static func renaming(_ name: String) -> String? {

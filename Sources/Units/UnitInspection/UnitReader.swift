@@ -14,6 +14,8 @@ struct UnitReader {
   private(set) var foreign: Set<String> = []
   /// What generators make: known to the others, and nobody's to lint.
   private(set) var made: Set<SourceID> = []
+  /// Quadlets and init scripts, whose entries are the services that a generator would make of them.
+  private(set) var converted: Set<SourceID> = []
   /// Further sources of units that there is a source of already.
   private(set) var alternatives: [Alternative] = []
   /// Whether files of a build are beside the units.
@@ -99,6 +101,34 @@ struct UnitReader {
       case .success, .failure: break
       }
     }
+    guard searchPath == Self.systemPath, !entries.isEmpty else { return }
+    for path in GeneratedUnits.quadletDirectories + [GeneratedUnits.scriptDirectory] {
+      readConverted(path, shown: (root == "/" ? "" : root) + path)
+    }
+  }
+
+  /// Takes the services that generators make of a directory of the root, unless a unit file has their name.
+  private mutating func readConverted(_ path: String, shown: String) {
+    guard case .success(let place) = paths.place(of: path),
+      let open = try? HostFolder(paths.host(place.path)),
+      let files = try? open.list()
+    else { return }
+    var known = Set(entries.map(\.path))
+    for file in files where file.kind == .file {
+      let bytes = (try? open.read(file.name, limit: Self.maximumBytes)) ?? []
+      let service =
+        path == GeneratedUnits.scriptDirectory
+        ? bytes.starts(with: "#!".utf8) ? GeneratedUnits.service(ofScript: file.name) : nil
+        : GeneratedUnits.service(ofQuadlet: file.name, bytes)
+      if let service, known.insert(service.name.description).inserted {
+        take(converted: service, shown: shown + "/" + file.name)
+      }
+    }
+  }
+
+  private mutating func take(converted service: (name: UnitName, text: [UInt8]), shown: String) {
+    take(.file(service.text), service.name.description, shown: shown, layer: Self.madeLayer)
+    if let source = entries.last?.source { converted.insert(source) }
   }
 
   /// Reads a directory that is in no root. Units that its links name are read along, for they are there.
@@ -129,25 +159,31 @@ struct UnitReader {
         try readLink(entry.name, target: open.target(of: entry.name), in: directory)
       case .file:
         if root == nil, UnitSourceNames.isOfBuild(entry.name) { hasBuild = true }
-        // What lies beside units may be anything: it is known by name, and left alone.
-        let service = directory.part.isEmpty ? Quadlet.service(of: entry.name) : nil
-        let isRead = !directory.part.isEmpty || UnitName(entry.name) != nil || service != nil
-        let variant = root == nil && directory.part.isEmpty ? UnitSourceNames.variant(entry.name) : nil
-        let bytes = isRead ? try open.read(entry.name, limit: Self.maximumBytes) : []
-        if let variant {
+        let isTop = directory.part.isEmpty
+        // What is beside units may be anything, also too large or unreadable.
+        func optionalText() -> [UInt8] { (try? open.read(entry.name, limit: Self.maximumBytes)) ?? [] }
+        if root == nil, isTop, let variant = UnitSourceNames.variant(entry.name) {
           // Code, logs and texts about units have such names too.
-          let text = (try? open.read(entry.name, limit: Self.maximumBytes)) ?? []
+          let text = optionalText()
           if FileContents.startsUnit(text), variant.isBuilt || !FileContents.isDropIn(text, for: variant.unit)
           {
             sources.append((variant, entry.name, text))
           }
-        } else if let service {
-          take(
-            .file(Quadlet.text(of: bytes)), service.description, shown: directory.shown(entry.name),
-            layer: Self.madeLayer)
-          if let source = entries.last?.source { made.insert(source) }
+        } else if isTop, GeneratedUnits.mayBeQuadlet(entry.name),
+          let service = GeneratedUnits.service(ofQuadlet: entry.name, optionalText())
+        {
+          take(converted: service, shown: directory.shown(entry.name))
+        } else if isTop
+          ? UnitName(entry.name) != nil : UnitSearch.isPartOfUnit(String(directory.part.dropLast()))
+        {
+          do throws(HostError) {
+            try take(open.read(entry.name, limit: Self.maximumBytes), entry.name, in: directory)
+          } catch {
+            // Swap files have the suffix of their units.
+            guard root == nil, error.isLackOfSpace, entry.name.hasSuffix(".swap") else { throw error }
+          }
         } else {
-          try take(bytes, entry.name, in: directory)
+          try take(isTop ? [] : optionalText(), entry.name, in: directory)
         }
       case .other: break
       }

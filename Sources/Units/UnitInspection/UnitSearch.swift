@@ -37,6 +37,10 @@ enum UnitSearch {
           if includingAll || !testData.contains(where: ("/" + place).hasSuffix) {
             open.append((place, depth + 1))
           }
+        case .directory where depth > 0 && entry.name.hasSuffix(".d") && isPartOfUnit(entry.name):
+          let dropIns = try entries(of: place, isFirst: false).filter { $0.name.hasSuffix(".conf") }
+          hasUnits =
+            hasUnits || dropIns.contains { FileContents.hasUnitSection(text(at: place + "/" + $0.name)) }
         case .file where depth > 0 && !hasUnits: hasUnits = isUnit(entry.name, at: place)
         default: break
         }
@@ -65,7 +69,7 @@ enum UnitSearch {
   }
 
   /// Whether a directory has the drop-ins or dependencies of a unit, or the drop-ins of a type.
-  private static func isPartOfUnit(_ name: String) -> Bool {
+  static func isPartOfUnit(_ name: String) -> Bool {
     guard let suffix = [".d", ".wants", ".requires", ".upholds"].first(where: name.hasSuffix) else {
       return false
     }
@@ -74,15 +78,12 @@ enum UnitSearch {
   }
 
   private static func isUnit(_ name: String, at path: String) -> Bool {
-    let isVariant = UnitSourceNames.variant(name) != nil
-    guard isVariant || UnitName(name) != nil else { return false }
-    do throws(HostError) {
-      let bytes = try HostFile.read(path, limit: 1 << 20)
-      return isVariant ? FileContents.startsUnit(bytes) : FileContents.hasUnitSection(bytes)
-    } catch {
-      return false
-    }
+    if UnitName(name) != nil { return FileContents.hasUnitSection(text(at: path)) }
+    if UnitSourceNames.variant(name) != nil { return FileContents.startsUnit(text(at: path)) }
+    return GeneratedUnits.mayBeQuadlet(name) && GeneratedUnits.service(ofQuadlet: name, text(at: path)) != nil
   }
+
+  private static func text(at path: String) -> [UInt8] { (try? HostFile.read(path, limit: 1 << 20)) ?? [] }
 
   /// Whether a directory is one for the units of users: `systemd/user` and its like (systemd.unit(5), "User Unit Search
   /// Path").

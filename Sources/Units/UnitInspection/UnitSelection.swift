@@ -27,6 +27,8 @@ public struct HostUnits: Sendable {
   var stock = StockKnowledge.standard
   /// The files that linked units lead to, as this machine opens them.
   var linkedFiles: [SourceID: String] = [:]
+  /// Quadlets and init scripts among the files.
+  var converted: Set<SourceID> = []
   /// The names of all texts that units point into.
   fileprivate(set) var registry = SourceRegistry()
 
@@ -128,7 +130,7 @@ public struct UnitSelection: Sendable {
           files: LintTarget(entries, asked: host.source.map { [$0] } ?? asked), root: places.root,
           isAlternative: host.source != nil,
           stock: isWhole ? stock : host.isSource ? stock.inRepository : stock.amongOthers,
-          linkedFiles: folders.linkedFiles))
+          linkedFiles: folders.linkedFiles, converted: folders.converted))
     }
   }
 }

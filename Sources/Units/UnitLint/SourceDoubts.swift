@@ -61,7 +61,7 @@ enum SourceDoubts {
     let reason: String
     if ofValues.contains(code), let file, let span = finding.span,
       let value = file.source.assignment(at: span)?.value,
-      mayBeReplaced(value, isProgram: code == "EX004", in: file.unit)
+      mayBeReplaced(value, of: finding, in: file.unit)
         || file.source.isTemplate && ["SY015", "EX004"].contains(code)
     {
       finding.severity = .note
@@ -82,8 +82,8 @@ enum SourceDoubts {
   }
 
   /// Every install script has its own marks for sed or envsubst.
-  private static func mayBeReplaced(_ value: String, isProgram: Bool, in unit: LoadedUnit) -> Bool {
-    let text = isProgram ? value.prefix { $0 != " " } : value[...]
+  private static func mayBeReplaced(_ value: String, of finding: Diagnostic, in unit: LoadedUnit) -> Bool {
+    let text = finding.code.description == "EX004" ? value.prefix { $0 != " " } : value[...]
     if text.contains("$") {
       // Who names a variable of the unit, or $PATH, expects systemd to expand it.
       let own = " " + unit.values(.environment).joined(separator: " ").filter { !"\"'".contains($0) }
@@ -94,7 +94,9 @@ enum SourceDoubts {
       }
     }
     if ["__", "%%", "%(", "{", "<", "[[", "@@"].contains(where: { text.contains($0) }) { return true }
-    return !text.contains("=")
+    // `Restart=ALWAYS` is one of the values that the finding offers, in the wrong case.
+    let offered = Set((finding.help ?? "").split { !$0.isLetter && $0 != "-" })
+    return !text.contains("=") && !offered.contains(text.lowercased()[...])
       && text.split { !$0.isLetter && $0 != "_" }.contains { word in
         word.count > 3 && !word.contains(where: \.isLowercase)
           && !["CAP_", "AF_", "SIG"].contains(where: word.hasPrefix)

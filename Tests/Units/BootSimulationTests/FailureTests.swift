@@ -74,6 +74,10 @@ import UnitGraphs
     let impact = try impact("Requires=f.service", of: "ConditionPathExists=/srv\n" + Self.daemon)
     #expect(impact.isConditional && impact.text.contains("if a condition skips it"))
     #expect(try !self.impact("Requires=f.service").isConditional)
+    #expect(impact.skipAlong.isEmpty)
+    let bound = try self.impact(
+      "BindsTo=f.service\nAfter=f.service", of: "ExecCondition=/bin/a\n" + Self.daemon)
+    #expect(bound.isSeenInTime && bound.skipAlong.map(\.unit) == ["u.service"])
   }
 
   @Test func failuresSpread() throws {

@@ -27,7 +27,7 @@ enum Units {
   static func text(_ lines: String) -> String {
     let service = [
       "Type", "ExecStart", "Restart", "RemainAfterExit", "BusName", "TimeoutStopSec", "ExecStartPre",
-      "RestartSec",
+      "RestartSec", "ExecCondition",
     ]
     let words = lines.split(separator: "\n").map(String.init)
     let isService = { (line: String) in service.contains { line.hasPrefix($0 + "=") } }

@@ -7,6 +7,7 @@ import Testing
     "@bindir@/a", "--user=@USER@", "{{ bindir }}/a", "<%= bindir %>/a", "{% if a %}", "{bindir}/a",
     "-{bindir}/a",
     "{envfiledir}", "a{LOWER_DIR}b", "lowerdir={A},upperdir=/b", "#SBINDIR#/a",
+    "A=@private-libs@", "/opt/@project.name@/a", "python@VERSION@",
   ])
   func `places are found`(value: String) {
     #expect(TemplateText.hasPlace(value))
@@ -17,7 +18,7 @@ import Testing
     "a@b.service", "getty@tty1.service", "a@b@c", "${BINDIR}/a", "$BINDIR/a", "%{HTTP_HOST}", "awk '{print}'",
     "awk {print} a", "find -exec rm {} +", "/usr/share/main.{c[vl]d,inc}", "curl http://[::1]/{id}/a",
     "grep -E a{2}",
-    "# Notes", "## A ##", "a#b#", "a < b",
+    "# Notes", "## A ##", "a#b#", "a < b", "@system-service @basic-io", "a@b.service,c@d.service",
   ])
   func `commands, formats and names have none`(value: String) {
     #expect(!TemplateText.hasPlace(value))

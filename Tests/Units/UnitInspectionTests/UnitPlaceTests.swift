@@ -332,13 +332,89 @@ import UnitGraphs
 
   @Test func `a unit in another directory is no misspelling, and may have the order`() throws {
     var files = [
-      "p/a/worker.service": "[Unit]\nRequisite=worder.service store.service\n" + Self.right,
+      "p/a/worker.service": "[Unit]\nRequisite=worler.service store.service\n" + Self.right,
       "p/b/x.service": Self.right,
     ]
     #expect(try findings(files, "p").sorted() == ["GR010 p/a/worker.service", "GR021 p/a/worker.service"])
-    for name in ["worder", "store"] {
+    for name in ["worler", "store"] {
       files["p/b/\(name).service"] = "[Unit]\nBefore=worker.service\n" + Self.right
     }
     #expect(try findings(files, "p") == [])
+  }
+
+  @Test func `files with the suffix of a quadlet or a unit do not end the search`() throws {
+    let large = String(repeating: "x", count: 2 << 20)
+    let others = [
+      "meson.build": "project('a')\n", "eth0.network": "[Match]\nName=eth0\n[Network]\nDHCP=yes\n",
+      "conf.d/a.conf": "a=1\n", "data.d/blob": large, "disk.swap": large,
+      "init.service": "#!/bin/sh\nA=1\nexec a\n",
+      "app.service": "[Desktop Entry]\nType=Application\nExec=a\n", "java.path": "CLASSPATH=/a\n",
+    ]
+    for (name, text) in others {
+      #expect(
+        try findings(["p/" + name: text, "p/u/a.service": Self.wrong], "p") == ["SY001 p/u/a.service"],
+        "\(name)")
+    }
+  }
+
+  @Test func `a search finds drop-ins without their unit`() throws {
+    let dropIn = "p/etc/systemd/system/docker.service.d/o.conf"
+    #expect(try findings([dropIn: "[Service]\nResart=always\n"], "p") == ["SY001 " + dropIn])
+  }
+
+  @Test func `what a quadlet says to systemd is linted`() throws {
+    let files = ["p/q/web.container": "[Container]\nImage=nginx\n[Service]\nResart=always\n"]
+    for path in ["p", "p/q", "p/q/web.container"] {
+      #expect(try findings(files, path) == ["SY001 p/q/web.container"], "\(path)")
+    }
+  }
+
+  @Test func `a root has the services of its quadlets and init scripts`() throws {
+    var files = [
+      "r/etc/passwd": "root:x:0:0::/:/bin/sh\n",
+      "r/etc/systemd/system/a.target": "[Unit]\nRequires=db.service old.service\n",
+    ]
+    func missing() throws -> Int { try findings(files, "r", isRoot: true).count { $0.hasPrefix("GR010") } }
+    #expect(try missing() == 2)
+    files["r/usr/share/containers/systemd/pg.container"] = "[Container]\nImage=postgres\nServiceName=db\n"
+    files["r/etc/init.d/old"] = "#!/bin/sh\n"
+    #expect(try missing() == 0)
+  }
+
+  @Test(arguments: [
+    ("mssql", "mysql", false), ("app-render", "app-reader", false), ("redis", "redos", true),
+    ("app_db", "app-db", true), ("web", "network-online", true), ("web", "network", false),
+  ])
+  func `a required name is an error only if it is a slip`(present: String, named: String, isError: Bool)
+    throws
+  {
+    let files = [
+      "u/\(present).service": Self.right,
+      "u/a.service": "[Unit]\nRequires=\(named).service\nAfter=\(named).service\n" + Self.right,
+    ]
+    #expect(try findings(files, "u").contains("GR010 u/a.service") == isError)
+  }
+
+  @Test func `a value in capitals is no placeholder if it is a valid one in the wrong case`() throws {
+    let text = "[Service]\nRestart=ALWAYS\nNice=NICENESS\n" + Self.right
+    #expect(try findings(["p/u/a.service": text], "p") == ["SY013 p/u/a.service"])
+  }
+
+  @Test(arguments: [
+    ("[Mount]\nWhat=/dev/vdb\nWhere=/srv/data\n", "srv-data.mount"), ("[Swap]\nWhat=/swap\n", "swap.swap"),
+    ("[Service]\nExecStart=/bin/a %i\n", "stdin@.service"), ("[Unit]\nWants=a.service\n", "stdin.target"),
+  ])
+  func `a unit on standard input gets a name that fits it`(text: String, name: String) {
+    #expect(FileContents.unitName(for: Array(text.utf8)) == name)
+  }
+
+  @Test func `the summary counts units, and nothing else in their directory`() throws {
+    try UnitTree.with(["u/a.service": Self.right, "u/README.md": "a\n", "u/a.service.d/x.conf": "[Unit]\n"]) {
+      tree in
+      var places = UnitPlaces(profiles: "")
+      places.paths = [tree.folder + "/u"]
+      let summary = try LintRequest(places).answer().summary
+      #expect(summary.map(\.1) == [1])
+    }
   }
 }

@@ -42,11 +42,27 @@ import UnitGraphs
     "[Service]\nRequires=docker.service\n",
     "[Service]\nConditionPathExists=/a\n", "[Unit]\nUser=web\n",
     "[Service]\nExecStartPre=/bin/a %FIND_PORT\n",
+    "[Unit]\nDefaultDependencies=no\nBefore=sysinit.target\nRequires=other.service\n",
+    "[Unit]\nBefore=network-pre.target\nRequires=docker.service\n",
+    "[Service]\nType=oneshot\nRestart=always\n", "[Service]\nRuntimeDirectory=/run/lock\n",
   ])
   func `a safe fix does not change whether a unit starts`(lines: String) {
     let found = UnitLint.run(LintTarget(LintHarness.entries(lines + Self.run)), stock: .standard.amongOthers)
     #expect(found.diagnostics.contains { $0.fix != nil })
     #expect(settle(lines + Self.run).texts.joined().contains(lines))
+  }
+
+  @Test(arguments: [
+    ("Environment=DESC=my app LOG=debug", "Environment=DESC=my app LOG=debug"),
+    ("Environment=OPTS=-a -b -Dc.d=e", "Environment=\"OPTS=-a -b -Dc.d=e\""),
+    ("ExecStop=/bin/sh -c 'date +%m >/log/%n-%H'", "ExecStop=/bin/sh -c 'date +%%m >/log/%n-%H'"),
+    ("ExecStop=/bin/printf %s %n", "ExecStop=/bin/printf %%s %n"),
+    ("ExecStop=/bin/printf 'stopped %n'", "ExecStop=/bin/printf 'stopped %n'"),
+    ("StateDirectory=/var/lib/web", "StateDirectory=web"),
+  ])
+  func `a fix leaves the rest of its line as it works`(line: String, fixed: String) {
+    let texts = settle("# web.service\n[Service]\n\(line)\n" + Self.run).texts
+    #expect(texts.joined().contains("\n\(fixed)\n"), "\(texts)")
   }
 
   @Test func `of two units that require each other one gets an order`() {

@@ -24,7 +24,7 @@ extension SimulateRequest {
   fileprivate init(_ arguments: ParsedArguments) throws(CommandFailure) {
     self.init()
     if let word = arguments.value("format").flatMap(Format.init) { format = word }
-    if let word = arguments.value("target") { target = word }
+    if arguments.flag("target") { target = arguments.value("target") }
     if let word = arguments.value("mode") { modeName = word }
     estimates = arguments.value("estimates")
     recorded = arguments.value("recorded")

@@ -1,5 +1,7 @@
 public import Diagnostics
 public import Encodings
+internal import SystemdUnits
+internal import UnitGraphs
 internal import UnitLint
 
 /// What `imagegen lint` has to tell.
@@ -36,7 +38,11 @@ public struct LintAnswer {
   /// Counts for a program's summary.
   public var summary: [(String, Int)] {
     if baseline != nil { return [] }
-    let units = hosts.reduce(0) { $0 + $1.files.entries.count + $1.generated.count }
+    // Other files of their directories are known too, and hosts may share some.
+    let files = hosts.flatMap { host in
+      host.files.entries.filter { UnitName($0.path) != nil && host.files.asked?.contains($0.source) ?? true }
+    }
+    let units = hosts.reduce(Set(files.map(\.source)).count) { $0 + $1.generated.count }
     return [("units", units)] + (fixed.map { [("fixed", $0.count)] } ?? [])
   }
 

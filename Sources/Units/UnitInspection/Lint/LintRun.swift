@@ -28,7 +28,8 @@ struct LintRun {
     var settings = setup.settings
     // Findings on generated units point into profiles.
     if let node = host.node { settings.files = NodeKnowledge.files(of: node) }
-    return UnitLint.run(host.set, asked: host.files.asked, settings, stock: host.stock)
+    let report = UnitLint.run(host.set, asked: host.files.asked, settings, stock: host.stock)
+    return GeneratedUnits.judged(report, in: host.converted)
   }
 
   /// A host's files once nothing is left to fix.

@@ -52,7 +52,7 @@ public struct SimulateAnswer {
     if let stopOrder { parts.append(stopOrder.text) }
     if let comparison { parts.append(comparison.0.text(host.title, comparison.title)) }
     if record != nil { parts.append(recordText) }
-    if parts.isEmpty { parts = [outcomeText] + (isRefused ? [] : [boot.timeline.text]) }
+    if parts.isEmpty { parts = [outcomeText] + (isRefused ? [] : [boot.timeline.text] + elsewhereText) }
     return parts.joined(separator: "\n")
   }
 
@@ -82,6 +82,12 @@ public struct SimulateAnswer {
     if outcomes.isTruncated { text += Self.openEnd }
     return text + cycles.map(explanation).joined()
       + "the timeline shows the first outcome that starts anything\n"
+  }
+
+  private var elsewhereText: [String] {
+    let cycles = cyclesElsewhere
+    guard !cycles.isEmpty else { return [] }
+    return ["a real host starts more of systemd's units, and then has:\n" + cycles.map(explanation).joined()]
   }
 
   private static let openEnd =
@@ -139,7 +145,9 @@ public struct SimulateAnswer {
       "mode": .string(boot.outcomes.mode.rawValue), "systemdVersion": .integer(version),
       "outcomes": .array(boot.outcomes.outcomes.map(json)),
       "truncated": boot.outcomes.isTruncated ? .bool(true) : nil,
-      "cycles": .array(cycles.map(json)), "units": units, "timeline": boot.timeline.json,
+      "cycles": .array(cycles.map(json)),
+      "cyclesOnRealHosts": cyclesElsewhere.isEmpty ? nil : .array(cyclesElsewhere.map(json)), "units": units,
+      "timeline": boot.timeline.json,
       "criticalChain": .strings(boot.timeline.criticalChain), "failure": failure?.json,
       "matrix": matrix.map { .array($0.map(\.json)) }, "stop": stopOrder?.json,
       "comparison": comparison?.0.json, "recorded": record.map(json),
@@ -165,6 +173,12 @@ public struct SimulateAnswer {
       guard !victims.isEmpty || boot.outcomes.outcomes.contains(where: \.failed) else { return nil }
       return cycle.with(victims: victims)
     }
+  }
+
+  /// The cycles that the linter reports because units of other packages start targets such as network.target.
+  private var cyclesElsewhere: [OrderingCycle] {
+    guard !host.stock.isClosed, cycles.isEmpty else { return [] }
+    return graph.orderingCycles().filter { graph.nodes[$0.anchor].state == .stock }
   }
 
   private func json(_ cycle: OrderingCycle) -> JSONValue {

@@ -13,8 +13,8 @@ public struct SimulateRequest: Sendable {
   }
 
   public var format = Format.text
-  /// The unit to start.
-  public var target = "multi-user.target"
+  /// The unit to start; without one, what the manager starts at boot.
+  public var target: String?
   public var mode = TransactionMode.auto
   /// The mode by its name; another name changes nothing.
   public var modeName: String {
@@ -58,6 +58,7 @@ public struct SimulateRequest: Sendable {
 
   private func boot(_ host: HostUnits, _ estimates: StartEstimates?) throws(CommandFailure) -> Boot {
     let (set, stock) = (host.set, host.stock)
+    let target = target ?? (stock.manager == .user ? "default.target" : "multi-user.target")
     // As systemctl has it: a name without a type is a service.
     guard let name = UnitName(target) ?? UnitName(target + ".service") else {
       throw .usage("--target: \(target) is not a valid unit name", help: nil)

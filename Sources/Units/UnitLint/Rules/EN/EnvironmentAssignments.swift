@@ -25,12 +25,19 @@ enum EnvironmentAssignments {
       let words = UnitWords.split(item.setting.value, .command).words
       guard let first = words.firstIndex(where: { !$0.text.utf8.contains(UInt8(ascii: "=")) }) else { return }
       // What was meant is certain only when the line has one assignment.
-      let isOne = first == 1 && words.dropFirst().allSatisfy { !$0.isQuoted } && !words[0].isQuoted
+      let assignments = words.count { word in
+        word.text.utf8.firstIndex(of: UInt8(ascii: "=")).map {
+          VariableReference.isName(word.text.utf8[..<$0])
+        }
+          ?? false
+      }
+      let isOne = first == 1 && assignments == 1 && !words.contains(where: \.isQuoted)
       let quoted = "\"" + item.setting.value.replacing("\"", with: "\\\"") + "\""
       report.add(
         item.atValue(
           unquoted, "systemd ignores '\(words[first].text)': it is not an assignment", words[first].range,
-          help: "quote the whole assignment",
+          help: first == 0 && words[0].text.hasPrefix("/")
+            ? "use EnvironmentFile= for a file" : "quote the whole assignment",
           fix: isOne ? item.replacing(0..<item.setting.value.utf8.count, by: quoted, .safe) : nil))
     })
 

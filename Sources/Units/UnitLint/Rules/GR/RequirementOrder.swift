@@ -88,13 +88,18 @@ enum RequirementOrder {
         let mayBeOrdered =
           item.context.stock.isPart && item.context.set.index(providing: graph.nodes[other].name) == nil
           && (item.context.stock.projectUnits.contains(name) || graph.nodes[other].name.type == .mount)
+        // Nothing is known of the order of another package's unit, so no cycle through it can be ruled out.
+        let mayCloseCycle =
+          graph.nodes[other].state == .assumed
+          && (item.unit.has(.before) || !item.unit.flag(.defaultDependencies, true))
         let offersNothing = key == .requires && [.timer, .path].contains(graph.nodes[other].name.type)
         report.add(
           item.finding(
             rule, "\(key.rawValue)=\(name) does not define an order", at: index, help: "add After=\(name)",
             severity: mayBeOrdered ? .note : item.context.note(if: offersNothing) ?? severity,
             fix: item.insertion(
-              "After=\(name)", after: index, key == .bindsTo || mayBeOrdered ? .unsafe : .safe)))
+              "After=\(name)", after: index,
+              key == .bindsTo || mayBeOrdered || mayCloseCycle ? .unsafe : .safe)))
       }
     }
   }

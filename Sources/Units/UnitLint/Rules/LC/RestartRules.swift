@@ -70,8 +70,8 @@ enum RestartRules {
       report.add(
         item.finding(
           oneshot, "Type=oneshot cannot be combined with Restart=\(restart)", at: index,
-          help: "use Restart=on-failure",
-          fix: item.replacingValue(of: index, by: "on-failure")))
+          help: "use Restart=on-failure; to repeat the command, add a timer",
+          fix: item.replacingValue(of: index, by: "on-failure", .unsafe)))
     })
 }
 

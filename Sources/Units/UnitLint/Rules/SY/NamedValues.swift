@@ -106,7 +106,7 @@ enum NamedValues {
   /// `0-3,5 7`, or a mask `0x3`.
   private static func isSet(_ value: String, or word: String) -> Bool {
     if value == word { return true }
-    return value.split { $0 == " " || $0 == "," || $0 == "\t" }.allSatisfy { part in
+    return value.split { " ,\t\"'".contains($0) }.allSatisfy { part in
       if part.hasPrefix("0x") { return true }
       let ends = part.split(separator: "-", omittingEmptySubsequences: false)
       return (1...2).contains(ends.count) && ends.allSatisfy(isDigits)

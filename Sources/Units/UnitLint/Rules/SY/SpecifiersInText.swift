@@ -34,21 +34,29 @@ enum SpecifiersInText {
       "[Service]\nExecStart=/bin/sh -c 'date +%%Y; printf \"%%s\" a'",
       "[Service]\nExecStart=/bin/serverd --name %H --id %m",
       "[Service]\nExecStart=/bin/curl -w %{http_code} http://a/b%20c",
+      "[Service]\nExecStart=/bin/printf 'started %%s' %n",
+      "[Service]\nExecStart=/bin/sh -c 'date +%%F > /var/log/%n-%H.log'",
     ],
+    fires: ["[Service]\nExecStart=/bin/sh -c 'echo \"$(date -d yesterday \"+%a %b\")\"'"],
     .command { item, report in
-      let words = [command(item)] + item.arguments.map { ($0.text, $0.range) }
-      for (position, word) in words.enumerated() where word.0.utf8.contains(UInt8(ascii: "%")) {
-        let bytes = Array(word.0.utf8)
-        let found = Specifiers.offsets(in: word.0).filter { Specifiers.isKnown(bytes[$0 + 1], version: 257) }
-        guard let first = found.first else { continue }
-        let before = position > 0 ? words[position - 1].0 : ""
-        guard isFormat(bytes, first, program: item.program, before: before) else { continue }
+      var before = String(item.program)
+      for (text, range) in item.arguments.map({ ($0.text, $0.range) }) {
+        defer { before = text }
+        guard text.utf8.contains(UInt8(ascii: "%")) else { continue }
+        let bytes = Array(text.utf8)
+        let formats = FormatStrings.ranges(in: bytes, program: String(item.program), before: before)
+        let offsets = Specifiers.offsets(in: text)
+        let isInFormat = offsets.map { offset in formats.contains { $0.contains(offset) } }
+        let letters = zip(offsets, isInFormat).filter(\.1).map { bytes[$0.0 + 1] }
+        guard let letter = letters.first(where: { Specifiers.isKnown($0, version: 257) }) else { continue }
+        // A message for printf may well name the unit or the host.
+        let isCertain = !text.contains("%%") && letters.allSatisfy { !"inN".utf8.contains($0) }
         report.add(
           item.setting.atValue(
-            format,
-            "systemd replaces %\(Character(Unicode.Scalar(bytes[first + 1]))) before the program sees it",
-            word.1, help: "write %% for each literal %",
-            fix: fix(item.setting, word.1)))
+            format, "systemd replaces %\(Character(Unicode.Scalar(letter))) before the program sees it",
+            range,
+            help: "write %% for each literal %",
+            fix: fix(item.setting, range, doubling: isInFormat, isCertain ? .safe : .unsafe)))
       }
     })
 
@@ -81,58 +89,18 @@ enum SpecifiersInText {
       }
     })
 
-  private static func command(_ item: CommandCase) -> (String, Range<Int>) {
-    (item.command.program, item.command.programRange)
-  }
-
-  /// Whether the text in front of a specifier, or the program, says that it is a format.
-  private static func isFormat(_ bytes: [UInt8], _ offset: Int, program: Substring, before: String) -> Bool {
-    let start = String(decoding: bytes[..<offset], as: UTF8.self)
-    switch program {
-    case "date": return start.hasPrefix("+")
-    case "printf": return true
-    case "stat": return ["-c", "--format", "--printf"].contains(before) || start.hasPrefix("--format=")
-    case "find": return before == "-printf"
-    case "ps", "git": return start.hasPrefix("--format=") || start.hasPrefix("--pretty=")
-    default: break
-    }
-    for mark in ["date +", "date '+", "date \"+", "date -u +", "printf ", "stat -c ", "-printf ", "strftime"]
-    {
-      guard let range = start.range(ofLast: mark) else { continue }
-      if !start[range...].contains(where: { $0 == ";" || $0 == "|" || $0 == "&" || $0 == ")" }) {
-        return true
-      }
-    }
-    // A byte of a URL: `%C3%A9`.
-    guard start.contains("://"), offset + 2 < bytes.count else { return false }
-    return isHexadecimal(bytes[offset + 1]) && isHexadecimal(bytes[offset + 2])
-  }
-
-  private static func isHexadecimal(_ byte: UInt8) -> Bool {
-    (0x30...0x39).contains(byte) || (UInt8(ascii: "A")...UInt8(ascii: "F")).contains(byte)
-  }
-
-  private static func fix(_ item: SettingCase, _ range: Range<Int>) -> Fix? {
-    guard item.fragment.source != nil else { return nil }
-    let text = String(decoding: Array(item.setting.value.utf8)[range], as: UTF8.self)
-    let edits = Specifiers.offsets(in: text).compactMap { offset in
-      item.fragment.span(item.setting, range.lowerBound + offset..<range.lowerBound + offset + 1).map {
+  /// `isDoubled` has an item for each specifier of the word.
+  private static func fix(
+    _ item: SettingCase, _ word: Range<Int>, doubling isDoubled: [Bool], _ applicability: Fix.Applicability
+  ) -> Fix? {
+    let offsets = Specifiers.offsets(
+      in: String(decoding: Array(item.setting.value.utf8)[word], as: UTF8.self))
+    guard item.fragment.source != nil, offsets.count == isDoubled.count else { return nil }
+    let edits = zip(offsets, isDoubled).filter(\.1).compactMap { offset, _ in
+      item.fragment.span(item.setting, word.lowerBound + offset..<word.lowerBound + offset + 1).map {
         Fix.Edit($0, "%%")
       }
     }
-    return edits.isEmpty ? nil : Fix(.safe, edits)
-  }
-}
-
-extension String {
-  /// Where the last appearance of a text starts.
-  fileprivate func range(ofLast text: String) -> String.Index? {
-    var found: String.Index?
-    var rest = self[...]
-    while let range = rest.firstRange(of: text) {
-      found = range.lowerBound
-      rest = rest[range.upperBound...]
-    }
-    return found
+    return edits.isEmpty ? nil : Fix(applicability, edits)
   }
 }
