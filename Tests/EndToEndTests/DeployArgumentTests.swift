@@ -6,6 +6,7 @@ import Testing
     try Workplace.with { place in
       for options in [
         "--yes", "--rollback", "--remove node01", "--confirm-within 3s", "--confirm-within soon", "--all",
+        "--skip BOGUS", "--canary node03 --without node03", "--interrupt chainfire unibus",
       ] {
         let outcome = try place.run(
           ["deploy", "plasmacloud", "--offline"] + options.split(separator: " ").map(String.init))

@@ -43,7 +43,9 @@ extension Session {
           "groups": release.map { release in
             .array(
               release.manifest.quorums.map { group in
-                .object(["group": .string(group.group), "voters": .integer(group.size)])
+                .object([
+                  "group": .string(group.group), "voters": .integer(group.size), "unit": .string(group.unit),
+                ])
               })
           },
           "lastRun": LastRun.read(tree),

@@ -23,6 +23,8 @@ public struct FleetDeployment: Sendable {
   let records: String
   let runName: RunName
 
+  var removals: RemovalRecord { RemovalRecord(directory: records) }
+
   /// In order of name.
   var groups: [QuorumGroup] { fleet.groups.values.sorted { $0.name.value < $1.name.value } }
 
@@ -94,13 +96,25 @@ public struct FleetDeployment: Sendable {
     // New secrets and reboots do not hide which release can be taken back.
     let isRecorded = plan.steps.values.contains { $0.action == .install } || !plan.finalTasks.isEmpty
     if isRecorded { try write(record) }
+    if plan.choices.goal == .rollback, var earlier = plan.earlier {
+      earlier.isTakenBack = true
+      try write(earlier)
+    }
     let leases = Leases(
       changing: plan.steps.values.map(\.node), among: plan.nodes, survey: plan.survey ?? FleetSurvey(),
       context)
     let report = await leases.holding(supplies) { await run.carryOut() }
     record.isComplete = !report.hasErrors
     if isRecorded, record.isComplete { try write(record) }
+    if record.isComplete, plan.completes(fleet) { try removals.clear() }
     return report
+  }
+
+  /// Takes a plan with nothing to do for the end of a rollout that had stopped: the nodes have finished by themselves.
+  public func close(_ plan: DeploymentPlan) throws(CommandFailure) {
+    guard plan.completes(fleet), var record = plan.earlier, !record.isComplete else { return }
+    record.isComplete = true
+    try write(record)
   }
 
   /// Prepares to change nodes. From here on, Ctrl-C ends the run between two steps.

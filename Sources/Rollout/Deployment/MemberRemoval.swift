@@ -27,10 +27,17 @@ public struct MemberRemoval: Sendable {
         RolloutRules.noRemoval, "is not a member of any cluster",
         help: "delete its profile, and deploy the fleet")
     }
+    // Only silence means that the node is dead. Another key may be that of the machine that replaces it.
+    switch survey.answers[node.name] {
+    case nil, .success, .failure(.silent): break
+    case .failure(let failure):
+      let isOther = if case .otherHostKey = failure { true } else { false }
+      report.merge(node.finding(failure, next, severity: isOther ? .warning : nil))
+    }
     for group in deployment.groups
     where node.clusterServices.contains(where: { $0.name == group.service.value }) {
       let others = voters.filter { voter in group.voters.contains { $0.value == voter.name } }
-      let ready = others.filter { survey.isReady($0.service(of: group), on: $0) }
+      let ready = others.filter { survey.isReady($0, in: group) }
       guard 2 * ready.count > others.count,
         let voter = ready.first(where: { $0.name == group.leader.value }) ?? ready.first
       else {
@@ -81,7 +88,7 @@ public struct MemberRemoval: Sendable {
   {
     let (context, supplies) = try deployment.begin(DeploymentChoices(), tell: tell)
     let changing = tasks.map(\.voter) + (isAlive ? [node] : [])
-    return await Leases(changing: changing, among: deployment.nodes, survey: survey, context).holding(
+    let report = await Leases(changing: changing, among: deployment.nodes, survey: survey, context).holding(
       supplies
     ) {
       var report = Report()
@@ -97,5 +104,7 @@ public struct MemberRemoval: Sendable {
           "cannot be stopped")
       }
     }
+    if !report.hasErrors { try deployment.removals.add(node.name) }
+    return report
   }
 }

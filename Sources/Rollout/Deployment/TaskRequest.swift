@@ -18,11 +18,14 @@ public enum TaskRequest: Sendable {
     let task = try task(of: node)
     let result: HostProgram.Result
     do throws(ConnectionFailure) {
+      let identity = node.identityFindings(try await deployment.shell.ask(node.host))
+      guard !identity.hasErrors else { return Checked(nil, identity) }
       if let task {
         result = try await task.run(words, on: node.host, deployment.shell)
       } else {
+        // ssh keeps 255 for its own failures.
         result = try await deployment.shell.run(
-          "sh -c \"$1\" </dev/null\n", words, on: node.host, seconds: 3600)
+          "sh -c \"$1\" </dev/null\nexit $(($? == 255 ? 1 : $?))\n", words, on: node.host, seconds: 3600)
       }
     } catch {
       return Checked(nil, node.finding(error, deployment.next))

@@ -64,6 +64,8 @@ public struct NodeShell: Sendable {
         ForwardX11 no
         ClearAllForwardings yes
         RequestTTY no
+        RemoteCommand none
+        LogLevel INFO
         ConnectTimeout 5
         ConnectionAttempts 1
         ServerAliveInterval 5

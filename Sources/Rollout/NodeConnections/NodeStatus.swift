@@ -29,6 +29,13 @@ public struct NodeStatus: Hashable, Sendable {
     public let reason: String?
   }
 
+  /// A quorum group, as the active release knows it.
+  public struct Group: Hashable, Sendable {
+    public let voters: Int
+    /// The unit that serves it.
+    public let unit: String?
+  }
+
   /// Another rollout that holds the node.
   public struct Lease: Hashable, Sendable {
     /// Its name.
@@ -57,8 +64,8 @@ public struct NodeStatus: Hashable, Sendable {
   public private(set) var unconfirmed: Int?
   /// Who holds the node.
   public let lease: Lease?
-  /// How many voters each quorum group has that the active release belongs to.
-  public let groups: [String: Int]
+  /// The quorum groups that the active release belongs to, by name.
+  public let groups: [String: Group]
   /// What the last run ended with.
   public let lastMessage: String?
 
@@ -93,7 +100,7 @@ public struct NodeStatus: Hashable, Sendable {
     groups = Dictionary(
       (status["groups"]?.elements ?? []).compactMap { group in
         guard let name = group["group"]?.text, let voters = group["voters"]?.number else { return nil }
-        return (name, voters)
+        return (name, Group(voters: voters, unit: group["unit"]?.text))
       }, uniquingKeysWith: { first, _ in first })
     lastMessage = status["lastRun"]?["message"]?.text
   }

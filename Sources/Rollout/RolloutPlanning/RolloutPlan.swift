@@ -29,6 +29,16 @@ public struct RolloutPlan: Hashable, Sendable {
 
   /// A node that cannot change without taking a majority away.
   public struct Refusal: Hashable, Sendable {
+    /// What the group cannot do.
+    public enum Kind: Sendable {
+      /// Start for the first time.
+      case start
+      /// Do without the node while it restarts.
+      case spare
+      /// Count the node as one more voter before it is up.
+      case grow
+    }
+
     /// The node.
     public let node: Name
     /// The group that cannot spare it.
@@ -39,8 +49,9 @@ public struct RolloutPlan: Hashable, Sendable {
     public let majority: Int
     /// All voters of the group.
     public let size: Int
-    /// Whether the group would start for the first time.
-    public let isStart: Bool
+    public let kind: Kind
+    /// Voters that the running group counts, and its profile no longer names.
+    public let unnamed: Int
   }
 
   /// In order; empty if there is a refusal, or nothing to do.
@@ -56,6 +67,8 @@ public struct RolloutPlan: Hashable, Sendable {
     public var width = 1
     /// Groups that may lose their majority.
     public var interrupted: Set<Name> = []
+    /// Those of them whose voters all change in one step, as two versions of theirs cannot work together.
+    public var together: Set<Name> = []
     /// How many voters each running group has; without an entry as many as its profile names.
     public var sizes: [Name: Int] = [:]
 
@@ -69,7 +82,7 @@ public struct RolloutPlan: Hashable, Sendable {
   ///   - nodes: All nodes of the fleet that vote or change.
   ///   - starts: The steps in which a new fleet starts, used if no node has a release.
   public init(_ nodes: [RolloutNode], groups: [QuorumGroup], starts: [[Name]], choices: Choices = Choices()) {
-    let stale = nodes.filter { $0.isStale && $0.state != .silent }
+    var stale = nodes.filter { $0.isStale && $0.state != .silent }
     guard !stale.isEmpty else { return }
     var groups = groups.map { Group($0, size: choices.sizes[$0.name.value], nodes) }.sorted {
       $0.name < $1.name
@@ -78,6 +91,9 @@ public struct RolloutPlan: Hashable, Sendable {
       form(stale, starts, groups)
       return
     }
+    let together = Set(groups.filter { choices.together.contains($0.name) }.flatMap(\.voters))
+      .intersection(stale.filter { !$0.isJoining }.map(\.name))
+    stale.removeAll { together.contains($0.name) }
     let down = stale.filter { !$0.state.isUp && !$0.isJoining }.map(\.name).sorted()
     if !down.isEmpty { waves.append(Wave(kind: .repair, nodes: down, interrupts: [])) }
     groups.repair(down)
@@ -85,10 +101,12 @@ public struct RolloutPlan: Hashable, Sendable {
     // that makes its group larger comes after them: the others know its name only then.
     let joining = stale.filter(\.isJoining).map(\.name).sorted()
     let voters = Set(groups.flatMap(\.voters))
-    let replacing = Set(groups.filter { $0.size == $0.voters.count }.flatMap(\.voters)).intersection(joining)
+    let replacing = Set(groups.filter { $0.size >= $0.voters.count }.flatMap(\.voters)).intersection(joining)
     // Each voter has caught up before the next one joins.
     waves += replacing.sorted().map { Wave(kind: .join, nodes: [$0], interrupts: []) }
     groups.repair(replacing)
+    change(together: together, groups, choices)
+    groups.repair(together)
     var running = stale.filter(\.state.isUp)
     // A node that is down in one group and serves another: its update may be what lets the first spare a voter.
     while let index = running.firstIndex(where: { node in
@@ -100,12 +118,27 @@ public struct RolloutPlan: Hashable, Sendable {
       groups.repair([name])
     }
     update(running.map(\.name), groups, choices)
-    waves += joining.filter { voters.contains($0) && !replacing.contains($0) }.map {
-      Wave(kind: .join, nodes: [$0], interrupts: [])
+    for name in joining where voters.contains(name) && !replacing.contains(name) {
+      for group in groups where !group.admits(name) && !choices.interrupted.contains(group.name) {
+        refusals.append(
+          Refusal(.grow, of: name, group.grown, down: group.down.filter { !joining.contains($0) }))
+      }
+      waves.append(Wave(kind: .join, nodes: [name], interrupts: []))
+      groups.repair([name])
     }
     let others = joining.filter { !voters.contains($0) }
     if !others.isEmpty { waves.append(Wave(kind: .join, nodes: others, interrupts: [])) }
     if !refusals.isEmpty { waves = [] }
+  }
+
+  private mutating func change(together names: Set<Name>, _ groups: [Group], _ choices: Choices) {
+    guard let first = names.min() else { return }
+    let short = groups.filter { !$0.spares(names) || choices.together.contains($0.name) }
+    for group in short where !choices.interrupted.contains(group.name) {
+      refusals.append(
+        Refusal(.spare, of: group.up.intersection(names).min() ?? first, group, down: group.down))
+    }
+    waves.append(Wave(kind: .update, nodes: names.sorted(), interrupts: short.map(\.name)))
   }
 
   /// The first start. A group whose majority does not take part would never serve.
@@ -116,7 +149,7 @@ public struct RolloutPlan: Hashable, Sendable {
       if let node = group.voters.first(where: chosen.contains),
         group.voters.count - missing.count < group.majority
       {
-        refusals.append(Self.refusal(of: node, group, down: missing, isStart: true))
+        refusals.append(Refusal(.start, of: node, group, down: missing))
       }
     }
     guard refusals.isEmpty else { return }
@@ -141,7 +174,7 @@ public struct RolloutPlan: Hashable, Sendable {
       let own = memberships[name] ?? []
       let short = own.filter { !$0.spares([name]) }
       if let group = short.first(where: { !choices.interrupted.contains($0.name) }) {
-        refusals.append(Self.refusal(of: name, group, down: group.down))
+        refusals.append(Refusal(.spare, of: name, group, down: group.down))
         continue
       }
       // The first node changes alone: it shows whether the release works.
@@ -163,49 +196,17 @@ public struct RolloutPlan: Hashable, Sendable {
   ) -> Refusal? {
     for group in groups.lazy.map({ Group($0, size: choices.sizes[$0.name.value], nodes) })
     where !choices.interrupted.contains(group.name) && !group.spares(away) {
-      return group.up.intersection(away).min().map { refusal(of: $0, group, down: group.down) }
+      return group.up.intersection(away).min().map { Refusal(.spare, of: $0, group, down: group.down) }
     }
     return nil
   }
+}
 
-  private static func refusal(of node: Name, _ group: Group, down: [Name], isStart: Bool = false) -> Refusal {
-    Refusal(
+extension RolloutPlan.Refusal {
+  fileprivate init(_ kind: Kind, of node: Name, _ group: Group, down: [Name]) {
+    self.init(
       node: node, group: group.name, down: down.sorted(), majority: group.majority, size: group.size,
-      isStart: isStart)
-  }
-}
-
-/// A quorum group by names alone.
-private struct Group {
-  let name: Name
-  let voters: [Name]
-  let leader: Name
-  /// Voters that the running group has.
-  let size: Int
-  var majority: Int { size / 2 + 1 }
-
-  /// Voters that serve it.
-  var up: Set<Name>
-  var down: [Name] { voters.filter { !up.contains($0) } }
-
-  init(_ group: QuorumGroup, size: Int?, _ nodes: [RolloutNode]) {
-    name = group.name.value
-    voters = group.voters.map(\.value)
-    leader = group.leader.value
-    self.size = min(size ?? voters.count, voters.count)
-    up = Set(voters).intersection(
-      nodes.lazy.filter { $0.state.isUp && !$0.downIn.contains(group.name.value) }.map(\.name))
-  }
-
-  /// Whether it loses nothing, or keeps its majority.
-  func spares(_ away: Set<Name>) -> Bool {
-    up.isDisjoint(with: away) || up.subtracting(away).count >= majority
-  }
-}
-
-extension [Group] {
-  /// Counts nodes as up from here on: a rollout goes on only once they are.
-  fileprivate mutating func repair(_ nodes: some Collection<Name>) {
-    for index in indices { self[index].up.formUnion(self[index].voters.filter(nodes.contains)) }
+      kind: kind,
+      unnamed: max(0, group.size - group.voters.count))
   }
 }

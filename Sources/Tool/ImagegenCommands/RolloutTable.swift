@@ -56,6 +56,9 @@ extension ToolTable {
       OptionSpec("without", .many("NODE"), help: "leave out this node, for example because it is down"),
       OptionSpec(
         "interrupt", .many("GROUP"), help: "allow this quorum group to lose its majority during the update"),
+      OptionSpec(
+        "together", .many("GROUP"),
+        help: "update all voters of this group in one step, for changes that old and new nodes cannot share"),
       OptionSpec("skip", .many("RULE"), help: "waive a rule of the nodes, such as ND041"),
       OptionSpec(
         "pin", .many("NODE=FINGERPRINT"),

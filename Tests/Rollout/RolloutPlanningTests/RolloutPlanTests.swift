@@ -101,4 +101,37 @@ struct RolloutPlanTests {
       (1...5).map { node("w\($0)") }, groups: [], starts: [], choices: choices)
     #expect(waves(plan) == ["update w1", "update w2 w3", "update w4 w5"])
   }
+
+  @Test func `a group grows only if the larger one has its majority without the new voter`() {
+    var choices = RolloutPlan.Choices()
+    choices.sizes = [name("a"): 3]
+    let groups = [group("a", ["a1", "a2", "a3", "a4"])]
+    let old = [node("a1", isStale: false), node("a2", isStale: false), node("a3", .silent, isStale: false)]
+    let joining = RolloutPlan(
+      old + [node("a4", .bare, joins: true)], groups: groups, starts: [], choices: choices)
+    #expect(joining.refusals.map(\.kind) == [.grow] && joining.refusals.first?.down == [name("a3")])
+    // A voter without a join step counts from its start: two of four are no majority.
+    let nodes = [node("a1"), node("a2"), node("a3", .silent), node("a4", .bare)]
+    #expect(RolloutPlan(nodes, groups: groups, starts: [], choices: choices).refusals.first?.majority == 3)
+  }
+
+  @Test func `voters that were only deleted from the profile still count`() {
+    var choices = RolloutPlan.Choices()
+    choices.sizes = [name("a"): 5]
+    let names = ["a1", "a2", "a3"]
+    let plan = RolloutPlan(names.map { node($0) }, groups: [group("a", names)], starts: [], choices: choices)
+    #expect(plan.waves.isEmpty && plan.refusals.first?.unnamed == 2)
+  }
+
+  @Test func `voters change together only if all their groups may be interrupted`() {
+    var choices = RolloutPlan.Choices()
+    (choices.together, choices.interrupted) = ([name("a")], [name("a")])
+    let names = ["a1", "a2", "a3"]
+    let nodes = (names + ["w1"]).map { node($0) }
+    let plan = RolloutPlan(nodes, groups: [group("a", names)], starts: [], choices: choices)
+    #expect(waves(plan) == ["update a1 a2 a3", "update w1"] && plan.waves[0].interrupts == [name("a")])
+    let shared = RolloutPlan(
+      nodes, groups: [group("a", names), group("b", names)], starts: [], choices: choices)
+    #expect(shared.refusals.map(\.group) == [name("b")])
+  }
 }

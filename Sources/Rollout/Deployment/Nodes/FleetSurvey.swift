@@ -25,14 +25,27 @@ public struct FleetSurvey: Sendable {
   /// `nil` for a node that was not asked, or did not answer.
   subscript(node: Name) -> NodeAnswer? { try? answers[node]?.get() }
 
-  /// Whether a service of a node does its work.
-  func isReady(_ service: DeploymentNode.Service?, on node: DeploymentNode) -> Bool {
+  /// How a node's release does in a group.
+  enum Service {
+    case ready, down
+    /// The node runs something, but nothing that is known to be the group's service.
+    case absent
+  }
+
+  /// The running release may have other names for the unit or the group, so both are tried.
+  func service(of group: QuorumGroup, on node: DeploymentNode) -> Service {
     guard let answer = self[node.name], !answer.isRemoved, let status = answer.status, status.release != nil
-    else { return false }
-    let units = service?.units ?? []
-    // The running release may have another name for the unit.
-    let isKnown = status.services.contains { units.contains($0.unit) }
-    return !status.broken.contains { !isKnown || units.contains($0) }
+    else { return .down }
+    let units =
+      status.groups[group.name.value.description]?.unit.map { [$0] } ?? node.service(of: group)?.units ?? []
+    if status.broken.contains(where: units.contains) { return .down }
+    // Earlier installers list only what does not run.
+    let isListed = status.services.contains { units.contains($0.unit) }
+    return isListed || status.services.isEmpty && !answer.isNixOS ? .ready : .absent
+  }
+
+  func isReady(_ node: DeploymentNode, in group: QuorumGroup) -> Bool {
+    service(of: group, on: node) == .ready
   }
 
   /// Whether a voter counts towards a majority. One that is about to go back by itself does not.
@@ -40,33 +53,36 @@ public struct FleetSurvey: Sendable {
     guard let answer = self[node.name], answer.status?.unconfirmed == nil, !answer.isBusy else {
       return false
     }
-    return isReady(node.service(of: group), on: node)
+    return isReady(node, in: group)
   }
 
   /// A node as the order of a rollout sees it. Each group asks its own service: a failed exporter does not make a voter
-  /// free to restart.
+  /// free to restart. Nor does a service that cannot be found: it is not counted, and its node changes alone.
   func state(of node: DeploymentNode, isStale: Bool = false, interrupted: Set<Name> = []) -> RolloutNode {
     guard let answer = self[node.name] else { return RolloutNode(node.name, .silent, isStale: isStale) }
     guard let status = answer.status, status.release != nil, !answer.isRemoved else {
       return RolloutNode(node.name, .bare, isStale: isStale, joins: node.joins)
     }
-    let groups = Set(node.groups.map(\.name.value))
-    let down = Set(node.groups.filter { !counts(node, in: $0) }.map(\.name.value))
+    let uncounted = node.groups.filter { !counts(node, in: $0) }
+    let down = Set(uncounted.filter { service(of: $0, on: node) != .absent }.map(\.name.value))
     let isDown =
-      groups.isEmpty
+      node.groups.isEmpty
       ? !status.broken.isEmpty && !status.services.contains(where: \.isReady)
-      : !down.isEmpty && groups.isSubset(of: down.union(interrupted))
+      : !down.isEmpty && node.groups.allSatisfy { down.union(interrupted).contains($0.name.value) }
     return RolloutNode(
-      node.name, isDown ? .unready : .ready, isStale: isStale, joins: node.joins, downIn: down)
+      node.name, isDown ? .unready : .ready, isStale: isStale, joins: node.joins,
+      downIn: Set(uncounted.map(\.name.value)))
   }
 
   /// How many voters each running group has. Releases name a new voter before it has joined, so the oldest one counts.
-  func sizes(of groups: [QuorumGroup]) -> [Name: Int] {
+  /// They go on naming a voter that has left: the group counts it too, unless it is among `removed`.
+  func sizes(of groups: [QuorumGroup], removed: Set<Name>) -> [Name: Int] {
     groups.reduce(into: [:]) { sizes, group in
       let voters = group.voters.map { self[$0.value] }
       let installed = voters.count { $0 == nil || $0?.status?.release != nil }
-      let named = voters.compactMap { $0?.status?.groups[group.name.value.description] }.min()
-      sizes[group.name.value] = named.map { max($0, installed) }
+      let named = voters.compactMap { $0?.status?.groups[group.name.value.description]?.voters }.min()
+      let left = removed.subtracting(group.voters.map(\.value)).count
+      sizes[group.name.value] = named.map { max($0 > voters.count ? $0 - left : $0, installed) }
     }
   }
 

@@ -13,7 +13,7 @@ extension DeploymentNode {
   }
 
   /// Why this node cannot be asked.
-  func finding(_ failure: ConnectionFailure, _ next: NextCommands) -> Report {
+  func finding(_ failure: ConnectionFailure, _ next: NextCommands, severity: Severity? = nil) -> Report {
     let (rule, help): (Rule, String) =
       switch failure {
       case .silent:
@@ -40,7 +40,7 @@ extension DeploymentNode {
         )
       case .noProgram: (RolloutRules.noAccess, "install openssh-client")
       }
-    return finding(rule, failure.message, help: help)
+    return finding(rule, failure.message, help: help, severity: severity)
   }
 
   /// Does something on this node; a lost connection becomes a finding.

@@ -26,6 +26,8 @@ public struct DeploymentChoices: Sendable {
   public var canary: Name?
   /// Groups that may lose their majority.
   public var interrupted: Set<Name> = []
+  /// Those of them whose voters all change in one step.
+  public var together: Set<Name> = []
   /// Nodes that change at the same time where no group forbids it.
   public var width = 1
   /// Rules of the nodes that are waived.
@@ -48,6 +50,7 @@ public struct DeploymentChoices: Sendable {
   func order(sizes: [Name: Int]) -> RolloutPlan.Choices {
     var order = RolloutPlan.Choices()
     (order.canary, order.interrupted, order.width, order.sizes) = (canary, interrupted, width, sizes)
+    order.together = together
     return order
   }
 }

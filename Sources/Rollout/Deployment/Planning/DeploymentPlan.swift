@@ -20,10 +20,12 @@ public struct DeploymentPlan: Sendable {
   /// What speaks against it.
   public internal(set) var report = Report()
 
-  /// - Parameter starts: The steps in which a new fleet starts.
+  /// - Parameters:
+  ///   - removed: Nodes that were taken out of their clusters since the last rollout.
+  ///   - starts: The steps in which a new fleet starts.
   init(
     _ nodes: [DeploymentNode], groups: [QuorumGroup], steps: [Name: DeploymentStep], survey: FleetSurvey?,
-    earlier: RunRecord?, choices: DeploymentChoices, starts: () -> [[Name]]
+    earlier: RunRecord?, removed: Set<Name>, choices: DeploymentChoices, starts: () -> [[Name]]
   ) {
     (self.nodes, self.steps, self.survey, self.earlier, self.choices) = (
       nodes, steps, survey, earlier, choices
@@ -33,7 +35,7 @@ public struct DeploymentPlan: Sendable {
         ?? RolloutNode(node.name, .ready, isStale: steps[node.name] != nil)
     }
     let isNew = states.allSatisfy { $0.state == .bare || $0.state == .silent }
-    order = choices.order(sizes: survey?.sizes(of: groups) ?? [:])
+    order = choices.order(sizes: survey?.sizes(of: groups, removed: removed) ?? [:])
     rollout = RolloutPlan(states, groups: groups, starts: isNew ? starts() : [], choices: order)
   }
 
@@ -60,11 +62,20 @@ public struct DeploymentPlan: Sendable {
   /// Tasks that a node runs before it gets another release. A service that is down has nothing to save.
   func tasks(before step: DeploymentStep) -> [NodeTask] {
     guard step.action == .install, step.former?.digest != step.target else { return [] }
-    let running = step.answer?.status?.services.map(\.unit) ?? []
     return step.node.services.filter { service in
-      survey?.isReady(service, on: step.node) ?? true
-        && (running.isEmpty || service.units.contains(where: running.contains))
+      guard let survey else { return true }
+      if let group = step.node.groups.first(where: { $0.service.value == service.name }) {
+        return survey.isReady(step.node, in: group)
+      }
+      guard !step.isFirst, let status = step.answer?.status else { return false }
+      return !status.broken.contains(where: service.units.contains)
+        && (status.services.isEmpty || status.services.contains { service.units.contains($0.unit) })
     }.flatMap(\.tasks).filter { $0.declared.trigger == .beforeUpdate }
+  }
+
+  /// Whether every node of the fleet has the release that was built, once the plan is carried out.
+  func completes(_ fleet: Fleet) -> Bool {
+    choices.goal == .release && survey != nil && choices.nodes.count == fleet.roster.count
   }
 
   /// Whether there is nothing to do.

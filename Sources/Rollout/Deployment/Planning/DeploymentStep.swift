@@ -38,7 +38,7 @@ struct DeploymentStep: Sendable {
       action = !isCurrent ? .install : secrets.isEmpty ? nil : .secrets
     case .secrets:
       // The active release does not know the secrets of a later one.
-      secrets.removeAll { answer?.secrets[$0] == nil }
+      if node.release?.isActive(in: status) != true { secrets.removeAll { answer?.secrets[$0] == nil } }
       let isDue =
         status?.release != nil && answer?.isRemoved == false
         && (!secrets.isEmpty || status?.unconfirmed != nil)

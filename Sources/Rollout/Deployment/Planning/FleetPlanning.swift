@@ -17,6 +17,12 @@ extension FleetDeployment {
   {
     var choices = choices
     let earlier = try lastRollout(isNeeded: resumes || choices.goal == .rollback)
+    if resumes, earlier?.isTakenBack == true {
+      throw CommandFailure(
+        status: .findings, message: "the last rollout was taken back, or began to be",
+        help: "run `\(next.command("deploy", "--rollback", "--yes"))` to finish that, or "
+          + "`\(next.command("deploy", "--yes"))` to roll out again")
+    }
     if resumes || choices.goal == .rollback { choices.nodes = choices.nodes.filter { earlier?[$0] != nil } }
     var nodes = nodes.filter { choices.nodes.contains($0.name) || !$0.groups.isEmpty }
     // Nobody is contacted for a fleet whose addresses are still those of the example.
@@ -38,7 +44,8 @@ extension FleetDeployment {
     }
     for (name, preview) in await previews(of: Array(steps.values), choices) { steps[name]?.preview = preview }
     var plan = DeploymentPlan(
-      nodes, groups: groups, steps: steps, survey: survey, earlier: earlier, choices: choices
+      nodes, groups: groups, steps: steps, survey: survey, earlier: earlier, removed: removals.names,
+      choices: choices
     ) {
       BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)
     }

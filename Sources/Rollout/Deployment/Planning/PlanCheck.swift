@@ -31,6 +31,7 @@ struct PlanCheck {
     // A node that cannot be asked for such a reason is not down: the majorities follow once it is mended.
     let causes = [RolloutRules.hostKey, RolloutRules.otherHostKey, RolloutRules.noAccess].map(\.code)
     if !report.diagnostics.contains(where: { causes.contains($0.code) }) { report.merge(majorities) }
+    report.merge(newGroups)
     report.merge(TrustCheck(plan: plan, next: next).report)
     report.merge(Self.placeholders(of: plan.nodes, in: fleet))
     return report
@@ -142,7 +143,8 @@ struct PlanCheck {
       if isRunning, !node.joins, !isUnfinished {
         return node.finding(
           RolloutRules.secondCluster, "would bootstrap \(group.name.value), which is already running",
-          help: "set `formed: true` in fleet.yaml; if \(node.name) was a member, run "
+          help:
+            "set `formed: true` in fleet.yaml and increase release.sequence; if \(node.name) was a member, run "
             + "`\(next.command("deploy", "--remove", node.name.description))` first")
       }
       if node.joins, group.leader.value == node.name {
@@ -156,6 +158,23 @@ struct PlanCheck {
     return Report()
   }
 
+  /// The first voter of a group that is new in a running fleet would wait for the others in vain.
+  private var newGroups: Report {
+    var report = Report()
+    guard let survey = plan.survey, plan.choices.goal == .release else { return report }
+    for (name, group) in fleet.groups.sorted(by: { $0.key < $1.key })
+    where group.majority > 1 && !plan.choices.together.contains(name) {
+      let voters = plan.nodes.filter { $0.groups.contains { $0.name.value == name } }
+      guard voters.allSatisfy({ survey.service(of: group, on: $0) == .absent }) else { continue }
+      report.add(
+        Diagnostic(
+          RolloutRules.majority, "no voter runs group \(name) yet, and the first one has no majority",
+          at: nil,
+          help: "run `\(next.again) --together \(name)` to start them in one step", severity: .warning))
+    }
+    return report
+  }
+
   private var majorities: Report {
     var report = Report()
     for refusal in plan.rollout.refusals {
@@ -163,10 +182,21 @@ struct PlanCheck {
       let verb = refusal.down.count == 1 ? "is" : "are"
       let need = "group \(refusal.group) needs \(refusal.majority) of \(refusal.size) voters"
       let (message, help) =
-        if refusal.isStart {
+        if refusal.kind == .start {
           (
             "\(need) to start, and \(down) \(verb) missing",
-            "run `\(next.command("deploy"))` to start them together"
+            "run `\(next.withAllNodes.command("deploy"))` to start them together"
+          )
+        } else if refusal.kind == .grow, !down.isEmpty {
+          (
+            "\(need) while \(refusal.node) joins: \(down) \(verb) down",
+            "repair \(down), then run `\(next.again)`"
+          )
+        } else if refusal.unnamed > 0 {
+          (
+            "\(need), as its nodes count \(refusal.unnamed) more than the profile names",
+            "restore their profiles and run `\(next.command("deploy", "--remove", "NODE"))` for each; if they have left "
+              + "the cluster, run `\(next.again) --interrupt \(refusal.group)`"
           )
         } else if down.isEmpty {
           (

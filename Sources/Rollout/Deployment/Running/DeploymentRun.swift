@@ -88,9 +88,17 @@ struct DeploymentRun: Sendable {
     var refusal: RolloutPlan.Refusal?
     _ = await Deadline(seconds: context.choices.confirmation(of: first) / 2).poll { () -> Bool? in
       let survey = await FleetSurvey(asked, context.shell)
+      // A voter that has started since then has made its group larger.
+      var order = plan.order
+      for group in groups {
+        let installed = group.voters.count {
+          plan.survey?[$0.value] == nil || survey[$0.value]?.status?.release != nil
+        }
+        order.sizes[group.name.value] = order.sizes[group.name.value].map { max($0, installed) }
+      }
       refusal = RolloutPlan.refusal(
         toSpare: Set(nodes.map(\.name)), among: asked.map { survey.state(of: $0) }, groups: groups,
-        choices: plan.order)
+        choices: order)
       return refusal == nil || HostInterruption.isWanted ? true : nil
     }
     let resume =

@@ -18,6 +18,8 @@ struct RunRecord: Sendable {
   private var byName: [String: Node] = [:]
   /// Whether all nodes have changed, and the tasks after them have run.
   var isComplete = false
+  /// Whether a rollback of it has begun.
+  var isTakenBack = false
 
   var nodes: [Node] { byName.values.sorted { $0.name < $1.name } }
   subscript(node: Name) -> Node? { byName[node.description] }
@@ -45,12 +47,13 @@ struct RunRecord: Sendable {
       byName[name] = Node(name: name, digest: digest, former: node["former"]?.text)
     }
     isComplete = value["complete"] != .bool(false)
+    isTakenBack = value["takenBack"] == .bool(true)
   }
 
   /// Writes the record in one step.
   func write(to directory: String) throws(HostError) {
     let value = JSONValue.object([
-      "version": .integer(1), "complete": .bool(isComplete),
+      "version": .integer(1), "complete": .bool(isComplete), "takenBack": isTakenBack ? .bool(true) : nil,
       "nodes": .array(
         nodes.map { node in
           .object([

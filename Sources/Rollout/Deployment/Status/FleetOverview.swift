@@ -1,11 +1,12 @@
 public import Diagnostics
 public import Encodings
 internal import FleetModel
+internal import RolloutPlanning
 
 /// What a fleet runs, in a few lines, and what needs attention.
 public struct FleetOverview: Sendable {
   /// What needs attention.
-  public let report: Report
+  public private(set) var report: Report
   /// The release, and a line for each group.
   public private(set) var text: String
   /// The cells of each node.
@@ -27,10 +28,18 @@ public struct FleetOverview: Sendable {
     for group in deployment.groups {
       let voters = Set(group.voters.map(\.value))
       let ready = deployment.nodes.count {
-        voters.contains($0.name) && survey.isReady($0.service(of: group), on: $0)
+        voters.contains($0.name) && survey.isReady($0, in: group)
       }
       text += "  group \(group.name.value): \(ready) of \(voters.count) voters ready"
       text += ready < group.majority ? ", no majority\n" : "\n"
+      if ready < voters.count, !report.hasErrors || ready < group.majority {
+        report.add(
+          Diagnostic(
+            RolloutRules.unhealthy, "group \(group.name.value) has \(ready) of \(voters.count) voters ready",
+            at: nil,
+            help: "repair the other voters, or run `\(deployment.next.command("deploy"))` to install them",
+            severity: ready < group.majority ? nil : .warning))
+      }
       groups.append(
         .object([
           "name": .string(group.name.value.description), "voters": .integer(voters.count),

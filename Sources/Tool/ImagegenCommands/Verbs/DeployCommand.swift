@@ -18,6 +18,7 @@ struct DeployCommand {
     var command = DeployCommand(session: session, options: options)
     let selection = try FleetSelection(
       profiles: session.profiles, operands: session.arguments.operands, takesFleets: true)
+    try options.check(fleets: selection.parts.count)
     var report = selection.report.errors
     for part in selection.parts where !report.hasErrors {
       if options.builds {
@@ -36,7 +37,12 @@ struct DeployCommand {
           try await deployment.pin(deployment.node(pin.node), fingerprint: pin.fingerprint)
         }
         guard let word = options.removed else { return try await command.update(part.nodes, of: deployment) }
-        return try await command.remove(deployment.node(word), from: deployment)
+        let node = try deployment.node(word)
+        guard part.nodes.contains(node.name) else {
+          throw .usage(
+            "--remove names \(word), and the operands do not", help: "name the fleet instead of a node")
+        }
+        return try await command.remove(node, from: deployment)
       }
       report.merge(found)
     }
@@ -58,6 +64,7 @@ struct DeployCommand {
           + ([deployment.next.again] + keys).joined(separator: " \\\n  --pin "))
     }
     var report = plan.report
+    if options.isAnswered, plan.isEmpty, !report.hasErrors { try deployment.close(plan) }
     guard options.isAnswered, isPossible else { return report }
     report.merge(try await deployment.carryOut(plan) { [session] in session.tell($0) })
     if !report.hasErrors { session.tell("\(deployment.fleet.name.value): \(plan.summary)") }

@@ -24,7 +24,9 @@ struct DeployOptions {
   }
 
   /// Options that hold for the next rollout as well.
-  var decisions: [String] { arguments.words(of: "without", "interrupt", "skip", "reboot", "confirm-within") }
+  var decisions: [String] {
+    arguments.words(of: "without", "interrupt", "together", "skip", "reboot", "confirm-within")
+  }
 
   /// Options, and those that have no effect beside them.
   private static let conflicts = [
@@ -33,7 +35,8 @@ struct DeployOptions {
     (
       "remove",
       [
-        "all", "resume", "rollback", "secrets-only", "canary", "without", "interrupt", "skip", "reboot",
+        "all", "resume", "rollback", "secrets-only", "canary", "without", "interrupt", "together", "skip",
+        "reboot",
         "confirm-within",
       ]
     ),
@@ -51,6 +54,14 @@ struct DeployOptions {
       if let other = others.first(where: arguments.flag) {
         throw .usage("--\(option) cannot be combined with --\(other)", help: "remove one of them")
       }
+    }
+    if let canary = arguments.value("canary"), arguments.values("without").contains(canary) {
+      throw .usage("--canary and --without both name \(canary)", help: "remove one of them")
+    }
+    if let rule = arguments.values("skip").first(where: { !$0.hasPrefix("ND") || Int($0.dropFirst(2)) == nil }
+    ) {
+      throw .usage(
+        "--skip needs a rule of the nodes such as ND041, not \(rule)", help: "use the code of a refusal")
     }
     for word in arguments.values("pin") {
       let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
@@ -72,6 +83,13 @@ struct DeployOptions {
     }
   }
 
+  /// Names of nodes and groups are one fleet's: another would refuse them after the first has changed.
+  func check(fleets: Int) throws(CommandFailure) {
+    let named = ["canary", "without", "interrupt", "together", "pin", "remove"].first(where: arguments.flag)
+    guard fleets > 1, let named else { return }
+    throw .usage("--\(named) cannot be used with several fleets", help: "deploy one fleet at a time")
+  }
+
   /// What the options mean for a fleet.
   func choices(for deployment: FleetDeployment, nodes: [Name], jobs: Int) throws(CommandFailure)
     -> DeploymentChoices
@@ -82,14 +100,15 @@ struct DeployOptions {
     choices.nodes = Set(nodes)
     for word in arguments.values("without") { choices.nodes.remove(try deployment.node(word).name) }
     if let word = arguments.value("canary") { choices.canary = try deployment.node(word).name }
-    for word in arguments.values("interrupt") {
+    for word in arguments.values("interrupt") + arguments.values("together") {
       guard let name = Name(word), deployment.fleet.groups[name] != nil else {
         let known = deployment.fleet.groups.keys.map(\.description).sorted()
         throw CommandFailure(
           status: .findings, message: "\(deployment.fleet.name.value) has no quorum group \(word)",
-          help: known.isEmpty ? "remove --interrupt" : "use one of: \(known.joined(separator: ", "))")
+          help: known.isEmpty ? "remove the option" : "use one of: \(known.joined(separator: ", "))")
       }
       choices.interrupted.insert(name)
+      if arguments.values("together").contains(word) { choices.together.insert(name) }
     }
     choices.width = jobs
     choices.skipped = arguments.values("skip")

@@ -1,0 +1,112 @@
+import Digests
+import Host
+import Repository
+import Testing
+
+/// What `deploy`, `status` and `run` make of the nodes' answers. A stand-in for ssh gives them.
+@Suite struct DeployPlanTests {
+  private struct Cluster {
+    let place: Workplace
+
+    /// The example of etcd, with its secrets.
+    init(_ place: Workplace) throws {
+      self.place = place
+      try HostFile.removeTree(place.profiles)
+      try HostFile.makeDirectories(place.profiles, mode: 0o755)
+      try place.copy(Repository.root + "/profiles/examples/clusters/etcd", to: place.profiles + "/etcd")
+      for program in ["etcd", "etcdctl"] { try write("profiles/etcd/payloads/\(program)", "#!/bin/sh\n") }
+      try place.edit(
+        "profiles/etcd/services/etcd.yaml", String(repeating: "0", count: 64),
+        "\(SHA256.digest(of: Array("#!/bin/sh\n".utf8)))")
+      try write(
+        "bin/ssh",
+        """
+        #!/bin/sh
+        while [ $# -gt 0 ] && [ "$1" != -- ]; do shift; done
+        [ ! -e "answers/$2.error" ] || { cat "answers/$2.error" >&2; exit 255; }
+        if grep -aq 'echo "architecture'; then cat "answers/$2"; fi
+        """)
+      try place.require("secrets", "etcd")
+    }
+
+    func write(_ path: String, _ text: String) throws {
+      let file = place.folder + "/" + path
+      try HostFile.makeDirectories(WorkingFolder.parent(of: file), mode: 0o755)
+      try HostFile.write(Array(text.utf8), to: file, mode: 0o755)
+    }
+
+    /// Lets nodes answer with an earlier release. Without `unit`, it has no part in the group.
+    func answer(
+      _ numbers: Int..., services: [String: Bool] = ["etcd.service": true], unit: String? = "etcd.service",
+      voters: Int = 3, fleet: String = "etcd"
+    ) throws {
+      let list = services.map { #"{"unit":"\#($0.key)","ready":\#($0.value)}"# }.joined(separator: ",")
+      let group = unit.map { #"{"group":"etcd","voters":\#(voters),"unit":"\#($0)"}"# } ?? ""
+      for number in numbers {
+        let status = """
+          {"active":"\(String(repeating: "a", count: 64))","fleet":"\(fleet)","node":"node0\(number)",\
+          "version":"0.0.9","sequence":1,"services":[\(list)],"groups":[\(group)]}
+          """
+        try write("answers/10.77.0.1\(number)", "status \(status)\narchitecture x86_64\nsystem debian 12\n")
+      }
+    }
+
+    /// The exit status, and all that was printed.
+    func run(_ line: String) throws -> (status: Int32, text: String) {
+      let path = place.folder + "/bin:" + (HostEnvironment.value("PATH") ?? "")
+      let outcome = try place.run(line.split(separator: " ").map(String.init), environment: ["PATH": path])
+      return (outcome.status, outcome.output + outcome.errors)
+    }
+  }
+
+  @Test func `a voter is judged by the unit that it runs now`() throws {
+    try Workplace.with { place in
+      let cluster = try Cluster(place)
+      try cluster.answer(
+        1, 2, 3, services: ["old.service": true, "exporter.service": false], unit: "old.service")
+      let plan = try cluster.run("deploy etcd").text
+      #expect(plan.contains("3 nodes in 3 steps") && plan.contains("after task etcd.backup"), "\(plan)")
+
+      try cluster.answer(3, services: ["exporter.service": true], unit: nil)
+      #expect(
+        try cluster.run("deploy etcd").text.contains("1. update; all groups keep their majority\n     node03")
+      )
+      #expect(try cluster.run("status etcd").text.contains("2 of 3 voters ready"))
+
+      try cluster.answer(1, 2, services: ["exporter.service": true], unit: nil)
+      #expect(try cluster.run("status etcd").status == 1)
+      #expect(try cluster.run("deploy etcd").text.contains("`imagegen deploy etcd --together etcd`"))
+      #expect(try cluster.run("deploy etcd --together etcd").text.contains("3 nodes in 1 step"))
+    }
+  }
+
+  @Test func `a group is smaller only after its voters were removed`() throws {
+    try Workplace.with { place in
+      let cluster = try Cluster(place)
+      try cluster.answer(1, 2, 3, voters: 4)
+      let refused = try cluster.run("deploy etcd")
+      #expect(refused.status == 1 && refused.text.contains("needs 3 of 4 voters"), "\(refused)")
+      try cluster.write("out/.deploy/etcd/removed", "node04\n")
+      #expect(try cluster.run("deploy etcd").status == 0)
+
+      try cluster.write("out/.deploy/etcd/last.json", #"{"nodes":[],"complete":false,"takenBack":true}"#)
+      let resumed = try cluster.run("deploy etcd --resume")
+      #expect(resumed.status == 1 && resumed.text.contains("--rollback --yes"), "\(resumed)")
+    }
+  }
+
+  @Test func `a node that answers is not taken for dead, nor for another one`() throws {
+    try Workplace.with { place in
+      let cluster = try Cluster(place)
+      try cluster.answer(1, 2, 3)
+      try cluster.write("answers/10.77.0.12.error", "root@10.77.0.12: Permission denied (publickey).\n")
+      let removal = try cluster.run("deploy etcd --remove node02")
+      #expect(removal.status == 1 && removal.text.contains("RO004"), "\(removal)")
+      #expect(try cluster.run("deploy etcd/node03 --remove node02").status == 2)
+
+      try cluster.answer(3, fleet: "other")
+      #expect(try cluster.run("run node03 backup").text.contains("RO006"))
+      #expect(try cluster.run("run node01 backup").status == 0)
+    }
+  }
+}
