@@ -99,6 +99,8 @@ import Testing
       #expect(try rack.run("rack --arm").contains("because they are installed: rack/b1"))
       let armed = { try ["a1", "b1"].filter { try rack.script($0).contains("imagegen.install=") } }
       #expect(try armed() == ["a1"])
+      try rack.run("rack --disarm")
+      #expect(try armed() == [] && rack.script("b1").contains("IMAGEGEN-LOCAL"))
       try rack.run("a1 b1 --arm")
       #expect(try armed() == ["a1", "b1"])
       try rack.run("rack --disarm")
@@ -155,6 +157,59 @@ import Testing
       #expect(try rack.run("a1 --arm --kernel missing").contains("--arm keeps the published kernel 6"))
       try rack.place.edit("rack/nodes/a1.yaml", "virtio-a1, serial: a1", "virtio-new, serial: new")
       #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
+    }
+  }
+
+  @Test func `an order does not move to another machine, and arming does not skip new drivers`() throws {
+    try with { rack in
+      try rack.publish("a1 --arm")
+      try rack.place.edit("rack/nodes/a1.yaml", "0a:00:01", "0a:00:77")
+      #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
+      try rack.place.edit("rack/nodes/a1.yaml", "node: a1", "node: a1\nkernel: {modules: [smartpqi]}")
+      #expect(try rack.run("a1 --arm", status: 1).contains("publish it without --arm first"))
+    }
+  }
+
+  @Test func `a rollback goes past generations that only changed states`() throws {
+    try with { rack in
+      try rack.publish("a1")
+      let first = try rack.script("a1")
+      try rack.write("boot/vmlinuz-6", "another kernel")
+      try rack.publish("a1")
+      try rack.run("a1 --installed")
+      try rack.run("a1 --disarm")
+      #expect(try rack.script("a1") != first)
+      try rack.run("--rollback")
+      #expect(try rack.script("a1") == first)
+    }
+  }
+
+  @Test func `a new rack can be discovered, but not at the addresses of its nodes`() throws {
+    try with { rack in
+      try rack.place.edit("rack/nodes/b1.yaml", "node: b1", "node: b1\noutputs: [units]")
+      #expect(
+        try rack.publish("--all --discover 10.2.0.5-10.2.0.20", status: 1).contains(
+          "10.2.0.11, which is in use"))
+      try rack.publish("--all --discover 10.2.0.100-10.2.0.120")
+      #expect(try rack.place.text("pxe/current/dhcp/dnsmasq.conf").contains("10.2.0.100,10.2.0.120"))
+    }
+  }
+
+  @Test func `a proxy answers a machine whose address another server chooses`() throws {
+    try with { rack in
+      try rack.place.edit("rack/nodes/a1.yaml", "10.1.0.11", "dhcp")
+      try rack.publish("a1 --dhcp proxy --server 10.1.0.1")
+      #expect(try rack.place.text("pxe/current/dhcp/dnsmasq.conf").contains("dhcp-range=10.1.0.1,proxy\n"))
+      #expect(try rack.place.text("pxe/current/dhcp/hosts.d/rack-a1") == "52:54:00:0a:00:01,a1\n")
+      try rack.place.require("simulate", "--netboot", "--from", "pxe", "a1")
+    }
+  }
+
+  @Test(arguments: ["{size: 8GiB, options: [data=journal]}", "900MiB"])
+  func `a root that Debian could not start from gets no installer`(root: String) throws {
+    try with { rack in
+      try rack.place.edit("rack/nodes/a1.yaml", "root: 8GiB", "root: " + root)
+      #expect(try rack.publish("a1 --arm --dry-run").contains("NB042"))
     }
   }
 

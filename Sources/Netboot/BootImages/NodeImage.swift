@@ -112,7 +112,15 @@ public struct PlacedNode: Sendable {
   /// What can be said of the choice before anything is read.
   func imageReport(_ options: ImageOptions) -> Report {
     switch choice(options) {
-    case .nixos, .published: return Report()
+    case .nixos: return Report()
+    case .published:
+      let published = options.armedOver?.machine(node.name.value, in: node.fleet)?.drivers
+      guard let published, published != node.imageDrivers else { return Report() }
+      return Report(
+        Diagnostic(
+          NetbootRules.driverMissing, "\(node.name.value) was published with other drivers or firmware files",
+          at: node.name.span, help: "publish it without --arm first: arming keeps the image",
+          node: node.name.value.description))
     case .builtIn(let kernel, _, _):
       var report = Report()
       let name = node.name.value.description
@@ -144,4 +152,12 @@ public struct PlacedNode: Sendable {
   }
 
   private func place(_ path: String) -> String { path.hasPrefix("/") ? path : folder + "/" + path }
+}
+
+extension Node {
+  /// What the profile asks of the built-in image, as one text.
+  var imageDrivers: String {
+    let names = (kernelModules + bootModules + netboot.firmwareFiles).map(\.value)
+    return ([netboot.drivers.rawValue] + Set(names).sorted()).joined(separator: " ")
+  }
 }

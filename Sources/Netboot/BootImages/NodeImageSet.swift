@@ -86,7 +86,6 @@ public struct NodeImageSet: Sendable {
         guard let image = images[placed.choice(options)] else { continue }
         try add(placed.node, image)
       }
-      for index in machines.indices { machines[index].bootsByGRUB = options.usesGRUB }
     } catch {
       throw CommandFailure(status: .environment, message: "cannot build the boot image: \(error)", help: nil)
     }
@@ -110,6 +109,9 @@ public struct NodeImageSet: Sendable {
     else { return }
     machine.words = image.words.filter { !machine.words.contains($0) } + machine.words
     machine.kernelVersion = image.kernelVersion
+    machine.drivers = node.imageDrivers
+    machine.bootsByGRUB =
+      options.usesGRUB || options.armedOver?.machine(machine.node, in: machine.fleet)?.bootsByGRUB == true
     machines.append(machine)
     if let link = node.taggedBootLink {
       unreachable.add(

@@ -214,7 +214,10 @@ enum InstallerScripts {
     step_copy() { cp --archive /install/lower/. /mnt/; }
 
     add_account() {
-      if ! chroot /mnt id "$user" &> /dev/null; then chroot /mnt useradd --create-home --shell /bin/bash "$user"; fi
+      # Debian has groups such as operator and staff, and useradd refuses to make one of their name.
+      local group=()
+      if grep -q "^$user:" /mnt/etc/group; then group=(--gid "$user"); fi
+      if ! chroot /mnt id "$user" &> /dev/null; then chroot /mnt useradd --create-home --shell /bin/bash "${group[@]}" "$user"; fi
       [[ $user == root ]] || echo "$user ALL=(root) NOPASSWD: ALL" | install -m 440 /dev/stdin /mnt/etc/sudoers.d/imagegen
       local uid gid home
       IFS=: read -r _ _ uid gid _ home _ < <(grep "^$user:" /mnt/etc/passwd)

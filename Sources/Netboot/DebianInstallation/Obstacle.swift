@@ -22,6 +22,25 @@ struct Obstacle {
     if node.access.authorizedKeys.isEmpty {
       add("no key could log in to it", node.name.span, "add `access: {authorized-keys: […]}`")
     }
+    if node.links.allSatisfy({ $0.networks.isEmpty }) {
+      add("it would have no address", node.name.span, "add `addresses`, with `dhcp` if a server gives one")
+    }
+    for mount in plan.mounts {
+      if mount.mountPoint == "/etc" {
+        add("Debian needs /etc on the root file system", layout, "remove that volume")
+      }
+      // The initrd mounts the root without the options of fstab, and these cannot be changed afterwards.
+      guard mount.mountPoint == "/",
+        let option = mount.options.first(where: {
+          $0.hasPrefix("data=") || $0.contains("quota") && mount.format == "xfs"
+        })
+      else { continue }
+      add("Debian cannot mount the root with \(option)", layout, "use the option on another volume")
+    }
+    for volume in request.volumes where volume.mountPoint.value == "/" {
+      guard case .bytes(let size) = volume.size.value, size.bytes < 1536 << 20 else { continue }
+      add("Debian does not fit into \(size)", volume.size.span, "give the root 4GiB or more")
+    }
     if !plan.pools.isEmpty {
       add("Debian's kernel has no ZFS", layout, "use the layout mirror, lvm or btrfs")
     }

@@ -50,10 +50,10 @@ public enum ChainLint {
     var macs: [String: Span] = [:]
     var addresses: [String: Span] = [:]
     for machine in machines {
-      if let other = addresses.updateValue(machine.span, forKey: machine.address) {
+      if let address = machine.address, let other = addresses.updateValue(machine.span, forKey: address) {
         report.add(
           Diagnostic(
-            ChainRules.addressTwice, "\(machine.address) is already assigned to another machine",
+            ChainRules.addressTwice, "\(address) is already assigned to another machine",
             at: machine.span,
             related: [Label("the first", at: other)],
             help:

@@ -107,7 +107,8 @@ struct KnownMachine: Sendable {
   let macs: [String]
   /// Tags that it gets by its cards.
   let tags: Set<String>
-  let address: String
+  /// `nil` where another server gives it.
+  let address: String?
   let name: String
   /// The file that says so: `FLEET-NODE`.
   let file: String
@@ -118,11 +119,11 @@ struct KnownMachine: Sendable {
       guard let file = tree.texts[path] else { return [] }
       return file.lines.compactMap { line, span in
         let words = line.pieces(at: ",").map(String.init)
-        guard words.count >= 3 else { return nil }
-        let macs = Array(words.dropLast(2))
+        guard words.count >= 2 else { return nil }
+        let macs = Array(words.prefix(max(1, words.count - 2)))
         return KnownMachine(
           macs: macs, tags: macs.reduce(into: []) { $0.formUnion(dhcp?.machines[$1] ?? []) },
-          address: words[words.count - 2], name: words[words.count - 1],
+          address: words.count > 2 ? words[words.count - 2] : nil, name: words[words.count - 1],
           file: path.pieces(at: "/").last.map(String.init) ?? path, span: span)
       }
     }

@@ -22,7 +22,10 @@ public struct ListedMachine: Sendable {
   private var fits: Bool? { machine == nil ? nil : seen?.fits }
   private var lastSeen: String? { seen.map { Timestamp(secondsSince1970: $0.time).text } }
   private var armedSince: String? { machine?.armedAt.map { Timestamp(secondsSince1970: $0).text } }
-  private var stage: String? { machine?.state.armedNonce == nil ? nil : seen?.stage }
+  /// A stage from before the order is that of an earlier installation.
+  private var stage: String? {
+    machine?.state.armedNonce == nil || seen?.time ?? 0 < machine?.armedAt ?? 0 ? nil : seen?.stage
+  }
   private var profile: [String]? { machine == nil ? seen?.profile : nil }
 
   public static let columns = ["MACHINE", "MAC", "STATE", "LAST SEEN", "FITS", "ARMED SINCE"]

@@ -9,6 +9,7 @@ internal import Profiles
 /// The nodes that a command publishes, and what is to be said of them.
 public struct PublishedNodes: Sendable {
   package let nodes: [PlacedNode]
+  let fleets: [Fleet]
   let releases: [Name: Release]
   /// Fleets that were asked for as a whole.
   let wholeFleets: Set<Name>
@@ -56,7 +57,8 @@ extension PublishedNodes {
     let releases = selection.parts.map { ($0.context.fleet.name.value, $0.context.fleet.release) }
     let whole = selection.parts.filter { !$0.isByName }.map(\.context.fleet.name.value)
     return Self(
-      nodes: nodes, releases: Dictionary(releases) { $1 }, wholeFleets: Set(whole), report: report,
+      nodes: nodes, fleets: selection.parts.map(\.context.fleet), releases: Dictionary(releases) { $1 },
+      wholeFleets: Set(whole), report: report,
       registry: selection.registry)
   }
 

@@ -109,6 +109,7 @@ public struct Publication: Sendable {
   private var systems: [String: [StoredFile]] = [:]
   /// Fleets of which all nodes are published.
   private var wholeFleets: Set<Name> = []
+  private var fleets: [Fleet] = []
 
   /// Publishes nodes as a root's next generation, after every boot of every machine was played.
   public nonisolated(nonsending) init(_ request: PublishRequest) async throws(CommandFailure) {
@@ -118,13 +119,20 @@ public struct Publication: Sendable {
     let selected = try await PublishedNodes(request.nodes, profiles: request.profiles, jobs: request.jobs)
     (report, registry) = (selected.report, selected.registry)
     guard !report.hasErrors else { return }
-    wholeFleets = selected.wholeFleets
+    (wholeFleets, fleets) = (selected.wholeFleets, selected.fleets)
     // Images take minutes, so they are made before the root is locked.
     let mayInstall =
       request.isArming || selected.nodes.contains { !$0.node.target.isNixOS && $0.node.disk != nil }
     let served = (mayInstall ? try? ServedRoot(request.root).plan : nil) ?? BootPlan()
     var options = request.images
     if request.isArming { options.armedOver = served }
+    for node in selected.nodes.map(\.node) where request.isArming && !request.isUnified {
+      // Its order is part of the signed image, and firmware would refuse anything else.
+      guard served.machine(node.name.value, in: node.fleet)?.unified.isEmpty == false else { continue }
+      throw .usage(
+        "\(node.name.value) boots a unified image, which arming builds again",
+        help: "add --uki, and the signing options that it was published with")
+    }
     var images = try NodeImageSet(of: selected.nodes, options)
     report.merge(images.report)
     notes = images.notes
@@ -236,7 +244,15 @@ public struct Publication: Sendable {
     notes += retired.map {
       "\($0) is retired: its fleet no longer has it, or it does not boot from the network"
     }
-    guard plan.discoveryFaults.isEmpty else { throw .discovery(plan.discoveryFaults) }
+    for fleet in Set(plan.machines.map(\.fleet)).subtracting(wholeFleets).sorted() where request.nodes.isEmpty
+    {
+      notes.append(
+        "\(fleet) has no profiles here and is still served; to remove it, publish \(fleet) --retire")
+    }
+    plan.addDiscoverySubnets(of: fleets.flatMap(\.networks.values))
+    let faults = plan.discoveryFaults(
+      taken: fleets.flatMap(\.roster).flatMap(\.addresses).map(\.address.value))
+    guard faults.isEmpty else { throw .discovery(faults) }
     if request.requiresProof { try Self.requireProofs(of: images, plan, root) }
     if request.isArming {
       for machine in images.machines {
@@ -272,7 +288,8 @@ public struct Publication: Sendable {
       if plan.machines[index].state.armedNonce != nil {
         plan.machines[index].system = systems[machine.identity] ?? []
       } else if former.machine(machine.node, in: machine.fleet)?.state.armedNonce != nil {
-        notes.append("\(machine.identity) is no longer armed: its profile has different disks now")
+        notes.append(
+          "\(machine.identity) is no longer armed: its profile has different disks or network cards now")
       }
     }
   }

@@ -39,6 +39,12 @@ public struct RootStates: Sendable {
       var plan = served.plan
       var machines = plan.machines
       if let nodes { machines = try Self.machines(nodes, in: plan) }
+      // Disarming a fleet must not send its installed machines back to the boot image.
+      let named = Set((nodes ?? []).flatMap { [$0, String($0.split(separator: "/").last ?? "")] })
+      machines.removeAll { machine in
+        guard !isInstalled, case .installed = machine.state else { return false }
+        return !named.contains("\(machine.node)")
+      }
       for machine in machines {
         plan.set(
           isInstalled ? .installed(nonce: machine.state.nonce) : .discover, of: machine.node,
@@ -145,17 +151,22 @@ public struct RootStates: Sendable {
     }
   }
 
-  /// Serves the images and command lines of the generation before; states stay as they are now, because going back to
-  /// an armed one would wipe a node that was installed since.
+  /// Serves the images and command lines of the last generation that had others; states stay as they are now, because
+  /// going back to an armed one would wipe a node that was installed since.
   public nonisolated(nonsending) func rollBack() async throws(CommandFailure) -> (
     generation: Int, former: Int
   ) {
     try await with { root async throws(BootRootError) in
       let now = try root.served()
-      guard let serving = try root.root.serving(),
-        let former = try root.root.numbers().last(where: { $0 < serving }),
-        var plan = try root.plan(of: former)
-      else { throw .nothingBefore }
+      let serving = try root.root.serving() ?? 0
+      let earlier = try root.root.numbers().filter { $0 < serving }
+      // Each report and each order makes a generation too.
+      var chosen = earlier.last
+      for number in earlier.reversed() where try root.plan(of: number)?.servesSame(as: now.plan) == false {
+        chosen = number
+        break
+      }
+      guard let former = chosen, var plan = try root.plan(of: former) else { throw .nothingBefore }
       plan.takeStates(of: now.plan)
       return (try await root.publish(plan, over: now, why: "rollback to \(former)"), former)
     }

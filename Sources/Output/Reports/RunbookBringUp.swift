@@ -15,6 +15,7 @@ struct RunbookBringUp {
     page.commands(["imagegen secrets \(fleet)", "imagegen bringup \(fleet)    # show the order of the start"])
     order(&page)
     if facts.nodes.contains(where: \.target.isNixOS) { install(&page) }
+    installDebian(&page)
     if facts.nodes.contains(where: { !$0.target.isNixOS }) {
       page.paragraph(
         """
@@ -25,7 +26,9 @@ struct RunbookBringUp {
     }
     passphrases(&page)
     if facts.services.contains(where: { $0.service.join != nil }) {
-      page.paragraph("Then set `formed: true` in fleet.yaml, so that no node can start a second cluster.")
+      page.paragraph(
+        "Then set `formed: true` in fleet.yaml and increase `release.sequence`, so that no node can start a second cluster."
+      )
     }
   }
 
@@ -43,6 +46,18 @@ struct RunbookBringUp {
     page.commands([
       "imagegen publish \(nodes) --arm --to /srv/pxe",
       "imagegen deploy \(nodes) --install --kexec kexec.tar.gz",
+    ])
+  }
+
+  private func installDebian(_ page: inout Markdown) {
+    let nodes = facts.nodes.filter { !$0.target.isNixOS && $0.disk != nil && $0.outputs.contains(.netboot) }
+    guard !nodes.isEmpty else { return }
+    page.paragraph(
+      "**Installing Debian wipes the disks.** Armed machines install themselves when they boot from the network."
+    )
+    page.commands([
+      "imagegen publish \(nodes.prefix(RunbookFacts.listLimit).map(\.operand).joined(separator: " ")) --arm --to /srv/pxe",
+      "imagegen publish --reports /var/log/nginx/access.log --follow --to /srv/pxe    # keep this running",
     ])
   }
 

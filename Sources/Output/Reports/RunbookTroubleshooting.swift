@@ -43,17 +43,17 @@ struct RunbookTroubleshooting {
         ],
       ]
     }
+    if node.target.isNixOS || node.outputs.contains(.netboot) {
+      rows.append([
+        "a machine does not boot",
+        "Look for it in `imagegen publish --list --to /srv/pxe`. Its console has the installer's log.",
+      ])
+    }
     if node.target.isNixOS {
-      rows += [
-        [
-          "a machine does not boot",
-          "Look for it in `imagegen publish --list --to /srv/pxe`. Its console has the installer's log.",
-        ],
-        [
-          "disko fails",
-          "Compare `lsblk -o NAME,SIZE,SERIAL` with the profile, and run `nix flake check path:out/\(fleet)/flake`.",
-        ],
-      ]
+      rows.append([
+        "disko fails",
+        "Compare `lsblk -o NAME,SIZE,SERIAL` with the profile, and run `nix flake check path:out/\(fleet)/flake`.",
+      ])
     }
     page.table(["Symptom", "What to do"], rows)
   }

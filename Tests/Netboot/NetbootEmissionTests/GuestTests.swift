@@ -91,6 +91,7 @@ import Testing
     ("by-id/nvme-eui.25", "nvme0n1"), ("by-id/nvme-SAMSUNG_N_2", "nvme0n2"),
     ("by-path/pci-0000:18:00.0-nvme-1", "nvme0n1"),
     ("by-path/pci-0000:03:00.0-scsi-0:2:1:0", "sdb"), ("by-id/scsi-36b8", ""), ("by-id/nvme-SAMSUNG_N", ""),
+    ("by-id/nvme-SAMSUNG_X_S1", ""), ("by-id/scsi-0QEMU_QEMU_HARDDISK_drive-scsi0", "sdc"),
   ])
   func `a path without a serial number finds its one disk, or none`(path: String, name: String) throws {
     let place = try GuestPlace(node: Self.node())
@@ -100,10 +101,21 @@ import Testing
       add() { mkdir -p $1; echo $2 > $1/serial; echo $3 > $1/wwid; echo $4 > $1/nsid; echo 8 > $1/size; ln -s $PWD/$1 ../block/; }
       add 0000:03:00.0/host4/4:2:0:0/block/sda S1 naa.6b82; add 0000:03:00.0/host4/4:2:1:0/block/sdb S2 naa.6b83
       add 0000:18:00.0/nvme0/nvme0n1 N eui.25 1; add 0000:18:00.0/nvme0/nvme0n2 N eui.26 2
+      add 0000:05:00.0/host5/5:0:0:0/block/sdc; mkdir ../block/sdc/device
+      printf '\\0\\203\\0\\17\\2\\0\\0\\13drive-scsi0' > ../block/sdc/device/vpd_pg83
       """
     try #require(try place.run(disks).status == 0)
     #expect(try place.look().output.isEmpty == !name.isEmpty)
     #expect(try place.run("cat $IMAGEGEN_RUN/target").output.dropLast() == name)
+  }
+
+  @Test(arguments: [("wwn-0x6b82", true), ("wwn-0x6b83", false), ("scsi-36b83", false)])
+  func `a serial number does not stand in for a missing world wide name`(link: String, fits: Bool) throws {
+    let place = try GuestPlace(node: Self.node())
+    try place.text("etc/imagegen/node", "disk main /dev/disk/by-id/\(link) PERC 512\n")
+    let disk = "mkdir sda; echo PERC > sda/serial; echo naa.6b82 > sda/wwid; echo 8 > sda/size"
+    try #require(try place.run("cd $IMAGEGEN_BLOCK; " + disk).status == 0)
+    #expect(try place.look().output.isEmpty == fits)
   }
 
   @Test func everyProgramIsAShellScriptWithoutFaults() throws {

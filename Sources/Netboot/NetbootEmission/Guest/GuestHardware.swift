@@ -27,10 +27,16 @@ enum GuestHardware {
       /dev/disk/by-id/scsi-3*) [ "scsi-3${id#naa.}" = "$link" ] ;;
       /dev/disk/by-id/scsi-2*) [ "scsi-2${id#eui.}" = "$link" ] ;;
       /dev/disk/by-id/*)
-        [ "$2" != none ] || exit 1
+        serial=$2
+        # Without a serial number, udev takes the first identifier of the device, such as QEMU's drive-scsi0.
+        if [ "$serial" = none ] && [ -r "$disk/device/vpd_pg83" ]; then
+          serial=$(tail -c +9 "$disk/device/vpd_pg83" | head -c $(($(od -A n -t u1 -j 7 -N 1 "$disk/device/vpd_pg83"))) | tr -d '\000')
+        fi
+        [ "${serial:-none}" != none ] || exit 1
+        case $1:$link in nvme*:nvme-* | vd*:virtio-*) ;; nvme* | vd* | *:nvme-* | *:virtio-*) exit 1 ;; esac
         unit=${place%/block/*}
         case $link in
-          *[_-]"$2" | usb-*_"$2-0:${unit##*:}" | nvme-*_"$2_$(cat "$disk/nsid" 2> /dev/null)") ;;
+          *[_-]"$serial" | usb-*_"$serial-0:${unit##*:}" | nvme-*_"${serial}_$(cat "$disk/nsid" 2> /dev/null)") ;;
           *) exit 1 ;;
         esac
         ;;

@@ -72,6 +72,8 @@ enum GuestOrders {
         reboot -f
       fi
       if [ $((rounds % 6)) = 0 ] && [ -e "$run/untold" ]; then imagegen-report; fi
+      # A slow controller brings its disks after the first report.
+      if [ ! -e "$run/claimed" ] && [ "$(imagegen-disks)" != "$(cat "$run/disks")" ]; then imagegen-report; fi
       if [ $((rounds % 30)) = 0 ]; then imagegen-installed --again; fi
       sleep 10
     done

@@ -109,6 +109,7 @@ enum GuestReport {
     # Written by imagegen.
     run=${IMAGEGEN_RUN:-/run/imagegen}
     firmware=${IMAGEGEN_FIRMWARE:-/sys/class/dmi/id}
+    block=${IMAGEGEN_BLOCK:-/sys/block}
     cat > "$run/found"
     rm -f "$run/target"
     : > "$run/matched"
@@ -133,7 +134,12 @@ enum GuestReport {
       sharing=$(cut -d ' ' -f 2 "$run/found" | grep -c -x -F -e "$serial")
       while read -r other number room; do
         [ "$serial" = - ] || [ "$number" = "$serial" ] || continue
-        if [ "$serial" = - ] || [ "$sharing" -gt 1 ]; then imagegen-is "$other" "$number" "$device" || continue; fi
+        # A world wide name decides also if the disk that it names is missing, and another volume has the serial number.
+        named=
+        case $device in */wwn-0x* | */scsi-3* | */nvme-eui.*)
+          named=$(cat "$block/$other/wwid" "$block/$other/device/wwid" 2> /dev/null | grep -E '^(naa|eui)[.]') ;;
+        esac
+        if [ "$serial" = - ] || [ "$sharing" -gt 1 ] || [ -n "$named" ]; then imagegen-is "$other" "$number" "$device" || continue; fi
         count=$((count + 1)) name=$other size=$room
       done < "$run/found"
       if [ "$count" = 1 ]; then
@@ -145,6 +151,8 @@ enum GuestReport {
           echo "$disk $name $device" >> "$run/matched"
           [ -e "$run/target" ] || echo "$name" > "$run/target"
         fi
+      elif [ "$count" = 0 ] && [ "$sharing" = 1 ]; then
+        wrong "disk $disk ($device) is not there; another disk has the serial number $serial"
       elif [ "$count" -gt 1 ] || [ "$sharing" -gt 1 ]; then
         wrong "several disks match disk $disk; set its device to a path with the world wide name"
       else

@@ -110,6 +110,8 @@ public struct BootMachine: Hashable, Sendable {
   public internal(set) var armedAt: Int?
   /// What `uname -r` says in the built-in image; `nil` for other images, and for those of former versions.
   public var kernelVersion: String?
+  /// The drivers and firmware files that its profile asked for; `nil` in roots of former versions.
+  public var drivers: String?
   /// What it installs by itself while it is armed: `install.cpio`, then the files that this names by digest.
   public var system: [StoredFile] = []
 
@@ -176,7 +178,7 @@ public struct BootMachine: Hashable, Sendable {
       && left.reportsTo == right.reportsTo && left.disks == right.disks && left.former == right.former
       && left.reported == right.reported && left.installation == right.installation
       && left.armedAt == right.armedAt && left.kernelVersion == right.kernelVersion
-      && left.system == right.system
+      && left.system == right.system && left.drivers == right.drivers
       && left.initrds.elementsEqual(right.initrds) { $0 == $1 }
   }
 
@@ -357,13 +359,14 @@ extension BootSubnet {
   /// The IPv4 networks that a node's cards are on.
   public static func all(of node: Node) -> [BootSubnet] {
     let networks = Set(node.cards.compactMap(\.network))
-    return node.addresses.compactMap { address in
-      guard networks.contains(address.network.name.value), let block = address.network.block?.value,
-        block.base.width == 32
-      else { return nil }
-      return BootSubnet(
-        block: block, gateway: address.network.gateway?.value,
-        dns: address.network.dns.map(\.value).filter { $0.width == 32 })
-    }
+    return node.addresses.map(\.network).filter { networks.contains($0.name.value) }.compactMap(
+      BootSubnet.init)
+  }
+
+  /// `nil` for a network without an IPv4 block.
+  init?(_ network: Network) {
+    guard let block = network.block?.value, block.base.width == 32 else { return nil }
+    self.init(
+      block: block, gateway: network.gateway?.value, dns: network.dns.map(\.value).filter { $0.width == 32 })
   }
 }

@@ -107,7 +107,7 @@ extension BootMachine {
       "nonce": state.nonce.map { .string($0) }, "former": former.isEmpty ? nil : .strings(former),
       "installation": installation.map { .string($0) }, "reported": reported.map { .string($0.text) },
       "armedAt": armedAt.map { .integer($0) }, "kernelVersion": kernelVersion.map { .string($0) },
-      "system": system.isEmpty ? nil : .array(system.map(\.json)),
+      "drivers": drivers.map { .string($0) }, "system": system.isEmpty ? nil : .array(system.map(\.json)),
       "disks": disks.isEmpty
         ? nil
         : .array(
@@ -145,6 +145,7 @@ extension BootMachine {
       system.append(file)
     }
     (armedAt, kernelVersion) = (json["armedAt"]?.number, json["kernelVersion"]?.text)
+    drivers = json["drivers"]?.text
     bootsByGRUB = json["grub"] == .bool(true)
     uuid = json["uuid"]?.text.flatMap(SystemUUID.init)
     serial = json["serial"]?.text

@@ -42,14 +42,12 @@ public enum BootTree {
       if unchanged.contains(place) {
         kept += machine.scripts.map { ($0, { MachineScript(machine).text }) }
         kept += machine.scriptsOfGRUB.map { ($0, { GRUBTree.script(of: machine) }) }
-        if machine.cards.contains(where: { $0.address != nil }) {
-          kept.append((machine.hostsFile, { DHCPFiles.hosts(of: machine) ?? "" }))
-        }
+        kept.append((machine.hostsFile, { DHCPFiles.hosts(of: machine) }))
       } else {
         let script = MachineScript(machine).text
         texts += machine.scripts.map { ($0, script) }
         texts += machine.scriptsOfGRUB.map { ($0, GRUBTree.script(of: machine)) }
-        if let lines = DHCPFiles.hosts(of: machine) { texts.append((machine.hostsFile, lines)) }
+        texts.append((machine.hostsFile, DHCPFiles.hosts(of: machine)))
       }
       if let server = plan.server, machine.unifiedImage != nil {
         let uri = "http://\(server)/generations/\(folder(of: number))/efi/\(name).efi"

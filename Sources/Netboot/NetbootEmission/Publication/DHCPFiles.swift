@@ -101,6 +101,12 @@ enum DHCPFiles {
   /// and not firmware that boots by HTTP.
   private static func proxy(of plan: BootPlan) -> [String] {
     var lines = subnets(of: plan).map { "dhcp-range=\($0.block.base),proxy,\(netmask($0.block.prefix))" }
+    // Machines without a fixed address there boot in the server's own network.
+    if let server = plan.server.flatMap(IPAddress.init),
+      !plan.subnets.contains(where: { $0.block.contains(server) })
+    {
+      lines.append("dhcp-range=\(server),proxy")
+    }
     for kind in kinds where !kind.isHTTP && plan.loaders[kind.loader] != nil {
       let hasShim = kind.tag == "x64" && plan.loaders[GRUBTree.shim] != nil
       for code in kind.codes {
@@ -122,8 +128,8 @@ enum DHCPFiles {
     }
   }
 
-  /// A machine's lines of `hosts.d`; `nil` where DHCP has no address for it.
-  static func hosts(of machine: BootMachine) -> String? {
+  /// A machine's lines of `hosts.d`. One that gets its address from another server is listed too: only known ones get an answer.
+  static func hosts(of machine: BootMachine) -> String {
     var macs: [IPAddress: [MACAddress]] = [:]
     for card in machine.cards {
       if let address = card.address { macs[address, default: []].append(card.mac) }
@@ -131,7 +137,8 @@ enum DHCPFiles {
     let lines = macs.sorted { $0.key < $1.key }.map { address, cards in
       (cards.map { "\($0)" } + ["\(address)", machine.host]).joined(separator: ",")
     }
-    return lines.isEmpty ? nil : lines.joined(separator: "\n") + "\n"
+    return (lines.isEmpty ? machine.cards.map { "\($0.mac),\(machine.host)" } : lines).map { $0 + "\n" }
+      .joined()
   }
 
   /// A machine's line of `opts.d`: what it fetches where its firmware does so by HTTP, as x86-64 (16).

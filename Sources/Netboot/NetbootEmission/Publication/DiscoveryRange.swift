@@ -1,4 +1,4 @@
-internal import FleetModel
+public import FleetModel
 
 /// Addresses that DHCP lends to machines without a profile.
 public enum DiscoveryRange: Hashable, Sendable, CustomStringConvertible {
@@ -36,8 +36,20 @@ extension BootPlan {
     }
   }
 
+  /// Serves the networks that the ranges are in, also those of a new rack, which have no machine yet.
+  public mutating func addDiscoverySubnets(of networks: [Network]) {
+    for range in discovery where !subnets.contains(where: range.isInside) {
+      let sorted = networks.sorted { $0.name.value < $1.name.value }
+      if let subnet = sorted.lazy.compactMap(BootSubnet.init).first(where: range.isInside) {
+        subnets.append(subnet)
+      }
+    }
+  }
+
   /// Why the ranges for unknown machines cannot be served.
-  public var discoveryFaults: [String] {
+  ///
+  /// - Parameter others: Addresses of nodes that may not be published.
+  public func discoveryFaults(taken others: [IPAddress]) -> [String] {
     discovery.compactMap { range in
       guard (range == .any) == isProxy else {
         return isProxy
@@ -46,15 +58,17 @@ extension BootPlan {
       }
       guard range != .any else { return nil }
       guard let subnet = subnets.first(where: range.isInside) else {
-        return "\(range) is not inside one network of the published nodes"
+        return "\(range) is not inside one network of the fleets"
       }
       let taken =
         [subnet.block.base, subnet.block.broadcast, subnet.gateway, server.flatMap(IPAddress.init)]
         + machines.flatMap { $0.cards.map(\.address) }
-      return (taken.compactMap(\.self) + subnet.dns).first(where: (range.ends[0]...range.ends[1]).contains)
-        .map {
-          "\(range) contains \($0), which is in use"
-        }
+      return (taken.compactMap(\.self) + subnet.dns + others).first(
+        where: (range.ends[0]...range.ends[1]).contains
+      )
+      .map {
+        "\(range) contains \($0), which is in use"
+      }
     }
   }
 }

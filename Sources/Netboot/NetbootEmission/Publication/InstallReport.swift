@@ -118,10 +118,16 @@ extension BootPlan {
       let machine = machines[index]
       if let same = other.machine(machine.node, in: machine.fleet) {
         machines[index].takeHistory(of: same)
-      } else {
+      } else if machine.state.armedNonce != nil {
         machines[index].become(.discover)
       }
     }
+  }
+
+  /// Whether two plans differ in nothing but what their machines are to do.
+  public func servesSame(as other: BootPlan) -> Bool {
+    machines.map(\.withoutHistory) == other.machines.map(\.withoutHistory) && loaders == other.loaders
+      && subnets == other.subnets && server == other.server && discovery == other.discovery
   }
 
   /// Keeps what disks said of themselves, for the next time that their machines are armed; whether anything is new.
@@ -152,8 +158,8 @@ extension BootMachine {
     return machine
   }
 
-  /// Takes the state of the same node in another plan. An order to wipe is for the disks that were shown with it, so it
-  /// ends when they are different ones.
+  /// Takes the state of the same node in another plan. An order to wipe is for the machine and the disks that were shown
+  /// with it, so it ends when they are different ones.
   mutating func takeHistory(of other: BootMachine) {
     (state, former, armedAt, system) = (other.state, other.former, other.armedAt, other.system)
     (reported, installation) = (other.reported, other.installation)
@@ -162,7 +168,10 @@ extension BootMachine {
     }
     // Former versions recorded no disks.
     let isRecorded = !other.disks.isEmpty || other.armedAt != nil
-    if state.armedNonce != nil, isRecorded, !isShown { become(.discover) }
+    let isSameMachine =
+      Set(cards.map(\.mac)).isSubset(of: other.cards.map(\.mac)) && (uuid ?? other.uuid) == other.uuid
+      && (serial ?? other.serial) == other.serial
+    if state.armedNonce != nil, isRecorded && !isShown || !isSameMachine { become(.discover) }
   }
 
   fileprivate mutating func become(_ state: BootState) {

@@ -34,6 +34,8 @@ public struct ServerPaths {
       # HTTP of a boot server, for nginx, inside of http { }. Written by imagegen.
       \(hasDollar ? "geo $imagegen_root { default \(Self.word(root)); }\n" : "")server {
         listen 80;
+        # Machines ask by address, and another site may be the default server.
+        server_name "~^[0-9.]+$";
         root \(hasDollar ? "$imagegen_root" : Self.word(root));
       \(locations)}
 

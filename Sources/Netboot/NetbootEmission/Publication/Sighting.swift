@@ -45,7 +45,7 @@ public struct Sighting: Hashable, Sendable {
     var lines = ["mac: \"\(mac)\""]
     if let uuid = facts["uuid"].flatMap(SystemUUID.init) { lines.append("netboot: {uuid: \(uuid)}") }
     if let memory, memory < 4 << 30 { lines.append("machine: {memory: \(memory >> 20)MiB}") }
-    for (index, disk) in disks.enumerated() {
+    for (index, disk) in disks.filter({ $0.bytes >= 1 << 30 }).enumerated() {
       let serial = disk.serial.map { "serial: \"\($0)\", " } ?? ""
       lines.append(
         """
