@@ -123,6 +123,11 @@ public struct Network: Sendable {
   /// Largest packet in bytes.
   public var mtu: Sourced<Int>?
 
+  /// Networks with the same site reach each other through their routers.
+  public var site: Sourced<Name>?
+  /// The blocks of the other networks of its site and its address family, in order of their names.
+  public var routed: [AddressBlock] = []
+
   /// Makes a network with nothing but a name.
   public init(name: Sourced<Name>) {
     self.name = name
@@ -345,7 +350,7 @@ public struct NodeEntry: Sendable {
   /// here from `ServiceFacts.posture`.
   public var posture: [Name: [PostureFact]]
   /// Port numbers that differ here from the service's own, by service and port.
-  public var portOverrides: [Name: [Name: PortNumber]]
+  public var portOverrides: [Name: [Name: Port]]
 
   /// Makes an entry with nothing but a name and a mode.
   public init(name: Sourced<Name>, mode: Sourced<ClusterMode>) {

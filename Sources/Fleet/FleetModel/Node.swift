@@ -34,6 +34,8 @@ public struct Node: Sendable {
   public var firstBoot: FirstBoot
   /// Names of peers and their addresses, for the hosts file, in order.
   public var hosts: [HostsEntry]
+  /// Addresses of the fleet's nodes in those of its networks that have no block.
+  public var neighbours: [IPAddress] = []
   /// Groups, in order of name, that this node is a member of or joins.
   public var memberships: [Membership]
   /// How operators reach it.

@@ -4,6 +4,8 @@ public struct OwnDisks: Sendable {
   public var file: Sourced<String>
   /// Its text; `nil` where it could not be read.
   public var text: [UInt8]?
+  /// The file with those that it refers to, if there are any.
+  public var module: OwnModule?
   /// What the firmware boots from.
   public var firmware: Sourced<DiskRequest.Firmware>
   /// Generations of the system that can be booted.
@@ -20,6 +22,11 @@ public struct OwnDisks: Sendable {
     self.firmware = firmware
     self.generations = generations
     self.disks = disks
+  }
+
+  /// Whether the file, or one that it refers to, contains a text.
+  public func mentions(_ word: String) -> Bool {
+    (module?.files.map(\.bytes) ?? [text ?? []]).contains { $0.firstRange(of: word.utf8) != nil }
   }
 
   /// The disks that the profile lists, else those that the file names plainly: their sizes are not known.

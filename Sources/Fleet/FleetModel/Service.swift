@@ -110,6 +110,8 @@ public struct Program: Sendable {
     public var size: Int
     /// What it was compiled for; `nil` for scripts and data.
     public var architecture: Architecture?
+    /// The file name of what runs it: `python3`, or `ld.so` for a program with shared libraries.
+    public var interpreter: String?
 
     /// Makes a payload.
     public init(path: Sourced<String>, digest: Sourced<SHA256Digest>, size: Int) {

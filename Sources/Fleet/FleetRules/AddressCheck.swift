@@ -51,6 +51,7 @@ enum AddressCheck {
           help: "choose an address block that hosts can use"))
     }
     for route in network.routes { report.merge(check(route, in: network)) }
+    report.merge(site(of: network))
     guard let gateway = network.gateway else { return report }
     if let kind = kind(of: gateway.value), kind != "link-local" || !network.hasNeighbour(gateway.value) {
       report.add(
@@ -69,6 +70,20 @@ enum AddressCheck {
           related: label("the network", block.span), help: "use the router's own address"))
     }
     return report
+  }
+
+  private static func site(of network: Network) -> Report {
+    guard let site = network.site else { return Report() }
+    let unrouted = network.routed.first { block in
+      network.gateway == nil && !network.routes.contains { $0.destination.value.contains(block.base) }
+    }
+    guard network.block == nil || unrouted != nil else { return Report() }
+    return Report(
+      Diagnostic(
+        FleetRules.noRoute,
+        "network \(network.name.value) has no \(unrouted.map { "route to \($0)" } ?? "address block") in site \(site.value)",
+        at: site.span, help: "give each network of a site a `cidr`, and a `gateway` or `routes`",
+        severity: .error))
   }
 
   private static func outside(
@@ -100,6 +115,19 @@ enum AddressCheck {
     let node = entry.name.value.description
     for (index, address) in entry.addresses.enumerated() {
       guard let network = fleet.networks[address.network] else { continue }
+      // DHCP of the public internet brings a default route, and networkd prefers the static one.
+      if let gateway = network.gateway, gateway.value.width == 32, !address.isFurther,
+        let leased = entry.automatic.first(where: {
+          $0.method.value == .dhcp && fleet.networks[$0.network]?.block == nil
+        })
+      {
+        report.add(
+          Diagnostic(
+            FleetRules.twoGateways, "\(node) prefers gateway \(gateway.value) to the one that DHCP gives it",
+            at: address.address.span, related: label("the lease", leased.method.span),
+            help: "remove the gateway of the internal network, and use `routes` there", severity: .warning,
+            node: node))
+      }
       for other in entry.addresses[..<index] {
         guard let first = fleet.networks[other.network] else { continue }
         if other.network == address.network {
@@ -190,7 +218,17 @@ enum AddressCheck {
           related: label("the gateway", gateway.span), help: "choose a free address for \(node)",
           node: place))
     }
-    guard let block = network.block else { return report }
+    guard let block = network.block else {
+      if let gateway = network.gateway, gateway.value.width != address.value.width, !entry.isFurther {
+        report.add(
+          Diagnostic(
+            FleetRules.addressOutside, "gateway \(gateway.value) cannot carry packets of \(address.value)",
+            at: address.span,
+            related: label("the gateway", gateway.span), help: "use one network for IPv4 and one for IPv6",
+            node: place))
+      }
+      return report
+    }
     if !block.value.contains(address.value) {
       report.add(
         Diagnostic(

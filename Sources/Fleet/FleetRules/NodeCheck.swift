@@ -118,18 +118,22 @@ public enum NodeCheck {
               at: place, related: clash.port.number.span.map { [Label("first used", at: $0)] } ?? [],
               help: "change one of the two ports", node: node.name.value.description))
         }
-        if node.target.isNixOS { report.merge(systemPort(port, node)) }
+        report.merge(systemPort(port, node))
         owners[key, default: []].append((service.name.value, port))
       }
     }
     return report
   }
 
-  /// Ports that every NixOS node listens on, unless a module of the user's moves them.
+  /// Ports that every NixOS node listens on, unless a module of the user's moves them. Elsewhere sshd may have moved, but
+  /// if it has not, the firewall for this port locks operators out.
   private static func systemPort(_ port: Port, _ node: Node) -> Report {
     let number = port.number.value.description
     let isOfSSH = number == "22" && port.transport == .tcp
-    guard isOfSSH || number == "53" && port.network == nil && !port.isLoopback else { return Report() }
+    let isOfResolver = number == "53" && port.network == nil && !port.isLoopback
+    guard node.target.isNixOS ? isOfSSH || isOfResolver : isOfSSH && node.hasFirewall.value else {
+      return Report()
+    }
     return Report(
       Diagnostic(
         FleetRules.portOwnedTwice,
@@ -137,7 +141,7 @@ public enum NodeCheck {
         at: port.number.span ?? port.name.span,
         help: isOfSSH
           ? "use another port" : "set the port's `network`, so that the service listens on one address",
-        severity: !node.ownModules.isEmpty ? .note : isOfSSH ? .error : .warning,
+        severity: !node.ownModules.isEmpty ? .note : isOfSSH && node.target.isNixOS ? .error : .warning,
         node: node.name.value.description))
   }
 }

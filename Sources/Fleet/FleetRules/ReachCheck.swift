@@ -7,7 +7,8 @@ enum ReachCheck {
     guard node.target.isNixOS || node.hasNetworkFiles.value else { return Report() }
     var report = isolation(of: node)
     report.merge(nameServers(of: node))
-    if let argument = node.kernelArguments.first(where: { $0.value == "ipv6.disable=1" }),
+    let sysctl = node.sysctl.first { $0.key == "net.ipv6.conf.all.disable_ipv6" && $0.value.value == "1" }
+    if let argument = node.kernelArguments.first(where: { $0.value == "ipv6.disable=1" }) ?? sysctl?.value,
       let span = node.links.lazy.compactMap(\.placeOfIPv6).first
     {
       report.add(

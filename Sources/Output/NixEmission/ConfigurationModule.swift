@@ -34,6 +34,9 @@ struct ConfigurationModule {
       module.add(
         ["services", "lvm", "boot", "thin", "enable"], to: .boolean(true), thin.origin, startsGroup: true)
     }
+    for path in earlyMounts {
+      module.add(["fileSystems", path, "neededForBoot"], to: .boolean(true), .standard("nixos.early-mounts"))
+    }
     module.add(["services", "openssh"], to: .set(ssh), .standard("nixos.ssh"), startsGroup: true)
     addUsers(to: &module)
     if !node.packages.isEmpty {
@@ -47,6 +50,21 @@ struct ConfigurationModule {
     addUpkeep(to: &module)
     let arguments = ["lib"] + (node.packages.isEmpty ? [] : ["pkgs"])
     return .function(.attributes(arguments, isOpen: true), .set(module))
+  }
+
+  /// What the initrd has to mount: activation reads the console's password, and only the initrd asks over ssh for the
+  /// passphrase of a pool.
+  private var earlyMounts: [String] {
+    guard let plan else { return [] }
+    let paths = plan.mounts.map(\.mountPoint)
+    let password = node.access.consolePassword?.path.description ?? ""
+    let locked = plan.pools.filter { pool in ([pool.root] + pool.datasets).contains { $0.passphrase != nil } }
+    return paths.filter { $0 != "/" }.filter { path in
+      password.hasPrefix(path + "/")
+        || node.disk?.unlocking?.way(.ssh) != nil
+          && locked.contains { pool in ([pool.root] + pool.datasets).contains { $0.mountPoint?.value == path }
+          }
+    }
   }
 
   /// What fills a disk or goes bad unseen. A module of the user's may say otherwise.
@@ -70,7 +88,7 @@ struct ConfigurationModule {
   }
 
   /// A path literal has letters, digits and `+-._` alone; other names stand in it as texts.
-  private static func path(to module: OwnModule) -> NixExpression {
+  static func path(to module: OwnModule) -> NixExpression {
     let isLiteral = module.place.utf8.allSatisfy { byte in
       switch byte {
       case 43, 45...57, 65...90, 95, 97...122: true
@@ -137,17 +155,17 @@ struct ConfigurationModule {
     case .grub(let mountPoints):
       options.add("enable", to: .boolean(true), firmware.origin)
       options.add("configurationLimit", to: .integer(plan.generations.value), plan.generations.origin)
+      // disko adds the devices of the BIOS boot partitions.
+      let devices = plan.disks.filter { $0.partitions.contains { $0.type == .biosBoot } }.map(\.device)
       if mountPoints.count > 1 {
         addMirroredBoots(plan, to: &options)
-        addDevices([], to: &options)
+        addDevices(devices, to: &options)
       } else {
         if let mountPoint = mountPoints.first {
           options.add("efiSupport", to: .boolean(true), standard)
           options.add("efiInstallAsRemovable", to: .boolean(true), standard)
           addPlace(mountPoint, to: &loader)
         }
-        // disko adds the devices of the BIOS boot partitions.
-        let devices = plan.disks.filter { $0.partitions.contains { $0.type == .biosBoot } }.map(\.device)
         if devices.isEmpty, node.ownModules.isEmpty {
           options.add("device", to: .literal("nodev"), standard)
         } else {
@@ -167,6 +185,11 @@ struct ConfigurationModule {
     guard firmware.value != .none else {
       loader.add("grub", "enable", flag: false, firmware.origin)
       return loader
+    }
+    if firmware.value.hasUEFI, let place = ["/boot/efi", "/efi"].first(where: { own.mentions("\"\($0)\"") }) {
+      loader.add(
+        ["efi", "efiSysMountPoint"], to: .apply(.reference("lib", "mkDefault"), [.literal(place)]),
+        own.file.origin)
     }
     options.add("enable", to: .boolean(true), firmware.origin)
     options.add("configurationLimit", to: .integer(own.generations.value), own.generations.origin)

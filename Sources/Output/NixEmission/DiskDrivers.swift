@@ -20,8 +20,16 @@ enum DiskDrivers {
   /// What the profile wants loaded before `/` is mounted: what it says, and the controllers among its other modules.
   static func wanted(by node: Node) -> [Sourced<String>] {
     var seen = Set<String>()
-    return (node.bootModules + node.kernelModules.filter { isDriver($0.value) }).filter {
+    return (node.bootModules + node.kernelModules.filter { isDriver($0.value) } + named(by: node)).filter {
       seen.insert(normal($0.value)).inserted
+    }
+  }
+
+  /// Drivers that servers rarely boot from, for disks whose names show that they need one. A report knows better.
+  private static func named(by node: Node) -> [Sourced<String>] {
+    let buses = [("/mmc", ["mmc_block", "sdhci_acpi", "sdhci_pci"]), ("-fc-", ["lpfc", "qla2xxx"])]
+    return node.machineDisks.map(\.device).filter { _ in node.hardware == nil }.flatMap { device in
+      buses.filter { device.value.description.contains($0.0) }.flatMap(\.1).map { Sourced($0, device.origin) }
     }
   }
 

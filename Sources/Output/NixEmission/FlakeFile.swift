@@ -9,17 +9,17 @@ struct FlakeFile {
 
   private let fleet: Fleet
   private let inputs: FlakeInputs
-  private let hasPackages: Bool
-  private let hasDirectories: Bool
+  /// `nil` for a flake without packages.
+  private let recipe: PackageRecipe?
   private let origin = Origin.standard("nix.flake")
 
-  /// - Parameter hasDirectories: Whether packages have directories.
-  init(_ fleet: Fleet, inputs: FlakeInputs, hasPackages: Bool, hasDirectories: Bool = false) {
+  init(_ fleet: Fleet, inputs: FlakeInputs, recipe: PackageRecipe?) {
     self.fleet = fleet
     self.inputs = inputs
-    self.hasPackages = hasPackages
-    self.hasDirectories = hasDirectories
+    self.recipe = recipe
   }
+
+  private var hasPackages: Bool { recipe != nil }
 
   var expression: NixExpression {
     var flake = NixSet()
@@ -40,8 +40,8 @@ struct FlakeFile {
       "forSystems", to: .apply(.reference("lib", "genAttrs"), [.reference("fleet", "systems")]), origin)
     local.add("node", to: node, origin, startsGroup: true)
     local.add("installer", to: installer, origin, startsGroup: true)
-    if hasPackages {
-      local.add("package", to: package, origin, startsGroup: true)
+    if let recipe {
+      local.add("package", to: recipe.expression(origin), origin, startsGroup: true)
       local.add("packagesOf", to: packagesOf, origin, startsGroup: true)
     }
     local.add("toplevel", to: toplevel, origin, startsGroup: true)
@@ -161,27 +161,6 @@ struct FlakeFile {
     if let arguments { set.add("specialArgs", to: .set(arguments), origin) }
     set.add("modules", to: .list(modules), origin)
     return .apply(.reference("lib", "nixosSystem"), [.set(set)])
-  }
-
-  /// The payload's folder as a package: its files are programs, and no builder's shell sees a name from
-  /// a profile.
-  private var package: NixExpression {
-    let packages = NixExpression.select(
-      .reference("nixpkgs", "legacyPackages"), [.interpolation(.name("system"))], fallback: nil)
-    let folder = NixExpression.path([
-      .literal("./payloads/"), .interpolation(.name("system")), .literal("/"), .interpolation(.name("name")),
-    ])
-    let command = NixExpression.string(
-      hasDirectories
-        ? [.literal("mkdir $out\ncp -r "), .interpolation(folder), .literal(" $out/bin\n")]
-        : [.literal("install -D -m 0755 -t $out/bin "), .interpolation(folder), .literal("/*\n")])
-    return .function(
-      .variable("system"),
-      .function(
-        .variable("name"),
-        .apply(
-          .select(packages, [.literal("runCommand")], fallback: nil),
-          [.name("name"), .set(NixSet()), command])))
   }
 
   private var packagesOf: NixExpression {

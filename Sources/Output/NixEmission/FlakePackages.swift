@@ -10,8 +10,7 @@ struct FlakePackages {
   private(set) var names: [(system: String, packages: [String])] = []
   /// The payloads, in order of path.
   private(set) var artifacts: [Artifact] = []
-  /// Whether a package has directories of its own.
-  private(set) var hasDirectories = false
+  private(set) var recipe = PackageRecipe()
 
   /// `program`: the on-node executable, for the systems whose nodes run it.
   init(_ nodes: NixNodes, program: OnNodeProgram, _ report: inout Report) {
@@ -48,7 +47,7 @@ struct FlakePackages {
             origin: payload.path.origin))
       }
       packages[system, default: []].insert(attribute)
-      hasDirectories = hasDirectories || !program.companions.isEmpty
+      recipe.add(program)
     }
     let system = OnNodeProgram.system
     if let name = nodes.onNodePrograms[system], case .bytes(let bytes) = program,

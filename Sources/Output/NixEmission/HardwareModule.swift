@@ -26,8 +26,9 @@ struct HardwareModule {
     boot.add("initrd", "kernelModules", list: DiskDrivers.wanted(by: node))
     // The launch script shows the serial line. Passphrases are asked for at the last console: a server's screen.
     if node.outputs.contains(.vm), !node.kernelArguments.contains(where: { $0.value.hasPrefix("console=") }) {
+      let line = isGuest && node.target.architecture.value == .aarch64 ? "ttyAMA0" : "ttyS0"
       boot.add(
-        "kernelParams", to: .literals(["console=ttyS0,115200"] + (isGuest ? [] : ["console=tty0"])),
+        "kernelParams", to: .literals(["console=\(line),115200"] + (isGuest ? [] : ["console=tty0"])),
         .standard("nixos.serial-console"))
     }
     var module = NixSet()

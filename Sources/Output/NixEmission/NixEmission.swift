@@ -34,10 +34,18 @@ public enum NixEmission {
       ("services.nix", services.expression(&report)),
     ]
     if let plan { modules.append(("disko.nix", DiskoModule(plan).expression)) }
+    if let own = node.ownDisks?.module {
+      // Among the files that it refers to.
+      var imports = NixSet()
+      imports.add("imports", to: .list([ConfigurationModule.path(to: own)]), own.path.origin)
+      modules.append(("disko.nix", .set(imports)))
+    }
     let folder = "flake/nodes/\(node.name.value)/"
     var files = modules.compactMap { file($0.1, at: folder + $0.0, node.name.origin, &report) }
     files += services.imports
-    if let own = node.ownDisks, let text = own.text, let path = ArtifactPath(folder + "disko.nix") {
+    if let own = node.ownDisks, own.module == nil, let text = own.text,
+      let path = ArtifactPath(folder + "disko.nix")
+    {
       files.append(Artifact(path, kind: .nix, content: .bytes(text), origin: own.file.origin))
     }
     report.merge(OwnModuleCheck.report(on: node, beside: files))
@@ -92,7 +100,7 @@ public enum NixEmission {
       bytes(Array(module.text.utf8), at: "flake/modules/" + module.name, .nix, .standard("nix.modules"))
     }
     let flake = FlakeFile(
-      fleet, inputs: inputs, hasPackages: !packages.names.isEmpty, hasDirectories: packages.hasDirectories)
+      fleet, inputs: inputs, recipe: packages.names.isEmpty ? nil : packages.recipe)
     files += [file(flake.expression, at: "flake/flake.nix", fleet.name.origin, &report)].compactMap { $0 }
     let data = FleetData(fleet, nodes: nodes, packages: packages).bytes
     files += [bytes(data, at: "flake/fleet.json", .configuration, fleet.name.origin)].compactMap { $0 }
@@ -106,7 +114,7 @@ public enum NixEmission {
   /// The user's own modules with what they import, at the same places among one another as in the fleet's directory.
   private static func ownFiles(of node: Node, in folder: String) -> [Artifact] {
     var known: Set<String> = []
-    return node.ownModules.flatMap { module in
+    return (node.ownModules + [node.ownDisks?.module].compactMap(\.self)).flatMap { module in
       module.files.filter { known.insert($0.path).inserted }.compactMap { file in
         ArtifactPath(folder + file.path).map { path in
           Artifact(

@@ -218,7 +218,8 @@ extension Rule {
 
   static let systemDoesNotFit = Rule(
     "NX027", "layout-unfit-for-system",
-    finds: "A disk layout for BIOS on an ARM machine, or with less than 2GiB for the Nix store.",
+    finds:
+      "A disk layout for BIOS on an ARM machine, without the partition for its firmware, or with less than 2GiB for the Nix store.",
     why: "The installation fails after it has wiped the disks.",
     example: "disk: {volumes: {root: 500MiB}}", instead: "disk: {volumes: {root: 20GiB}}",
     ignoreWhen: "The Nix store is on another disk.")

@@ -7,8 +7,7 @@ enum OwnDiskCheck {
   static func report(on node: Node, plan: DiskPlan?) -> Report {
     var report = Report()
     let name = node.name.value.description
-    if let own = node.ownDisks, let text = own.text, !String(decoding: text, as: UTF8.self).contains("disko")
-    {
+    if let own = node.ownDisks, own.text != nil, !own.mentions("disko") {
       report.add(
         Diagnostic(
           .noDiskoDevices, "\(own.file.value) does not set disko.devices", at: own.file.span,
@@ -19,6 +18,7 @@ enum OwnDiskCheck {
           .unknownOwnDisks, "the disks that \(own.file.value) partitions are not known", at: own.file.span,
           help: "list them below `wipes`, or remove netboot from `outputs`", node: name))
     }
+    if let own = node.ownDisks { report.merge(firmware(of: own, node: name)) }
     if let plan, !plan.mounts.contains(where: { $0.mountPoint == "/" }), !setsRoot(node) {
       report.add(
         Diagnostic(
@@ -29,6 +29,21 @@ enum OwnDiskCheck {
     }
     if let disk = node.disk { report.merge(memory(of: node, disk)) }
     return report
+  }
+
+  /// The boot loader is installed after the wipe, and fails without its partition.
+  private static func firmware(of own: OwnDisks, node: String) -> Report {
+    let (hasESP, hasBIOS) = (own.mentions("EF00") || own.mentions("vfat"), own.mentions("EF02"))
+    let firmware = own.firmware.value
+    guard hasESP != hasBIOS, hasESP ? firmware.hasBIOS : firmware.hasUEFI else { return Report() }
+    return Report(
+      Diagnostic(
+        .systemDoesNotFit,
+        "\(own.file.value) has no \(hasESP ? "BIOS boot partition" : "ESP") for firmware \(firmware.rawValue)",
+        at: own.firmware.span ?? own.file.span,
+        help:
+          "add the partition, or write `disk: {file: \(own.file.value), firmware: \(hasESP ? "uefi" : "bios")}`",
+        node: node))
   }
 
   /// What a node needs after its next start, and would not find in memory.

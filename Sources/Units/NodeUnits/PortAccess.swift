@@ -57,10 +57,12 @@ public struct PortAccess {
     for address in addresses(of: port) {
       let destination = port.network == nil ? nil : address
       if let block = address.network.block?.value {
-        rules.add(port, from: "\(block)", of: address.address.value, to: destination)
+        for block in [block] + address.network.routed {
+          rules.add(port, from: "\(block)", of: address.address.value, to: destination)
+        }
         continue
       }
-      let peers = node.hosts.map(\.address.value).filter { peer in
+      let peers = (node.hosts.map(\.address.value) + node.neighbours).filter { peer in
         peer != address.address.value && peer.width == address.address.value.width
           && !node.addresses.contains { $0.network.block?.value.contains(peer) ?? false }
       }

@@ -68,6 +68,9 @@ struct Composition {
         value =
           listOperator == .replace
           ? change.value.asSequence : apply(listOperator ?? .add, change.value.asSequence, to: former)
+      } else if listOperator == .add, Self.argumentLists.contains(key) {
+        value = YAMLNode(
+          content: .sequence((former?.elements ?? []) + change.value.elements), span: change.value.span)
       } else if let listOperator {
         value = apply(listOperator, change.value, to: former ?? standardList(of: field, at: change.keySpan))
       } else {
@@ -78,6 +81,9 @@ struct Composition {
     }
     return YAMLNode(content: .mapping(entries), span: over.span)
   }
+
+  /// Lists in which a word means something each time that it occurs.
+  private static let argumentLists: Set = ["command", "cryptsetup", "mdadm", "mkfs"]
 
   /// What `key+` and `key-` change where no profile has set the list.
   private func standardList(of field: Field?, at span: Span) -> YAMLNode {

@@ -17,6 +17,8 @@ struct Evaluation {
   var posture: [String: Sourced<String>] = [:]
   /// Nodes that the service calls by names that their hosts file must have.
   var namedPeers: Set<Name> = []
+  /// For those that it calls at a port that is bound to a network: that network.
+  var peerNetworks: [Name: Sourced<Name>] = [:]
   /// Whether the node runs NixOS.
   var isNixOS = false
   private(set) var report = Report()
@@ -81,7 +83,8 @@ struct Evaluation {
       }
       return .list(values, node.origin)
     case .mapping(let entries):
-      if Reference.isReference(entries) { return reference(node, entries) }
+      if Reference.isReference(entries), !isQuotedContent(node, entries) { return reference(node, entries) }
+      reportNearReference(entries)
       var members: [(key: Sourced<String>, value: ConfigurationValue)] = []
       for entry in entries {
         guard let value = content(entry.value) else { continue }
@@ -89,6 +92,39 @@ struct Evaluation {
       }
       return .table(members, node.origin)
     }
+  }
+
+  /// Whether a table such as `{file: "stdout"}` only looks like a reference: its value is quoted, and names nothing.
+  private func isQuotedContent(_ node: YAMLNode, _ entries: [YAMLEntry]) -> Bool {
+    guard entries.count == 1, case .scalar(_, isPlain: false) = entries[0].value.content else { return false }
+    var trial = self
+    trial.report = Report()
+    _ = trial.reference(node, entries)
+    return trial.report.diagnostics.contains { $0.code == ProfileRules.unknownReference.code }
+  }
+
+  /// A table with a form for `as` was meant as a reference, and one wrong key keeps it from being one.
+  private mutating func reportNearReference(_ entries: [YAMLEntry]) {
+    guard entries.contains(where: { $0.key == "as" && $0.value.scalarText?.contains("{") == true }),
+      let leading = Reference.leadingEntry(entries),
+      let schema = ReferenceSchema.variant(startedBy: leading.key),
+      let other = entries.first(where: { schema.field($0.key) == nil })
+    else { return }
+    report.add(
+      Diagnostic(
+        ProfileRules.unknownReference,
+        "{\(leading.key): …} has no key \(other.key), so it is written as a table",
+        at: other.keySpan, help: Self.suggestion(for: other.key, among: schema.fields.map(\.key)),
+        severity: .warning))
+  }
+
+  /// The arguments that an item of a command stands for. A list of options gives one for each.
+  mutating func arguments(_ node: YAMLNode) -> [Sourced<String>] {
+    guard node["each"] != nil, node["join"] == nil, node["as"]?.scalarText?.hasPrefix("-") == true else {
+      return text(node).map { [$0] } ?? []
+    }
+    guard case .list(let items, _)? = reference(node, node.entries) else { return [] }
+    return items.compactMap { if case .text(let text) = $0 { text } else { nil } }
   }
 
   private mutating func reference(_ node: YAMLNode, _ entries: [YAMLEntry]) -> ConfigurationValue? {
@@ -170,8 +206,12 @@ struct Evaluation {
             : Self.suggestion(for: word, among: declared.keys.map(\.description))))
       return nil
     }
-    if let number = Grammar.decimal(value.value) { return .integer(Sourced(number, value.origin)) }
-    return .text(value)
+    switch context.templates[service.name.value]?.parameters[name]?.type {
+    case .string: return .text(value)
+    case .boolean: return .boolean(value.map { Grammar.truth($0) == true })
+    case .number where PlainScalar.isFraction(value.value): return .fraction(value)
+    default: return Grammar.decimal(value.value).map { .integer(Sourced($0, value.origin)) } ?? .text(value)
+    }
   }
 
   private mutating func credential(_ leading: YAMLEntry, _ word: String) -> ConfigurationValue? {

@@ -256,9 +256,12 @@ public struct FleetResolution {
       report.merge(parameters.report)
       let facts = facts(template, entry: entry, parameters: parameters.value ?? [:], context)
       entry.posture[service.value] = facts.posture
-      for port in facts.ports
-      where port.number.value != context.ports[service.value]?[port.name.value]?.number.value {
-        entry.portOverrides[service.value, default: [:]][port.name.value] = port.number.value
+      for port in facts.ports {
+        let declared = context.ports[service.value]?[port.name.value]
+        let isSame =
+          port.number.value == declared?.number.value && port.network?.value == declared?.network?.value
+          && port.scopes.map(\.value) == declared?.scopes.map(\.value)
+        if !isSame { entry.portOverrides[service.value, default: [:]][port.name.value] = port }
       }
     }
   }

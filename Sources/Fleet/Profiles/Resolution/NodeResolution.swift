@@ -23,6 +23,8 @@ public struct NodeResolution {
   private let folder: ProfileFolder
   /// Nodes that its services call by name.
   private var namedPeers: Set<Name> = []
+  /// The networks in which some of these names have to lead to them.
+  private var peerNetworks: [Name: Sourced<Name>] = [:]
   private var included: [SHA256Digest] = []
   /// The same for all services of the node.
   private var certificateNames: (names: [String], addresses: [IPAddress])?
@@ -76,7 +78,11 @@ public struct NodeResolution {
     node.links = links()
     node.disk = settings.disk
     node.ownDisks = settings.ownDisks
-    if let file = node.ownDisks?.file { node.ownDisks?.text = include(file, as: "disko file") }
+    if let file = node.ownDisks?.file, let text = include(file, as: "disko file") {
+      let module = ownModule(file)
+      node.ownDisks?.text = text
+      node.ownDisks?.module = module.files.count > 1 ? module : nil
+    }
     node.netboot = settings.netboot
     node.sysctl = settings.sysctl
     node.kernelModules = tree["kernel"]?.list("modules") { $0 } ?? []
@@ -95,6 +101,7 @@ public struct NodeResolution {
     node.disk?.state = promised
     node.memberships = memberships()
     node.hosts = hosts()
+    node.neighbours = neighbours(of: node)
     node.accounts = accounts(of: node)
     node.clusterConfig = clusterConfig(for: node, secretsDirectory)
     addHostKey(to: &node)
@@ -178,6 +185,7 @@ public struct NodeResolution {
       context: context, entry: entry, role: node.clusterRole, service: template.fixed,
       parameters: parameters.value ?? [:])
     evaluation.isNixOS = composed.isNixOS
+    evaluation.peerNetworks = peerNetworks
     checkPrograms(of: template.fixed, on: node.target)
     var resolution = ServiceResolution(
       template: template, secretsDirectory: secretsDirectory, evaluation: evaluation)
@@ -194,6 +202,7 @@ public struct NodeResolution {
         PeerListCheck.report(on: service, declared: declared, evaluation: resolution.evaluation))
     }
     namedPeers.formUnion(resolution.evaluation.namedPeers)
+    peerNetworks = resolution.evaluation.peerNetworks
     node.deliveries += resolution.deliveries
     node.services.append(service)
   }
@@ -300,7 +309,8 @@ public struct NodeResolution {
     let evaluation = Evaluation(
       context: context, entry: entry, role: "", service: Service.nobody(entry.name), parameters: [:])
     return names.sorted().compactMap { name in
-      guard let peer = context.entry(name), let common = evaluation.commonNetwork(with: peer, wanted: nil),
+      guard let peer = context.entry(name),
+        let common = evaluation.commonNetwork(with: peer, wanted: peerNetworks[name]?.value),
         common.network.names.value == .hostsFile, let address = peer.address(in: common.network.name.value)
       else { return nil }
       let host = peer.host.value
@@ -315,6 +325,14 @@ public struct NodeResolution {
     let members = context.runners[membership.group.service.value] ?? []
     guard membership.votes || members.count <= Self.largestGroupOfAll else { return [] }
     return members.map { context.fleet.roster[Int($0)].name.value }
+  }
+
+  /// Without a block, only the roster says who is in a network. A large fleet has to do with the hosts file.
+  private func neighbours(of node: Node) -> [IPAddress] {
+    let networks = Set(node.addresses.filter { $0.network.block == nil }.map(\.network.name.value))
+    guard !networks.isEmpty, context.fleet.roster.count <= Self.largestGroupOfAll else { return [] }
+    return context.fleet.roster.flatMap(\.addresses).filter { networks.contains($0.network) && !$0.isFurther }
+      .map(\.address.value)
   }
 
   private static let largestGroupOfAll = 100

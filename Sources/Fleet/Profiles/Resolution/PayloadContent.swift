@@ -39,6 +39,16 @@ enum PayloadContent {
     }
   }
 
+  /// The file name of the program that the kernel starts for it, or that `env` does; `ld.so` for any dynamic loader.
+  static func interpreter(of start: [UInt8]) -> String? {
+    if start.starts(with: elf) { return start.firstRange(of: "/ld-".utf8).map { _ in "ld.so" } }
+    guard start.starts(with: "#!".utf8) else { return nil }
+    let words = String(decoding: start.dropFirst(2).prefix { $0 != 0x0a }, as: UTF8.self).split(
+      separator: " ")
+    return words.compactMap { $0.split(separator: "/").last }.first { $0 != "env" && !$0.hasPrefix("-") }.map(
+      String.init)
+  }
+
   private static let elf: [UInt8] = [0x7f, 0x45, 0x4c, 0x46]
 
   private static let archives: [(magic: [UInt8], kind: String)] = [

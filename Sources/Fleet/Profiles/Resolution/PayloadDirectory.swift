@@ -85,6 +85,7 @@ enum PayloadDirectory {
       path: path.map { _ in program.source }, digest: expected.map { _ in program.digest }, size: program.size
     )
     payload.architecture = PayloadContent.architecture(of: start)
+    payload.interpreter = PayloadContent.interpreter(of: start)
     return Checked(Found(payload: payload, companions: files.filter { $0.name != program.name }))
   }
 

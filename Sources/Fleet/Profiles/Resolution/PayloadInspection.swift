@@ -76,6 +76,7 @@ enum PayloadInspection {
       var payload = Program.Payload(
         path: path.map { folder.prefix + $0 }, digest: expected, size: reader.status.size)
       payload.architecture = PayloadContent.architecture(of: start)
+      payload.interpreter = PayloadContent.interpreter(of: start)
       return Checked(payload)
     } catch {
       if error.isAbsence {

@@ -73,7 +73,8 @@ extension Evaluation {
   ) -> [String: String]? {
     // What is said of a broken file is said once, there.
     if context.isBroken(service) || context.incomplete.contains(peer.name.value) { return nil }
-    guard let declared = context.ports[service]?[port.value] else {
+    guard let declared = peer.portOverrides[service]?[port.value] ?? context.ports[service]?[port.value]
+    else {
       add(
         Diagnostic(
           ProfileRules.unknownReference, "\(service) has no port named \(port.value)", at: portNode.span,
@@ -81,11 +82,10 @@ extension Evaluation {
             for: port.value.description, among: (context.ports[service] ?? [:]).keys.map(\.description))))
       return nil
     }
-    let number = peer.portOverrides[service]?[port.value] ?? declared.number.value
     var words = [
       "name": peer.name.value.description, "host": peer.host.value,
       "fqdn": context.fleet.fullName(of: peer),
-      "port": number.description,
+      "port": declared.number.value.description,
     ]
     let needsName = Reference.form(form.value, has: "host") || Reference.form(form.value, has: "fqdn")
     let needsAddress = Reference.form(form.value, has: "address")
@@ -97,6 +97,12 @@ extension Evaluation {
           help: "declare it under networks in fleet.yaml"))
       return nil
     }
+    if let network, let bound = declared.network, network.value != bound.value {
+      _ = unreachable(
+        "port \(port.value) of \(service) listens in network \(bound.value), not in \(network.value)",
+        at: network.span ?? portNode.span, help: "remove `over`")
+      return nil
+    }
     let wanted = network?.value ?? declared.network?.value
     guard let common = commonNetwork(with: peer, wanted: wanted) else {
       _ = unreachable(
@@ -104,7 +110,8 @@ extension Evaluation {
         \(peer.name.value) and \(entry.name.value) \
         \(wanted.map { "are not both in network \($0)" } ?? "have no common network")
         """,
-        at: form.span ?? portNode.span)
+        at: form.span ?? portNode.span,
+        help: "give the nodes addresses in a common network, or their networks the same `site`")
       return nil
     }
     guard isOpen(declared, of: service, to: peer, at: portNode) else { return nil }
@@ -120,7 +127,10 @@ extension Evaluation {
           + (needsAddress ? "" : ", or set `names: dns` in the network"))
       return nil
     }
-    if needsName, common.network.names.value == .hostsFile { namedPeers.insert(peer.name.value) }
+    if needsName, common.network.names.value == .hostsFile {
+      namedPeers.insert(peer.name.value)
+      if let bound = declared.network, !name(peer, in: bound, at: form.span ?? portNode.span) { return nil }
+    }
     if needsName, common.network.names.value == .dns, common.network.dns.isEmpty {
       _ = unreachable(
         """
@@ -132,6 +142,17 @@ extension Evaluation {
       return nil
     }
     return words
+  }
+
+  /// A hosts file has one address for a name.
+  private mutating func name(_ peer: NodeEntry, in network: Sourced<Name>, at span: Span) -> Bool {
+    guard let other = peerNetworks.updateValue(network, forKey: peer.name.value), other.value != network.value
+    else { return true }
+    _ = unreachable(
+      "the name of \(peer.name.value) cannot lead to both network \(other.value) and network \(network.value)",
+      at: span,
+      help: "use {address} instead of the name")
+    return false
   }
 
   /// Other nodes reach neither a port on the loopback interface nor one that the firewall closes.
@@ -158,8 +179,16 @@ extension Evaluation {
         return (network, address.value)
       }
     }
-    let shared = networks.first { peer.isIn($0) }
-    return shared.flatMap { context.fleet.networks[$0] }.map { ($0, nil) }
+    if let shared = networks.first(where: peer.isIn).flatMap({ context.fleet.networks[$0] }) {
+      return (shared, nil)
+    }
+    let routed = entry.addresses.flatMap { context.fleet.networks[$0.network]?.routed ?? [] }
+    return peer.addresses.lazy.filter { wanted == nil || $0.network == wanted }.compactMap { address in
+      guard let network = context.fleet.networks[address.network], let block = network.block,
+        routed.contains(block.value)
+      else { return nil }
+      return (network, address.address.value)
+    }.first
   }
 
   mutating func unknownGroup(_ word: String, at span: Span?) {

@@ -63,8 +63,8 @@ struct ServiceResolution {
       } else if let variable = node["env"]?.sourced(VariableName.init) {
         checkVariable(variable)
         words.append(CommandWord(Sourced(.variable(variable.value), node.origin)))
-      } else if let text = evaluation.text(node) {
-        words.append(CommandWord(text.map(CommandWord.Content.text)))
+      } else {
+        words += evaluation.arguments(node).map { CommandWord($0.map(CommandWord.Content.text)) }
       }
     }
     return words

@@ -77,7 +77,7 @@ extension ServiceResolution {
     let context = evaluation.context
     let leader = context.entry(group.leader.value)
     let number =
-      leader.flatMap { $0.portOverrides[group.service.value]?[port.name.value] } ?? port.number.value
+      (leader?.portOverrides[group.service.value]?[port.name.value] ?? port).number.value
     return Sourced(
       "\(scheme(ofPort: port.name.value.description))://\(leader.map(context.fleet.fullName) ?? group.leader.value.description):\(number)",
       group.leader.origin)

@@ -58,7 +58,9 @@ enum ReferenceSchema {
           "as", .scalar(Grammar.text), required: true,
           "Format, with {name}, {host}, {fqdn}, {address} and {port}.", example: "\"{host}:{port}\""),
         Field(
-          "join", .scalar(Grammar.text), "Separator. Without one, the result is a list.", example: "\",\""),
+          "join", .scalar(Grammar.text),
+          "Separator. Without one, the result is a list; in a command, one argument for each if `as` starts with `-`.",
+          example: "\",\""),
       ]),
   ]
 

@@ -24,7 +24,9 @@ extension ModuleTexts {
           "bnx2"
           "bnx2x"
           "bnxt_en"
+          "e1000"
           "e1000e"
+          "ena"
           "i40e"
           "ice"
           "igb"
@@ -35,7 +37,19 @@ extension ModuleTexts {
           "r8169"
           "tg3"
           "virtio_net"
+        ]
+        ++ lib.optionals config.nixpkgs.hostPlatform.isx86 [
+          "hv_netvsc"
+          "vmxnet3"
+          "xen_netfront"
         ];
+        # NixOS adds these only for interfaces of `networking`, not for those of networkd.
+        kinds = {
+          bond = [ "bonding" ];
+          bridge = [ "bridge" ];
+          vlan = [ "8021q" ];
+        };
+        netdevs = lib.attrValues config.systemd.network.netdevs;
       in
       {
         options.imagegen.unlock = {
@@ -65,6 +79,7 @@ extension ModuleTexts {
           (lib.mkIf (cfg.sshPort != null) {
             boot.initrd = {
               availableKernelModules = cards;
+              kernelModules = lib.concatMap (netdev: kinds.${netdev.netdevConfig.Kind} or [ ]) netdevs;
               network.enable = true;
               network.ssh = {
                 enable = true;

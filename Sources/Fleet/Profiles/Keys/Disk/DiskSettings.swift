@@ -68,10 +68,15 @@ extension NodeSettings {
   }
 
   private func memorySystem(_ entry: YAMLEntry) -> DiskRequest.MemorySystem {
-    DiskRequest.MemorySystem(
+    var options = entry.value.list("options") { $0 }
+    // The kernel's default is world-writable, and sshd reads no key below such a directory.
+    if !["/tmp", "/var/tmp"].contains(entry.key), !options.contains(where: { $0.value.hasPrefix("mode=") }) {
+      options.append(Sourced("mode=755", .standard("disk.tmpfs-mode")))
+    }
+    return DiskRequest.MemorySystem(
       mountPoint: Sourced(entry.key, entry.origin),
       size: entry.value.sourced(ByteCount.init) ?? entry.value.sourced("size", ByteCount.init),
-      options: entry.value.list("options") { $0 })
+      options: options)
   }
 
   private func unlocking(_ node: YAMLNode) -> DiskRequest.Unlocking {

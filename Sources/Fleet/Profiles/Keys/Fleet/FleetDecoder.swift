@@ -45,6 +45,11 @@ struct FleetDecoder {
     network.ntp = node.list("ntp") { $0 }
     network.names = node.sourced("names", Network.NameResolution.init(rawValue:)) ?? network.names
     network.mtu = node.integer("mtu")
+    network.site = node.sourced("site", Name.init)
+    guard let site = network.site?.value, let own = network.block?.value else { return network }
+    network.routed = tree.named("networks").filter { $0.1.sourced("site", Name.init)?.value == site }
+      .sorted { $0.0.value < $1.0.value }.compactMap { $0.1.sourced("cidr", AddressBlock.init)?.value }
+      .filter { $0 != own && $0.base.width == own.base.width }
     return network
   }
 

@@ -100,6 +100,10 @@ enum FleetSchema {
       Field(
         "mtu", .scalar(Grammar.integer(576...9216, "an MTU from 576 to 9216")),
         "MTU in bytes.", example: "9000"),
+      Field(
+        "site", .scalar(Grammar.name),
+        "Networks with the same site reach each other through their routers, so their nodes are peers.",
+        example: "dc1"),
     ])
 
   static let authority = ObjectSchema(

@@ -34,11 +34,13 @@ extension ServiceDecoder {
 
 /// Types of parameters.
 enum ParameterType: String, CaseIterable {
-  case integer, string, boolean, network, address, size, duration
+  case integer, number, string, boolean, network, address, size, duration
 
   var grammar: ScalarType {
     switch self {
     case .integer: Grammar.integer(Int.min...Int.max, "an integer")
+    case .number:
+      ScalarType("a number such as 3 or 0.5") { Grammar.decimal($0) != nil || PlainScalar.isFraction($0) }
     case .string: Grammar.text
     case .boolean: Grammar.boolean
     case .network: Grammar.name

@@ -2,7 +2,7 @@ fleet: {schema: 1, name: lab, domain: lab.internal, formed: false}
 release: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}
 networks:
   public: {}
-  lan: {cidr: 10.1.0.0/24, gateway: 10.1.0.1, dns: [10.1.0.1], names: hosts-file}
+  lan: {cidr: 10.1.0.0/24, dns: [10.1.0.1], names: hosts-file}
 authorities:
   cluster: {key: ecdsa-p256, days: 3650, leaf-days: 825}
 secrets:

@@ -1,7 +1,7 @@
 node: node03
 roles: [server]
 mac: "52:54:00:00:00:03"
-addresses: {lan: 10.1.0.13, public: 51.91.100.143}
+addresses: {lan: 10.1.0.13, public: dhcp}
 disk:
   layout: lvm
   device: /dev/disk/by-id/virtio-lab-node03
