@@ -2,6 +2,7 @@
 
     layouts.py script make|mount DISKO.json      our own reading of disko's words, as a shell script
     layouts.py same make|mount DISKO.json REPORT the same, against what disko's own script asked programs for
+    layouts.py unopened DISKO.json SCRIPT        commands that open the LUKS devices which disko's script leaves closed
     layouts.py scripts EVALUATED DISKO FOLDER    disko's own, as nix-evaluation has them, for a machine without a store
     layouts.py fstab INSTALL.json                the plan's lines of fstab
     layouts.py disks INSTALL.json FOLDER         a blank file for each disk; prints the guest's list of them
@@ -141,6 +142,10 @@ class Reading:
             self.mounts[target] = ["mount", device, f"/mnt{target}",
                                    *mounted([*volume.get("mountOptions", ["defaults"]), f"subvol={name}"])]
 
+    @property
+    def key_file(self):
+        return f'<(printf %s "$(cat {shlex.quote(self.key)})")'
+
     def commands(self, phase):
         """As disko does: what is made is mounted too. A parent is mounted before what is below it."""
         mounts = [self.mounts[target] for target in sorted(self.mounts)]
@@ -162,7 +167,7 @@ def script(phase, path):
         words = []
         for word in command:
             if word == KEY:
-                words.append(f'<(printf %s "$(cat {shlex.quote(found.key)})")')
+                words.append(found.key_file)
             elif word.startswith("FOLDER"):
                 words.append(f'"$folder{word.removeprefix("FOLDER")}"')
                 folder = word != "FOLDER"
@@ -178,6 +183,15 @@ def script(phase, path):
     return True
 
 
+def unopened(path, mount_script):
+    """To mount, disko opens only one LUKS partition of a disk (`_mount` in its gpt.nix). A node's initrd opens them all."""
+    found, text = reading(path), open(mount_script).read()
+    for command in found.open:
+        if command[0] == "cryptsetup" and not re.search(rf'cryptsetup open "?{re.escape(command[2])}\b', text):
+            print(" ".join(found.key_file if word == KEY else shlex.quote(word) for word in command))
+    return True
+
+
 # --- what disko's own script asked for
 
 # Questions, which change nothing. Whatever else a recorded program is asked for must be among ours.
@@ -189,8 +203,8 @@ def same(phase, path, report):
     ours = reading(path).commands(phase)
     theirs = [line.split("\t") for line in parts(report)["commands"]]
     theirs = [one for one in theirs if not any(one[:len(words)] == words for words in QUESTIONS)]
-    # Siblings may be mounted in any order.
-    mount = lambda one: one[0] == "mount" and one[2].startswith("/mnt")
+    # Siblings may be mounted in any order, and opened again in any.
+    mount = lambda one: one[0] == "mount" and one[2].startswith("/mnt") or phase == "mount" and one[0] == "cryptsetup"
     wanted = [one for one in ours if not mount(one)], sorted(one for one in ours if mount(one))
     found = [one for one in theirs if not mount(one)], sorted(one for one in theirs if mount(one))
     if wanted == found:
@@ -292,7 +306,7 @@ def one_report(plan, report):
 
     arrays = [line.split() for line in report_parts(report, "arrays")]
     equal("arrays", sorted(arrays), sorted(
-        [one["name"], f"raid{one['level']}", one["metadata"], str(one["bytes"]), str(len(one["disks"])), "0"]
+        [one["name"], f"raid{one['level']}", one.get("metadata", "1.2"), str(one["bytes"]), str(len(one["disks"])), "0"]
         for one in plan.get("arrays", [])))
     extents = {}
     groups = []
@@ -392,5 +406,6 @@ def compare(install, folder, first, again):
 
 if __name__ == "__main__":
     verb, *words = sys.argv[1:]
-    verbs = {"script": script, "same": same, "scripts": scripts, "fstab": fstab, "disks": disks, "compare": compare}
+    verbs = {"script": script, "same": same, "unopened": unopened, "scripts": scripts, "fstab": fstab, "disks": disks,
+             "compare": compare}
     sys.exit(0 if verbs[verb](*words) else 1)
