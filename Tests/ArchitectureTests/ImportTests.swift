@@ -1,9 +1,10 @@
 import Host
 import Repository
+import Synchronization
 import Testing
 
 /// Which module may import which.
-@Suite struct ImportTests {
+@Suite(.serialized) struct ImportTests {
   /// What comes with the toolchain and any module may import. Not Glibc: only Host touches the machine.
   static let toolchain: Set = ["Synchronization"]
   /// What the programs' one file needs to end the process.
@@ -25,12 +26,18 @@ import Testing
     return Self.programs.contains(target) ? Self.toolchain.union(Self.program) : Self.toolchain
   }
 
+  /// By directory: several tests ask for the same, and reading takes seconds.
+  private static let known = Mutex<[String: Set<String>]>([:])
+
   /// The modules that the Swift files of a target import.
   private func imports(of target: Manifest.Target) throws -> Set<String> {
-    try Set(
+    if let found = Self.known.withLock({ $0[target.folder] }) { return found }
+    let found = try Set(
       Checkout.files(below: target.folder, ending: [".swift"]).flatMap {
         SwiftText(try Checkout.text($0)).imports
       })
+    Self.known.withLock { $0[target.folder] = found }
+    return found
   }
 
   /// `SUBJECT/MODULE` for each directory with sources.
