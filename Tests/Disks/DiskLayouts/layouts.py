@@ -20,6 +20,7 @@ import subprocess
 import sys
 
 KEY = "KEY"
+LUKS_HEADER = 16 << 20
 
 
 # --- disko's words to commands
@@ -338,7 +339,11 @@ def one_report(plan, report):
             # Encrypted with a key of that start: the partition alone is there.
             if not source.startswith("/dev/mapper/dev-disk-"):
                 equal(f"{source} is swap and", swaps.get(source), "swap")
-                equal(source, int(devices.get(source, ["", 0])[1]), sizes.get(source))
+                size = int(devices.get(source, ["", 0])[1])
+                if source.startswith("/dev/mapper/"):
+                    equal(f"{source} with its header is a device of the plan, which", size + LUKS_HEADER in sizes.values(), True)
+                else:
+                    equal(source, size, sizes.get(source))
             continue
         real, size = devices.get(source, ["", 0])
         if source in sizes:
@@ -397,8 +402,10 @@ def compare(install, folder, first, again):
     swaps = [one for one in plan["mounts"] if one["format"] == "swap" and not one["source"].startswith("/dev/mapper/dev-")]
     if len(report_parts(again, "swaps-in-use")) != len(swaps):
         say(f"swap in use: {report_parts(again, 'swaps-in-use')}")
+    # btrfs shows a device by the name that it saw last; the first word of a line is the device itself.
+    unnamed = lambda line: re.sub(r" /dev/[^ \[]+", " ", line, count=1)
     for before, after in zip(report_parts(again, "mounts"), report_parts(again, "mounts-of-fstab")):
-        if before.replace(" /mnt", " ", 1) != after.replace(" /node", " ", 1):
+        if unnamed(before).replace(" /mnt", " ", 1) != unnamed(after).replace(" /node", " ", 1):
             say(f"disko mounts {before}, fstab {after}")
     print(count, len(targets), sizes)
     return not said
