@@ -40,10 +40,10 @@ public struct RootStates: Sendable {
       var machines = plan.machines
       if let nodes { machines = try Self.machines(nodes, in: plan) }
       // Disarming a fleet must not send its installed machines back to the boot image.
-      let named = Set((nodes ?? []).flatMap { [$0, String($0.split(separator: "/").last ?? "")] })
+      let named = Set(nodes ?? [])
       machines.removeAll { machine in
         guard !isInstalled, case .installed = machine.state else { return false }
-        return !named.contains("\(machine.node)")
+        return named.isDisjoint(with: ["\(machine.node)", machine.identity])
       }
       for machine in machines {
         plan.set(
