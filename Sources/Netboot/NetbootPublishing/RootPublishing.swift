@@ -126,7 +126,7 @@ public struct Publication: Sendable {
     let served = (mayInstall ? try? ServedRoot(request.root).plan : nil) ?? BootPlan()
     var options = request.images
     if request.isArming { options.armedOver = served }
-    for node in selected.nodes.map(\.node) where request.isArming && !request.isUnified {
+    for node in selected.nodes.map(\.node) where request.isArming && !request.isUnified && !request.usesGRUB {
       // Its order is part of the signed image, and firmware would refuse anything else.
       guard served.machine(node.name.value, in: node.fleet)?.unified.isEmpty == false else { continue }
       throw .usage(
