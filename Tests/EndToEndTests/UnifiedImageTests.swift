@@ -99,6 +99,8 @@ import Testing
       try publish(place, "--arm")
       let armed = try section(".cmdline", place)
       #expect(armed.contains("imagegen.nonce="))
+      let bare = try place.run(["publish", "plasmacloud/node01", "--arm", "--to", "pxe"])
+      #expect(bare.status == 2 && bare.errors.contains("add --uki"), "\(bare.errors)")
       try place.require("publish", "--disarm", "node01", "--to", "pxe")
       let plain = try section(".cmdline", place)
       #expect(!plain.contains("imagegen.nonce="))
