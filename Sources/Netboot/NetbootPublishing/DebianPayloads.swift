@@ -36,7 +36,9 @@ struct DebianPayloads {
     guard !request.isTrial else { return }
     let bundles = try await bundles(of: planned.map(\.node), &images)
     for (node, system) in planned {
-      guard let release = selected.releases[node.fleet] else { continue }
+      guard let release = selected.fleets.last(where: { $0.name.value == node.fleet })?.release else {
+        continue
+      }
       let kernel = Self.kernelPackage(of: node, booting: kernels[node.identity] ?? "")
       let mirror = request.mirror.map { $0.contains("://") ? $0 : WorkingFolder().absolute($0) }
       var payload = DebianSystem.Payload(

@@ -10,7 +10,6 @@ internal import Profiles
 public struct PublishedNodes: Sendable {
   package let nodes: [PlacedNode]
   let fleets: [Fleet]
-  let releases: [Name: Release]
   /// Fleets that were asked for as a whole.
   let wholeFleets: Set<Name>
   public let report: Report
@@ -54,11 +53,9 @@ extension PublishedNodes {
         }
       }
     }
-    let releases = selection.parts.map { ($0.context.fleet.name.value, $0.context.fleet.release) }
     let whole = selection.parts.filter { !$0.isByName }.map(\.context.fleet.name.value)
     return Self(
-      nodes: nodes, fleets: selection.parts.map(\.context.fleet), releases: Dictionary(releases) { $1 },
-      wholeFleets: Set(whole), report: report,
+      nodes: nodes, fleets: selection.parts.map(\.context.fleet), wholeFleets: Set(whole), report: report,
       registry: selection.registry)
   }
 

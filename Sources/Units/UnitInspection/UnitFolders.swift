@@ -127,9 +127,7 @@ struct UnitFolders {
   private mutating func addDropIns(_ path: String) throws(HostError) -> Bool {
     let parts = WorkingFolder.trimmed(path).split(separator: "/", omittingEmptySubsequences: false).map(
       String.init)
-    guard let name = parts.last, name.hasSuffix(".d"),
-      UnitName(String(name.dropLast(2))) != nil || UnitType(rawValue: String(name.dropLast(2))) != nil
-    else { return false }
+    guard let name = parts.last, name.hasSuffix(".d"), UnitSearch.isPartOfUnit(name) else { return false }
     let parent = parts.count == 1 ? "." : parts == ["", name] ? "/" : parts.dropLast().joined(separator: "/")
     return ask(about: try folder(parent)) { $0.hasPrefix(name + "/") }
   }

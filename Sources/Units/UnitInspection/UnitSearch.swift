@@ -37,10 +37,10 @@ enum UnitSearch {
           if includingAll || !testData.contains(where: ("/" + place).hasSuffix) {
             open.append((place, depth + 1))
           }
-        case .directory where depth > 0 && entry.name.hasSuffix(".d") && isPartOfUnit(entry.name):
+        case .directory
+        where depth > 0 && !hasUnits && entry.name.hasSuffix(".d") && isPartOfUnit(entry.name):
           let dropIns = try entries(of: place, isFirst: false).filter { $0.name.hasSuffix(".conf") }
-          hasUnits =
-            hasUnits || dropIns.contains { FileContents.hasUnitSection(text(at: place + "/" + $0.name)) }
+          hasUnits = dropIns.contains { FileContents.hasUnitSection(text(at: place + "/" + $0.name)) }
         case .file where depth > 0 && !hasUnits: hasUnits = isUnit(entry.name, at: place)
         default: break
         }

@@ -85,9 +85,9 @@ public struct SimulateAnswer {
   }
 
   private var elsewhereText: [String] {
-    let cycles = cyclesElsewhere
-    guard !cycles.isEmpty else { return [] }
-    return ["a real host starts more of systemd's units, and then has:\n" + cycles.map(explanation).joined()]
+    let found = cyclesElsewhere(besides: cycles)
+    guard !found.isEmpty else { return [] }
+    return ["a real host starts more of systemd's units, and then has:\n" + found.map(explanation).joined()]
   }
 
   private static let openEnd =
@@ -140,13 +140,15 @@ public struct SimulateAnswer {
 
   /// The contract's document, and a member for each question that was asked.
   private var json: JSONValue {
-    .object([
+    let cycles = cycles
+    let elsewhere = cyclesElsewhere(besides: cycles)
+    return .object([
       "version": .integer(1), "target": .string(name(boot.outcomes.target)),
       "mode": .string(boot.outcomes.mode.rawValue), "systemdVersion": .integer(version),
       "outcomes": .array(boot.outcomes.outcomes.map(json)),
       "truncated": boot.outcomes.isTruncated ? .bool(true) : nil,
       "cycles": .array(cycles.map(json)),
-      "cyclesOnRealHosts": cyclesElsewhere.isEmpty ? nil : .array(cyclesElsewhere.map(json)), "units": units,
+      "cyclesOnRealHosts": elsewhere.isEmpty ? nil : .array(elsewhere.map(json)), "units": units,
       "timeline": boot.timeline.json,
       "criticalChain": .strings(boot.timeline.criticalChain), "failure": failure?.json,
       "matrix": matrix.map { .array($0.map(\.json)) }, "stop": stopOrder?.json,
@@ -176,7 +178,7 @@ public struct SimulateAnswer {
   }
 
   /// The cycles that the linter reports because units of other packages start targets such as network.target.
-  private var cyclesElsewhere: [OrderingCycle] {
+  private func cyclesElsewhere(besides cycles: [OrderingCycle]) -> [OrderingCycle] {
     guard !host.stock.isClosed, cycles.isEmpty else { return [] }
     return graph.orderingCycles().filter { graph.nodes[$0.anchor].state == .stock }
   }
