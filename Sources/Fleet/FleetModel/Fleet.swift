@@ -349,7 +349,7 @@ public struct NodeEntry: Sendable {
   /// Facts that must be the same on all members, by service; only of services whose facts differ
   /// here from `ServiceFacts.posture`.
   public var posture: [Name: [PostureFact]]
-  /// Port numbers that differ here from the service's own, by service and port.
+  /// Ports that differ here from the service's own, by service and port.
   public var portOverrides: [Name: [Name: Port]]
 
   /// Makes an entry with nothing but a name and a mode.
