@@ -11,14 +11,19 @@
 let
   said = config.imagegen.disks;
   known = config.disko.devices.disk or { };
-  # Of a disk that the profile says nothing of, disko's own name must do: in a file of one's own, for example.
+  plan = import ./disk-plan.nix config.disko.devices;
+  # Of a disk that the profile says nothing of, disko's own words must do: in a file of one's own, for example.
   cfg =
     lib.mapAttrs (_: disk: {
       inherit (disk) device;
       serial = null;
-      bytes = 0;
-    }) known
+      bytes = disk.leastBytes;
+    }) plan.disks
     // said;
+  armed = config.imagegen.armedDevices;
+  wiped = lib.mapAttrsToList (_: disk: disk.device) known;
+  sorted = builtins.sort builtins.lessThan;
+  esp = config.boot.loader.efi.efiSysMountPoint;
   owner = config.imagegen.diskOwner;
   firmware = config.imagegen.diskFirmware;
 
@@ -162,6 +167,20 @@ in
       }
     );
   };
+  options.imagegen.diskPlan = lib.mkOption {
+    type = lib.types.attrs;
+    readOnly = true;
+    default = plan // {
+      mounts = lib.mapAttrs (_: one: { inherit (one) device fsType options; }) config.fileSystems;
+    };
+    defaultText = "what disko evaluates";
+    description = "What disko creates on the disks, and what is mounted.";
+  };
+  options.imagegen.armedDevices = lib.mkOption {
+    type = lib.types.nullOr (lib.types.listOf lib.types.str);
+    default = null;
+    description = "The disks that `imagegen publish --arm` shows, if it has them from the text of a disko file.";
+  };
   options.imagegen.diskOwner = lib.mkOption {
     type = lib.types.nullOr lib.types.str;
     default = null;
@@ -174,13 +193,32 @@ in
   };
 
   config = lib.mkIf (cfg != { }) {
-    # What the profile says of a disk guards nothing when disko wipes another one.
-    assertions = lib.mapAttrsToList (name: disk: {
-      assertion = said == { } || known == { } || (said.${name} or { }).device or "" == disk.device;
-      message = "disko would wipe ${disk.device} as ${name}, and the profile ${
-        if said ? ${name} then "has ${said.${name}.device} there" else "does not list that disk"
-      }";
-    }) known;
+    assertions =
+      # What the profile says of a disk guards nothing when disko wipes another one.
+      lib.mapAttrsToList (name: disk: {
+        assertion = said == { } || (said.${name} or { }).device or "" == disk.device;
+        message = "disko would wipe ${disk.device} as ${name}, and the profile ${
+          if said ? ${name} then "has ${said.${name}.device} there" else "does not list that disk"
+        }";
+      }) known
+      ++ lib.mapAttrsToList (name: disk: {
+        assertion = !(said ? ${name}) || said.${name}.bytes >= disk.leastBytes;
+        message = "the partitions of disk ${name} need ${toString disk.leastBytes} bytes, more than its `size` in the profile";
+      }) plan.disks
+      ++ [
+        {
+          assertion = armed == null || sorted armed == sorted wiped;
+          message = "disko would wipe ${toString wiped}, and `imagegen publish --arm` shows ${toString armed}; list the disks below `wipes`";
+        }
+        {
+          # The loader is installed after the wipe.
+          assertion =
+            firmware != "uefi"
+            || !config.boot.loader.systemd-boot.enable
+            || config.fileSystems.${esp}.fsType or null == "vfat";
+          message = "systemd-boot needs a vfat file system at ${esp}; mount the ESP there, or set boot.loader.efi.efiSysMountPoint";
+        }
+      ];
     system.build = guarded // {
       # Deprecated names of the same scripts.
       disko = lib.mkForce guarded.diskoScript;

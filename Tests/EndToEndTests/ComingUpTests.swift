@@ -200,4 +200,23 @@ import Testing
     let built = try lab.build("flake/flake.nix")
     #expect(built.files.contains(line), "\(built)")
   }
+
+  @Test(arguments: [
+    ("by-id/mmc-SD16G_0x1", "sdhci_pci"), ("by-path/pci-0000:04:00.0-fc-0x500a0981-lun-0", "qla2xxx"),
+  ])
+  func `the initrd has the driver that a disk's name calls for`(device: String, driver: String) throws {
+    let disk =
+      "disk: {layout: single-ext4, device: \"/dev/disk/\(device)\", size: 100GiB, volumes: {root: rest}}"
+    let hardware = "flake/nodes/a/hardware.nix"
+    #expect(try Lab(isNixOS: true, node: disk).build(hardware).files.contains(driver))
+    #expect(try !Lab(isNixOS: true).build(hardware).files.contains(driver))
+  }
+
+  @Test func `a disko file without a list of disks is held to those that arming shows`() throws {
+    let file = #"{ disko.devices.disk.main.device = "/dev/disk/by-id/ata-A"; }"#
+    let lab = Lab(isNixOS: true, node: "disk: disks.nix", files: ["disks.nix": file])
+    #expect(
+      try lab.build("flake/nodes/a/hardware.nix").files.contains(
+        #"armedDevices = [ "/dev/disk/by-id/ata-A" ];"#))
+  }
 }

@@ -52,6 +52,7 @@ import Testing
       let plan = try place.json("out/\(Self.own)/node01/install.json")
       #expect(plan["disk"]?["serial"]?.text == "own-file-1")
       #expect(plan["storage"]?["disks"]?.elements?.count == 1)
+      #expect(plan["storage"]?["plan"]?.elements?.last?.text?.hasSuffix(".imagegen.diskPlan") == true)
       try compareMachine(place, Self.own, plan["storage"]?["disks"]?.elements ?? [])
     }
   }

@@ -69,7 +69,13 @@ struct HardwareModule {
 
   /// Of disks that the profile does not list, modules/disk-guard.nix knows what disko evaluates.
   private func guarding(_ own: OwnDisks) -> NixSet {
-    guarding(own.disks.map { ($0.name, $0.device, $0.serial, $0.size) }, own.firmware)
+    var set = guarding(own.disks.map { ($0.name, $0.device, $0.serial, $0.size) }, own.firmware)
+    if own.disks.isEmpty, node.outputs.contains(.netboot) {
+      set.add(
+        "armedDevices", to: .list(own.machineDisks.map { .literal($0.device.value.description) }),
+        own.file.origin)
+    }
+    return set
   }
 
   private typealias Disk = (

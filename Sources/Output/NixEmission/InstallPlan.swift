@@ -103,10 +103,14 @@ private struct InstallPlan {
     ])
   }
 
-  /// Of a disko file of the user's: where it is, and the disks that the profile lists.
+  /// Of a disko file of the user's: where it is, the command that prints its plan, and the disks that the profile lists.
   private func storage(_ own: OwnDisks) -> JSONValue {
     .object([
       "file": .string("flake/nodes/\(node.name.value)/disko.nix"),
+      "plan": .strings([
+        "nix", "eval", "--json",
+        "path:\(node.fleet)/flake#nixosConfigurations.\(node.name.value).config.imagegen.diskPlan",
+      ]),
       "disks": .array(
         own.disks.map { disk in
           .object(

@@ -2,10 +2,12 @@
 #
 #   nixpkgs, disko   directories; nixpkgs has lib/
 #   files            a JSON list of paths: modules, or functions to them
+#   describe         a function of the devices, for another result
 {
   nixpkgs,
   disko,
   files,
+  describe ? null,
 }:
 let
   lib = import (nixpkgs + "/lib");
@@ -37,6 +39,6 @@ let
         ];
       };
     in
-    plain evaluated.config.disko.devices;
+    (if describe == null then plain else describe) evaluated.config.disko.devices;
 in
 map devices (builtins.fromJSON files)

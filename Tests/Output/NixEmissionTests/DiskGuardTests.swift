@@ -101,4 +101,26 @@ import Testing
           1, "imagegen: disk main (DISK) is not there\nimagegen: disk second (DISK) is not there\n" + end
         ))
   }
+
+  @Test(arguments: [
+    (#""+512M" "-0""#, 512 << 20), (#""+1G" "+0100M" "-4G" "+2048""#, 1125 << 20),
+    (#""2GiB" "+1G""#, 2 << 30),
+    (#""-0""#, 0),
+  ])
+  func `A disk needs at least the room of its partitions of fixed size`(ends: String, bytes: Int) throws {
+    let tool = try NixTool()
+    defer { try? tool.remove() }
+    let expression = """
+      let
+        ends = [ \(ends) ];
+        partition = index: rec {
+          name = toString index;
+          value = { inherit name; _index = index + 1; start = "0"; end = builtins.elemAt ends index; };
+        };
+        partitions = builtins.listToAttrs (builtins.genList partition (builtins.length ends));
+        disk.main = { device = "/dev/vda"; content = { type = "gpt"; inherit partitions; }; };
+      in (import \(Repository.root)/nix/disk-plan.nix { inherit disk; }).disks.main.leastBytes
+      """
+    #expect(try JSONReader.parse(Array(tool.json(of: Array(expression.utf8)).utf8)).number == bytes)
+  }
 }

@@ -73,7 +73,8 @@ import Testing
     let sources = files.map(\.path.description).filter { $0.hasSuffix(".nix") }
     #expect(
       sources == [
-        "flake/modules/default.nix", "flake/modules/disk-guard.nix", "flake/modules/disk-unlock.nix",
+        "flake/modules/default.nix", "flake/modules/disk-guard.nix", "flake/modules/disk-plan.nix",
+        "flake/modules/disk-unlock.nix",
         "flake/modules/first-boot-automation.nix", "flake/modules/netboot-base.nix",
         "flake/flake.nix",
       ])

@@ -170,6 +170,7 @@ in
   };
 }
 // lib.optionalAttrs (config ? disko) {
+  diskPlan = config.imagegen.diskPlan or null;
   scripts = lib.genAttrs scripts (name: plain config.system.build.${name}.text);
   # The guard's script names disko's own; this is that one's text.
   format =

@@ -84,7 +84,8 @@ extension NixEmission {
   private static func module(_ name: String) -> ChangeMeaning? {
     switch name {
     case "default.nix": ChangeMeaning(.restart, "restarts the services it configures")
-    case "disk-guard.nix": ChangeMeaning(.content, "changes the disk check of the next installation")
+    case "disk-guard.nix", "disk-plan.nix":
+      ChangeMeaning(.content, "changes the disk check of the next installation")
     case "disk-unlock.nix":
       ChangeMeaning(.content, "nodes with `unlock` open their disks differently at the next boot")
     case "first-boot-automation.nix": ChangeMeaning(.restart, "reconfigures the first-boot steps")

@@ -10,6 +10,7 @@ public struct ModuleText: Sendable {
 public enum ModuleTexts {
   /// In order of name.
   public static let all: [ModuleText] = [
-    defaultModule, diskGuardModule, diskUnlockModule, firstBootAutomationModule, netbootBaseModule,
+    defaultModule, diskGuardModule, diskPlanModule, diskUnlockModule, firstBootAutomationModule,
+    netbootBaseModule,
   ]
 }
