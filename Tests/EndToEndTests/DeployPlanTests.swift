@@ -86,7 +86,9 @@ import Testing
       try cluster.answer(1, 2, 3, voters: 4)
       let refused = try cluster.run("deploy etcd")
       #expect(refused.status == 1 && refused.text.contains("needs 3 of 4 voters"), "\(refused)")
-      try cluster.write("out/.deploy/etcd/removed", "node04\n")
+      try cluster.write("out/.deploy/etcd/removed", "node04 other\nnode05\n")
+      #expect(try cluster.run("deploy etcd").status == 1, "only a voter of this group makes it smaller")
+      try cluster.write("out/.deploy/etcd/removed", "node04 other etcd\n")
       #expect(try cluster.run("deploy etcd").status == 0)
 
       try cluster.write("out/.deploy/etcd/last.json", #"{"nodes":[],"complete":false,"takenBack":true}"#)

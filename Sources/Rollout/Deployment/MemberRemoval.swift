@@ -104,7 +104,7 @@ public struct MemberRemoval: Sendable {
           "cannot be stopped")
       }
     }
-    if !report.hasErrors { try deployment.removals.add(node.name) }
+    if !report.hasErrors { try deployment.removals.add(node) }
     return report
   }
 }

@@ -173,6 +173,7 @@ class Members(EtcdCase):
         self.assertEqual(self.etcd.members("10.77.0.14"), list(lab.nodes))
 
         said = lab.deploy("--remove node04")
+        self.assertEqual((lab.project / "out/.deploy/etcd/removed").read_text(), "node04 etcd\n")
         lab.power_cycle("node04")
         self.assertEqual(lab.on("node04", "systemctl start etcd; systemctl is-active etcd", check=False), "inactive")
         lab.on("node04", "test -s /var/lib/private/etcd.removed-*/member/snap/db")

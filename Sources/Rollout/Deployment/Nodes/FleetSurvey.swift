@@ -75,15 +75,19 @@ public struct FleetSurvey: Sendable {
   }
 
   /// How many voters each running group has. Releases name a new voter before it has joined, so the oldest one counts.
-  /// They go on naming a voter that has left: the group counts it too, unless it is among `removed`.
-  func sizes(of groups: [QuorumGroup], removed: Set<Name>) -> [Name: Int] {
+  /// They go on naming a voter that has left: the group counts it too, unless `removed` names the group for it.
+  func sizes(of groups: [QuorumGroup], removed: [Name: [Name]]) -> [Name: Int] {
     groups.reduce(into: [:]) { sizes, group in
-      let voters = group.voters.map { self[$0.value] }
-      let installed = voters.count { $0 == nil || $0?.status?.release != nil }
-      let named = voters.compactMap { $0?.status?.groups[group.name.value.description]?.voters }.min()
-      let left = removed.subtracting(group.voters.map(\.value)).count
-      sizes[group.name.value] = named.map { max($0 > voters.count ? $0 - left : $0, installed) }
+      let (name, voters) = (group.name.value, group.voters.map(\.value))
+      let named = voters.compactMap { self[$0]?.status?.groups[name.description]?.voters }.min()
+      let left = removed.count { $1.contains(name) && !voters.contains($0) }
+      sizes[name] = named.map { max($0 > voters.count ? $0 - left : $0, installedVoters(of: group)) }
     }
+  }
+
+  /// Voters that have a release, or may have one because they did not answer.
+  func installedVoters(of group: QuorumGroup) -> Int {
+    group.voters.count { self[$0.value].map { $0.status?.release != nil } ?? true }
   }
 
   /// Does something for each node, for `width` of them at a time.

@@ -21,11 +21,11 @@ public struct DeploymentPlan: Sendable {
   public internal(set) var report = Report()
 
   /// - Parameters:
-  ///   - removed: Nodes that were taken out of their clusters since the last rollout.
+  ///   - removed: Nodes that were taken out of their clusters since the last rollout, with their groups.
   ///   - starts: The steps in which a new fleet starts.
   init(
     _ nodes: [DeploymentNode], groups: [QuorumGroup], steps: [Name: DeploymentStep], survey: FleetSurvey?,
-    earlier: RunRecord?, removed: Set<Name>, choices: DeploymentChoices, starts: () -> [[Name]]
+    earlier: RunRecord?, removed: [Name: [Name]], choices: DeploymentChoices, starts: () -> [[Name]]
   ) {
     (self.nodes, self.steps, self.survey, self.earlier, self.choices) = (
       nodes, steps, survey, earlier, choices

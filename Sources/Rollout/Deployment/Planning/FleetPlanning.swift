@@ -44,7 +44,7 @@ extension FleetDeployment {
     }
     for (name, preview) in await previews(of: Array(steps.values), choices) { steps[name]?.preview = preview }
     var plan = DeploymentPlan(
-      nodes, groups: groups, steps: steps, survey: survey, earlier: earlier, removed: removals.names,
+      nodes, groups: groups, steps: steps, survey: survey, earlier: earlier, removed: removals.groups,
       choices: choices
     ) {
       BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)

@@ -91,9 +91,7 @@ struct DeploymentRun: Sendable {
       // A voter that has started since then has made its group larger.
       var order = plan.order
       for group in groups {
-        let installed = group.voters.count {
-          plan.survey?[$0.value] == nil || survey[$0.value]?.status?.release != nil
-        }
+        let installed = survey.installedVoters(of: group)
         order.sizes[group.name.value] = order.sizes[group.name.value].map { max($0, installed) }
       }
       refusal = RolloutPlan.refusal(

@@ -2,25 +2,30 @@ internal import Diagnostics
 internal import FleetModel
 internal import Host
 
-/// The nodes that `deploy --remove` has taken out of their clusters, a name a line in `out/.deploy/FLEET/removed`. The
-/// releases of the other nodes count them until the next rollout.
+/// The nodes that `deploy --remove` has taken out of their clusters, in `out/.deploy/FLEET/removed`: a line for each, with
+/// its name and the groups that it voted in. The releases of the other nodes count them until the next rollout.
 struct RemovalRecord: Sendable {
   let directory: String
 
-  /// Without a readable record, groups count as larger than they are, which is the safe side.
-  var names: Set<Name> {
+  /// Groups by node. Without a readable record, groups count as larger than they are, which is the safe side.
+  var groups: [Name: [Name]] {
     let bytes = (try? HostFile.read(directory + "/removed", limit: 1 << 20)) ?? []
-    return Set(bytes.split(separator: 0x0a).compactMap { Name(String(decoding: $0, as: UTF8.self)) })
+    return String(decoding: bytes, as: UTF8.self).split(separator: "\n").reduce(into: [:]) { groups, line in
+      let names = line.split(separator: " ").compactMap { Name(String($0)) }
+      if let node = names.first { groups[node] = Array(names.dropFirst()) }
+    }
   }
 
-  func add(_ name: Name) throws(CommandFailure) { try write(names.union([name])) }
+  func add(_ node: DeploymentNode) throws(CommandFailure) {
+    try write(groups.merging([node.name: node.groups.map(\.name.value)]) { $1 })
+  }
 
-  func clear() throws(CommandFailure) { if !names.isEmpty { try write([]) } }
+  func clear() throws(CommandFailure) { if !groups.isEmpty { try write([:]) } }
 
-  private func write(_ names: Set<Name>) throws(CommandFailure) {
-    let text = names.sorted().map { "\($0)\n" }.joined()
+  private func write(_ groups: [Name: [Name]]) throws(CommandFailure) {
+    let lines = groups.map { ([$0] + $1).map(\.description).joined(separator: " ") + "\n" }
     do throws(HostError) {
-      try HostFolder(directory).replace("removed", with: Array(text.utf8), mode: 0o644)
+      try HostFolder(directory).replace("removed", with: Array(lines.sorted().joined().utf8), mode: 0o644)
     } catch {
       throw .environment(error)
     }
