@@ -202,6 +202,9 @@ class Access(FaultCase):
         self.lab.deploy()
         self.assert_updated()
 
+    def test_a_command_that_exits_as_ssh_does_is_no_lost_connection(self):
+        self.assertIn("RO024]: node02 failed in the command", self.lab.run("imagegen run node02 -c 'exit 255'", 1))
+
     def test_30_a_member_that_runs_is_not_installed(self):
         disk = "/dev/disk/by-id/virtio-two"
         before = self.lab.on("node02", f"mkdir -p /dev/disk/by-id; head -c 2M /dev/urandom >{disk}; sha256sum {disk}")
@@ -360,6 +363,12 @@ unit: {{Service: {{ExecStartPost: "+/bin/sh -c '{start}'", ExecStopPost: "+/bin/
         self.lab.wait_until_well()
         self.lab.follow(said, "status")
         self.resume()
+
+    def test_a_group_changes_together_when_asked_to(self):
+        self.fewest = 0
+        self.assertIn("3 nodes in 1 step", self.lab.deploy("--together etcd"))
+        self.assert_updated()
+        self.assert_all_restarted(self.before)
 
     def test_a_failed_backup_stops_the_rollout(self):
         self.lab.edit("services/etcd.yaml", "save /var/backups", "save /nowhere")
