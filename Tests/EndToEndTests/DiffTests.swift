@@ -66,6 +66,15 @@ import Testing
   }
 
   /// What all nodes share counts as well: modules, sources, programs.
+  @Test func `more replicas need their task as well as a restart`() throws {
+    try Workplace.with { place in
+      try place.require("build", "unibus")
+      try place.edit(
+        "profiles/unibus/services/membershipd.yaml", "integer, default: 3", "integer, default: 2")
+      #expect(try place.require("diff", "magnus").output.contains("needs tasks membershipd.replicate"))
+    }
+  }
+
   @Test func whatTheFlakeSharesIsCompared() throws {
     try Workplace.with { place in
       try place.require("build", "--all")

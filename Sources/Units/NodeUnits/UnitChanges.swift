@@ -13,12 +13,23 @@ extension NodeUnits {
     let units = running(name, on: node)
     let meaning: ChangeMeaning? =
       switch kind {
-      case _ where isDropIn: .units(restarts: units)
-      case .changed, .mode: .units(restarts: units)
+      case _ where isDropIn: restarting(units, on: node)
+      case .changed, .mode: restarting(units, on: node)
       case .added: .units(starts: units)
       case .removed: .units(stops: units)
       }
     return meaning ?? ChangeMeaning(.restart, "\(name) changes")
+  }
+
+  /// A restart is not all where a task completes the change, as one does that gives stored data more replicas.
+  private static func restarting(_ units: [String], on node: Node) -> ChangeMeaning? {
+    guard let restart = ChangeMeaning.units(restarts: units) else { return nil }
+    let tasks = node.services.filter { $0.startedUnits.contains(where: units.contains) }.flatMap { service in
+      service.tasks.filter { $0.trigger == .afterRollout }.map { "\(service.name.value).\($0.name)" }
+    }
+    guard !tasks.isEmpty else { return restart }
+    let named = (tasks.count == 1 ? "task " : "tasks ") + tasks.joined(separator: ", ")
+    return .all([restart, ChangeMeaning(.restart, "needs \(named) after the rollout")])
   }
 
   /// Units that run from a file: itself, or the instances of a template. A template that the node no longer has is
@@ -39,7 +50,7 @@ extension NodeUnits {
     ofFile path: TargetPath, _ kind: FileChange.Kind, on node: Node
   ) -> ChangeMeaning {
     let readers = node.services.filter { $0.reads(path) }.flatMap(\.startedUnits)
-    if let meaning = ChangeMeaning.units(restarts: readers) { return meaning }
+    if let meaning = restarting(readers, on: node) { return meaning }
     if path.description == firstBootFile || path == node.clusterConfig?.path.value {
       return ChangeMeaning(.content, "changes what first-boot steps do, which run once")
     }

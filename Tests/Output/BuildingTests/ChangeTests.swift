@@ -91,7 +91,10 @@ import Testing
       #expect(changes.opens == ["tcp 8471"])
       #expect(changes.closes == ["tcp 8470"])
       #expect(changes.restarts == ["membershipd-cluster.service"])
-      #expect(changes.words("files/opt/unibus/cluster.env") == "restarts membershipd-cluster.service")
+      #expect(
+        changes.words("files/opt/unibus/cluster.env")
+          == "needs tasks membershipd.replicate, membershipd.routes after the rollout; restarts membershipd-cluster.service"
+      )
     }
   }
 
