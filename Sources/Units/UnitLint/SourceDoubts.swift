@@ -15,7 +15,8 @@ enum SourceDoubts {
       "units or programs elsewhere may provide or start the unit",
       "GR014 GR023 GR034 GR035 GR041 GR046 IN001 IN002 IN009 LC004 TI001 TI002 TI005 TI006"
     ),
-    ("the units may never be installed together", "GR031 GR033 EX013 TI007"),
+    ("the units may never be installed together", "GR031 GR033 TI007"),
+    ("a drop-in may set another bus name", "EX013"),
     (
       "the unit may be for a user's service manager, an initrd or a container",
       "EX029 EX039 EN013 SE006 MT006"

@@ -64,7 +64,10 @@ enum EarlyShutdown {
       let lines = lacking.map { "\($0.rawValue)=shutdown.target" }
       report.add(
         item.finding(
-          rule, "nothing stops this service at shutdown: it has no default dependencies", at: index,
+          rule,
+          lacking.contains(.conflicts)
+            ? "nothing stops this service at shutdown: it has no default dependencies"
+            : "the shutdown does not wait until this service has stopped", at: index,
           help: "add \(lines.joined(separator: " and "))", severity: isMissed ? nil : .note,
           // Some must run until the very end, as what keeps a RAID array in order.
           fix: item.insertion(lines.joined(separator: "\n"), after: index, .unsafe)))

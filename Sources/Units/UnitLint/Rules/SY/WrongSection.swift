@@ -12,8 +12,18 @@ enum WrongSection {
     instead: "[Unit]\nDescription=a\nAfter=network.target\n[Service]\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true\nType=simple"],
+    rule, nearMisses: ["[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true\nType=simple\nDelegate=yes"],
+    fires: ["# a.slice\n[Slice]\nDelegate=yes"],
     .setting { item, report in
+      // systemd knows the key in all units with a control group, and rejects it when it reads the value.
+      if item.setting.name == "Delegate", item.setting.directive != nil,
+        ![.service, .scope].contains(item.unit.name.type)
+      {
+        return report.add(
+          item.atName(
+            rule, "Delegate= has no effect in \(item.unit.name.type.rawValue) units",
+            help: "set it in the service that manages the control groups, such as user@.service"))
+      }
       guard item.setting.directive == nil, let section = item.setting.section,
         section.isTaken(by: item.unit.name.type),
         !item.setting.name.hasPrefix("StartLimit")
