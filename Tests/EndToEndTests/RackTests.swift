@@ -170,6 +170,15 @@ import Testing
     }
   }
 
+  @Test(arguments: ["uuid: 5c1f0a52-7d0e-4b7a-9a55-3f2e8c1d9b10", "serial: CZ2000X"])
+  func `an order ends when its node is told to be another machine`(identity: String) throws {
+    try with { rack in
+      try rack.publish("a1 --arm")
+      try rack.node("a1", 1, "netboot: {\(identity)}")
+      #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
+    }
+  }
+
   @Test func `a rollback goes past generations that only changed states`() throws {
     try with { rack in
       try rack.publish("a1")
