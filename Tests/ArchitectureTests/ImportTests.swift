@@ -34,7 +34,7 @@ import Testing
     if let found = Self.known.withLock({ $0[target.folder] }) { return found }
     let found = try Set(
       Checkout.files(below: target.folder, ending: [".swift"]).flatMap {
-        SwiftText(try Checkout.text($0)).imports
+        SwiftText(upToLastImport: try Checkout.text($0)).imports
       })
     Self.known.withLock { $0[target.folder] = found }
     return found

@@ -1,3 +1,5 @@
+import Glibc
+
 /// Swift source with everything that is not code blanked out: enough of the grammar to find words.
 struct SwiftText {
   /// The source with comments and the insides of literals turned into spaces; lines stay where they were.
@@ -7,6 +9,16 @@ struct SwiftText {
     var stripper = Stripper(bytes: Array(source.utf8))
     stripper.code(until: nil)
     code = stripper.bytes
+  }
+
+  /// Only as much of the source as can have imports, which is most often its first lines.
+  init(upToLastImport source: String) {
+    let end = unsafe source.withCString { start in
+      var rest = unsafe start
+      while let found = unsafe strstr(rest, "import ") { unsafe rest = UnsafePointer(found) + 1 }
+      return unsafe rest - start + Int(strcspn(rest, "\n"))
+    }
+    self.init(String(decoding: source.utf8.prefix(end), as: UTF8.self))
   }
 
   /// A word or a single other character.

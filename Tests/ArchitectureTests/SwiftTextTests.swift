@@ -28,5 +28,6 @@ import Testing
       let text = "import F"
       """
     #expect(SwiftText(source).imports == ["A", "B", "C"])
+    #expect(SwiftText(upToLastImport: source).imports == ["A", "B", "C"])
   }
 }

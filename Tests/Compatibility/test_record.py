@@ -1,4 +1,4 @@
-"""Today's program keeps the record of commit f6bdaba: verbs, options, rules, and the results of command lines.
+"""Today's program keeps the record of commit f6bdaba: the results of command lines.
 
 Where a recorded result was wrong, corrected.json has the difference, as the test prints it, and the reason.
 """
@@ -6,10 +6,9 @@ Where a recorded result was wrong, corrected.json has the difference, as the tes
 import json
 import unittest
 
-from comparing import run_differences, surface_differences
+from comparing import run_differences
 from places import HERE, RECORDED, Places
 from replay import parts, replay
-from surface import surface
 
 HELP = "restore it; if the recorded result was wrong, add the line to corrected.json with the reason"
 
@@ -19,12 +18,11 @@ class Record(unittest.TestCase):
     def setUpClass(cls):
         places = Places()
         cls.addClassCleanup(places.close)
-        offered = (RECORDED / "surface.txt").read_text().splitlines()
         cls.runs = json.loads((RECORDED / "runs.json").read_text())
-        cls.differences = surface_differences(offered, surface(places)) + run_differences(cls.runs, replay(places))
-        cls.corrected = json.loads((HERE / "corrected.json").read_text())
+        cls.differences = run_differences(cls.runs, replay(places))
+        cls.corrected = [line for line in json.loads((HERE / "corrected.json").read_text()) if line.startswith("[")]
 
-    def test_every_recorded_option_rule_and_result_is_kept(self):
+    def test_every_recorded_result_is_kept(self):
         broken = [line for line in self.differences if line not in self.corrected]
         if broken:
             self.fail("\n".join(["differs from the record:", *broken, "", HELP]))

@@ -2,12 +2,12 @@ import Host
 import Encodings
 import Testing
 
-/// The programs that were built along with the tests.
+/// The programs under test.
 enum BuiltProgram {
-  /// The path of a program beside the test bundle.
+  /// The path of a program in `$IMAGEGEN_PROGRAMS`, or else beside the test bundle.
   static func path(_ name: String) throws -> String {
     let bundle = try HostFile.target(of: "/proc/self/exe")
-    let folder = bundle[..<(bundle.lastIndex(of: "/") ?? bundle.startIndex)]
+    let folder = HostEnvironment.value("IMAGEGEN_PROGRAMS") ?? WorkingFolder.parent(of: bundle)
     return try #require(HostProgram.find(folder + "/" + name), "\(name) is not built in \(folder)")
   }
 }

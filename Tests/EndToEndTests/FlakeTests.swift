@@ -75,7 +75,7 @@ import Testing
       #expect(systems.allSatisfy { $0.value["type"]?.text == "nixos-configuration" })
       let packages = json["packages"]?["x86_64-linux"]?.members ?? []
       #expect(packages.map(\.key).contains("chainfire-server"))
-      #expect(packages.count == 9)
+      #expect(packages.count { $0.key != "imagegen-install" } == 9)
       #expect(packages.allSatisfy { $0.value["type"]?.text == "derivation" })
       let checks = json["checks"]?["x86_64-linux"]?.members ?? []
       #expect(checks.map(\.key) == ["node01", "node02", "node03"])
