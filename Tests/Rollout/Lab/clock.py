@@ -2,6 +2,7 @@
 
 import json
 import pathlib
+import shlex
 import subprocess
 import time
 
@@ -28,14 +29,20 @@ class WrongClock(LabCase):
             printf '{NETWORK}' >etc/systemd/network/lan.network; systemctl --root=. enable systemd-networkd
             mkfs.ext4 -q -d . $LAB/disk 2G; ip tuntap add guest mode tap; ip link set guest master br0 up""")
         self.lab.start(f"""exec qemu-system-x86_64 -accel tcg -m 512 -nographic -rtc base=2020-01-01 -kernel {kernel} \
-            -initrd {kernel.replace("vmlinuz", "initrd.img")} -append 'root=/dev/vda rw console=ttyS0 quiet' \
+            -initrd {kernel.replace("vmlinuz", "initrd.img")} -append 'root=/dev/vda rw console=ttyS0 quiet no_timer_check mitigations=off' \
             -drive file=$LAB/disk,format=raw,if=virtio -nic tap,ifname=guest,script=no,downscript=no,model=virtio""").until("login:")
         return self.lab.run(f"ssh-keygen -lf '{SYSTEM}/etc/ssh/ssh_host_ed25519_key.pub'").split()[1]
 
+    def patiently(self, line, status=0):
+        """An emulated machine on a busy host may not answer within ssh's time limit, which is exit status 3."""
+        return self.lab.run(f"for _ in $(seq 20); do {line} >said 2>&1 && code=0 || code=$?; [ $code = 3 ] || break; done\n"
+                            "cat said; exit $code", status)
+
+    def on(self, command):
+        return self.patiently(f"imagegen run node01 -c {shlex.quote(command)}")
+
     def state(self):
-        # An emulated machine that is going back may not answer within ssh's time limit.
-        ask = "imagegen run node01 -c 'imagegen-install status --json 2>/dev/null'"
-        return json.loads(self.lab.run(f"for _ in $(seq 10); do {ask} 2>/dev/null && exit; done; {ask}"))
+        return json.loads(self.on("imagegen-install status --json 2>/dev/null"))
 
     def test_15_a_release_is_refused_before_its_date_and_the_countdown_ignores_the_clock(self):
         lab = self.lab
@@ -45,17 +52,17 @@ class WrongClock(LabCase):
         lab.edit("services/etcd.yaml", "(?s)program:.*", "program: {main: {path: /bin/sleep}}\ncommand: [{program: main}, infinity]")
         lab.run("imagegen secrets etcd")
         lab.run(f"until imagegen deploy etcd --pin node01={self.boot()}; do [ $? = 3 ]; sleep 2; done")
-        said = lab.run('"$IMAGEGEN" deploy etcd --yes', 1)
+        said = self.patiently('"$IMAGEGEN" deploy etcd --yes', 1)
         self.assertIn("ND036", said)
-        lab.run('imagegen run node01 -c "date --set @$(date +%s)"')
-        self.assertIn("ND035", lab.run('"$IMAGEGEN" deploy etcd --yes', 1))
+        self.on(f"date --set @{int(time.time())}")
+        self.assertIn("ND035", self.patiently('"$IMAGEGEN" deploy etcd --yes', 1))
         lab.follow(said)
 
         lab.release()
         run = lab.start("exec imagegen deploy etcd --yes --confirm-within 60").until("switches")
         eventually(lambda: "unconfirmed" in self.state())
         run.kill()
-        lab.run("imagegen run node01 -c 'date --set \"+5 years\"; sleep 3'")
+        self.on("date --set '+5 years'; sleep 3")
         self.assertLessEqual({"unconfirmed", "heldBy"}, set(self.state()))
-        lab.run("imagegen run node01 -c 'date --set \"-10 years\"'")
+        self.on("date --set '-10 years'")
         eventually(lambda: self.state()["version"] == "0.1.0", 240)
