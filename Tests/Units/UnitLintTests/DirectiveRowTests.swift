@@ -94,7 +94,9 @@ import UnitGraphs
       let isExcused = isOld || WrongValues.needHost.contains(name)
       #expect(said.isEmpty || isExcused, "[\(row.section.rawValue)] \(name): \(said)")
       let ours = (found[row.unit] ?? []).intersection(Self.valueRules)
-      #expect(ours.isEmpty, "[\(row.section.rawValue)] \(name): \(ours)")
+      let isMisplaced =
+        name == "Delegate" && said.contains { $0.contains("not supported for this unit type") }
+      #expect(ours == (isMisplaced ? ["SY003"] : []), "[\(row.section.rawValue)] \(name): \(ours)")
     }
   }
 
