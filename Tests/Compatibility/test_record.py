@@ -20,7 +20,9 @@ class Record(unittest.TestCase):
         cls.addClassCleanup(places.close)
         cls.runs = json.loads((RECORDED / "runs.json").read_text())
         cls.differences = run_differences(cls.runs, replay(places))
-        cls.corrected = [line for line in json.loads((HERE / "corrected.json").read_text()) if line.startswith("[")]
+        corrected = json.loads((HERE / "corrected.json").read_text())
+        # test_surface.py checks the others.
+        cls.corrected = [line for line in corrected if not line.startswith("no longer offered")]
 
     def test_every_recorded_result_is_kept(self):
         broken = [line for line in self.differences if line not in self.corrected]

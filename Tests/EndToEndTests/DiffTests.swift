@@ -65,7 +65,6 @@ import Testing
     }
   }
 
-  /// What all nodes share counts as well: modules, sources, programs.
   @Test func `more replicas need their task as well as a restart`() throws {
     try Workplace.with { place in
       try place.require("build", "unibus")
@@ -75,6 +74,7 @@ import Testing
     }
   }
 
+  /// What all nodes share counts as well: modules, sources, programs.
   @Test func whatTheFlakeSharesIsCompared() throws {
     try Workplace.with { place in
       try place.require("build", "--all")
