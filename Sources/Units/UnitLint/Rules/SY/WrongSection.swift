@@ -13,15 +13,15 @@ enum WrongSection {
 
   static let unitRule = UnitRule(
     rule, nearMisses: ["[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true\nType=simple\nDelegate=yes"],
-    fires: ["# a.slice\n[Slice]\nDelegate=yes"],
+    fires: ["# a.slice\n[Slice]\nDelegate=yes", "# a.slice\n[Slice]\nDelegateSubgroup=main"],
     .setting { item, report in
-      // systemd knows the key in all units with a control group, and rejects it when it reads the value.
-      if item.setting.name == "Delegate", item.setting.directive != nil,
+      // systemd knows these keys in all units with a control group, and rejects them when it reads the value.
+      if ["Delegate", "DelegateSubgroup"].contains(item.setting.name), item.setting.directive != nil,
         ![.service, .scope].contains(item.unit.name.type)
       {
         return report.add(
           item.atName(
-            rule, "Delegate= has no effect in \(item.unit.name.type.rawValue) units",
+            rule, "\(item.setting.name)= has no effect in \(item.unit.name.type.rawValue) units",
             help: "set it in the service that manages the control groups, such as user@.service"))
       }
       guard item.setting.directive == nil, let section = item.setting.section,
