@@ -45,6 +45,7 @@ extension Session {
               release.manifest.quorums.map { group in
                 .object([
                   "group": .string(group.group), "voters": .integer(group.size), "unit": .string(group.unit),
+                  "votes": .bool(group.votes),
                 ])
               })
           },

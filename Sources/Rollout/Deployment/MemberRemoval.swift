@@ -48,6 +48,7 @@ public struct MemberRemoval: Sendable {
             help: "run `\(next.command("status"))`, and repair the others first"))
         continue
       }
+      report.merge(unknownVote(in: group, removed: deployment.removals.groups))
       let found = (voter.service(of: group)?.tasks ?? []).filter { $0.declared.trigger == .removeMember }
       tasks += found.map { ($0, voter) }
       guard found.isEmpty else { continue }
@@ -62,6 +63,24 @@ public struct MemberRemoval: Sendable {
   }
 
   private var isAlive: Bool { survey[node.name]?.status?.release != nil }
+
+  /// The node may have been deleted from `voters` already; its running release still names the group then.
+  private var votingGroups: [Name] {
+    let running = survey[node.name]?.status?.groups.filter(\.value.votes).keys.compactMap { Name($0) } ?? []
+    return Set(node.groups.map(\.name.value) + running).sorted()
+  }
+
+  /// Warns if a group has lost a voter in the profiles, and nothing tells whether that is this node.
+  private func unknownVote(in group: QuorumGroup, removed: [Name: [Name]]) -> Report {
+    let name = group.name.value
+    guard !isAlive, !votingGroups.contains(name), removed[node.name] == nil,
+      let size = survey.sizes(of: [group], removed: removed)[name], size > group.voters.count
+    else { return Report() }
+    return node.finding(
+      RolloutRules.majority,
+      "is not in `voters` of group \(name), so later rollouts will still count \(size) voters",
+      help: "if it voted there, add it to `voters` again until it is removed", severity: .warning)
+  }
 
   /// The plan for people, after the fleet's name.
   public var text: String {
@@ -104,7 +123,7 @@ public struct MemberRemoval: Sendable {
           "cannot be stopped")
       }
     }
-    if !report.hasErrors { try deployment.removals.add(node) }
+    if !report.hasErrors { try deployment.removals.add(node.name, votingIn: votingGroups) }
     return report
   }
 }

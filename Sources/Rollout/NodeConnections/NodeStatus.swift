@@ -34,6 +34,8 @@ public struct NodeStatus: Hashable, Sendable {
     public let voters: Int
     /// The unit that serves it.
     public let unit: String?
+    /// Whether this node is one of the voters; false if its installer does not tell.
+    public let votes: Bool
   }
 
   /// Another rollout that holds the node.
@@ -100,7 +102,7 @@ public struct NodeStatus: Hashable, Sendable {
     groups = Dictionary(
       (status["groups"]?.elements ?? []).compactMap { group in
         guard let name = group["group"]?.text, let voters = group["voters"]?.number else { return nil }
-        return (name, Group(voters: voters, unit: group["unit"]?.text))
+        return (name, Group(voters: voters, unit: group["unit"]?.text, votes: group["votes"] == .bool(true)))
       }, uniquingKeysWith: { first, _ in first })
     lastMessage = status["lastRun"]?["message"]?.text
   }

@@ -180,3 +180,13 @@ class Members(EtcdCase):
         self.assertEqual(self.etcd.members(FIRST), list(NODES))
         lab.follow(lab.follow(said))
         self.assertEqual(self.etcd.members("10.77.0.14"), list(lab.nodes), "a removed node can join again")
+
+        lab.edit("fleet.yaml", "node03, node04]", "node03]")
+        lab.hosts("off", "node04")
+        self.assertIn("will still count 4 voters", lab.run("imagegen deploy etcd --remove node04"))
+        lab.hosts("boot", "node04")
+        lab.deploy("--remove node04")
+        (lab.profiles / "nodes/node04.yaml").unlink()
+        lab.release()
+        lab.deploy()
+        self.assertEqual(self.etcd.members(FIRST), list(NODES), "a voter can be removed after it left `voters`")

@@ -16,8 +16,8 @@ struct RemovalRecord: Sendable {
     }
   }
 
-  func add(_ node: DeploymentNode) throws(CommandFailure) {
-    try write(groups.merging([node.name: node.groups.map(\.name.value)]) { $1 })
+  func add(_ node: Name, votingIn left: [Name]) throws(CommandFailure) {
+    try write(groups.merging([node: left]) { Set($0 + $1).sorted() })
   }
 
   func clear() throws(CommandFailure) { if !groups.isEmpty { try write([:]) } }
