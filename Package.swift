@@ -16,11 +16,11 @@ let strict: [SwiftSetting] = [
 func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
 /// A Swift module in Sources/SUBJECT/MODULE. A test compares its imports with this list and with
-/// docs/architecture.md.
+/// docs/architecture.md. Tests can look inside it in a release too, so that CI compiles it once and tests what is shipped.
 func module(_ path: String, _ dependencies: [String] = []) -> Target {
   .target(
     name: name(path), dependencies: dependencies.map { .byName(name: $0) }, path: "Sources/" + path,
-    swiftSettings: strict)
+    swiftSettings: strict + [.unsafeFlags(["-enable-testing"], release)])
 }
 
 /// The modules that the on-node installer consists of. Embedded Swift modules cannot be imported by ordinary ones, and
@@ -280,7 +280,8 @@ let package = Package(
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",
-      swiftSettings: strict, linkerSettings: [.unsafeFlags(["-L" + staticLibraries], release)],
+      swiftSettings: strict,
+      linkerSettings: [.unsafeFlags(["-static-stdlib", "-L" + staticLibraries], release)],
       plugins: ["BuiltCommit"]),
     .plugin(name: "BuiltCommit", capability: .buildTool()),
 
@@ -402,8 +403,20 @@ if Context.environment["IMAGEGEN_DEBIAN_ROOT"] != nil {
       path: "Tests/Units/DebianPackages", exclude: ["download", "packages", "unpack"], swiftSettings: strict))
 }
 
+let isFuzzing: Bool = Context.environment["IMAGEGEN_FUZZ"] == "1"
+
+/// Optimising makes a module four times as slow to compile. These gain nothing from it: they run once for each command or
+/// wait for other programs. Only tests import Installer; the on-node installer is compiled from its sources.
+let unoptimised: Set<String> = [
+  "CommandLineKit", "Deployment", "ImagegenCommands", "Installer", "MachineInstallation", "NetbootLab",
+  "NodeConnections",
+]
+for target in package.targets where !isFuzzing && (target.isTest || unoptimised.contains(target.name)) {
+  target.swiftSettings?.append(.unsafeFlags(["-Onone"], release))
+}
+
 // The fuzzer, for `scripts/fuzz` alone: its `main` is libFuzzer's. The files that it shares with tests are links.
-if Context.environment["IMAGEGEN_FUZZ"] == "1" {
+if isFuzzing {
   package.targets.removeAll { $0.isTest }
   package.targets.append(
     .executableTarget(

@@ -38,7 +38,7 @@ import Testing
   }
 
   @Test func scriptsAreExecutable() throws {
-    let sourced: Set = ["scripts/digest-inputs", "scripts/packages", "scripts/parts", "scripts/single-build"]
+    let sourced: Set = ["scripts/compiler", "scripts/digest-inputs", "scripts/packages", "scripts/parts"]
     let records = "scripts/records/"
     for file in try Checkout.tracked("scripts", ".ci")
     where !sourced.contains(file) && !file.hasPrefix(records) {
