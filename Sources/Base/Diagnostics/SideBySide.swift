@@ -7,13 +7,15 @@ extension Array where Element: Sendable {
   ) async -> [Result] {
     // Few are done before another thread has begun, and this one goes on: it is the first, whose memory grows in place.
     guard jobs > 1, count > 16 else { return map(step) }
-    let size = (count + jobs - 1) / jobs
+    // Many slices for each job, so that no processor waits for a slower one at the end.
+    let size = Swift.max(count / (jobs * 32), 1)
     return await withTaskGroup(of: (Int, [Result]).self) { group in
-      for start in stride(from: 0, to: count, by: size) {
+      var pieces: [(Int, [Result])] = []
+      for (number, start) in stride(from: 0, to: count, by: size).enumerated() {
+        if number >= jobs, let piece = await group.next() { pieces.append(piece) }
         let slice = self[start..<Swift.min(start + size, count)]
         group.addTask { (start, slice.map(step)) }
       }
-      var pieces: [(Int, [Result])] = []
       for await piece in group { pieces.append(piece) }
       return pieces.sorted { $0.0 < $1.0 }.flatMap(\.1)
     }

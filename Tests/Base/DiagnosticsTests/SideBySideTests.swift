@@ -1,0 +1,19 @@
+import Diagnostics
+import Synchronization
+import Testing
+
+struct SideBySideTests {
+  @Test(arguments: [0, 17, 64, 1_001], [1, 2, 7])
+  func `results keep the order of the elements, with no more at work than allowed`(count: Int, jobs: Int)
+    async
+  {
+    let working = Mutex((now: 0, most: 0))
+    let squares = await Array(0..<count).mapped(jobs: jobs) { number in
+      working.withLock { $0 = ($0.now + 1, max($0.most, $0.now + 1)) }
+      defer { working.withLock { $0.now -= 1 } }
+      return number * number
+    }
+    #expect(squares == (0..<count).map { $0 * $0 })
+    #expect(working.withLock { $0.most } <= jobs)
+  }
+}
