@@ -25,7 +25,8 @@ public struct BootServer: Sendable {
   let tree: PublishedTree
   let dhcp: DHCPConfiguration?
   let machines: [KnownMachine]
-  let macs: Set<String>
+  /// The DHCP tags of each known card.
+  let tags: [String: Set<String>]
   /// Scripts that were read before, by their path.
   let scripts: [String: ChainScript]
 
@@ -41,12 +42,14 @@ public struct BootServer: Sendable {
     }
     self.dhcp = dhcp
     machines = KnownMachine.all(in: tree, dhcp)
-    macs = Set(machines.flatMap(\.macs))
+    tags = Dictionary(machines.flatMap { machine in machine.macs.map { ($0, machine.tags) } }) { first, _ in
+      first
+    }
   }
 
   /// The card that a machine boots from, by its host name, its `FLEET-NODE` or the card's own address.
   public func mac(of name: String) -> String? {
-    if macs.contains(name.lowercased()) { return name.lowercased() }
+    if tags[name.lowercased()] != nil { return name.lowercased() }
     return machines.first { $0.name == name || $0.file == name }?.macs.first
   }
 
@@ -96,11 +99,10 @@ public struct BootWalk: Sendable {
     _ server: BootServer, _ firmware: Firmware, _ mac: String, _ numbers: [String: String],
     _ fails: @escaping (Int, String) -> Bool, _ fetches: inout [ChainFetch]
   ) -> ChainEnd {
-    guard server.macs.contains(mac) || server.dhcp?.answersUnknown != false else {
+    guard server.tags[mac] != nil || server.dhcp?.answersUnknown != false else {
       return .stuck("DHCP has no entry for \(mac)")
     }
-    let tags = server.machines.first { $0.macs.contains(mac) }?.tags ?? []
-    switch start(server, firmware, tags, fails, &fetches) {
+    switch start(server, firmware, server.tags[mac] ?? [], fails, &fetches) {
     case .end(let end): return end
     case .script(let path):
       var run = ScriptRun(

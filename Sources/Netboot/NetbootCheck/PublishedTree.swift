@@ -109,7 +109,7 @@ enum ChainAddress {
     }
     if uri.range(ofASCII: "://") != nil { return nil }
     if uri.hasPrefix("/") { return plain(String(uri.dropFirst()), from: "") }
-    return plain(uri, from: base.lastIndex(of: "/").map { String(base[..<$0]) } ?? "")
+    return plain(uri, from: base.utf8.lastIndex(of: UInt8(ascii: "/")).map { String(base[..<$0]) } ?? "")
   }
 
   /// On bytes: this runs for every file of every machine, and substrings take several times as long.

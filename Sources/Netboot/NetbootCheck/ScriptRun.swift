@@ -96,9 +96,10 @@ struct ScriptRun {
   }
 
   private mutating func step(_ words: [String], base: String) -> Step {
-    guard let command = words.first else { return .next(isDone: true) }
-    let words = words.dropFirst().map(expand)
-    let arguments = words.filter { !$0.hasPrefix("--") }
+    // Messages are the longest lines, and decide nothing.
+    guard let command = words.first, command != "echo" else { return .next(isDone: true) }
+    let words = words.dropFirst().map { expand($0) }
+    var argument: String? { words.first { !$0.hasPrefix("--") } }
     switch command {
     case "goto": return .jump(words.first ?? "")
     case "set":
@@ -114,9 +115,9 @@ struct ScriptRun {
     case "imgfree": images = []
     case "kernel", "initrd": return load(words, isKernel: command == "kernel", base: base)
     case "chain":
-      guard let uri = arguments.first, let path = fetch(uri, base: base) else { return .next(isDone: false) }
+      guard let uri = argument, let path = fetch(uri, base: base) else { return .next(isDone: false) }
       return .chain(path, replaces: words.contains("--replace"))
-    case "boot": return boot(arguments.first)
+    case "boot": return boot(argument)
     case "sanboot": return machine["platform"] == "pcbios" ? .end(.disk) : .next(isDone: false)
     case "exit":
       // Of UEFI: with 0 the firmware's menu follows, else the next entry of the boot order.
@@ -164,7 +165,9 @@ struct ScriptRun {
     guard word.utf8.contains(UInt8(ascii: "$")) else { return word }
     var result = ""
     var rest = word[...]
-    while let start = rest.range(ofASCII: "${"), let end = rest[start.upperBound...].firstIndex(of: "}") {
+    while let start = rest.range(ofASCII: "${"),
+      let end = rest.utf8[start.upperBound...].firstIndex(of: UInt8(ascii: "}"))
+    {
       let name = String(rest[start.upperBound..<end])
       result += rest[..<start.lowerBound]
       if ChainAddress.settings.contains(name) {
@@ -172,7 +175,7 @@ struct ScriptRun {
       } else {
         result += settings[name] ?? machine[name] ?? ""
       }
-      rest = rest[rest.index(after: end)...]
+      rest = rest[rest.utf8.index(after: end)...]
     }
     return result + rest
   }
