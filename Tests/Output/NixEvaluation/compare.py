@@ -274,6 +274,8 @@ def installer(evaluated_path, flake, toplevels):
         said.append(f"root lets in {evaluated['users']['root']['keys']}")
     if not evaluated["kernelParams"] or not [one for one in evaluated["kernelParams"] if one.startswith("console=ttyS0")]:
         said.append(f"the kernel is told {evaluated['kernelParams']}")
+    if evaluated["networkManagers"] != ["systemd-networkd"]:
+        said.append(f"its network is managed by {evaluated['networkManagers']}")
     wanted = dict(line.split() for line in open(toplevels))
     outputs = evaluated["outputs"]
     for what in ("checks", "jobs"):

@@ -160,6 +160,11 @@ in
   }) (lib.filterAttrs (_: one: one.enable && one.text != null) config.systemd.units);
 }
 // lib.optionalAttrs (node == "netboot-installer") {
+  networkManagers = builtins.filter (name: config.systemd.units."${name}.service".enable or false) [
+    "NetworkManager"
+    "dhcpcd"
+    "systemd-networkd"
+  ];
   # What others are told to build: once for a fleet, since it is all nodes.
   outputs = {
     checks = lib.mapAttrs (_: lib.mapAttrs (_: one: plain one.outPath)) outputs.checks;
