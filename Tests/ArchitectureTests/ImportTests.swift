@@ -13,13 +13,18 @@ import Testing
   /// What tests need to make links, pipes and processes.
   static let testing: Set = ["Glibc", "Testing"]
 
+  /// Read once: that takes longer than most of the tests.
+  private static let declared = Result {
+    (
+      ModuleTable(page: try Checkout.text("docs/architecture.md")),
+      Manifest(source: try Checkout.text("Package.swift"))
+    )
+  }
+
   let table: ModuleTable
   let manifest: Manifest
 
-  init() throws {
-    table = ModuleTable(page: try Checkout.text("docs/architecture.md"))
-    manifest = Manifest(source: try Checkout.text("Package.swift"))
-  }
+  init() throws { (table, manifest) = try Self.declared.get() }
 
   private func fromToolchain(_ target: String) -> Set<String> {
     if target.hasSuffix("Tests") { return Self.toolchain.union(Self.testing) }
