@@ -10,6 +10,7 @@ struct Activation {
 
   /// How long a unit may take to become active, and to live, unless it asks for more.
   static let patience = 120_000
+  private static let day = 86_400_000
 
   /// Why a release is not to stay.
   struct Failure: Error {
@@ -30,7 +31,9 @@ struct Activation {
         try startAnew(changed)
       } else if !daemons.isEmpty {
         do throws(Failure) {
-          try systemctl(["restart"] + daemons, patience: patience(for: daemons, new))
+          // They may start one after another.
+          let total = startLimits(of: daemons, new).reduce(0, +)
+          try systemctl(["restart"] + daemons, patience: min(max(Self.patience, total), Self.day))
         } catch {
           throw crash(among: daemons) ?? error
         }
@@ -38,7 +41,7 @@ struct Activation {
       // A step may wait for a service, which is watched meanwhile.
       let steps = changed.filter { isStep($0, new) }
       if !new.manifest.formsQuorum, !steps.isEmpty { try systemctl(["restart", "--no-block"] + steps) }
-      try Watch(activation: self, release: new, names: daemons + steps).wait()
+      try UnitWatch(activation: self, release: new, names: daemons + steps).wait()
     }
     settle()
   }
@@ -67,7 +70,7 @@ struct Activation {
       if !changed.isEmpty {
         try startAnew(changed)
         let daemons = changed.filter { !isStep($0, old) }
-        try Watch(activation: self, release: old, names: daemons, isWayBack: true).wait()
+        try UnitWatch(activation: self, release: old, names: daemons, isWayBack: true).wait()
       }
     } else {
       try reload(without: new.manifest.units.flatMap { UnitText.names($0) }.sorted())
@@ -177,13 +180,10 @@ struct Activation {
     values(of: "Type", in: name, release) == ["oneshot"]
   }
 
-  /// How long these services may take, in milliseconds: as long as the slowest one's profile allows, up to a day.
-  func patience(for names: [String], _ release: InstalledRelease) -> Int {
-    let limits = names.filter { !isStep($0, release) }.flatMap {
-      values(of: "TimeoutStartSec", in: $0, release)
-    }
-    let seconds = limits.compactMap { $0.hasSuffix("s") ? UInt32($0.dropLast()) : nil }.max() ?? 0
-    return max(Self.patience, Int(min(seconds, 86_400)) * 1000)
+  /// How long each of these services may take to start, in milliseconds, up to a day.
+  func startLimits(of names: [String], _ release: InstalledRelease) -> [Int] {
+    names.filter { !isStep($0, release) }.flatMap { values(of: "TimeoutStartSec", in: $0, release) }
+      .compactMap { $0.hasSuffix("s") ? UInt32($0.dropLast()) : nil }.map { min(Int($0) * 1000, Self.day) }
   }
 
   private func values(of key: String, in name: String, _ release: InstalledRelease) -> [String] {
@@ -344,102 +344,6 @@ struct Activation {
     } catch {
       console.say("WARN", error.message)
     }
-  }
-}
-
-/// Waits until units of a release live.
-private struct Watch {
-  private struct Unit {
-    var name: String
-    var probes: [BundleManifest.Probe]
-    /// It may crash until other nodes are there.
-    var needsOthers: Bool
-    /// When it was first seen to live, and to do so ever since.
-    var since: Int?
-  }
-
-  private let activation: Activation
-  private let release: InstalledRelease
-  /// Nothing waits for nodes that are down: a service that is starting counts as one that lives.
-  private let isAlone: Bool
-  private let units: [Unit]
-  private var calls: any InstallerCalls { activation.tree.calls }
-
-  init(activation: Activation, release: InstalledRelease, names: [String], isWayBack: Bool = false) {
-    self.activation = activation
-    self.release = release
-    let forms = release.manifest.formsQuorum
-    isAlone = isWayBack || forms
-    units = names.compactMap { name in
-      guard let unit = release.manifest.units.first(where: { UnitText.names($0).contains(name) }) else {
-        return nil
-      }
-      // What tells that it lives; never a quorum.
-      var probes = [unit.live].compactMap { $0 }
-      if let ready = unit.ready, ready.quorum == nil { probes.append(ready) }
-      probes = isWayBack ? [] : probes.filter { $0.quorum == nil || !forms }
-      return Unit(name: name, probes: probes, needsOthers: forms && unit.live == nil)
-    }
-  }
-
-  func wait() throws(Activation.Failure) {
-    var units = units
-    let patience = activation.patience(for: units.map { $0.name }, release)
-    let deadline = calls.milliseconds() + patience
-    var pause = 100
-    while true {
-      var waiting: [Unit] = []
-      for unit in units {
-        if let unit = try look(at: unit) { waiting.append(unit) }
-      }
-      if waiting.isEmpty { return }
-      units = waiting
-      guard calls.milliseconds() < deadline else {
-        throw activation.crash(among: units.map { $0.name })
-          ?? Activation.Failure(
-            code: .rolledBack,
-            message: "\(units[0].name) is not running after \(patience / 1000) s")
-      }
-      // A process that dies at once was active for a moment: it is asked again a second later.
-      calls.pause(milliseconds: units.contains { $0.since != nil } ? 1000 : pause)
-      pause = min(2000, pause * 2)
-    }
-  }
-
-  /// The unit as it is to be looked at again; `nil` if it lives.
-  private func look(at unit: Unit) throws(Activation.Failure) -> Unit? {
-    var unit = unit
-    let state = activation.state(unit.name)
-    let names = units.map { $0.name }
-    if state == "failed" {
-      throw activation.crash(among: names)
-        ?? Activation.Failure(code: .rolledBack, message: "\(unit.name) failed")
-    }
-    // A oneshot that is done is inactive again.
-    if state == "inactive", unit.probes.isEmpty { return nil }
-    let isActive = state == "active" || state == "reloading"
-    var isUp = isActive
-    if !isActive {
-      let restarts = activation.restarts(of: unit.name)
-      if restarts.isLoop, !unit.needsOthers { throw restarts.failure }
-      isUp = isAlone && state == "activating" && !restarts.isDown
-    }
-    guard isUp, unit.probes.allSatisfy({ holds($0) }) else {
-      unit.since = nil
-      return unit
-    }
-    let now = calls.milliseconds()
-    let since = unit.since ?? now
-    unit.since = since
-    guard now - since >= (isActive ? 1000 : 5000) else { return unit }
-    if !isActive {
-      activation.console.say("INFO", "\(unit.name) is starting; it may be waiting for other nodes")
-    }
-    return nil
-  }
-
-  private func holds(_ probe: BundleManifest.Probe) -> Bool {
-    ReleaseProbes(calls: calls, manifest: release.manifest).refusal(probe) == nil
   }
 }
 

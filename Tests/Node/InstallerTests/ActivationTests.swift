@@ -16,6 +16,9 @@ import Testing
     var fate: (_ unit: String, _ isSecond: Bool) -> Fate = { _, _ in .runs }
     /// What systemd says of the last run of a unit.
     var end = "ExecMainCode=1\nExecMainStatus=7"
+    /// When a unit that is starting becomes active, in seconds after the first question about a unit.
+    var durations: [String: Int] = [:]
+    private var began: Int?
     private var running: [String: (fate: Fate, restarts: Int)] = [:]
     private let demo: Demo
     /// The name of the first release.
@@ -26,13 +29,13 @@ import Testing
     /// The laboratory's calls with this manager behind them.
     func calls() -> LabCalls {
       let calls = LabCalls()
-      calls.answer = { self.answer($0) }
+      calls.answer = { [unowned calls] in self.answer($0, now: calls.seconds()) }
       return calls
     }
 
     func isRunning(_ unit: String) -> Bool { running[unit].map { $0.fate == .runs } ?? false }
 
-    private func answer(_ words: [String]) -> NodeRun {
+    private func answer(_ words: [String], now: Int) -> NodeRun {
       let units = words.filter { $0.hasSuffix(".service") }
       let active = try? HostFile.target(of: demo.root + "/etc/imagegen/current")
       if words.contains("stop") { for unit in units { running[unit] = nil } }
@@ -48,6 +51,8 @@ import Testing
       }
       guard words.contains("is-active") else { return NodeRun(status: 0, output: []) }
       if running[unit]?.fate == .crashes { running[unit]?.restarts += 1 }
+      began = began ?? now
+      if let duration = durations[unit], now - (began ?? now) >= duration { running[unit]?.fate = .runs }
       let state =
         switch running[unit]?.fate {
         case nil: "inactive"
@@ -149,6 +154,31 @@ import Testing
       let release = try demo.write(draft.bytes(demo.signer), "slow")
       let outcome = demo.run("install", release, "--secrets", demo.secrets, calls: manager.calls())
       #expect(outcome.errors.contains("slow.service is not running after \(seconds) s"), "\(outcome.errors)")
+    }
+  }
+
+  @Test(arguments: [([100, 200, 300], nil), ([100, 300, 400], "slow1.service")] as [([Int], String?)])
+  func `services that start one after another each get their time`(ends: [Int], late: String?) throws {
+    try Demo.with { demo in
+      let manager = Manager(demo)
+      manager.fate = { unit, _ in unit.hasPrefix("slow") ? .starts : .runs }
+      var draft = Demo.draft(1)
+      for (index, end) in ends.enumerated() {
+        let name = "slow\(index).service"
+        manager.durations[name] = end
+        draft.manifest.units.append(
+          BundleManifest.Unit(name: name, isEnabled: true, instances: [], live: nil, ready: nil))
+        draft.add(
+          "etc/systemd/system/" + name,
+          "[Service]\nExecStart=/bin/sh\nTimeoutStartSec=120s\n[Install]\nWantedBy=multi-user.target\n", .unit
+        )
+      }
+      let release = try demo.write(draft.bytes(demo.signer), "chain")
+      let outcome = demo.run("install", release, "--secrets", demo.secrets, calls: manager.calls())
+      #expect(outcome.status == (late == nil ? 0 : 40), "\(outcome.errors)")
+      if let late {
+        #expect(outcome.errors.contains("\(late) is not running after 120 s"), "\(outcome.errors)")
+      }
     }
   }
 

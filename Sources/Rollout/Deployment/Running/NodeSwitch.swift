@@ -93,7 +93,8 @@ struct NodeSwitch: Sendable {
 
   /// Waits for the end of the switch; `nil` after so many seconds without an answer.
   private func end(silence: Int) async -> NodeShell.Progress? {
-    let limit = Deadline(seconds: Self.switchLimit + min(node.startSeconds, 86_400))
+    // Its services may start one after another.
+    let limit = Deadline(seconds: Self.switchLimit + min(node.startSeconds, 86_400) * node.services.count)
     while true {
       let progress = await Deadline(seconds: silence).poll { try? await shell.progress(on: node.host) }
       guard progress == .running, limit.seconds > 0 else { return progress }
