@@ -92,6 +92,10 @@ import Testing
     ("by-path/pci-0000:18:00.0-nvme-1", "nvme0n1"),
     ("by-path/pci-0000:03:00.0-scsi-0:2:1:0", "sdb"), ("by-id/scsi-36b8", ""), ("by-id/nvme-SAMSUNG_N", ""),
     ("by-id/nvme-SAMSUNG_X_S1", ""), ("by-id/scsi-0QEMU_QEMU_HARDDISK_drive-scsi0", "sdc"),
+    ("by-path/pci-0000:06:00.0-sas-phy3-lun-0", "sdd"),
+    ("by-path/pci-0000:06:00.0-sas-exp0x50e-phy3-lun-0", "sde"),
+    ("by-path/pci-0000:06:00.0-sas-0x50f-lun-1", "sdf"), ("by-path/pci-0000:06:00.0-sas-phy4-lun-1", ""),
+    ("by-path/pci-0000:06:00.0-scsi-0:0:0:0", ""),
   ])
   func `a path without a serial number finds its one disk, or none`(path: String, name: String) throws {
     let place = try GuestPlace(node: Self.node())
@@ -103,6 +107,13 @@ import Testing
       add 0000:18:00.0/nvme0/nvme0n1 N eui.25 1; add 0000:18:00.0/nvme0/nvme0n2 N eui.26 2
       add 0000:05:00.0/host5/5:0:0:0/block/sdc; mkdir ../block/sdc/device
       printf '\\0\\203\\0\\17\\2\\0\\0\\13drive-scsi0' > ../block/sdc/device/vpd_pg83
+      say() { mkdir -p $1/it; echo $3 > $1/it/$2; }
+      sas() {
+        port=0000:06:00.0/host6/$1; end=$port/end_device-6; add $end/target6/$2/block/$3
+        say $port/sas_port num_phys $4; say $end/sas_device phy_identifier $5; say $end/sas_device sas_address 0x50f
+      }
+      sas port-6:0 6:0:0:0 sdd 1 3; sas port-6:1/expander-6:0/port-6:0:1 6:0:1:0 sde 1 3; sas port-6:2 6:0:2:1 sdf 4 4
+      say 0000:06:00.0/host6/port-6:1/expander-6:0/sas_device sas_address 0x50e
       """
     try #require(try place.run(disks).status == 0)
     #expect(try place.look().output.isEmpty == !name.isEmpty)

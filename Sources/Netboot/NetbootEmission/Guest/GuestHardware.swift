@@ -49,6 +49,14 @@ enum GuestHardware {
         case $1:$place in
           nvme*) [ "$pci-nvme-$(cat "$disk/nsid")" = "$link" ] ;;
           vd*) [ "$pci" = "${link#virtio-}" ] ;;
+          */end_device-*)
+            # By the phy of the controller or of its expander; by the disk's address if its port has several phys.
+            end=${place%/target*}
+            expander=$(cat "${end%/port-*}"/sas_device/*/sas_address 2> /dev/null)
+            at=${expander:+exp$expander-}phy$(cat "$end"/sas_device/*/phy_identifier)
+            [ "$(cat "${end%/*}"/sas_port/*/num_phys)" = 1 ] || at=$(cat "$end"/sas_device/*/sas_address)
+            [ "$pci-sas-$at-lun-${unit##*:}" = "$link" ]
+            ;;
           */ata[0-9]*)
             port=$pci-ata-$(cat "${place%%/host[0-9]*}"/ata_port/*/port_no)
             [ "$port" = "$link" ] || [ "$port.$(echo "$unit" | cut -d : -f 3)" = "$link" ]
