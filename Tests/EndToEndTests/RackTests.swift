@@ -275,6 +275,9 @@ import Testing
       try rack.write("rack/nodes/c1.yaml", lines.joined(separator: "\n"))
       try rack.publish("c1")
       #expect(try !rack.run("--list").contains("unknown"))
+      try rack.run("c1 --retire")
+      try rack.run("--reports log")
+      #expect(try !rack.run("--list").contains("02:00:00:00:00:09"))
     }
   }
 

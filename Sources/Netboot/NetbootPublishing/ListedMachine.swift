@@ -9,7 +9,7 @@ public struct ListedMachine: Sendable {
 
   /// The published ones first.
   static func all(in plan: BootPlan, _ sightings: [MACAddress: Sighting]) -> [ListedMachine] {
-    var unknown = sightings
+    var unknown = sightings.filter { !$0.value.isRetired }
     let known = plan.machines.map { machine in
       let own = machine.cards.compactMap { unknown.removeValue(forKey: $0.mac) }
       return ListedMachine(machine: machine, seen: own.max { $0.time < $1.time })

@@ -64,7 +64,9 @@ public struct RootStates: Sendable {
       var names: Set<String> = []
       for machine in try Self.machines(nodes, in: plan) {
         names.insert(machine.identity)
-        for card in machine.cards { sightings[card.mac] = nil }
+        for card in machine.cards {
+          sightings[card.mac] = Sighting(retiring: card.mac, at: HostClock.secondsSince1970)
+        }
       }
       _ = plan.retire { names.contains($0.identity) }
       try root.root.keep(sightings)
