@@ -1,6 +1,6 @@
 internal import Archives
 public import Diagnostics
-internal import Digests
+public import Digests
 public import FleetModel
 internal import Host
 public import NetbootEmission
@@ -11,7 +11,7 @@ public struct NodeImageSet: Sendable {
   /// How each machine boots, in the order of the machines.
   public private(set) var firmware: [String] = []
   /// By the path in the store.
-  public private(set) var files: [String: [UInt8]] = [:]
+  public private(set) var files: [String: DigestedBytes] = [:]
   /// Findings about the nodes' images.
   public private(set) var report = Report()
   /// Errors about machines that this server's DHCP has no address for.
@@ -25,9 +25,21 @@ public struct NodeImageSet: Sendable {
   private var made: [(image: ImageMemo.Image, of: [String])] = []
 
   /// Makes what the nodes boot, or takes what the root remembers.
-  public init(of nodes: [PlacedNode], _ options: ImageOptions) throws(CommandFailure) {
+  public nonisolated(nonsending) init(of nodes: [PlacedNode], _ options: ImageOptions)
+    async throws(CommandFailure)
+  {
     self.options = options
-    try gather(nodes)
+    guard !nodes.isEmpty else { return }
+    // Meanwhile, as reading the parts of an image keeps only one processor busy.
+    async let overlays = nodes.mapped(jobs: options.jobs) { Self.overlay(for: $0.node) }
+    guard let images = try gather(nodes) else { return }
+    for (placed, overlay) in zip(nodes, await overlays) {
+      guard let image = images[placed.choice(options)] else { continue }
+      do throws(ArchiveError) { add(placed.node, image, overlay: try overlay.get()) } catch {
+        throw CommandFailure(
+          status: .environment, message: "cannot build the boot image: \(error)", help: nil)
+      }
+    }
   }
 
   /// A plan with these machines in the place of former ones.
@@ -50,8 +62,8 @@ public struct NodeImageSet: Sendable {
     (node.firmware ?? .bios).hasUEFI ? "uefi" : "bios"
   }
 
-  private mutating func gather(_ nodes: [PlacedNode]) throws(CommandFailure) {
-    guard !nodes.isEmpty else { return }
+  /// The images and loaders that the nodes boot; `nil` where an error was found.
+  private mutating func gather(_ nodes: [PlacedNode]) throws(CommandFailure) -> [ImageChoice: NodeImage]? {
     var images: [ImageChoice: NodeImage] = [:]
     for placed in nodes {
       let found = placed.imageReport(options)
@@ -60,14 +72,14 @@ public struct NodeImageSet: Sendable {
       let choice = placed.choice(options)
       if images[choice] == nil {
         let sharing = nodes.filter { $0.choice(options) == choice }
-        guard let image = try image(choice, for: sharing.map(\.node)) else { return }
+        guard let image = try image(choice, for: sharing.map(\.node)) else { return nil }
         images[choice] = image
       }
       guard let image = images[choice] else { continue }
       if let contents = image.contents { report.merge(ImageFitness.report(on: placed.node, contents)) }
       report.merge(ImageFitness.report(on: placed.node, needing: image.memory, for: "the boot image"))
     }
-    guard !report.hasErrors else { return }
+    guard !report.hasErrors else { return nil }
     try addLoaders(options.ipxe)
     if options.usesGRUB {
       for (name, bytes) in try SignedChain.loaders() { loaders[name] = put(name, bytes) }
@@ -79,28 +91,21 @@ public struct NodeImageSet: Sendable {
         let isSigned = signed[placed.choice(options)] ?? false
         report.merge(SignedChain.report(on: placed.node, isKernelSigned: isSigned))
       }
-      guard !report.hasErrors else { return }
     }
-    do throws(ArchiveError) {
-      for placed in nodes {
-        guard let image = images[placed.choice(options)] else { continue }
-        try add(placed.node, image)
-      }
-    } catch {
-      throw CommandFailure(status: .environment, message: "cannot build the boot image: \(error)", help: nil)
+    return report.hasErrors ? nil : images
+  }
+
+  private static func overlay(for node: Node) -> Result<[UInt8], ArchiveError> {
+    // UEFI's kernels put archives one behind the other, wherever the first ends; only a compressed one may start at
+    // any byte (init/initramfs.c).
+    Result { () throws(ArchiveError) in
+      try ArchiveWriter.cpio(BuiltInImage.overlay(for: node), compression: .gzip(level: 9))
     }
   }
 
-  private mutating func add(_ node: Node, _ image: NodeImage) throws(ArchiveError) {
+  private mutating func add(_ node: Node, _ image: NodeImage, overlay: [UInt8]) {
     var initrds = image.initrds
-    if image.takesOverlay {
-      let overlay = put(
-        "\(node.name.value).cpio",
-        // UEFI's kernels put archives one behind the other, wherever the first ends; only a compressed one may start at
-        // any byte (init/initramfs.c).
-        try ArchiveWriter.cpio(BuiltInImage.overlay(for: node), compression: .gzip(level: 9)))
-      initrds.append(("node", overlay))
-    }
+    if image.takesOverlay { initrds.append(("node", put("\(node.name.value).cpio", overlay))) }
     let prefix = ["kernel"] + initrds.map { "initrd=\($0.name)" } + image.words
     let checked = KernelCommandLine.checked(for: node, prefix: prefix.joined(separator: " "))
     report.merge(checked.report)
@@ -245,8 +250,9 @@ public struct NodeImageSet: Sendable {
 
   /// Adds a file for the store.
   package mutating func put(_ name: String, _ bytes: [UInt8]) -> StoredFile {
-    let file = StoredFile(name: name, digest: SHA256.digest(of: bytes), size: bytes.count)
-    files[file.path] = bytes
+    let content = DigestedBytes(bytes)
+    let file = StoredFile(name: name, digest: content.digest, size: bytes.count)
+    files[file.path] = content
     return file
   }
 }

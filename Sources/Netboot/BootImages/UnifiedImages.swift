@@ -36,7 +36,7 @@ extension NodeImageSet {
   }
 
   func bytes(of file: StoredFile) throws(HostError) -> [UInt8] {
-    if let bytes = files[file.path] { return bytes }
+    if let content = files[file.path] { return content.bytes }
     return try HostFile.read(options.root + "/" + file.path, limit: 2 << 30)
   }
 }

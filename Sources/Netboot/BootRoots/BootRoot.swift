@@ -1,4 +1,4 @@
-internal import Digests
+public import Digests
 internal import Host
 internal import Encodings
 
@@ -112,11 +112,12 @@ public struct BootRoot: ~Copyable {
   ///
   /// All of it is written under other names, sent to the disk at once and renamed: a reader finds all of a file or
   /// nothing, after a loss of power as well.
-  public func store(_ files: [(stored: String, bytes: [UInt8])]) throws(BootRootError) {
+  public func store(_ files: [(stored: String, content: DigestedBytes)]) throws(BootRootError) {
     var fresh: [String] = []
-    for (stored, bytes) in files {
+    for (stored, content) in files {
+      let bytes = content.bytes
       let parts = stored.split(separator: "/").map(String.init)
-      guard parts.count == 5, parts[0] == "store", parts[3] == SHA256.digest(of: bytes).description else {
+      guard parts.count == 5, parts[0] == "store", parts[3] == content.digest.description else {
         throw .wrongPath(stored)
       }
       try BootRootError.host { () throws(HostError) in

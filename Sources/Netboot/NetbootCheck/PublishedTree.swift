@@ -116,8 +116,14 @@ enum ChainAddress {
   private static func plain(_ uri: String, from folder: String) -> String? {
     let (slash, dot) = (UInt8(ascii: "/"), UInt8(ascii: "."))
     var path: [UInt8] = []
-    for part in Array((folder + "/" + uri).utf8).split(separator: slash) where part != [dot] {
-      if part == [dot, dot] {
+    var rest = (Array(folder.utf8) + [slash] + uri.utf8)[...]
+    path.reserveCapacity(rest.count)
+    while !rest.isEmpty {
+      let part = rest.prefix { $0 != slash }
+      rest = rest.dropFirst(part.count + 1)
+      let isDots = part.allSatisfy { $0 == dot }
+      if isDots, part.count < 2 { continue }
+      if isDots, part.count == 2 {
         guard !path.isEmpty else { return nil }
         path.removeSubrange((path.lastIndex(of: slash) ?? 0)...)
       } else {

@@ -112,7 +112,7 @@ struct ScriptCheck {
       words[1...].starts(with: ["--name"])
       ? words.dropFirst(3) : words.dropFirst().drop { $0.hasPrefix("--") }
     guard let uri = rest.first else { return }
-    let isFirst = script.path.contains("/tftp/")
+    let isFirst = script.path.range(ofASCII: "/tftp/") != nil
     let isWhole = uri.range(ofASCII: "://") != nil
     if isWhole, !(isFirst && ChainAddress.servers.contains(where: uri.hasPrefix)) {
       add(ChainRules.absolute, "\(uri) names a server", line.span, "use a path relative to this script")

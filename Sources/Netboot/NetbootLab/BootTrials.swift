@@ -47,7 +47,7 @@ public struct BootTrials: Sendable {
     /// Where the root serves it already: below the root, the generation.
     let generation: String?
     /// Files of the store for a root made for the trial.
-    let files: [String: [UInt8]]
+    let files: [String: DigestedBytes]
     let secrets: String
 
     public var node: String { "\(subject.machine.node)" }
@@ -63,7 +63,7 @@ public struct BootTrials: Sendable {
   public nonisolated(nonsending) init(_ request: TrialRequest) async throws(CommandFailure) {
     let path = request.published.root
     var plan = BootPlan()
-    var files: [String: [UInt8]] = [:]
+    var files: [String: DigestedBytes] = [:]
     var generation: String?
     switch request.source {
     case .served:
@@ -85,7 +85,7 @@ public struct BootTrials: Sendable {
         request.published.nodes, profiles: request.published.profiles, jobs: request.published.jobs)
       (report, registry) = (selected.report, selected.registry)
       if report.hasErrors { return }
-      let images = try NodeImageSet(of: selected.nodes, request.published.images)
+      let images = try await NodeImageSet(of: selected.nodes, request.published.images)
       report.merge(images.report)
       if report.hasErrors { return }
       do throws(BootRootError) {
@@ -113,7 +113,7 @@ public struct BootTrials: Sendable {
 
   private static func trial(
     of node: Node, in fleet: Fleet, _ plan: BootPlan, _ request: TrialRequest, _ generation: String?,
-    _ files: [String: [UInt8]]
+    _ files: [String: DigestedBytes]
   ) throws(CommandFailure) -> Trial {
     let (name, keeper) = (node.name.value, request.published.root)
     guard let machine = plan.machines.first(where: { $0.node == name && $0.fleet == node.fleet }) else {
@@ -158,13 +158,14 @@ extension BootTrials.Trial {
   fileprivate nonisolated(nonsending) func root(in folder: String) async throws(CommandFailure) -> String {
     if generation != nil { return keeper }
     let path = folder + "/root"
-    var needed: [(stored: String, bytes: [UInt8])] = []
+    var needed: [(stored: String, content: DigestedBytes)] = []
     do throws(HostError) {
       for file in subject.plan.files {
-        if let bytes = files[file.path] {
-          needed.append((file.path, bytes))
+        if let content = files[file.path] {
+          needed.append((file.path, content))
         } else {
-          needed.append((file.path, try HostFile.read("\(keeper)/\(file.path)", limit: 1 << 30)))
+          needed.append(
+            (file.path, DigestedBytes(try HostFile.read("\(keeper)/\(file.path)", limit: 1 << 30))))
         }
       }
     } catch {

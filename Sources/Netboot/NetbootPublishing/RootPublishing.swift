@@ -133,7 +133,7 @@ public struct Publication: Sendable {
         "\(node.name.value) boots a unified image, which arming builds again",
         help: "add --uki, and the signing options that it was published with")
     }
-    var images = try NodeImageSet(of: selected.nodes, options)
+    var images = try await NodeImageSet(of: selected.nodes, options)
     report.merge(images.report)
     notes = images.notes
     guard !report.hasErrors else { return }

@@ -38,7 +38,7 @@ private final class End: Sendable {
     try await Self.use(path) { root in
       let kernel = Array("kernel \(number)".utf8)
       let place = stored(kernel, "kernel")
-      try root.store([(place, kernel)])
+      try root.store([(place, DigestedBytes(kernel))])
       try await root.publish(
         number,
         files: [
@@ -114,10 +114,10 @@ private final class End: Sendable {
     try await with { path in
       try await Self.use(path) { root in
         #expect(throws: BootRootError.self) {
-          try root.store([(Self.stored([1], "kernel"), [2])])
+          try root.store([(Self.stored([1], "kernel"), DigestedBytes([2]))])
         }
         for stored in ["kernel", "store/sha256/ab/../kernel"] {
-          #expect(throws: BootRootError.self) { try root.store([(stored, [1])]) }
+          #expect(throws: BootRootError.self) { try root.store([(stored, DigestedBytes([1]))]) }
         }
       }
     }
@@ -130,7 +130,7 @@ private final class End: Sendable {
       let stored = Self.stored(kernel, "kernel")
       try HostFile.write(Array("kernel !".utf8), to: path + "/" + stored, mode: 0o644)
       try await Self.use(path) { root in
-        try root.store([(stored, kernel)])
+        try root.store([(stored, DigestedBytes(kernel))])
         #expect(try HostFile.read(path + "/" + stored, limit: 100) == kernel)
       }
     }
