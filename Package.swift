@@ -339,7 +339,7 @@ let package = Package(
       of: "Output/NixEmission",
       [
         "Artifacts", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "Host",
-        "Repository", "SeededRandom", "SystemdUnits",
+        "NodeUnits", "Repository", "SeededRandom", "SystemdUnits",
       ]),
     tests(
       of: "Output/BundleEmission",

@@ -17,9 +17,15 @@ public enum BundleEmission {
     public var inputs: SHA256Digest?
     /// Bytes of the zstd frame of a file of the fleet folder; `nil` where the file goes into the bundle as it is.
     public var frame: FrameSize
+    /// Whether the bundle gets its bill of materials and its provenance. Nothing is found in them.
+    public var attests: Bool
 
     /// Makes a build.
-    public init(toolVersion: String, inputs: SHA256Digest?, frame: @escaping FrameSize = { _, _, _ in nil }) {
+    public init(
+      toolVersion: String, inputs: SHA256Digest?, frame: @escaping FrameSize = { _, _, _ in nil },
+      attests: Bool = true
+    ) {
+      self.attests = attests
       self.toolVersion = toolVersion
       self.inputs = inputs
       self.frame = frame
@@ -50,10 +56,10 @@ public enum BundleEmission {
     let frames = fleet.release.compression.value == .zstd ? frames(of: contents, build) : [:]
     manifest.files = contents.map { $0.manifestFile(frames) }
     manifest.units = BundleUnits(node: node).units(in: contents)
-    let attestations = BundleAttestations(
+    let statements = BundleAttestations(
       node: node, fleet: fleet, files: manifest.files, toolVersion: build.toolVersion,
-      inputs: build.inputs
-    ).members
+      inputs: build.inputs)
+    let attestations = build.attests ? statements.members : []
     manifest.attestations = attestations.map {
       BundleManifest.Attestation(name: $0.name, digest: SHA256.digest(of: $0.bytes))
     }

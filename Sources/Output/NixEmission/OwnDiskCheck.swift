@@ -27,7 +27,7 @@ enum OwnDiskCheck {
           help: "mount a file system of `disk` at /, or set `fileSystems.\"/\"` in a module of your own",
           node: name))
     }
-    if let disk = node.disk { report.merge(memory(of: node, disk)) }
+    if let disk = node.disk, !disk.inMemory.isEmpty { report.merge(memory(of: node, disk)) }
     return report
   }
 

@@ -67,7 +67,7 @@ struct Programs {
     usesInputs = true
     let legacy =
       [NixKey.literal("legacyPackages"), .literal(system)]
-      + nix.attribute.split(separator: ".").map { .literal(String($0)) }
+      + nix.attribute.utf8.split(separator: UInt8(ascii: ".")).map { .literal(String(Substring($0))) }
     return .select(
       .name("inputs"), [.literal(nix.input), .literal("packages")] + tail,
       fallback: .select(.name("inputs"), [.literal(nix.input)] + legacy, fallback: nil))

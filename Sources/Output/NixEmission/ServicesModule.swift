@@ -10,6 +10,8 @@ struct ServicesModule {
   private let units: [UnitFile]
   private let contents: [TargetPath: [UInt8]]
   private let shared: SharedServices
+  /// Places among the node's services, by the name of the unit file.
+  private let services: [String: Int]
   /// The modules that `expression` imports.
   private(set) var imports: [Artifact] = []
 
@@ -18,6 +20,7 @@ struct ServicesModule {
     self.node = node
     self.units = units
     self.contents = contents
+    services = Dictionary(zip(node.services.map(\.unitFileName), 0...)) { first, _ in first }
   }
 
   mutating func expression(_ report: inout Report) -> NixExpression {
@@ -57,7 +60,8 @@ struct ServicesModule {
 
   /// First-boot units are those that run the on-node executable.
   private func isFirstBoot(_ unit: UnitFile) -> Bool {
-    unit.values("ExecStart", in: "Service").contains { value in
+    let executables = executables
+    return unit.values("ExecStart", in: "Service").contains { value in
       let program = value.utf8.prefix { $0 != 32 }
       return executables.contains { program.elementsEqual($0.utf8) }
     }
@@ -72,7 +76,7 @@ struct ServicesModule {
   private mutating func addUnits(to module: inout NixSet, _ programs: Programs, _ report: inout Report) {
     var kinds: [String: NixSet] = [:]
     for unit in units.sorted(by: { $0.name < $1.name }) where !isFirstBoot(unit) {
-      guard let options = UnitOptions(unit, references: programs.references, where: SharedServices.isOfNode)
+      guard let options = UnitOptions(unit, references: programs.references, where: \.namesNode)
       else {
         report.add(
           Diagnostic(
@@ -101,7 +105,7 @@ struct ServicesModule {
   /// Files that a unit's service reads when it starts: NixOS restarts a unit by itself only when the unit's own file
   /// changes.
   private func triggers(of unit: UnitFile) -> [Sourced<TargetPath>] {
-    guard let service = node.services.first(where: { $0.unitFileName == unit.name }) else { return [] }
+    guard let service = services[unit.name].map({ node.services[$0] }) else { return [] }
     return (service.files.map(\.path) + [service.environmentFile?.path].compactMap { $0 })
       .filter { contents[$0.value] != nil }.sorted { $0.value < $1.value }
   }
@@ -148,7 +152,7 @@ struct ServicesModule {
     set.add("package", to: package, policy.executable.origin)
     var units = NixSet()
     for step in steps {
-      guard let options = UnitOptions(step, references: references, where: SharedServices.isOfNode) else {
+      guard let options = UnitOptions(step, references: references, where: \.namesNode) else {
         continue
       }
       share(step, at: ["services", "first-boot-automation", "steps", options.name], &report)

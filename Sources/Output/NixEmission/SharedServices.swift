@@ -1,6 +1,7 @@
 public import Artifacts
 internal import Diagnostics
 internal import Digests
+internal import NodeUnits
 internal import Synchronization
 internal import SystemdUnits
 
@@ -14,7 +15,7 @@ public final class SharedServices: Sendable {
   /// Bounds the memory where every node has units of its own.
   private static let capacity = 1_024
 
-  private let printed = Mutex<[SHA256Digest: Artifact]>([:])
+  private let printed = Mutex<[String: Artifact]>([:])
 
   public init() {}
 
@@ -31,26 +32,21 @@ public final class SharedServices: Sendable {
     }
   }
 
-  /// Commands, variables and credentials name the node, its peers and its packages.
-  static func isOfNode(_ directive: UnitFile.Directive) -> Bool {
-    directive.key.hasPrefix("Exec") || directive.key == "Environment" || directive.key == "LoadCredential"
-  }
-
   /// The module that sets `option` to the rest of a unit; `nil` if nothing is left.
   func module(of unit: UnitFile, at option: [String], _ report: inout Report) -> Artifact? {
     var text = Array(option.joined(separator: "\n").utf8)
     for section in unit.sections {
       text += section.name.utf8
-      for directive in section.directives where !Self.isOfNode(directive) {
+      for directive in section.directives where !directive.namesNode {
         text += directive.key.utf8
         text.append(UInt8(ascii: "="))
         text += directive.value.utf8
         text.append(10)
       }
     }
-    let key = SHA256.digest(of: text)
+    let key = String(decoding: text, as: UTF8.self)
     if let known = printed.withLock({ $0[key] }) { return known }
-    guard let options = UnitOptions(unit, references: PathReferences(), where: { !Self.isOfNode($0) }),
+    guard let options = UnitOptions(unit, references: PathReferences(), where: { !$0.namesNode }),
       let origin = options.options.bindings.first?.origin
     else { return nil }
     var module = NixSet()

@@ -61,7 +61,8 @@ enum ArtifactCatalogue {
     let bundle = BundleEmission.artifacts(
       for: draft.node, of: draft.fleet, contents: files,
       build: BundleEmission.Build(
-        toolVersion: draft.environment.toolVersion, inputs: draft.inputs, frame: draft.environment.frame),
+        toolVersion: draft.environment.toolVersion, inputs: draft.inputs, frame: draft.environment.frame,
+        attests: draft.environment.makesViews),
       signing: draft.environment.signing,
       fingerprint: { draft.environment.fingerprint($0, draft.node.name.value) })
     contents.report.merge(bundle.report)

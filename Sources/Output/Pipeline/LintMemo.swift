@@ -1,52 +1,46 @@
 internal import Diagnostics
-internal import Digests
 internal import FleetModel
-internal import Synchronization
+internal import NodeUnits
 internal import SystemdUnits
 
-/// Sets of generated units in which the linter finds nothing. Nodes of a fleet run the same services: their units are
-/// linted once. What has findings is linted for each node, since each has its own lines in the profiles.
-final class LintMemo: Sendable {
-  private let clean = Mutex<Set<SHA256Digest>>([])
+/// Sets of generated units in which the linter finds nothing. What has findings is linted for each node, since each has its
+/// own lines in the profiles.
+struct LintMemo: Sendable {
+  private struct Key: Hashable {
+    let shape: UnitShape
+    /// The values that the shape leaves out.
+    let rest: String
+  }
 
-  func report(on units: [UnitFile], of node: Node, lint: () -> Report) -> Report {
-    let key = Self.key(of: units, node)
-    if clean.withLock({ $0.contains(key) }) { return Report() }
+  private let clean = Memo<Key, Report>()
+
+  func report(on shape: UnitShape, of node: Node, lint: () -> Report) -> Report {
+    let key = Key(shape: shape, rest: Self.rest(of: shape, node))
+    if let report = clean[key] { return report }
     let report = lint()
-    if report.diagnostics.isEmpty { clean.withLock { _ = $0.insert(key) } }
+    if report.diagnostics.isEmpty { clean.keep(report, for: key) }
     return report
   }
 
   /// Values with paths and arguments that may contain a node's name and addresses. No rule looks at those.
   private static let named = ["Environment", "ExecStart", "LoadCredential"]
 
-  private static func key(of units: [UnitFile], _ node: Node) -> SHA256Digest {
+  private static func rest(of shape: UnitShape, _ node: Node) -> String {
     let words = ([node.name.value.description] + node.addresses.map(\.address.value.description)).map {
       Array($0.utf8)
     }
     var text: [UInt8] = []
-    for unit in units {
-      text += unit.name.utf8
-      text.append(0)
-      for section in unit.sections {
-        text += section.name.utf8
+    for section in shape.units.lazy.flatMap(\.sections) {
+      for directive in section.directives where directive.namesNode {
+        // Which program it is does matter.
+        let (isNamed, isCommand) = (named.contains(directive.key), directive.key == "ExecStart")
+        let kept = directive.value.utf8.prefix { !isNamed || isCommand && $0 != 32 }
+        text += kept
+        add(directive.value.utf8[kept.endIndex...], without: words, to: &text)
         text.append(0)
-        for directive in section.directives {
-          text += directive.key.utf8
-          text.append(UInt8(ascii: "="))
-          if named.contains(directive.key) {
-            // Which program it is does matter.
-            let program = directive.value.utf8.prefix { directive.key == "ExecStart" && $0 != 32 }
-            text += program
-            add(directive.value.utf8.dropFirst(program.count), without: words, to: &text)
-          } else {
-            text += directive.value.utf8
-          }
-          text.append(0)
-        }
       }
     }
-    return SHA256.digest(of: text)
+    return String(decoding: text, as: UTF8.self)
   }
 
   /// Adds a value with a number in place of each word.
@@ -58,7 +52,7 @@ final class LintMemo: Sendable {
         bytes[index] == word[0] && bytes[index...].starts(with: word)
       }
       if let place {
-        text += [1, UInt8(truncatingIfNeeded: place)]
+        text += "\u{1}\(place)\u{1}".utf8
         index += words[place].count
       } else {
         text.append(bytes[index])

@@ -54,18 +54,17 @@ public enum NodeBuilding {
     let units = NodeUnits.units(for: node)
     report.merge(units.report)
     guard let unitFiles = units.value, !report.hasErrors else { return Checked(nil, report) }
-    // Pages show the graph; a check needs it only for units that are new.
-    let graph = environment.makesViews ? UnitGraph(UnitSet(generated: unitFiles)) : nil
+    let shape = UnitShape(unitFiles)
     report.merge(
-      environment.lint.report(on: unitFiles, of: node) {
+      environment.lint.report(on: shape, of: node) {
         var settings = LintSettings()
         settings.refusesIgnoredLines = true
-        return UnitLint.run(graph ?? UnitGraph(UnitSet(generated: unitFiles)), asked: nil, settings)
+        return UnitLint.run(UnitGraph(UnitSet(generated: unitFiles)), asked: nil, settings)
       })
     let identity = InputIdentity.node(
       resolvedNode.inputDigest, fleet: inputs, toolVersion: environment.toolVersion)
     var draft = NodeDraft(
-      node: node, fleet: context.fleet, plan: plan?.value, units: unitFiles, knownGraph: graph,
+      node: node, fleet: context.fleet, plan: plan?.value, shape: shape,
       inputs: identity, environment: environment)
     for entry in ArtifactCatalogue.all where entry.output.map(node.outputs.contains) ?? true {
       draft.findings = report
@@ -89,18 +88,18 @@ public enum NodeBuilding {
   /// one unit.
   private static func unitNames(of node: Node) -> Report {
     var report = Report()
-    var owners: [String: Service] = [:]
+    var owners: [String: (name: Name, span: Span?)] = [:]
     for service in node.services {
       let unit = service.unitFileName
       let isStock = UnitName(unit).map(StockKnowledge.standard.has) ?? false
-      let owner = owners.updateValue(service, forKey: unit)
+      let owner = owners.updateValue((service.name.value, service.unitName.span), forKey: unit)
       guard isStock || owner != nil else { continue }
       report.add(
         Diagnostic(
           PipelineRules.unitNameTaken,
-          owner.map { "\(unit) is already the unit of \($0.name.value)" } ?? "\(unit) is a system unit",
+          owner.map { "\(unit) is already the unit of \($0.name)" } ?? "\(unit) is a system unit",
           at: service.unitName.span ?? service.name.span,
-          related: owner?.unitName.span.map { [Label("the other one is here", at: $0)] } ?? [],
+          related: owner?.span.map { [Label("the other one is here", at: $0)] } ?? [],
           help: "set a different unit-name for \(service.name.value)", node: node.name.value.description))
     }
     return report

@@ -1,10 +1,13 @@
 internal import Artifacts
+internal import BootSimulation
 public import BundleEmission
 public import Diagnostics
 public import Digests
 internal import DiskPlanning
 public import FleetModel
 internal import NixEmission
+internal import Pictures
+internal import Reports
 internal import SystemdUnits
 internal import UnitGraphs
 
@@ -13,9 +16,7 @@ struct NodeDraft {
   let node: Node
   let fleet: Fleet
   let plan: DiskPlan?
-  let units: [UnitFile]
-  /// The same as pictures see them; `nil` where none are made.
-  let knownGraph: UnitGraph?
+  let shape: UnitShape
   let inputs: SHA256Digest
   let environment: BuildEnvironment
   /// What emitters made so far: later ones, as the bundle, are views of it.
@@ -23,8 +24,10 @@ struct NodeDraft {
   /// What was found so far.
   var findings = Report()
 
-  /// The units as pictures see them.
-  var graph: UnitGraph { knownGraph ?? UnitGraph(UnitSet(generated: units)) }
+  var units: [UnitFile] { shape.units }
+
+  /// The units as pictures see them; worked out at each call.
+  var graph: UnitGraph { UnitGraph(UnitSet(generated: units)) }
 
   /// The artifacts below a folder of the node.
   func artifacts(below folder: String) -> [Artifact] {
@@ -47,7 +50,7 @@ public struct BuildEnvironment: Sendable {
   public var text: @Sendable (String) -> [UInt8]?
   /// The name of a profile's line in the fleet's folder, `services/iam.yaml:12`, for what reports explain.
   public var place: @Sendable (Span) -> String?
-  /// Whether pages, pictures and Nix files are made. They are views of the rest, and nothing is found in them.
+  /// Whether pages, pictures, attestations and Nix files are made. They are views of the rest, and nothing is found in them.
   public var makesViews: Bool
   /// Units that are linted already.
   let lint = LintMemo()
@@ -55,10 +58,14 @@ public struct BuildEnvironment: Sendable {
   let services = SharedServices()
   /// Scores that are known already.
   let exposures = ExposureMemo()
+  /// The same for all units of a node.
+  let unitRows = Memo<UnitShape, [NodePage.Unit]>()
   /// Boots that are simulated already.
-  let timelines = TimelineMemo()
+  let timelines = Memo<BootForecast.Key, Timeline?>()
+  /// Graphs that are worked out already, with the units that they were made of.
+  let views = Memo<UnitShape, (shape: UnitShape, view: GraphView)>()
   /// Unit pictures that are drawn already.
-  let unitPictures = PictureMemo()
+  let unitPictures = Memo<UnitPictureKey, UnitPicturePieces>()
 
   /// Makes an environment.
   public init(

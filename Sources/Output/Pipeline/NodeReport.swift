@@ -18,9 +18,11 @@ enum NodeReport {
     let title = "\(node.fleet)/\(node.name.value)"
     let findings = draft.findings.diagnostics.map { PageFinding($0, place: draft.environment.place) }
     let graph = graph(of: draft, title: title)
-    let timeline = draft.environment.timelines.timeline(of: draft)
+    let timeline = BootForecast.timeline(of: draft)
     var pictures = NodePage.Pictures(
-      graph: graph.map(draft.environment.unitPictures.svg),
+      graph: graph.map { picture in
+        picture.svg(of: draft.environment.unitPictures.value(for: UnitPictureKey(picture)) { picture.pieces })
+      },
       boot: timeline.map { BootPicture.svg(of: $0, title: title) },
       disk: draft.plan.map { DiskPicture.svg($0, title: title) })
     pictures.steps =
@@ -36,10 +38,12 @@ enum NodeReport {
       guard let bytes, let path = ArtifactPath(path) else { return nil }
       return Artifact(path, kind: kind, content: .bytes(bytes), origin: node.name.origin)
     }
-    let units = draft.units.map { unit in
-      let verdict = draft.environment.exposures.verdict(on: unit)
-      return NodePage.Unit(
-        name: unit.name, exposure: verdict?.tenths, nextSteps: verdict?.nextSteps ?? [])
+    let units = draft.environment.unitRows.value(for: draft.shape) {
+      draft.units.map { unit in
+        let verdict = draft.environment.exposures.verdict(on: unit)
+        return NodePage.Unit(
+          name: unit.name, exposure: verdict?.tenths, nextSteps: verdict?.nextSteps ?? [])
+      }
     }
     let page = NodePage.html(
       for: node, units: units, artifacts: draft.artifacts + artifacts, pictures: pictures, findings: findings)
@@ -54,14 +58,26 @@ enum NodeReport {
     change.path(below: "report").map { _ in ChangeMeaning(.content, "only the report changes") }
   }
 
-  /// The node's own units and, named in them where they are many, those of systemd's that they touch.
+  /// The picture of the node's units. It is that of an earlier node of their shape, with this node's profile lines.
   private static func graph(of draft: NodeDraft, title: String) -> UnitPicture? {
+    let known = draft.environment.views.value(for: draft.shape) { (draft.shape, view(of: draft)) }
+    let lines = known.shape.lines(in: draft.shape)
+    // Many dependencies come from one line, and naming a line of the node's own file reads that file.
+    var places: [Span: String] = [:]
+    let picture = UnitPicture(lines == nil ? view(of: draft) : known.view, title: title) { span in
+      let place = places[span] ?? draft.environment.place(lines?[span] ?? span)
+      places[span] = place
+      return place
+    }
+    return picture.fits ? picture : nil
+  }
+
+  /// The node's own units and, named in them where they are many, those of systemd's that they touch.
+  private static func view(of draft: NodeDraft) -> GraphView {
     var options = GraphViewOptions()
     options.showsStock = draft.units.count <= fewUnits
     options.showsFullOrder = false
     // A ring is an error of the linter's: there is no report then.
-    let view = GraphView(draft.graph, options, cycles: [])
-    let picture = UnitPicture(view, title: title, place: draft.environment.place)
-    return picture.fits ? picture : nil
+    return GraphView(draft.graph, options, cycles: [])
   }
 }

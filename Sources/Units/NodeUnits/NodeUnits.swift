@@ -66,3 +66,10 @@ extension Service {
     return instances.map { "\(unitName.value)@\(UnitEscaping.escape($0.value)).service" }
   }
 }
+
+extension UnitFile.Directive {
+  /// Whether it is a command, a variable or a credential: these name the node, its peers and its packages.
+  public var namesNode: Bool {
+    key.utf8.starts(with: "Exec".utf8) || key == "Environment" || key == "LoadCredential"
+  }
+}

@@ -1,6 +1,7 @@
 import Diagnostics
 import DiskPlanning
 import FleetModel
+import NodeUnits
 import Testing
 
 @testable import NixEmission
@@ -31,7 +32,7 @@ import Testing
     var services = ServicesModule(
       node, units: Fixture.units, contents: Fixture.contents, shared: SharedServices())
     let shared = Fixture.units.compactMap { unit in
-      UnitOptions(unit, references: PathReferences()) { !SharedServices.isOfNode($0) }
+      UnitOptions(unit, references: PathReferences()) { !$0.namesNode }
     }
     let trees = [
       ConfigurationModule(node, plan: plan).expression,

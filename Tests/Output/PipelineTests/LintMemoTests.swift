@@ -16,13 +16,13 @@ import UnitLint
     for node in fleet.nodes {
       let units = try ProjectFleet.units(of: node)
       let fresh = UnitLint.run(generated: units)
-      let known = memo.report(on: units, of: node) { fresh }
+      let known = memo.report(on: UnitShape(units), of: node) { fresh }
       #expect(known.diagnostics == fresh.diagnostics)
       // Another service on the same node is another set.
       var changed = units
       changed[0].sections[1].directives.append(UnitFile.Directive("Restrat", "no", .standard("test")))
       var isLinted = false
-      _ = memo.report(on: changed, of: node) {
+      _ = memo.report(on: UnitShape(changed), of: node) {
         isLinted = true
         return UnitLint.run(generated: changed)
       }
@@ -50,7 +50,7 @@ import UnitLint
     let memo = LintMemo()
     var count = 0
     for (units, node) in [(units, node), (renamed, other)] {
-      _ = memo.report(on: units, of: node) {
+      _ = memo.report(on: UnitShape(units), of: node) {
         count += 1
         return Report()
       }

@@ -5,7 +5,7 @@ public import FleetModel
 ///
 /// Strings are never glued together: a user's value is a `literal` and is escaped when printed, so
 /// that no profile can leave the string it is in.
-public indirect enum NixExpression: Sendable {
+public enum NixExpression: Sendable {
   case null
   case boolean(Bool)
   case integer(Int)
@@ -21,17 +21,17 @@ public indirect enum NixExpression: Sendable {
   /// `{ … }`.
   case set(NixSet)
   /// `set.a.b`, with `or fallback` where there is one.
-  case select(NixExpression, [NixKey], fallback: NixExpression?)
+  indirect case select(NixExpression, [NixKey], fallback: NixExpression?)
   /// `f a b`.
-  case apply(NixExpression, [NixExpression])
+  indirect case apply(NixExpression, [NixExpression])
   /// `pattern: body`.
-  case function(NixPattern, NixExpression)
+  indirect case function(NixPattern, NixExpression)
   /// `let … in body`.
-  case local(NixSet, NixExpression)
+  indirect case local(NixSet, NixExpression)
   /// `left // right`.
-  case update(NixExpression, NixExpression)
+  indirect case update(NixExpression, NixExpression)
   /// `left ++ right`.
-  case concatenation(NixExpression, NixExpression)
+  indirect case concatenation(NixExpression, NixExpression)
 
   /// A string without interpolation.
   public static func literal(_ text: String) -> NixExpression { .string([.literal(text)]) }

@@ -116,8 +116,10 @@ public struct NixPrinter {
         startsLine = false
         writeInterpolation(expression)
       case .literal(let text):
-        refuseNUL(text)
-        for (index, line) in text.utf8.split(separator: 10, omittingEmptySubsequences: false).enumerated() {
+        // No NUL is in a text that suits lines.
+        for (index, line) in Array(text.utf8).split(separator: 10, omittingEmptySubsequences: false)
+          .enumerated()
+        {
           if index > 0 {
             // An empty line has no blanks.
             if startsLine { bytes.append(10) }

@@ -78,7 +78,8 @@ enum NixText {
   }
 
   /// Writes the inside of a line of `''…''`.
-  static func appendLine(_ line: Substring.UTF8View, to output: inout [UInt8]) {
+  static func appendLine(_ line: ArraySlice<UInt8>, to output: inout [UInt8]) {
+    guard line.contains(UInt8(ascii: "$")) else { return output += line }
     var previous: UInt8 = 0
     for byte in line {
       if byte == UInt8(ascii: "{"), previous == UInt8(ascii: "$") {
