@@ -2,7 +2,7 @@
 /// have them; what this tool decides by is whole numbers.
 ///
 /// Objects keep the order they were made in; `sorted` gives the canonical one.
-public indirect enum JSONValue: Hashable, Sendable {
+public enum JSONValue: Hashable, Sendable {
   case null
   case bool(Bool)
   case integer(Int)

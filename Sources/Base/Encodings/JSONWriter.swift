@@ -38,13 +38,14 @@ struct JSONWriter {
     case .number(let digits): bytes += digits.utf8
     case .string(let text): write(text)
     case .array(let elements):
-      write(elements, open: "[", close: "]", depth: depth) { writer, element in
+      write(elements, open: UInt8(ascii: "["), close: UInt8(ascii: "]"), depth: depth) { writer, element in
         writer.write(element, depth: depth + 1)
       }
     case .object(let members):
-      write(members, open: "{", close: "}", depth: depth) { writer, member in
+      write(members, open: UInt8(ascii: "{"), close: UInt8(ascii: "}"), depth: depth) { writer, member in
         writer.write(member.key)
-        writer.bytes += (writer.isIndented ? ": " : ":").utf8
+        writer.bytes.append(UInt8(ascii: ":"))
+        if writer.isIndented { writer.bytes.append(UInt8(ascii: " ")) }
         writer.write(member.value, depth: depth + 1)
       }
     }
@@ -59,17 +60,17 @@ struct JSONWriter {
   }
 
   private mutating func write<Item>(
-    _ items: [Item], open: String, close: String, depth: Int,
+    _ items: [Item], open: UInt8, close: UInt8, depth: Int,
     each: (inout JSONWriter, Item) -> Void
   ) {
-    bytes += open.utf8
+    bytes.append(open)
     for (index, item) in items.enumerated() {
       if index > 0 { bytes.append(UInt8(ascii: ",")) }
       breakLine(depth: depth + 1)
       each(&self, item)
     }
     if !items.isEmpty { breakLine(depth: depth) }
-    bytes += close.utf8
+    bytes.append(close)
   }
 
   private mutating func breakLine(depth: Int) {
@@ -82,11 +83,14 @@ struct JSONWriter {
   /// forms where there are some.
   private mutating func write(_ text: String) {
     bytes.append(UInt8(ascii: "\""))
-    // Hardly any text has something to escape.
-    let isPlain = text.utf8.allSatisfy {
-      $0 >= 0x20 && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\")
+    // Hardly any text has something to escape, and bytes are quicker to look through than a text.
+    let start = bytes.count
+    bytes += text.utf8
+    if bytes[start...].contains(where: { $0 < 0x20 || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\") })
+    {
+      bytes.removeLast(bytes.count - start)
+      writeEscaped(text)
     }
-    if isPlain { bytes += text.utf8 } else { writeEscaped(text) }
     bytes.append(UInt8(ascii: "\""))
   }
 

@@ -57,13 +57,13 @@ public struct DiskPlan: Sendable {
 
     /// As udev writes what has no place in the name of a link.
     private static func escaped(_ label: String) -> String {
-      label.utf8.map { byte in
-        let isPlain =
-          (48...57).contains(byte) || (65...90).contains(byte) || (97...122).contains(byte)
+      let isPlain = { (byte: UInt8) in
+        (48...57).contains(byte) || (65...90).contains(byte) || (97...122).contains(byte)
           || "#+,-.:=@_/".utf8.contains(byte)
-        let digits = Array("0123456789abcdef")
-        return isPlain
-          ? String(UnicodeScalar(byte)) : "\\x\(digits[Int(byte >> 4)])\(digits[Int(byte & 15)])"
+      }
+      if label.utf8.allSatisfy(isPlain) { return label }
+      return label.utf8.map { byte in
+        isPlain(byte) ? String(UnicodeScalar(byte)) : "\\x\(byte < 16 ? "0" : "")\(String(byte, radix: 16))"
       }.joined()
     }
 

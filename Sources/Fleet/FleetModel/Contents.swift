@@ -1,7 +1,7 @@
 public import Diagnostics
 
 /// A value in a configuration file or an environment, after all references are replaced.
-public indirect enum ConfigurationValue: Sendable {
+public enum ConfigurationValue: Sendable {
   case text(Sourced<String>)
   case integer(Sourced<Int>)
   /// A decimal fraction, with the digits as written.

@@ -5,7 +5,7 @@ public struct Health: Sendable {
   /// One way to ask.
   public struct Probe: Sendable {
     /// What is asked.
-    public enum Kind: Sendable {
+    public indirect enum Kind: Sendable {
       /// The port takes connections.
       case tcp(Sourced<PortNumber>)
       /// GET answers 200; where fields are given, the JSON object has them.

@@ -44,7 +44,7 @@ public struct Fleet: Sendable {
 
   /// A node's host name with the fleet's domain behind it, if there is one.
   public func fullName(of entry: NodeEntry) -> String {
-    domain.map { "\(entry.host.value).\($0.value)" } ?? entry.host.value
+    domain.map { entry.host.value + "." + $0.value.description } ?? entry.host.value
   }
 
   /// How a node becomes a member: a formed cluster is joined, whatever the node was when it was new.

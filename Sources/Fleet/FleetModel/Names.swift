@@ -10,9 +10,15 @@ public struct Name: Hashable, Comparable, Sendable, CustomStringConvertible {
   public init?(_ text: String) {
     let bytes = text.utf8
     guard let first = bytes.first, bytes.count <= 63, (97...122).contains(first),
-      bytes.last != 45, !zip(bytes, bytes.dropFirst()).contains(where: { $0 == 45 && $1 == 45 }),
-      bytes.allSatisfy({ (97...122).contains($0) || (48...57).contains($0) || $0 == 45 })
+      bytes.last != 45
     else { return nil }
+    var previous = first
+    for byte in bytes {
+      guard (97...122).contains(byte) || (48...57).contains(byte) || byte == 45 && previous != 45 else {
+        return nil
+      }
+      previous = byte
+    }
     description = text
   }
 

@@ -29,15 +29,16 @@ private struct Measure {
   let unit: String
 
   init?(_ text: Substring) {
-    let number = text.prefix { $0.isASCII && ($0.isNumber || $0 == ".") }
-    let parts = number.split(separator: ".", omittingEmptySubsequences: false)
-    let digits = parts.joined()
-    guard (1...2).contains(parts.count), !parts.contains(""), digits.utf8.count <= 15,
-      let value = UInt64(digits)
+    let (point, zero) = (UInt8(ascii: "."), UInt8(ascii: "0"))
+    let number = text.utf8.prefix { (zero...zero + 9).contains($0) || $0 == point }
+    let fraction = number.drop { $0 != point }.dropFirst()
+    let figures = number.filter { $0 != point }
+    guard (1...15).contains(figures.count), number.first != point, number.last != point,
+      !fraction.contains(point)
     else { return nil }
     let rest = text[number.endIndex...]
-    self.digits = value
-    places = parts.count == 2 ? parts[1].utf8.count : 0
+    digits = figures.reduce(0) { $0 * 10 + UInt64($1 - zero) }
+    places = fraction.count
     unit = String(rest.first == " " ? rest.dropFirst() : rest)
   }
 
@@ -62,14 +63,14 @@ public struct ByteCount: Hashable, Comparable, Sendable, CustomStringConvertible
   private static let units: [(suffix: String, shift: UInt64)] = [
     ("TiB", 40), ("GiB", 30), ("MiB", 20), ("KiB", 10), ("B", 0),
   ]
+  private static let powers: [Character: UInt64] = ["k": 1, "m": 2, "g": 3, "t": 4]
 
   /// Reads a number and its unit, in capitals or not. `G` is GiB, as for lsblk, LVM and systemd; `GB` is 1000³ bytes,
   /// as on a disk's label. What is no whole number of binary units is rounded down to 4 MiB, LVM's extent.
   public init?(_ text: String) {
     guard let measure = Measure(text[...]) else { return nil }
     let unit = measure.unit.lowercased()
-    let powers: [Character: UInt64] = ["k": 1, "m": 2, "g": 3, "t": 4]
-    let power = unit.first.flatMap { powers[$0] } ?? 0
+    let power = unit.first.flatMap { Self.powers[$0] } ?? 0
     let isDecimal = power > 0 && unit.utf8.count == 2 && unit.hasSuffix("b")
     guard unit == "b" || (power > 0 && (unit.utf8.count == 1 || isDecimal || unit.dropFirst() == "ib")) else {
       return nil

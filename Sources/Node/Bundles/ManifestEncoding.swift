@@ -22,7 +22,8 @@ extension BundleManifest {
 
   /// The manifest as a JSON document; lists are in order, keys are not yet.
   public var json: JSONValue {
-    .object([
+    let directories = directories
+    return .object([
       "format": .string(BundleFormat.identifier),
       "name": .string(target.node),
       "version": .string(version),
@@ -30,7 +31,7 @@ extension BundleManifest {
       "source_date_epoch": .integer(epoch),
       "set_digest": .string(setDigest.description),
       "target": target.json,
-      "limits": limits,
+      "limits": limits(directories: directories.count),
       "requires": requirements,
       "directories": .strings(directories),
       "files": .array(ordered(files) { $0.path }.map { $0.json }),
@@ -43,12 +44,12 @@ extension BundleManifest {
   }
 
   /// What a reader may set aside before it reads any blob.
-  private var limits: JSONValue {
+  private func limits(directories: Int) -> JSONValue {
     .object([
       "total_plain_bytes": .integer(files.reduce(0) { $0 + $1.size }),
       "max_file": .integer(files.map { $0.size }.max() ?? 0),
       "files": .integer(files.count),
-      "dirs": .integer(directories.count),
+      "dirs": .integer(directories),
     ])
   }
 
@@ -71,10 +72,10 @@ extension BundleManifest {
     ])
   }
 
-  /// Twenty digits: in order of these texts numbers are in order.
+  /// Five digits: in order of these texts ports are in order.
   private static func padded(_ number: Int) -> String {
     let digits = String(number)
-    return String(repeating: "0", count: max(0, 20 - digits.utf8.count)) + digits
+    return String(repeating: "0", count: max(0, 5 - digits.utf8.count)) + digits
   }
 
   /// Files and secrets are checked together: a secret must not replace a file, nor lie inside one.

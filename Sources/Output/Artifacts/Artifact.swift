@@ -71,10 +71,17 @@ public struct ArtifactTree: Sendable {
   /// `collisions`, as is a path that is another's folder.
   public init(_ unsorted: [Artifact], collisions: inout [ArtifactPath]) {
     var taken = Set<String>()
-    for artifact in unsorted.sorted(by: { $0.path < $1.path }) {
-      let path = artifact.path.description
-      let folders = path.utf8.indices.filter { path.utf8[$0] == 47 }.map { String(path[..<$0]) }
-      if folders.contains(where: taken.contains) || !taken.insert(path).inserted {
+    // Nothing between two files of one directory can have taken it.
+    var free: Substring = ""
+    let paths = unsorted.map(\.path.description)
+    for index in paths.indices.sorted(by: { paths[$0] < paths[$1] }) {
+      let (artifact, path) = (unsorted[index], paths[index])
+      let folder = path[..<(path.utf8.lastIndex(of: 47) ?? path.startIndex)]
+      let isFree =
+        folder.utf8.elementsEqual(free.utf8)
+        || !path.utf8.indices.contains { path.utf8[$0] == 47 && taken.contains(String(path[..<$0])) }
+      if isFree { free = folder }
+      if !isFree || !taken.insert(path).inserted {
         collisions.append(artifact.path)
       } else {
         artifacts.append(artifact)

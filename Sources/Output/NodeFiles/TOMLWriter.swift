@@ -25,7 +25,7 @@ struct TOMLWriter {
       write(inline: entry.value)
       bytes += "\n".utf8
     }
-    for entry in entries {
+    for entry in entries where Self.hasHeader(entry.value) {
       let name = path + (path.isEmpty ? "" : ".") + Self.text(ofKey: entry.key.value)
       switch entry.value {
       case .table(let inner, _):
@@ -34,7 +34,7 @@ struct TOMLWriter {
           writeHeader("[\(name)]")
         }
         write(inner, path: name)
-      case .list(let elements, _) where Self.hasHeader(entry.value):
+      case .list(let elements, _):
         for case .table(let inner, _) in elements {
           writeHeader("[[\(name)]]")
           write(inner, path: name)
@@ -105,6 +105,11 @@ struct TOMLWriter {
 
   /// A basic string: quotation mark, backslash and control characters but the tab must be escaped.
   private static func quoted(_ text: String) -> String {
+    if text.utf8.allSatisfy({
+      (0x20..<0x7f).contains($0) && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\")
+    }) {
+      return "\"" + text + "\""
+    }
     var bytes: [UInt8] = [UInt8(ascii: "\"")]
     for byte in text.utf8 {
       switch byte {
@@ -127,7 +132,7 @@ struct TOMLWriter {
 enum ContentKeys {
   /// The entries, each key once: of two the first stays and the second is reported.
   static func unique(_ entries: [TOMLWriter.Entry]) -> (entries: [TOMLWriter.Entry], report: Report) {
-    var seen: [String: Sourced<String>] = [:]
+    var seen: [String: Sourced<String>] = Dictionary(minimumCapacity: entries.count)
     var report = Report()
     let kept = entries.filter { entry in
       guard let first = seen.updateValue(entry.key, forKey: entry.key.value) else { return true }

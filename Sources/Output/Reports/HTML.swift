@@ -5,7 +5,10 @@ struct HTML {
   private(set) var bytes: [UInt8] = []
 
   /// Adds markup as it is.
-  mutating func markup(_ markup: StaticString) { bytes += "\(markup)".utf8 }
+  mutating func markup(_ markup: StaticString) {
+    unsafe bytes.append(
+      contentsOf: UnsafeBufferPointer(start: markup.utf8Start, count: markup.utf8CodeUnitCount))
+  }
 
   /// Adds text.
   mutating func text(_ text: String) {
@@ -63,7 +66,8 @@ struct HTML {
     guard !path.isEmpty else { return text(words) }
     markup("<a href=\"")
     // Paths have printable ASCII alone. `#` comes before the name of a section.
-    text(path.replacing("%", with: "%25").replacing("?", with: "%3F"))
+    let isPlain = !path.utf8.contains { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "?") }
+    text(isPlain ? path : path.replacing("%", with: "%25").replacing("?", with: "%3F"))
     markup("\">")
     text(words)
     markup("</a>")

@@ -30,12 +30,9 @@ public enum Hardening {
     var report = Report()
     let preset = resolve(sandbox.preset, &report)
     checkAccount(identity, preset, sandbox.preset, &report)
-    var directives = preset.settings.flatMap { setting in
-      setting.values.map {
-        UnitFile.Directive(setting.directive, $0, .standard(preset.origin))
-      }
-    }
+    var directives = preset.directives
     let privileged = ports.first { $0.number.value.isPrivileged }?.number
+    guard privileged != nil || !sandbox.exceptions.isEmpty else { return Checked(directives, report) }
     if let privileged { grantPort(privileged, to: identity, &directives) }
     for exception in sandbox.exceptions {
       apply(exception, &directives, &report)
@@ -47,11 +44,7 @@ public enum Hardening {
   }
 
   /// The directives of a preset alone.
-  public static func directives(of preset: Preset) -> [UnitFile.Directive] {
-    preset.settings.flatMap { setting in
-      setting.values.map { UnitFile.Directive(setting.directive, $0, .standard(preset.origin)) }
-    }
-  }
+  public static func directives(of preset: Preset) -> [UnitFile.Directive] { preset.directives }
 
   private static func resolve(_ name: Sourced<String>, _ report: inout Report) -> Preset {
     if let preset = preset(named: name.value) { return preset }

@@ -1,3 +1,6 @@
+internal import Diagnostics
+internal import SystemdUnits
+
 /// A named sandbox: what a kind of program may not do.
 public struct Preset: Sendable {
   /// A directive of `[Service]`, with a line for each value.
@@ -31,9 +34,8 @@ public struct Preset: Sendable {
   public let settings: [Setting]
   /// Every difference from `network-daemon`, each in one of them.
   public let relaxations: [Relaxation]
-
-  /// The name its directives carry as their origin.
-  public var origin: String { "sandbox." + name }
+  /// The settings as lines of a unit, in order of their keys.
+  let directives: [UnitFile.Directive]
 
   private init(
     _ name: String, _ summary: String, needsRoot: Bool = false, settings: [Setting],
@@ -43,6 +45,9 @@ public struct Preset: Sendable {
     self.summary = summary
     self.needsRoot = needsRoot
     self.settings = settings.sorted { $0.directive < $1.directive }
+    directives = self.settings.flatMap { setting in
+      setting.values.map { UnitFile.Directive(setting.directive, $0, .standard("sandbox." + name)) }
+    }
     relaxations = reasons.map { Relaxation(directives: $0.value.sorted(), reason: $0.key) }
   }
 

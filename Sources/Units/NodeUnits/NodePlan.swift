@@ -65,20 +65,20 @@ struct NodePlan {
   func earlierJoins(of service: Service) -> [(unit: String, isRequired: Bool, origin: Origin)] {
     var found: [(unit: String, isRequired: Bool, origin: Origin)] = []
     var visited: Set<Name> = [service.name.value]
-    func walk(_ service: Service, isRequired: Bool) {
-      for dependency in service.dependencies {
-        guard let other = self.service(dependency.service.value),
-          visited.insert(other.name.value).inserted
-        else { continue }
+    // By places: a service is large to copy.
+    func walk(_ dependencies: [Dependency], isRequired: Bool) {
+      for dependency in dependencies {
+        let name = dependency.service.value
+        guard let other = services[name], visited.insert(name).inserted else { continue }
         let isRequired = isRequired && dependency.strength == .requires
-        if join(of: other) != nil {
-          found.append((other.joinUnit, isRequired, dependency.service.origin))
+        if hasFirstBoot, node.services[other].join != nil {
+          found.append((Service.joinUnit(of: name), isRequired, dependency.service.origin))
         } else {
-          walk(other, isRequired: isRequired)
+          walk(node.services[other].dependencies, isRequired: isRequired)
         }
       }
     }
-    walk(service, isRequired: true)
+    walk(service.dependencies, isRequired: true)
     return found
   }
 
@@ -88,6 +88,7 @@ struct NodePlan {
         add(service.startedUnits, to: unit, dependency.service.origin)
       }
     }
+    guard service.join != nil || service.setup != nil else { return }
     let earlier = earlierJoins(of: service).filter(\.isRequired)
     if let step = join(of: service) {
       let unit = service.joinUnit

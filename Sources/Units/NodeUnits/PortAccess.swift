@@ -98,8 +98,24 @@ public struct PortAccess {
 
   /// Lines of nft(8): ports of the same sources and destination together.
   private struct Rules {
-    private var lines: [String: Set<PortNumber>] = [:]
-    private var order: [String] = []
+    private struct Line: Hashable {
+      let source: String?
+      let destination: IPAddress?
+      let isIPv6: Bool
+      let transport: Port.TransportProtocol
+
+      var text: String {
+        let family = isIPv6 ? "ip6" : "ip"
+        var words: [String] = []
+        if let source { words.append("\(family) saddr \(source)") }
+        if let destination { words.append("\(family) daddr \(destination)") }
+        if words.isEmpty { words.append("meta nfproto \(isIPv6 ? "ipv6" : "ipv4")") }
+        return (words + [transport.rawValue, "dport"]).joined(separator: " ")
+      }
+    }
+
+    private var lines: [Line: Set<PortNumber>] = [:]
+    private var order: [Line] = []
     private(set) var origin: Origin?
 
     mutating func add(_ port: Port, to address: LinkAddress) {
@@ -123,13 +139,8 @@ public struct PortAccess {
     mutating func add(
       _ port: Port, from source: String? = nil, to destination: IPAddress? = nil, width: Int
     ) {
-      let family = width == 128 ? "ip6" : "ip"
-      var words: [String] = []
-      if let source { words.append("\(family) saddr \(source)") }
-      if let destination { words.append("\(family) daddr \(destination)") }
-      if words.isEmpty { words.append("meta nfproto \(width == 128 ? "ipv6" : "ipv4")") }
-      words.append("\(port.transport.rawValue) dport")
-      let line = words.joined(separator: " ")
+      let line = Line(
+        source: source, destination: destination, isIPv6: width == 128, transport: port.transport)
       if lines[line] == nil { order.append(line) }
       lines[line, default: []].insert(port.number.value)
       origin = origin ?? port.number.origin
@@ -138,7 +149,7 @@ public struct PortAccess {
     var texts: [String] {
       order.map { line in
         let ports = (lines[line] ?? []).sorted().map(\.description).joined(separator: ", ")
-        return "\(line) { \(ports) } accept"
+        return "\(line.text) { \(ports) } accept"
       }
     }
   }

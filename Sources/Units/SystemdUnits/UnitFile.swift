@@ -50,7 +50,8 @@ public struct UnitFile: Sendable {
 
   /// The directives of a section; empty when there is none.
   public func directives(in section: String) -> [Directive] {
-    sections.filter { $0.name == section }.flatMap(\.directives)
+    let named = sections.filter { $0.name == section }
+    return named.count == 1 ? named[0].directives : named.flatMap(\.directives)
   }
 
   /// All values of a directive, in order.

@@ -32,7 +32,7 @@ import YAMLSources
   }
 
   @Test func formsAreFilled() {
-    let words = ["host": "node01", "port": "80"]
+    let words = Reference.Words(host: "node01", port: "80")
     #expect(Reference.fill("{host}:{port}", words) == "node01:80")
     #expect(Reference.fill("plain", words) == "plain")
     #expect(Reference.fill("{address}", words) == nil)

@@ -269,6 +269,12 @@ struct Evaluation {
     return hasIPv6 ? "[::]" : "0.0.0.0"
   }
 
+  /// What a form may call a node.
+  func names(of node: NodeEntry) -> Reference.Words {
+    Reference.Words(
+      name: node.name.value.description, host: node.host.value, fqdn: context.fleet.fullName(of: node))
+  }
+
   /// Why a node's address is not known.
   func lack(of node: NodeEntry) -> String {
     node.automatic.isEmpty
@@ -286,15 +292,12 @@ struct Evaluation {
       return unknown(
         YAMLEntry(key: "address", keySpan: place.span, value: place), "port or network", word, known)
     }
-    var words = [
-      "name": entry.name.value.description, "host": entry.host.value,
-      "fqdn": context.fleet.fullName(of: entry),
-    ]
-    if let port { words["port"] = port.number.value.description }
+    var words = names(of: entry)
+    words.port = port?.number.value.description
     if port?.isLoopback ?? false {
-      words["address"] = "127.0.0.1"
+      words.address = "127.0.0.1"
     } else if let own = entry.addresses.first(where: { network == nil || $0.network == network }) {
-      words["address"] = own.address.value.bracketed
+      words.address = own.address.value.bracketed
     }
     let (text, missing) = Reference.insert(words, into: form.value)
     guard let missing else { return .text(Sourced(text, node.origin)) }

@@ -10,6 +10,10 @@ public struct FleetContext: Sendable {
   public let profiles: ProfileSet
   /// Services as declared, without any node's overrides.
   let templates: [Name: ServiceTemplate]
+  /// Their units' names, without a suffix.
+  let unitNames: [Name: String]
+  /// Those whose certificates have to say `localhost`.
+  let secureOnLoopback: Set<Name>
   /// Ports as declared, by service and name.
   let ports: [Name: [Name: Port]]
   /// Place in the roster, by name.
@@ -23,6 +27,8 @@ public struct FleetContext: Sendable {
   let broken: Set<Name>
   /// What stands before the nodes' own files, put together.
   let bases: ComposedNode.Bases
+  /// By service; of several, the first by name.
+  private let groups: [Name: QuorumGroup]
   /// NixOS modules that are read already.
   let ownModules = OwnModuleReader()
 
@@ -34,12 +40,17 @@ public struct FleetContext: Sendable {
     self.fleet = fleet
     self.profiles = profiles
     self.templates = templates
+    unitNames = templates.mapValues(\.fixed.unitName.value)
+    secureOnLoopback = Set(templates.filter(\.value.isSecureOnLoopback).keys)
     self.ports = ports
     self.places = places
     self.runners = runners
     self.incomplete = incomplete
     self.broken = broken
     self.bases = bases
+    groups = Dictionary(fleet.groups.values.map { ($0.service.value, $0) }) {
+      $0.name.value < $1.name.value ? $0 : $1
+    }
   }
 
   /// Whether something was found in a service already.
@@ -49,7 +60,5 @@ public struct FleetContext: Sendable {
   public func entry(_ name: Name) -> NodeEntry? { places[name].map { fleet.roster[Int($0)] } }
 
   /// The group that a service forms.
-  func group(of service: Name) -> QuorumGroup? {
-    fleet.groups.values.filter { $0.service.value == service }.min { $0.name.value < $1.name.value }
-  }
+  func group(of service: Name) -> QuorumGroup? { groups[service] }
 }

@@ -181,22 +181,23 @@ public struct NodeResolution {
     // Where nothing is overridden, the fleet pass has reported what the template is wrong in.
     if composed.changes(name.value) { report.merge(checked.report) }
     let parameters = ParameterResolution.resolve(template, settings: tree)
-    var evaluation = Evaluation(
-      context: context, entry: entry, role: node.clusterRole, service: template.fixed,
-      parameters: parameters.value ?? [:])
-    evaluation.isNixOS = composed.isNixOS
-    evaluation.peerNetworks = peerNetworks
-    checkPrograms(of: template.fixed, on: node.target)
+    checkPrograms(template.fixed.programs, on: node.target)
     var resolution = ServiceResolution(
-      template: template, secretsDirectory: secretsDirectory, evaluation: evaluation)
+      template: template, secretsDirectory: secretsDirectory,
+      evaluation: Evaluation(
+        context: context, entry: entry, role: node.clusterRole, service: template.fixed,
+        parameters: parameters.value ?? [:]))
+    resolution.evaluation.isNixOS = composed.isNixOS
+    resolution.evaluation.peerNetworks = peerNetworks
     let isOnly = context.fleet.authorities.count == 1
     let nodeName = entry.name.value
     let names = certificateNames ?? alternativeNames(node)
     certificateNames = names
-    let service = resolution.resolve(
+    resolution.resolve(
       nodeRequestName: { isOnly ? nodeName.description : "\(nodeName)-\($0)" },
       altNames: names)
     report.merge(resolution.report)
+    let service = resolution.evaluation.service
     if composed.changes(name.value), let declared = context.templates[name.value] {
       report.merge(
         PeerListCheck.report(on: service, declared: declared, evaluation: resolution.evaluation))
@@ -208,8 +209,8 @@ public struct NodeResolution {
   }
 
   /// A payload is one file for all nodes, and they may have different processors.
-  private mutating func checkPrograms(of service: Service, on target: Target) {
-    for payload in service.programs.compactMap(\.payload) {
+  private mutating func checkPrograms(_ programs: [Program], on target: Target) {
+    for payload in programs.compactMap(\.payload) {
       guard let architecture = payload.architecture, architecture != target.architecture.value else {
         continue
       }
@@ -235,9 +236,7 @@ public struct NodeResolution {
   }
 
   private func alternativeNames(_ node: Node) -> (names: [String], addresses: [IPAddress]) {
-    let isAskedLocally = composed.services.contains {
-      context.templates[$0.value]?.isSecureOnLoopback ?? false
-    }
+    let isAskedLocally = composed.services.contains { context.secureOnLoopback.contains($0.value) }
     return (
       Set([node.hostName.value.description, node.fullName] + (isAskedLocally ? ["localhost"] : [])).sorted(),
       Set(entry.addresses.map(\.address.value)).sorted()
@@ -374,17 +373,17 @@ public struct NodeResolution {
 
   /// One delivery for each path; certificates that several services share get all their usages and names.
   private mutating func joinDeliveries(of node: inout Node) {
-    var requests: [String: CertificateRequest] = [:]
-    for delivery in node.deliveries {
-      if let request = delivery.reference.request {
-        requests["\(request.authority)/\(request.name)", default: request].cover(request)
-      }
+    var requests: [CertificateRequest] = []
+    let place = { (request: CertificateRequest) in
+      requests.firstIndex { $0.authority == request.authority && $0.name == request.name }
+    }
+    for request in node.deliveries.compactMap(\.reference.request) {
+      if let index = place(request) { requests[index].cover(request) } else { requests.append(request) }
     }
     var joined: [TargetPath: Delivery] = [:]
     for var delivery in node.deliveries {
-      if let request = delivery.reference.request, let all = requests["\(request.authority)/\(request.name)"]
-      {
-        delivery.reference = delivery.reference.with(all)
+      if let index = delivery.reference.request.flatMap(place) {
+        delivery.reference = delivery.reference.with(requests[index])
       }
       if let other = joined[delivery.path.value], other.reference != delivery.reference {
         report.add(

@@ -70,7 +70,7 @@ extension Evaluation {
   private mutating func words(
     for peer: NodeEntry, service: Name, port: Sourced<Name>, portNode: YAMLNode, network: Sourced<Name>?,
     form: Sourced<String>
-  ) -> [String: String]? {
+  ) -> Reference.Words? {
     // What is said of a broken file is said once, there.
     if context.isBroken(service) || context.incomplete.contains(peer.name.value) { return nil }
     guard let declared = peer.portOverrides[service]?[port.value] ?? context.ports[service]?[port.value]
@@ -82,11 +82,8 @@ extension Evaluation {
             for: port.value.description, among: (context.ports[service] ?? [:]).keys.map(\.description))))
       return nil
     }
-    var words = [
-      "name": peer.name.value.description, "host": peer.host.value,
-      "fqdn": context.fleet.fullName(of: peer),
-      "port": declared.number.value.description,
-    ]
+    var words = names(of: peer)
+    words.port = declared.number.value.description
     let needsName = Reference.form(form.value, has: "host") || Reference.form(form.value, has: "fqdn")
     let needsAddress = Reference.form(form.value, has: "address")
     guard needsName || needsAddress else { return words }
@@ -116,7 +113,7 @@ extension Evaluation {
     }
     guard isOpen(declared, of: service, to: peer, at: portNode) else { return nil }
     if let address = common.address {
-      words["address"] = address.bracketed
+      words.address = address.bracketed
     } else if needsAddress
       || (common.network.names.value == .hostsFile && peer.name.value != entry.name.value)
     {

@@ -32,47 +32,72 @@ enum Reference {
   /// The entry that tells which reference it is: `each` and `leader` before `port`, which they have too.
   static func leadingEntry(_ entries: [YAMLEntry]) -> YAMLEntry? {
     entries.first { $0.key == "each" || $0.key == "leader" }
-      ?? entries.first { ReferenceSchema.variant(startedBy: $0.key) != nil }
+      ?? entries.first { ReferenceSchema.leadingKeys.contains($0.key) }
   }
+
+  /// What `{name}` and its like stand for in a form.
+  struct Words {
+    var name: String?
+    var host: String?
+    var fqdn: String?
+    var address: String?
+    var port: String?
+
+    subscript(placeholder: String) -> String? {
+      switch placeholder {
+      case "name": name
+      case "host": host
+      case "fqdn": fqdn
+      case "address": address
+      case "port": port
+      default: nil
+      }
+    }
+  }
+
+  private static let (open, close) = (UInt8(ascii: "{"), UInt8(ascii: "}"))
 
   /// Whether `{word}` is in a form. The library's search for a text in a text prepares for long ones.
   static func form(_ form: String, has word: String) -> Bool {
-    form.utf8.split(separator: UInt8(ascii: "{"), omittingEmptySubsequences: false).dropFirst().contains {
-      $0.starts(with: word.utf8) && $0.dropFirst(word.utf8.count).first == UInt8(ascii: "}")
+    let bytes = form.utf8
+    return bytes.indices.contains { index in
+      guard bytes[index] == open else { return false }
+      let rest = bytes[bytes.index(after: index)...]
+      return rest.starts(with: word.utf8) && rest.dropFirst(word.utf8.count).first == close
     }
   }
 
   /// Puts words in place of `{name}` and its like; `nil` when there is no word for one.
-  static func fill(_ form: String, _ words: [String: String]) -> String? {
-    var text = ""
-    var rest = form[...]
-    while let open = rest.firstIndex(of: "{"), let close = rest[open...].firstIndex(of: "}") {
-      guard let value = words[String(rest[rest.index(after: open)..<close])] else { return nil }
-      text += rest[..<open] + value
-      rest = rest[rest.index(after: close)...]
-    }
-    return text + rest
+  static func fill(_ form: String, _ words: Words) -> String? {
+    let (text, missing) = replace(in: form, words) { $0 != close }
+    return missing == nil ? text : nil
   }
 
   /// Puts words in place of `{name}` and its like in a text that may have braces of its own, around anything but one
   /// word; `missing` is the first such word without a value.
-  static func insert(_ words: [String: String], into form: String) -> (text: String, missing: String?) {
-    var text = ""
+  static func insert(_ words: Words, into form: String) -> (text: String, missing: String?) {
+    replace(in: form, words) { (97...122).contains($0) }
+  }
+
+  private static func replace(
+    in form: String, _ words: Words, isOfWord: (UInt8) -> Bool
+  ) -> (text: String, missing: String?) {
+    var text: [UInt8] = []
+    text.reserveCapacity(64)
     var missing: String?
-    var rest = form[...]
-    while let open = rest.firstIndex(of: "{") {
-      text += rest[..<open]
-      rest = rest[rest.index(after: open)...]
-      let word = rest.prefix { $0.isASCII && $0.isLowercase }
-      guard !word.isEmpty, word.endIndex < rest.endIndex, rest[word.endIndex] == "}" else {
-        text += "{"
+    var rest = Array(form.utf8)[...]
+    while let byte = rest.popFirst() {
+      guard byte == open, case let word = rest.prefix(while: isOfWord), !word.isEmpty,
+        rest.dropFirst(word.count).first == close
+      else {
+        text.append(byte)
         continue
       }
-      if words[String(word)] == nil { missing = missing ?? String(word) }
-      text += words[String(word)] ?? ""
-      rest = rest[rest.index(after: word.endIndex)...]
+      let placeholder = String(decoding: word, as: UTF8.self)
+      if let value = words[placeholder] { text += value.utf8 } else { missing = missing ?? placeholder }
+      rest = rest.dropFirst(word.count + 1)
     }
-    return (text + rest, missing)
+    return (String(decoding: text, as: UTF8.self), missing)
   }
 
   /// The first thing with a brace that `fill` has no word for; a brace without its other half too.

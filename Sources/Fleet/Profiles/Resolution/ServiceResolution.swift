@@ -26,31 +26,29 @@ struct ServiceResolution {
     return evaluation.posture.map { PostureFact(key: $0.key, value: $0.value) }.sorted { $0.key < $1.key }
   }
 
+  /// Completes `evaluation.service`.
   mutating func resolve(
     nodeRequestName: (Name) -> String, altNames: (names: [String], addresses: [IPAddress])
-  ) -> Service {
+  ) {
     _ = ports()
-    _ = posture()
+    evaluation.service.posture = posture()
     credentials(nodeRequestName: nodeRequestName, altNames: altNames)
     files()
     environment()
-    var service = evaluation.service
-    service.command = command()
-    service.posture = evaluation.posture.map { PostureFact(key: $0.key, value: $0.value) }.sorted {
-      $0.key < $1.key
-    }
-    service.health = health()
-    service.join = join()
-    service.setup = setup()
-    service.tasks = tasks()
-    service.dependencies = service.dependencies.map { dependency in
+    evaluation.service.command = command()
+    evaluation.service.health = health()
+    evaluation.service.join = join()
+    evaluation.service.setup = setup()
+    evaluation.service.tasks = tasks()
+    evaluation.service.dependencies = template.fixed.dependencies.map { dependency in
       var dependency = dependency
       let other = dependency.service.value
-      let unitName = evaluation.context.templates[other]?.fixed.unitName.value ?? other.description
-      dependency.unit = dependency.point == .joined ? Service.joinUnit(of: other) : unitName + ".service"
+      dependency.unit =
+        dependency.point == .joined
+        ? Service.joinUnit(of: other)
+        : (evaluation.context.unitNames[other] ?? other.description) + ".service"
       return dependency
     }
-    return service
   }
 
   private mutating func command() -> [CommandWord] {

@@ -25,7 +25,7 @@ extension SchemaValidation {
   /// What stands between braces in `as`, whether or not there is a peer to put in its place.
   private mutating func validateForm(_ node: YAMLNode, hasOtherBraces: Bool) {
     guard let form = node.scalarText else { return }
-    let words = Dictionary(uniqueKeysWithValues: ReferenceSchema.placeholders.map { ($0, "") })
+    let words = Reference.Words(name: "", host: "", fqdn: "", address: "", port: "")
     let unknown =
       hasOtherBraces
       ? Reference.insert(words, into: form).missing.map { "{\($0)}" } : Reference.unknownPlaceholder(in: form)

@@ -72,8 +72,11 @@ enum ReferenceSchema {
 
   /// The variant that a key starts; `nil` when the key starts none.
   static func variant(startedBy key: String) -> ObjectSchema? {
-    variants.first { $0.fields.first?.key == key }
+    leadingKeys.firstIndex(of: key).map { variants[$0] }
   }
+
+  /// The first key of each variant.
+  static let leadingKeys = variants.map { $0.fields[0].key }
 
   /// Names a person may use between braces in `as`.
   static let placeholders = ["name", "host", "fqdn", "address", "port"]

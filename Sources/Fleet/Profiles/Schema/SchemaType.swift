@@ -70,7 +70,7 @@ struct ObjectSchema: Sendable {
     self.fields = fields
   }
 
-  func field(_ key: String) -> Field? { fields.first { $0.key == key } }
+  func field(_ key: String) -> Field? { fields.indices.first { fields[$0].key == key }.map { fields[$0] } }
 }
 
 /// A known key.

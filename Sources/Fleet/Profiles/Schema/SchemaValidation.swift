@@ -305,7 +305,7 @@ extension YAMLNode {
 
   subscript(key: String) -> YAMLNode? {
     guard case .mapping(let entries) = content else { return nil }
-    return entries.first { $0.key == key }?.value
+    return entries.indices.first { entries[$0].key == key }.map { entries[$0].value }
   }
 
   var entries: [YAMLEntry] {

@@ -56,21 +56,21 @@ extension ServiceResolution {
     nodeRequestName: (Name) -> String, altNames: (names: [String], addresses: [IPAddress])
   ) {
     let unit = evaluation.service.unitName.value + ".service"
-    let fleet = evaluation.context.fleet
+    let authorities = evaluation.context.fleet.authorities
     for (name, node) in template.credentials {
       if let authority = node.sourced("certificate", Name.init) {
-        guard fleet.authorities[authority.value] != nil else {
+        guard authorities[authority.value] != nil else {
           unknownName(
-            MeaningRules.unknownAuthority, "certificate authority", authority, Array(fleet.authorities.keys))
+            MeaningRules.unknownAuthority, "certificate authority", authority, Array(authorities.keys))
           // References to it are right: only what they lead to is not.
           evaluation.credentialPaths[name.value] = Evaluation.CredentialPaths(
             certificate: "", key: "", authority: "")
           continue
         }
-        let usages = Set(node.list("usage", CertificateUsage.init(rawValue:)).map(\.value))
+        let usages = node.list("usage", CertificateUsage.init(rawValue:)).map(\.value)
         var request = CertificateRequest(
           authority: authority.value, name: nodeRequestName(authority.value),
-          usages: (usages.isEmpty ? Set(CertificateUsage.allCases) : usages).sorted {
+          usages: CertificateUsage.allCases.filter { usages.isEmpty || usages.contains($0) }.sorted {
             $0.rawValue < $1.rawValue
           },
           names: altNames.names, addresses: altNames.addresses)
@@ -78,10 +78,11 @@ extension ServiceResolution {
           request.names = Set(request.names + ["localhost"]).sorted()
           request.addresses = Set(request.addresses + [.v4(0x7f00_0001)]).sorted()
         }
-        take(request, named: name, node, unit: unit, isOnlyAuthority: fleet.authorities.count == 1)
+        take(request, named: name, node, unit: unit, isOnlyAuthority: authorities.count == 1)
       } else if let secret = node.sourced("secret", Name.init) {
-        guard let declaration = fleet.secrets[secret.value] else {
-          unknownName(MeaningRules.unknownSecret, "secret", secret, Array(fleet.secrets.keys))
+        guard let declaration = evaluation.context.fleet.secrets[secret.value] else {
+          unknownName(
+            MeaningRules.unknownSecret, "secret", secret, Array(evaluation.context.fleet.secrets.keys))
           evaluation.credentialPaths[name.value] = Evaluation.CredentialPaths(secret: "")
           continue
         }
@@ -108,7 +109,7 @@ extension ServiceResolution {
       }
       guard let path = own ?? standard else { continue }
       let seen = deliver(
-        part.reference, to: path, id: "\(name.value).\(part.suffix)", name: name, unit: unit,
+        part.reference, to: path, id: name.value.description + "." + part.suffix, name: name, unit: unit,
         isOwn: own != nil)
       switch part.part {
       case "certificate": paths.certificate = seen

@@ -42,11 +42,14 @@ extension ServiceSchema {
 }
 
 extension ServiceResolution {
+  private static let formats = ["toml", "json", "env", "text"]
+
   mutating func files() {
     let service = evaluation.service.name.value
     // Paths first: the content of one file may name another.
-    for (name, node) in template.tree.named("files") {
-      let format = ["toml", "json", "env", "text"].first { node[$0] != nil } ?? "text"
+    let files = template.tree.named("files")
+    for (name, node) in files {
+      let format = Self.formats.first { node[$0] != nil } ?? "text"
       let suffix = format == "text" ? "conf" : format
       let standard = TargetPath("/etc/\(service)/\(name.value).\(suffix)") ?? .root
       evaluation.service.files.append(
@@ -56,7 +59,7 @@ extension ServiceResolution {
           mode: node.sourced("mode", FileMode.init, default: FileMode(0o644), named: "file.mode"),
           owner: node.sourced("owner", AccountName.init, default: .root, named: "file.owner")))
     }
-    for (index, (name, node)) in template.tree.named("files").enumerated() {
+    for (index, (name, node)) in files.enumerated() {
       guard let content = fileContent(name: name, node) else { continue }
       evaluation.service.files[index].content = content
     }
@@ -64,7 +67,7 @@ extension ServiceResolution {
   }
 
   private mutating func fileContent(name: Sourced<Name>, _ node: YAMLNode) -> ConfigurationFile.Content? {
-    let formats = node.entries.filter { ["toml", "json", "env", "text"].contains($0.key) }
+    let formats = node.entries.filter { Self.formats.contains($0.key) }
     guard formats.count == 1, let format = formats.first else {
       evaluation.add(
         Diagnostic(
