@@ -273,6 +273,7 @@ import UnitGraphs
         "[Unit]\nAfter=network-online.target\n" + service,
         "GR024 warning", nil
       ),
+      ("[Service]\nKillMode=none\n" + service, "LC012 warning", nil),
       (service.replacing("/bin", with: "bin"), "EX004 error", "EX004 error"),
       ("[Unit]\nAfter=DATABASE\n" + service, "GR013 error", nil),
       ("[Unit]\nAfter=database\n" + service, "GR013 error", "GR013 error"),
@@ -283,6 +284,16 @@ import UnitGraphs
   ) {
     #expect(codes(text).contains(installed))
     #expect(codes(text, .standard.inRepository) == [source].compactMap(\.self))
+  }
+
+  @Test(arguments: [
+    ("PYTHONPATH", "/opt/a", []), ("PYTHONPATH", "/tmp", ["EN020 warning"]),
+    ("LD_LIBRARY_PATH", "/opt/a", ["EN020 warning"]),
+  ])
+  func `a script may find its modules in its own directory`(name: String, directory: String, found: [String])
+  {
+    #expect(
+      codes("[Service]\nEnvironment=\(name)=.\nWorkingDirectory=\(directory)\n" + Self.service) == found)
   }
 
   @Test func `a missing order after the network is one finding`() {

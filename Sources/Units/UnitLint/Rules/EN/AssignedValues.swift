@@ -148,10 +148,17 @@ enum AssignedValues {
               ? part.first == UInt8(ascii: ".") : ![0x2f, 0x25, 0x24, 0x7e].contains(part.first ?? 0)
         }
         guard isRelative else { continue }
+        // Python and Perl are told this way to find a program's own modules. An empty entry is a slip.
+        let directory = item.unit.value(.workingDirectory) ?? ""
+        let isOwn =
+          ["PYTHONPATH", "PERL5LIB"].contains(name) && !parts.contains(where: \.isEmpty)
+          && directory.hasPrefix("/")
+          && !["/tmp", "/var/tmp", "/dev/shm"].contains(where: directory.isBelow)
         report.add(
           item.atValue(
             searchPath, "\(name) contains the working directory or a path relative to it", word.range,
-            help: "use absolute paths, without a leading or trailing colon"))
+            help: "use absolute paths, without a leading or trailing colon",
+            severity: item.context.note(if: isOwn)))
       }
     })
 
