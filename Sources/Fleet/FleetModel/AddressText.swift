@@ -62,7 +62,7 @@ extension IPAddress: CustomStringConvertible {
         break
       }
       guard (1...4).contains(word.utf8.count), let group = UInt16(word, radix: 16),
-        word.utf8.first != 43
+        word.allSatisfy(\.isHexDigit)
       else { return nil }
       if tail == nil { head.append(group) } else { tail?.append(group) }
       if end == rest.endIndex { break }

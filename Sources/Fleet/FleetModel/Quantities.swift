@@ -158,7 +158,7 @@ public struct FileMode: Hashable, Sendable, CustomStringConvertible {
   public init?(_ text: String) {
     let digits = text.suffix(3)
     let prefix = text.dropLast(3)
-    guard digits.utf8.count == 3, let bits = UInt16(digits, radix: 8), digits.utf8.first != 43 else {
+    guard digits.utf8.count == 3, let bits = UInt16(digits, radix: 8), digits.allSatisfy(\.isHexDigit) else {
       return nil
     }
     let (owner, group, other) = (bits >> 6, bits >> 3 & 7, bits & 7)

@@ -57,10 +57,14 @@ import Testing
     for text in ["90", "s", "-1s", "1y"] { #expect(TimeSpan(text) == nil, "\(text)") }
   }
 
+  @Test(arguments: ["2001:db8::-0", "2001:db8::+1"]) func `a group of an address has no sign`(text: String) {
+    #expect(IPAddress(text) == nil)
+  }
+
   @Test func modesAndPaths() {
     #expect(FileMode("0600")?.bits == 0o600)
     #expect(FileMode("0600")?.description == "0600")
-    for text in ["4755", "0800", "0o60"] { #expect(FileMode(text) == nil, "\(text)") }
+    for text in ["4755", "0800", "0o60", "-00", "+00"] { #expect(FileMode(text) == nil, "\(text)") }
     #expect(TargetPath("/opt/unibus/cluster.env")?.parent?.description == "/opt/unibus")
     for text in ["", "/", "a", "/a/", "/a/../b", "/a b"] { #expect(TargetPath(text) == nil, "\(text)") }
   }
