@@ -145,7 +145,7 @@ import UnitGraphs
     ("Restrat={{ restart }}", ["SY001"]), ("After=@unit@", ["SY003"]), ("user=<%= user %>", ["SY005"]),
     ("Environment=DB_PASSWORD={{ password }}", ["SE003"]), ("Environment=API_KEY={{ key_file }}", []),
     ("Restart={{ restart }}", []), ("Limit{{ kind }}={{ limit }}", []),
-    ("KillMode=none", ["LC012"]), ("KillMode=none\nExecStop=/bin/stop", []), ("StandardOutput=syslog", []),
+    ("KillMode=none", []), ("StandardOutput=syslog", []),
     ("StandardOutput=file:/tmp/a", ["SE040"]), ("StandardOutput=file:/home/a/log", []),
     ("ExecStop=/bin/a \\\n  $OPTIONS\nRestrat=no", ["SY001"]),
     ("SysVStartPriority=9", []), ("BlockIOAccounting=yes", []), ("WantedBy=multi-user.target", []),

@@ -296,6 +296,11 @@ import UnitGraphs
       codes("[Service]\nEnvironment=\(name)=.\nWorkingDirectory=\(directory)\n" + Self.service) == found)
   }
 
+  @Test(arguments: [("", ["LC012 warning"]), ("ExecStop=/bin/stop\n", [])])
+  func `a stop command may end the processes itself`(line: String, found: [String]) {
+    #expect(codes("[Service]\nKillMode=none\n" + line + Self.service) == found)
+  }
+
   @Test func `a missing order after the network is one finding`() {
     #expect(codes("[Unit]\nRequires=network-online.target\n" + Self.service) == ["GR025 warning"])
   }
