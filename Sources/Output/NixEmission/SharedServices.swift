@@ -15,7 +15,7 @@ public final class SharedServices: Sendable {
   /// Bounds the memory where every node has units of its own.
   private static let capacity = 1_024
 
-  private let printed = Mutex<[String: Artifact]>([:])
+  private let printed = Mutex<[SHA256Digest: Artifact]>([:])
 
   public init() {}
 
@@ -44,7 +44,7 @@ public final class SharedServices: Sendable {
         text.append(10)
       }
     }
-    let key = String(decoding: text, as: UTF8.self)
+    let key = SHA256.digest(of: text)
     if let known = printed.withLock({ $0[key] }) { return known }
     guard let options = UnitOptions(unit, references: PathReferences(), where: { !$0.namesNode }),
       let origin = options.options.bindings.first?.origin
