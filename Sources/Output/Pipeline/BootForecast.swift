@@ -21,13 +21,12 @@ public enum BootForecast {
     let milliseconds: [String: Int]
   }
 
-  /// The boot's timeline; `nil` where systemd would refuse to start the target.
-  static func timeline(of draft: NodeDraft) -> Timeline? {
+  /// The boot's timeline, from a graph of the node's shape; `nil` where systemd would refuse to start the target.
+  static func timeline(of draft: NodeDraft, _ graph: UnitGraph) -> Timeline? {
     let estimates = estimates(for: draft.node)
     let version = draft.node.target.systemdVersion.value
     let key = Key(shape: draft.shape, systemdVersion: version, milliseconds: estimates.milliseconds)
     return draft.environment.timelines.value(for: key) {
-      let graph = draft.graph
       guard let target = graph.node(named: target) else { return nil }
       let outcomes = BootTransaction.outcomes(of: graph, target: target, systemdVersion: version)
       let boot = Boot(graph, outcomes: outcomes, estimates: estimates)

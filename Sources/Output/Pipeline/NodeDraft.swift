@@ -26,9 +26,6 @@ struct NodeDraft {
 
   var units: [UnitFile] { shape.units }
 
-  /// The units as pictures see them; worked out at each call.
-  var graph: UnitGraph { UnitGraph(UnitSet(generated: units)) }
-
   /// The artifacts below a folder of the node.
   func artifacts(below folder: String) -> [Artifact] {
     let prefix = folder + "/"

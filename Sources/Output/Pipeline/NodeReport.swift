@@ -17,8 +17,9 @@ enum NodeReport {
     let node = draft.node
     let title = "\(node.fleet)/\(node.name.value)"
     let findings = draft.findings.diagnostics.map { PageFinding($0, place: draft.environment.place) }
-    let graph = graph(of: draft, title: title)
-    let timeline = BootForecast.timeline(of: draft)
+    let known = draft.environment.views.value(for: draft.shape) { (draft.shape, view(of: draft)) }
+    let graph = graph(of: draft, like: known, title: title)
+    let timeline = BootForecast.timeline(of: draft, known.view.graph)
     var pictures = NodePage.Pictures(
       graph: graph.map { picture in
         picture.svg(of: draft.environment.unitPictures.value(for: UnitPictureKey(picture)) { picture.pieces })
@@ -59,8 +60,9 @@ enum NodeReport {
   }
 
   /// The picture of the node's units. It is that of an earlier node of their shape, with this node's profile lines.
-  private static func graph(of draft: NodeDraft, title: String) -> UnitPicture? {
-    let known = draft.environment.views.value(for: draft.shape) { (draft.shape, view(of: draft)) }
+  private static func graph(
+    of draft: NodeDraft, like known: (shape: UnitShape, view: GraphView), title: String
+  ) -> UnitPicture? {
     let lines = known.shape.lines(in: draft.shape)
     // Many dependencies come from one line, and naming a line of the node's own file reads that file.
     var places: [Span: String] = [:]
@@ -78,6 +80,6 @@ enum NodeReport {
     options.showsStock = draft.units.count <= fewUnits
     options.showsFullOrder = false
     // A ring is an error of the linter's: there is no report then.
-    return GraphView(draft.graph, options, cycles: [])
+    return GraphView(UnitGraph(UnitSet(generated: draft.units)), options, cycles: [])
   }
 }
