@@ -281,6 +281,25 @@ import Testing
     }
   }
 
+  @Test(arguments: [false, true])
+  func `a machine that left the profiles is not listed as unknown`(isReplaced: Bool) throws {
+    try with { rack in
+      let node = "node: c1\naddresses: {net1: 10.1.0.12}\nmac: "
+      try rack.write("rack/nodes/c1.yaml", node + "\"02:00:00:00:00:09\"")
+      try rack.publish("--all")
+      try rack.write(
+        "log",
+        "10.1.0.12 - - [02/Jan/2026:03:04:05 +0000] \"GET /report/c1/fit?mac=02:00:00:00:00:09&fit=yes HTTP/1.1\" 204\n"
+      )
+      try rack.run("--reports log")
+      #expect(try rack.run("--list").contains("2026-01-02"))
+      try rack.write("rack/nodes/c1.yaml", node + "\"02:00:00:00:00:0a\"")
+      if !isReplaced { try HostFile.removeTree(rack.place.folder + "/rack/nodes/c1.yaml") }
+      try rack.publish("--all")
+      #expect(try !rack.run("--list").contains("02:00:00:00:00:09"))
+    }
+  }
+
   @Test(arguments: [
     ("machine: {virtual: false}", "NB006"), ("kernel: {modules: [smartpqi]}", "NB006"),
     ("kernel: {modules: [bnx2x]}", "NB041"),

@@ -108,6 +108,7 @@ public struct PublishedRoot: ~Copyable {
     if let signature = signature(of: manifest, plan) {
       files.append(BootFile("manifest.json.sig", signature))
     }
+    try root.retireSightings(of: served.plan, notIn: plan)
     try await root.publish(
       number, files: files.sorted { $0.path < $1.path }, links: tree.links.map { ($0.path, $0.file.path) },
       folders: GRUBTree.folders(of: plan))

@@ -24,4 +24,14 @@ extension BootRoot {
       try HostFile.write(document.pretty, to: sightingsFile, mode: 0o644)
     }
   }
+
+  /// Forgets what was seen of machines that are retired or replaced, which would otherwise be listed as unknown.
+  func retireSightings(of former: BootPlan, notIn plan: BootPlan) throws(BootRootError) {
+    var gone = Set(former.machines.lazy.flatMap(\.cards).map(\.mac))
+    gone.subtract(plan.machines.lazy.flatMap(\.cards).map(\.mac))
+    guard !gone.isEmpty else { return }
+    var sightings = sightings
+    for mac in gone { sightings[mac] = Sighting(retiring: mac, at: HostClock.secondsSince1970) }
+    try keep(sightings)
+  }
 }

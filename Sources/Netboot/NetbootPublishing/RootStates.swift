@@ -60,16 +60,8 @@ public struct RootStates: Sendable {
     try await with { root async throws(BootRootError) in
       let served = try root.served()
       var plan = served.plan
-      var sightings = root.root.sightings
-      var names: Set<String> = []
-      for machine in try Self.machines(nodes, in: plan) {
-        names.insert(machine.identity)
-        for card in machine.cards {
-          sightings[card.mac] = Sighting(retiring: card.mac, at: HostClock.secondsSince1970)
-        }
-      }
+      let names = Set(try Self.machines(nodes, in: plan).map(\.identity))
       _ = plan.retire { names.contains($0.identity) }
-      try root.root.keep(sightings)
       return try await root.publish(plan, over: served, why: "retire")
     }
   }

@@ -74,7 +74,6 @@ public struct Sighting: Hashable, Sendable {
     }
   }
 
-  /// Keeps only characters that mean nothing to a terminal or inside a quoted YAML string.
   /// Stands for a retired machine, so that what it reported before does not count when a log is read again.
   public init(retiring mac: MACAddress, at time: Int) {
     self.init(mac: mac) { $0 == "time" ? "\(time)" : nil }
@@ -83,6 +82,7 @@ public struct Sighting: Hashable, Sendable {
   /// Whether the machine has not been seen since it was retired.
   public var isRetired: Bool { facts.count == 1 }
 
+  /// Keeps only characters that mean nothing to a terminal or inside a quoted YAML string.
   private init(mac: MACAddress, value: (String) -> String?) {
     self.mac = mac
     for key in Self.keys {
