@@ -179,6 +179,9 @@ def script(phase, path):
         if folder:
             print('umount "$folder"; rmdir "$folder"')
             folder = False
+        if command[0] == "sgdisk" and "--zap-all" not in command:
+            # sgdisk exits with 0 if udev kept the kernel from reading the table; disko runs partprobe here too.
+            print(f"udevadm settle --timeout 120; partprobe {words[-1]} || :")
         if command[0] != "mount":
             print("udevadm trigger --subsystem-match=block; udevadm settle --timeout 120")
     return True
