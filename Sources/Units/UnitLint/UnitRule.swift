@@ -135,8 +135,9 @@ final class LintContext: Sendable {
   func mayExist(_ name: UnitName) -> Bool {
     if set.index(providing: name) != nil || stock.has(name) { return true }
     if isOpen {
-      return graph.node(named: name.description).map { graph.nodes[$0].state != .missing }
-        ?? !stock.isNowhere(name, set)
+      // The graph calls a unit missing that only systemd's own units name, such as auditd.service.
+      return graph.node(named: name.description).map { graph.nodes[$0].state != .missing } == true
+        || !stock.isNowhere(name, set)
     }
     switch name.type {
     case .device, .slice, .scope: return true
