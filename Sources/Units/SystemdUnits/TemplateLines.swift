@@ -24,6 +24,7 @@ public enum TemplateLines {
   public static func isControl(_ line: ArraySlice<UInt8>) -> Bool {
     guard let first = line.first, let last = line.last, !(0x41...0x5a).contains(first) else { return false }
     if tags.contains(where: { line.starts(with: $0.opening) }) { return "}>]".utf8.contains(last) }
+    if hasOwnDelimiters(line) { return true }
     return statements.contains { line.starts(with: $0) } || blockEnds.contains { line.starts(with: $0) }
       || placeholders.contains { opening, closing in
         let name = line.dropFirst(opening.count).dropLast(closing.count)
@@ -31,6 +32,16 @@ public enum TemplateLines {
           && !name.isEmpty
           && name.allSatisfy(TemplateText.isName)
       }
+  }
+
+  /// Go and Jinja let a project choose other delimiters, such as `(( … ))`, where a file is rendered twice.
+  private static func hasOwnDelimiters(_ line: ArraySlice<UInt8>) -> Bool {
+    guard line.count > 4, let kind = Array("([{<".utf8).firstIndex(of: line[line.startIndex]) else {
+      return false
+    }
+    // `[[Unit]]` is a mistake.
+    return line.last == Array(")]}>".utf8)[kind] && "([{<%#*=@!".utf8.contains(line[line.startIndex + 1])
+      && line.contains(0x20)
   }
 
   /// Whether a file has such a line. An indented or continued one may be part of a command.

@@ -37,8 +37,10 @@ public enum TemplateText {
     }
   }
 
-  /// Whether a path in a value starts with a plain word in capitals, as in `PREFIX/bin`. Only a template's is a place.
+  /// Whether a value has what only in a template is a place: `(( name ))`, or a word in capitals that starts a path, as
+  /// in `PREFIX/bin`.
   public static func hasPlainPlace(_ text: String) -> Bool {
+    if text.contains(" ))"), !text.contains("$((") { return true }
     let bytes = Array(text.utf8)
     return bytes.indices.contains { slash in
       guard bytes[slash] == UInt8(ascii: "/") else { return false }

@@ -16,7 +16,7 @@ struct UnitSourceNames {
 
   private static let built: Set = [
     "in", "template", "tmpl", "tpl", "gotmpl", "cmake", "m4", "j2", "jinja", "jinja2", "erb", "epp",
-    "mustache", "mako", "tftpl", "ftl", "hbs", "ejs", "eex", "tt",
+    "mustache", "mako", "tftpl", "ftl", "hbs", "ejs", "eex", "tt", "ctmpl", "tera", "twig", "liquid",
   ]
   private static let recipes = built.union(["am", "mk", "bb", "spec"])
   /// Copies of editors and package managers, and what an administrator switched off.

@@ -29,6 +29,8 @@ struct BuildPlaces {
     if source.isPartial, !rulesOfLines.contains(finding.code) { return false }
     if source.isPartial, Self.rulesOfNeighbours.contains(finding.code.description) { return false }
     guard let line = source.assignment(at: span) else { return true }
+    // In another branch of the template, `--port=1` continues a command.
+    if source.isPartial, !Self.mayBeDirective(line.key) { return false }
     return !TemplateText.hasPlace(line.value) && !TemplateText.hasPlainPlace(line.value)
       || Self.holdsForAnyValue(finding, line.key, line.value)
   }
@@ -44,16 +46,18 @@ struct BuildPlaces {
 
   /// Whether a finding about such a line rests on a name alone.
   static func holdsForAnyValue(_ finding: Diagnostic, _ name: String, _ value: String) -> Bool {
-    // Anything else may be a placeholder itself, or a part of the command above.
-    guard name.allSatisfy({ $0.isLetter || $0.isNumber }), name.contains(where: \.isLowercase) else {
-      return false
-    }
+    guard mayBeDirective(name) else { return false }
     switch finding.code.description {
     case "SY001", "SY003", "SY004", "SY005", "SY020": return true
     // Unless the build fills in where the secret is.
     case "SE003": return !["/", "file", "path"].contains(where: value.lowercased().contains)
     default: return false
     }
+  }
+
+  /// Any other name may be a placeholder itself, or a part of the command above.
+  private static func mayBeDirective(_ name: String) -> Bool {
+    name.allSatisfy { $0.isLetter || $0.isNumber } && name.contains(where: \.isLowercase)
   }
 
   /// What a line continues or repeats depends on the lines that the build keeps.
