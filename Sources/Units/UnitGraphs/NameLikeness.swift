@@ -68,6 +68,9 @@ extension StockKnowledge {
     "graphical", "local-fs", "multi-user", "network-online", "remote-fs", "sysinit",
   ]
 
+  /// Targets of well-known packages whose names are like those of systemd's: greenboot has redboot.target.
+  private static let lookalikes: Set = ["redboot.target"]
+
   /// Whether a unit exists nowhere that the set is used: its name is misspelt, or it is a target of the system that a
   /// user's manager lacks.
   public func isNowhere(_ name: UnitName, _ set: UnitSet) -> Bool {
@@ -83,6 +86,7 @@ extension StockKnowledge {
   /// system has; `nil` where another package may well have a unit of that name.
   public func meant(by name: UnitName, in set: UnitSet) -> UnitName? {
     if projectUnits.contains((name.template ?? name).description) { return nil }
+    if Self.lookalikes.contains(name.description) { return nil }
     for unit in set.units.prefix(Self.mostNames) where unit.hasFile {
       if NameLikeness.isMisspelt(name, for: unit.name) { return unit.name }
       for alias in unit.aliases where NameLikeness.isMisspelt(name, for: alias) { return alias }

@@ -69,8 +69,10 @@ enum SourceDoubts {
       finding.fix = nil
       reason = "a build or an installer may replace the value"
     } else if let known = reasons[code] {
-      // Without [Install] a file that lacks the essentials is most often a drop-in itself.
-      let isDropIn = ["EX008", "TI003", "MT002"].contains(code) && file?.unit.has(.wantedBy) != true
+      // A file that lacks the essentials is most often a drop-in itself if it has no [Install], or resets a setting.
+      let isDropIn =
+        ["EX008", "TI003", "MT002"].contains(code)
+        && (file?.unit.has(.wantedBy) != true || file?.unit.settings.contains(where: \.value.isEmpty) == true)
       // Build systems avoid the @ of a template in file names.
       let mayBeRenamed = code == "TI002"
       finding.severity = finding.severity == .error && !isDropIn && !mayBeRenamed ? .warning : .note
@@ -94,6 +96,8 @@ enum SourceDoubts {
         return name == "PATH" || own.contains(" \(name)=") && !text.contains("\(name)=$")
       }
     }
+    // A program may use the file as a format string.
+    if ["%s", "%d", "%v"].contains(text) { return true }
     if ["__", "%%", "%(", "{", "<", "[[", "@@"].contains(where: { text.contains($0) }) { return true }
     // `Restart=ALWAYS` is one of the values that the finding offers, in the wrong case.
     let offered = Set((finding.help ?? "").split { !$0.isLetter && $0 != "-" })

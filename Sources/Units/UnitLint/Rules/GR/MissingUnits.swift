@@ -91,12 +91,16 @@ enum MissingUnits {
           continue
         }
         guard let meant = item.context.nearestUnit(to: name) else { continue }
+        let holdsAnyway = item.setting.key.map { key in
+          item.unit.indices(of: key).contains { item.unit.names(at: $0).contains(meant) }
+        }
         report.add(
           item.atValue(
             misspelt, "\(name) in \(kind.rawValue)= does not exist", word.range,
             help: "did you mean \(meant)?",
             // Packages that nobody installed have names like others': of Debian's, all but one were right.
-            severity: UnitName(meant).map(item.context.stock.has) == true ? nil : .note,
+            severity: UnitName(meant).map(item.context.stock.has) == true
+              ? item.context.note(if: holdsAnyway == true) : .note,
             fix: item.replacing(word.range, by: meant, .unsafe)))
       }
     })

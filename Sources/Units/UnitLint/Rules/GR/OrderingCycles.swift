@@ -182,9 +182,17 @@ extension Report {
     let effect = rule == OrderingCycleRules.latent ? "nothing starts all of them together yet" : text.effect
     var finding = Diagnostic(
       rule, "ordering cycle: \(text.ring) (each starts before the next); \(effect)", at: fallback,
-      related: related, help: text.help, unit: owner?.name.description ?? text.names[0])
+      related: related, help: text.help, severity: context.note(if: leavesInitrd(cycle, context)),
+      unit: owner?.name.description ?? text.names[0])
     finding.isPath = related.count > 1
     add(finding)
+  }
+
+  /// Whether a cycle joins a unit of an initrd with a service or socket of the running system, which an initrd may lack.
+  private func leavesInitrd(_ cycle: OrderingCycle, _ context: LintContext) -> Bool {
+    let nodes = cycle.edges.map { context.graph.nodes[Int($0.from)] }
+    return context.isOpen && nodes.contains { $0.state == .stock && $0.name.type != .target }
+      && cycle.edges.contains { context.graph.unit(of: $0)?.isOfInitrd == true }
   }
 
   private static func installation(of unit: LoadedUnit, by names: [String]) -> Span? {

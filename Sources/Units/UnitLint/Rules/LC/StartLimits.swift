@@ -148,7 +148,7 @@ enum StartLimits {
 /// How often a service may start before systemd gives up (systemd.unit(5), StartLimitIntervalSec=).
 struct StartLimit {
   /// In seconds; 0 for no limit.
-  let interval: Double
+  var interval: Double
   let burst: Int
   /// Between an end and the next start, in seconds.
   let delay: Double

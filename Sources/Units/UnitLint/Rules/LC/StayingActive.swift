@@ -48,6 +48,8 @@ enum StayingActive {
           + "Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",
         "# a.timer\n[Timer]\nOnBootSec=1min\nOnUnitActiveSec=0\n[Install]\nWantedBy=timers.target\n# a.service\n"
           + "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",
+        "# a.timer\n[Timer]\nOnUnitInactiveSec=10min\n[Install]\nWantedBy=timers.target\n# a.service\n[Service]\n"
+          + "Type=oneshot\nRemainAfterExit=yes\nRestart=on-failure\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target",
         timer.replacing("hourly", with: "2030-01-01") + "# a.service\n[Service]\nType=oneshot\n"
           + "RemainAfterExit=yes\nExecStart=/bin/true",
       ],
@@ -57,6 +59,7 @@ enum StayingActive {
           guard let other = item.context.unit(at: edge.to), other.unit.name.type == .service,
             other.unit.flag(.remainAfterExit, false), let remain = other.unit.index(of: .remainAfterExit)
           else { continue }
+          if other.restarts, isRetry(item.unit) { continue }
           report.add(
             item.finding(
               timed, "\(other.unit.name) stays active after its first run, so the timer has no effect",
@@ -114,6 +117,13 @@ enum StayingActive {
         }
       }),
   ]
+
+  /// Whether a timer counts only from the end of its service, and so tries again once the service's restarts are used up.
+  private static func isRetry(_ timer: LoadedUnit) -> Bool {
+    timer.settings.allSatisfy {
+      $0.section != .timer || !$0.name.hasPrefix("On") || $0.key == .onUnitInactiveSec
+    }
+  }
 
   /// The setting that makes a timer fire more than once.
   private static func repetition(_ item: UnitCase) -> Int? {

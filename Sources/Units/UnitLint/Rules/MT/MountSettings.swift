@@ -97,11 +97,16 @@ enum MountSettings {
       nearMisses: [
         "# srv.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv\nOptions=nofail,_netdev,noatime",
         "# srv.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv\nOptions=x-gvfs-show",
+        "# srv.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv\nOptions=x-systemd.device-bound,x-systemd.graceful-option=usrquota",
       ],
       .settings(of: [.options]) { item, report in
         guard item.unit.name.type == .mount else { return }
         let options = item.setting.value.split(separator: ",").map(String.init)
-        let idle = options.filter { $0.hasPrefix("x-systemd.") || $0 == "noauto" || $0 == "auto" }
+        let readInUnits = ["x-systemd.device-bound", "x-systemd.graceful-option"]
+        let idle = options.filter {
+          $0.hasPrefix("x-systemd.") && !readInUnits.contains(where: $0.hasPrefix) || $0 == "noauto"
+            || $0 == "auto"
+        }
         guard !idle.isEmpty else { return }
         let rest = options.filter { !idle.contains($0) }.joined(separator: ",")
         report.add(

@@ -32,7 +32,7 @@ enum SecretArguments {
     argument,
     nearMisses: [
       "[Service]\nExecStart=/bin/serverd --token-file /run/token --password-file=/x --secret=${SECRET_FILE} --key %d/key",
-      "[Service]\nExecStart=/bin/serverd --keyspace a --token-ttl 5m --password-policy strict",
+      "[Service]\nExecStart=/bin/serverd --initial-cluster-token a --keyspace a --token-ttl 5m --password-policy strict",
     ],
     .values(of: [.exec]) { item, report in
       guard item.setting.value.utf8.contains(UInt8(ascii: "-")) else { return }
@@ -95,6 +95,8 @@ enum SecretArguments {
     guard let end = name.utf8.last, "dDsSeEtTnNyYkK".utf8.contains(end) else { return false }
     let words = name.lowercased().split { $0 == "-" || $0 == "_" || $0 == "." }
     guard let last = words.last else { return false }
+    // etcd's token only tells clusters apart.
+    if words.suffix(3).elementsEqual(["initial", "cluster", "token"]) { return false }
     if ["password", "passwd", "pass", "passphrase", "secret", "token", "apikey", "psk"].contains(last) {
       return true
     }

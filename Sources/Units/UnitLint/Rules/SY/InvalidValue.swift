@@ -1,5 +1,6 @@
 import Diagnostics
 import SystemdUnits
+import UnitGraphs
 
 /// SY013, SY034
 enum InvalidValue {
@@ -35,6 +36,7 @@ enum InvalidValue {
     .setting { item, report in
       guard let kind = item.setting.kind, !item.setting.value.isEmpty else { return }
       let value = item.setting.value
+      let severity = { item.context.note(if: meansDefault(item)) }
       switch kind {
       case .boolean:
         guard ValueReading.boolean(value) == nil else { return }
@@ -44,7 +46,7 @@ enum InvalidValue {
         report.add(
           item.atValue(
             rule, "'\(value)' is not a time span",
-            help: "write a number with a unit, such as 90s or 1min 30s"))
+            help: "write a number with a unit, such as 90s or 1min 30s", severity: severity()))
       default:
         if let finding = choice(kind, item) {
           report.add(finding)
@@ -52,7 +54,9 @@ enum InvalidValue {
           ?? NamedValues.expectation(kind, item.setting.name, value)
         {
           report.add(
-            item.atValue(rule, "\(item.setting.name)= does not accept '\(value)'", help: "write \(wanted)"))
+            item.atValue(
+              rule, "\(item.setting.name)= does not accept '\(value)'", help: "write \(wanted)",
+              severity: severity()))
         }
       }
     })
@@ -73,6 +77,16 @@ enum InvalidValue {
           help: "use a value that the older version supports, or raise --systemd-version",
           severity: item.context.settings.isVersionGiven ? nil : .note))
     })
+
+  /// Whether a value asks for what applies anyway once systemd has ignored it.
+  private static func meansDefault(_ item: SettingCase) -> Bool {
+    let setting = item.setting
+    if setting.name == "Unit" { return setting.value == item.unit.name.withoutType }
+    let unlimited = [
+      "LimitAS", "LimitDATA", "LimitFSIZE", "LimitLOCKS", "LimitRSS", "MemoryHigh", "MemoryMax",
+    ]
+    return setting.value == "default" || setting.value == "unlimited" && unlimited.contains(setting.name)
+  }
 
   /// The version that brought a value.
   private static func version(of item: SettingCase) -> Int? {

@@ -26,6 +26,17 @@ enum MovedDirective {
           isTaken
             ? "\(item.setting.name)= in [Service] is the syntax from before systemd 229"
             : "\(item.setting.name)= has no effect in [Service]",
-          help: "move the line to [Unit]", severity: isTaken ? .note : nil, fix: item.move(to: .unit)))
+          help: "move the line to [Unit]",
+          severity: isTaken ? .note : item.context.note(if: changesNothing(item)), fix: item.move(to: .unit)))
     })
+
+  /// Whether the ignored interval is the one that applies, or a failing service is restarted without end with either.
+  private static func changesNothing(_ item: SettingCase) -> Bool {
+    guard item.setting.name == "StartLimitIntervalSec", let actual = StartLimit(item.owner),
+      let interval = ValueReading.seconds(item.setting.value)
+    else { return false }
+    var meant = actual
+    meant.interval = interval
+    return interval == actual.interval || item.owner.restarts && !actual.isReachable && !meant.isReachable
+  }
 }

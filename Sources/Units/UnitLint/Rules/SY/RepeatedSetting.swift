@@ -62,7 +62,8 @@ enum RepeatedSetting {
       rule, "\(setting.name)= is set twice, to different values", at: fragment.nameSpan(setting),
       related: related,
       help: "remove one of the two lines",
-      severity: isExplained(setting, after: former, in: fragment) ? .note : nil,
+      severity: isExplained(setting, after: former, in: fragment)
+        ? .note : item.context.note(if: setting.name == "Description"),
       unit: item.unit.name.description)
   }
 

@@ -28,6 +28,7 @@ enum UnknownDirective {
       guard catalogue.directives(namedLike: item.setting.name).isEmpty else { return }
       let candidates = catalogue.directives.filter { $0.sections.contains(section) }.map(\.name)
       let meant = SpellingHints.nearest(to: item.setting.name, among: candidates)
+      let isReplaced = item.setting.name == "Capabilities" && item.unit.has(.ambientCapabilities)
       report.add(
         item.atName(
           rule, "unknown directive \(item.setting.name)= in [\(section.rawValue)]",
@@ -35,7 +36,7 @@ enum UnknownDirective {
             ?? "remove the line, or rename the key to X-… if another program reads it",
           // A later systemd or another program may know what is like nothing that we know.
           severity: meant == nil
-            ? item.context.note(if: obsolete.contains(item.setting.name)) ?? .warning : nil,
+            ? item.context.note(if: isReplaced || obsolete.contains(item.setting.name)) ?? .warning : nil,
           fix: meant.flatMap { item.renaming(to: $0, .unsafe) }))
     })
 

@@ -1,5 +1,6 @@
 import Diagnostics
 import SystemdUnits
+import UnitGraphs
 
 /// SY014
 enum UnknownNames {
@@ -59,7 +60,14 @@ enum UnknownNames {
     return item.atValue(
       rule, "\(item.setting.name)= does not support '\(name)'", range,
       help: spelt.map { "did you mean \($0)?" } ?? "see systemd.exec(5) for the valid names",
+      severity: item.context.note(if: kind == .boundingset && hasNoCapabilities(item)),
       fix: spelt.flatMap { item.replacing(range, by: $0, .unsafe) })
+  }
+
+  /// Whether a service gets no capability whatever its bounding set has: it is not root, and can gain none.
+  private static func hasNoCapabilities(_ item: SettingCase) -> Bool {
+    item.owner.account != .root && !item.unit.has(.ambientCapabilities)
+      && item.unit.flag(.noNewPrivileges, false)
   }
 
   private static func isKnown(_ name: String, _ kind: DirectiveKind, _ known: Set<String>, isOnly: Bool)

@@ -146,7 +146,9 @@ enum InstanceRules {
           report.add(
             item.atWord(
               name, bare, "\(name) has no instance, so systemd uses \(made)",
-              help: "add the name of the instance that you mean"))
+              help: "add the name of the instance that you mean",
+              // One handler for many units gets the name of each this way.
+              severity: item.context.note(if: ["OnFailure", "OnSuccess"].contains(item.setting.name))))
         }
       }),
   ]

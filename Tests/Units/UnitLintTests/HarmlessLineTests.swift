@@ -1,0 +1,95 @@
+import Diagnostics
+import Testing
+import UnitGraphs
+
+@testable import UnitLint
+
+/// Lines that look wrong in a unit that works, each beside a line that does harm.
+@Suite struct HarmlessLineTests {
+  private static let install = "\n[Install]\nWantedBy=multi-user.target\n"
+
+  /// Errors and warnings for a project's directory.
+  private func codes(_ text: String, isTemplate: Bool = false) -> [String] {
+    let entries = LintHarness.entries(text).map {
+      UnitFolderEntry(path: $0.path, content: $0.content, source: $0.source, isTemplate: isTemplate)
+    }
+    return UnitLint.run(LintTarget(entries), stock: .standard.inRepository).sorted
+      .filter { $0.severity > .note }.map { "\($0.code) \($0.severity.rawValue)" }
+  }
+
+  private func service(unit: String = "", _ lines: String = "") -> String {
+    "[Unit]\n\(unit)\n[Service]\nExecStart=/bin/a\n\(lines)" + Self.install
+  }
+
+  @Test(
+    arguments: [
+      ("LimitDATA=unlimited", []), ("TimeoutStopSec=default", []),
+      ("LimitNOFILE=unlimited", ["SY013 warning"]),
+      ("StartLimitIntervalSec=10s", []), ("TimeoutSec=%v", []),
+      ("Capabilities=CAP_IPC_LOCK+ep\nAmbientCapabilities=CAP_IPC_LOCK", []),
+      ("Capabilities=CAP_IPC_LOCK+ep", ["SY001 warning"]),
+      ("User=a\nNoNewPrivileges=yes\nCapabilityBoundingSet=CAP_SET_UID", []),
+      ("User=a\nCapabilityBoundingSet=CAP_SET_UID", ["SY014 warning"]),
+      ("NoNewPrivileges=yes\nCapabilityBoundingSet=CAP_SET_UID", ["SY014 warning"]),
+      ("Restart=always\nRestartSec=10\nStartLimitIntervalSec=0", []),
+      ("Restart=always\nRestartSec=10\nStartLimitIntervalSec=300", ["SY004 warning"]),
+      ("Restart=always\nStartLimitIntervalSec=0", ["SY004 warning"]),
+      ("RestartSec=10\nStartLimitIntervalSec=0", ["SY004 warning"]),
+    ] as [(String, [String])])
+  func `an ignored line is a note if the unit does the same without it`(lines: String, found: [String]) {
+    #expect(codes(service(lines)) == found)
+  }
+
+  @Test(
+    arguments: [
+      ("After=network-online.service network-online.target\nWants=network-online.target", []),
+      ("After=network-online.service", ["GR012 warning"]),
+      ("OnFailure=report@.service", []), ("After=report@.service", ["GR042 warning"]),
+      ("Description=a\nDescription=b", []),
+      ("OnFailure=redboot.target", []), ("OnFailure=rebooot.target", ["GR011 warning"]),
+    ] as [(String, [String])])
+  func `an odd line in [Unit] is a warning if it loses a dependency`(lines: String, found: [String]) {
+    #expect(codes(service(unit: lines)) == found)
+  }
+
+  @Test(arguments: ["auditd", "display-manager", "plymouth-quit"])
+  func `a unit that systemd only names may be installed`(name: String) {
+    #expect(codes(service(unit: "Requires=\(name).service\nAfter=\(name).service")) == [])
+    #expect(codes(service() + "WantedBy=\(name).service\nAlso=\(name).service\n") == [])
+  }
+
+  @Test(arguments: [("", ["GR003 error"]), ("ConditionPathExists=/etc/initrd-release", [])])
+  func `an initrd need not have the sockets of the system`(condition: String, found: [String]) {
+    let order = "DefaultDependencies=no\nWants=sockets.target local-fs-pre.target\nAfter=sockets.target\n"
+    #expect(codes(service(unit: order + "Before=local-fs-pre.target\n" + condition)) == found)
+  }
+
+  @Test(arguments: [("gpsd.service", []), ("timers.target", ["GR021 warning"])])
+  func `a timer may start beside the unit that wants it`(wantedBy: String, found: [String]) {
+    let timer = "# a.timer\n[Unit]\nRequisite=gpsd.service\n[Timer]\nOnCalendar=daily\n[Install]\nWantedBy="
+    #expect(codes(timer + wantedBy + "\n# a.service\n[Service]\nExecStart=/bin/a\n") == found)
+  }
+
+  @Test(arguments: [("a", []), ("b", ["SY013 warning"])])
+  func `a timer starts the service of its own name anyway`(name: String, found: [String]) {
+    let timer = "# a.timer\n[Timer]\nOnCalendar=daily\nUnit=\(name)" + Self.install
+    #expect(codes(timer + "# a.service\n[Service]\nExecStart=/bin/a\n") == found)
+  }
+
+  @Test func `a file that resets a command completes another`() {
+    #expect(codes("[Service]\nExecStartPre=" + Self.install) == [])
+  }
+
+  @Test(arguments: [
+    ("((- if $a ))", "((- else ))"), ("{% if a %}", "{% else %}"), ("<< if a >>", "<< else >>"),
+  ])
+  func `each branch of a template may continue a command`(branch: String, other: String) {
+    let lines = "ExecStop=/bin/a \\\n\(branch)\n  --port=1\n\(other)\n  --port=2\n  --tls\nRestrat=always"
+    #expect(codes(service(lines), isTemplate: true) == ["SY001 error"])
+  }
+
+  @Test(arguments: [("(( printf \"%s\" $url ))", []), ("$(( 1 )) %s", ["SY019 warning"])])
+  func `code between a project's own delimiters is not judged`(code: String, found: [String]) {
+    #expect(codes(service("ExecStop=/bin/printf '\(code)'"), isTemplate: true) == found)
+  }
+}
