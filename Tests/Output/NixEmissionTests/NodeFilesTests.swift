@@ -316,4 +316,16 @@ import Testing
         node.hosts = []
       }) == ["NX013", "NX013", "NX013"])
   }
+
+  @Test func `texts that differ only in their bytes get modules of their own`() throws {
+    let shared = SharedServices()
+    let plan = Fixture.node().disk.flatMap { DiskPlanner.plan($0).value }
+    let paths = try ["\u{e9}", "e\u{301}"].map { text in
+      let unit = Fixture.unit(
+        "chainfire.service", [("Unit", [("Description", text)]), ("Service", [("ExecStart", "/bin/a")])])
+      let files = NixEmission.nodeFiles(for: Fixture.node(), plan: plan, units: [unit], shared: shared).value
+      return try #require(files?.first(where: SharedServices.contains)).path.description
+    }
+    #expect(paths[0] != paths[1])
+  }
 }
