@@ -26,6 +26,8 @@ import UnitGraphs
       ("LimitDATA=unlimited", []), ("TimeoutStopSec=default", []),
       ("LimitNOFILE=unlimited", ["SY013 warning"]),
       ("StartLimitIntervalSec=10s", []), ("TimeoutSec=%v", []),
+      ("Environment=DIRS=/a:$DIRS", []), ("Environment=PATH=/a:$PATH", ["EN005 warning"]),
+      ("RuntimeDirectory=a # for the socket, see below", ["SY006 warning"]),
       ("Capabilities=CAP_IPC_LOCK+ep\nAmbientCapabilities=CAP_IPC_LOCK", []),
       ("Capabilities=CAP_IPC_LOCK+ep", ["SY001 warning"]),
       ("User=a\nNoNewPrivileges=yes\nCapabilityBoundingSet=CAP_SET_UID", []),
@@ -45,7 +47,6 @@ import UnitGraphs
       ("After=network-online.service network-online.target\nWants=network-online.target", []),
       ("After=network-online.service", ["GR012 warning"]),
       ("OnFailure=report@.service", []), ("After=report@.service", ["GR042 warning"]),
-      ("Description=a\nDescription=b", []),
       ("OnFailure=redboot.target", []), ("OnFailure=rebooot.target", ["GR011 warning"]),
     ] as [(String, [String])])
   func `an odd line in [Unit] is a warning if it loses a dependency`(lines: String, found: [String]) {

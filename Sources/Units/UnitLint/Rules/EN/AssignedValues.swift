@@ -63,11 +63,16 @@ enum AssignedValues {
     ],
     .settings(of: [.environment]) { item, report in
       guard item.setting.value.utf8.contains(where: { [0x24, 0x60, 0x7e].contains($0) }) else { return }
-      for (word, _, value) in assignments(item.setting.value) where expects(value) {
+      for (word, name, value) in assignments(item.setting.value) where expects(value) {
+        // A service inherits no list but PATH, so the others only get an entry that does not exist.
+        let losesNothing =
+          name != "PATH" && value.count { $0 == "$" } == 1
+          && [":$\(name)", ":${\(name)}"].contains(where: value.hasSuffix)
         report.add(
           item.atValue(
             expansion, "systemd does not expand '\(word.text)'", word.range,
-            help: "write the value itself, or use a specifier such as %t or %S"))
+            help: "write the value itself, or use a specifier such as %t or %S",
+            severity: item.context.note(if: losesNothing)))
       }
     })
 

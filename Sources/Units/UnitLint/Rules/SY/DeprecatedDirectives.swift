@@ -46,12 +46,13 @@ enum DeprecatedDirectives {
       if item.setting.section == .service, item.setting.name.hasPrefix("StartLimit") { return }
       // Beside its successor it serves hosts with the first version of control groups.
       let isKept = item.unit.settings.contains { new.advice.contains(" \($0.name)=") }
+      let gone = item.directive?.removal.map { ", and systemd \($0) ignores it" } ?? ""
       report.add(
         item.atName(
           rule,
           isOldHome
             ? "\(item.setting.name)= belongs in [Unit]"
-            : "\(item.setting.name)= is deprecated",
+            : "\(item.setting.name)= is deprecated" + gone,
           help: isOldHome ? "move the line to [Unit]" : new.advice,
           severity: told.contains(item.setting.name) && !isKept
             ? item.context.note(if: item.setting.name == "BlockIOAccounting") : .note,

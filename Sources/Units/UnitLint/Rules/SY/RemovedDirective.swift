@@ -19,13 +19,16 @@ enum RemovedDirective {
     .setting { item, report in
       let version = item.context.settings.systemdVersion
       guard let row = item.setting.directive, item.context.isGone[Int(row.index)],
-        let last = DirectiveCatalogue.standard.until(row),
-        // Between the last version that knows it and the next one asked nobody can tell.
-        let gone = DirectiveCatalogue.versionsAsked.first(where: { $0 > last }), gone <= version
+        let gone = item.directive?.removal, gone <= version
       else { return }
       report.add(
         item.atName(
           rule, "\(item.setting.name)= was removed in systemd \(gone), and the unit targets \(version)",
           help: "see the manual page for its replacement, or remove the line"))
     })
+}
+
+extension Directive {
+  /// The first version that is known to lack the directive. Of those between two that were asked, nobody can tell.
+  var removal: Int? { until.flatMap { last in DirectiveCatalogue.versionsAsked.first { $0 > last } } }
 }

@@ -62,8 +62,7 @@ enum RepeatedSetting {
       rule, "\(setting.name)= is set twice, to different values", at: fragment.nameSpan(setting),
       related: related,
       help: "remove one of the two lines",
-      severity: isExplained(setting, after: former, in: fragment)
-        ? .note : item.context.note(if: setting.name == "Description"),
+      severity: isExplained(setting, after: former, in: fragment) ? .note : nil,
       unit: item.unit.name.description)
   }
 

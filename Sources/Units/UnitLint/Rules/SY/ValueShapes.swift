@@ -126,7 +126,8 @@ enum ValueShapes {
         }
       }
       guard item.setting.value.utf8.contains(UInt8(ascii: ",")) else { return }
-      let words = UnitWords.split(item.setting.value, .names).words
+      // A comma in a comment is no separator; SY006 reports the comment.
+      let words = UnitWords.split(item.setting.value, .names).words.prefix { !$0.text.hasPrefix("#") }
       for (position, word) in words.enumerated() where word.text.utf8.contains(UInt8(ascii: ",")) {
         let endsSo = word.text.utf8.last == UInt8(ascii: ",")
         guard isName || (endsSo && position + 1 < words.count) || word.text.contains(",/"), !word.isQuoted
