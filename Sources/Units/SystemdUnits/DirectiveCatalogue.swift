@@ -161,9 +161,6 @@ public struct DirectiveCatalogue: Sendable {
   /// The first version of systemd that knows the directive.
   public func since(_ row: Row) -> Int { directives[Int(row.index)].since }
 
-  /// The last version that knows the directive, where the newest does not.
-  public func until(_ row: Row) -> Int? { directives[Int(row.index)].until }
-
   /// How the directive's value is read.
   func kind(of row: Row) -> DirectiveKind { kinds[Int(row.index)] }
 

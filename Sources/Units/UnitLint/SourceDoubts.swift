@@ -33,6 +33,8 @@ enum SourceDoubts {
       doubt.rules.split(separator: " ").map { (String($0), doubt.reason) }
     })
 
+  private static let inSources = "not certain in sources: "
+
   /// Rules that reject a value for its form.
   private static let ofValues: Set = [
     "SY006", "SY013", "SY014", "SY015", "SY018", "SY024", "SY025", "SY026", "GR010", "GR011", "GR012",
@@ -49,8 +51,15 @@ enum SourceDoubts {
     for var finding in report.diagnostics {
       let file = finding.span.flatMap { files[$0.source] }
       let isDropIn = ["drop-in", "dropin", "override"].contains { finding.unit?.contains($0) == true }
-      if finding.severity > .note, isDropIn || context.stock.isPart || file?.source.isTemplate == true {
-        weigh(&finding, in: file)
+      let isSource = isDropIn || context.stock.isPart || file?.source.isTemplate == true
+      if finding.severity > .note {
+        if let unit = file?.unit, isDropIn || !unit.hasFile, LoneDropIns.mayBeSettled(finding.code, unit) {
+          doubt(&finding, .note, "not certain without the unit's own file")
+        } else if isSource, let unit = file?.unit, isOfAnotherType(unit) {
+          doubt(&finding, .note, inSources + "the file may be installed under another name")
+        } else if isSource {
+          weigh(&finding, in: file)
+        }
       }
       weighed.add(finding)
     }
@@ -59,15 +68,13 @@ enum SourceDoubts {
 
   private static func weigh(_ finding: inout Diagnostic, in file: (source: UnitSource, unit: LoadedUnit)?) {
     let code = finding.code.description
-    let reason: String
     if ofValues.contains(code), let file, let span = finding.span,
       let value = file.source.assignment(at: span)?.value,
       mayBeReplaced(value, of: finding, in: file.unit)
         || file.source.isTemplate && ["SY015", "EX004"].contains(code)
     {
-      finding.severity = .note
       finding.fix = nil
-      reason = "a build or an installer may replace the value"
+      doubt(&finding, .note, inSources + "a build or an installer may replace the value")
     } else if let known = reasons[code] {
       // A file that lacks the essentials is most often a drop-in itself if it has no [Install], or resets a setting.
       let isDropIn =
@@ -75,13 +82,24 @@ enum SourceDoubts {
         && (file?.unit.has(.wantedBy) != true || file?.unit.settings.contains(where: \.value.isEmpty) == true)
       // Build systems avoid the @ of a template in file names.
       let mayBeRenamed = code == "TI002"
-      finding.severity = finding.severity == .error && !isDropIn && !mayBeRenamed ? .warning : .note
-      reason = known
-    } else {
-      return
+      doubt(
+        &finding, finding.severity == .error && !isDropIn && !mayBeRenamed ? .warning : .note,
+        inSources + known)
     }
-    finding.help = [finding.help, "not certain in sources: " + reason].compactMap(\.self).joined(
+  }
+
+  private static func doubt(_ finding: inout Diagnostic, _ severity: Severity, _ reason: String) {
+    finding.severity = severity
+    finding.help = [finding.help, reason].compactMap(\.self).joined(
       separator: "; ")
+  }
+
+  /// Whether name and sections agree on another type than the suffix, as in `web_socket.service` with only [Socket].
+  private static func isOfAnotherType(_ unit: LoadedUnit) -> Bool {
+    let sections = Set(unit.settings.compactMap(\.section)).subtracting([.unit, .install])
+    guard sections.count == 1, let section = sections.first else { return false }
+    return section != UnitSection(of: unit.name.type)
+      && unit.name.prefix.hasSuffix(section.rawValue.lowercased())
   }
 
   /// Every install script has its own marks for sed or envsubst.

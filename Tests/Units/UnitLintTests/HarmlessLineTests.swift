@@ -8,12 +8,14 @@ import UnitGraphs
 @Suite struct HarmlessLineTests {
   private static let install = "\n[Install]\nWantedBy=multi-user.target\n"
 
-  /// Errors and warnings for a project's directory.
-  private func codes(_ text: String, isTemplate: Bool = false) -> [String] {
+  /// Errors and warnings, by default for a directory of sources.
+  private func codes(
+    _ text: String, _ stock: StockKnowledge = .standard.inRepository, isTemplate: Bool = false
+  ) -> [String] {
     let entries = LintHarness.entries(text).map {
       UnitFolderEntry(path: $0.path, content: $0.content, source: $0.source, isTemplate: isTemplate)
     }
-    return UnitLint.run(LintTarget(entries), stock: .standard.inRepository).sorted
+    return UnitLint.run(LintTarget(entries), stock: stock).sorted
       .filter { $0.severity > .note }.map { "\($0.code) \($0.severity.rawValue)" }
   }
 
@@ -68,13 +70,44 @@ import UnitGraphs
   @Test(arguments: [("gpsd.service", []), ("timers.target", ["GR021 warning"])])
   func `a timer may start beside the unit that wants it`(wantedBy: String, found: [String]) {
     let timer = "# a.timer\n[Unit]\nRequisite=gpsd.service\n[Timer]\nOnCalendar=daily\n[Install]\nWantedBy="
-    #expect(codes(timer + wantedBy + "\n# a.service\n[Service]\nExecStart=/bin/a\n") == found)
+    #expect(
+      codes(timer + wantedBy + "\n# a.service\n[Service]\nExecStart=/bin/a\n", .standard.amongOthers) == found
+    )
   }
 
   @Test(arguments: [("a", []), ("b", ["SY013 warning"])])
   func `a timer starts the service of its own name anyway`(name: String, found: [String]) {
     let timer = "# a.timer\n[Timer]\nOnCalendar=daily\nUnit=\(name)" + Self.install
     #expect(codes(timer + "# a.service\n[Service]\nExecStart=/bin/a\n") == found)
+  }
+
+  @Test(arguments: [("a_socket", false), ("a", true)])
+  func `a source that calls itself a socket is installed as one`(name: String, isWrong: Bool) {
+    let text = "# \(name).service\n[Socket]\nListenStream=80\n[Install]\nWantedBy=sockets.target\n"
+    #expect(codes(text).isEmpty != isWrong)
+    #expect(codes(text, .standard.amongOthers).contains("SY002 error"))
+  }
+
+  @Test(arguments: [("a.override", []), ("a", ["SE017 warning"])])
+  func `a drop-in adds to the lists of its unit`(name: String, found: [String]) {
+    let lines = "User=a\nAmbientCapabilities=CAP_NET_RAW CAP_CHOWN\nCapabilityBoundingSet=CAP_CHOWN"
+    #expect(codes("# \(name).service\n" + service(lines)) == found)
+  }
+
+  @Test(arguments: [
+    ("Type=dbus", "EX013 error"), ("ExecStart=\nExecStart=/usr/bin/docker run -d app", "EX010 error"),
+    ("ExecStart=\nExecStart=/bin/a ; /bin/b", "EX020 error"), ("ExecStop=/bin/a ${HOME}", "EN013 warning"),
+    ("Type=notify\nRestrictAddressFamilies=AF_INET", "SE019 warning"),
+  ])
+  func `a unit that was not read may have what its drop-in lacks`(lines: String, found: String) {
+    let dropIn = "# a.service.d/x.conf\n[Service]\n\(lines)\n"
+    #expect(codes(dropIn, .standard.amongOthers) == [])
+    #expect(codes(dropIn + "# a.service\n" + service(), .standard.amongOthers) == [found])
+  }
+
+  @Test func `a drop-in that contradicts itself is wrong with any unit`() {
+    let dropIn = "# a.service.d/x.conf\n[Service]\nType=simple\nExecStart=\nExecStart=/bin/a ; /bin/b\n"
+    #expect(codes(dropIn, .standard.amongOthers) == ["EX020 error"])
   }
 
   @Test func `a file that resets a command completes another`() {

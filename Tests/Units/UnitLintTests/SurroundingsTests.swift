@@ -312,7 +312,8 @@ import UnitGraphs
   }
 
   @Test func `every rule in doubt exists`() {
-    #expect(Set(SourceDoubts.reasons.keys).subtracting(UnitLintRules.all.map(\.code.description)) == [])
+    let codes = LoneDropIns.lists.union(LoneDropIns.defaults.keys).union(SourceDoubts.reasons.keys)
+    #expect(codes.subtracting(UnitLintRules.all.map(\.code.description)) == [])
   }
 
   @Test(arguments: [("-t", []), ("-it", ["EX033 warning"]), ("-t -i", ["EX033 warning"])])
