@@ -70,7 +70,7 @@ enum NixOSScript {
 
     # activate SYSTEM. Status 4 says that some unit failed: whether that matters is for the health check to decide.
     activate() {
-      timeout 900 "$1/bin/switch-to-configuration" test 9>&-
+      timeout "$(cat $state/limit 2>/dev/null || echo 900)" "$1/bin/switch-to-configuration" test 9>&-
       case $? in 0 | 4) ;; *) return 1 ;; esac
       xargs -r -d '\n' systemctl try-restart --no-block <$state/readers 9>&-
     }
@@ -82,11 +82,12 @@ enum NixOSScript {
       rm -rf $state/previous $state/backup
     }
 
-    # switch SYSTEM SECONDS SECRETS UNIT…: the units read a secret that changes. Statuses are those of imagegen-install.
+    # switch SYSTEM SECONDS LIMIT SECRETS UNIT…: an activation may take LIMIT seconds, and the units read a secret that
+    # changes. Statuses are those of imagegen-install.
     switch() {
-      system=$1 seconds=$2 secrets=$3
-      shift 3
-      lock || return
+      system=$1 seconds=$2 limit=$3 secrets=$4
+      shift 4
+      lock && echo "$limit" >$state/limit || return
       [ -e $state/previous ] || { rm -rf $state/backup $state/readers && mkdir $state/backup; } || return
       for unit; do printf '%s\n' "$unit"; done >>$state/readers
       echo $(($(uptime_seconds) + seconds)) >$state/deadline

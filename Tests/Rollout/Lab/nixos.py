@@ -57,6 +57,11 @@ class Update(etcd.EtcdCase):
         self.lab.deploy("--rollback")
         self.assertEqual(self.systems(), old)
 
+    def test_a_slow_service_gets_its_time_to_start(self):
+        self.lab.edit("services/etcd.yaml", "timeout: 120s", "timeout: 1h")
+        self.lab.deploy()
+        self.assertRegex(self.lab.on("node02", "cat /var/log/switch-caller"), "^timeout 4500 ")
+
     def test_a_system_that_is_not_ready_goes_back_with_its_secrets(self):
         certificates = "cat /etc/nixos/secrets/*.crt"
         before = self.lab.on("node02", certificates)

@@ -70,6 +70,9 @@ public struct DeploymentNode: Sendable {
     release = hasRelease && !isNixOS ? BuiltRelease(node: "\(results)/\(name)") : nil
   }
 
+  /// How long it may take to activate a release: its services may start one after another.
+  var activationSeconds: Int { 900 + min(startSeconds, 86_400) * services.count }
+
   var tasks: [NodeTask] { services.flatMap(\.tasks) }
 
   func service(of group: QuorumGroup) -> Service? { services.first { $0.name == group.service.value } }

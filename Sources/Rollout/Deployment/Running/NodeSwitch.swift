@@ -16,8 +16,8 @@ struct NodeSwitch: Sendable {
   private var shell: NodeShell { context.shell }
   private var window: Int { context.choices.confirmation(of: node) }
 
-  /// Limits in seconds: of a switch, of going back, and of a server's firmware and boot.
-  private static let (switchLimit, revertLimit, bootLimit) = (1800, 60, 900)
+  /// Limits in seconds: of going back, and of a server's firmware and boot.
+  private static let (revertLimit, bootLimit) = (60, 900)
 
   /// Brings the release. A copy that was cut off goes on where it was.
   func stage() async throws(ConnectionFailure) -> Report {
@@ -93,8 +93,8 @@ struct NodeSwitch: Sendable {
 
   /// Waits for the end of the switch; `nil` after so many seconds without an answer.
   private func end(silence: Int) async -> NodeShell.Progress? {
-    // Its services may start one after another.
-    let limit = Deadline(seconds: Self.switchLimit + min(node.startSeconds, 86_400) * node.services.count)
+    // A switch that fails activates the previous release as well.
+    let limit = Deadline(seconds: 2 * node.activationSeconds)
     while true {
       let progress = await Deadline(seconds: silence).poll { try? await shell.progress(on: node.host) }
       guard progress == .running, limit.seconds > 0 else { return progress }

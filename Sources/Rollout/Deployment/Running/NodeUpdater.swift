@@ -99,7 +99,9 @@ struct NixOSUpdater: NodeUpdater {
 
   func begin(confirmWithin seconds: Int) async throws(ConnectionFailure) -> Outcome {
     try await shell.begin(
-      nixos: ["switch", step.target, "\(seconds)", NodeShell.secretsDirectory]
+      nixos: [
+        "switch", step.target, "\(seconds)", "\(step.node.activationSeconds)", NodeShell.secretsDirectory,
+      ]
         + step.node.readers(of: step.secrets),
       secrets: secrets, on: host)
   }
