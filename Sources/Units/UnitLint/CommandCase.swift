@@ -129,7 +129,8 @@ extension UnitCase {
   /// The first commands of a service that keep to its sandbox, each with its setting.
   var confinedCommands: [(setting: Int, command: ExecCommand)] {
     guard unit.name.type == .service else { return [] }
-    return Self.commandKeys.flatMap { unit.indices(of: $0) }.prefix(LintChecks.maximum).flatMap { index in
+    let keys = unit.flag(.permissionsStartOnly, false) ? [.execStart] : Self.commandKeys
+    return keys.flatMap { unit.indices(of: $0) }.prefix(LintChecks.maximum).flatMap { index in
       unit.commands(at: index).prefix(LintChecks.maximum).filter {
         !$0.prefixes.utf8.contains(UInt8(ascii: "+"))
       }.map { (index, $0) }

@@ -110,6 +110,13 @@ import UnitGraphs
     #expect(codes(dropIn, .standard.amongOthers) == ["EX020 error"])
   }
 
+  @Test(arguments: [("yes", []), ("no", ["SE030 warning"])])
+  func `with PermissionsStartOnly the other commands run outside the sandbox`(value: String, found: [String])
+  {
+    let lines = "ExecStartPre=/sbin/modprobe tun\nProtectKernelModules=yes\nPermissionsStartOnly=" + value
+    #expect(codes(service(lines)) == found)
+  }
+
   @Test func `a file that resets a command completes another`() {
     #expect(codes("[Service]\nExecStartPre=" + Self.install) == [])
   }

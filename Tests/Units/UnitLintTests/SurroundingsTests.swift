@@ -274,6 +274,8 @@ import UnitGraphs
         "GR024 warning", nil
       ),
       ("[Service]\nKillMode=none\n" + service, "LC012 warning", nil),
+      (service.replacing("true", with: "grep a\\.b /a"), "SY012 warning", nil),
+      ("[Service]\nRestart=always\nRestart=no\n" + service, "SY016 warning", nil),
       (service.replacing("/bin", with: "bin"), "EX004 error", "EX004 error"),
       ("[Unit]\nAfter=DATABASE\n" + service, "GR013 error", nil),
       ("[Unit]\nAfter=database\n" + service, "GR013 error", "GR013 error"),

@@ -78,9 +78,13 @@ enum AssignedValues {
 
   static let reservedRule = UnitRule(
     reserved,
-    nearMisses: ["[Service]\nEnvironment=LISTEN_ADDRESS=a NOTIFY=1 STATE_DIRECTORY=/x\nExecStart=/bin/true"],
+    nearMisses: [
+      "[Service]\nEnvironment=LISTEN_ADDRESS=a NOTIFY=1 NOTIFY_SOCKET= STATE_DIRECTORY=/x\nExecStart=/bin/true"
+    ],
     .settings(of: [.environment]) { item, report in
-      for (word, name, _) in assignments(item.setting.value) where reservedNames.contains(name) {
+      // An empty value keeps a program from notifying.
+      for (word, name, value) in assignments(item.setting.value)
+      where reservedNames.contains(name) && !value.isEmpty {
         report.add(
           item.atValue(
             reserved, "systemd sets \(name) itself", word.range, help: "remove the assignment"))

@@ -50,6 +50,7 @@ enum Scripts {
     variable,
     nearMisses: [
       "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'for i in a b; do echo $i $${i}; done'",
+      "[Service]\nExecStart=/bin/sh -c 'export PATH=/opt/bin:${PATH}; serverd'",
       "[Service]\nType=oneshot\nEnvironment=D=/srv\nExecStart=/bin/sh -c 'mkdir ${D}/x'",
       "[Service]\nType=oneshot\nExecStart=:/bin/sh -c 'for i in a b; do mkdir /srv/${i}; done'",
     ],
@@ -57,7 +58,7 @@ enum Scripts {
       guard !item.command.expandsNoVariables, let (_, script) = item.script else { return }
       for reference in VariableReference.all(in: script.text) where reference.isBraced {
         let name = reference.name
-        guard sets(name, script.text) else { continue }
+        guard sets(name, script.text), !onlyExtends(name, script.text) else { continue }
         let raw = Array(item.setting.setting.value.utf8)[script.range]
         let edits = raw.ranges(of: "${\(name)}".utf8).compactMap { range -> Fix.Edit? in
           guard raw.startIndex == range.lowerBound || raw[range.lowerBound - 1] != UInt8(ascii: "$") else {
@@ -175,6 +176,12 @@ enum Scripts {
     return script.contains("for \(name) in") || script.contains("for \(name);")
       || script.contains("read \(name)")
       || script.contains("read -r \(name)")
+  }
+
+  /// Whether a script reads a variable only to set it, as in `PATH=/opt/bin:${PATH}`: the service's value is meant there.
+  private static func onlyExtends(_ name: String, _ script: String) -> Bool {
+    script.split { " ;\n".contains($0) }.allSatisfy { !$0.contains("${\(name)}") || $0.hasPrefix(name + "=") }
+      && script.ranges(of: name + "=").count == 1
   }
 
   private static func isInterpreter(_ program: Substring) -> Bool {

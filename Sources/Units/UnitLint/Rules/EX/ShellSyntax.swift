@@ -34,9 +34,10 @@ enum ShellSyntax {
     nearMisses: [
       "[Service]\nExecStart=/bin/expr 1 '>' 2", "[Service]\nExecStart=/bin/sh -c 'a | b && c $(d)'",
       "[Service]\nExecStart=/bin/serverd --home '~/x' ~ a~b $$(x",
+      "[Service]\nExecStart=/usr/bin/ssh host dmesg | logger",
     ],
     .command { item, report in
-      guard !item.command.runsInShell,
+      guard !item.command.runsInShell, !passesToShell.contains(item.program),
         let word = item.arguments.first(where: { !$0.isQuoted && isSyntax($0.text) })
       else { return }
       // In the sources of a working project, the program evidently ignores these words.
@@ -87,6 +88,9 @@ enum ShellSyntax {
         item.at(
           word, glob, "systemd does not expand '\(word.text)'", help: "run the line with /bin/sh -c '…'"))
     })
+
+  /// Programs that join their arguments and run them in a shell.
+  private static let passesToShell: Set<Substring> = ["parallel", "ssh", "watch"]
 
   /// Programs that take paths as they are.
   private static let readsFiles: Set<Substring> = [

@@ -144,12 +144,14 @@ enum Wrappers {
     terminal,
     nearMisses: [
       "[Service]\nExecStart=/usr/bin/docker run -i app:1",
+      "[Service]\nType=forking\nExecStart=/usr/bin/podman run -d -it app:1",
       "[Service]\nStandardInput=tty\nTTYPath=/dev/tty9\nExecStart=/usr/bin/docker run -it app:1",
       "[Service]\nExecStart=/usr/bin/docker run app:1 prog -t x",
     ],
     .command { item, report in
       guard ["docker", "podman", "nerdctl"].contains(item.program),
         ["run", "exec"].contains(item.arguments.first?.text),
+        !item.arguments.contains(where: { ["-d", "--detach"].contains($0.text) }),
         !item.unit.settings.contains(where: { $0.name == "StandardInput" && $0.value.hasPrefix("tty") })
       else { return }
       for word in item.arguments.dropFirst() {

@@ -33,6 +33,9 @@ enum SecretArguments {
     nearMisses: [
       "[Service]\nExecStart=/bin/serverd --token-file /run/token --password-file=/x --secret=${SECRET_FILE} --key %d/key",
       "[Service]\nExecStart=/bin/serverd --initial-cluster-token a --keyspace a --token-ttl 5m --password-policy strict",
+      "[Service]\nExecStart=/bin/systemctl --no-ask-password stop a.service",
+      "[Service]\nExecStart=/bin/serverd --private-key key.pem --token=env:TOKEN",
+      "[Service]\nExecStart=/usr/bin/podman run --secret db,type=env app:1",
     ],
     .values(of: [.exec]) { item, report in
       guard item.setting.value.utf8.contains(UInt8(ascii: "-")) else { return }
@@ -40,7 +43,10 @@ enum SecretArguments {
         for (position, word) in command.arguments.enumerated() where word.text.utf8.first == UInt8(ascii: "-")
         {
           let (flag, joined) = word.flagAndValue
-          guard namesSecret(flag) else { continue }
+          // For a container, --secret names a secret that the engine keeps.
+          guard namesSecret(flag),
+            flag != "--secret" || !["docker", "podman"].contains(command.program.lastPathPart)
+          else { continue }
           let following = position + 1 < command.arguments.count ? command.arguments[position + 1].text : ""
           guard isSecret(joined.map { String($0) } ?? following) else { continue }
           report.add(
@@ -76,7 +82,10 @@ enum SecretArguments {
 
   static let environmentRule = UnitRule(
     environment,
-    nearMisses: ["[Service]\nEnvironment=DB_PASSWORD_FILE=/run/pw TOKEN_TTL=5 SECRET=\nExecStart=/bin/true"],
+    nearMisses: [
+      "[Service]\nEnvironment=DB_PASSWORD_FILE=/run/pw TOKEN_TTL=5 SECRET=\nExecStart=/bin/true",
+      "[Service]\nEnvironment=USE_TOKEN=a PASSWORD=none PROXY_PASS=http://127.0.0.1\nExecStart=/bin/true",
+    ],
     .settings(of: [.environment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words {
         let parts = word.text.split(separator: "=", maxSplits: 1)
@@ -97,6 +106,7 @@ enum SecretArguments {
     guard let last = words.last else { return false }
     // etcd's token only tells clusters apart.
     if words.suffix(3).elementsEqual(["initial", "cluster", "token"]) { return false }
+    if words.dropLast().contains(where: switchWords.contains) { return false }
     if ["password", "passwd", "pass", "passphrase", "secret", "token", "apikey", "psk"].contains(last) {
       return true
     }
@@ -105,15 +115,27 @@ enum SecretArguments {
         words[words.count - 2])
   }
 
+  /// Words that make a switch of a name, as in `--no-ask-password`.
+  private static let switchWords: Set<Substring> = [
+    "allow", "ask", "disable", "enable", "no", "require", "skip", "use", "without",
+  ]
+
+  private static let placeEndings = [".conf", ".json", ".key", ".pem", ".txt", ".yaml", ".yml"]
+
   /// Whether a value may be a secret itself and not the place of one.
   static func isSecret(_ value: String) -> Bool {
     guard let first = value.utf8.first else { return false }
     switch first {
-    case UInt8(ascii: "/"), UInt8(ascii: "-"), UInt8(ascii: "@"), UInt8(ascii: "%"), UInt8(ascii: "."):
+    case UInt8(ascii: "/"), UInt8(ascii: "-"), UInt8(ascii: "@"), UInt8(ascii: "%"), UInt8(ascii: "."),
+      UInt8(ascii: "~"):
       return false
     case UInt8(ascii: "$"):
       return !value.hasSuffix("_FILE}") && !value.hasSuffix("_PATH}") && !value.contains("DIRECTORY")
-    default: return !["true", "false", "yes", "no", "stdin", "prompt"].contains(value.lowercased())
+    default:
+      return !["0", "1", "true", "false", "yes", "no", "on", "off", "none", "stdin", "prompt"].contains(
+        value.lowercased())
+        && !["env:", "file:", "http://", "https://"].contains(where: value.hasPrefix)
+        && !placeEndings.contains(where: value.hasSuffix)
     }
   }
 }

@@ -1,5 +1,6 @@
 import Diagnostics
 import SystemdUnits
+import UnitGraphs
 
 /// SY012
 enum CommandQuoting {
@@ -44,7 +45,8 @@ enum CommandQuoting {
             item.atValue(
               rule, "invalid escape sequence; systemd keeps the backslash", at..<at + 2,
               help: "write \\\\ for a backslash",
-              severity: .warning))
+              // In a project that works, a pattern such as `a\.b` gets the backslash that it needs.
+              severity: item.context.note(if: item.context.stock.isPart) ?? .warning))
         }
       }
     })

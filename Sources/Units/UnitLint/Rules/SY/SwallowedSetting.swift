@@ -17,6 +17,7 @@ enum SwallowedSetting {
     nearMisses: [
       "[Service]\nExecStart=/bin/serverd \\\n  --restart=always \\\n  Restarts=3",
       "[Service]\nExecStart=/bin/serverd Restart=always",
+      "[Service]\nExecStart=/usr/bin/ssh -o \\\n  User=a host",
       "[Service]\nEnvironment=A=1 \\\n  B=2\nExecStart=/bin/true",
     ],
     .setting { item, report in
@@ -25,7 +26,10 @@ enum SwallowedSetting {
         source.assignments[number].isContinued
       else { return }
       let assignment = source.assignments[number]
-      for word in UnitWords.split(item.setting.value, .names).words {
+      let words = UnitWords.split(item.setting.value, .names).words
+      // ssh and systemd-run take such settings as values of these options.
+      for (former, word) in zip([""] + words.map(\.text), words)
+      where !["-o", "-p", "--property"].contains(former) {
         let name = word.text.prefix { $0 != "=" }
         guard name.utf8.count < word.text.utf8.count, name.utf8.first.map(isCapital) == true,
           !DirectiveCatalogue.standard.directives(named: String(name)).isEmpty

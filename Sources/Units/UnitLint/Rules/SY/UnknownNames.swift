@@ -16,7 +16,7 @@ enum UnknownNames {
     nearMisses: [
       "[Service]\nExecStart=/bin/true\nCapabilityBoundingSet=~cap_sys_admin CAP_NET_RAW 12",
       "[Service]\nExecStart=/bin/true\nSystemCallFilter=~@mount:EPERM @obsolete open:ENOSYS",
-      "[Service]\nExecStart=/bin/true\nRestrictAddressFamilies=none\nRestrictNamespaces=~user mnt",
+      "[Service]\nExecStart=/bin/true\nRestrictAddressFamilies=none\nRestrictNamespaces=~user mnt time",
       "[Service]\nExecStart=/bin/true\nRestrictNamespaces=yes\nSystemCallArchitectures=native x86-64",
     ],
     .values(of: [.boundingset, .syscalls, .families, .namespaces, .archs]) { item, report in
@@ -91,7 +91,7 @@ enum UnknownNames {
     case .boundingset: capabilities
     case .syscalls: groups
     case .families: families
-    case .namespaces: ["cgroup", "ipc", "mnt", "net", "pid", "user", "uts"]
+    case .namespaces: ["cgroup", "ipc", "mnt", "net", "pid", "time", "user", "uts"]
     case .archs: architectures
     default: nil
     }

@@ -14,7 +14,7 @@ enum UnknownSpecifier {
     rule,
     nearMisses: [
       "[Service]\nExecStart=/bin/echo %n 100%% %%Q\nCPUQuota=50%",
-      "[Service]\nExecStart=/bin/echo 5% off\nMemoryMax=80%",
+      "[Service]\nExecStart=/bin/echo 5% off\nMemoryMax=80%", "[Service]\nExecStart=/bin/cat %D/web/motd",
     ],
     .setting { item, report in
       guard let kind = item.setting.kind, item.setting.value.utf8.contains(UInt8(ascii: "%")),
@@ -24,6 +24,12 @@ enum UnknownSpecifier {
       for offset in Specifiers.offsets(in: item.setting.value)
       where !Specifiers.isKnown(bytes[offset + 1], version: item.context.settings.systemdVersion) {
         let letter = Character(Unicode.Scalar(bytes[offset + 1]))
+        // `%D/web` is a directory in a later systemd, which the unit may be for.
+        if !item.context.settings.isVersionGiven, Specifiers.isKnown(bytes[offset + 1], version: .max),
+          bytes.dropFirst(offset + 2).first == UInt8(ascii: "/")
+        {
+          continue
+        }
         // An install script may replace `%FIND_PORT`, and would leave the added % behind.
         let mayBePlaceholder =
           bytes[(offset + 1)...].prefix(3).count { (0x41...0x5a).contains($0) || $0 == 0x5f } == 3

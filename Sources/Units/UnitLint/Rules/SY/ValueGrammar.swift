@@ -79,7 +79,8 @@ enum ValueGrammar {
   /// Addresses of sockets (systemd.socket(5), ListenStream=).
   private static func listen(_ name: String, _ value: String) -> String? {
     guard name == "ListenStream" || name == "ListenDatagram", let first = value.utf8.first,
-      ![UInt8(ascii: "/"), UInt8(ascii: "@"), UInt8(ascii: "%")].contains(first), !value.hasPrefix("vsock:")
+      ![UInt8(ascii: "/"), UInt8(ascii: "@"), UInt8(ascii: "%")].contains(first),
+      !["vsock:", "vsock-"].contains(where: value.hasPrefix)
     else { return nil }
     let wanted = "a path, a port, ADDRESS:PORT or [ADDRESS]:PORT"
     if isNumber(value, 1...65_535) { return nil }
