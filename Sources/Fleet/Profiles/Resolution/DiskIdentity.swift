@@ -9,15 +9,20 @@ enum DiskIdentity {
   /// Whether a device is a whole disk, and the one with that serial number.
   static func report(on device: Sourced<TargetPath>, serial: Sourced<String>?) -> Report {
     let path = device.value.description
-    guard path.hasPrefix(folder) else { return Report() }
-    let name = path.dropFirst(folder.utf8.count)
-    let digits = name.utf8.reversed().prefix { (48...57).contains($0) }.count
-    if digits > 0, name.dropLast(digits).hasSuffix("-part") {
+    if let disk = disk(ofPartition: path) {
       return Report(
         Diagnostic(
           MeaningRules.wrongDisk, "\(path) is a partition", at: device.span,
-          help: "use the whole disk: \(folder)\(name.dropLast(digits + 5))"))
+          help: "use the whole disk: \(disk)"))
     }
+    if ["label", "uuid", "partlabel", "partuuid"].contains(where: { path.hasPrefix("/dev/disk/by-\($0)/") }) {
+      return Report(
+        Diagnostic(
+          MeaningRules.wrongDisk, "\(path) names contents of a disk, and is gone once the disk is wiped",
+          at: device.span, help: "run `ls -l \(folder)` on the machine and use the link of the whole disk"))
+    }
+    guard path.hasPrefix(folder) else { return Report() }
+    let name = path.dropFirst(folder.utf8.count)
     // virtio shows twenty bytes of a serial number; eui and wwn links are made of another number.
     guard let serial, ["virtio-", "ata-", "nvme-"].contains(where: name.hasPrefix),
       !["nvme-eui.", "nvme-uuid.", "nvme-nvme."].contains(where: name.hasPrefix),
@@ -28,6 +33,16 @@ enum DiskIdentity {
         MeaningRules.wrongDisk, "\(name) is not the disk with serial number \(serial.value)", at: device.span,
         related: serial.span.map { [Label("the serial number is set here", at: $0)] } ?? [],
         help: "run `ls -l \(folder)` on the machine: the link's name ends in the disk's serial number"))
+  }
+
+  /// The disk that a path names a partition of: by udev's `-part1`, or by the kernel's `sda1` and `nvme0n1p1`.
+  private static func disk(ofPartition path: String) -> Substring? {
+    let stem = path.dropLast(path.utf8.reversed().prefix { (48...57).contains($0) }.count)
+    guard stem.endIndex != path.endIndex else { return nil }
+    if stem.hasSuffix("-part") { return stem.dropLast(5) }
+    if ["/dev/sd", "/dev/vd"].contains(where: stem.hasPrefix) { return stem }
+    return ["/dev/nvme", "/dev/mmcblk"].contains(where: stem.hasPrefix) && stem.hasSuffix("p")
+      ? stem.dropLast() : nil
   }
 
   /// What is said of a device that another node has.

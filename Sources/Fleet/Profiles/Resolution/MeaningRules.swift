@@ -107,7 +107,7 @@ public enum MeaningRules {
     instead: "cluster-config: {primary: chainfire, groups: [chainfire]}")
   static let wrongDisk = Rule(
     "FL060", "wrong-disk",
-    finds: "A /dev/disk/by-id link to a partition, or to a disk with a different serial number.",
+    finds: "A device that is a partition, a link by label or UUID, or a disk with a different serial number.",
     why: "The installation would stop at the wrong disk, or find none.",
     example: "disk: {device: /dev/disk/by-id/virtio-node01, serial: node02, …}",
     instead: "disk: {device: /dev/disk/by-id/virtio-node02, serial: node02, …}")

@@ -1,0 +1,10 @@
+node: node02
+roles: [server]
+mac: "52:54:00:00:00:02"
+addresses: {lan: 10.1.0.12}
+disk:
+  layout: lvm
+  device: /dev/nvme0n1p2
+  serial: lab-node02
+  size: 40GiB
+  volumes: {root: 20GiB, data: rest}

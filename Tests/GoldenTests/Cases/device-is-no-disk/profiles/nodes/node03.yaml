@@ -1,0 +1,10 @@
+node: node03
+roles: [server]
+mac: "52:54:00:00:00:03"
+addresses: {lan: 10.1.0.13}
+disk:
+  layout: lvm
+  device: /dev/disk/by-uuid/4e1c-9a2f
+  serial: lab-node03
+  size: 40GiB
+  volumes: {root: 20GiB, data: rest}
