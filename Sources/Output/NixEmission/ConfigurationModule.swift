@@ -308,14 +308,16 @@ struct ConfigurationModule {
       account.add("openssh", "authorizedKeys", "keys", list: keys)
       accounts.add(operatorName.description, set: account)
     }
-    for account in node.accounts where ![.root, operatorName].contains(account.name.value) {
+    for account in node.accounts where account.name.value != .root {
       let name = account.name.map(\.description)
+      // The units name this group, also where the user exists with another: NixOS refuses to define that user twice.
+      groups.add(name.value, to: .set(NixSet()), name.origin)
+      guard account.name.value != operatorName, name.value != "nobody" else { continue }
       var set = NixSet()
       set.add("isSystemUser", to: .boolean(true), name.origin)
       set.add("group", name)
       if let home = account.home { set.add("home", to: .literal(home.description), name.origin) }
       accounts.add(name.value, set: set)
-      groups.add(name.value, to: .set(NixSet()), name.origin)
     }
     var users = NixSet()
     users.add("mutableUsers", to: .boolean(false), .standard("nixos.users"))

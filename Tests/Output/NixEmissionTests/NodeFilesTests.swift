@@ -328,4 +328,13 @@ import Testing
     }
     #expect(paths[0] != paths[1])
   }
+
+  @Test(arguments: ["nobody", "admin"])
+  func `a service whose user exists gets only a group`(name: String) throws {
+    var node = Fixture.node()
+    node.access.user = try Sourced(#require(AccountName("admin")), node.name.origin)
+    node.accounts = [try Account(name: Sourced(#require(AccountName(name)), node.name.origin), home: nil)]
+    let configuration = try text("configuration.nix", in: files(node))
+    #expect(configuration.contains("\(name) = { };") && !configuration.contains("isSystemUser"))
+  }
 }
