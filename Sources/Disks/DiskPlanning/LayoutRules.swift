@@ -96,4 +96,12 @@ extension Rule {
     why: "disko and NixOS pass it on unchanged. The kernel refuses the mount, and the node does not boot.",
     example: other("layout: lvm, volumes: {root: {size: rest, options: [compress=zstd]}}"),
     instead: other("layout: lvm, volumes: {root: {size: rest, format: btrfs, options: [compress=zstd]}}"))
+
+  static let unusableSystemMount = Rule(
+    "DK029", "unusable-system-mount",
+    finds:
+      "`noexec` on the volume with a node's programs, `ro` on that with its state, or on Debian a volume for /etc.",
+    why: "The installation succeeds, but the node does not boot or its services do not start.",
+    example: other("layout: lvm, volumes: {root: {size: rest, options: [noexec]}}"),
+    instead: other("layout: lvm, volumes: {root: {size: rest, options: [nodev]}}"))
 }

@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import DiskPlanning
 internal import FleetModel
 
 /// What would stop an installation that nobody watches, or leave a node that does not start, and is neither of the
@@ -42,11 +43,8 @@ enum InstallCheck {
   }
 
   private static func store(of node: Node) -> Report {
-    let volumes = node.disk?.volumes ?? []
-    let holder = ["/nix/store", "/nix", "/"].lazy.compactMap { path in
-      volumes.first { $0.mountPoint.value == path }
-    }
-    guard let size = holder.first?.size, case .bytes(let bytes) = size.value, bytes < system else {
+    let holder = SystemMounts.holder(of: "/nix/store", among: node.disk?.mountedVolumes ?? [])
+    guard let size = holder?.size, case .bytes(let bytes) = size.value, bytes < system else {
       return Report()
     }
     return Report(

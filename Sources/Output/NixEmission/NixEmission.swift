@@ -24,7 +24,7 @@ public enum NixEmission {
     for node: Node, plan: DiskPlan?, units: [UnitFile], contents: [TargetPath: [UInt8]] = [:],
     hardwareReport: [UInt8]? = nil, shared: SharedServices = SharedServices()
   ) -> Checked<[Artifact]> {
-    var report = checkNode(node, plan: plan)
+    var report = checkNode(node, plan: plan, units: units)
     if let plan { report.merge(OwnModuleCheck.report(on: node, plan: plan)) }
     var services = ServicesModule(node, units: units, contents: contents, shared: shared)
     var modules: [(String, NixExpression)] = [
@@ -67,7 +67,7 @@ public enum NixEmission {
     guard node.ownModules.isEmpty, !contents.values.contains(where: { $0.contains(0) }),
       units.allSatisfy(UnitOptions.canExpress)
     else { return nodeFiles(for: node, plan: plan, units: units, contents: contents).report }
-    var report = checkNode(node, plan: plan)
+    var report = checkNode(node, plan: plan, units: units)
     _ = Programs(of: node, &report)
     NetworkModule(node).check(&report)
     return report
@@ -126,7 +126,7 @@ public enum NixEmission {
     }
   }
 
-  private static func checkNode(_ node: Node, plan: DiskPlan?) -> Report {
+  private static func checkNode(_ node: Node, plan: DiskPlan?, units: [UnitFile]) -> Report {
     var report = Report()
     let name = node.name
     if node.access.authorizedKeys.isEmpty {
@@ -145,6 +145,7 @@ public enum NixEmission {
     report.merge(HardwareCheck.report(on: node))
     report.merge(InstallCheck.report(on: node))
     report.merge(OwnDiskCheck.report(on: node, plan: plan))
+    report.merge(ProgramPathCheck.report(on: node, units: units))
     return report
   }
 

@@ -11,6 +11,7 @@ public enum NixRules {
     .laterStateVersion,
     .pinOfOtherBranch, .ownFileSystem, .optionTwice, .systemDoesNotFit,
     .noDiskoDevices, .noRootFileSystem, .secretInMemory, .stateInMemory, .unknownOwnDisks,
+    .programOutsideStore,
   ]
 }
 
@@ -231,4 +232,12 @@ extension Rule {
     example: "services.openssh.settings.PermitRootLogin = \"yes\";  # in nix/web.nix",
     instead: "services.openssh.settings.PermitRootLogin = lib.mkForce \"yes\";",
     ignoreWhen: "The line is inside a condition that does not apply to this node.")
+
+  static let programOutsideStore = Rule(
+    "NX035", "program-outside-nix-store", .warning,
+    finds: "A command or health check of a NixOS node whose program is in /bin, /sbin or /usr.",
+    why:
+      "NixOS has only /bin/sh and /usr/bin/env there, so the command fails unless a module of your own adds the file.",
+    example: "health: {live: {command: [/usr/bin/curl, localhost]}}",
+    instead: "health: {live: {command: [/run/current-system/sw/bin/curl, localhost]}}")
 }

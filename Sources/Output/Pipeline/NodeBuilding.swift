@@ -50,7 +50,8 @@ public enum NodeBuilding {
     let node = resolvedNode.node
     let plan = node.disk.map(DiskPlanner.plan)
     if let plan { report.merge(plan.report) }
-    report.merge(unitNames(of: node))
+    report.merge(SystemMounts.report(on: node))
+    report.merge(SystemNames.report(on: node))
     let units = NodeUnits.units(for: node)
     report.merge(units.report)
     guard let unitFiles = units.value, !report.hasErrors else { return Checked(nil, report) }
@@ -82,27 +83,6 @@ public enum NodeBuilding {
       if let meaning = entry.meaning(change, node) { return meaning }
     }
     return nil
-  }
-
-  /// A unit in /etc/systemd/system takes the place of the one that systemd ships; two services cannot be
-  /// one unit.
-  private static func unitNames(of node: Node) -> Report {
-    var report = Report()
-    var owners: [String: (name: Name, span: Span?)] = [:]
-    for service in node.services {
-      let unit = service.unitFileName
-      let isStock = UnitName(unit).map(StockKnowledge.standard.has) ?? false
-      let owner = owners.updateValue((service.name.value, service.unitName.span), forKey: unit)
-      guard isStock || owner != nil else { continue }
-      report.add(
-        Diagnostic(
-          PipelineRules.unitNameTaken,
-          owner.map { "\(unit) is already the unit of \($0.name)" } ?? "\(unit) is a system unit",
-          at: service.unitName.span ?? service.name.span,
-          related: owner?.span.map { [Label("the other one is here", at: $0)] } ?? [],
-          help: "set a different unit-name for \(service.name.value)", node: node.name.value.description))
-    }
-    return report
   }
 
   private static func assemble(_ draft: NodeDraft, source: SourceID, _ found: Report) -> Checked<NodeProducts>

@@ -4,7 +4,7 @@ public import Diagnostics
 /// What putting a node's files together can find.
 public enum PipelineRules {
   /// All of them, in order of code.
-  public static let all: [Rule] = [pathTwice, unitNameTaken]
+  public static let all: [Rule] = [pathTwice, unitNameTaken, takenByNixOS]
 
   /// Two files of the fleet itself on one path.
   public static func pathTwice(_ path: ArtifactPath, at span: Span?) -> Diagnostic {
@@ -20,7 +20,13 @@ public enum PipelineRules {
   static let unitNameTaken = Rule(
     "FL058", "unit-name-taken",
     finds:
-      "A service whose unit has the same name as a unit shipped with systemd or as another service's unit.",
+      "A service whose unit has the same name as a unit of the system, such as sshd, or as another service's unit.",
     why: "It would replace that unit, and the system would lose whatever it did.",
     example: "service: systemd-journald", instead: "service: log-collector")
+
+  static let takenByNixOS = Rule(
+    "FL072", "taken-by-nixos",
+    finds: "A service's file that NixOS writes itself, or a system account of NixOS as the user for ssh.",
+    why: "Nix refuses the node's configuration, or the file replaces one that the system needs.",
+    example: "access: {user: nobody}", instead: "access: {user: admin}")
 }

@@ -1,0 +1,67 @@
+internal import Diagnostics
+internal import FleetModel
+internal import NodeUnits
+internal import SystemdUnits
+internal import UnitGraphs
+
+/// Names of units, files and accounts that a node's operating system has already.
+enum SystemNames {
+  /// Services beside systemd's own without which the node cannot be reached or updated.
+  private static let debianServices: Set = ["ssh.service", "sshd.service"]
+  private static let nixosServices: Set = [
+    "firewall.service", "nftables.service", "nix-daemon.service", "nix-gc.service", "nscd.service",
+    "sshd.service",
+  ]
+
+  /// What the modules of every NixOS node write. Files that no system leaves to a service are in `ReservedPath`.
+  private static let nixosFiles: Set = [
+    "/etc/bashrc", "/etc/login.defs", "/etc/nix/nix.conf", "/etc/profile", "/etc/protocols", "/etc/services",
+    "/etc/shells", "/etc/ssh/ssh_config", "/etc/ssh/sshd_config", "/etc/ssl/certs/ca-certificates.crt",
+  ]
+  private static let nixosAccounts: Set = ["messagebus", "nobody", "nscd", "sshd"]
+
+  static func report(on node: Node) -> Report {
+    var report = unitNames(of: node)
+    guard node.target.isNixOS else { return report }
+    let name = node.name.value.description
+    for service in node.services {
+      for path in service.files.map(\.path) where nixosFiles.contains(path.value.description) {
+        report.add(
+          Diagnostic(
+            PipelineRules.takenByNixOS, "NixOS writes \(path.value) itself", at: path.span,
+            help: "use another path, or set the file's options in a module of your own (`nix`)", node: name))
+      }
+    }
+    let user = node.access.user.value.description
+    if nixosAccounts.contains(user) || user.hasPrefix("systemd-") || user.hasPrefix("nixbld") {
+      report.add(
+        Diagnostic(
+          PipelineRules.takenByNixOS, "user \(user) is a system account, which cannot log in",
+          at: node.access.user.span,
+          help: "use another name, such as admin", node: name))
+    }
+    return report
+  }
+
+  /// A unit in /etc/systemd/system takes the place of the one that systemd ships; two services cannot be
+  /// one unit.
+  private static func unitNames(of node: Node) -> Report {
+    var report = Report()
+    let services = node.target.isNixOS ? nixosServices : debianServices
+    var owners: [String: (name: Name, span: Span?)] = [:]
+    for service in node.services {
+      let unit = service.unitFileName
+      let isStock = UnitName(unit).map(StockKnowledge.standard.has) == true || services.contains(unit)
+      let owner = owners.updateValue((service.name.value, service.unitName.span), forKey: unit)
+      guard isStock || owner != nil else { continue }
+      report.add(
+        Diagnostic(
+          PipelineRules.unitNameTaken,
+          owner.map { "\(unit) is already the unit of \($0.name)" } ?? "\(unit) is a system unit",
+          at: service.unitName.span ?? service.name.span,
+          related: owner?.span.map { [Label("the other one is here", at: $0)] } ?? [],
+          help: "set a different unit-name for \(service.name.value)", node: node.name.value.description))
+    }
+    return report
+  }
+}

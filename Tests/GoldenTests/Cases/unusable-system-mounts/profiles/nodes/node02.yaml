@@ -1,0 +1,10 @@
+node: node02
+roles: [server]
+mac: "52:54:00:00:00:02"
+addresses: {lan: 10.1.0.12}
+disk:
+  layout: lvm
+  device: /dev/disk/by-id/virtio-lab-node02
+  serial: lab-node02
+  size: 40GiB
+  volumes: {root: {size: 10GiB, options: [noexec]}, store: {size: 8GiB, mount: /nix}, opt: {size: 1GiB, mount: /opt, options: [noexec]}, data: rest}
