@@ -4,7 +4,7 @@ public import Diagnostics
 /// What putting a node's files together can find.
 public enum PipelineRules {
   /// All of them, in order of code.
-  public static let all: [Rule] = [pathTwice, unitNameTaken, takenByNixOS]
+  public static let all: [Rule] = [pathTwice, unitNameTaken, takenBySystem]
 
   /// Two files of the fleet itself on one path.
   public static func pathTwice(_ path: ArtifactPath, at span: Span?) -> Diagnostic {
@@ -24,9 +24,9 @@ public enum PipelineRules {
     why: "It would replace that unit, and the system would lose whatever it did.",
     example: "service: systemd-journald", instead: "service: log-collector")
 
-  static let takenByNixOS = Rule(
-    "FL072", "taken-by-nixos",
-    finds: "A service's file that NixOS writes itself, or a system account of NixOS as the user for ssh.",
-    why: "Nix refuses the node's configuration, or the file replaces one that the system needs.",
+  static let takenBySystem = Rule(
+    "FL072", "taken-by-system",
+    finds: "A service's file that NixOS writes itself, or a system account as the user for ssh.",
+    why: "Nix refuses the node's configuration, or no operator can log in to the installed node.",
     example: "access: {user: nobody}", instead: "access: {user: admin}")
 }

@@ -19,28 +19,41 @@ enum SystemNames {
     "/etc/shells", "/etc/ssh/ssh_config", "/etc/ssh/sshd_config", "/etc/ssl/certs/ca-certificates.crt",
   ]
   private static let nixosAccounts: Set = ["messagebus", "nobody", "nscd", "sshd"]
+  /// Accounts of base-passwd and openssh-server, whose shell is nologin.
+  private static let debianAccounts: Set = [
+    "backup", "bin", "daemon", "games", "irc", "list", "lp", "mail", "man", "news", "nobody", "proxy", "sshd",
+    "sync",
+    "sys", "uucp", "www-data",
+  ]
 
   static func report(on node: Node) -> Report {
     var report = unitNames(of: node)
-    guard node.target.isNixOS else { return report }
     let name = node.name.value.description
-    for service in node.services {
+    for service in node.services where node.target.isNixOS {
       for path in service.files.map(\.path) where nixosFiles.contains(path.value.description) {
         report.add(
           Diagnostic(
-            PipelineRules.takenByNixOS, "NixOS writes \(path.value) itself", at: path.span,
+            PipelineRules.takenBySystem, "NixOS writes \(path.value) itself", at: path.span,
             help: "use another path, or set the file's options in a module of your own (`nix`)", node: name))
       }
     }
-    let user = node.access.user.value.description
-    if nixosAccounts.contains(user) || user.hasPrefix("systemd-") || user.hasPrefix("nixbld") {
+    let user = node.access.user
+    if isSystemAccount(user.value.description, on: node) {
       report.add(
         Diagnostic(
-          PipelineRules.takenByNixOS, "user \(user) is a system account, which cannot log in",
-          at: node.access.user.span,
+          PipelineRules.takenBySystem, "user \(user.value) is a system account, which cannot log in",
+          at: user.span,
           help: "use another name, such as admin", node: name))
     }
     return report
+  }
+
+  private static func isSystemAccount(_ user: String, on node: Node) -> Bool {
+    if node.target.isNixOS {
+      return nixosAccounts.contains(user) || user.hasPrefix("systemd-") || user.hasPrefix("nixbld")
+    }
+    // On a host that somebody else installs, the account may have a shell.
+    return node.outputs.contains(.netboot) && debianAccounts.contains(user)
   }
 
   /// A unit in /etc/systemd/system takes the place of the one that systemd ships; two services cannot be

@@ -2,6 +2,14 @@ public import Diagnostics
 
 /// What can be wrong with a resolved service once it is to become a unit.
 public enum NodeUnitRules {
+  static let hiddenFile = Rule(
+    "PR098", "hidden-file", .warning,
+    finds: "A configuration file in /home, /root or /var/tmp, where the service's sandbox hides it.",
+    why: "The file is installed, but the service does not find it.",
+    example: "files: {config: {path: /home/app/app.toml, …}}",
+    instead: "files: {config: {path: /etc/app/app.toml, …}}",
+    ignoreWhen: "The file is for another program.")
+
   static let stateOnMountPoint = Rule(
     "PR090", "state-on-mount-point",
     finds: "A volume mounted on the state directory of a service with DynamicUser=.",
@@ -49,6 +57,6 @@ public enum NodeUnitRules {
 
   /// All of them, in order of code.
   public static let all: [Rule] = [
-    openToAll, stateOnMountPoint, unwritableValue, oneshotRestart, transientWriter,
+    openToAll, stateOnMountPoint, unwritableValue, oneshotRestart, transientWriter, hiddenFile,
   ]
 }

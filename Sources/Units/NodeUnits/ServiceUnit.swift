@@ -205,6 +205,7 @@ struct ServiceUnit {
     report.merge(sandbox.report)
     let directives = sandbox.value ?? []
     lines.add(directives)
+    report.merge(HiddenFiles.report(on: service, in: directives))
     var isReadOnly = directives.contains { $0.key == "ProtectSystem" && $0.value == "strict" }
     if case .dynamic = service.identity { isReadOnly = true }
     for path in service.writablePaths {

@@ -7,7 +7,8 @@ enum ReservedPath {
   ]
   private static let folders: [(path: String, reason: String)] = [
     ("/proc", "managed by the kernel"), ("/sys", "managed by the kernel"), ("/dev", "managed by the kernel"),
-    ("/run", "cleared at every boot"),
+    ("/run", "cleared at every boot"), ("/var/run", "cleared at every boot"),
+    ("/var/lock", "cleared at every boot"),
     ("/tmp", "cleared automatically"), ("/nix", "managed by Nix"), ("/boot", "managed by the boot loader"),
     ("/etc/systemd/system", "reserved for units"), ("/run/systemd", "managed by systemd"),
   ]
@@ -15,6 +16,9 @@ enum ReservedPath {
   /// Why a file of a service cannot be there; `nil` when it can.
   static func owner(of path: String) -> String? {
     if files.contains(path) { return "managed by the system" }
+    if ["/etc/imagegen/node", "/usr/local/bin/imagegen-install"].contains(path) {
+      return "managed by imagegen"
+    }
     return folders.first { path == $0.path || path.hasPrefix($0.path + "/") }?.reason
   }
 
