@@ -16,11 +16,10 @@ enum ProgramPathCheck {
           node: node.name.value.description))
     }
     for section in units.lazy.flatMap(\.sections) {
-      for directive in section.directives where directive.key.utf8.starts(with: "Exec".utf8) {
-        let program = directive.value.utf8.drop { "-+!:@\"".utf8.contains($0) }.prefix {
-          $0 != 0x20 && $0 != 0x22
+      for directive in section.directives where isCommand(directive.key) {
+        for command in ExecCommand.parse(directive.value).commands {
+          check(command.program, at: directive.origin.span)
         }
-        check(String(decoding: program, as: UTF8.self), at: directive.origin.span)
       }
     }
     for service in node.services {
@@ -29,6 +28,10 @@ enum ProgramPathCheck {
       }
     }
     return report
+  }
+
+  private static func isCommand(_ key: String) -> Bool {
+    key.utf8.starts(with: "Exec".utf8) && key != "ExecPaths" && key != "ExecSearchPath"
   }
 
   private static func isAbsent(_ path: String) -> Bool {
