@@ -8,6 +8,10 @@ struct GraphBuilder {
   private let isClosed: Bool
   /// What is known of other packages' units; `nil` where there are none.
   private let others: StockKnowledge?
+  /// How many nodes came with the stock units.
+  private var stockCount = 0
+  /// The nodes of the few units that default dependencies name.
+  private var defaultNodes: [(name: String, node: Int32?)] = []
   /// Nodes of templates' instances whose facts are still to be read.
   private var pending: [(node: Int32, facts: DependencyFacts)] = []
   /// By node: whether it has default dependencies. Nodes that are not loaded have none.
@@ -37,6 +41,7 @@ struct GraphBuilder {
     isClosed = stock.isClosed
     others = stock.isOpen ? stock : nil
     graph = stock.base
+    stockCount = graph.nodes.count
     graph.set = set
     graph.stockNumbers = graph.numbers
     graph.numbers = [:]
@@ -127,6 +132,17 @@ struct GraphBuilder {
   /// The node that a name in a unit's file leads to; `nil` when the name is none or holds what only
   /// the host knows.
   private mutating func resolve(_ text: String, for unit: UnitName) -> Int32? {
+    guard let number = find(text, for: unit) else { return nil }
+    // systemd's own units name some that other packages bring, such as auditd.service.
+    if number < stockCount, graph.nodes[Int(number)].state == .missing {
+      let node = graph.nodes[Int(number)]
+      graph.nodes[Int(number)] = UnitNode(
+        name: node.name, state: state(ofUnknown: node.name), unit: node.unit)
+    }
+    return number
+  }
+
+  private mutating func find(_ text: String, for unit: UnitName) -> Int32? {
     if text.utf8.contains(UInt8(ascii: "%")) {
       // What a template's own node depends on is known for its instances only.
       guard !unit.isTemplate, let expanded = Specifiers.expandNames(text, for: unit) else { return nil }
@@ -257,7 +273,9 @@ struct GraphBuilder {
 
   private mutating func addDefaults(_ facts: DependencyFacts, _ own: Int32) {
     for (kind, name) in DefaultDependencies.of(facts, manager) where name != facts.name.description {
-      add(kind, own, resolve(name, for: facts.name), .standard, owner: own)
+      let known = defaultNodes.firstIndex { $0.name == name } ?? defaultNodes.count
+      if known == defaultNodes.count { defaultNodes.append((name, resolve(name, for: facts.name))) }
+      add(kind, own, defaultNodes[known].node, .standard, owner: own)
     }
   }
 

@@ -135,7 +135,7 @@ final class LintContext: Sendable {
   func mayExist(_ name: UnitName) -> Bool {
     if set.index(providing: name) != nil || stock.has(name) { return true }
     if isOpen {
-      // The graph calls a unit missing that only systemd's own units name, such as auditd.service.
+      // The graph has the answer for most names, which saves comparing them with all others.
       return graph.node(named: name.description).map { graph.nodes[$0].state != .missing } == true
         || !stock.isNowhere(name, set)
     }

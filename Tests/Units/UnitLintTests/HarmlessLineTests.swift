@@ -59,6 +59,12 @@ import UnitGraphs
   func `a unit that systemd only names may be installed`(name: String) {
     #expect(codes(service(unit: "Requires=\(name).service\nAfter=\(name).service")) == [])
     #expect(codes(service() + "WantedBy=\(name).service\nAlso=\(name).service\n") == [])
+    let set = UnitSet(entries: LintHarness.entries(service(unit: "Requires=\(name).service")))
+    let states = [StockKnowledge.standard.amongOthers, .standard].map { stock in
+      let graph = UnitGraph(set, stock: stock)
+      return graph.node(named: name + ".service").map { graph.nodes[$0].state }
+    }
+    #expect(states == [.assumed, .missing])
   }
 
   @Test(arguments: [("", ["GR003 error"]), ("ConditionPathExists=/etc/initrd-release", [])])
