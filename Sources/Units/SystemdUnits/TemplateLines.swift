@@ -23,6 +23,9 @@ public enum TemplateLines {
   /// Whether a trimmed line of a template is one of these.
   public static func isControl(_ line: ArraySlice<UInt8>) -> Bool {
     guard let first = line.first, let last = line.last, !(0x41...0x5a).contains(first) else { return false }
+    if first == UInt8(ascii: "["), line.count > 1, TemplateText.isName(line[line.startIndex + 1]) {
+      return false
+    }
     if tags.contains(where: { line.starts(with: $0.opening) }) { return "}>]".utf8.contains(last) }
     if hasOwnDelimiters(line) { return true }
     return statements.contains { line.starts(with: $0) } || blockEnds.contains { line.starts(with: $0) }
@@ -47,10 +50,16 @@ public enum TemplateLines {
   /// Whether a file has such a line. An indented or continued one may be part of a command.
   static func hasControl(_ bytes: [UInt8]) -> Bool {
     var isContinued = false
-    for var line in bytes.split(separator: 0x0a) {
-      while let last = line.last, last <= 0x20 { line.removeLast() }
-      if !isContinued, isControl(line) { return true }
-      isContinued = line.last == UInt8(ascii: "\\")
+    var start = 0
+    while start < bytes.count {
+      var end = start
+      while end < bytes.count, bytes[end] != 0x0a { end += 1 }
+      defer { start = end + 1 }
+      guard end > start else { continue }
+      var last = end
+      while last > start, bytes[last - 1] <= 0x20 { last -= 1 }
+      if !isContinued, isControl(bytes[start..<last]) { return true }
+      isContinued = last > start && bytes[last - 1] == UInt8(ascii: "\\")
     }
     return false
   }

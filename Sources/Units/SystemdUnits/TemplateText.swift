@@ -16,24 +16,36 @@ public enum TemplateText {
 
   /// Whether a text has a place that a build fills in.
   public static func hasPlace(_ bytes: [UInt8]) -> Bool {
-    bytes.indices.contains { start in
-      let next = start + 1 < bytes.count ? bytes[start + 1] : 0
-      switch bytes[start] {
-      case UInt8(ascii: "{"):
-        return next == UInt8(ascii: "{") || next == UInt8(ascii: "%") || isBraced(bytes, at: start)
-      case UInt8(ascii: "#"):
-        return endOfPlace(bytes[start...]).map { isConstant(bytes[(start + 1)..<$0]) } ?? false
-      case UInt8(ascii: "<"): return next == UInt8(ascii: "%") || next == UInt8(ascii: "?")
-      case UInt8(ascii: "["): return bytes[start...].starts(with: "[% ".utf8)
-      case UInt8(ascii: "%"):
-        return next == UInt8(ascii: "(") && bytes[(start + 2)...].drop(while: isName).starts(with: ")s".utf8)
-      case UInt8(ascii: "$"): return next == UInt8(ascii: "{") && isExpression(bytes[(start + 2)...])
-      case UInt8(ascii: "@"):
-        guard let end = endOfPlace(bytes[start...]) else { return false }
-        // After a name it may be an instance or a mail address, unless it is in capitals: `python@VERSION@`.
-        return start == 0 || !isName(bytes[start - 1]) || isConstant(bytes[(start + 1)..<end])
-      default: return false
-      }
+    for start in bytes.indices where mayStartPlace(bytes[start]) && isPlace(bytes, at: start) { return true }
+    return false
+  }
+
+  private static func mayStartPlace(_ byte: UInt8) -> Bool {
+    switch byte {
+    case UInt8(ascii: "#")...UInt8(ascii: "%"), UInt8(ascii: "<"), UInt8(ascii: "@"), UInt8(ascii: "["),
+      UInt8(ascii: "{"):
+      true
+    default: false
+    }
+  }
+
+  private static func isPlace(_ bytes: [UInt8], at start: Int) -> Bool {
+    let next = start + 1 < bytes.count ? bytes[start + 1] : 0
+    switch bytes[start] {
+    case UInt8(ascii: "{"):
+      return next == UInt8(ascii: "{") || next == UInt8(ascii: "%") || isBraced(bytes, at: start)
+    case UInt8(ascii: "#"):
+      return endOfPlace(bytes[start...]).map { isConstant(bytes[(start + 1)..<$0]) } ?? false
+    case UInt8(ascii: "<"): return next == UInt8(ascii: "%") || next == UInt8(ascii: "?")
+    case UInt8(ascii: "["): return bytes[start...].starts(with: "[% ".utf8)
+    case UInt8(ascii: "%"):
+      return next == UInt8(ascii: "(") && bytes[(start + 2)...].drop(while: isName).starts(with: ")s".utf8)
+    case UInt8(ascii: "$"): return next == UInt8(ascii: "{") && isExpression(bytes[(start + 2)...])
+    case UInt8(ascii: "@"):
+      guard let end = endOfPlace(bytes[start...]) else { return false }
+      // After a name it may be an instance or a mail address, unless it is in capitals: `python@VERSION@`.
+      return start == 0 || !isName(bytes[start - 1]) || isConstant(bytes[(start + 1)..<end])
+    default: return false
     }
   }
 

@@ -41,16 +41,14 @@ public enum UnitWords {
 
   /// The words of a list in which quotes are letters like others.
   public static func plain(_ value: String) -> [String] {
-    value.utf8.split { $0 == 0x20 || $0 == 0x09 }.map { String(Substring($0)) }
+    guard value.isEmpty || value.utf8.contains(where: { $0 <= 0x20 }) else { return [value] }
+    return value.utf8.split { $0 == 0x20 || $0 == 0x09 }.map { String(Substring($0)) }
   }
 
   /// The words' texts of a list of names; the fast way where nothing is quoted.
   public static func names(_ value: String) -> [String] {
-    let isSimple = value.utf8.allSatisfy { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "'") }
-    if isSimple {
-      return value.utf8.split { $0 == 0x20 || $0 == 0x09 }.map { String(Substring($0)) }
-    }
-    return split(value, .names).words.map(\.text)
+    let isQuoted = value.utf8.contains { $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "'") }
+    return isQuoted ? split(value, .names).words.map(\.text) : plain(value)
   }
 }
 
@@ -78,7 +76,13 @@ private struct WordSplitter {
   /// Reads a word from a byte that is no blank; `false` when the value ends in the middle of it.
   private mutating func readWord() -> Bool {
     let start = position
-    text = []
+    while position < bytes.count, Self.isPlain(bytes[position]) { position += 1 }
+    if position == bytes.count || Self.isBlank(bytes[position]) {
+      let range = start..<position
+      words.append(.init(text: String(decoding: bytes[range], as: UTF8.self), range: range, isQuoted: false))
+      return true
+    }
+    text = Array(bytes[start..<position])
     isQuoted = false
     var quote: (byte: UInt8, at: Int)?
     while position < bytes.count {
@@ -131,6 +135,10 @@ private struct WordSplitter {
       text += [UInt8(ascii: "\\"), letter]
       return true
     }
+  }
+
+  private static func isPlain(_ byte: UInt8) -> Bool {
+    byte > 0x20 && byte != UInt8(ascii: "\\") && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "'")
   }
 
   private static func isBlank(_ byte: UInt8) -> Bool {

@@ -9,29 +9,28 @@ public struct EdgeIndex: Sendable {
     case to
   }
 
+  /// Those of a node side by side.
   private let edges: [DependencyEdge]
-  private let numbers: [Int32]
   private let starts: [Int32]
 
   /// Indexes all edges of a graph by one of their ends.
   public init(_ graph: UnitGraph, by end: End) {
-    edges = graph.edges
+    var edges = graph.edges
     var starts = [Int32](repeating: 0, count: graph.nodes.count + 1)
     for edge in edges { starts[Int(end == .from ? edge.from : edge.to) + 1] += 1 }
     for index in 1..<starts.count { starts[index] += starts[index - 1] }
     var next = starts
-    var numbers = [Int32](repeating: 0, count: edges.count)
-    for (number, edge) in edges.enumerated() {
+    for edge in graph.edges {
       let node = Int(end == .from ? edge.from : edge.to)
-      numbers[Int(next[node])] = Int32(truncatingIfNeeded: number)
+      edges[Int(next[node])] = edge
       next[node] += 1
     }
     self.starts = starts
-    self.numbers = numbers
+    self.edges = edges
   }
 
   /// The edges of a node, in the graph's order.
-  public subscript(node: Int) -> LazyMapSequence<ArraySlice<Int32>, DependencyEdge> {
-    numbers[Int(starts[node])..<Int(starts[node + 1])].lazy.map { edges[Int($0)] }
+  public subscript(node: Int) -> ArraySlice<DependencyEdge> {
+    edges[Int(starts[node])..<Int(starts[node + 1])]
   }
 }

@@ -33,6 +33,8 @@ struct RootPaths {
   private let store: String?
   /// What is at the paths that were passed through.
   private var passed: [String: Step] = [:]
+  /// Where the directories that links name lead. The links of a `.wants` directory mostly name one.
+  private var parents: [String: String] = [:]
 
   private static let maximumLinks = 40
   private static let maximumParts = 256
@@ -89,11 +91,15 @@ struct RootPaths {
   /// What a link in a directory names: the directory, all links followed, and the last part, which may be a link again.
   mutating func target(of link: String, in directory: String) -> (directory: String, name: String) {
     let path = link.utf8.first == UInt8(ascii: "/") ? link : directory + "/" + link
-    let parts = parts(path)
-    let parent = "/" + parts.dropFirst().reversed().joined(separator: "/")
-    let name = parts.first ?? ""
-    if case .success(let place) = place(of: parent) { return (place.path, name) }
-    return (WorkingFolder(nil).absolute(parent), name)
+    var bytes = Array(path.utf8)[...]
+    while bytes.last == UInt8(ascii: "/") { bytes.removeLast() }
+    let slash = bytes.lastIndex(of: UInt8(ascii: "/")) ?? -1
+    let parent = String(decoding: bytes.prefix(slash + 1), as: UTF8.self)
+    let name = String(decoding: bytes.dropFirst(slash + 1), as: UTF8.self)
+    if let known = parents[parent] { return (known, name) }
+    let found = (try? place(of: parent).get().path) ?? WorkingFolder(nil).absolute("/" + parent)
+    parents[parent] = found
+    return (found, name)
   }
 
   /// What is known of a place that `place` returned.

@@ -205,7 +205,7 @@ struct UnitFolders {
       }
       asked.insert(entry.source)
       if case .danglingLink = entry.content { continue }
-      if Self.isUnit(entry.path) { hasUnit = true }
+      hasUnit = hasUnit || Self.isUnit(entry.path)
     }
     return hasUnit
   }
@@ -294,7 +294,8 @@ struct UnitFolders {
   }
 
   private static func mayBeUnit(_ name: String) -> Bool {
-    name.contains("/") || isUnit(name) || UnitName.resembled(by: name) != nil
+    name.utf8.contains(UInt8(ascii: "/")) || UnitName(name) != nil || isUnit(name)
+      || UnitName.resembled(by: name) != nil
   }
 
   private static func renaming(_ name: String) -> String? {

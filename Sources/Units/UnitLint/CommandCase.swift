@@ -130,11 +130,16 @@ extension UnitCase {
   var confinedCommands: [(setting: Int, command: ExecCommand)] {
     guard unit.name.type == .service else { return [] }
     let keys = unit.flag(.permissionsStartOnly, false) ? [.execStart] : Self.commandKeys
-    return keys.flatMap { unit.indices(of: $0) }.prefix(LintChecks.maximum).flatMap { index in
-      unit.commands(at: index).prefix(LintChecks.maximum).filter {
-        !$0.prefixes.utf8.contains(UInt8(ascii: "+"))
-      }.map { (index, $0) }
+    var found: [(setting: Int, command: ExecCommand)] = []
+    for key in keys where unit.has(key) {
+      for index in unit.indices(of: key) {
+        for command in unit.commands(at: index) where !command.prefixes.utf8.contains(UInt8(ascii: "+")) {
+          guard found.count < LintChecks.maximum else { return found }
+          found.append((index, command))
+        }
+      }
     }
+    return found
   }
 
   /// Whether a choice that is a boolean or a word is on.

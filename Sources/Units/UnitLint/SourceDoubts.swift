@@ -42,7 +42,9 @@ enum SourceDoubts {
   ]
 
   static func applied(to report: Report, _ context: LintContext) -> Report {
-    guard context.isOpen, !context.settings.hasFormerSeverities else { return report }
+    guard context.isOpen, !context.settings.hasFormerSeverities,
+      report.diagnostics.contains(where: { $0.severity > .note })
+    else { return report }
     var files: [SourceID: (source: UnitSource, unit: LoadedUnit)] = [:]
     for unit in context.set.units {
       for case let source? in unit.fragments.map(\.source) { files[source.source] = (source, unit) }

@@ -143,8 +143,8 @@ enum Readiness {
     for _ in 0..<4 {
       var next: [[Int32]] = []
       for chain in chains {
-        for edge in item.context.index.dependants(on: Int(chain[chain.count - 1]))
-        where edge.kind == .requires || edge.kind == .bindsTo {
+        for edge in item.context.index.incoming[Int(chain[chain.count - 1])]
+        where (edge.kind == .requires || edge.kind == .bindsTo) && edge.origin != .standard {
           guard seen.count < 300, seen.insert(edge.from).inserted else { continue }
           next.append(chain + [edge.from])
         }

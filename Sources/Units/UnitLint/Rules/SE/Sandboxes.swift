@@ -67,7 +67,7 @@ enum Sandboxes {
       let open =
         ServiceDirectories.paths(of: item.unit)
         + [SettingKey.readWritePaths, .bindPaths, .temporaryFileSystem].flatMap { item.paths($0) }.flatMap {
-          $0.path.split(separator: ":").map(String.init)
+          $0.path.utf8.split(separator: UInt8(ascii: ":")).map { String(Substring($0)) }
         } + ["/dev", "/proc", "/sys", "/run/user"]
         + (item.isOn(.privateTmp) || isStrict ? ["/tmp", "/var/tmp"] : [])
       func check(_ path: String, _ setting: Int, _ what: String) {

@@ -100,20 +100,24 @@ enum SecretArguments {
   /// Whether a flag or variable names a secret by its last word; `--token-file` and `--password-policy` do
   /// not.
   static func namesSecret(_ name: Substring) -> Bool {
-    // The last letters of the words below: most names end otherwise.
-    guard let end = name.utf8.last, "dDsSeEtTnNyYkK".utf8.contains(end) else { return false }
+    // Most names end otherwise, and need not be taken apart.
+    let end = String(decoding: name.utf8.suffix(3), as: UTF8.self).lowercased()
+    guard secretEndings.contains(end) else { return false }
     let words = name.lowercased().split { $0 == "-" || $0 == "_" || $0 == "." }
     guard let last = words.last else { return false }
     // etcd's token only tells clusters apart.
     if words.suffix(3).elementsEqual(["initial", "cluster", "token"]) { return false }
     if words.dropLast().contains(where: switchWords.contains) { return false }
-    if ["password", "passwd", "pass", "passphrase", "secret", "token", "apikey", "psk"].contains(last) {
-      return true
-    }
+    if secretWords.contains(last) { return true }
     return last == "key" && words.count > 1
       && ["api", "secret", "private", "access", "encryption", "auth", "signing"].contains(
         words[words.count - 2])
   }
+
+  private static let secretWords: Set<Substring> = [
+    "password", "passwd", "pass", "passphrase", "secret", "token", "apikey", "psk",
+  ]
+  private static let secretEndings: Set<String> = Set(secretWords.map { String($0.suffix(3)) })
 
   /// Words that make a switch of a name, as in `--no-ask-password`.
   private static let switchWords: Set<Substring> = [

@@ -34,12 +34,9 @@ enum DeprecatedDirectives {
             fix: item.replacing(0..<item.setting.value.utf8.count, by: new, .safe)))
         return
       }
-      switch kind {
-      case .exec, .environ, .url, .path, .file, .condition, .mode, .syscalls, .servicetype, .servicerestart:
-        return
-      default: break
-      }
-      guard let new = replacements[item.setting.name] else { return }
+      guard let row = item.setting.directive, isDeprecated[Int(row.index)],
+        let new = replacements[item.setting.name]
+      else { return }
       let isOldHome = item.setting.section == .service && moved.contains(item.setting.name)
       if moved.contains(item.setting.name), !isOldHome { return }
       // SY004 tells of those.
@@ -102,6 +99,11 @@ enum DeprecatedDirectives {
     "OnFailureIsolate": .rewritten("use OnFailureJobMode=isolate"), "FailureAction": .rewritten(""),
     "RebootArgument": .rewritten(""),
   ]
+
+  /// By directive of the catalogue.
+  private static let isDeprecated: [Bool] = DirectiveCatalogue.standard.directives.map {
+    replacements[$0.name] != nil
+  }
 
   private static let outputs = [
     "syslog": "journal", "syslog+console": "journal+console",

@@ -73,12 +73,7 @@ enum RepeatedLines {
 
   /// The lists that a file sets more than once: in most files none, or one or two.
   private static func rowsSetTwice(_ fragment: UnitFragment) -> Set<UInt16> {
-    let rows = fragment.settings.compactMap(\.directive).sorted { $0.index < $1.index }
-    var found = Set<UInt16>()
-    for (row, next) in zip(rows, rows.dropFirst()) where row.index == next.index {
-      if DirectiveCatalogue.standard[row].isList { found.insert(row.index) }
-    }
-    return found
+    fragment.repeatedRows.filter { DirectiveCatalogue.standard.directives[Int($0)].isList }
   }
 
   private struct Line: Hashable {
@@ -86,6 +81,20 @@ enum RepeatedLines {
     let value: String
     /// How often the list was emptied before.
     let resets: Int
+  }
+}
+
+extension UnitFragment {
+  /// The indices of the directives that the file sets more than once.
+  var repeatedRows: Set<UInt16> {
+    var isSeen = [Bool](repeating: false, count: DirectiveCatalogue.standard.directives.count)
+    var found = Set<UInt16>()
+    for index in settings.indices {
+      guard let row = settings[index].directive?.index else { continue }
+      if isSeen[Int(row)] { found.insert(row) }
+      isSeen[Int(row)] = true
+    }
+    return found
   }
 }
 

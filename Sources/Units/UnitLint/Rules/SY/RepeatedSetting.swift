@@ -23,11 +23,12 @@ enum RepeatedSetting {
     fires: ["[Service]\nExecStart=/bin/true\nRestrictRealtime=yes\nRestrictRealtime=false"],
     .unit { item, report in
       for fragment in item.unit.fragments where item.context.isAsked(fragment) {
+        let repeated = fragment.repeatedRows
+        guard !repeated.isEmpty else { continue }
         var last: [DirectiveCatalogue.Row: Int] = [:]
-        last.reserveCapacity(fragment.settings.count)
         for (index, setting) in fragment.settings.enumerated() {
           // A path unit watches all of its paths.
-          guard let row = setting.directive, setting.key?.isDependency != true,
+          guard let row = setting.directive, repeated.contains(row.index), setting.key?.isDependency != true,
             !(setting.section == .path && setting.kind == .path),
             !DirectiveCatalogue.standard[row].isList, DirectiveCatalogue.standard[row].isSingle
           else { continue }
