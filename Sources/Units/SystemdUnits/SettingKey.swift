@@ -72,6 +72,7 @@ public enum SettingKey: String, CaseIterable, Hashable, Sendable {
   case cacheDirectory = "CacheDirectory"
   case logsDirectory = "LogsDirectory"
   case runtimeDirectory = "RuntimeDirectory"
+  case runtimeDirectoryPreserve = "RuntimeDirectoryPreserve"
   case configurationDirectory = "ConfigurationDirectory"
   case privateTmp = "PrivateTmp"
   case standardOutput = "StandardOutput"

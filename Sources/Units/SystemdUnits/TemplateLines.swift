@@ -64,6 +64,28 @@ public enum TemplateLines {
     return false
   }
 
+  /// A value with `_` for all but the letters and digits of its tags, so that the quotes, spaces and operators of a
+  /// template language do not count as the command's. Every byte keeps its offset.
+  public static func masked(_ value: String) -> String {
+    var bytes = Array(value.utf8)
+    var start = 0
+    while start < bytes.count {
+      guard let tag = tags.first(where: { bytes[start...].starts(with: $0.opening) }) else {
+        start += 1
+        continue
+      }
+      let end = bytes[(start + tag.opening.count)...].firstRange(of: tag.closing)?.upperBound ?? bytes.count
+      let isVariable =
+        bytes[start] == UInt8(ascii: "$")
+        && bytes[(start + 2)..<end].dropLast().allSatisfy(TemplateText.isName)
+      for index in start..<end where !isVariable && !TemplateText.isName(bytes[index]) {
+        bytes[index] = UInt8(ascii: "_")
+      }
+      start = end
+    }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+
   /// What ends the comment or code that a line begins and leaves open.
   static func closing(after line: ArraySlice<UInt8>) -> [UInt8]? {
     tags.first { line.starts(with: $0.opening) && line.firstRange(of: $0.closing) == nil }?.closing

@@ -25,7 +25,26 @@ enum FileContents {
       .filter { !$0.isEmpty && $0.first != UInt8(ascii: "#") && $0.first != UInt8(ascii: ";") }
     let hasOtherHeader = lines.first.map { $0.starts(with: "[D-BUS Service]".utf8) } ?? false
     let isForeign = hasOtherHeader || !lines.isEmpty && !lines.contains(where: Self.isOnlyInUnits)
-    self = isForeign ? .foreign : .unit
+    self = isForeign || Self.hasForeignKeys(bytes) ? .foreign : .unit
+  }
+
+  /// Whether a text only shares a section's name with units, as the [Mount] files of GVfs do: it lacks what such a unit
+  /// needs, and most of its keys are not even like systemd's.
+  private static func hasForeignKeys(_ bytes: [UInt8]) -> Bool {
+    guard sections(of: bytes).isDisjoint(with: [.unit, .install]) else { return false }
+    let keys = bytes.split(separator: 0x0a).lazy.compactMap { line -> String? in
+      guard let equals = line.firstIndex(of: UInt8(ascii: "=")), !"#;".utf8.contains(line[line.startIndex])
+      else { return nil }
+      return String(decoding: line[..<equals].filter { $0 > 0x20 }, as: UTF8.self)
+    }.prefix(64)
+    let essential = ["ExecSt", "What", "Where", "Listen", "On", "Path"]
+    guard !keys.contains(where: { essential.contains(where: $0.hasPrefix) }) else { return false }
+    let catalogue = DirectiveCatalogue.standard
+    let names = catalogue.directives.map(\.name)
+    let unknown = keys.count {
+      catalogue.directives(namedLike: $0).isEmpty && SpellingHints.nearest(to: $0, among: names) == nil
+    }
+    return unknown >= 2 && unknown * 2 >= keys.count
   }
 
   /// Whether a line is a section of units, in any case, or a directive that other formats do not have.
@@ -71,7 +90,7 @@ enum FileContents {
       guard let first = text.first, first != UInt8(ascii: "#"), first != UInt8(ascii: ";"),
         !TemplateLines.isControl(text)
       else { continue }
-      return hasUnitSection(Array(text))
+      return hasUnitSection(Array(text)) && !hasForeignKeys(bytes)
     }
     return false
   }

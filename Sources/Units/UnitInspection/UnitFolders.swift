@@ -34,6 +34,8 @@ struct UnitFolders {
     var isSource = false
     /// Set for another one's units with one of them from a different source.
     var alternative: Alternative?
+    /// Why its findings are notes.
+    var sideReason: String?
   }
 
   private struct Alternative {
@@ -51,6 +53,8 @@ struct UnitFolders {
     let isOfUsers: Bool
     /// Whether the files are sources of a project.
     let isSource: Bool
+    /// Why its findings are notes.
+    let sideReason: String?
     fileprivate let isApart: Bool
     fileprivate var names: Set<String>
   }
@@ -79,7 +83,8 @@ struct UnitFolders {
         hosts.append(
           Host(
             entries: Array(entries[folder.range]), source: folder.alternative?.source,
-            isOfUsers: folder.isOfUsers, isSource: folder.isSource, isApart: folder.isApart, names: names))
+            isOfUsers: folder.isOfUsers, isSource: folder.isSource, sideReason: folder.sideReason,
+            isApart: folder.isApart, names: names))
       }
     }
     return hosts
@@ -104,7 +109,7 @@ struct UnitFolders {
         range = try folder(path)
         if askAll(of: range) { return }
         let below = try UnitSearch.directories(below: WorkingFolder.trimmed(path))
-        for directory in below { _ = askAll(of: try folder(directory, isFound: true)) }
+        try addFound(below, in: WorkingFolder.trimmed(path))
         if !below.isEmpty || foreign.contains(where: { $0.hasPrefix(place.path + "/") }) { return }
       case .success:
         range = 0..<0
@@ -121,6 +126,18 @@ struct UnitFolders {
       in: path, range,
       help: path.split(separator: "/").last.map(String.init).flatMap(Self.renaming)
         ?? "name unit files NAME.service, NAME.socket and so on, or use another directory")
+  }
+
+  /// Adds the directories that a search of `top` found.
+  private mutating func addFound(_ directories: [String], in top: String) throws(HostError) {
+    let reasons = directories.map { SideDirectories.reason($0.dropFirst(top == "." ? 0 : top.count)) }
+    for (directory, reason) in zip(directories, reasons) {
+      let first = folders.count
+      _ = askAll(of: try folder(directory, isFound: true))
+      // Where there are no other units, these are the ones that were meant.
+      guard reasons.contains(nil) else { continue }
+      for index in folders.indices[first...] { folders[index].sideReason = reason }
+    }
   }
 
   /// Adds a unit's directory of drop-ins, which belongs to the directory of the unit; `false` for any other.
@@ -156,7 +173,7 @@ struct UnitFolders {
   private mutating func addFile(_ path: String) throws(HostError) -> Bool {
     var parts = path.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     var name = parts.removeLast()
-    if let last = parts.last, last.hasSuffix(".d"), name.hasSuffix(".conf") {
+    if let last = parts.last, last.hasSuffix(".d"), UnitSourceNames.isDropIn(name) {
       parts.removeLast()
       name = last + "/" + name
     } else if UnitName(name) == nil, UnitSourceNames.variant(name) == nil, !GeneratedUnits.mayBeQuadlet(name)

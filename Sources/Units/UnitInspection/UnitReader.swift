@@ -148,7 +148,8 @@ struct UnitReader {
   private mutating func read(_ directory: Directory) throws(HostError) {
     let open = try HostFolder(root == nil ? directory.shown : paths.host(directory.place))
     var sources: [(variant: UnitSourceNames.Variant, name: String, bytes: [UInt8])] = []
-    for entry in try open.list() {
+    let listed = try open.list()
+    for entry in listed {
       guard entries.count < Self.maximum else {
         throw HostError(operation: "read all of", path: directory.shown, errno: 27)
       }
@@ -169,6 +170,15 @@ struct UnitReader {
           {
             sources.append((variant, entry.name, text))
           }
+        } else if root == nil, directory.part.hasSuffix(".d/"),
+          let name = UnitSourceNames.dropIn(ofTemplate: entry.name)
+        {
+          // What a build made of it counts instead.
+          guard !listed.contains(where: { $0.name == name }) else { continue }
+          let source = registry.register(directory.shown(entry.name))
+          entries.append(
+            UnitFolderEntry(
+              path: directory.part + name, content: .file(optionalText()), source: source, isTemplate: true))
         } else if isTop, GeneratedUnits.mayBeQuadlet(entry.name),
           let service = GeneratedUnits.service(ofQuadlet: entry.name, optionalText())
         {

@@ -39,7 +39,7 @@ enum UnitSearch {
           }
         case .directory
         where depth > 0 && !hasUnits && entry.name.hasSuffix(".d") && isPartOfUnit(entry.name):
-          let dropIns = try entries(of: place, isFirst: false).filter { $0.name.hasSuffix(".conf") }
+          let dropIns = try entries(of: place, isFirst: false).filter { UnitSourceNames.isDropIn($0.name) }
           hasUnits = dropIns.contains { FileContents.hasUnitSection(text(at: place + "/" + $0.name)) }
         case .file where depth > 0 && !hasUnits: hasUnits = isUnit(entry.name, at: place)
         default: break

@@ -29,6 +29,8 @@ public struct HostUnits: Sendable {
   var linkedFiles: [SourceID: String] = [:]
   /// Quadlets and init scripts among the files.
   var converted: Set<SourceID> = []
+  /// Why its findings are notes: a search found it in a side directory.
+  var sideReason: String?
   /// The names of all texts that units point into.
   fileprivate(set) var registry = SourceRegistry()
 
@@ -130,7 +132,7 @@ public struct UnitSelection: Sendable {
           files: LintTarget(entries, asked: host.source.map { [$0] } ?? asked), root: places.root,
           isAlternative: host.source != nil,
           stock: isWhole ? stock : host.isSource ? stock.inRepository : stock.amongOthers,
-          linkedFiles: folders.linkedFiles, converted: folders.converted))
+          linkedFiles: folders.linkedFiles, converted: folders.converted, sideReason: host.sideReason))
     }
   }
 }

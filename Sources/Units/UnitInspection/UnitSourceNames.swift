@@ -84,6 +84,17 @@ struct UnitSourceNames {
     return file
   }
 
+  /// Whether a file in a directory of drop-ins is one, or becomes one.
+  static func isDropIn(_ file: String) -> Bool { file.hasSuffix(".conf") || dropIn(ofTemplate: file) != nil }
+
+  /// The drop-in that a build makes of a template such as `override.conf.j2`; `nil` for other files.
+  static func dropIn(ofTemplate file: String) -> String? {
+    guard let dot = file.lastIndex(of: "."), built.contains(String(file[dot...].dropFirst())),
+      file[..<dot].hasSuffix(".conf")
+    else { return nil }
+    return String(file[..<dot])
+  }
+
   /// What a file becomes whose name goes on behind a unit's; `nil` for units, copies of units and everything else.
   static func variant(_ file: String) -> Variant? {
     guard UnitName(file) == nil, !file.hasSuffix("~") else { return nil }

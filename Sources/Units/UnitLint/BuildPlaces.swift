@@ -44,13 +44,14 @@ struct BuildPlaces {
       && (setting.kind != .exec && setting.value.contains("${") || TemplateText.hasPlainPlace(setting.value))
   }
 
-  /// Whether a finding about such a line rests on a name alone.
+  /// Whether a finding about such a line rests on its name alone, or on words that the build leaves as they are.
   static func holdsForAnyValue(_ finding: Diagnostic, _ name: String, _ value: String) -> Bool {
     guard mayBeDirective(name) else { return false }
     switch finding.code.description {
-    case "SY001", "SY003", "SY004", "SY005", "SY020": return true
+    case "SY001", "SY003", "SY004", "SY005", "SY020", "DR009": return true
+    case "EX005", "EX021", "EX050", "EN023", "SE001", "SE002": return !value.contains("((")
     // Unless the build fills in where the secret is.
-    case "SE003": return !["/", "file", "path"].contains(where: value.lowercased().contains)
+    case "SE003": return !["/", "file", "path", "hash"].contains(where: value.lowercased().contains)
     default: return false
     }
   }

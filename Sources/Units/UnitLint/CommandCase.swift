@@ -44,6 +44,18 @@ struct CommandCase: Sendable {
   /// Whether the program gets one of these as a whole argument.
   func hasArgument(_ words: String...) -> Bool { arguments.contains { words.contains($0.text) } }
 
+  /// Whether the program gets an option, by its long name or among other letters, as in `-rf`.
+  func hasOption(_ letter: Character, _ name: String) -> Bool {
+    arguments.contains {
+      $0.text == name || $0.text.hasPrefix("-") && !$0.text.hasPrefix("--") && $0.text.contains(letter)
+    }
+  }
+
+  /// A word as the file has it, with the tags of a template.
+  func written(_ word: UnitWords.Word) -> String {
+    String(decoding: Array(setting.setting.value.utf8)[word.range], as: UTF8.self)
+  }
+
   /// A finding at the program.
   func atProgram(
     _ rule: Rule, _ message: String, help: String? = nil, severity: Severity? = nil, fix: Fix? = nil

@@ -21,6 +21,11 @@ extension LintContext {
   /// The severity of a finding that is true, but in a unit that works as its author meant; `nil` for the rule's own.
   func note(if isHarmless: Bool) -> Severity? { isHarmless && !settings.hasFormerSeverities ? .note : nil }
 
-  /// The same for a finding that a package's scripts, another package or an administrator may settle.
+  /// The severity of a finding that does harm where those of its rule are usually notes; `nil` for the rule's own.
+  func warning(if isHarmful: Bool) -> Severity? {
+    isHarmful && !settings.hasFormerSeverities ? .warning : nil
+  }
+
+  /// A note for a finding that a package's scripts, another package or an administrator may settle.
   var noteInPackage: Severity? { note(if: settings.files.isOfPackage) }
 }

@@ -69,6 +69,10 @@ struct LintChecks {
         if BuildPlaces.isFilledIn(one, ofTemplate: fragment.source?.isTemplate == true) {
           var found = Report()
           run(one, &found)
+          if setting.kind == .exec, commands < Self.maximum {
+            run(ExecCommand.parse(TemplateLines.masked(setting.value)).commands, of: one, &found)
+            commands += 1
+          }
           for finding in found.diagnostics
           where BuildPlaces.holdsForAnyValue(finding, setting.name, setting.value) {
             report.add(finding)
@@ -77,7 +81,8 @@ struct LintChecks {
         }
         run(one, &report)
         guard one.setting.kind == .exec, commands < Self.maximum, !one.setting.value.isEmpty else { continue }
-        commands += runCommands(of: one, &report)
+        run(one.commands, of: one, &report)
+        commands += one.commands.count
       }
     }
     for check in self.unit { check.run(item, &report) }
@@ -95,14 +100,10 @@ struct LintChecks {
     for check in settingOf[row] { check.run(item, &report) }
   }
 
-  /// Checks the commands of a setting and says how many there were.
-  private func runCommands(of item: SettingCase, _ report: inout Report) -> Int {
-    guard !command.isEmpty else { return 0 }
-    let commands = item.commands
+  private func run(_ commands: [ExecCommand], of item: SettingCase, _ report: inout Report) {
     for (position, one) in commands.prefix(Self.maximum).enumerated() {
       let item = CommandCase(setting: item, command: one, isLast: position == commands.count - 1)
       for check in command { check.run(item, &report) }
     }
-    return commands.count
   }
 }

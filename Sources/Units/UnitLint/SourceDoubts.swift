@@ -10,21 +10,22 @@ enum SourceDoubts {
       "the file may be installed under another name",
       "SY017 SY035 GR015 IN003 IN004 IN011 EX030 TP001 TP003 DR001 DR002 MT001"
     ),
-    ("a drop-in or another file may complete the unit", "EX008 EN002 EN018 SE022 SE038 TI003 MT002"),
+    ("a drop-in or another file may complete the unit", "EX007 EX008 EN002 EN018 SE022 SE038 TI003 MT002"),
     (
       "units or programs elsewhere may provide or start the unit",
       "GR014 GR023 GR034 GR035 GR041 GR046 IN001 IN002 IN009 LC004 TI001 TI002 TI005 TI006"
     ),
     ("the units may never be installed together", "GR031 GR033 TI007"),
     ("a drop-in may set another bus name", "EX013"),
+    ("the project may be for a version of systemd that supports it", "SY020"),
     (
       "the unit may be for a user's service manager, an initrd or a container",
       "EX029 EX039 EN013 SE006 MT006"
     ),
     (
       "this depends on what the program does",
-      "GR020 GR024 GR025 GR037 GR040 IN007 EX009 EX010 EX012 EX014 EX032 EX036 EX038 LC005 LC006 LC007 LC008 "
-        + "LC009 LC012 LC018 LC026 EN006 SE009 SE012 SE032 SE039 SY016 TP002 TI008 TI014 MT008"
+      "GR020 GR024 GR025 GR037 GR040 GR049 IN007 EX009 EX010 EX012 EX014 EX032 EX036 EX038 LC005 LC006 LC007 LC008 "
+        + "LC009 LC012 LC018 LC026 EN006 SE009 SE011 SE012 SE016 SE032 SE039 SY016 TI008 TI014 MT008"
     ),
   ]
 
@@ -59,7 +60,7 @@ enum SourceDoubts {
           doubt(&finding, .note, "not certain without the unit's own file")
         } else if isSource, let unit = file?.unit, isOfAnotherType(unit) {
           doubt(&finding, .note, inSources + "the file may be installed under another name")
-        } else if isSource {
+        } else if isSource, finding.code != Code("SY020") || !context.settings.isVersionGiven {
           weigh(&finding, in: file)
         }
       }
@@ -78,16 +79,22 @@ enum SourceDoubts {
       finding.fix = nil
       doubt(&finding, .note, inSources + "a build or an installer may replace the value")
     } else if let known = reasons[code] {
-      // A file that lacks the essentials is most often a drop-in itself if it has no [Install], or resets a setting.
-      let isDropIn =
-        ["EX008", "TI003", "MT002"].contains(code)
-        && (file?.unit.has(.wantedBy) != true || file?.unit.settings.contains(where: \.value.isEmpty) == true)
-      // Build systems avoid the @ of a template in file names.
-      let mayBeRenamed = code == "TI002"
-      doubt(
-        &finding, finding.severity == .error && !isDropIn && !mayBeRenamed ? .warning : .note,
-        inSources + known)
+      let isSettled =
+        usuallySettled.contains(code) || ["EX008", "MT002"].contains(code) && isFragment(file?.unit)
+      doubt(&finding, finding.severity == .error && !isSettled ? .warning : .note, inSources + known)
+    } else if code == "IN005", file == nil {
+      doubt(&finding, .note, inSources + "a build may install a copy instead of the link")
     }
+  }
+
+  /// Errors that in the sources of public projects were nearly always settled by the installation: repositories avoid `@`
+  /// and `\` in file names, and scripts add triggers.
+  private static let usuallySettled: Set = ["MT001", "MT006", "SY017", "TI002", "TI003", "TI005"]
+
+  /// Whether a file that lacks the essentials seems to be a drop-in, or to end where a script appends the rest.
+  private static func isFragment(_ unit: LoadedUnit?) -> Bool {
+    guard let unit, unit.has(.wantedBy) else { return true }
+    return unit.settings.contains(where: \.value.isEmpty) || unit.settings.last?.section != .install
   }
 
   private static func doubt(_ finding: inout Diagnostic, _ severity: Severity, _ reason: String) {

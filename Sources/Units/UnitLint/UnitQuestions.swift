@@ -48,6 +48,14 @@ extension LintContext {
     stock.has(one.name) && stock.has(other.name)
   }
 
+  /// Whether only its template's [Install] starts an instance, which does not say that anybody enables this one.
+  func isInstanceToEnable(_ node: Int) -> Bool {
+    graph.nodes[node].name.isInstance
+      && index.dependants(on: node).allSatisfy { edge in
+        if case .install = edge.origin { true } else { !edge.kind.pullsIn }
+      }
+  }
+
   /// A node's name.
   func name(of node: Int32) -> String { graph.nodes[Int(node)].name.description }
 }

@@ -254,9 +254,12 @@ struct FileCase: Sendable {
 
   /// A finding at a range of bytes.
   func finding(
-    _ rule: Rule, _ message: String, at range: Range<Int>, help: String? = nil, fix: Fix? = nil
+    _ rule: Rule, _ message: String, at range: Range<Int>, help: String? = nil, severity: Severity? = nil,
+    fix: Fix? = nil
   ) -> Diagnostic {
-    Diagnostic(rule, message, at: source.span(range), help: help, fix: fix, unit: unit.name.description)
+    Diagnostic(
+      rule, message, at: source.span(range), help: help, severity: severity, fix: fix,
+      unit: unit.name.description)
   }
 }
 

@@ -262,7 +262,39 @@ import UnitGraphs
     // The installation adds the backslashes.
     #expect(try findings(["p/u/srv-my-data.mount": mount], "p") == [])
     #expect(try findings(["p/u/srv-my-data.mount": mount], "p/u") == ["MT001 p/u/srv-my-data.mount"])
-    #expect(try findings(["p/u/srv-data.mount": mount], "p") == ["MT001 p/u/srv-data.mount"])
+    #expect(try findings(["p/u/srv-data.mount": mount], "p") == [])
+  }
+
+  @Test func `a file that only shares a section with units is passed over`() throws {
+    let backend = "[Mount]\nType=smb\nExec=/usr/libexec/backend\nScheme=smb\nDefaultPort=445\n"
+    #expect(
+      try findings(["u/a.service": Self.right, "u/a.mount": backend, "u/b.mount.in": backend], "u") == [])
+    let mistyped = "[Service]\nExecstart=/bin/a\nResart=always\n"
+    #expect(try findings(["u/a.service": mistyped], "u").contains("SY001 u/a.service"))
+  }
+
+  @Test(arguments: ["old", "roles/archive/web", "Tests", "_attic", "third_party/x"])
+  func `findings in a side directory are notes, unless it is named or the only one`(directory: String) throws
+  {
+    let file = "p/\(directory)/a.service"
+    let files = [file: Self.wrong, "p/units/b.service": Self.wrong]
+    #expect(try findings(files, "p") == ["SY001 p/units/b.service"])
+    #expect(try findings(files, "p/\(directory)") == ["SY001 " + file])
+    #expect(try findings([file: Self.wrong], "p") == ["SY001 " + file])
+  }
+
+  @Test func `the name of the searched directory does not make its units side ones`() throws {
+    let files = ["old/a/a.service": Self.wrong, "old/old/b.service": Self.wrong]
+    #expect(try findings(files, "old") == ["SY001 old/a/a.service"])
+  }
+
+  @Test(arguments: ["p", "p/u", "p/u/a.service.d/x.conf.j2"])
+  func `a template of a drop-in is linted as the drop-in`(path: String) throws {
+    let file = "p/u/a.service.d/x.conf.j2"
+    var files = [file: "[Service]\nRestrat={{ policy }}\n"]
+    #expect(try findings(files, path) == ["SY001 " + file])
+    files["p/u/a.service.d/x.conf"] = "[Service]\nRestart=always\n"
+    #expect(try findings(files, "p") == [])
   }
 
   @Test func `a drop-in for any unit is no unit`() throws {

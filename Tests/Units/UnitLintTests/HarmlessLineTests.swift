@@ -64,7 +64,7 @@ import UnitGraphs
       let graph = UnitGraph(set, stock: stock)
       return graph.node(named: name + ".service").map { graph.nodes[$0].state }
     }
-    #expect(states == [.assumed, .missing])
+    #expect(states == (name == "display-manager" ? [.stock, .stock] : [.assumed, .missing]))
   }
 
   @Test(arguments: [("", ["GR003 error"]), ("ConditionPathExists=/etc/initrd-release", [])])
@@ -138,5 +138,82 @@ import UnitGraphs
   @Test(arguments: [("(( printf \"%s\" $url ))", []), ("$(( 1 )) %s", ["SY019 warning"])])
   func `code between a project's own delimiters is not judged`(code: String, found: [String]) {
     #expect(codes(service("ExecStop=/bin/printf '\(code)'"), isTemplate: true) == found)
+  }
+
+  @Test(
+    arguments: [
+      ("ExecStartPre={{ bin }}/a >> {{ log }}", ["EX005 warning"]),
+      ("ExecStartPre=/bin/a {{ b | default('c') }} {% if d > 1 %}-e{% endif %} <%= f || g %>", []),
+      ("ExecStartPre=/bin/a --token {{ vault['token'] }}", ["SE001 warning"]),
+      ("ExecStartPre=/bin/a --token {{ token_file }}", []),
+      ("ExecStartPre=/usr/bin/docker run -e A_TOKEN={{ a }} -e B_TOKEN={{ b }} c", ["SE001 warning"]),
+      ("ExecStartPre=/usr/bin/docker run -d -e TOKEN={{ a }} c", []),
+      ("ExecStartPre=/bin/rm -f @dir@/*.pid", ["EX021 warning"]), ("ExecStartPre=/bin/rm @dir@/*.pid", []),
+      ("Environment=DB=postgres://{{ user }}:{{ pass }}@db/a", ["SE002 warning"]),
+      ("Environment=DB=postgres://{{ a | default('b:c') }}@db/a", []),
+      ("Environment=PASSWORD={{ password_hash }}", []),
+    ] as [(String, [String])])
+  func `a template's commands are judged by the words that the build keeps`(line: String, found: [String]) {
+    #expect(codes(service(line), isTemplate: true) == found)
+  }
+
+  @Test(
+    arguments: [
+      ("Environment=PASSWORD=admin", "SE003"), ("ExecStartPre=/bin/a --password admin", "SE001"),
+      ("MemoryLimit=1G", "SY020"), (".include /lib/systemd/system/b.service", "SY011"),
+    ])
+  func `a line that may be harmless in sources is a warning once installed`(line: String, code: String) {
+    #expect(codes(service(line)) == [])
+    #expect(codes(service(line), .standard.amongOthers) == [code + " warning"])
+  }
+
+  @Test(
+    arguments: [
+      ("Restart=once", []), ("Restart=sometimes", ["SY013 warning"]), ("LimitCPU=25%", ["SY013 warning"]),
+      ("SystemCallFilter=~@clock ~@debug ~@mount", ["SY014 warning"]),
+      ("Type=oneshot\nWatchdogSec=30", ["LC013 warning"]),
+      ("Type=oneshot\nWatchdogSec=30\nTimeoutSec=60", []),
+      ("ExecStartPre=/usr/bin/autossh -i ~/.ssh/key a", []), ("ExecStartPre=/bin/cat ~/a", ["EX005 warning"]),
+    ] as [(String, [String])])
+  func `a mistake is one warning, if it changes what the unit does`(lines: String, found: [String]) {
+    #expect(codes(service(lines)) == found)
+  }
+
+  @Test(arguments: [("", ["EX031 warning"]), ("User=%i", [])])
+  func `killall in a template hits the other instances of its user`(line: String, found: [String]) {
+    #expect(codes("# a@.service\n" + service("ExecStopPost=/usr/bin/killall a\n" + line)) == found)
+  }
+
+  @Test(arguments: [("", ["IN006 warning"]), ("# a.timer\n[Timer]\nOnCalendar=daily\n", [])])
+  func `a timer's service needs no valid WantedBy`(timer: String, found: [String]) {
+    #expect(codes("# a.service\n" + service("Type=oneshot") + timer, .user.inRepository) == found)
+  }
+
+  @Test(arguments: [("ExecStop=/bin/b", []), ("", ["IN014 warning"])])
+  func `a service that the shutdown stops may do its work then`(line: String, found: [String]) {
+    #expect(codes(service(line) + "WantedBy=halt.target reboot.target\n") == found)
+  }
+
+  @Test(arguments: [("", []), ("[Install]\nWantedBy=default.target\n", ["GR003 error"])])
+  func `the graphical session starts after a user's timers, unless the login pulls it in`(
+    install: String, found: [String]
+  ) {
+    let timer = "# a.timer\n[Unit]\nAfter=graphical-session.target\n[Timer]\nOnCalendar=daily\n[Install]\n"
+    let session = "# session.target\n[Unit]\nBindsTo=graphical-session.target\n" + install
+    let job = "# a.service\n[Service]\nExecStart=/bin/a\n"
+    #expect(codes(timer + "WantedBy=graphical-session.target\n" + job + session, .user.inRepository) == found)
+  }
+
+  @Test(arguments: [("[Service]\nUser=a" + install, ["EX008 warning"]), (install + "[Service]\nUser=a", [])])
+  func `a script may append the command to a file that ends with its section`(text: String, found: [String]) {
+    #expect(codes(text) == found)
+  }
+
+  @Test(arguments: [("", []), ("DefaultInstance=all\n", ["GR002 error"])])
+  func `an instance that is only mentioned closes no cycle`(line: String, found: [String]) {
+    let units = [("on", "off"), ("off", "on")].map {
+      "# \($0)@.service\n" + service(unit: "After=\($1)@all.service") + line
+    }
+    #expect(codes(units.joined()) == found)
   }
 }

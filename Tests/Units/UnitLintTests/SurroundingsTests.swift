@@ -211,8 +211,13 @@ import UnitGraphs
 
   @Test(arguments: [
     ("# a.service\n[Unit]\nWants=\n", []),
+    (
+      "# a.service.d/x.conf\n[Unit]\nRequiresMountsFor=\n# a.service\n[Unit]\nRequiresMountsFor=/a\n",
+      ["DR004 warning"]
+    ),
     ("# a.service\n[Unit]\nWants=b.service\nWants=\n", ["DR004 warning"]),
-    ("# a.service.d/x.conf\n[Unit]\nWants=\n# a.service\n[Unit]\nDescription=a\n", ["DR004 warning"]),
+    ("# a.service.d/x.conf\n[Unit]\nWants=\n# a.service\n[Unit]\nWants=b.service\n", ["DR004 warning"]),
+    ("# a.service.d/x.conf\n[Unit]\nWants=\n# a.service\n[Unit]\nDescription=a\n", []),
   ])
   func `an empty dependency is a mistake where there is something to remove`(text: String, found: [String]) {
     #expect(codes(text + Self.service) == found)

@@ -29,7 +29,9 @@ struct LintRun {
     // Findings on generated units point into profiles.
     if let node = host.node { settings.files = NodeKnowledge.files(of: node) }
     let report = UnitLint.run(host.set, asked: host.files.asked, settings, stock: host.stock)
-    return GeneratedUnits.judged(report, in: host.converted)
+    let judged = GeneratedUnits.judged(report, in: host.converted)
+    guard let reason = host.sideReason, !settings.hasFormerSeverities else { return judged }
+    return SideDirectories.judged(judged, reason: reason)
   }
 
   /// A host's files once nothing is left to fix.

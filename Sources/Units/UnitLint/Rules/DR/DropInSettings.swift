@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// DR004, DR006, DR007
+/// DR004, DR006, DR007, DR009
 enum DropInSettings {
   static let reset = Rule(
     "DR004", "dependency-reset", .warning,
@@ -29,7 +29,30 @@ enum DropInSettings {
     instead: "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/base.conf\n[Service]\nNice=1",
     ignoreWhen: "One is a default that the other overrides.")
 
+  static let schedule = Rule(
+    "DR009", "drop-in-adds-schedule", .warning,
+    finds: "A drop-in that sets OnCalendar= without resetting it first.",
+    why: "systemd adds the time to those of the timer, so the job still runs on the original schedule too.",
+    example: timer + "OnCalendar=monthly", instead: timer + "OnCalendar=\nOnCalendar=monthly",
+    ignoreWhen: "The job should run on both schedules.")
+
+  private static let timer = "# a.timer\n[Timer]\nOnCalendar=weekly\n# a.timer.d/x.conf\n[Timer]\n"
+
+  /// Timers of distributions that have a schedule of their own.
+  private static let calendarTimers: Set = [
+    "apt-daily", "apt-daily-upgrade", "certbot", "dnf-automatic", "dnf-automatic-install", "e2scrub_all",
+    "fstrim",
+    "logrotate", "man-db", "plocate-updatedb", "podman-auto-update",
+  ]
+
   static let rules = [
+    UnitRule(
+      schedule,
+      nearMisses: [
+        "# a.timer.d/x.conf\n[Timer]\nOnCalendar=monthly", timer + "OnBootSec=\nOnCalendar=monthly",
+      ],
+      fires: ["# fstrim.timer.d/x.conf\n[Timer]\nOnCalendar=monthly"],
+      .units(having: [.onCalendar], checkSchedule)),
     UnitRule(
       reset,
       nearMisses: [
@@ -37,15 +60,20 @@ enum DropInSettings {
       ],
       .settings(of: SettingKey.dependencies + [.requiresMountsFor, .wantsMountsFor]) { item, report in
         guard let key = item.setting.key, item.setting.value.isEmpty else { return }
-        // In the unit's own file nothing that could be meant precedes the first line.
-        let isFirst =
-          item.unit.hasFile && item.unit.fragments.first?.path == item.fragment.path
-          && item.unit.indices(of: key).first.map { $0 > item.index } ?? true
+        let (settings, isSet) = (
+          item.unit.settings, { (line: UnitSetting) in line.key == key && !line.value.isEmpty }
+        )
+        let isFirst = item.unit.hasFile && !settings[..<item.index].contains(where: isSet)
+        // Many reset every list before they set it.
+        let isHabit =
+          item.context.stock.isPart && !item.unit.hasFile
+          && settings.dropFirst(item.index + 1).first.map(isSet) == true
         report.add(
           item.atName(
             reset, "an empty \(key.rawValue)= does not remove dependencies",
             help: isFirst ? "remove the line" : "copy the unit to /etc/systemd/system and edit the copy",
-            severity: isFirst ? .note : nil, fix: item.owner.removal(of: item.index)))
+            severity: isFirst ? .note : item.context.note(if: isHabit),
+            fix: item.owner.removal(of: item.index)))
       }),
     UnitRule(
       masked,
@@ -73,6 +101,24 @@ enum DropInSettings {
           + "# a.service.d/b.conf\n[Service]\nNice=5",
       ], .unit(checkContradiction)),
   ]
+
+  @Sendable private static func checkSchedule(_ owner: UnitCase, _ report: inout Report) {
+    let unit = owner.unit
+    let times = unit.indices(of: .onCalendar)
+    guard let index = times.first(where: { !unit.fragment(of: $0).isUnitFile }),
+      owner.context.isAsked(unit.fragment(of: index)),
+      unit.hasFile ? times.first != index : calendarTimers.contains(unit.name.prefix),
+      // Any empty trigger resets them all.
+      !unit.settings.contains(where: { $0.name.hasPrefix("On") && $0.value.isEmpty })
+    else { return }
+    let item = SettingCase(owner: owner, index: index, setting: unit.settings[index])
+    // Among frequent runs, those of the original schedule do not matter.
+    let isFrequent = CalendarEvent(item.setting.value)?.shortestPeriod.map { $0 <= 6 * 3600 } ?? false
+    report.add(
+      item.atName(
+        schedule, "this adds a time to the timer's schedule instead of replacing it",
+        help: "add an empty OnCalendar= line above it", severity: isFrequent ? .note : nil))
+  }
 
   /// The path of a fragment when it lies in the unit's own folder.
   private static func own(_ fragment: UnitFragment, _ unit: LoadedUnit) -> String? {

@@ -2,9 +2,9 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EN006, EN013, EN018, EN019: variables of command lines.
+/// EN006, EN013, EN018, EN019, EN023: variables of command lines.
 enum VariablesInCommands {
-  static let rules = [splittingRule, loginRule, credentialsRule, severalRule]
+  static let rules = [splittingRule, loginRule, credentialsRule, severalRule, optionsRule]
 
   static let splitting = Rule(
     "EN006", "variable-split-or-not", .warning,
@@ -37,6 +37,38 @@ enum VariablesInCommands {
     why: "The variable contains all of them separated by colons, and no such path exists.",
     example: "[Service]\nStateDirectory=app app/cache\nExecStart=/bin/serverd --data ${STATE_DIRECTORY}/db",
     instead: "[Service]\nStateDirectory=app app/cache\nExecStart=/bin/serverd --data %S/app/db")
+
+  static let options = Rule(
+    "EN023", "options-in-braces", .warning,
+    finds: "`${OPTIONS}` or a similar variable that an environment file fills with a list of options.",
+    why: "`${NAME}` is always one argument: several options are joined, and none gives an empty argument.",
+    example: "[Service]\nEnvironmentFile=-/etc/default/app\nExecStart=/bin/serverd ${OPTIONS}",
+    instead: "[Service]\nEnvironmentFile=-/etc/default/app\nExecStart=/bin/serverd $OPTIONS",
+    ignoreWhen: "The program splits the value itself.")
+
+  static let optionsRule = UnitRule(
+    options,
+    nearMisses: [
+      "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/mount -o ${MOUNT_OPTIONS} /a --x ${ARGS}",
+      "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/sh -c 'a ${OPTIONS}' \"${ARGS}\"",
+    ],
+    .command { item, report in
+      guard item.isMain, item.unit.has(.environmentFile), !item.command.expandsNoVariables, item.script == nil
+      else { return }
+      for (position, word) in item.arguments.enumerated() where word.text.hasPrefix("${") && !word.isQuoted {
+        guard let name = VariableReference.all(in: word.text).first?.name, word.text == "${\(name)}",
+          ["ARGS", "FLAGS", "OPTIONS", "OPTS"].contains(name.split(separator: "_").last)
+        else { continue }
+        // After an option it may be that option's value.
+        let former = position > 0 ? item.arguments[position - 1].text : ""
+        guard !former.hasPrefix("-") || former.contains("=") else { continue }
+        report.add(
+          item.at(
+            word, options,
+            "\(name) is passed as a single argument, even if it is empty or has several options",
+            help: "write $\(name)", fix: item.setting.replacing(word.range, by: "$" + name, .unsafe)))
+      }
+    })
 
   static let splittingRule = UnitRule(
     splitting,

@@ -2,7 +2,8 @@ extension UnitLintRules {
   /// EX: the programs that units start.
   static let commands: [UnitRule] = [
     BusNames.rules, CommandForms.rules, PlacesOfFiles.rules, Preparations.rules, ProgramFiles.rules,
-    RootDirectories.rules, Scripts.rules, ServiceTypes.rules, ShellSyntax.rules, StartCommands.rules,
-    StopCommands.rules, Wrappers.rules, [CommandPaths.unitRule],
+    RootDirectories.rules, Scripts.rules, ServiceFiles.rules, ServiceTypes.rules, ShellSyntax.rules,
+    StartCommands.rules,
+    StopCommands.rules, Wrappers.rules, [CommandPaths.unitRule, ReloadCommands.unitRule],
   ].flatMap { $0 }
 }

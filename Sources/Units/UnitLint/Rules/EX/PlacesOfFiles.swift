@@ -87,9 +87,13 @@ enum PlacesOfFiles {
     })
 
   static let exposedRule = UnitRule(
-    exposed, nearMisses: ["[Service]\nType=forking\nPIDFile=/run/tmp/a.pid\nExecStart=/a"],
+    exposed,
+    nearMisses: [
+      "[Service]\nType=forking\nPIDFile=/run/tmp/a.pid\nExecStart=/a",
+      "[Service]\nPrivateTmp=yes\nPIDFile=/var/tmp/a.pid\nExecStart=/a",
+    ],
     .settings(of: [.pidFile]) { item, report in
-      let folders = ["/tmp", "/var/tmp", "/home", "/dev/shm"]
+      let folders = ["/home", "/dev/shm"] + (item.owner.isOn(.privateTmp) ? [] : ["/tmp", "/var/tmp"])
       guard folders.contains(where: item.setting.value.isBelow) else { return }
       report.add(
         item.atValue(

@@ -51,6 +51,7 @@ enum Scripts {
     nearMisses: [
       "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'for i in a b; do echo $i $${i}; done'",
       "[Service]\nExecStart=/bin/sh -c 'export PATH=/opt/bin:${PATH}; serverd'",
+      "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo a role=${role} b{role=${role}} ${role}'",
       "[Service]\nType=oneshot\nEnvironment=D=/srv\nExecStart=/bin/sh -c 'mkdir ${D}/x'",
       "[Service]\nType=oneshot\nExecStart=:/bin/sh -c 'for i in a b; do mkdir /srv/${i}; done'",
     ],
@@ -151,6 +152,7 @@ enum Scripts {
     nearMisses: [
       "[Service]\nExecStart=/bin/sh -c 'set -o pipefail; a | tee b'",
       "[Service]\nExecStart=/bin/sh -c 'a || logger b'",
+      "[Service]\nExecStart=/bin/sh -c 'for i in $(a | grep b); do c; done'",
       "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'a | sort'",
     ],
     .command { item, report in
@@ -161,7 +163,10 @@ enum Scripts {
       let sinks: Set<Substring> = [
         "tee", "logger", "grep", "systemd-cat", "multilog", "rotatelogs", "cronolog",
       ]
-      guard sinks.contains(String(last).lastPathPart), !script.text[..<bar].hasSuffix("|") else { return }
+      guard sinks.contains(String(last).lastPathPart), !script.text[..<bar].hasSuffix("|"),
+        // The pipe is in a substitution, or other commands follow.
+        !script.text[bar...].utf8.contains(where: ")`;".utf8.contains)
+      else { return }
       report.add(
         item.at(
           script, pipeline, "the service only fails if \(last) does",
@@ -170,8 +175,13 @@ enum Scripts {
 
   /// Whether a script sets a variable: an assignment, a loop, read.
   private static func sets(_ name: String, _ script: String) -> Bool {
-    for start in ["", " ", ";", "\n", "(", "{", "&"] {
-      if start.isEmpty ? script.hasPrefix(name + "=") : script.contains(start + name + "=") { return true }
+    let keywords: Set<Substring> = [
+      "{", "declare", "do", "else", "export", "if", "local", "readonly", "then",
+    ]
+    for command in script.split(whereSeparator: { ";\n(&|".contains($0) }) {
+      // After the program, `name=` is an argument.
+      let start = command.split(separator: " ").prefix { keywords.contains($0) || $0.contains("=") }
+      if start.contains(where: { $0.hasPrefix(name + "=") }) { return true }
     }
     return script.contains("for \(name) in") || script.contains("for \(name);")
       || script.contains("read \(name)")

@@ -38,7 +38,9 @@ enum ShellSyntax {
     ],
     .command { item, report in
       guard !item.command.runsInShell, !passesToShell.contains(item.program),
-        let word = item.arguments.first(where: { !$0.isQuoted && isSyntax($0.text) })
+        let word = item.arguments.first(where: {
+          !$0.isQuoted && isSyntax($0.text) && !($0.text.hasPrefix("~") && expandsHome.contains(item.program))
+        })
       else { return }
       // In the sources of a working project, the program evidently ignores these words.
       let onlyDetaches = item.arguments.drop { $0.range != word.range }.allSatisfy {
@@ -46,7 +48,10 @@ enum ShellSyntax {
       }
       report.add(
         item.at(
-          word, rule, "'\(word.text)' is passed to the program as is: no shell runs this line",
+          word, rule,
+          word.text.hasPrefix("$(")
+            ? "systemd does not run the command in $(…): no shell runs this line"
+            : "'\(item.written(word))' is passed to the program as is: no shell runs this line",
           help: "run the line with /bin/sh -c '…', or quote the word if you mean it literally",
           severity: item.setting.context.note(if: onlyDetaches && item.setting.context.stock.isPart)))
     })
@@ -81,20 +86,28 @@ enum ShellSyntax {
     .command { item, report in
       guard readsFiles.contains(item.program),
         let word = item.arguments.first(where: {
-          !$0.isQuoted && $0.text.utf8.first == UInt8(ascii: "/") && $0.text.utf8.contains(UInt8(ascii: "*"))
+          !$0.isQuoted && $0.text.utf8.contains(UInt8(ascii: "*")) && $0.text.utf8.contains(UInt8(ascii: "/"))
+            && !$0.text.hasPrefix("-")
         })
       else { return }
+      // Otherwise the command fails, and somebody notices.
+      let isSilent = item.command.ignoresFailure || item.program == "rm" && item.hasOption("f", "--force")
       report.add(
         item.at(
-          word, glob, "systemd does not expand '\(word.text)'", help: "run the line with /bin/sh -c '…'"))
+          word, glob, "systemd does not expand '\(item.written(word))'",
+          help: "run the line with /bin/sh -c '…'",
+          severity: item.setting.context.warning(if: isSilent)))
     })
 
   /// Programs that join their arguments and run them in a shell.
-  private static let passesToShell: Set<Substring> = ["parallel", "ssh", "watch"]
+  private static let passesToShell: Set<Substring> = ["autossh", "parallel", "ssh", "watch"]
+
+  /// Programs that take `~/` for a home directory themselves.
+  private static let expandsHome: Set<Substring> = ["scp", "sftp", "sshfs"]
 
   /// Programs that take paths as they are.
   private static let readsFiles: Set<Substring> = [
-    "rm", "cp", "mv", "ls", "cat", "chmod", "chown", "chgrp", "touch", "gzip", "tar", "ln", "mkdir", "rmdir",
+    "rm", "cp", "mv", "ls", "cat", "chmod", "chown", "chgrp", "touch", "gzip", "ln", "mkdir", "rmdir",
     "test",
     "stat", "du", "install", "shred", "truncate", "setfacl", "restorecon",
   ]

@@ -67,6 +67,7 @@ enum StartCommands {
     nearMisses: [
       "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStop=/bin/true",
       "# a.service.d/x.conf\n[Service]\nUser=a",
+      "# a@.service\n[Service]\nUser=a\n# a@1.service.d/x.conf\n[Service]\nExecStart=/bin/a",
     ],
     .unit { item, report in
       let unit = item.unit
@@ -77,6 +78,11 @@ enum StartCommands {
       let isOneshot = unit.value(.type) == "oneshot" || (unit.value(.type) == nil && !unit.has(.busName))
       let stays = unit.flag(.remainAfterExit, false) && !unit.indices(of: .execStop).isEmpty
       guard !(isOneshot && (stays || hasAction)) else { return }
+      // Drop-ins may give each instance its command.
+      let instances = item.context.instances[unit.name.description, default: []].compactMap { instance in
+        unit.name.instantiated(instance).flatMap { item.context.set.index(of: $0.description) }
+      }
+      guard !instances.contains(where: { item.context.set.units[$0].has(.execStart) }) else { return }
       report.add(item.finding(none, "the service has no ExecStart=", help: "add ExecStart="))
     })
 }

@@ -2,9 +2,9 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EX015, EX041, EX042, EX044, EX045: commands around the main process.
+/// EX015, EX041, EX042, EX044, EX045, EX054: commands around the main process.
 enum StopCommands {
-  static let rules = [noPIDRule, needlessRule, oneshotRule, conditionRule, ignoredRule]
+  static let rules = [noPIDRule, needlessRule, oneshotRule, conditionRule, ignoredRule, overtakenRule]
 
   static let noPID = Rule(
     "EX015", "kill-without-pid", .warning,
@@ -48,6 +48,35 @@ enum StopCommands {
     example: "[Service]\nExecStart=-/bin/serverd\nRestart=on-failure",
     instead: "[Service]\nExecStart=/bin/serverd\nRestart=on-failure")
 
+  static let overtaken = Rule(
+    "EX054", "stop-signal-overtaken", .note,
+    finds: "An ExecStop= that only sends the main process a signal for a graceful stop.",
+    why:
+      "kill returns at once, and systemd then sends its own signal, which may cut the graceful stop short.",
+    example: "[Service]\nExecStart=/bin/serverd\nExecStop=/bin/kill -QUIT $MAINPID",
+    instead: "[Service]\nExecStart=/bin/serverd\nKillSignal=SIGQUIT",
+    ignoreWhen: "The program treats both signals alike.")
+
+  static let overtakenRule = UnitRule(
+    overtaken,
+    nearMisses: [
+      "[Service]\nExecStart=/a\nExecStop=/bin/kill -QUIT $MAINPID\nKillSignal=SIGQUIT",
+      "[Service]\nExecStart=/a\nExecStop=/bin/kill -s INT $MAINPID\nExecStop=/bin/wait-for-exit",
+    ],
+    .command { item, report in
+      guard item.key == .execStop, item.program == "kill", item.owner.commands(.execStop).count == 1,
+        item.arguments.last?.text.contains("MAINPID") == true, item.unit.value(.killMode) != "none",
+        let signal = item.arguments.dropLast().last?.text.trimmingPrefix("-").trimmingPrefix("SIG"),
+        ["INT", "QUIT", "USR1", "USR2", "WINCH"].contains(signal),
+        item.unit.value(.killSignal)?.hasSuffix(signal) != true
+      else { return }
+      report.add(
+        item.atProgram(
+          overtaken,
+          "systemd sends \(item.unit.value(.killSignal) ?? "SIGTERM") right after this SIG\(signal)",
+          help: "replace the line with KillSignal=SIG\(signal)"))
+    })
+
   static let noPIDRule = UnitRule(
     noPID,
     nearMisses: [
@@ -56,10 +85,19 @@ enum StopCommands {
       "[Service]\nExecStart=/a\nExecReload=/bin/kill -HUP -- $PARENT",
       "[Service]\nExecStart=/a\nExecStop=/bin/kill --list",
     ],
+    fires: ["[Service]\nExecStart=/a\nExecReload=/bin/kill -HUP $MAINID"],
     .command { item, report in
       guard item.program == "kill", item.key == .execReload || item.key == .execStop,
-        let last = item.arguments.last, item.arguments.allSatisfy({ isSignal($0.text) })
+        let last = item.arguments.last
       else { return }
+      if let name = VariableReference.all(in: last.text).first?.name, name != "MAINPID",
+        name.hasPrefix("MAIN"),
+        SpellingHints.nearest(to: name, among: ["MAINPID"]) != nil, !item.unit.has(.environmentFile)
+      {
+        return report.add(
+          item.at(last, noPID, "kill gets no process ID: \(name) is not set", help: "write $MAINPID"))
+      }
+      guard item.arguments.allSatisfy({ isSignal($0.text) }) else { return }
       let end = last.range.upperBound
       report.add(
         item.at(
@@ -106,7 +144,9 @@ enum StopCommands {
       report.add(
         item.finding(
           oneshot, "this command runs as soon as the start has finished", at: index,
-          help: "set RemainAfterExit=yes, or use ExecStartPost= instead"))
+          help: "set RemainAfterExit=yes, or use ExecStartPost= instead",
+          // Such a unit is meant to stay until the machine wakes up.
+          severity: item.context.warning(if: item.unit.values(.wantedBy).contains("sleep.target"))))
     })
 
   static let conditionRule = UnitRule(

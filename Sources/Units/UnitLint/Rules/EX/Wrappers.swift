@@ -112,13 +112,27 @@ enum Wrappers {
     })
 
   static let killByNameRule = UnitRule(
-    killByName, nearMisses: ["[Service]\nExecStart=/bin/serverd\nExecReload=/bin/kill -HUP $MAINPID"],
+    killByName,
+    nearMisses: [
+      "[Service]\nExecStart=/bin/serverd\nExecReload=/bin/kill -HUP $MAINPID",
+      "[Service]\nExecStart=/bin/serverd\nExecStop=/usr/bin/pkill --pidfile /run/a.pid",
+    ],
     .command { item, report in
-      guard item.program == "killall" || item.program == "pkill" else { return }
+      guard item.program == "killall" || item.program == "pkill",
+        !item.arguments.contains(where: { $0.text == "-F" || $0.text.hasPrefix("--pidfile") })
+      else { return }
+      let hitsOthers =
+        item.unit.name.isTemplate && item.unit.value(.user)?.contains("%") != true
+        && [.execStop, .execStopPost].contains(item.key)
+        && !item.setting.setting.value.contains("%")
       report.add(
         item.atProgram(
-          killByName, "\(item.program) cannot tell which processes belong to this service",
-          help: "let systemd stop the service, or use kill with $MAINPID"))
+          killByName,
+          hitsOthers
+            ? "\(item.program) also kills the processes of all other instances"
+            : "\(item.program) cannot tell which processes belong to this service",
+          help: "let systemd stop the service, or use kill with $MAINPID",
+          severity: item.setting.context.warning(if: hitsOthers)))
     })
 
   static let initScriptRule = UnitRule(
@@ -171,11 +185,15 @@ enum Wrappers {
   static let daemonizerRule = UnitRule(
     daemonizer,
     nearMisses: [
-      "[Service]\nExecStart=/usr/bin/tmuxinator x", "[Service]\nExecStart=/usr/bin/start-stop-daemon-monitor",
+      "[Service]\nExecStart=/usr/bin/tmuxinator x", "[Service]\nExecStart=/usr/bin/tmux -D",
+      "[Service]\nExecStart=/usr/bin/start-stop-daemon-monitor",
     ],
     .command { item, report in
       guard item.isMain,
-        ["start-stop-daemon", "daemonize", "screen", "tmux", "daemon"].contains(item.program)
+        ["start-stop-daemon", "daemonize", "screen", "tmux", "daemon"].contains(item.program),
+        // Without a command to run, tmux itself is the service, and `daemon` is a program of the project.
+        item.arguments.contains(where: { $0.text.contains("/") && !$0.text.hasSuffix(".conf") })
+          || !["tmux", "daemon"].contains(item.program)
       else {
         return
       }

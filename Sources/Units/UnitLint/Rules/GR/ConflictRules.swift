@@ -77,7 +77,7 @@ enum ConflictRules {
           let index = item.context.index
           guard let own = item.node, index.isStartedAtBoot(own), index.isStartedAtBoot(other),
             !index.pullsIn(own, other), !index.pullsIn(other, own), anchor(own, other, item.context) == nil,
-            !item.isAlternative(to: other), !isInstanceToEnable(other, item.context)
+            !item.isAlternative(to: other), !item.context.isInstanceToEnable(other)
           else { return }
           let name = item.context.name(of: Int32(other))
           report.add(
@@ -138,14 +138,6 @@ enum ConflictRules {
         }
       }),
   ]
-
-  /// Whether only its template's [Install] starts an instance, which does not say that anybody enables this one.
-  private static func isInstanceToEnable(_ node: Int, _ context: LintContext) -> Bool {
-    context.graph.nodes[node].name.isInstance
-      && context.index.dependants(on: node).allSatisfy { edge in
-        if case .install = edge.origin { true } else { !edge.kind.pullsIn }
-      }
-  }
 
   /// The first unit by name whose start requires both of two units.
   private static func anchor(_ first: Int, _ second: Int, _ context: LintContext) -> Int? {

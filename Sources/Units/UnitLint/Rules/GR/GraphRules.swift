@@ -1,11 +1,12 @@
 extension UnitLintRules {
   /// GR: what units need of each other, and in what order.
   static let graph: [UnitRule] = [
-    ConflictRules.rules, MissingUnits.rules, NetworkOnline.rules, NetworkOrder.rules,
+    ConflictRules.rules, IdleOrders.rules, MissingUnits.rules, NetworkOnline.rules, NetworkOrder.rules,
     OrderingCycleRules.rules, Readiness.rules, RequirementOrder.rules, ShortLivedUnits.rules,
     UnstartableUnits.rules, WeakLinks.rules,
     [
       EarlyShutdown.unitRule, FailureHandlers.unitRule, MalformedDependency.unitRule, MaskedUnits.unitRule,
+      MisnamedUnits.unitRule,
       SelfDependency.unitRule, UnreachableUnit.unitRule,
     ],
   ].flatMap { $0 }

@@ -100,7 +100,9 @@ enum MissingUnits {
             help: "did you mean \(meant)?",
             // Packages that nobody installed have names like others': of Debian's, all but one were right.
             severity: UnitName(meant).map(item.context.stock.has) == true
-              ? item.context.note(if: holdsAnyway == true) : .note,
+              ? item.context.note(
+                if: holdsAnyway == true || item.unit.name.type == .mount && meant.hasPrefix("network"))
+              : .note,
             fix: item.replacing(word.range, by: meant, .unsafe)))
       }
     })

@@ -113,11 +113,12 @@ enum NetworkOrder {
     let name = String(decoding: host.prefix { $0 != UInt8(ascii: ":") }, as: UTF8.self)
     let isHere =
       name.isEmpty || name.hasPrefix("127.") || name == "localhost" || name.hasPrefix("[")
+      || name.hasPrefix("{") || name.hasPrefix("<")
       || name == "0.0.0.0" || name.utf8.contains(UInt8(ascii: "$")) || name.utf8.contains(UInt8(ascii: "%"))
     return isHere ? nil : name
   }
 
-  private static let gone: Set<String> = [
+  static let gone: Set<String> = [
     "syslog.target", "dbus.target", "hal.target", "runlevel2.target", "runlevel3.target", "runlevel4.target",
     "runlevel5.target", "mail-transfer-agent.target", "http-daemon.target",
   ]

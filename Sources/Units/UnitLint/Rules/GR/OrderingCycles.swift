@@ -179,13 +179,35 @@ extension Report {
     let related = zip(cycle.edges, spans).compactMap { edge, span in
       (span ?? fallback).map { Label(graph.describe(edge), at: $0) }
     }
-    let effect = rule == OrderingCycleRules.latent ? "nothing starts all of them together yet" : text.effect
+    let isApart = spansLogin(text, context) || needsInstance(cycle, context)
+    let effect =
+      rule == OrderingCycleRules.latent || isApart ? "nothing starts all of them together yet" : text.effect
     var finding = Diagnostic(
       rule, "ordering cycle: \(text.ring) (each starts before the next); \(effect)", at: fallback,
-      related: related, help: text.help, severity: context.note(if: leavesInitrd(cycle, context)),
+      related: related, help: text.help, severity: context.note(if: isApart || leavesInitrd(cycle, context)),
       unit: owner?.name.description ?? text.names[0])
     finding.isPath = related.count > 1
     add(finding)
+  }
+
+  /// Whether a cycle only closes if somebody enables an instance that is no more than mentioned.
+  private func needsInstance(_ cycle: OrderingCycle, _ context: LintContext) -> Bool {
+    context.isOpen
+      && cycle.units.contains { node in
+        guard context.isInstanceToEnable(node), let unit = context.unit(at: Int32(node))?.unit else {
+          return false
+        }
+        return unit.name.isTemplate && unit.value(.defaultInstance) != context.graph.nodes[node].name.instance
+      }
+  }
+
+  /// Whether a cycle joins the start of a user's manager with the graphical session, which begins when that is over.
+  private func spansLogin(_ cycle: CycleText, _ context: LintContext) -> Bool {
+    guard context.isUser, cycle.names.contains("basic.target"),
+      cycle.names.contains("graphical-session.target"),
+      let session = context.graph.node(named: "graphical-session.target")
+    else { return false }
+    return !context.index.isStartedAtBoot(session)
   }
 
   /// Whether a cycle joins a unit of an initrd with a service or socket of the running system, which an initrd may lack.

@@ -114,18 +114,19 @@ enum InstallSection {
         "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStop=/bin/a\n[Install]\nWantedBy=multi-user.target",
       ],
       .settings(of: [.wantedBy, .requiredBy]) { item, report in
-        guard item.unit.name.type == .service,
-          item.unit.flag(.defaultDependencies, true)
+        guard item.unit.name.type == .service, item.unit.flag(.defaultDependencies, true),
+          let name = item.names.first(where: \.isShutdownTarget)
         else { return }
-        for name in item.names where name.isShutdownTarget {
-          report.add(
-            item.atWord(
-              name, shutdown, "\(name) stops this service instead of starting it",
-              help: """
-                set DefaultDependencies=no and Before=shutdown.target, or use ExecStop= in a oneshot that \
-                multi-user.target wants
-                """))
-        }
+        let startsAtBoot = item.owner.words(.wantedBy).contains { !$0.word.isShutdownTarget }
+        report.add(
+          item.atWord(
+            name, shutdown, "\(name) stops this service instead of starting it",
+            help: """
+              set DefaultDependencies=no and Before=shutdown.target, or use ExecStop= in a oneshot that \
+              multi-user.target wants
+              """,
+            // Then the stop does the work.
+            severity: item.context.note(if: startsAtBoot && item.unit.has(.execStop))))
       }),
     UnitRule(
       required,
@@ -165,6 +166,8 @@ enum InstallSection {
       guard !item.context.mayExist(name) else { continue }
       let meant = item.context.nearestUnit(to: name)
       let isOfSystem = item.context.stock.isOfSystemOnly(name)
+      // A service that a timer or socket starts is not enabled itself, and users start instances by name.
+      let isTriggered = item.owner.dependants.contains { $0.kind == .triggers }
       let usual = item.context.isUser ? "default.target" : "multi-user.target"
       report.add(
         item.atWord(
@@ -172,7 +175,8 @@ enum InstallSection {
           isOfSystem
             ? "\(name) only exists in the system manager, so it never starts this user's unit"
             : "\(name) does not exist, so it never starts this unit",
-          help: meant.map { "did you mean \($0)?" } ?? "use an existing unit, such as \(usual)"))
+          help: meant.map { "did you mean \($0)?" } ?? "use an existing unit, such as \(usual)",
+          severity: item.context.note(if: isTriggered || isOfSystem && item.unit.name.isTemplate)))
     }
   }
 

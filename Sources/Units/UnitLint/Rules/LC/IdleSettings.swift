@@ -25,10 +25,13 @@ enum IdleSettings {
     .unit { item, report in
       for (key, reason) in reasons(item) {
         guard let index = item.unit.index(of: key), !item.hasMisspelt(.restart) else { continue }
+        let lacksLimit = [.runtimeMaxSec, .watchdogSec].contains(key) && item.startTimeout == nil
         report.add(
           item.finding(
-            rule, "\(key.rawValue)= has no effect: \(reason)", at: index, help: "remove the line",
-            fix: item.removal(of: index)))
+            rule, "\(key.rawValue)= has no effect: \(reason)", at: index,
+            help: lacksLimit ? "set TimeoutStartSec= to limit the run time" : "remove the line",
+            severity: item.context.warning(if: lacksLimit),
+            fix: lacksLimit ? nil : item.removal(of: index)))
       }
     })
 

@@ -55,7 +55,8 @@ enum PollLoops {
   static let unboundedRule = UnitRule(
     unbounded,
     nearMisses: [
-      "[Service]\nExecStart=/bin/serverd\nTimeoutStartSec=infinity\nExecStartPre=/bin/sh -c 'until probe; do sleep 1; done'"
+      "[Service]\nExecStart=/bin/serverd\nTimeoutStartSec=infinity\nExecStartPre=/bin/sh -c 'until probe; do sleep 1; done'",
+      "[Service]\nExecStart=/bin/serverd\nExecStartPre=/usr/bin/timeout 30 sh -c 'until probe; do sleep 1; done'",
     ],
     .unit { item, report in
       item.eachHelper { index, script in
@@ -125,7 +126,7 @@ extension UnitCase {
     guard unit.name.type == .service else { return }
     for key in [SettingKey.execStartPre, .execStartPost] {
       for index in unit.indices(of: key) where unit.settings[index].value.contains("sleep") {
-        for command in unit.commands(at: index) {
+        for command in unit.commands(at: index) where command.program.lastPathPart != "timeout" {
           body(index, command.arguments.map(\.text).joined(separator: " "))
         }
       }

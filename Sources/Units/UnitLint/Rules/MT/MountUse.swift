@@ -81,7 +81,9 @@ enum MountUse {
       for index in unit.settings.indices where uses(unit.settings[index]) {
         for path in paths(unit.settings[index].value) {
           guard let (place, node) = mount(of: path, mounts), told.insert(node).inserted,
-            !context.index.isOrdered(node, before: own)
+            !context.index.isOrdered(node, before: own),
+            // What runs before the mount prepares it.
+            !context.index.isOrdered(own, before: node)
           else { continue }
           let name = context.graph.nodes[node].name
           report.add(

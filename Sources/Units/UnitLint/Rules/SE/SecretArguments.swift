@@ -1,5 +1,6 @@
 import Diagnostics
 import SystemdUnits
+import UnitGraphs
 
 /// SE001, SE002, SE003
 enum SecretArguments {
@@ -35,25 +36,35 @@ enum SecretArguments {
       "[Service]\nExecStart=/bin/serverd --initial-cluster-token a --keyspace a --token-ttl 5m --password-policy strict",
       "[Service]\nExecStart=/bin/systemctl --no-ask-password stop a.service",
       "[Service]\nExecStart=/bin/serverd --private-key key.pem --token=env:TOKEN",
-      "[Service]\nExecStart=/usr/bin/podman run --secret db,type=env app:1",
+      "[Service]\nExecStart=/usr/bin/podman run --secret db,type=env -e DB_PASSWORD -e TOKEN_FILE=/run/a app:1",
+      "[Service]\nExecStart=/usr/bin/env TOKEN=${A} /bin/serverd --network-passphrase ${NETWORK}",
     ],
-    .values(of: [.exec]) { item, report in
-      guard item.setting.value.utf8.contains(UInt8(ascii: "-")) else { return }
-      for command in item.commands {
-        for (position, word) in command.arguments.enumerated() where word.text.utf8.first == UInt8(ascii: "-")
-        {
-          let (flag, joined) = word.flagAndValue
-          // For a container, --secret names a secret that the engine keeps.
-          guard namesSecret(flag),
-            flag != "--secret" || !["docker", "podman"].contains(command.program.lastPathPart)
-          else { continue }
-          let following = position + 1 < command.arguments.count ? command.arguments[position + 1].text : ""
-          guard isSecret(joined.map { String($0) } ?? following) else { continue }
-          report.add(
-            item.atValue(
-              argument, "every user can read the value of \(flag) in the process list", word.range,
-              help: "pass a file instead, with LoadCredential= and ${CREDENTIALS_DIRECTORY}"))
-        }
+    fires: ["[Service]\nExecStart=/usr/bin/docker run -e DB_PASSWORD=${DB_PASSWORD} app:1"],
+    .command { item, report in
+      for (position, word) in item.arguments.enumerated() {
+        let (name, joined) = word.flagAndValue
+        let isFlag = name.utf8.first == UInt8(ascii: "-")
+        // For a container, --secret names a secret that the engine keeps.
+        guard isFlag || joined != nil && VariableReference.isName(name.utf8), namesSecret(name),
+          name != "--secret" || !["docker", "podman"].contains(item.program),
+          // env replaces itself, and its arguments, with the program.
+          isFlag || item.program != "env"
+        else { continue }
+        let following = position + 1 < item.arguments.count ? item.arguments[position + 1].text : ""
+        let value = joined.map { String($0) } ?? following
+        guard isSecret(value) else { continue }
+        // The client that starts a detached container ends at once.
+        let isBrief = ["docker", "podman"].contains(item.program) && item.hasArgument("-d", "--detach")
+        report.add(
+          item.at(
+            word, argument, "every user can read the value of \(name) in the process list",
+            help: isFlag
+              ? "pass a file instead, with LoadCredential= and ${CREDENTIALS_DIRECTORY}"
+              : "set it in an EnvironmentFile= that only root can read, and pass only the name, or use --env-file",
+            severity: item.setting.context.note(
+              if: !isFlag && isBrief || isStandIn(value, item.setting.context))))
+        // One file takes all variables.
+        if !isFlag { return }
       }
     })
 
@@ -63,21 +74,24 @@ enum SecretArguments {
       "[Service]\nExecStart=/bin/serverd --db postgres://app@db:5432/app --other nats://${NODE}:4222@x"
     ],
     .values(of: [.exec, .environ]) { item, report in
-      guard item.setting.value.utf8.contains(UInt8(ascii: "@")),
-        let separator = item.setting.value.firstRange(of: "://")
-      else { return }
-      let rest = item.setting.value[separator.upperBound...]
+      guard item.setting.value.utf8.contains(UInt8(ascii: "@")), item.setting.value.contains("://") else {
+        return
+      }
+      let value = TemplateLines.masked(item.setting.value)
+      guard let separator = value.firstRange(of: "://") else { return }
+      let rest = value[separator.upperBound...]
       let authority = rest.prefix { !"/?# \"',".contains($0) }
       guard let at = authority.lastIndex(of: "@") else { return }
       let login = authority[..<at]
       guard let colon = login.firstIndex(of: ":"), colon != login.startIndex,
-        !login.contains("$"), login.index(after: colon) != login.endIndex
+        !login.contains("$"), !login.contains("@"), login.index(after: colon) != login.endIndex
       else { return }
-      let start = item.setting.value.utf8.distance(from: item.setting.value.startIndex, to: rest.startIndex)
+      let start = value.utf8.distance(from: value.startIndex, to: rest.startIndex)
       report.add(
         item.atValue(
           url, "the URL contains a password", start..<start + authority.utf8.count,
-          help: "pass the password in a file or credential"))
+          help: "pass the password in a file or credential",
+          severity: item.context.note(if: isStandIn(String(login[colon...].dropFirst()), item.context))))
     })
 
   static let environmentRule = UnitRule(
@@ -93,7 +107,8 @@ enum SecretArguments {
         report.add(
           item.atValue(
             environment, "every user can read the secret \(parts[0]) with `systemctl show`", word.range,
-            help: "use LoadCredential=, or an EnvironmentFile= that only root can read"))
+            help: "use LoadCredential=, or an EnvironmentFile= that only root can read",
+            severity: item.context.note(if: isStandIn(String(parts[1]), item.context))))
       }
     })
 
@@ -105,8 +120,10 @@ enum SecretArguments {
     guard secretEndings.contains(end) else { return false }
     let words = name.lowercased().split { $0 == "-" || $0 == "_" || $0 == "." }
     guard let last = words.last else { return false }
-    // etcd's token only tells clusters apart.
-    if words.suffix(3).elementsEqual(["initial", "cluster", "token"]) { return false }
+    // These only tell the clusters of etcd and the networks of Stellar apart.
+    if words.suffix(2) == ["network", "passphrase"] || words.suffix(3) == ["initial", "cluster", "token"] {
+      return false
+    }
     if words.dropLast().contains(where: switchWords.contains) { return false }
     if secretWords.contains(last) { return true }
     return last == "key" && words.count > 1
@@ -124,6 +141,12 @@ enum SecretArguments {
     "allow", "ask", "disable", "enable", "no", "require", "skip", "use", "without",
   ]
 
+  /// Whether a value is a word such as `admin` or `changeme` in a project's sources, where everybody can read it anyway.
+  private static func isStandIn(_ value: String, _ context: LintContext) -> Bool {
+    context.stock.isPart && value.utf8.count <= 15
+      && value.allSatisfy { $0.isLowercase || $0.isNumber || $0 == "-" }
+  }
+
   private static let placeEndings = [".conf", ".json", ".key", ".pem", ".txt", ".yaml", ".yml"]
 
   /// Whether a value may be a secret itself and not the place of one.
@@ -131,10 +154,13 @@ enum SecretArguments {
     guard let first = value.utf8.first else { return false }
     switch first {
     case UInt8(ascii: "/"), UInt8(ascii: "-"), UInt8(ascii: "@"), UInt8(ascii: "%"), UInt8(ascii: "."),
-      UInt8(ascii: "~"):
+      UInt8(ascii: "~"), UInt8(ascii: "<"):
       return false
     case UInt8(ascii: "$"):
       return !value.hasSuffix("_FILE}") && !value.hasSuffix("_PATH}") && !value.contains("DIRECTORY")
+    // A masked tag of a template: its words tell what it stands for.
+    case UInt8(ascii: "_"):
+      return !["dir", "file", "hash", "path"].contains(where: value.lowercased().contains)
     default:
       return !["0", "1", "true", "false", "yes", "no", "on", "off", "none", "stdin", "prompt"].contains(
         value.lowercased())

@@ -82,6 +82,7 @@ enum InvalidValue {
   private static func meansDefault(_ item: SettingCase) -> Bool {
     let setting = item.setting
     if setting.name == "Unit" { return setting.value == item.unit.name.withoutType }
+    if setting.key == .restart { return ["false", "never", "none", "off", "once"].contains(setting.value) }
     let unlimited = [
       "LimitAS", "LimitDATA", "LimitFSIZE", "LimitLOCKS", "LimitRSS", "MemoryHigh", "MemoryMax",
     ]
@@ -110,7 +111,7 @@ enum InvalidValue {
       rule, "\(item.setting.name)= does not accept '\(value)'",
       help: meant.map { "did you mean \($0)?" } ?? "use one of \(all.joined(separator: ", "))",
       // A mistyped word is as good as none, like a mistyped directive.
-      severity: meant == nil ? nil : .error,
+      severity: meant == nil ? item.context.note(if: meansDefault(item)) : .error,
       fix: meant.flatMap { item.replacing(0..<value.utf8.count, by: $0, .unsafe) })
   }
 

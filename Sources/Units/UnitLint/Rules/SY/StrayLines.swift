@@ -67,6 +67,12 @@ enum LineWithoutEquals {
     .file { item, report in
       for element in item.source.elements {
         switch element.kind {
+        case .stray(.missingEquals) where item.source.bytes[element.text].starts(with: ".include ".utf8):
+          report.add(
+            item.finding(
+              rule, "systemd 246 and later ignore .include", at: element.text,
+              help: "put your changes in a drop-in of the other unit",
+              severity: item.context.note(if: item.context.stock.isPart)))
         case .stray(.missingEquals):
           report.add(
             item.finding(

@@ -41,7 +41,9 @@ enum UnknownDirective {
     })
 
   /// Removed before the first version that the catalogue knows, and needed by none since.
-  private static let obsolete: Set = ["SysVStartPriority", "FsckPassNo", "IgnoreOnSnapshot", "BusPolicy"]
+  private static let obsolete: Set = [
+    "SysVStartPriority", "FsckPassNo", "IgnoreOnSnapshot", "BusPolicy", "Names", "ControlGroup",
+  ]
 }
 
 extension UnitSection {

@@ -22,6 +22,7 @@ enum UnknownNames {
     .values(of: [.boundingset, .syscalls, .families, .namespaces, .archs]) { item, report in
       guard let kind = item.setting.kind, let known = known(kind) else { return }
       let words = UnitWords.split(item.setting.value, .names).words
+      var hasToldOfTilde = false
       for (position, word) in words.enumerated() {
         var name = word.text
         var start = word.range.lowerBound
@@ -37,6 +38,10 @@ enum UnknownNames {
           name = String(number)
         }
         guard !isKnown(name, kind, known, isOnly: words.count == 1) else { continue }
+        if name.hasPrefix("~") {
+          if hasToldOfTilde { continue }
+          hasToldOfTilde = true
+        }
         report.add(finding(item, name, start..<start + name.utf8.count, kind, known))
       }
     })
@@ -47,7 +52,7 @@ enum UnknownNames {
     if name.utf8.first == UInt8(ascii: "~") {
       return item.atValue(
         rule, "'~' only works at the start of the value; '\(name)' is ignored", range,
-        help: "write a second \(item.setting.name)=\(name)")
+        help: "write each list that starts with ~ in a \(item.setting.name)= of its own, with only one ~")
     }
     if kind == .boundingset, known.contains("cap_" + name.lowercased()) {
       return item.atValue(

@@ -53,6 +53,9 @@ enum ValueGrammar {
   private static func limit(_ name: String, _ value: String) -> String? {
     if name.hasPrefix("Limit") {
       // Time spans, sizes and niceness have words of their own.
+      if name == "LimitCPU", value.hasSuffix("%") {
+        return "a time span; for a share of the processor, set CPUQuota="
+      }
       if ["LimitCPU", "LimitRTTIME", "LimitNICE"].contains(name) { return nil }
       let isCount = ["LimitNOFILE", "LimitNPROC", "LimitLOCKS", "LimitSIGPENDING", "LimitRTPRIO"].contains(
         name)

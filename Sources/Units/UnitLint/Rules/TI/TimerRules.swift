@@ -228,7 +228,7 @@ enum TimerRules {
       report.add(
         item.finding(
           enabled,
-          "\(item.context.name(of: edge.from)) also starts \(other.unit.name), in addition to its timer",
+          "once enabled, \(other.unit.name) also starts with \(item.context.name(of: edge.from)), in addition to its timer",
           related: item.context.graph.span(of: edge).map {
             [Label(item.context.graph.describe(edge), at: $0)]
           } ?? [],
@@ -252,7 +252,6 @@ enum TimerRules {
         at: index,
         help: "set AccuracySec=1s", fix: fix))
   }
-
 }
 
 extension UnitCase {

@@ -1,6 +1,7 @@
 extension UnitLintRules {
   /// TI: timers, sockets and paths.
   static let triggers: [UnitRule] = [
-    CalendarHabits.rules, SocketRules.rules, TimerRules.rules, Triggers.rules, [PathRules.unitRule],
+    CalendarHabits.rules, SocketRules.rules, TimerRules.rules, Triggers.rules,
+    [PathRules.unitRule, TimerRequirements.unitRule],
   ].flatMap { $0 }
 }

@@ -185,8 +185,10 @@ enum InstanceRules {
 extension UnitCase {
   /// The names of a template's instances, in the set's dependencies and links, in order.
   fileprivate var instances: [String] {
-    // One of the template's own name was made up by the manager.
-    context.instances[unit.name.description, default: []].filter { $0 != unit.name.prefix }
+    // The manager makes up those that have the name of the template, or of a unit that depends on it.
+    context.instances[unit.name.description, default: []].filter {
+      $0 != unit.name.prefix && context.set.index(of: $0 + ".service") == nil
+    }
   }
 
   /// The first place of a specifier outside of comments: the setting, and the offset in its value.

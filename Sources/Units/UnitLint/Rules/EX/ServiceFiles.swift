@@ -1,0 +1,145 @@
+import Diagnostics
+import SystemdUnits
+import UnitGraphs
+
+/// EX050, EX051, EX052: files that one start or stop of a service spoils for the next.
+enum ServiceFiles {
+  static let rules = [logRule, directoryRule, repeatedRule]
+
+  static let log = Rule(
+    "EX050", "log-overwritten", .warning,
+    finds: "A log file in StandardOutput=file: or StandardError=file: of a service that restarts.",
+    why: """
+      systemd neither appends to the file nor empties it. Each start overwrites the beginning, often the reason \
+      for the restart, and leaves old lines after the new ones.
+      """,
+    example: "[Service]\nExecStart=/bin/serverd\nRestart=always\nStandardOutput=file:/var/log/app.log",
+    instead: "[Service]\nExecStart=/bin/serverd\nRestart=always\nStandardOutput=append:/var/log/app.log",
+    ignoreWhen: "The unit must work with systemd 239 or earlier, which lacks append:.")
+
+  static let directory = Rule(
+    "EX051", "shared-runtime-directory", .warning,
+    finds: "One RuntimeDirectory= for all instances of a template, or for services that run together.",
+    why:
+      "systemd deletes the directory when one of them stops, with the sockets and PID files of the others.",
+    example: "# a@.service\n[Service]\nRuntimeDirectory=a\nExecStart=/bin/a --socket /run/a/%i.sock",
+    instead: "# a@.service\n[Service]\nRuntimeDirectory=a/%i\nExecStart=/bin/a --socket /run/a/%i/a.sock",
+    ignoreWhen: "Only one of them runs at a time.")
+
+  static let repeated = Rule(
+    "EX052", "preparation-works-once", .warning,
+    finds: "mkdir without -p or ln -s without -f in ExecStartPre=, for a path that nothing removes.",
+    why: "The command fails once the path exists, so the service cannot be restarted.",
+    example: "[Service]\nExecStartPre=/bin/mkdir /srv/app\nExecStart=/bin/serverd",
+    instead: "[Service]\nExecStartPre=/bin/mkdir -p /srv/app\nExecStart=/bin/serverd",
+    ignoreWhen: "The program removes the path when it ends.")
+
+  static let logRule = UnitRule(
+    log,
+    nearMisses: [
+      "[Service]\nType=oneshot\nExecStart=/bin/a\nStandardOutput=file:/etc/a.conf",
+      "[Service]\nExecStart=/bin/a\nRestart=always\nStandardOutput=file:/dev/kmsg",
+    ],
+    .settings(of: [.standardOutput, .standardError]) { item, report in
+      let value = item.setting.value
+      guard value.hasPrefix("file:"), value.contains("log"), !value.hasPrefix("file:/dev/"),
+        item.owner.restarts
+      else { return }
+      let hasBoth =
+        item.unit.value(.standardOutput)?.hasPrefix("file:") == true && item.setting.key == .standardError
+      guard !hasBoth else { return }
+      report.add(
+        item.atValue(
+          log, "each start overwrites the beginning of the log, without emptying it", 0..<5,
+          help: "replace file: with append: or truncate:", fix: item.replacing(0..<5, by: "append:", .unsafe))
+      )
+    })
+
+  static let directoryRule = UnitRule(
+    directory,
+    nearMisses: [
+      "# a@.service\n[Service]\nRuntimeDirectory=a\nRuntimeDirectoryPreserve=yes\nExecStart=/bin/a /run/a/%i",
+      pair("Conflicts=b.service\nAfter=b.service"), pair(""),
+    ],
+    fires: [pair("Wants=b.service\nAfter=b.service")],
+    .units(having: [.runtimeDirectory]) { item, report in
+      for (setting, name) in deletedDirectories(item) {
+        let users =
+          item.unit.name.isTemplate
+          ? instancesUse(name, item.unit) ? "other instances" : nil : companion(using: name, item)
+        guard let users else { continue }
+        report.add(
+          item.finding(
+            directory, "stopping this unit deletes the runtime directory \(name), with the files of \(users)",
+            at: setting, help: "give each its own directory, or set RuntimeDirectoryPreserve=yes",
+            // Where no line names a file there, the directory may be unused.
+            severity: item.unit.settings.contains {
+              $0.value.contains("run/\(name)/") || $0.value.contains("%t/\(name)/")
+            } ? nil : .note))
+      }
+    })
+
+  static let repeatedRule = UnitRule(
+    repeated,
+    nearMisses: [
+      "[Service]\nExecStartPre=-/bin/mkdir /srv/a\nExecStartPre=/bin/ln -sfn /a /b\nExecStart=/a",
+      "[Service]\nExecStartPre=/bin/ln -s /a /srv/b\nExecStart=/a\nExecStopPost=/bin/rm /srv/b",
+      "[Service]\nRuntimeDirectory=a\nExecStartPre=/bin/mkdir /run/a/b\nExecStart=/a",
+      "[Unit]\nConditionPathExists=!/srv/a\n[Service]\nExecStartPre=/bin/mkdir /srv/a\nExecStart=/a",
+    ],
+    fires: ["[Service]\nExecStartPre=/bin/ln -s /run/a /dev/a\nExecStart=/a"],
+    .command { item, report in
+      guard item.key == .execStartPre, item.program == "mkdir" || item.program == "ln",
+        !item.command.ignoresFailure, let path = item.arguments.last, path.text.hasPrefix("/")
+      else { return }
+      let mayRepeat =
+        item.program == "mkdir" ? item.hasOption("p", "--parents") : item.hasOption("f", "--force")
+      guard !mayRepeat, !isRemoved(path.text, item) else { return }
+      report.add(
+        item.atProgram(
+          repeated, "\(item.program) fails once \(path.text) exists, so the service cannot start again",
+          help: item.program == "mkdir" ? "add -p" : "add -f and -n"))
+    })
+
+  private static func pair(_ lines: String) -> String {
+    "# a.service\n[Unit]\n\(lines)\n[Service]\nRuntimeDirectory=app\nExecStart=/bin/a\n"
+      + "# b.service\n[Service]\nRuntimeDirectory=app\nExecStart=/bin/b"
+  }
+
+  private static func deletedDirectories(_ item: UnitCase) -> [(setting: Int, word: String)] {
+    guard item.unit.hasFile, !item.unit.flag(.runtimeDirectoryPreserve, false) else { return [] }
+    return item.words(.runtimeDirectory).filter { !$0.word.contains("%") }
+  }
+
+  /// Whether each instance has a file of its own there, which shows that several run at once.
+  private static func instancesUse(_ name: String, _ unit: LoadedUnit) -> Bool {
+    unit.settings.contains { setting in
+      // systemd only reads the PID file of a service that forks.
+      setting.value.contains("%") && (setting.key != .pidFile || unit.value(.type) == "forking")
+        && UnitWords.plain(setting.value).contains { word in
+          (word.contains("/run/\(name)/") || word.contains("%t/\(name)/")) && word.lowercased().contains("%i")
+        }
+    }
+  }
+
+  /// A service with the same directory that the unit pulls in or starts after. Unrelated ones may be alternatives.
+  private static func companion(using name: String, _ item: UnitCase) -> String? {
+    let edges = item.dependencies
+    let excluded = (edges + item.dependants).filter { $0.kind == .conflicts }.flatMap { [$0.from, $0.to] }
+    return edges.first { edge in
+      (edge.kind.pullsIn || edge.kind == .after) && !excluded.contains(edge.to)
+        && item.context.unit(at: edge.to)?.words(.runtimeDirectory).contains { $0.word == name } == true
+    }.map { item.context.name(of: $0.to) }
+  }
+
+  /// Whether a path is gone by the next start, or there is none.
+  private static func isRemoved(_ path: String, _ item: CommandCase) -> Bool {
+    let unit = item.unit
+    let isPrivate = item.owner.isOn(.privateTmp) && (path.isBelow("/tmp") || path.isBelow("/var/tmp"))
+    return isPrivate || !unit.hasFile || unit.has(.execStop) || unit.has(.execStopPost)
+      || unit.value(.type) == "oneshot" && !item.owner.restarts
+      || path.contains("/run/") && unit.has(.runtimeDirectory)
+      || unit.settings.contains { $0.kind == .condition && $0.value.hasPrefix("!") }
+      || item.owner.confinedCommands.contains { $0.command.program.lastPathPart.hasPrefix("rm") }
+  }
+}

@@ -1,0 +1,80 @@
+import Diagnostics
+import SystemdUnits
+import UnitGraphs
+
+/// GR049: names that another package could have, and that in practice are mistakes.
+enum MisnamedUnits {
+  static let rule = Rule(
+    "GR049", "misnamed-unit", .warning,
+    finds:
+      "A dependency on NAME.target where the unit is NAME.service, or on a wrong name of one of systemd's units.",
+    why: "systemd silently ignores an order or a Wants= for a unit that does not exist.",
+    example: "[Unit]\nAfter=redis.target\n[Service]\nExecStart=/bin/true",
+    instead: "[Unit]\nAfter=redis.service\n[Service]\nExecStart=/bin/true",
+    ignoreWhen: "Another package has a unit of that name.")
+
+  static let unitRule = UnitRule(
+    rule,
+    nearMisses: [
+      "[Unit]\nAfter=postgresql.target syslog.target zfs.target systemd-homed.service\n[Service]\nExecStart=/bin/true",
+      "# a.service\n[Unit]\nAfter=b.target\n[Service]\nExecStart=/bin/true\n"
+        + "# b.service\n[Unit]\nPartOf=b.target\n[Service]\nExecStart=/bin/true",
+    ],
+    fires: [
+      "# a.service\n[Unit]\nAfter=b.target\n[Service]\nExecStart=/bin/true\n# b.service\n[Service]\nExecStart=/bin/true",
+      "[Unit]\nAfter=time.target\n[Service]\nExecStart=/bin/true",
+    ],
+    .settings(of: [.after, .before, .partOf, .wants, .requires]) { item, report in
+      let context = item.context
+      for text in item.names where context.set.index(of: text) == nil {
+        guard let name = UnitName(text), !context.stock.has(name), let meant = meant(by: name, item),
+          !context.stock.projectUnits.contains(text), !isReported(name, as: meant, item)
+        else { continue }
+        let holdsAnyway = item.setting.key.map { item.owner.words($0).contains { $0.word == meant } }
+        report.add(
+          item.atWord(
+            text, rule, "\(text) in \(item.setting.name)= is probably not the name of a unit",
+            help: "did you mean \(meant)?",
+            severity: holdsAnyway == true || mistakes[text] != nil ? .note : nil))
+      }
+    })
+
+  /// Whether GR010, GR011 or GR012 reports the name.
+  private static func isReported(_ name: UnitName, as meant: String, _ item: SettingCase) -> Bool {
+    guard !item.context.mayExist(name) else { return false }
+    return item.setting.key?.dependency?.isOrdering != true || item.context.nearestUnit(to: name) == meant
+  }
+
+  private static func meant(by name: UnitName, _ item: SettingCase) -> String? {
+    let context = item.context
+    if let known = mistakes[name.description] { return context.isUser ? nil : known }
+    // Targets that existed once are GR027's.
+    guard name.type == .target, !NetworkOrder.gone.contains(name.description),
+      let service = UnitName(name.withoutType + ".service")
+    else { return nil }
+    if let index = context.set.index(of: service.description) {
+      // A build may make the target that a service names as its own.
+      let unit = context.set.units[index]
+      let isItsOwn = unit.settings.contains { $0.value.contains(name.description) }
+      return isItsOwn || !unit.hasFile ? nil : service.description
+    }
+    return context.stock.has(service) || daemons.contains(name.withoutType) ? service.description : nil
+  }
+
+  private static let mistakes = [
+    "networking-online.target": "network-online.target", "networking.target": "network.target",
+    "rc.local.service": "rc-local.service", "systemd-network.service": "systemd-networkd.service",
+    "systemd-networks.service": "systemd-networkd.service",
+    "systemd-resolve.service": "systemd-resolved.service",
+    "systemd-user-session.service": "systemd-user-sessions.service", "time.target": "time-sync.target",
+    "udev.target": "systemd-udevd.service",
+  ]
+
+  /// Widespread daemons for which no distribution has a target. PostgreSQL has one on NixOS.
+  private static let daemons: Set = [
+    "apache2", "chronyd", "containerd", "dnsmasq", "docker", "elasticsearch", "fail2ban", "firewalld",
+    "haproxy",
+    "httpd", "mariadb", "memcached", "mongod", "mongodb", "mosquitto", "mysql", "mysqld", "nginx", "postfix",
+    "rabbitmq-server", "redis", "redis-server", "rsyslog", "ssh", "sshd", "sssd",
+  ]
+}
