@@ -53,7 +53,10 @@ enum VariablesInCommands {
       "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/sh -c 'a ${OPTIONS}' \"${ARGS}\"",
     ],
     .command { item, report in
-      guard item.isMain, item.unit.has(.environmentFile), !item.command.expandsNoVariables, item.script == nil
+      guard item.isMain, item.unit.has(.environmentFile), !item.command.expandsNoVariables,
+        item.script == nil,
+        // Scripts often split their arguments again.
+        !item.program.hasSuffix(".sh")
       else { return }
       for (position, word) in item.arguments.enumerated() where word.text.hasPrefix("${") && !word.isQuoted {
         guard let name = VariableReference.all(in: word.text).first?.name, word.text == "${\(name)}",

@@ -23,7 +23,9 @@ enum ReloadCommands {
     ],
     fires: ["# a.service\n[Service]\nExecStart=/a\nExecReload=/bin/systemctl restart a"],
     .command { item, report in
-      guard item.key == .execReload, item.unit.hasFile else { return }
+      guard item.key == .execReload, item.unit.hasFile, !item.unit.has(.restartForceExitStatus) else {
+        return
+      }
       let words = item.arguments.map(\.text)
       let help = "send the program's reload signal, or remove ExecReload="
       if item.program == "kill", words.last?.contains("MAINPID") == true,

@@ -39,11 +39,12 @@ enum ServiceFiles {
     nearMisses: [
       "[Service]\nType=oneshot\nExecStart=/bin/a\nStandardOutput=file:/etc/a.conf",
       "[Service]\nExecStart=/bin/a\nRestart=always\nStandardOutput=file:/dev/kmsg",
+      "[Service]\nExecStartPre=/bin/rm -f /a.log\nExecStart=/bin/a\nRestart=always\nStandardOutput=file:/a.log",
     ],
     .settings(of: [.standardOutput, .standardError]) { item, report in
       let value = item.setting.value
       guard value.hasPrefix("file:"), value.contains("log"), !value.hasPrefix("file:/dev/"),
-        item.owner.restarts
+        item.owner.restarts, !value.contains("fifo"), !isPrepared(value.dropFirst(5), item.unit)
       else { return }
       let hasBoth =
         item.unit.value(.standardOutput)?.hasPrefix("file:") == true && item.setting.key == .standardError
@@ -84,6 +85,8 @@ enum ServiceFiles {
     nearMisses: [
       "[Service]\nExecStartPre=-/bin/mkdir /srv/a\nExecStartPre=/bin/ln -sfn /a /b\nExecStart=/a",
       "[Service]\nExecStartPre=/bin/ln -s /a /srv/b\nExecStart=/a\nExecStopPost=/bin/rm /srv/b",
+      "[Service]\nExecStartPre=+/bin/unlink /b\nExecStartPre=/bin/ln -s /a /b\nExecStart=/a",
+      "[Service]\nDynamicUser=yes\nExecStartPre=/bin/mkdir /tmp/a\nExecStart=/a",
       "[Service]\nRuntimeDirectory=a\nExecStartPre=/bin/mkdir /run/a/b\nExecStart=/a",
       "[Unit]\nConditionPathExists=!/srv/a\n[Service]\nExecStartPre=/bin/mkdir /srv/a\nExecStart=/a",
     ],
@@ -93,7 +96,8 @@ enum ServiceFiles {
         !item.command.ignoresFailure, let path = item.arguments.last, path.text.hasPrefix("/")
       else { return }
       let mayRepeat =
-        item.program == "mkdir" ? item.hasOption("p", "--parents") : item.hasOption("f", "--force")
+        item.program == "mkdir"
+        ? item.hasOption("p", "--parents") : item.hasOption("f", "--force") || item.hasOption("b", "--backup")
       guard !mayRepeat, !isRemoved(path.text, item) else { return }
       report.add(
         item.atProgram(
@@ -132,14 +136,22 @@ enum ServiceFiles {
     }.map { item.context.name(of: $0.to) }
   }
 
-  /// Whether a path is gone by the next start, or there is none.
+  /// Whether a path may be gone by the next start, or there is no next start.
   private static func isRemoved(_ path: String, _ item: CommandCase) -> Bool {
     let unit = item.unit
-    let isPrivate = item.owner.isOn(.privateTmp) && (path.isBelow("/tmp") || path.isBelow("/var/tmp"))
-    return isPrivate || !unit.hasFile || unit.has(.execStop) || unit.has(.execStopPost)
+    let hasOwnTmp = item.owner.isOn(.privateTmp) || unit.flag(.dynamicUser, false)
+    return hasOwnTmp && (path.isBelow("/tmp") || path.isBelow("/var/tmp")) || !unit.hasFile
+      || [.execStop, .execStopPost, .temporaryFileSystem].contains(where: unit.has)
       || unit.value(.type) == "oneshot" && !item.owner.restarts
       || path.contains("/run/") && unit.has(.runtimeDirectory)
       || unit.settings.contains { $0.kind == .condition && $0.value.hasPrefix("!") }
-      || item.owner.confinedCommands.contains { $0.command.program.lastPathPart.hasPrefix("rm") }
+      || item.owner.commands(.execStartPre).contains {
+        ["rm", "rmdir", "unlink"].contains($0.program.lastPathPart)
+      }
+  }
+
+  /// Whether a command names a file, perhaps to rotate it or to make it a pipe.
+  private static func isPrepared(_ path: Substring, _ unit: LoadedUnit) -> Bool {
+    unit.settings.prefix(LintChecks.maximum).contains { $0.kind == .exec && $0.value.contains(String(path)) }
   }
 }

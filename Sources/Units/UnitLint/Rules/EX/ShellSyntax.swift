@@ -37,7 +37,7 @@ enum ShellSyntax {
       "[Service]\nExecStart=/usr/bin/ssh host dmesg | logger",
     ],
     .command { item, report in
-      guard !item.command.runsInShell, !passesToShell.contains(item.program),
+      guard !item.command.runsInShell, !passesToShell.contains(item.program), !item.program.contains("_ssh"),
         let word = item.arguments.first(where: {
           !$0.isQuoted && isSyntax($0.text) && !($0.text.hasPrefix("~") && expandsHome.contains(item.program))
         })

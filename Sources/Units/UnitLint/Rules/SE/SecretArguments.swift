@@ -151,7 +151,7 @@ enum SecretArguments {
 
   /// Whether a value may be a secret itself and not the place of one.
   static func isSecret(_ value: String) -> Bool {
-    guard let first = value.utf8.first else { return false }
+    guard let first = value.utf8.first, !placeEndings.contains(where: value.hasSuffix) else { return false }
     switch first {
     case UInt8(ascii: "/"), UInt8(ascii: "-"), UInt8(ascii: "@"), UInt8(ascii: "%"), UInt8(ascii: "."),
       UInt8(ascii: "~"), UInt8(ascii: "<"):
@@ -165,7 +165,6 @@ enum SecretArguments {
       return !["0", "1", "true", "false", "yes", "no", "on", "off", "none", "stdin", "prompt"].contains(
         value.lowercased())
         && !["env:", "file:", "http://", "https://"].contains(where: value.hasPrefix)
-        && !placeEndings.contains(where: value.hasSuffix)
     }
   }
 }
