@@ -88,7 +88,13 @@ extension StockKnowledge {
     if projectUnits.contains((name.template ?? name).description) { return nil }
     if Self.lookalikes.contains(name.description) { return nil }
     for unit in set.units.prefix(Self.mostNames) where unit.hasFile {
-      if NameLikeness.isMisspelt(name, for: unit.name) { return unit.name }
+      if NameLikeness.isMisspelt(name, for: unit.name) {
+        // Whoever installs a template chooses the name, often with other separators.
+        let isRenamed =
+          unit.fragments.first?.source?.isTemplate == true
+          && name.prefix.filter(\.isLetter) == unit.name.prefix.filter(\.isLetter)
+        return isRenamed ? nil : unit.name
+      }
       for alias in unit.aliases where NameLikeness.isMisspelt(name, for: alias) { return alias }
     }
     if name.type == .target { return targets.first { NameLikeness.isMisspelt(name, for: $0) } }

@@ -3,14 +3,25 @@ import SystemdUnits
 import UnitGraphs
 
 /// What the sources of a project do not show of the units that it installs, and the rules that depend on it. Their errors
-/// become warnings there, and their warnings notes. All other rules need only the lines that they point to.
+/// become warnings or notes there. A warning stays one only if the line itself shows the mistake.
 enum SourceDoubts {
+  private static let ofProgram = "this depends on what the program does"
+
+  /// Beside SY, the rules whose warnings need no guess. In public projects, fewer than half of the other rules' warnings
+  /// were worth a change.
+  static let evident = Set(
+    """
+    DR009 EN003 EN004 EN005 EN012 EN014 EN015 EN016 EN019 EN023 EX005 EX015 EX017 EX019 EX021 EX023 EX027 \
+    EX028 EX031 EX042 EX044 EX045 EX050 EX051 EX052 EX053 GR011 GR012 GR021 GR036 GR043 IN006 IN014 LC013 \
+    LC023 LC027 SE001 SE002 SE003 SE015 SE017 SE024 SE029 SE030 SE031 SE035 SE040 TI004 TI015
+    """.split(separator: " ").map(String.init))
+
   private static let doubts: [(reason: String, rules: String)] = [
     (
       "the file may be installed under another name",
       "SY017 SY035 GR015 IN003 IN004 IN011 EX030 TP001 TP003 DR001 DR002 MT001"
     ),
-    ("a drop-in or another file may complete the unit", "EX007 EX008 EN002 EN018 SE022 SE038 TI003 MT002"),
+    ("a drop-in or another file may complete the unit", "EX008 EN002 EN018 SE022 SE038 TI003 MT002"),
     (
       "units or programs elsewhere may provide or start the unit",
       "GR014 GR023 GR034 GR035 GR041 GR046 IN001 IN002 IN009 LC004 TI001 TI002 TI005 TI006"
@@ -22,11 +33,7 @@ enum SourceDoubts {
       "the unit may be for a user's service manager, an initrd or a container",
       "EX029 EX039 EN013 SE006 MT006"
     ),
-    (
-      "this depends on what the program does",
-      "GR020 GR024 GR025 GR037 GR040 GR049 IN007 EX009 EX010 EX012 EX014 EX032 EX036 EX038 LC005 LC006 LC007 LC008 "
-        + "LC009 LC012 LC018 LC026 EN006 SE009 SE011 SE012 SE016 SE032 SE039 SY016 TI008 TI014 MT008"
-    ),
+    (ofProgram, "EX009 EX010 LC026 SY016 SY032"),
   ]
 
   static let reasons = Dictionary(
@@ -84,12 +91,16 @@ enum SourceDoubts {
       doubt(&finding, finding.severity == .error && !isSettled ? .warning : .note, inSources + known)
     } else if code == "IN005", file == nil {
       doubt(&finding, .note, inSources + "a build may install a copy instead of the link")
+    } else if finding.severity == .warning, finding.code.family != "SY", !evident.contains(code) {
+      doubt(&finding, .note, inSources + ofProgram)
     }
   }
 
   /// Errors that in the sources of public projects were nearly always settled by the installation: repositories avoid `@`
-  /// and `\` in file names, and scripts add triggers.
-  private static let usuallySettled: Set = ["MT001", "MT006", "SY017", "TI002", "TI003", "TI005"]
+  /// and `\` in file names, and scripts add triggers or start units.
+  private static let usuallySettled: Set = [
+    "LC004", "MT001", "MT006", "SY017", "TI002", "TI003", "TI005",
+  ]
 
   /// Whether a file that lacks the essentials seems to be a drop-in, or to end where a script appends the rest.
   private static func isFragment(_ unit: LoadedUnit?) -> Bool {

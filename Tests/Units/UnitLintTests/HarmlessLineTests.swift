@@ -52,7 +52,7 @@ import UnitGraphs
       ("OnFailure=redboot.target", []), ("OnFailure=rebooot.target", ["GR011 warning"]),
     ] as [(String, [String])])
   func `an odd line in [Unit] is a warning if it loses a dependency`(lines: String, found: [String]) {
-    #expect(codes(service(unit: lines)) == found)
+    #expect(codes(service(unit: lines), .standard.amongOthers) == found)
   }
 
   @Test(arguments: ["auditd", "display-manager", "plymouth-quit"])
@@ -160,7 +160,8 @@ import UnitGraphs
   @Test(
     arguments: [
       ("Environment=PASSWORD=admin", "SE003"), ("ExecStartPre=/bin/a --password admin", "SE001"),
-      ("MemoryLimit=1G", "SY020"), (".include /lib/systemd/system/b.service", "SY011"),
+      ("MemoryLimit=1G", "SY020"), ("ExecStop=/bin/b 1 # red", "SY006"), ("UMask=0000", "SE014"),
+      (".include /lib/systemd/system/b.service", "SY011"),
     ])
   func `a line that may be harmless in sources is a warning once installed`(line: String, code: String) {
     #expect(codes(service(line)) == [])
@@ -169,6 +170,7 @@ import UnitGraphs
 
   @Test(
     arguments: [
+      ("one\ntwo\n\n# a\nthree", ["SY011 warning"]), ("Environment=PATH=/opt/bin:/usr/bin:$PATH", []),
       ("Restart=once", []), ("Restart=sometimes", ["SY013 warning"]), ("LimitCPU=25%", ["SY013 warning"]),
       ("SystemCallFilter=~@clock ~@debug ~@mount", ["SY014 warning"]),
       ("Type=oneshot\nWatchdogSec=30", ["LC013 warning"]),
@@ -215,5 +217,18 @@ import UnitGraphs
       "# \($0)@.service\n" + service(unit: "After=\($1)@all.service") + line
     }
     #expect(codes(units.joined()) == found)
+  }
+
+  @Test(arguments: [("", ["GR042 warning"]), ("After=a.service", [])])
+  func `an order with a template holds if the template has it too`(line: String, found: [String]) {
+    let text = "# a.service\n" + service(unit: "Before=b@.service") + "# b@.service\n" + service(unit: line)
+    #expect(codes(text, .standard.amongOthers) == found)
+  }
+
+  @Test(arguments: [(true, []), (false, ["GR010 error"])])
+  func `a template may be installed with other separators in its name`(isTemplate: Bool, found: [String]) {
+    let text =
+      "# a.service\n" + service(unit: "Requires=web_cron.service") + "# web.cron.service\n" + service()
+    #expect(codes(text, isTemplate: isTemplate) == found)
   }
 }

@@ -319,7 +319,8 @@ import UnitGraphs
   }
 
   @Test func `every rule in doubt exists`() {
-    let codes = LoneDropIns.lists.union(LoneDropIns.defaults.keys).union(SourceDoubts.reasons.keys)
+    let codes = LoneDropIns.lists.union(LoneDropIns.defaults.keys).union(SourceDoubts.reasons.keys).union(
+      SourceDoubts.evident)
     #expect(codes.subtracting(UnitLintRules.all.map(\.code.description)) == [])
   }
 

@@ -65,8 +65,9 @@ enum AssignedValues {
       guard item.setting.value.utf8.contains(where: { [0x24, 0x60, 0x7e].contains($0) }) else { return }
       for (word, name, value) in assignments(item.setting.value) where expects(value) {
         // A service inherits no list but PATH, so the others only get an entry that does not exist.
+        let inheritsNothing = name != "PATH" || value.split(separator: ":").contains("/usr/bin")
         let losesNothing =
-          name != "PATH" && value.count { $0 == "$" } == 1
+          inheritsNothing && value.count { $0 == "$" } == 1
           && [":$\(name)", ":${\(name)}"].contains(where: value.hasSuffix)
         report.add(
           item.atValue(

@@ -1,5 +1,6 @@
 import Diagnostics
 import SystemdUnits
+import UnitGraphs
 
 /// SY006
 enum InlineComment {
@@ -32,7 +33,10 @@ enum InlineComment {
         item.atValue(
           rule, "the text from '\(Character(Unicode.Scalar(bytes[start])))' on becomes part of the value",
           start..<end,
-          help: "move the comment to its own line", fix: item.replacing(cut..<end, by: "", .safe)))
+          help: "move the comment to its own line",
+          // In a project that works, the program evidently ignores these words.
+          severity: item.context.note(if: kind == .exec && item.context.stock.isPart),
+          fix: item.replacing(cut..<end, by: "", .safe)))
     })
 
   /// Where a comment seems to start: behind a blank, outside of quotes. In command lines `;` separates

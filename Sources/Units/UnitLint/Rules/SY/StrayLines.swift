@@ -65,8 +65,13 @@ enum LineWithoutEquals {
   static let unitRule = UnitRule(
     rule, nearMisses: ["[Service]\n; two\n\nExecStart=/bin/true"],
     .file { item, report in
+      var former: UnitSource.Element?
       for element in item.source.elements {
+        guard element.kind != .blank, element.kind != .comment else { continue }
+        defer { former = element }
         switch element.kind {
+        // One lost backslash or one pasted text is one mistake.
+        case .stray(.missingEquals) where former?.kind == element.kind: break
         case .stray(.missingEquals) where item.source.bytes[element.text].starts(with: ".include ".utf8):
           report.add(
             item.finding(

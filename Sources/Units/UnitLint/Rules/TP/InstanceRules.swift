@@ -70,10 +70,11 @@ enum InstanceRules {
       dashes,
       nearMisses: [
         template("%I") + user("web1"), template("%i") + user("web-1"), template("%I") + user("-"),
+        template("%I") + user("-etc-a.conf"),
       ],
       .unit { item, report in
         guard item.unit.name.isTemplate, let (index, offset) = item.specifier("I") else { return }
-        let instance = item.instances.first { $0 != "-" && $0.utf8.contains(UInt8(ascii: "-")) }
+        let instance = item.instances.first { !$0.hasPrefix("-") && $0.utf8.contains(UInt8(ascii: "-")) }
         // An instance that holds an escape was named by systemd-escape: a slash is meant.
         guard let instance, !item.instances.contains(where: { $0.utf8.contains(UInt8(ascii: "\\")) }) else {
           return
@@ -148,10 +149,23 @@ enum InstanceRules {
               name, bare, "\(name) has no instance, so systemd uses \(made)",
               help: "add the name of the instance that you mean",
               // One handler for many units gets the name of each this way.
-              severity: item.context.note(if: ["OnFailure", "OnSuccess"].contains(item.setting.name))))
+              severity: item.context.note(
+                if: ["OnFailure", "OnSuccess"].contains(item.setting.name) || isOrderedByTemplate(other, item)
+              )))
         }
       }),
   ]
+
+  /// Whether the template has the same order, which then holds for every instance.
+  private static func isOrderedByTemplate(_ template: UnitName, _ item: SettingCase) -> Bool {
+    guard item.setting.key?.dependency?.isOrdering == true,
+      let index = item.context.set.index(of: template.description)
+    else { return false }
+    return UnitCase(item.context, item.context.set.units[index]).words(
+      item.setting.key == .before ? .after : .before
+    )
+    .contains { $0.word == item.unit.name.description }
+  }
 
   @Sendable private static func checkPlain(_ item: SettingCase, _ report: inout Report) {
     guard item.setting.value.utf8.contains(UInt8(ascii: "%")), item.unit.name.instance == nil,
