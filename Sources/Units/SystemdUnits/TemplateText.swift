@@ -49,11 +49,14 @@ public enum TemplateText {
     }
   }
 
-  /// Whether a value has what only in a template is a place: `(( name ))`, or a word in capitals that starts a path, as
+  /// Whether a value has what only in a template is a place: `(( name ))`, `@name@` after a word, or a word in capitals that starts a path, as
   /// in `PREFIX/bin`.
   public static func hasPlainPlace(_ text: String) -> Bool {
     if text.contains(" ))"), !text.contains("$((") { return true }
     let bytes = Array(text.utf8)
+    if bytes.indices.contains(where: { bytes[$0] == UInt8(ascii: "@") && endOfPlace(bytes[$0...]) != nil }) {
+      return true
+    }
     return bytes.indices.contains { slash in
       guard bytes[slash] == UInt8(ascii: "/") else { return false }
       let start = bytes[..<slash].lastIndex { !isName($0) }.map { $0 + 1 } ?? 0

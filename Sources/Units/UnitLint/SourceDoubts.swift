@@ -81,7 +81,7 @@ enum SourceDoubts {
     if ofValues.contains(code), let file, let span = finding.span,
       let value = file.source.assignment(at: span)?.value,
       mayBeReplaced(value, of: finding, in: file.unit)
-        || file.source.isTemplate && ["SY015", "EX004"].contains(code)
+        || file.source.isTemplate && (["SY015", "EX004"].contains(code) || hasOddMarks(value, code))
     {
       finding.fix = nil
       doubt(&finding, .note, inSources + "a build or an installer may replace the value")
@@ -122,6 +122,14 @@ enum SourceDoubts {
       && unit.name.prefix.hasSuffix(section.rawValue.lowercased())
   }
 
+  /// Whether a name, a time or a choice has a pair of marks that no slip of the fingers makes, as in `web.target^more^`.
+  private static func hasOddMarks(_ value: String, _ code: String) -> Bool {
+    ["GR013", "IN005", "IN006", "SY013", "SY018", "TI004"].contains(code)
+      && value.split(separator: " ").contains { word in
+        word.count { "#!%()[]^~".contains($0) } > 1 || word.contains("::") && code != "SY013"
+      }
+  }
+
   /// Every install script has its own marks for sed or envsubst.
   private static func mayBeReplaced(_ value: String, of finding: Diagnostic, in unit: LoadedUnit) -> Bool {
     let text = finding.code.description == "EX004" ? value.prefix { $0 != " " } : value[...]
@@ -136,6 +144,7 @@ enum SourceDoubts {
     }
     // A program may use the file as a format string.
     if ["%s", "%d", "%v"].contains(text) { return true }
+    if TemplateText.hasPlainPlace(String(text)) { return true }
     if ["__", "%%", "%(", "{", "<", "[[", "@@"].contains(where: { text.contains($0) }) { return true }
     // `Restart=ALWAYS` is one of the values that the finding offers, in the wrong case.
     let offered = Set((finding.help ?? "").split { !$0.isLetter && $0 != "-" })

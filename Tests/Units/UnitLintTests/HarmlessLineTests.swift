@@ -160,7 +160,8 @@ import UnitGraphs
   @Test(
     arguments: [
       ("Environment=PASSWORD=admin", "SE003"), ("ExecStartPre=/bin/a --password admin", "SE001"),
-      ("MemoryLimit=1G", "SY020"), ("ExecStop=/bin/b 1 # red", "SY006"), ("UMask=0000", "SE014"),
+      ("MemoryLimit=1G", "SY020"), ("Environment=PATH=/usr/bin:~/bin", "EN005"),
+      ("ExecStop=/bin/b 1 # red", "SY006"), ("UMask=0000", "SE014"),
       (".include /lib/systemd/system/b.service", "SY011"),
     ])
   func `a line that may be harmless in sources is a warning once installed`(line: String, code: String) {
@@ -230,5 +231,25 @@ import UnitGraphs
     let text =
       "# a.service\n" + service(unit: "Requires=web_cron.service") + "# web.cron.service\n" + service()
     #expect(codes(text, isTemplate: isTemplate) == found)
+  }
+
+  @Test(
+    arguments: ["After=network.target@more@", "Wants=a@suffix@ b.service", "Requires=a-@kind@.service@x@"],
+    [true, false])
+  func `a build may fill in a place that follows a name`(line: String, isTemplate: Bool) {
+    #expect(codes(service(unit: line), isTemplate: isTemplate) == [])
+  }
+
+  @Test(arguments: [("worker", []), ("web", ["GR011 warning"])])
+  func `a unit loses nothing by misspelling its own name`(name: String, found: [String]) {
+    let text = "# \(name).service\n" + service(unit: "Wants=wroker.service")
+    #expect(codes(name == "worker" ? text : text + "# worker.service\n" + service()) == found)
+  }
+
+  @Test(arguments: ["#more#", "((more))", "[more]", "^more^", "::more::"])
+  func `a template may have marks of its own`(place: String) {
+    let text = service(unit: "After=network.target" + place)
+    #expect(codes(text, isTemplate: true) == [])
+    #expect(codes(text, .standard.amongOthers) == ["GR013 error"])
   }
 }

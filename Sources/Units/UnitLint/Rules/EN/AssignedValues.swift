@@ -66,9 +66,11 @@ enum AssignedValues {
       for (word, name, value) in assignments(item.setting.value) where expects(value) {
         // A service inherits no list but PATH, so the others only get an entry that does not exist.
         let inheritsNothing = name != "PATH" || value.split(separator: ":").contains("/usr/bin")
-        let losesNothing =
-          inheritsNothing && value.count { $0 == "$" } == 1
-          && [":$\(name)", ":${\(name)}"].contains(where: value.hasSuffix)
+        let onlyExtends =
+          value.count { $0 == "$" } == 1 && [":$\(name)", ":${\(name)}"].contains(where: value.hasSuffix)
+        // In a project that works, the other entries of a search path are evidently enough.
+        let hasOthers = item.context.stock.isPart && name.hasSuffix("PATH") && value.contains(":")
+        let losesNothing = inheritsNothing && (onlyExtends || hasOthers)
         report.add(
           item.atValue(
             expansion, "systemd does not expand '\(word.text)'", word.range,

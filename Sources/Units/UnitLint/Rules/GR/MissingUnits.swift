@@ -73,7 +73,8 @@ enum MissingUnits {
             wanted, "\(name) in \(kind.rawValue)= does not exist", word.range,
             help: meant.map { "did you mean \($0)?" } ?? "add the unit, or remove the name",
             // What is wanted is often a package that is not installed, and meant to be left out then.
-            severity: kind == .wants && meant == nil ? .note : nil,
+            severity: kind == .wants && meant == nil
+              ? .note : item.context.note(if: meant == item.unit.name.description),
             fix: meant.flatMap { item.replacing(word.range, by: $0, .unsafe) }))
       }
     })
