@@ -57,9 +57,20 @@ extension UnitGraph {
         ordered.insert(end)
       }
     }
-    found.formUnion(ordered.subtracting(later).filter { !Self.isOfOtherBoots(nodes[$0].name) })
+    found.formUnion(
+      ordered.subtracting(later).filter {
+        !Self.isOfOtherBoots(nodes[$0].name) && !Self.onDemand.contains(nodes[$0].name.prefix)
+      })
     return found.sorted().map { (Int32(truncatingIfNeeded: boot), Int32(truncatingIfNeeded: $0)) }
   }
+
+  /// What a login, a call on the bus or a connection starts, in a transaction of its own.
+  private static let onDemand: Set = [
+    "autovt", "graphical-session", "graphical-session-pre", "systemd-coredump", "systemd-hostnamed",
+    "systemd-importd",
+    "systemd-localed", "systemd-machined", "systemd-portabled", "systemd-rfkill", "systemd-timedated", "user",
+    "user-runtime-dir", "xdg-desktop-autostart",
+  ]
 
   private static let passiveTargets = [
     "cryptsetup-pre.target", "first-boot-complete.target", "getty-pre.target", "local-fs-pre.target",

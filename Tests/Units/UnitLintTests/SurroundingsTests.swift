@@ -343,4 +343,14 @@ import UnitGraphs
   @Test func `a file that calls itself a drop-in needs no command`() {
     #expect(codes("# rsyslog-drop-in.service\n[Service]\nNice=5\n") == [])
   }
+
+  @Test(arguments: [
+    ("user-runtime-dir@1000", []), ("user@1000", []), ("systemd-machined", []),
+    ("systemd-logind", ["GR003 error"]),
+  ])
+  func `what starts on demand closes no cycle of the boot`(name: String, found: [String]) {
+    let socket =
+      "[Unit]\nAfter=\(name).service\n[Socket]\nListenStream=80\n[Install]\nWantedBy=sockets.target\n"
+    #expect(codes("# a.socket\n" + socket + "# a.service\n" + Self.service) == found)
+  }
 }

@@ -41,8 +41,7 @@ enum DropInSettings {
   /// Timers of distributions that have a schedule of their own.
   private static let calendarTimers: Set = [
     "apt-daily", "apt-daily-upgrade", "certbot", "dnf-automatic", "dnf-automatic-install", "e2scrub_all",
-    "fstrim",
-    "logrotate", "man-db", "plocate-updatedb", "podman-auto-update",
+    "fstrim", "logrotate", "man-db", "plocate-updatedb", "podman-auto-update",
   ]
 
   static let rules = [
@@ -60,19 +59,15 @@ enum DropInSettings {
       ],
       .settings(of: SettingKey.dependencies + [.requiresMountsFor, .wantsMountsFor]) { item, report in
         guard let key = item.setting.key, item.setting.value.isEmpty else { return }
-        let (settings, isSet) = (
-          item.unit.settings, { (line: UnitSetting) in line.key == key && !line.value.isEmpty }
-        )
-        let isFirst = item.unit.hasFile && !settings[..<item.index].contains(where: isSet)
-        // Many reset every list before they set it.
-        let isHabit =
-          item.context.stock.isPart && !item.unit.hasFile
-          && settings.dropFirst(item.index + 1).first.map(isSet) == true
+        // Where the unit's file is known, there is only something to remove if a line before sets it.
+        let isFirst =
+          item.unit.hasFile
+          && !item.unit.settings[..<item.index].contains { $0.key == key && !$0.value.isEmpty }
         report.add(
           item.atName(
             reset, "an empty \(key.rawValue)= does not remove dependencies",
             help: isFirst ? "remove the line" : "copy the unit to /etc/systemd/system and edit the copy",
-            severity: isFirst ? .note : item.context.note(if: isHabit),
+            severity: isFirst ? .note : nil,
             fix: item.owner.removal(of: item.index)))
       }),
     UnitRule(

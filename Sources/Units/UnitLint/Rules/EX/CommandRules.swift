@@ -3,7 +3,7 @@ extension UnitLintRules {
   static let commands: [UnitRule] = [
     BusNames.rules, CommandForms.rules, PlacesOfFiles.rules, Preparations.rules, ProgramFiles.rules,
     RootDirectories.rules, Scripts.rules, ServiceFiles.rules, ServiceTypes.rules, ShellSyntax.rules,
-    StartCommands.rules,
-    StopCommands.rules, Wrappers.rules, [CommandPaths.unitRule, ReloadCommands.unitRule],
+    StartCommands.rules, StopCommands.rules, Wrappers.rules,
+    [CommandPaths.unitRule, ReloadCommands.unitRule],
   ].flatMap { $0 }
 }

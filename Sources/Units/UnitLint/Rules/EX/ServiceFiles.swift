@@ -65,18 +65,17 @@ enum ServiceFiles {
     fires: [pair("Wants=b.service\nAfter=b.service")],
     .units(having: [.runtimeDirectory]) { item, report in
       for (setting, name) in deletedDirectories(item) {
-        let users =
-          item.unit.name.isTemplate
-          ? instancesUse(name, item.unit) ? "other instances" : nil : companion(using: name, item)
-        guard let users else { continue }
+        let isTemplate = item.unit.name.isTemplate
+        guard !isTemplate || instancesUse(name, item.unit),
+          let users = isTemplate ? "other instances" : companion(using: name, item)
+        else { continue }
+        // Where no line names a file there, the directory may be unused.
+        let isUsed = item.unit.settings.contains { isPath($0.value, in: name) }
         report.add(
           item.finding(
             directory, "stopping this unit deletes the runtime directory \(name), with the files of \(users)",
             at: setting, help: "give each its own directory, or set RuntimeDirectoryPreserve=yes",
-            // Where no line names a file there, the directory may be unused.
-            severity: item.unit.settings.contains {
-              $0.value.contains("run/\(name)/") || $0.value.contains("%t/\(name)/")
-            } ? nil : .note))
+            severity: isUsed ? nil : .note))
       }
     })
 
@@ -115,14 +114,16 @@ enum ServiceFiles {
     return item.words(.runtimeDirectory).filter { !$0.word.contains("%") }
   }
 
+  private static func isPath(_ text: String, in directory: String) -> Bool {
+    text.contains("/run/\(directory)/") || text.contains("%t/\(directory)/")
+  }
+
   /// Whether each instance has a file of its own there, which shows that several run at once.
   private static func instancesUse(_ name: String, _ unit: LoadedUnit) -> Bool {
     unit.settings.contains { setting in
       // systemd only reads the PID file of a service that forks.
       setting.value.contains("%") && (setting.key != .pidFile || unit.value(.type) == "forking")
-        && UnitWords.plain(setting.value).contains { word in
-          (word.contains("/run/\(name)/") || word.contains("%t/\(name)/")) && word.lowercased().contains("%i")
-        }
+        && UnitWords.plain(setting.value).contains { isPath($0, in: name) && $0.lowercased().contains("%i") }
     }
   }
 

@@ -37,6 +37,7 @@ enum ShellSyntax {
       "[Service]\nExecStart=/usr/bin/ssh host dmesg | logger",
     ],
     .command { item, report in
+      // `_ssh` is in a masked tag of a template, such as {{ ssh_path }}.
       guard !item.command.runsInShell, !passesToShell.contains(item.program), !item.program.contains("_ssh"),
         let word = item.arguments.first(where: {
           !$0.isQuoted && isSyntax($0.text) && !($0.text.hasPrefix("~") && expandsHome.contains(item.program))

@@ -39,12 +39,21 @@ enum WrongSection {
       report.add(
         item.atName(
           rule,
-          "\(item.setting.name)= has no effect in [\(section.rawValue)]; it belongs in [\(home.rawValue)]",
+          "\(item.setting.name)= has no effect in [\(section.rawValue)]; "
+            + (fits ? "it belongs in [\(home.rawValue)]" : "only [\(home.rawValue)] supports it"),
           help: fits
             ? "move the line to [\(home.rawValue)]"
-            : "remove the line: \(item.unit.name.type.rawValue) units do not support it",
+            : counterparts[item.setting.name].flatMap {
+              item.unit.name.type == $0.type ? "use \($0.name)=" : nil
+            }
+              ?? "remove the line: \(item.unit.name.type.rawValue) units do not support it",
           severity: item.context.note(if: isAlsoThere), fix: fits ? item.move(to: home) : nil))
     })
+
+  /// What people mean who take a directive from another type of unit.
+  private static let counterparts: [String: (type: UnitType, name: String)] = [
+    "ExecStopPre": (.service, "ExecStop"), "TimeoutStartSec": (.mount, "TimeoutSec"),
+  ]
 }
 
 extension SettingCase {
