@@ -6,6 +6,14 @@ public enum TemplateText {
     hasPlace(bytes) || TemplateLines.hasControl(bytes)
   }
 
+  /// Whether a value has a word that can only be meant for sed, such as `__PREFIX__` or `PATH_PLACEHOLDER`.
+  public static func hasMarker(_ text: String) -> Bool {
+    text.utf8.split { !isName($0) }.contains { word in
+      let isFramed = word.starts(with: "__".utf8) && word.suffix(2).elementsEqual("__".utf8)
+      return isConstant(word) && (isFramed || String(Substring(word)).contains("PLACEHOLDER"))
+    }
+  }
+
   /// Whether a name or value has a place that a build fills in. What it will be is not known.
   public static func hasPlace(_ text: String) -> Bool {
     text.utf8.contains {

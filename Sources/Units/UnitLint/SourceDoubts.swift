@@ -61,7 +61,10 @@ enum SourceDoubts {
     for var finding in report.diagnostics {
       let file = finding.span.flatMap { files[$0.source] }
       let isDropIn = ["drop-in", "dropin", "override"].contains { finding.unit?.contains($0) == true }
-      let isSource = isDropIn || context.stock.isPart || file?.source.isTemplate == true
+      let line = finding.span.flatMap { file?.source.assignment(at: $0) }
+      let isSource =
+        isDropIn || context.stock.isPart || file?.source.isTemplate == true
+        || line.map { TemplateText.hasMarker($0.value) } == true
       if finding.severity > .note {
         if let unit = file?.unit, isDropIn || !unit.hasFile, LoneDropIns.mayBeSettled(finding.code, unit) {
           doubt(&finding, .note, "not certain without the unit's own file")

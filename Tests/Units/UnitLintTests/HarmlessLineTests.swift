@@ -252,4 +252,12 @@ import UnitGraphs
     #expect(codes(text, isTemplate: true) == [])
     #expect(codes(text, .standard.amongOthers) == ["GR013 error"])
   }
+
+  @Test(arguments: ["__PREFIX__/web", "DIR_PLACEHOLDER"])
+  func `a marker for sed is an error only on an installed system`(path: String) {
+    let text = service("WorkingDirectory=" + path)
+    #expect(codes(text, .standard.amongOthers) == [])
+    #expect(codes(text, .standard) == ["SY015 error"])
+    #expect(codes(service("WorkingDirectory=__cache__/web"), .standard.amongOthers) == ["SY015 error"])
+  }
 }

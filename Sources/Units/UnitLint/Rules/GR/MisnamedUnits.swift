@@ -73,8 +73,8 @@ enum MisnamedUnits {
   /// Widespread daemons for which no distribution has a target. PostgreSQL has one on NixOS.
   private static let daemons: Set = [
     "apache2", "chronyd", "containerd", "dnsmasq", "docker", "elasticsearch", "fail2ban", "firewalld",
-    "haproxy",
-    "httpd", "mariadb", "memcached", "mongod", "mongodb", "mosquitto", "mysql", "mysqld", "nginx", "postfix",
+    "haproxy", "httpd", "mariadb", "memcached", "mongod", "mongodb", "mosquitto", "mysql", "mysqld", "nginx",
+    "postfix",
     "rabbitmq-server", "redis", "redis-server", "rsyslog", "ssh", "sshd", "sssd",
   ]
 }
