@@ -267,13 +267,13 @@ import UnitGraphs
       ),
       ("[Service]\nEnvironment=A=${TOP}/a PORT=$PORT\n" + service, "EN005 warning", nil),
       ("[Service]\nEnvironment=PATH=/a:$PATH\n" + service, "EN005 warning", "EN005 warning"),
-      ("[Service]\nEnvironment=PATH=__PATH__\n" + service, "EN020 warning", nil),
+      ("[Service]\nEnvironment=PATH=<path>\n" + service, "EN020 warning", nil),
       (
         "# a.socket\n[Socket]\nListenStream=22\nAccept=yes\n[Install]\nWantedBy=sockets.target\n# a.service\n"
           + service,
         "TI002 error", nil
       ),
-      (service.replacing("true", with: "a --name=x --in __DIR__ # replaced"), "SY006 warning", nil),
+      (service.replacing("true", with: "a --name=x --in <dir> # replaced"), "SY006 warning", nil),
       (
         "[Unit]\nAfter=network-online.target\n" + service,
         "GR024 warning", nil

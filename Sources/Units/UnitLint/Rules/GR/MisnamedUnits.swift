@@ -74,7 +74,6 @@ enum MisnamedUnits {
   private static let daemons: Set = [
     "apache2", "chronyd", "containerd", "dnsmasq", "docker", "elasticsearch", "fail2ban", "firewalld",
     "haproxy", "httpd", "mariadb", "memcached", "mongod", "mongodb", "mosquitto", "mysql", "mysqld", "nginx",
-    "postfix",
-    "rabbitmq-server", "redis", "redis-server", "rsyslog", "ssh", "sshd", "sssd",
+    "postfix", "rabbitmq-server", "redis", "redis-server", "rsyslog", "ssh", "sshd", "sssd",
   ]
 }
