@@ -28,7 +28,8 @@ struct HostDescriptor: ~Copyable {
   /// Reads until the end: at most `limit` bytes, or EFBIG.
   func read(limit: Int, expecting size: Int, path: String) throws(HostError) -> [UInt8] {
     // One more than expected: the read that says "end" then comes without growing.
-    var room = min(max(size, 0), limit) + 1
+    // Files of /proc claim to be empty, and only what one read returns of them is of the same moment.
+    var room = min(size > 0 ? size : 4096, limit) + 1
     var bytes = try fill(room, path: path)
     var last = bytes.count
     while last == room {

@@ -52,7 +52,10 @@ public enum HostLock {
       let file: Int32?
       do throws(HostError) { file = try tryToTake(name, in: folder) } catch { throw .host(error) }
       if let file { return file }
-      guard tries > 0 else { throw .busy(process: holder(of: name, in: folder)) }
+      guard tries > 0 else {
+        // Twice: a table longer than a page is read in pieces, and loses lines if other locks are freed in between.
+        throw .busy(process: holder(of: name, in: folder) ?? holder(of: name, in: folder))
+      }
       linux_pause(pause)
       tries -= 1
     }

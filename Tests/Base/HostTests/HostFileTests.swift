@@ -164,6 +164,27 @@ func withFolder<Result>(_ body: (String) throws -> Result) throws -> Result {
     }
   }
 
+  @Test func `the holder of a lock is named while other locks come and go`() async throws {
+    let path = try HostFile.makeTemporaryDirectory(prefix: "hostfiles")
+    defer { try? HostFile.removeTree(path) }
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for name in ["a", "b"] {
+        group.addTask {
+          let folder = try HostFolder(path)
+          for _ in 0..<5_000 {
+            _ = try HostLock.hold(name, in: folder, refused: { $0 }) { () throws(HostLock.Refusal) in
+              #expect(throws: HostLock.Refusal.busy(process: HostMachine.process)) {
+                try HostLock.hold(name, in: folder, refused: { $0 }) { () throws(HostLock.Refusal) -> Void in
+                }
+              }
+            }
+          }
+        }
+      }
+      try await group.waitForAll()
+    }
+  }
+
   @Test func `a lock is held until the work has ended, in optimised builds as well`() throws {
     try withFolder { path in
       let folder = try HostFolder(path)
