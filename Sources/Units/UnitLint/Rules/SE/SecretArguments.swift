@@ -71,8 +71,10 @@ enum SecretArguments {
   static let urlRule = UnitRule(
     url,
     nearMisses: [
-      "[Service]\nExecStart=/bin/serverd --db postgres://app@db:5432/app --other nats://${NODE}:4222@x"
+      "[Service]\nExecStart=/bin/serverd --db postgres://app@db:5432/app --other nats://${NODE}:4222@x",
+      "[Service]\nExecStart=/bin/serverd --api http://@host@:@port@/v1",
     ],
+    fires: ["[Service]\nExecStart=/bin/serverd --db postgres://app:p@ss@db/app"],
     .values(of: [.exec, .environ]) { item, report in
       guard item.setting.value.utf8.contains(UInt8(ascii: "@")), item.setting.value.contains("://") else {
         return
@@ -81,10 +83,11 @@ enum SecretArguments {
       guard let separator = value.firstRange(of: "://") else { return }
       let rest = value[separator.upperBound...]
       let authority = rest.prefix { !"/?# \"',".contains($0) }
-      guard let at = authority.lastIndex(of: "@") else { return }
+      // Without a host after it, the sign ends what a build fills in, as in `localhost:@port@`.
+      guard let at = authority.lastIndex(of: "@"), authority.last != "@" else { return }
       let login = authority[..<at]
       guard let colon = login.firstIndex(of: ":"), colon != login.startIndex,
-        !login.contains("$"), !login.contains("@"), login.index(after: colon) != login.endIndex
+        !login.contains("$"), login.index(after: colon) != login.endIndex
       else { return }
       let start = value.utf8.distance(from: value.startIndex, to: rest.startIndex)
       report.add(
