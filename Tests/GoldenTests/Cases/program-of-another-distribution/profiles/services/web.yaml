@@ -16,4 +16,4 @@ health:
   live: {command: [/usr/bin/curl, localhost]}
   ready: {command: [/usr/bin/env, curl, localhost]}
 sandbox: {preset: network-daemon}
-unit: {Service: {ExecStartPre: -/bin/mkdir /run/web}}
+unit: {Service: {ExecStartPre: -/bin/mkdir /run/web ; /bin/chmod 700 /run/web}}
