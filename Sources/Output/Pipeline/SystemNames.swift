@@ -22,8 +22,7 @@ enum SystemNames {
   /// Accounts of base-passwd and openssh-server, whose shell is nologin.
   private static let debianAccounts: Set = [
     "backup", "bin", "daemon", "games", "irc", "list", "lp", "mail", "man", "news", "nobody", "proxy", "sshd",
-    "sync",
-    "sys", "uucp", "www-data",
+    "sync", "sys", "uucp", "www-data",
   ]
 
   static func report(on node: Node) -> Report {

@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// A text with its lines, to say where a byte stands.
 ///
 /// Lines end with LF; a CR before it belongs to the line break. Lines and columns count from 1,
@@ -53,13 +55,7 @@ public struct SourceText: Sendable {
 
   /// The last line that starts at or before `offset`.
   private func lineIndex(of offset: Int) -> Int {
-    var low = 0
-    var high = lineStarts.count
-    while high - low > 1 {
-      let middle = (low + high) / 2
-      if lineStarts[middle] <= offset { low = middle } else { high = middle }
-    }
-    return low
+    max(lineStarts.partitioningIndex { $0 > offset } - 1, 0)
   }
 
   private func scalars(before offset: Int) -> Int {

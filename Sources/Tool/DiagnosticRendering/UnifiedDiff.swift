@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// The difference of two texts as `patch` and `git apply` read it (POSIX diff, "Diff -u Output Format").
 ///
 /// Own code, because both texts may hold any bytes and neither need be on the disk. Lines that occur once in
@@ -96,14 +98,9 @@ public enum UnifiedDiff {
     var piles: [Int] = []
     var left: [Int?] = []
     for (index, card) in candidates.enumerated() {
-      var low = 0
-      var high = piles.count
-      while low < high {
-        let middle = (low + high) / 2
-        if candidates[piles[middle]].new < card.new { low = middle + 1 } else { high = middle }
-      }
-      left.append(low > 0 ? piles[low - 1] : nil)
-      if low == piles.count { piles.append(index) } else { piles[low] = index }
+      let pile = piles.partitioningIndex { candidates[$0].new >= card.new }
+      left.append(pile > 0 ? piles[pile - 1] : nil)
+      if pile == piles.count { piles.append(index) } else { piles[pile] = index }
     }
     var run: [(Int, Int)] = []
     var next = piles.last

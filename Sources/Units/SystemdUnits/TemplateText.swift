@@ -57,8 +57,8 @@ public enum TemplateText {
     }
   }
 
-  /// Whether a value has what only in a template is a place: `(( name ))`, `@name@` after a word, or a word in capitals that starts a path, as
-  /// in `PREFIX/bin`.
+  /// Whether a value has what only in a template is a place: `(( name ))`, `@name@` after a word, or a word in
+  /// capitals that starts a path, as in `PREFIX/bin`.
   public static func hasPlainPlace(_ text: String) -> Bool {
     if text.contains(" ))"), !text.contains("$((") { return true }
     let bytes = Array(text.utf8)

@@ -118,13 +118,9 @@ public struct UnitSource: Sendable {
     public func fileOffset(ofValue offset: Int) -> Int {
       if lines.isEmpty { return valueRange.lowerBound + offset }
       // The last line that starts at or before it.
-      var (low, high) = (0, lines.count)
-      while low < high {
-        let middle = (low + high) / 2
-        if lines[middle].valueOffset <= offset { low = middle + 1 } else { high = middle }
-      }
-      guard low > 0 else { return valueRange.lowerBound }
-      let line = lines[low - 1]
+      let next = lines.partitioningIndex { $0.valueOffset > offset }
+      guard next > 0 else { return valueRange.lowerBound }
+      let line = lines[next - 1]
       return line.fileOffset + offset - line.valueOffset
     }
 

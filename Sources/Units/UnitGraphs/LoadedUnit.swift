@@ -81,12 +81,7 @@ public final class LoadedUnit: Sendable {
   /// The fragment that a setting of `settings` stands in.
   public func fragment(of setting: Int) -> UnitFragment {
     if ends.count == 1 { return fragments[0] }
-    var (low, high) = (0, ends.count - 1)
-    while low < high {
-      let middle = (low + high) / 2
-      if setting < ends[middle] { high = middle } else { low = middle + 1 }
-    }
-    return fragments[low]
+    return fragments[min(ends.partitioningIndex { setting < $0 }, ends.count - 1)]
   }
 
   /// The words of a setting that lists units; of others, none.
@@ -94,12 +89,8 @@ public final class LoadedUnit: Sendable {
 
   /// The commands of an `Exec…=` setting; of others, none.
   public func commands(at setting: Int) -> [ExecCommand] {
-    var (low, high) = (0, commands.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if commands[middle].setting < setting { low = middle + 1 } else { high = middle }
-    }
-    return low < commands.count && commands[low].setting == setting ? commands[low].commands : []
+    let next = commands.partitioningIndex { $0.setting >= setting }
+    return next < commands.count && commands[next].setting == setting ? commands[next].commands : []
   }
 
   /// Indices of all assignments of a directive that count: those behind the last empty one, which

@@ -67,9 +67,8 @@ extension UnitGraph {
   /// What a login, a call on the bus or a connection starts, in a transaction of its own.
   private static let onDemand: Set = [
     "autovt", "graphical-session", "graphical-session-pre", "systemd-coredump", "systemd-hostnamed",
-    "systemd-importd",
-    "systemd-localed", "systemd-machined", "systemd-portabled", "systemd-rfkill", "systemd-timedated", "user",
-    "user-runtime-dir", "xdg-desktop-autostart",
+    "systemd-importd", "systemd-localed", "systemd-machined", "systemd-portabled", "systemd-rfkill",
+    "systemd-timedated", "user", "user-runtime-dir", "xdg-desktop-autostart",
   ]
 
   private static let passiveTargets = [

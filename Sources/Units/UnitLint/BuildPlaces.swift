@@ -68,13 +68,9 @@ struct BuildPlaces {
 extension UnitSource {
   /// The setting that a finding points to.
   func assignment(at span: Span) -> Assignment? {
-    var (low, high) = (0, assignments.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if assignments[middle].keyRange.lowerBound <= span.start { low = middle + 1 } else { high = middle }
-    }
-    guard low > 0 else { return nil }
-    let last = assignments[low - 1]
+    let next = assignments.partitioningIndex { $0.keyRange.lowerBound > span.start }
+    guard next > 0 else { return nil }
+    let last = assignments[next - 1]
     return span.start <= max(last.keyRange.upperBound, last.valueRange.upperBound) ? last : nil
   }
 }

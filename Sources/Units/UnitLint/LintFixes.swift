@@ -117,10 +117,10 @@ private struct EditList {
   func hasRoom(for edit: Fix.Edit) -> Bool {
     if known.contains(edit) { return true }
     let span = edit.span
-    let next = Self.index(in: replacements) { $0.span.end > span.start }
+    let next = replacements.partitioningIndex { $0.span.end > span.start }
     if next < replacements.count, replacements[next].span.start < span.end { return false }
     if span.start == span.end { return true }
-    let inside = Self.index(in: places) { $0 > span.start }
+    let inside = places.partitioningIndex { $0 > span.start }
     return inside == places.count || places[inside] >= span.end
   }
 
@@ -128,10 +128,10 @@ private struct EditList {
     guard known.insert(edit).inserted else { return }
     let span = edit.span
     if span.start < span.end {
-      return replacements.insert(edit, at: Self.index(in: replacements) { $0.span.start > span.start })
+      return replacements.insert(edit, at: replacements.partitioningIndex { $0.span.start > span.start })
     }
     if insertions[span.start] == nil {
-      places.insert(span.start, at: Self.index(in: places) { $0 > span.start })
+      places.insert(span.start, at: places.partitioningIndex { $0 > span.start })
     }
     insertions[span.start, default: []].append(edit.text)
   }
@@ -158,16 +158,5 @@ private struct EditList {
     }
     copy(to: bytes.count)
     return result
-  }
-
-  /// The index of the first element, in order, that fulfils `isBehind`, which all behind it do.
-  private static func index<Element>(in list: [Element], where isBehind: (Element) -> Bool) -> Int {
-    var low = 0
-    var high = list.count
-    while low < high {
-      let middle = (low + high) / 2
-      if isBehind(list[middle]) { high = middle } else { low = middle + 1 }
-    }
-    return low
   }
 }

@@ -268,12 +268,8 @@ extension UnitSource {
   func element(withAssignment index: Int) -> Element? {
     // Elements stand in the file's order: the last one that starts at or before the name.
     let key = assignments[index].keyRange.lowerBound
-    var (low, high) = (0, elements.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if elements[middle].range.lowerBound <= key { low = middle + 1 } else { high = middle }
-    }
-    return low > 0 && elements[low - 1].kind == .assignment(index) ? elements[low - 1] : nil
+    let next = elements.partitioningIndex { $0.range.lowerBound > key }
+    return next > 0 && elements[next - 1].kind == .assignment(index) ? elements[next - 1] : nil
   }
 
   /// Where the element of an assignment ends.

@@ -1,3 +1,4 @@
+internal import Diagnostics
 public import Digests
 public import FleetModel
 
@@ -235,16 +236,7 @@ public struct BootPlan: Sendable {
 
   /// Where a machine is among the machines, or would be.
   private func place(of node: Name, in fleet: Name) -> Int {
-    var (low, high) = (0, machines.count)
-    while low < high {
-      let middle = (low + high) / 2
-      if (machines[middle].fleet, machines[middle].node) < (fleet, node) {
-        low = middle + 1
-      } else {
-        high = middle
-      }
-    }
-    return low
+    machines.partitioningIndex { ($0.fleet, $0.node) >= (fleet, node) }
   }
 
   public func index(of node: Name, in fleet: Name) -> Int? {

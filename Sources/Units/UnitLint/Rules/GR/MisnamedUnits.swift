@@ -30,12 +30,11 @@ enum MisnamedUnits {
         guard let name = UnitName(text), !context.stock.has(name), let meant = meant(by: name, item),
           !context.stock.projectUnits.contains(text), !isReported(name, as: meant, item)
         else { continue }
-        let holdsAnyway = item.setting.key.map { item.owner.words($0).contains { $0.word == meant } }
         report.add(
           item.atWord(
             text, rule, "\(text) in \(item.setting.name)= is probably not the name of a unit",
             help: "did you mean \(meant)?",
-            severity: holdsAnyway == true || mistakes[text] != nil ? .note : nil))
+            severity: item.alsoNames(meant) || mistakes[text] != nil ? .note : nil))
       }
     })
 

@@ -92,9 +92,6 @@ enum MissingUnits {
           continue
         }
         guard let meant = item.context.nearestUnit(to: name) else { continue }
-        let holdsAnyway = item.setting.key.map { key in
-          item.unit.indices(of: key).contains { item.unit.names(at: $0).contains(meant) }
-        }
         report.add(
           item.atValue(
             misspelt, "\(name) in \(kind.rawValue)= does not exist", word.range,
@@ -102,7 +99,7 @@ enum MissingUnits {
             // Packages that nobody installed have names like others': of Debian's, all but one were right.
             severity: UnitName(meant).map(item.context.stock.has) == true
               ? item.context.note(
-                if: holdsAnyway == true || item.unit.name.type == .mount && meant.hasPrefix("network"))
+                if: item.alsoNames(meant) || item.unit.name.type == .mount && meant.hasPrefix("network"))
               : .note,
             fix: item.replacing(word.range, by: meant, .unsafe)))
       }
@@ -110,6 +107,11 @@ enum MissingUnits {
 }
 
 extension SettingCase {
+  /// Whether the unit has the same dependency on another name, so that a wrong name costs nothing.
+  func alsoNames(_ name: String) -> Bool {
+    setting.key.map { owner.words($0).contains { $0.word == name } } ?? false
+  }
+
   /// The words of a dependency that name units which nobody has. Words that are no names are GR013's.
   func missingUnits() -> [(UnitWords.Word, UnitName)] {
     // Most dependencies are known; only for the others it is worth to know where they stand.
