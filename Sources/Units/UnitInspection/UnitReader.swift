@@ -175,10 +175,11 @@ struct UnitReader {
         {
           // What a build made of it counts instead.
           guard !listed.contains(where: { $0.name == name }) else { continue }
+          let text = try open.read(entry.name, limit: Self.maximumBytes)
           let source = registry.register(directory.shown(entry.name))
           entries.append(
             UnitFolderEntry(
-              path: directory.part + name, content: .file(optionalText()), source: source, isTemplate: true))
+              path: directory.part + name, content: .file(text), source: source, isTemplate: true))
         } else if isTop, GeneratedUnits.mayBeQuadlet(entry.name),
           let service = GeneratedUnits.service(ofQuadlet: entry.name, optionalText())
         {
