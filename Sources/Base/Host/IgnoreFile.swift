@@ -33,12 +33,7 @@ public enum IgnoreFile {
 
   /// Whether the directory is in the working tree of a git repository.
   public static func isInRepository(_ path: String) -> Bool {
-    var folder = WorkingFolder().absolute(path)
-    while true {
-      if (try? HostFile.status(folder + "/.git")) ?? nil != nil { return true }
-      if folder == "/" || folder.isEmpty { return false }
-      folder = WorkingFolder.parent(of: folder)
-    }
+    WorkingFolder.nearest(from: WorkingFolder().absolute(path), containing: [".git"]) != nil
   }
 
   /// Whether a line is about the directory, or about everything: what a person decided stays.

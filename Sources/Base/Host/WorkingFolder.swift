@@ -55,4 +55,14 @@ public struct WorkingFolder: Sendable {
     guard let slash = path.lastIndex(of: "/"), slash != path.startIndex else { return "/" }
     return String(path[..<slash])
   }
+
+  /// The first directory, from an absolute one upwards, that has an entry of one of these names.
+  public static func nearest(from start: String, containing names: [String]) -> String? {
+    var folder = start
+    while !names.contains(where: { (try? HostFile.status(folder + "/" + $0)) != nil }) {
+      if folder == "/" || folder.isEmpty { return nil }
+      folder = parent(of: folder)
+    }
+    return folder
+  }
 }

@@ -6,10 +6,14 @@ public enum TemplateText {
     hasPlace(bytes) || TemplateLines.hasControl(bytes)
   }
 
-  /// Whether a value has a word that can only be meant for sed, such as `__PREFIX__` or `PATH_PLACEHOLDER`.
+  /// Whether a value has a word that can only be meant for sed, such as `__PREFIX__`, `<PORT>` or
+  /// `PATH_PLACEHOLDER`.
   public static func hasMarker(_ text: String) -> Bool {
     text.utf8.split { !isName($0) }.contains { word in
-      let isFramed = word.starts(with: "__".utf8) && word.suffix(2).elementsEqual("__".utf8)
+      let isFramed =
+        word.starts(with: "__".utf8) && word.suffix(2).elementsEqual("__".utf8)
+        || text.utf8[..<word.startIndex].last == UInt8(ascii: "<")
+          && text.utf8[word.endIndex...].first == UInt8(ascii: ">")
       return isConstant(word) && (isFramed || String(Substring(word)).contains("PLACEHOLDER"))
     }
   }

@@ -73,10 +73,8 @@ extension UnitGraph {
 
   private static let passiveTargets = [
     "cryptsetup-pre.target", "first-boot-complete.target", "getty-pre.target", "local-fs-pre.target",
-    "network.target",
-    "network-pre.target", "nss-lookup.target", "nss-user-lookup.target", "remote-fs-pre.target",
-    "rpcbind.target",
-    "time-set.target", "time-sync.target", "veritysetup-pre.target",
+    "network.target", "network-pre.target", "nss-lookup.target", "nss-user-lookup.target",
+    "remote-fs-pre.target", "rpcbind.target", "time-set.target", "time-sync.target", "veritysetup-pre.target",
   ]
 
   /// Whether a unit of systemd belongs to the end of a boot, to a sleep or to a boot of another kind.

@@ -30,8 +30,7 @@ struct UnitFolders {
     let isOfUsers: Bool
     /// Whether it was found in a repository, whose directories may be of hosts that have nothing in common.
     let isApart: Bool
-    /// Whether it has sources: a search found it, or a build is beside its units.
-    var isSource = false
+    var origin = StockKnowledge.Origin.installed
     /// Set for another one's units with one of them from a different source.
     var alternative: Alternative?
     /// Why its findings are notes.
@@ -51,8 +50,7 @@ struct UnitFolders {
     /// The only file asked about, where there are several for one unit.
     let source: SourceID?
     let isOfUsers: Bool
-    /// Whether the files are sources of a project.
-    let isSource: Bool
+    let origin: StockKnowledge.Origin
     /// Why its findings are notes.
     let sideReason: String?
     fileprivate let isApart: Bool
@@ -83,7 +81,7 @@ struct UnitFolders {
         hosts.append(
           Host(
             entries: Array(entries[folder.range]), source: folder.alternative?.source,
-            isOfUsers: folder.isOfUsers, isSource: folder.isSource, sideReason: folder.sideReason,
+            isOfUsers: folder.isOfUsers, origin: folder.origin, sideReason: folder.sideReason,
             isApart: folder.isApart, names: names))
       }
     }
@@ -247,10 +245,14 @@ struct UnitFolders {
     read[place.path] = folders.count
     var reader = UnitReader(registry)
     try reader.read(WorkingFolder.trimmed(path), place: place.path)
-    return take(reader, isOfUsers: isOfUsers || UnitSearch.isOfUsers(place.path), isFound: isFound)
+    let origin = isFound || reader.hasBuild ? .sources : UnitSearch.origin(place.path)
+    return take(
+      reader, isOfUsers: isOfUsers || UnitSearch.isOfUsers(place.path), isFound: isFound, origin: origin)
   }
 
-  private mutating func take(_ reader: UnitReader, isOfUsers: Bool, isFound: Bool = false) -> Range<Int> {
+  private mutating func take(
+    _ reader: UnitReader, isOfUsers: Bool, isFound: Bool = false, origin: StockKnowledge.Origin = .installed
+  ) -> Range<Int> {
     let range = entries.count..<entries.count + reader.entries.count
     entries += reader.entries
     registry = reader.registry
@@ -258,14 +260,13 @@ struct UnitFolders {
     foreign.formUnion(reader.foreign)
     made.formUnion(reader.made)
     converted.formUnion(reader.converted)
-    let isSource = isFound || reader.hasBuild
-    folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: isFound, isSource: isSource))
+    folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: isFound, origin: origin))
     for alternative in reader.alternatives {
       let first = entries.count
       entries += entries[range].filter { $0.path != alternative.entry.path } + [alternative.entry]
       folders.append(
         Folder(
-          range: first..<entries.count, isOfUsers: isOfUsers, isApart: true, isSource: isSource,
+          range: first..<entries.count, isOfUsers: isOfUsers, isApart: true, origin: origin,
           alternative: .init(
             original: range, source: alternative.entry.source, isBuilt: alternative.isBuilt)))
     }

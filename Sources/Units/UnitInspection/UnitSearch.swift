@@ -1,5 +1,6 @@
 internal import Host
 internal import SystemdUnits
+internal import UnitGraphs
 
 /// Finds directories of units in a repository, and tells whose they are.
 enum UnitSearch {
@@ -84,6 +85,21 @@ enum UnitSearch {
   }
 
   private static func text(at path: String) -> [UInt8] { (try? HostFile.read(path, limit: 1 << 20)) ?? [] }
+
+  /// What the place of an absolute directory says of its units.
+  static func origin(_ path: String) -> StockKnowledge.Origin {
+    let marks = [".git", ".hg", ".jj", ".svn", "COPYING", "LICENSE", "LICENSE.md", "LICENSE.txt"]
+    // etckeeper's /etc is no project, nor is a place where somebody left such a file.
+    guard let top = WorkingFolder.nearest(from: path, containing: marks),
+      !["/", "/etc", "/tmp"].contains(top)
+    else { return .installed }
+    // Ansible, Puppet, Salt, BitBake and Portage say elsewhere under which name they install a file.
+    let isOfRecipe = path.dropFirst(top.count).split(separator: "/").contains {
+      $0 == "files" || $0 == "templates" || $0.hasPrefix("recipes-")
+    }
+    let hasBuild = ((try? HostFile.list(top)) ?? []).contains { UnitSourceNames.isOfBuild($0.name) }
+    return isOfRecipe || hasBuild ? .sources : .project
+  }
 
   /// Whether a directory is one for the units of users: `systemd/user` and its like (systemd.unit(5), "User Unit Search
   /// Path").

@@ -125,13 +125,13 @@ public struct UnitSelection: Sendable {
     for host in found {
       let entries = host.entries.filter { !places.isClosed || $0.layer < UnitReader.linkedLayer }
       var stock = host.isOfUsers ? StockKnowledge.user : .standard
-      if host.isSource { stock.projectUnits = projectUnits }
+      if host.origin != .installed { stock.projectUnits = projectUnits }
       hosts.append(
         HostUnits(
           title: places.root ?? places.paths[0],
           files: LintTarget(entries, asked: host.source.map { [$0] } ?? asked), root: places.root,
           isAlternative: host.source != nil,
-          stock: isWhole ? stock : host.isSource ? stock.inRepository : stock.amongOthers,
+          stock: isWhole ? stock : stock.forDirectory(host.origin),
           linkedFiles: folders.linkedFiles, converted: folders.converted, sideReason: host.sideReason))
     }
   }

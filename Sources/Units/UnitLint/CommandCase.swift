@@ -120,6 +120,9 @@ extension UnitCase {
     }
   }
 
+  /// Whether enabling the unit makes another one start it.
+  func isWanted(by other: String) -> Bool { words(.wantedBy).contains { $0.word == other } }
+
   /// The first paths of a list setting without their marks (`-`, `+`), each with its setting.
   func paths(_ key: SettingKey) -> [(setting: Int, path: String, isOptional: Bool)] {
     var found: [(setting: Int, path: String, isOptional: Bool)] = []

@@ -28,4 +28,7 @@ extension LintContext {
 
   /// A note for a finding that a package's scripts, another package or an administrator may settle.
   var noteInPackage: Severity? { note(if: settings.files.isOfPackage) }
+
+  /// A note for a finding that any unit or program outside the directory may settle.
+  var noteIfOpen: Severity? { note(if: isOpen) }
 }

@@ -11,9 +11,9 @@ enum SourceDoubts {
   /// were worth a change.
   static let evident = Set(
     """
-    DR009 EN003 EN004 EN005 EN012 EN014 EN015 EN016 EN019 EN023 EX005 EX015 EX017 EX019 EX021 EX023 EX027 \
-    EX028 EX031 EX042 EX044 EX045 EX050 EX051 EX052 EX053 GR011 GR012 GR021 GR036 GR043 IN006 IN014 LC013 \
-    LC023 LC027 SE001 SE002 SE003 SE015 SE017 SE024 SE029 SE030 SE031 SE035 SE040 TI004 TI015
+    DR009 EN003 EN004 EN005 EN012 EN014 EN015 EN016 EN019 EN023 EX005 EX007 EX015 EX017 EX019 EX021 EX023 \
+    EX027 EX028 EX031 EX042 EX044 EX045 EX050 EX051 EX052 EX053 GR011 GR012 GR021 GR036 GR043 IN006 IN014 \
+    LC013 LC023 LC027 SE001 SE002 SE003 SE015 SE017 SE024 SE029 SE030 SE031 SE035 SE040 TI004 TI015 TP002
     """.split(separator: " ").map(String.init))
 
   private static let doubts: [(reason: String, rules: String)] = [
@@ -62,16 +62,17 @@ enum SourceDoubts {
       let file = finding.span.flatMap { files[$0.source] }
       let isDropIn = ["drop-in", "dropin", "override"].contains { finding.unit?.contains($0) == true }
       let line = finding.span.flatMap { file?.source.assignment(at: $0) }
-      let isSource =
-        isDropIn || context.stock.isPart || file?.source.isTemplate == true
+      let isUnfinished =
+        isDropIn || context.stock.origin == .sources || file?.source.isTemplate == true
         || line.map { TemplateText.hasMarker($0.value) } == true
+      let isSource = isUnfinished || context.stock.isPart
       if finding.severity > .note {
         if let unit = file?.unit, isDropIn || !unit.hasFile, LoneDropIns.mayBeSettled(finding.code, unit) {
           doubt(&finding, .note, "not certain without the unit's own file")
         } else if isSource, let unit = file?.unit, isOfAnotherType(unit) {
           doubt(&finding, .note, inSources + "the file may be installed under another name")
         } else if isSource, finding.code != Code("SY020") || !context.settings.isVersionGiven {
-          weigh(&finding, in: file)
+          weigh(&finding, in: file, isUnfinished: isUnfinished)
         }
       }
       weighed.add(finding)
@@ -79,7 +80,9 @@ enum SourceDoubts {
     return weighed
   }
 
-  private static func weigh(_ finding: inout Diagnostic, in file: (source: UnitSource, unit: LoadedUnit)?) {
+  private static func weigh(
+    _ finding: inout Diagnostic, in file: (source: UnitSource, unit: LoadedUnit)?, isUnfinished: Bool
+  ) {
     let code = finding.code.description
     if ofValues.contains(code), let file, let span = finding.span,
       let value = file.source.assignment(at: span)?.value,
@@ -89,6 +92,8 @@ enum SourceDoubts {
       finding.fix = nil
       doubt(&finding, .note, inSources + "a build or an installer may replace the value")
     } else if let known = reasons[code] {
+      // Who names a file says that it is the unit, and a hook has to stop one that systemd refuses.
+      if finding.severity == .error, !isUnfinished { return }
       let isSettled =
         usuallySettled.contains(code) || ["EX008", "MT002"].contains(code) && isFragment(file?.unit)
       doubt(&finding, finding.severity == .error && !isSettled ? .warning : .note, inSources + known)

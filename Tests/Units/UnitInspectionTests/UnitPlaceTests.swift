@@ -249,10 +249,32 @@ import UnitGraphs
       "p/d/d.service": "[Unit]\nRefuseManualStart=yes\n[Service]\nExecStart=/bin/d\n",
     ]
     #expect(try findings(files, "p") == [])
-    #expect(try findings(files, "p/a") == ["GR035 p/a/a.service"])
-    #expect(try findings(files, "p/b").sorted() == ["TI001 p/b/b.timer", "TI006 p/b/b.timer"])
-    #expect(try findings(files, "p/c") == ["GR034 p/c/c.service"])
+    #expect(try findings(files, "p/b") == ["TI006 p/b/b.timer"])
     #expect(try findings(files, "p/d").contains("GR041 p/d/d.service"))
+  }
+
+  @Test(arguments: [
+    ("a.service", "[Service]\nExecStart=/bin/a\n", "GR035"),
+    ("a.service", "[Unit]\nPartOf=a.target\n[Service]\nExecStart=/bin/a\n", "GR034"),
+    ("a.timer", "[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=timers.target\n", "TI001"),
+  ])
+  func `only a whole system shows that nothing starts a unit`(name: String, text: String, code: String) throws
+  {
+    let file = "r/etc/systemd/system/" + name
+    let files = [file: text, "r/etc/passwd": "root:x:0:0::/:/bin/sh\n"]
+    #expect(try findings(files, "r/etc/systemd/system") == [])
+    #expect(try findings(files, "r", isRoot: true).contains("\(code) \(file)"))
+  }
+
+  @Test func `a named unit that systemd refuses is an error, unless its project may complete it`() throws {
+    var files = ["p/.git": "", "p/u/a.service": "[Service]\nRestart=always\n"]
+    #expect(try findings(files, "p") == [])
+    #expect(try findings(files, "p/u/a.service") == ["EX008 p/u/a.service"])
+    #expect(try findings(files.merging(["p/Makefile": ""]) { $1 }, "p/u/a.service") == [])
+    files["p/roles/a/files/a.service"] = files["p/u/a.service"]
+    #expect(try findings(files, "p/roles/a/files") == [])
+    files["p/u/a.service"] = Self.right.replacing("/bin", with: "BINDIR")
+    #expect(try findings(files, "p/u/a.service") == [])
   }
 
   @Test func `a build names the mount units that it makes`() throws {
@@ -295,6 +317,14 @@ import UnitGraphs
     #expect(try findings(files, path) == ["SY001 " + file])
     files["p/u/a.service.d/x.conf"] = "[Service]\nRestart=always\n"
     #expect(try findings(files, "p") == [])
+  }
+
+  @Test(arguments: ["x.conf", "x.conf.j2"])
+  func `a drop-in that cannot be read is not taken for empty`(name: String) throws {
+    let files = [
+      "u/a.service": Self.right, "u/a.service.d/" + name: String(repeating: "#\n", count: 1 << 24),
+    ]
+    #expect(throws: CommandFailure.self) { try findings(files, "u") }
   }
 
   @Test func `a drop-in for any unit is no unit`() throws {
@@ -360,6 +390,14 @@ import UnitGraphs
     let text = "[Unit]\nDescription=On %i\n" + Self.right
     #expect(try findings(["u/a.service": text], "u") == ["TP001 u/a.service"])
     #expect(try findings(["u/a.service": text, "u/meson.build": ""], "u/a.service") == [])
+  }
+
+  @Test(arguments: [".git/HEAD", ".git", ".hg/store", "LICENSE"])
+  func `units in a project get the same warnings, whether they are named or found`(mark: String) throws {
+    let files = ["p/contrib/u/a.service": "[Unit]\nDescription=On %i\n" + Self.wrong, "p/" + mark: ""]
+    for path in ["p", "p/contrib/u", "p/contrib/u/a.service"] {
+      #expect(try findings(files, path) == ["SY001 p/contrib/u/a.service"], "\(path)")
+    }
   }
 
   @Test func `a unit in another directory is no misspelling, and may have the order`() throws {

@@ -10,7 +10,7 @@ import UnitGraphs
 
   /// Errors and warnings, by default for a directory of sources.
   private func codes(
-    _ text: String, _ stock: StockKnowledge = .standard.inRepository, isTemplate: Bool = false
+    _ text: String, _ stock: StockKnowledge = .standard.forDirectory(.sources), isTemplate: Bool = false
   ) -> [String] {
     let entries = LintHarness.entries(text).map {
       UnitFolderEntry(path: $0.path, content: $0.content, source: $0.source, isTemplate: isTemplate)
@@ -189,7 +189,7 @@ import UnitGraphs
 
   @Test(arguments: [("", ["IN006 warning"]), ("# a.timer\n[Timer]\nOnCalendar=daily\n", [])])
   func `a timer's service needs no valid WantedBy`(timer: String, found: [String]) {
-    #expect(codes("# a.service\n" + service("Type=oneshot") + timer, .user.inRepository) == found)
+    #expect(codes("# a.service\n" + service("Type=oneshot") + timer, .user.forDirectory(.sources)) == found)
   }
 
   @Test(arguments: [("ExecStop=/bin/b", []), ("", ["IN014 warning"])])
@@ -204,7 +204,9 @@ import UnitGraphs
     let timer = "# a.timer\n[Unit]\nAfter=graphical-session.target\n[Timer]\nOnCalendar=daily\n[Install]\n"
     let session = "# session.target\n[Unit]\nBindsTo=graphical-session.target\n" + install
     let job = "# a.service\n[Service]\nExecStart=/bin/a\n"
-    #expect(codes(timer + "WantedBy=graphical-session.target\n" + job + session, .user.inRepository) == found)
+    #expect(
+      codes(timer + "WantedBy=graphical-session.target\n" + job + session, .user.forDirectory(.sources))
+        == found)
   }
 
   @Test(arguments: [("[Service]\nUser=a" + install, ["EX008 warning"]), (install + "[Service]\nUser=a", [])])
@@ -253,11 +255,43 @@ import UnitGraphs
     #expect(codes(text, .standard.amongOthers) == ["GR013 error"])
   }
 
-  @Test(arguments: ["__PREFIX__/web", "DIR_PLACEHOLDER"])
+  @Test(arguments: ["__PREFIX__/web", "DIR_PLACEHOLDER", "<DATA_DIR>/web"])
   func `a marker for sed is an error only on an installed system`(path: String) {
     let text = service("WorkingDirectory=" + path)
     #expect(codes(text, .standard.amongOthers) == [])
     #expect(codes(text, .standard) == ["SY015 error"])
     #expect(codes(service("WorkingDirectory=__cache__/web"), .standard.amongOthers) == ["SY015 error"])
+  }
+
+  @Test(
+    arguments: [
+      (
+        "GR024", "a.service",
+        "[Unit]\nAfter=network-online.target\n[Service]\nExecStart=/a\n[Install]\nWantedBy=%.target",
+        "network-online", "multi-user"
+      ),
+      ("GR024", "a.%", "[Unit]\nAfter=network-online.target", "timer", "service"),
+      ("GR025", "a.%", "[Unit]\nWants=network-online.target", "timer", "service"),
+      (
+        "GR037", "a.service",
+        "[Unit]\nDefaultDependencies=no\nBefore=shutdown.target\n[Service]\nExecStart=/a\n%=/b\n[Install]\nWantedBy=sysinit.target",
+        "ExecReload", "ExecStop"
+      ),
+      ("GR020", "a.%", "[Unit]\nRequires=other.service", "target", "service"),
+      (
+        "IN007", "a.service",
+        "[Unit]\nAfter=%.target\n[Service]\nExecStart=/a\n[Install]\nWantedBy=network.target", "network",
+        "local-fs"
+      ),
+      ("LC012", "a.service", "[Service]\nType=%\nExecStart=/a\nKillMode=none", "oneshot", "exec"),
+      ("SE039", "a.socket", "[Socket]\nListenStream=/tmp/a\n[Install]\nWantedBy=%.target", "sockets", "app"),
+    ])
+  func `a warning is a note where the unit shows that no harm is done`(
+    code: String, name: String, text: String, harmless: String, harmful: String
+  ) {
+    for word in [harmless, harmful] {
+      let found = codes("# \(name)\n\(text)".replacing("%", with: word), .standard.amongOthers)
+      #expect(found.contains(code + " warning") == (word == harmful), "\(word)")
+    }
   }
 }

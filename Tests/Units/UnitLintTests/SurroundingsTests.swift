@@ -205,8 +205,10 @@ import UnitGraphs
   @Test(arguments: ["", "PartOf=app.target\n"])
   func `other packages may start a unit by its alias`(line: String) {
     let text = "[Unit]\nDescription=A\n\(line)[Service]\nExecStart=/bin/web\n"
-    #expect(codes(text) == [line.isEmpty ? "GR035 warning" : "GR034 warning"])
-    #expect(codes(text + "[Install]\nAlias=b.service\n") == [])
+    for (install, isFound) in [("", true), ("[Install]\nAlias=b.service\n", false)] {
+      let found = UnitLint.run(LintTarget(LintHarness.entries(text + install)), stock: .standard.amongOthers)
+      #expect(found.diagnostics.contains { $0.code == Code(line.isEmpty ? "GR035" : "GR034") } == isFound)
+    }
   }
 
   @Test(arguments: [
@@ -290,7 +292,7 @@ import UnitGraphs
     text: String, installed: String, source: String?
   ) {
     #expect(codes(text).contains(installed))
-    #expect(codes(text, .standard.inRepository) == [source].compactMap(\.self))
+    #expect(codes(text, .standard.forDirectory(.sources)) == [source].compactMap(\.self))
   }
 
   @Test(arguments: [

@@ -91,8 +91,10 @@ enum PlacesOfFiles {
     nearMisses: [
       "[Service]\nType=forking\nPIDFile=/run/tmp/a.pid\nExecStart=/a",
       "[Service]\nPrivateTmp=yes\nPIDFile=/var/tmp/a.pid\nExecStart=/a",
+      "[Service]\nUser=app\nPIDFile=/home/app/a.pid\nExecStart=/a",
     ],
     .settings(of: [.pidFile]) { item, report in
+      if let user = item.unit.value(.user), item.setting.value.isBelow("/home/" + user) { return }
       let folders = ["/home", "/dev/shm"] + (item.owner.isOn(.privateTmp) ? [] : ["/tmp", "/var/tmp"])
       guard folders.contains(where: item.setting.value.isBelow) else { return }
       report.add(

@@ -123,6 +123,7 @@ enum Scripts {
     nearMisses: [
       "[Service]\nWorkingDirectory=/srv\nExecStart=/usr/bin/node app.js",
       "[Service]\nExecStart=/usr/bin/python3 -m app.py",
+      "[Service]\nEnvironment=TOP=/srv\nExecStart=/usr/bin/python3 ${TOP}/app.py\nExecStop=/bin/sh %S/stop.sh",
       "[Service]\nExecStart=/usr/bin/python3 /srv/app.py x.py",
       "[Service]\nExecStart=/usr/bin/java -jar /srv/app.jar",
     ],
@@ -138,7 +139,9 @@ enum Scripts {
           if word.text == "-jar" { isPath = true }
           continue
         }
-        guard isPath, word.text.utf8.first != UInt8(ascii: "/"), isScript(word.text) else { return }
+        guard isPath, !["/", "%", "$"].contains(where: word.text.hasPrefix), isScript(word.text) else {
+          return
+        }
         report.add(
           item.at(
             word, relative, "'\(word.text)' is looked up in /",

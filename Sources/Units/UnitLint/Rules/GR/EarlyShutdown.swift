@@ -56,10 +56,12 @@ enum EarlyShutdown {
         }
       }
       guard !lacking.isEmpty else { return }
-      // What only waits for the end may wait for the very end. One line of the two shows that a stop was meant.
+      // What only waits for the end may wait for the very end. Conflicts= shows that a stop was meant, and so
+      // does Before= beside a stop command.
       // What a oneshot undoes is mostly gone with the system: mounts, swap, settings of the kernel.
       let isMissed =
-        acts && unit.value(.type) != "oneshot" || lacking.count == 1 || unit.has(.stateDirectory)
+        acts && (unit.value(.type) != "oneshot" || lacking.count == 1) || lacking == [.before]
+        || unit.has(.stateDirectory)
         || unit.has(.logsDirectory)
       let lines = lacking.map { "\($0.rawValue)=shutdown.target" }
       report.add(

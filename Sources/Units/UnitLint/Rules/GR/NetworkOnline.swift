@@ -34,26 +34,33 @@ enum NetworkOnline {
       report.add(
         item.finding(
           notPulledIn, "this unit is ordered after \(target) but does not pull it in", at: after,
-          help: "add Wants=\(target)", fix: item.insertion("Wants=\(target)", after: after)))
+          help: "add Wants=\(target)",
+          severity: item.context.note(if: item.onlyTriggers || item.isWanted(by: target)),
+          fix: item.insertion("Wants=\(target)", after: after)))
     })
 
   static let notOrderedRule = UnitRule(
     notOrdered,
-    nearMisses: ["# a.target\n[Unit]\nWants=network-online.target"],
+    nearMisses: [
+      "# a.target\n[Unit]\nWants=network-online.target",
+      "[Unit]\nWants=network-online.target\nBefore=network-online.target\n[Service]\nExecStart=/bin/true",
+    ],
     .unit { item, report in
       if item.context.isUser { return }
       for key in [SettingKey.wants, .requires, .bindsTo] {
         guard let index = item.unit.indices(of: key).first(where: { item.names($0, target) }),
           let own = item.node,
           let online = item.context.graph.node(named: target), own != online,
-          !item.context.index.isOrdered(online, before: own)
+          !item.context.index.isOrdered(online, before: own),
+          // Whoever brings the network up pulls the target in, and starts before it.
+          !item.unit.indices(of: .before).contains(where: { item.names($0, target) })
         else { continue }
         report.add(
           item.finding(
             notOrdered, "this unit pulls in \(target) but is not ordered after it", at: index,
             help: "add After=\(target)",
             // Another package's service may wait for the network, as docker.service does.
-            severity: item.isAfterUnknownRequirement ? .note : nil,
+            severity: item.isAfterUnknownRequirement ? .note : item.context.note(if: item.onlyTriggers),
             fix: item.insertion("After=\(target)", after: index)))
         return
       }
@@ -67,6 +74,9 @@ extension UnitCase {
   fileprivate func names(_ setting: Int, _ other: String) -> Bool {
     unit.names(at: setting).contains(other)
   }
+
+  /// Whether the unit needs no network itself, since it only starts another.
+  fileprivate var onlyTriggers: Bool { [.timer, .path].contains(unit.name.type) }
 
   /// Whether the unit starts after a service that it requires and whose own order is not known.
   fileprivate var isAfterUnknownRequirement: Bool {

@@ -93,14 +93,19 @@ enum RequirementOrder {
           graph.nodes[other].state == .assumed
           && (item.unit.has(.before) || !item.unit.flag(.defaultDependencies, true))
         let offersNothing = key == .requires && [.timer, .path].contains(graph.nodes[other].name.type)
+        // A target follows what it requires, if that has default dependencies.
+        let followsAnyway =
+          key == .requires && item.unit.name.type == .target && graph.nodes[other].state == .assumed
+          && item.unit.flag(.defaultDependencies, true)
         // Started along with the other unit, a timer or a target has nothing that could come too early.
         let runsNothing =
           [.timer, .path, .target].contains(item.unit.name.type)
-          && item.unit.indices(of: .wantedBy).contains { item.unit.names(at: $0).contains(name) }
+          && item.isWanted(by: name)
         report.add(
           item.finding(
             rule, "\(key.rawValue)=\(name) does not define an order", at: index, help: "add After=\(name)",
-            severity: mayBeOrdered ? .note : item.context.note(if: offersNothing || runsNothing) ?? severity,
+            severity: mayBeOrdered
+              ? .note : item.context.note(if: offersNothing || followsAnyway || runsNothing) ?? severity,
             fix: item.insertion(
               "After=\(name)", after: index,
               key == .bindsTo || mayBeOrdered || mayCloseCycle ? .unsafe : .safe)))

@@ -42,7 +42,7 @@ enum UnreachableUnit {
         item.finding(
           rule, "nothing starts \(unit.name)",
           help: "add [Install] with WantedBy=\(target), or Wants=\(unit.name) to another unit",
-          severity: item.context.noteInPackage))
+          severity: item.context.noteIfOpen))
     })
 }
 

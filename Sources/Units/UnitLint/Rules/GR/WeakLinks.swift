@@ -77,7 +77,7 @@ enum WeakLinks {
           item.finding(
             partOf, "nothing starts \(item.unit.name): PartOf=\(owner) only stops and restarts it", at: index,
             help: "add [Install] with WantedBy=\(owner), or Wants=\(item.unit.name) to \(owner)",
-            severity: item.context.noteInPackage))
+            severity: item.context.noteIfOpen))
       }),
     UnitRule(
       unpulled,

@@ -200,8 +200,9 @@ enum InstallSection {
         item.atWord(
           name, unusual, "\(name) is not meant to start ordinary services",
           help: "use WantedBy=multi-user.target",
-          // These start the service in any boot but the smallest.
-          severity: ["default.target", "basic.target"].contains(name) ? .note : nil))
+          // These start the service in any boot but the smallest, and who starts after a target does not delay it.
+          severity: ["default.target", "basic.target"].contains(name)
+            ? .note : item.context.note(if: item.owner.words(.after).contains { $0.word == name })))
     }
   }
 

@@ -60,8 +60,10 @@ enum StopRules {
           item.atValue(
             killMode, "\(isNone ? "no process is" : "only the main process is") stopped with the unit",
             help: "use KillMode=mixed",
-            // A stop command may end the processes itself.
-            severity: isNone ? item.context.note(if: item.unit.has(.execStop)) : .note,
+            // A stop command may end the processes itself, and a oneshot's are over by then.
+            severity: isNone
+              ? item.context.note(if: item.unit.has(.execStop) || item.unit.value(.type) == "oneshot")
+              : .note,
             fix: item.replacing(0..<item.setting.value.utf8.count, by: "mixed", .unsafe)))
       }),
     UnitRule(

@@ -60,6 +60,7 @@ enum FilePermissions {
     nearMisses: [
       "[Service]\nExecStart=/opt/known/server", "[Service]\nUser=app\nExecStart=/home/app/bin/x",
       "[Service]\nExecStart=/opt/never/looked/at",
+      "[Service]\nPrivateTmp=yes\nExecStartPre=/bin/fetch /tmp/x\nExecStart=/tmp/x",
     ],
     fires: [
       "[Service]\nExecStart=/tmp/x", "[Service]\nExecStart=/home/app/bin/x",
@@ -87,7 +88,8 @@ enum FilePermissions {
       let isRoot = item.keepsRoot || item.owner.account == .root
       guard isRoot, !item.unit.has(.rootDirectory), !item.unit.has(.rootImage), !item.unit.name.isTemplate
       else { return }
-      let isShared = ["/tmp", "/var/tmp", "/dev/shm"].contains(where: program.isBelow)
+      let hasOwnTmp = item.owner.isOn(.privateTmp) && !item.isPrivileged
+      let isShared = (["/dev/shm"] + (hasOwnTmp ? [] : ["/tmp", "/var/tmp"])).contains(where: program.isBelow)
       guard isShared || program.isBelow("/home") else { return }
       report.add(
         item.atProgram(

@@ -70,7 +70,11 @@ enum SharedPlaces {
     .settings(of: [.listenStream, .listenDatagram, .listenSequentialPacket, .listenFIFO]) { item, report in
       let path = item.setting.value
       guard path.isBelow("/tmp") || path.isBelow("/var/tmp"), !path.hasPrefix("/tmp/.") else { return }
-      report.add(item.atValue(socket, "another user can create this name first", help: "move it to /run"))
+      report.add(
+        item.atValue(
+          socket, "another user can create this name first", help: "move it to /run",
+          // The boot creates it before anybody can log in.
+          severity: item.context.note(if: !item.context.isUser && item.owner.isWanted(by: "sockets.target"))))
     })
 
   static let outputRule = UnitRule(

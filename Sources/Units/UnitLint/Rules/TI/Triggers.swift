@@ -50,7 +50,7 @@ enum Triggers {
               ? "starts \(name), which is not among these units" : "starts \(name), which does not exist",
             at: setting,
             help: "create \(name), or choose another unit",
-            severity: state == .assumed ? .warning : nil))
+            severity: state == .assumed ? item.context.noteIfOpen ?? .warning : nil))
       }
     })
 
