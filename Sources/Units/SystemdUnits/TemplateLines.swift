@@ -37,6 +37,32 @@ public enum TemplateLines {
       }
   }
 
+  /// Whether such a line leaves nothing or a comment, as the header `{{ ansible_managed | comment }}` does.
+  static func isComment(_ line: ArraySlice<UInt8>) -> Bool {
+    let text = String(decoding: line.filter { $0 != 0x20 && $0 != UInt8(ascii: "-") }, as: UTF8.self)
+    // Text between two tags may be a setting.
+    guard !text.contains("}}{"), text.ranges(of: "{%").count <= 1 else { return false }
+    return ["{#", "<%#", "{{/*"].contains(where: text.hasPrefix)
+      || text.hasPrefix("{{") && (text.contains("|comment") || text.contains("ansible_managed"))
+  }
+
+  /// Whether such a line starts a condition or a loop, and leaves the line break before it.
+  public static func opensBlock(_ line: ArraySlice<UInt8>) -> Bool {
+    ["{% if ", "{% for ", "<% if ", "<% unless ", "{{ if ", "{{ range "].contains {
+      line.starts(with: $0.utf8)
+    }
+      && line.count { $0 == line.first } == (line.starts(with: "{{".utf8) ? 2 : 1)
+  }
+
+  /// Whether a value has a condition or a loop of its own, or a tag that ends on another line, so that its text
+  /// is not what the build keeps.
+  public static func hasStatement(_ value: String) -> Bool {
+    let text = value.filter { $0 != " " && $0 != "-" }
+    return ["{%", "%{", "[%", "<#", "<?", "{{if", "{{range", "{{with", "{{#"].contains(where: text.contains)
+      || text.ranges(of: "<%").count > text.ranges(of: "<%=").count
+      || text.ranges(of: "{{").count > text.ranges(of: "}}").count
+  }
+
   /// Go and Jinja let a project choose other delimiters, such as `(( … ))`, where a file is rendered twice.
   private static func hasOwnDelimiters(_ line: ArraySlice<UInt8>) -> Bool {
     guard line.count > 4, let kind = Array("([{<".utf8).firstIndex(of: line[line.startIndex]) else {
@@ -74,7 +100,7 @@ public enum TemplateLines {
         start += 1
         continue
       }
-      let end = bytes[(start + tag.opening.count)...].firstRange(of: tag.closing)?.upperBound ?? bytes.count
+      let end = endOfTag(at: start, in: bytes, tag)
       let isVariable =
         bytes[start] == UInt8(ascii: "$")
         && bytes[(start + 2)..<end].dropLast().allSatisfy(TemplateText.isName)
@@ -86,8 +112,30 @@ public enum TemplateLines {
     return String(decoding: bytes, as: UTF8.self)
   }
 
+  /// Terraform's tags have others inside.
+  private static func endOfTag(at start: Int, in bytes: [UInt8], _ tag: (opening: [UInt8], closing: [UInt8]))
+    -> Int
+  {
+    var depth = 0
+    for index in start..<bytes.count {
+      if bytes[index...].starts(with: tag.opening) {
+        depth += 1
+      } else if index >= start + tag.opening.count, bytes[index...].starts(with: tag.closing) {
+        depth -= 1
+        if depth == 0 || tag.closing.count > 1 { return index + tag.closing.count }
+      }
+    }
+    return bytes.count
+  }
+
   /// What ends the comment or code that a line begins and leaves open.
   static func closing(after line: ArraySlice<UInt8>) -> [UInt8]? {
     tags.first { line.starts(with: $0.opening) && line.firstRange(of: $0.closing) == nil }?.closing
+  }
+
+  /// The same for a tag of Jinja or Go after other text.
+  static func closing(within line: ArraySlice<UInt8>) -> [UInt8]? {
+    guard let start = line.ranges(of: "{{".utf8).last?.lowerBound else { return nil }
+    return closing(after: line[start...])
   }
 }

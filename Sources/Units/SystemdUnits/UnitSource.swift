@@ -152,8 +152,8 @@ public struct UnitSource: Sendable {
   public let bytes: [UInt8]
   /// Whether a build fills something in before systemd reads the file.
   public let isTemplate: Bool
-  /// Whether the build adds lines or drops some.
-  public let isPartial: Bool
+  /// The lines with which the build adds lines or drops some, in order.
+  public let controls: [Range<Int>]
   /// All of it, in order.
   public let elements: [Element]
   /// The sections' heads, in order.
@@ -169,12 +169,15 @@ public struct UnitSource: Sendable {
     self.source = source
     self.bytes = bytes
     self.isTemplate = isTemplate
-    isPartial = reader.hasControls
+    controls = reader.controls
     // Copies have no room to spare, where arrays that grew have up to half of theirs.
     elements = reader.elements.map { $0 }
     sections = reader.sections
     assignments = reader.assignments.map { $0 }
   }
+
+  /// Whether the build adds lines or drops some.
+  public var isPartial: Bool { !controls.isEmpty }
 
   /// The span of a range of bytes.
   public func span(_ range: Range<Int>) -> Span {

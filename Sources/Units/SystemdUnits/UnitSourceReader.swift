@@ -8,8 +8,8 @@ struct UnitSourceReader {
   var assignments: [UnitSource.Assignment] = []
   private let bytes: [UInt8]
   private let isTemplate: Bool
-  /// Whether lines were found that only steer a build.
-  private(set) var hasControls = false
+  /// The lines that steer a build.
+  private(set) var controls: [Range<Int>] = []
   /// What ends the comment or code of a template that is open.
   private var closing: [UInt8]?
   private var position = 0
@@ -44,7 +44,10 @@ struct UnitSourceReader {
     let text = trimmed(line.text)
     if text.isEmpty, !line.endsWithBackslash { return append(.blank, start..<position, text) }
     if isComment(text) { return append(.comment, start..<position, text) }
-    guard line.endsWithBackslash else { return finish(Logical(start: start, text: bytes[line.text])) }
+    guard line.endsWithBackslash else {
+      openTag(in: text)
+      return finish(Logical(start: start, text: bytes[line.text]))
+    }
     var logical = Logical(start: start)
     join(line, to: &logical)
     var last = line
@@ -60,7 +63,15 @@ struct UnitSourceReader {
         join(last, to: &logical)
       }
     }
+    openTag(in: last.text)
     finish(logical)
+  }
+
+  /// The rest of a tag that a setting leaves open is no line of the unit.
+  private mutating func openTag(in text: Range<Int>) {
+    guard isTemplate, closing == nil, let end = TemplateLines.closing(within: bytes[text]) else { return }
+    closing = end
+    controls.append(text.upperBound..<text.upperBound)
   }
 
   private struct Line {
@@ -177,7 +188,7 @@ struct UnitSourceReader {
     if isTemplate {
       closing = TemplateLines.closing(after: bytes[text])
       if closing != nil || TemplateLines.isControl(bytes[text]) {
-        hasControls = true
+        if !TemplateLines.isComment(bytes[text]) { controls.append(text) }
         return true
       }
     }

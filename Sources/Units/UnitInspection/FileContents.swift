@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import SystemdUnits
 
 /// What is in a file whose name ends like a unit's. Outside of a root, other files have such names too: D-Bus and Avahi
@@ -84,15 +85,11 @@ enum FileContents {
 
   /// Whether a text starts as a unit does, comments and lines for the build aside. One that shows a unit does not.
   static func startsUnit(_ bytes: [UInt8]) -> Bool {
-    for line in bytes.split(separator: 0x0a) {
-      var text = line.drop { $0 == 0x20 || $0 == 0x09 }
-      while let last = text.last, last <= 0x20 { text.removeLast() }
-      guard let first = text.first, first != UInt8(ascii: "#"), first != UInt8(ascii: ";"),
-        !TemplateLines.isControl(text)
-      else { continue }
-      return hasUnitSection(Array(text)) && !hasForeignKeys(bytes)
-    }
-    return false
+    guard hasUnitSection(bytes), !hasForeignKeys(bytes) else { return false }
+    let elements = UnitSource(bytes, source: SourceID(index: 0), isTemplate: true).elements
+    // A header that is misspelt or missing is worth a finding.
+    return elements.first { $0.kind != .blank && $0.kind != .comment }.map { isOnlyInUnits(bytes[$0.text]) }
+      ?? false
   }
 
   /// Whether a text is a drop-in for a service: it says neither what the service is nor what it runs.

@@ -27,10 +27,14 @@ struct BuildPlaces {
   private func isCertain(_ finding: Diagnostic) -> Bool {
     guard let span = finding.span, let source = templates[span.source] else { return true }
     if source.isPartial, !rulesOfLines.contains(finding.code) { return false }
-    if source.isPartial, Self.rulesOfNeighbours.contains(finding.code.description) { return false }
+    if source.isPartial, !Self.holdsForAnyNeighbours(finding.code, at: Int(span.start), in: source) {
+      return false
+    }
     guard let line = source.assignment(at: span) else { return true }
-    // In another branch of the template, `--port=1` continues a command.
-    if source.isPartial, !Self.mayBeDirective(line.key) { return false }
+    if source.isPartial, !Self.mayBeDirective(line.key) {
+      return finding.code == Code("SY001") && line.key.hasPrefix("-")
+        && source.followsEndedSetting(Int(span.start))
+    }
     return !TemplateText.hasPlace(line.value) && !TemplateText.hasPlainPlace(line.value)
       || Self.holdsForAnyValue(finding, line.key, line.value)
   }
@@ -46,10 +50,13 @@ struct BuildPlaces {
 
   /// Whether a finding about such a line rests on its name alone, or on words that the build leaves as they are.
   static func holdsForAnyValue(_ finding: Diagnostic, _ name: String, _ value: String) -> Bool {
-    guard mayBeDirective(name) else { return false }
+    // An option is a part of a command whose backslash is lost.
+    guard mayBeDirective(name) else { return finding.code == Code("SY001") && name.hasPrefix("-") }
     switch finding.code.description {
-    case "SY001", "SY003", "SY004", "SY005", "SY020", "DR009": return true
-    case "EX005", "EX021", "EX050", "EN023", "SE001", "SE002": return !value.contains("((")
+    case "SY001", "SY003", "SY004", "SY005", "SY010", "SY020", "DR009", "TP006": return true
+    case "EX005", "EX021", "EX050", "EX056", "EX057", "EX059", "EN023", "SE001", "SE002", "SY018", "SY019":
+      return !value.contains("((")
+    case "SY008", "SY012": return !value.contains("((") && !TemplateLines.hasStatement(value)
     // Unless the build fills in where the secret is.
     case "SE003": return !["/", "file", "path", "hash"].contains(where: value.lowercased().contains)
     default: return false
@@ -61,11 +68,36 @@ struct BuildPlaces {
     name.allSatisfy { $0.isLetter || $0.isNumber } && name.contains(where: \.isLowercase)
   }
 
-  /// What a line continues or repeats depends on the lines that the build keeps.
-  private static let rulesOfNeighbours: Set = ["SY008", "SY010", "SY011", "SY012", "SY016"]
+  /// What a line continues or repeats depends on the lines around it that the build keeps.
+  private static func holdsForAnyNeighbours(_ code: Code, at offset: Int, in source: UnitSource) -> Bool {
+    switch code.description {
+    case "SY008", "SY012":
+      guard let line = source.assignment(at: source.span(offset..<offset)) else { return false }
+      return source.controls(in: line.keyRange.lowerBound..<line.valueRange.upperBound).isEmpty
+    case "SY010": return source.controls(in: 0..<offset).isEmpty
+    case "SY011": return source.followsEndedSetting(offset)
+    default: return code != Code("SY016")
+    }
+  }
 }
 
 extension UnitSource {
+  fileprivate func controls(in range: Range<Int>) -> ArraySlice<Range<Int>> {
+    let start = controls.partitioningIndex { $0.lowerBound >= range.lowerBound }
+    return controls[start..<controls.partitioningIndex { $0.lowerBound >= range.upperBound }]
+  }
+
+  /// Whether a line comes after a setting that no build continues. In another branch, `--port=1` may well continue one.
+  fileprivate func followsEndedSetting(_ offset: Int) -> Bool {
+    let next = assignments.partitioningIndex { $0.keyRange.lowerBound >= offset }
+    guard next > 0 else { return false }
+    let former = assignments[next - 1]
+    return former.key.allSatisfy(\.isLetter) && !TemplateLines.hasStatement(former.value)
+      && controls(in: former.valueRange.upperBound..<offset).allSatisfy {
+        TemplateLines.opensBlock(bytes[$0])
+      }
+  }
+
   /// The setting that a finding points to.
   func assignment(at span: Span) -> Assignment? {
     let next = assignments.partitioningIndex { $0.keyRange.lowerBound > span.start }

@@ -207,6 +207,11 @@ struct SettingCase: Sendable {
   /// The words of a setting that lists units.
   var names: [String] { owner.unit.names(at: index) }
 
+  /// The value without the syntax of a template's tags, which systemd never sees.
+  var maskedValue: String {
+    fragment.source?.isTemplate == true ? TemplateLines.masked(setting.value) : setting.value
+  }
+
   /// A finding at the setting's name.
   func atName(
     _ rule: Rule, _ message: String, help: String? = nil, severity: Severity? = nil, fix: Fix? = nil

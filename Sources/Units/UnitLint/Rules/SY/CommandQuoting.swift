@@ -23,7 +23,7 @@ enum CommandQuoting {
           $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: "'") || $0 == UInt8(ascii: "\"")
         })
       else { return }
-      for problem in UnitWords.split(item.setting.value, .command).problems {
+      for problem in UnitWords.split(item.maskedValue, .command).problems {
         switch problem {
         case .unbalancedQuote(let at):
           report.add(

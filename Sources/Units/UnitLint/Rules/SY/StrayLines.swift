@@ -38,9 +38,14 @@ enum SettingBeforeSection {
     instead: "[Service]\nMemoryMax=1G\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["# comment\n\n[Service]\nExecStart=/bin/true"],
+    rule,
+    nearMisses: [
+      "# comment\n\n[Service]\nExecStart=/bin/true", "[Unit\nDescription=a\n[Service]\nExecStart=/bin/true",
+    ],
     .file { item, report in
-      for assignment in item.source.assignments where assignment.section == nil {
+      // The header is there, and SY009 says what is wrong with it.
+      guard item.source.assignments.first?.section == nil, !item.source.isRefused else { return }
+      for (index, assignment) in item.source.assignments.enumerated() where assignment.section == nil {
         let homes = DirectiveCatalogue.standard.directives(named: assignment.key).flatMap(\.sections)
         let home = homes.first { $0.isTaken(by: item.unit.name.type) }
         let start = assignment.keyRange.lowerBound
@@ -48,6 +53,8 @@ enum SettingBeforeSection {
           item.finding(
             rule, "\(assignment.key)= is set before the first section header", at: assignment.keyRange,
             help: home.map { "add [\($0.rawValue)] above it" } ?? "move it into a section",
+            // One missing header is one mistake.
+            severity: item.context.note(if: index > 0),
             fix: home.map { Fix(.unsafe, [.init(item.source.span(start..<start), "[\($0.rawValue)]\n")]) }))
       }
     })

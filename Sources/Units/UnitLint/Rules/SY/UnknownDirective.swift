@@ -27,13 +27,17 @@ enum UnknownDirective {
       // Known elsewhere or in another case: SY003, SY004 and SY005 say it better.
       guard catalogue.directives(namedLike: item.setting.name).isEmpty else { return }
       let candidates = catalogue.directives.filter { $0.sections.contains(section) }.map(\.name)
-      let meant = SpellingHints.nearest(to: item.setting.name, among: candidates)
+      let meant =
+        item.setting.name.hasPrefix("--")
+        ? nil : SpellingHints.nearest(to: item.setting.name, among: candidates)
       let isReplaced = item.setting.name == "Capabilities" && item.unit.has(.ambientCapabilities)
       report.add(
         item.atName(
           rule, "unknown directive \(item.setting.name)= in [\(section.rawValue)]",
           help: meant.map { "did you mean \($0)=?" }
-            ?? "remove the line, or rename the key to X-… if another program reads it",
+            ?? (item.setting.name.hasPrefix("-")
+              ? "add a backslash to the end of the previous line"
+              : "remove the line, or rename the key to X-… if another program reads it"),
           // A later systemd or another program may know what is like nothing that we know.
           severity: meant == nil
             ? item.context.note(if: isReplaced || obsolete.contains(item.setting.name)) ?? .warning : nil,

@@ -20,8 +20,9 @@ enum UnknownSpecifier {
       guard let kind = item.setting.kind, item.setting.value.utf8.contains(UInt8(ascii: "%")),
         kind.expandsSpecifiers
       else { return }
-      let bytes = Array(item.setting.value.utf8)
-      for offset in Specifiers.offsets(in: item.setting.value)
+      let value = item.maskedValue
+      let bytes = Array(value.utf8)
+      for offset in Specifiers.offsets(in: value)
       where !Specifiers.isKnown(bytes[offset + 1], version: item.context.settings.systemdVersion) {
         let letter = Character(Unicode.Scalar(bytes[offset + 1]))
         // `%D/web` is a directory in a later systemd, which the unit may be for.
