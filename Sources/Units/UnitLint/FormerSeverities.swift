@@ -26,6 +26,9 @@ extension LintContext {
     isHarmful && !settings.hasFormerSeverities ? .warning : nil
   }
 
+  /// The severity of a finding that fails on every system where those of its rule may not; `nil` for the rule's own.
+  func error(if isCertain: Bool) -> Severity? { isCertain && !settings.hasFormerSeverities ? .error : nil }
+
   /// A note for a finding that a package's scripts, another package or an administrator may settle.
   var noteInPackage: Severity? { note(if: settings.files.isOfPackage) }
 

@@ -294,4 +294,14 @@ import UnitGraphs
       #expect(found.contains(code + " warning") == (word == harmful), "\(word)")
     }
   }
+
+  @Test(arguments: [("", ["EX007 warning"]), ("ExecStop=/bin/web-dns stop\n", [])] as [(String, [String])])
+  func `a drop-in may add a pair of steps`(stop: String, found: [String]) {
+    #expect(codes("# web.service.d/a.conf\n[Service]\nExecStart=/bin/web-dns start\n" + stop) == found)
+  }
+
+  @Test(arguments: [("muti-user", ["IN006 error"]), ("multi-node", [])] as [(String, [String])])
+  func `a slip in the target that starts a unit is an error`(target: String, found: [String]) {
+    #expect(codes(service().replacing("multi-user", with: target)) == found)
+  }
 }

@@ -89,12 +89,15 @@ enum CommandForms {
     nearMisses: [
       "[Service]\nExecStart=\"/opt/My App/serverd\" --port 80",
       "[Service]\nExecStart=\"/bin/serverd\" \"a b\"",
+      "[Service]\nExecStart=\"/opt/My App/My Server\"",
     ],
+    fires: ["[Service]\nExecStart=\"serverd run\""],
     .command { item, report in
-      guard item.arguments.isEmpty, item.command.program.contains(" -") || item.command.program.contains(" /")
-      else {
-        return
-      }
+      let program = item.command.program
+      // An absolute path may have spaces.
+      guard item.arguments.isEmpty,
+        program.contains(" /") || program.contains(" -") || program.contains(" ") && !program.hasPrefix("/")
+      else { return }
       report.add(
         item.atProgram(
           quoted, "the quotes turn the whole line into one program name",

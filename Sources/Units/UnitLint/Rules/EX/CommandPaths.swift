@@ -2,8 +2,10 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EX004
+/// EX004, EX059
 enum CommandPaths {
+  static let rules = [unitRule, misspeltRule]
+
   static let rule = Rule(
     "EX004", "relative-program", .error,
     finds: "A command without a program, or whose program is a relative path or a variable.",
@@ -36,6 +38,35 @@ enum CommandPaths {
               : "write an absolute path, or only the program's file name"))
       }
     })
+
+  static let misspelt = Rule(
+    "EX059", "misspelt-program-directory", .warning,
+    finds: "A program in a misspelt standard directory, such as /user/bin or /usr/usr/share.",
+    why: "No system has that directory, so the command fails.",
+    example: "[Service]\nExecStart=/user/bin/serverd",
+    instead: "[Service]\nExecStart=/usr/bin/serverd")
+
+  static let misspeltRule = UnitRule(
+    misspelt,
+    nearMisses: ["[Service]\nExecStartPre=/user/app/setup\nExecStart=/usr/lib64/a\nExecStop=/usr/shared/b"],
+    fires: ["[Service]\nExecStart=/usr/usr/share/a", "[Service]\nExecStart=/usr/libecec/a"],
+    .command { item, report in
+      let program = item.command.program
+      guard program.hasPrefix("/u"), !program.isBelow("/usr/bin") else { return }
+      let parts = program.split(separator: "/").map(String.init)
+      guard parts.count > 2, let meant = meant(parts[0], parts[1]) else { return }
+      report.add(
+        item.atProgram(
+          misspelt, "no system has a directory /\(parts[0])/\(parts[1])", help: "did you mean \(meant)?"))
+    })
+
+  private static func meant(_ first: String, _ second: String) -> String? {
+    let known = ["bin", "lib", "libexec", "local", "sbin", "share"]
+    if ["urs", "user", "ur", "us"].contains(first) { return known.contains(second) ? "/usr/" + second : nil }
+    guard first == "usr", !known.contains(second) else { return nil }
+    if second == "usr" { return "/usr" }
+    return known.first { NameLikeness.isMisspelt(second, for: $0) }.map { "/usr/" + $0 }
+  }
 
   private static func isRelative(_ program: String) -> Bool {
     let bytes = program.utf8

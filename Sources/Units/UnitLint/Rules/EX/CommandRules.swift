@@ -1,9 +1,10 @@
 extension UnitLintRules {
   /// EX: the programs that units start.
   static let commands: [UnitRule] = [
-    BusNames.rules, CommandForms.rules, PlacesOfFiles.rules, Preparations.rules, ProgramFiles.rules,
+    BusNames.rules, CommandForms.rules, CommandPaths.rules, InlineScripts.rules, PlacesOfFiles.rules,
+    Preparations.rules, ProgramFiles.rules,
     RootDirectories.rules, Scripts.rules, ServiceFiles.rules, ServiceTypes.rules, ShellSyntax.rules,
     StartCommands.rules, StopCommands.rules, Wrappers.rules,
-    [CommandPaths.unitRule, ReloadCommands.unitRule],
+    [ReloadCommands.unitRule, StoppedContainers.unitRule],
   ].flatMap { $0 }
 }

@@ -2,9 +2,9 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EX016, EX035, EX036, EX037: where services keep what they run with.
+/// EX016, EX035, EX036, EX037, EX058: where services keep what they run with.
 enum PlacesOfFiles {
-  static let rules = [varRunRule, unusedRule, exposedRule, noFolderRule]
+  static let rules = [varRunRule, unusedRule, exposedRule, noFolderRule, otherRule]
 
   static let varRun = Rule(
     "EX016", "path-below-var-run", .note,
@@ -39,6 +39,40 @@ enum PlacesOfFiles {
     instead:
       "[Service]\nType=forking\nUser=app\nRuntimeDirectory=app\nPIDFile=/run/app/app.pid\nExecStart=/bin/appd",
     ignoreWhen: "tmpfiles.d creates the directory.")
+
+  static let other = Rule(
+    "EX058", "pid-file-elsewhere", .warning,
+    finds: "A forking service whose program is told to write another file than PIDFile= names.",
+    why: "systemd waits for a file that never appears, and stops the service when the start times out.",
+    example: "[Service]\nType=forking\nPIDFile=/run/app.pid\nExecStart=/bin/appd --pidfile /run/appd.pid",
+    instead: "[Service]\nType=forking\nPIDFile=/run/appd.pid\nExecStart=/bin/appd --pidfile /run/appd.pid")
+
+  static let otherRule = UnitRule(
+    other,
+    nearMisses: [
+      "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a --pid-file=/var/run//a.pid",
+      "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a --pid-file=%t/a.pid",
+      "[Service]\nType=forking\nPIDFile=/srv/jail/run/a.pid\nExecStart=/a --pid-file=/run/a.pid",
+    ],
+    .command { item, report in
+      guard item.isMain, let expected = item.unit.value(.pidFile), item.unit.value(.type) == "forking" else {
+        return
+      }
+      let words = item.arguments.drop {
+        !["-pid", "--pid", "--pid-file", "--pidfile"].contains($0.flagAndValue.flag)
+      }
+      guard let option = words.first,
+        let written = option.flagAndValue.value.map(String.init) ?? words.dropFirst().first?.text,
+        [expected, written].allSatisfy({ $0.hasPrefix("/") && !$0.contains { "%${<@".contains($0) } })
+      else { return }
+      // One may be the other as seen from a chroot, or through /var/run.
+      let ends = zip(expected.split(separator: "/").reversed(), written.split(separator: "/").reversed())
+      guard ends.contains(where: !=) else { return }
+      report.add(
+        item.at(
+          option, other, "the program writes \(written), but systemd waits for \(expected)",
+          help: "use the same path in PIDFile="))
+    })
 
   static let varRunRule = UnitRule(
     varRun,

@@ -83,10 +83,15 @@ enum ShellSyntax {
       "[Service]\nExecStart=/bin/sh -c 'rm /srv/cache/*.tmp'",
       "[Service]\nExecStart=/usr/bin/find /srv -name '*.tmp'",
       "[Service]\nExecStart=/bin/serverd --listen=*:80 --allow '/srv/*'",
+      "[Service]\nExecStart=/usr/bin/find /srv -path /srv/*/tmp",
     ],
+    fires: ["[Service]\nExecStart=/usr/bin/find /srv/*.tmp -delete"],
     .command { item, report in
+      // After its paths, find takes patterns.
+      let paths =
+        item.program == "find" ? item.arguments.prefix { !$0.text.hasPrefix("-") } : item.arguments[...]
       guard readsFiles.contains(item.program),
-        let word = item.arguments.first(where: {
+        let word = paths.first(where: {
           !$0.isQuoted && $0.text.utf8.contains(UInt8(ascii: "*")) && $0.text.utf8.contains(UInt8(ascii: "/"))
             && !$0.text.hasPrefix("-")
         })
@@ -109,8 +114,7 @@ enum ShellSyntax {
   /// Programs that take paths as they are.
   private static let readsFiles: Set<Substring> = [
     "rm", "cp", "mv", "ls", "cat", "chmod", "chown", "chgrp", "touch", "gzip", "ln", "mkdir", "rmdir",
-    "test",
-    "stat", "du", "install", "shred", "truncate", "setfacl", "restorecon",
+    "test", "find", "stat", "du", "install", "shred", "truncate", "setfacl", "restorecon",
   ]
 
   private static func isSyntax(_ word: String) -> Bool {

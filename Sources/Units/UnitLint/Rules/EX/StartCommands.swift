@@ -113,6 +113,9 @@ extension UnitCase {
   private func isDaemonAgain(_ setting: Int) -> Bool {
     let program = unit.commands(at: setting).first?.program.lastPathPart ?? ""
     let name = unit.name.prefix
+    // With its own stop command, it is a pair of steps.
+    guard !commands(.execStop).contains(where: { $0.program.lastPathPart == program && program != name })
+    else { return false }
     return program.utf8.count >= 3 && (program.hasPrefix(name) || name.hasPrefix(program))
   }
 }

@@ -169,6 +169,10 @@ enum InstallSection {
       // A service that a timer or socket starts is not enabled itself, and users start instances by name.
       let isTriggered = item.owner.dependants.contains { $0.kind == .triggers }
       let usual = item.context.isUser ? "default.target" : "multi-user.target"
+      // With a slip in the name of one of systemd's targets, the unit starts on no system.
+      let isSlip =
+        !isOfSystem
+        && item.context.stock.meant(by: name, in: item.context.set).map(item.context.stock.has) == true
       report.add(
         item.atWord(
           text, target,
@@ -176,7 +180,8 @@ enum InstallSection {
             ? "\(name) only exists in the system manager, so it never starts this user's unit"
             : "\(name) does not exist, so it never starts this unit",
           help: meant.map { "did you mean \($0)?" } ?? "use an existing unit, such as \(usual)",
-          severity: item.context.note(if: isTriggered || isOfSystem && item.unit.name.isTemplate)))
+          severity: item.context.note(if: isTriggered || isOfSystem && item.unit.name.isTemplate)
+            ?? item.context.error(if: isSlip)))
     }
   }
 

@@ -100,7 +100,7 @@ enum SecretArguments {
   static let environmentRule = UnitRule(
     environment,
     nearMisses: [
-      "[Service]\nEnvironment=DB_PASSWORD_FILE=/run/pw TOKEN_TTL=5 SECRET=\nExecStart=/bin/true",
+      "[Service]\nEnvironment=DB_PASSWORD_FILE=/run/pw TOKEN_TTL=5 S3_ACCESS_KEY=app SECRET=\nExecStart=/bin/true",
       "[Service]\nEnvironment=USE_TOKEN=a PASSWORD=none PROXY_PASS=http://127.0.0.1\nExecStart=/bin/true",
     ],
     .settings(of: [.environment]) { item, report in
@@ -129,9 +129,11 @@ enum SecretArguments {
     }
     if words.dropLast().contains(where: switchWords.contains) { return false }
     if secretWords.contains(last) { return true }
-    return last == "key" && words.count > 1
-      && ["api", "secret", "private", "access", "encryption", "auth", "signing"].contains(
-        words[words.count - 2])
+    guard last == "key", let kind = words.dropLast().last else { return false }
+    // S3's access key is the name of an account; its secret access key is the password.
+    return ["api", "secret", "private", "encryption", "auth", "signing"].contains(kind)
+      || kind == "access"
+        && (words.contains("secret") || Set(words).isDisjoint(with: ["aws", "minio", "s3"]))
   }
 
   private static let secretWords: Set<Substring> = [

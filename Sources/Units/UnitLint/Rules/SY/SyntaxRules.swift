@@ -5,6 +5,7 @@ extension UnitLintRules {
     WrongCase.rules,
     [
       AbsoluteDirectories.unitRule, BlankAfterBackslash.unitRule, CommandQuoting.unitRule,
+      ConditionPaths.unitRule,
       DanglingContinuation.unitRule, DeprecatedDirectives.unitRule, Documentation.unitRule,
       InlineComment.unitRule, LineWithoutEquals.unitRule, MalformedSection.unitRule,
       MalformedSuppression.unitRule, MovedDirective.unitRule, NewerDirective.unitRule, RelativePaths.unitRule,

@@ -158,7 +158,7 @@ enum ValueShapes {
   static let typographicRule = UnitRule(
     typographic,
     nearMisses: [
-      "[Unit]\nDescription=The \u{201c}best\u{201d} app \u{2013} ever\n[Service]\nExecStart=/bin/echo M\u{fc}nchen"
+      "[Unit]\nDescription=The \u{201c}best\u{201d} app \u{2013} ever\n[Service]\nExecStart=/bin/echo M\u{fc}nchen \u{2014} ready"
     ],
     .setting { item, report in
       guard let kind = item.setting.kind, kind != .string, kind != .url,
@@ -173,6 +173,10 @@ enum ValueShapes {
           former = scalar
         }
         guard let plain = plainText(scalar, behind: former) else { continue }
+        // Between two spaces, a long dash is punctuation.
+        if plain == "-", former == " ", item.setting.value.utf8.dropFirst(offset + length).first == 0x20 {
+          continue
+        }
         report.add(
           item.atValue(
             typographic, "systemd and programs treat U+\(hexadecimal(scalar)) as an ordinary letter",

@@ -1,4 +1,4 @@
 extension UnitLintRules {
   /// TP: templates and their instances.
-  static let templates: [UnitRule] = InstanceRules.rules
+  static let templates: [UnitRule] = InstanceRules.rules + [SpecifiersInNames.unitRule]
 }
