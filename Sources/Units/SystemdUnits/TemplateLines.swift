@@ -40,18 +40,21 @@ public enum TemplateLines {
   /// Whether such a line leaves nothing or a comment, as the header `{{ ansible_managed | comment }}` does.
   static func isComment(_ line: ArraySlice<UInt8>) -> Bool {
     let text = String(decoding: line.filter { $0 != 0x20 && $0 != UInt8(ascii: "-") }, as: UTF8.self)
-    // Text between two tags may be a setting.
-    guard !text.contains("}}{"), text.ranges(of: "{%").count <= 1 else { return false }
+    // What follows the tag may be a setting.
+    guard isOneTag(line) else { return false }
     return ["{#", "<%#", "{{/*"].contains(where: text.hasPrefix)
       || text.hasPrefix("{{") && (text.contains("|comment") || text.contains("ansible_managed"))
   }
 
   /// Whether such a line starts a condition or a loop, and leaves the line break before it.
   public static func opensBlock(_ line: ArraySlice<UInt8>) -> Bool {
-    ["{% if ", "{% for ", "<% if ", "<% unless ", "{{ if ", "{{ range "].contains {
-      line.starts(with: $0.utf8)
-    }
-      && line.count { $0 == line.first } == (line.starts(with: "{{".utf8) ? 2 : 1)
+    let starts = ["{% if ", "{% for ", "<% if ", "<% unless ", "{{ if ", "{{ range "]
+    return starts.contains { line.starts(with: $0.utf8) } && isOneTag(line)
+  }
+
+  private static func isOneTag(_ line: ArraySlice<UInt8>) -> Bool {
+    guard let tag = tags.first(where: { line.starts(with: $0.opening) }) else { return false }
+    return (line.firstRange(of: tag.closing)?.upperBound ?? line.endIndex) == line.endIndex
   }
 
   /// Whether a value has a condition or a loop of its own, or a tag that ends on another line, so that its text

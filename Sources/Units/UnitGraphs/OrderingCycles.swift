@@ -64,11 +64,11 @@ extension UnitGraph {
     return found.sorted().map { (Int32(truncatingIfNeeded: boot), Int32(truncatingIfNeeded: $0)) }
   }
 
-  /// What a login, a call on the bus or a connection starts, in a transaction of its own.
+  /// What a login, a device, a call on the bus or a connection starts, in a transaction of its own.
   private static let onDemand: Set = [
-    "autovt", "graphical-session", "graphical-session-pre", "systemd-coredump", "systemd-hostnamed",
-    "systemd-importd", "systemd-localed", "systemd-machined", "systemd-portabled", "systemd-rfkill",
-    "systemd-timedated", "user", "user-runtime-dir", "xdg-desktop-autostart",
+    "autovt", "graphical-session", "graphical-session-pre", "systemd-backlight", "systemd-coredump",
+    "systemd-hostnamed", "systemd-importd", "systemd-localed", "systemd-machined", "systemd-portabled",
+    "systemd-rfkill", "systemd-timedated", "user", "user-runtime-dir", "xdg-desktop-autostart",
   ]
 
   private static let passiveTargets = [

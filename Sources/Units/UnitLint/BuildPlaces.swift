@@ -31,10 +31,10 @@ struct BuildPlaces {
       return false
     }
     guard let line = source.assignment(at: span) else { return true }
-    if source.isPartial, !Self.mayBeDirective(line.key) {
-      return finding.code == Code("SY001") && line.key.hasPrefix("-")
-        && source.followsEndedSetting(Int(span.start))
+    if line.key.hasPrefix("-"), finding.code == Code("SY001") {
+      return source.followsEndedSetting(Int(span.start))
     }
+    if source.isPartial, !Self.mayBeDirective(line.key) { return false }
     return !TemplateText.hasPlace(line.value) && !TemplateText.hasPlainPlace(line.value)
       || Self.holdsForAnyValue(finding, line.key, line.value)
   }
@@ -73,8 +73,8 @@ struct BuildPlaces {
     switch code.description {
     case "SY008", "SY012":
       guard let line = source.assignment(at: source.span(offset..<offset)) else { return false }
-      return source.controls(in: line.keyRange.lowerBound..<line.valueRange.upperBound).isEmpty
-    case "SY010": return source.controls(in: 0..<offset).isEmpty
+      return source.controls(from: line.keyRange.lowerBound, to: line.valueRange.upperBound).isEmpty
+    case "SY010": return source.controls(from: 0, to: offset).isEmpty
     case "SY011": return source.followsEndedSetting(offset)
     default: return code != Code("SY016")
     }
@@ -82,9 +82,8 @@ struct BuildPlaces {
 }
 
 extension UnitSource {
-  fileprivate func controls(in range: Range<Int>) -> ArraySlice<Range<Int>> {
-    let start = controls.partitioningIndex { $0.lowerBound >= range.lowerBound }
-    return controls[start..<controls.partitioningIndex { $0.lowerBound >= range.upperBound }]
+  fileprivate func controls(from start: Int, to end: Int) -> ArraySlice<Range<Int>> {
+    controls[controls.partitioningIndex { $0.lowerBound >= start }...].prefix { $0.lowerBound < end }
   }
 
   /// Whether a line comes after a setting that no build continues. In another branch, `--port=1` may well continue one.
@@ -92,10 +91,13 @@ extension UnitSource {
     let next = assignments.partitioningIndex { $0.keyRange.lowerBound >= offset }
     guard next > 0 else { return false }
     let former = assignments[next - 1]
-    return former.key.allSatisfy(\.isLetter) && !TemplateLines.hasStatement(former.value)
-      && controls(in: former.valueRange.upperBound..<offset).allSatisfy {
-        TemplateLines.opensBlock(bytes[$0])
-      }
+    // A tag may leave a backslash.
+    guard former.key.allSatisfy(\.isLetter), !TemplateLines.hasStatement(former.value),
+      !former.value.contains("\\")
+    else { return false }
+    return controls(from: former.valueRange.upperBound, to: offset).allSatisfy {
+      TemplateLines.opensBlock(bytes[$0])
+    }
   }
 
   /// The setting that a finding points to.

@@ -17,7 +17,7 @@ import Testing
   @Test(
     arguments: [
       ("{{ ansible_managed | comment }}", true), ("{# Managed\n   by us #}", true), ("<%# header %>", true),
-      ("{{ header }}", false), ("{% include 'base' %}", false),
+      ("{# a #}{{ header }}", false), ("{{ header }}", false), ("{% include 'base' %}", false),
     ])
   func `a header that leaves a comment hides nothing`(header: String, isComment: Bool) throws {
     let found = try findings(header + "\n[Service]\nExecStart=/a\nExecStart=/b")
@@ -31,6 +31,7 @@ import Testing
       ("--a\n{%- if b %}\n  --b=1\n{% endif %}", []),
       ("\\\n{% if b %}\n  --b=1\n{% else %}\n  --c=1 \\\n  --d\n{% endif %}", []),
       ("--a {% if b %}\\{% endif %}\n{% if b %}\n  -b\n{% endif %}", []),
+      ("--a {{ '\\\\' if b }}\n  --b={{ b }}", []),
       ("--a={{ a }} \\\nRestart=always", ["SY008 warning"]),
       ("\\\n{% if a %}\n  --a \\\n{% endif %}\n{{ last }}\nRestart=always", []),
     ] as [(String, [String])])

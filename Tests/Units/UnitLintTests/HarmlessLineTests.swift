@@ -39,6 +39,8 @@ import UnitGraphs
       ("Restart=always\nRestartSec=10\nStartLimitIntervalSec=300", ["SY004 warning"]),
       ("Restart=always\nStartLimitIntervalSec=0", ["SY004 warning"]),
       ("RestartSec=10\nStartLimitIntervalSec=0", ["SY004 warning"]),
+      ("StartLimitBurst=0\nStartLimitIntervalSec=0", []),
+      ("LimitNOFILE=9\nLimitNOFILESoft=9", []), ("LimitNOFILE=9\nLimitNOFILESoft=5", ["SY001 warning"]),
     ] as [(String, [String])])
   func `an ignored line is a note if the unit does the same without it`(lines: String, found: [String]) {
     #expect(codes(service(lines)) == found)

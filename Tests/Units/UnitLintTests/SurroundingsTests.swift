@@ -347,12 +347,26 @@ import UnitGraphs
   }
 
   @Test(arguments: [
-    ("user-runtime-dir@1000", []), ("user@1000", []), ("systemd-machined", []),
+    ("user-runtime-dir@1000", []), ("user@1000", []), ("systemd-machined", []), ("systemd-backlight@a", []),
     ("systemd-logind", ["GR003 error"]),
   ])
   func `what starts on demand closes no cycle of the boot`(name: String, found: [String]) {
     let socket =
       "[Unit]\nAfter=\(name).service\n[Socket]\nListenStream=80\n[Install]\nWantedBy=sockets.target\n"
     #expect(codes("# a.socket\n" + socket + "# a.service\n" + Self.service) == found)
+  }
+
+  @Test(
+    arguments: [
+      (nil, .installed, .error), (nil, .sources, .warning), (247, .installed, .note), (251, .sources, .error),
+    ] as [(Int?, StockKnowledge.Origin, Severity)])
+  func `a cycle through systemd-resolved depends on the version`(
+    version: Int?, origin: StockKnowledge.Origin, severity: Severity
+  ) {
+    var settings = LintSettings()
+    if let version { (settings.systemdVersion, settings.isVersionGiven) = (version, true) }
+    let target = LintTarget(LintHarness.entries("[Unit]\nBefore=systemd-resolved.service\n" + Self.service))
+    let found = UnitLint.run(target, settings, stock: .standard.forDirectory(origin)).diagnostics
+    #expect(found.filter { $0.code == Code("GR003") }.map(\.severity) == [severity])
   }
 }

@@ -184,10 +184,22 @@ extension Report {
       rule == OrderingCycleRules.latent || isApart ? "nothing starts all of them together yet" : text.effect
     var finding = Diagnostic(
       rule, "ordering cycle: \(text.ring) (each starts before the next); \(effect)", at: fallback,
-      related: related, help: text.help, severity: context.note(if: isApart || leavesInitrd(cycle, context)),
+      related: related, help: text.help,
+      severity: context.note(if: isApart || leavesInitrd(cycle, context))
+        ?? severityForVersion(text, context),
       unit: owner?.name.description ?? text.names[0])
     finding.isPath = related.count > 1
     add(finding)
+  }
+
+  /// systemd-resolved starts before sysinit.target since systemd 251, and sources may be for an earlier one.
+  private func severityForVersion(_ cycle: CycleText, _ context: LintContext) -> Severity? {
+    let pairs = zip(cycle.names, cycle.names.dropFirst() + cycle.names.prefix(1))
+    guard pairs.contains(where: { Set([$0, $1]) == ["systemd-resolved.service", "sysinit.target"] }),
+      context.set.index(of: "systemd-resolved.service").map({ context.set.units[$0].hasFile }) != true
+    else { return nil }
+    if context.settings.isVersionGiven { return context.note(if: context.settings.systemdVersion < 251) }
+    return context.warning(if: context.stock.origin == .sources)
   }
 
   /// Whether a cycle only closes if somebody enables an instance that is no more than mentioned.

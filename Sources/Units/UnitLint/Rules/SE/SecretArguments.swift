@@ -100,7 +100,7 @@ enum SecretArguments {
   static let environmentRule = UnitRule(
     environment,
     nearMisses: [
-      "[Service]\nEnvironment=DB_PASSWORD_FILE=/run/pw TOKEN_TTL=5 S3_ACCESS_KEY=app SECRET=\nExecStart=/bin/true",
+      "[Service]\nEnvironment=DB_PASSWORD_FILE=/run/pw TOKEN_TTL=5 S3_ACCESS_KEY=app PUBLIC_API_KEY=a SECRET=\nExecStart=/bin/true",
       "[Service]\nEnvironment=USE_TOKEN=a PASSWORD=none PROXY_PASS=http://127.0.0.1\nExecStart=/bin/true",
     ],
     .settings(of: [.environment]) { item, report in
@@ -128,6 +128,7 @@ enum SecretArguments {
       return false
     }
     if words.dropLast().contains(where: switchWords.contains) { return false }
+    if words.suffix(3).contains(where: { $0 == "public" || $0 == "publishable" }) { return false }
     if secretWords.contains(last) { return true }
     guard last == "key", let kind = words.dropLast().last else { return false }
     // S3's access key is the name of an account; its secret access key is the password.

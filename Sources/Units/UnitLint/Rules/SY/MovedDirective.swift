@@ -1,5 +1,6 @@
 import Diagnostics
 import SystemdUnits
+import UnitGraphs
 
 /// SY004
 enum MovedDirective {
@@ -30,11 +31,13 @@ enum MovedDirective {
           severity: isTaken ? .note : item.context.note(if: changesNothing(item)), fix: item.move(to: .unit)))
     })
 
-  /// Whether the ignored interval is the one that applies, or a failing service is restarted without end with either.
+  /// Whether the ignored interval is the one that applies, the limit is off, or a failing service is restarted without
+  /// end with either.
   private static func changesNothing(_ item: SettingCase) -> Bool {
     guard item.setting.name == "StartLimitIntervalSec", let actual = StartLimit(item.owner),
       let interval = ValueReading.seconds(item.setting.value)
     else { return false }
+    if item.unit.settings.last(where: { $0.name == "StartLimitBurst" })?.value == "0" { return true }
     var meant = actual
     meant.interval = interval
     return interval == actual.interval || item.owner.restarts && !actual.isReachable && !meant.isReachable
