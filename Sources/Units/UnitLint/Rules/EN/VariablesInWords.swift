@@ -18,6 +18,7 @@ enum VariablesInWords {
     nearMisses: [
       "[Service]\nEnvironment=A=1\nExecStart=/bin/serverd $A --a=$$A '--b=$A' --c=$OTHER --d=${A}",
       "[Service]\nEnvironment=A=1\nExecStart=/bin/sh -c /bin/$A",
+      "[Service]\nEnvironmentFile=/a\nExecStartPre=/usr/bin/ssh host ls /$A\nExecStart=/bin/serverd --hash=$2$10",
     ],
     fires: [
       "[Service]\nEnvironment=A=1 B=2\nExecStart=/bin/chown $A:$B /srv",
@@ -25,7 +26,7 @@ enum VariablesInWords {
     ],
     .command { item, report in
       guard item.setting.setting.value.utf8.contains(UInt8(ascii: "$")), !item.command.expandsNoVariables,
-        !item.command.runsInShell, !item.hasArgument("-c"), item.script == nil
+        !item.command.runsInShell, item.program != "ssh", !item.hasArgument("-c"), item.script == nil
       else { return }
       let known = UnitEnvironment(item.unit, item.setting.context.settings.files).names.union([
         "HOME", "USER",
@@ -37,7 +38,8 @@ enum VariablesInWords {
           separator: "$", omittingEmptySubsequences: false
         )
         .dropFirst().map { String($0.prefix { $0.isLetter || $0.isNumber || $0 == "_" }) }
-        guard let name = names.first, word.text != "$" + name, !name.isEmpty else { continue }
+        guard let name = names.first(where: { VariableReference.isName($0.utf8) }), word.text != "$" + name
+        else { continue }
         let mayBeInFile = item.unit.has(.environmentFile) && !name.contains(where: \.isLowercase)
         guard known.contains(name) || mayBeInFile else { continue }
         report.add(

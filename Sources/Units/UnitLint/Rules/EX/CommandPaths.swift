@@ -63,7 +63,7 @@ enum CommandPaths {
   private static func meant(_ first: String, _ second: String) -> String? {
     let known = ["bin", "lib", "libexec", "local", "sbin", "share"]
     if ["urs", "user", "ur", "us"].contains(first) { return known.contains(second) ? "/usr/" + second : nil }
-    guard first == "usr", !known.contains(second) else { return nil }
+    guard first == "usr", !known.contains(second), second != "locale" else { return nil }
     if second == "usr" { return "/usr" }
     return known.first { NameLikeness.isMisspelt(second, for: $0) }.map { "/usr/" + $0 }
   }

@@ -26,13 +26,11 @@ enum InlineScripts {
   static let asFileRule = UnitRule(
     asFile,
     nearMisses: [
-      "[Service]\nExecStart=/bin/sh '/opt/My App/run' 'a b'", "[Service]\nExecStart=/bin/sh '/opt/run it.sh'",
+      "[Service]\nExecStart=/bin/sh '/opt/My App/run' 'a b'", "[Service]\nExecStart=/bin/sh '%h/run - it.sh'",
     ],
     .command { item, report in
       guard CommandCase.shells.contains(item.program), let word = item.arguments.first, word.isQuoted,
-        !word.text.hasPrefix("-"), word.text.contains(" "),
-        !word.text.hasPrefix("/")
-          || [" -", " /", " %", " $", ".sh ", ";", "&", "|"].contains(where: word.text.contains)
+        !word.text.hasPrefix("-"), isCommandLine(word.text)
       else { return }
       let start = word.range.lowerBound
       report.add(
@@ -44,13 +42,15 @@ enum InlineScripts {
   static let suicideRule = UnitRule(
     suicide,
     nearMisses: [
-      "[Service]\nExecStart=/a\nExecStop=/bin/sh -c 'pkill -f worker.py'",
+      "[Service]\nExecStart=/a\nExecStop=/bin/sh -c 'pkill -f \"a|b\" >/dev/null 2>&1; '",
       "[Service]\nExecStart=/a\nExecStop=/bin/sh -c 'pkill -f ^/bin/worker; pkill -x -f a; pkill worker; sleep 1'",
     ],
     .command { item, report in
-      guard let script = item.script?.word, script.text.contains("pkill") else { return }
+      guard let script = item.script?.word, script.text.contains("pkill"), !script.text.contains("trap ")
+      else { return }
+      let commands = script.text.replacing("&&", with: ";").replacing("||", with: ";").split(separator: ";")
       // The shell replaces itself with its last command.
-      let killsShell = script.text.split { ";&|".contains($0) }.dropLast().contains { command in
+      let killsShell = commands.filter { !$0.allSatisfy(\.isWhitespace) }.dropLast().contains { command in
         let words = command.split(separator: " ").filter { !$0.contains(">") }.map(String.init)
         let options = words.dropFirst().prefix { $0.hasPrefix("-") }
         let pattern = words.dropFirst(1 + options.count).joined()
@@ -64,4 +64,10 @@ enum InlineScripts {
           script, suicide, "pkill -f also kills this shell, so the rest of the script does not run",
           help: "run pkill as a command of its own, with - before it"))
     })
+
+  /// Whether a text has more than the spaces that a file's name may have.
+  private static func isCommandLine(_ text: String) -> Bool {
+    let marks = [" -", " /", " %", " $", ".sh ", "; ", " &", " |"]
+    return marks.contains(where: text.replacing(" - ", with: " ").replacing(" & ", with: " ").contains)
+  }
 }

@@ -52,6 +52,8 @@ enum PlacesOfFiles {
     nearMisses: [
       "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a --pid-file=/var/run//a.pid",
       "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a --pid-file=%t/a.pid",
+      "[Service]\nType=forking\nPIDFile=/run/a/a.pid\nExecStart=/a --pid /run/a",
+      "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a --pidfile /run/b.pid --child-pidfile /run/a.pid",
       "[Service]\nType=forking\nPIDFile=/srv/jail/run/a.pid\nExecStart=/a --pid-file=/run/a.pid",
     ],
     .command { item, report in
@@ -67,7 +69,9 @@ enum PlacesOfFiles {
       else { return }
       // One may be the other as seen from a chroot, or through /var/run.
       let ends = zip(expected.split(separator: "/").reversed(), written.split(separator: "/").reversed())
-      guard ends.contains(where: !=) else { return }
+      guard ends.contains(where: !=), written.hasSuffix(".pid"),
+        !item.setting.setting.value.contains(expected)
+      else { return }
       report.add(
         item.at(
           option, other, "the program writes \(written), but systemd waits for \(expected)",

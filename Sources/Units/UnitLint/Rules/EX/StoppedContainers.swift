@@ -19,15 +19,15 @@ enum StoppedContainers {
       "[Service]\nExecStart=/usr/bin/podman run --name=web web:1\nExecStop=/usr/bin/podman stop -t 10 helper web",
       "# web.service\n[Service]\nExecStart=/usr/bin/podman run --name %N web:1\nExecStop=/usr/bin/podman kill web",
       "[Service]\nExecStart=/usr/bin/podman run --name web web:1\nExecStop=/usr/bin/podman stop --cidfile %t/web",
+      "[Service]\nExecStart=/usr/bin/docker run --name a a:1\nExecStop=/usr/bin/docker rm -f /a\nExecStop=/usr/bin/docker stop b",
     ],
     .command { item, report in
       guard item.key == .execStop, let stopped = operands(item.command).last else { return }
       let started = item.owner.commands(.execStart).prefix(LintChecks.maximum).compactMap(name)
-      guard let own = started.first, started.count == 1, isComparable(own, stopped.text),
-        !item.owner.commands(.execStop).prefix(LintChecks.maximum).flatMap(operands).contains(where: {
-          $0.text == own
-        })
-      else { return }
+      guard let own = started.first, started.count == 1, isComparable(own, stopped.text) else { return }
+      // Beside its own container, a service may stop a helper.
+      let named = item.owner.commands(.execStop).prefix(LintChecks.maximum).flatMap(\.arguments)
+      guard !named.contains(where: { $0.text.trimmingPrefix("/") == own }) else { return }
       report.add(
         item.at(
           stopped, rule, "the service starts the container \(own), but stops \(item.written(stopped))",

@@ -33,9 +33,10 @@ enum UnknownDirective {
       // `systemctl show` has LimitNOFILESoft= and its like, and LimitNOFILE= sets both limits.
       let isReplaced =
         item.setting.name == "Capabilities" && item.unit.has(.ambientCapabilities)
-        || item.unit.settings.prefix(LintChecks.maximum).contains {
-          $0.name + "Soft" == item.setting.name && $0.value == item.setting.value
-        }
+        || item.setting.name.hasSuffix("Soft")
+          && item.unit.settings.prefix(LintChecks.maximum).contains {
+            $0.name + "Soft" == item.setting.name && $0.value == item.setting.value
+          }
       report.add(
         item.atName(
           rule, "unknown directive \(item.setting.name)= in [\(section.rawValue)]",
