@@ -19,7 +19,7 @@ struct OutcomeSearch {
     var root: Int32?
     /// Where it began once, before that moved to the end of the manager's table: a deletion closes the gap
     /// it leaves, and what had found no room at the table's end, and so stands first, moves back there.
-    var moved: Int32?
+    var moved: [Int32] = []
     /// By unit: where it goes from there.
     var next: [Int32: Int32] = [:]
     /// Whether anything has moved so far.
@@ -31,6 +31,9 @@ struct OutcomeSearch {
     var jobs: JobRepair.State
     let isRare: Bool
   }
+
+  /// Each further move needs one more entry that found no room, and is rarer by far.
+  private static let mostMoves = 2
 
   private(set) var found = Set<Found>()
   /// Those of `found` that need no deletion to move anything.
@@ -163,16 +166,17 @@ struct OutcomeSearch {
     if let root = walk.root, !isLive[Int(root)] { walk.root = nil }
     walk.next = walk.next.filter { isLive[Int($0.key)] && isLive[Int($0.value)] }
     guard seen.insert(walk).inserted else { return }
-    let others = cyclic.filter { $0 != walk.moved }
+    let others = cyclic.filter { !walk.moved.contains($0) }
     for root in walk.root.map({ [$0] }) ?? (others.isEmpty ? cyclic : others) {
       var first = walk
       first.root = root
       follow(first, types, isLive, &open)
     }
-    guard let moved = walk.root, walk.moved == nil else { return }
-    for root in others where root != moved {
+    guard let moved = walk.root, walk.moved.count < Self.mostMoves else { return }
+    let rest = others.filter { $0 != moved }
+    for root in rest.isEmpty ? cyclic.filter({ $0 != moved }) : rest {
       var first = walk
-      (first.root, first.moved, first.isRare) = (root, moved, true)
+      (first.root, first.moved, first.isRare) = (root, walk.moved + [moved], true)
       follow(first, types, isLive, &open)
     }
   }

@@ -69,6 +69,18 @@ import UnitGraphs
     #expect(unseen <= max(1, sets / 200))
   }
 
+  /// systemd 252 planned this once in thousands of runs: its search began at s7, then at w@one, then at s7 again.
+  @Test func `two units may move to the end of the manager's table`() throws {
+    let units = RandomUnits(seed: 574)
+    let graph = UnitGraph(
+      loading: try #require(UnitName(units.target)), of: UnitSet(entries: units.entries), stock: .none,
+      countsInstall: false)
+    let predicted = BootTransaction.outcomes(of: graph, target: try #require(graph.node(named: units.target)))
+    #expect(!predicted.isTruncated)
+    let deleted = predicted.outcomes.map { Self.observation($0, graph).deleted.sorted() }
+    #expect(deleted.contains(["s2.path", "t1.target", "t9.target", "w@one.service"]))
+  }
+
   /// Units of the machine that runs the test: its mounts and devices, which no folder is about.
   private static func hostUnits() throws -> Set<String> {
     let manager = try SystemdManager(
