@@ -9,7 +9,7 @@ public struct StockKnowledge: Sendable {
   }
 
   /// How far the files that were read may be from those that systemd will read.
-  public enum Origin: Sendable {
+  public enum Origin: Comparable, Sendable {
     case installed
     /// The user named them as units, in a project without a build.
     case project

@@ -50,7 +50,8 @@ struct UnitFolders {
     /// The only file asked about, where there are several for one unit.
     let source: SourceID?
     let isOfUsers: Bool
-    let origin: StockKnowledge.Origin
+    /// The least certain of its folders, in whatever order they are named.
+    var origin: StockKnowledge.Origin
     /// Why its findings are notes.
     let sideReason: String?
     fileprivate let isApart: Bool
@@ -77,6 +78,7 @@ struct UnitFolders {
       if let host {
         hosts[host].entries += entries[folder.range]
         hosts[host].names.formUnion(names)
+        hosts[host].origin = max(hosts[host].origin, folder.origin)
       } else {
         hosts.append(
           Host(

@@ -277,6 +277,19 @@ import UnitGraphs
     #expect(try findings(files, "p/u/a.service") == [])
   }
 
+  @Test(arguments: [["plain", "built"], ["built", "plain"]])
+  func `the order of named directories does not change what a finding weighs`(order: [String]) throws {
+    let files = [
+      "plain/a.service": Self.right, "built/b.service": "[Service]\nRestart=always\n", "built/Makefile": "",
+    ]
+    try UnitTree.with(files) { tree in
+      var places = UnitPlaces(profiles: "")
+      places.paths = order.map { "\(tree.folder)/\($0)" }
+      let found = try LintRequest(places).answer().report.diagnostics.filter { $0.code == Code("EX008") }
+      #expect(found.map(\.severity) == [.note])
+    }
+  }
+
   @Test func `a build names the mount units that it makes`() throws {
     let mount = "[Mount]\nWhat=/dev/vdb\nWhere=/srv/my-data\n[Install]\nWantedBy=local-fs.target\n"
     #expect(try findings(["u/srv-data.mount.in": mount], "u") == [])
