@@ -127,6 +127,7 @@ enum Scripts {
       "[Service]\nExecStart=/usr/bin/python3 /srv/app.py x.py",
       "[Service]\nExecStart=/usr/bin/java -jar /srv/app.jar",
     ],
+    fires: ["# job@.service\n[Service]\nExecStart=/usr/bin/python3 %i.py"],
     .command { item, report in
       guard item.unit.value(.workingDirectory) == nil, !item.unit.has(.rootDirectory),
         !item.unit.has(.rootImage),
@@ -139,9 +140,7 @@ enum Scripts {
           if word.text == "-jar" { isPath = true }
           continue
         }
-        guard isPath, !["/", "%", "$"].contains(where: word.text.hasPrefix), isScript(word.text) else {
-          return
-        }
+        guard isPath, isRelative(word.text), isScript(word.text) else { return }
         report.add(
           item.at(
             word, relative, "'\(word.text)' is looked up in /",
@@ -205,6 +204,12 @@ enum Scripts {
     }
     return program.hasPrefix("python")
       && program.dropFirst(6).utf8.allSatisfy { (0x30...0x39).contains($0) || $0 == UInt8(ascii: ".") }
+  }
+
+  /// A variable or a specifier may start with a slash, unless it stands for a name.
+  private static func isRelative(_ path: String) -> Bool {
+    !["/", "%", "$"].contains(where: path.hasPrefix)
+      || ["%g", "%H", "%i", "%j", "%l", "%n", "%N", "%p", "%u"].contains(where: path.hasPrefix)
   }
 
   private static func isScript(_ path: String) -> Bool {

@@ -42,10 +42,14 @@ enum SettingBeforeSection {
     nearMisses: [
       "# comment\n\n[Service]\nExecStart=/bin/true", "[Unit\nDescription=a\n[Service]\nExecStart=/bin/true",
     ],
+    fires: ["Description=a\n[Service\nExecStart=/bin/true"],
     .file { item, report in
-      // The header is there, and SY009 says what is wrong with it.
-      guard item.source.assignments.first?.section == nil, !item.source.isRefused else { return }
-      for (index, assignment) in item.source.assignments.enumerated() where assignment.section == nil {
+      guard item.source.assignments.first?.section == nil else { return }
+      // Below a malformed header, SY009 says what is wrong.
+      let header =
+        item.source.elements.first { $0.kind == .stray(.malformedSection) }?.text.lowerBound ?? .max
+      for (index, assignment) in item.source.assignments.enumerated()
+      where assignment.section == nil && assignment.keyRange.lowerBound < header {
         let homes = DirectiveCatalogue.standard.directives(named: assignment.key).flatMap(\.sections)
         let home = homes.first { $0.isTaken(by: item.unit.name.type) }
         let start = assignment.keyRange.lowerBound
