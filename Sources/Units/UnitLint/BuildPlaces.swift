@@ -48,8 +48,19 @@ struct BuildPlaces {
       && (setting.kind != .exec && setting.value.contains("${") || TemplateText.hasPlainPlace(setting.value))
   }
 
-  /// Whether a finding about such a line rests on its name alone, or on words that the build leaves as they are.
-  static func holdsForAnyValue(_ finding: Diagnostic, _ name: String, _ value: String) -> Bool {
+  /// The findings about such a line that hold whatever the build fills in.
+  static func certain(_ report: Report, ofFilledIn setting: UnitSetting) -> Report {
+    var certain = Report()
+    for var finding in report.diagnostics where holdsForAnyValue(finding, setting.name, setting.value) {
+      // What the build fills in may close a quote.
+      if finding.code == CommandQuoting.rule.code { finding.severity = min(finding.severity, .warning) }
+      certain.add(finding)
+    }
+    return certain
+  }
+
+  /// Whether a finding rests on the name of its setting alone, or on words that the build leaves as they are.
+  private static func holdsForAnyValue(_ finding: Diagnostic, _ name: String, _ value: String) -> Bool {
     // An option is a part of a command whose backslash is lost.
     guard mayBeDirective(name) else { return finding.code == Code("SY001") && name.hasPrefix("-") }
     switch finding.code.description {

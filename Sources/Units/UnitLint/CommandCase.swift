@@ -82,6 +82,17 @@ extension UnitWords.Word {
   }
 }
 
+extension Collection<UnitWords.Word> {
+  /// The first of these options with its value, which follows `=` or is the next word.
+  func option(named names: String...) -> (word: UnitWords.Word, value: String)? {
+    let rest = drop { !names.contains(String($0.flagAndValue.flag)) }
+    guard let word = rest.first,
+      let value = word.flagAndValue.value.map(String.init) ?? rest.dropFirst().first?.text
+    else { return nil }
+    return (word, value)
+  }
+}
+
 extension String {
   /// The text behind the last slash.
   var lastPathPart: Substring {
@@ -120,8 +131,10 @@ extension UnitCase {
     }
   }
 
-  /// Whether enabling the unit makes another one start it.
-  func isWanted(by other: String) -> Bool { words(.wantedBy).contains { $0.word == other } }
+  /// Whether a name is among the first words of a list setting.
+  func lists(_ name: String, in key: SettingKey?) -> Bool {
+    key.map(words)?.contains { $0.word == name } ?? false
+  }
 
   /// The first paths of a list setting without their marks (`-`, `+`), each with its setting.
   func paths(_ key: SettingKey) -> [(setting: Int, path: String, isOptional: Bool)] {

@@ -73,12 +73,7 @@ struct LintChecks {
             run(ExecCommand.parse(TemplateLines.masked(setting.value)).commands, of: one, &found)
             commands += 1
           }
-          for var finding in found.diagnostics
-          where BuildPlaces.holdsForAnyValue(finding, setting.name, setting.value) {
-            // What the build fills in may close a quote.
-            if finding.code == CommandQuoting.rule.code { finding.severity = min(finding.severity, .warning) }
-            report.add(finding)
-          }
+          report.merge(BuildPlaces.certain(found, ofFilledIn: setting))
           continue
         }
         run(one, &report)

@@ -61,7 +61,7 @@ struct LintSetup {
   private func settingsFile(for paths: [String]) throws(CommandFailure) -> String? {
     var found: [String?] = []
     for path in paths {
-      let file = try settingsFile(above: place.absolute(path))
+      let file = settingsFile(above: place.absolute(path))
       if !found.contains(file) { found.append(file) }
     }
     guard found.count > 1 else { return found.first ?? nil }
@@ -72,19 +72,11 @@ struct LintSetup {
   }
 
   /// Upwards, as far as the repository or the root of the file system.
-  private func settingsFile(above path: String) throws(CommandFailure) -> String? {
-    do throws(HostError) {
-      var folder = path
-      while true {
-        let file = (folder == "/" ? "" : folder) + "/" + LintConfiguration.fileName
-        if try HostFile.status(file) != nil { return file }
-        if folder == "/" { return nil }
-        if try HostFile.status(folder + "/.git") != nil { return nil }
-        folder = WorkingFolder.parent(of: folder)
-      }
-    } catch {
-      throw .environment(error)
-    }
+  private func settingsFile(above path: String) -> String? {
+    let name = LintConfiguration.fileName
+    guard let folder = WorkingFolder.nearest(from: path, containing: [name, ".git"]) else { return nil }
+    let file = place.absolute(folder + "/" + name)
+    return (try? HostFile.status(file)) == nil ? nil : file
   }
 
   private mutating func take(_ file: String, _ registry: inout SourceRegistry) throws(CommandFailure) {

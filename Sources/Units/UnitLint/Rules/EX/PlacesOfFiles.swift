@@ -60,11 +60,7 @@ enum PlacesOfFiles {
       guard item.isMain, let expected = item.unit.value(.pidFile), item.unit.value(.type) == "forking" else {
         return
       }
-      let words = item.arguments.drop {
-        !["-pid", "--pid", "--pid-file", "--pidfile"].contains($0.flagAndValue.flag)
-      }
-      guard let option = words.first,
-        let written = option.flagAndValue.value.map(String.init) ?? words.dropFirst().first?.text,
+      guard let (option, written) = item.arguments.option(named: "-pid", "--pid", "--pid-file", "--pidfile"),
         [expected, written].allSatisfy({ $0.hasPrefix("/") && !$0.contains { "%${<@".contains($0) } })
       else { return }
       // One may be the other as seen from a chroot, or through /var/run.

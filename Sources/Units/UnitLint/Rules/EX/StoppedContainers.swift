@@ -16,10 +16,14 @@ enum StoppedContainers {
   static let unitRule = UnitRule(
     rule,
     nearMisses: [
+      "[Service]\nExecStart=/usr/bin/docker run --rm web:1 --name node\nExecStop=/usr/bin/docker stop web",
       "[Service]\nExecStart=/usr/bin/podman run --name=web web:1\nExecStop=/usr/bin/podman stop -t 10 helper web",
       "# web.service\n[Service]\nExecStart=/usr/bin/podman run --name %N web:1\nExecStop=/usr/bin/podman kill web",
       "[Service]\nExecStart=/usr/bin/podman run --name web web:1\nExecStop=/usr/bin/podman stop --cidfile %t/web",
       "[Service]\nExecStart=/usr/bin/docker run --name a a:1\nExecStop=/usr/bin/docker rm -f /a\nExecStop=/usr/bin/docker stop b",
+    ],
+    fires: [
+      "[Service]\nExecStart=/usr/bin/docker run --rm -p 80:80 $OPTIONS --name a a:1\nExecStop=/usr/bin/docker stop b"
     ],
     .command { item, report in
       guard item.key == .execStop, let stopped = operands(item.command).last else { return }
@@ -34,6 +38,11 @@ enum StoppedContainers {
           help: "use the same name in both commands"))
     })
 
+  /// The usual options of `run` that take no value.
+  private static let switches: Set = [
+    "--detach", "--init", "--privileged", "--read-only", "--replace", "--rm", "-d", "-i", "-it", "-t",
+  ]
+
   /// The arguments of a container engine after one of its commands.
   private static func arguments(of command: ExecCommand, after verbs: Set<String>) -> ArraySlice<
     UnitWords.Word
@@ -44,8 +53,13 @@ enum StoppedContainers {
   }
 
   private static func name(_ command: ExecCommand) -> String? {
-    let words = arguments(of: command, after: ["run"]).drop { $0.flagAndValue.flag != "--name" }
-    return words.first?.flagAndValue.value.map(String.init) ?? words.dropFirst().first?.text
+    let words = arguments(of: command, after: ["run"])
+    // What follows the image is for the container's program.
+    let options = zip([""] + words.map(\.text), words).prefix { former, word in
+      let takesValue = former.hasPrefix("-") && !former.contains("=") && !switches.contains(former)
+      return takesValue || word.text.first.map("-$".contains) == true
+    }
+    return options.map(\.1).option(named: "--name")?.value
   }
 
   private static func operands(_ command: ExecCommand) -> [UnitWords.Word] {

@@ -34,7 +34,7 @@ enum MisnamedUnits {
           item.atWord(
             text, rule, "\(text) in \(item.setting.name)= is probably not the name of a unit",
             help: "did you mean \(meant)?",
-            severity: item.alsoNames(meant) || mistakes[text] != nil ? .note : nil))
+            severity: item.owner.lists(meant, in: item.setting.key) || mistakes[text] != nil ? .note : nil))
       }
     })
 

@@ -99,7 +99,8 @@ enum MissingUnits {
             // Packages that nobody installed have names like others': of Debian's, all but one were right.
             severity: UnitName(meant).map(item.context.stock.has) == true
               ? item.context.note(
-                if: item.alsoNames(meant) || item.unit.name.type == .mount && meant.hasPrefix("network"))
+                if: item.owner.lists(meant, in: item.setting.key)
+                  || item.unit.name.type == .mount && meant.hasPrefix("network"))
               : .note,
             fix: item.replacing(word.range, by: meant, .unsafe)))
       }
@@ -107,11 +108,6 @@ enum MissingUnits {
 }
 
 extension SettingCase {
-  /// Whether the unit has the same dependency on another name, so that a wrong name costs nothing.
-  func alsoNames(_ name: String) -> Bool {
-    setting.key.map { owner.words($0).contains { $0.word == name } } ?? false
-  }
-
   /// The words of a dependency that name units which nobody has. Words that are no names are GR013's.
   func missingUnits() -> [(UnitWords.Word, UnitName)] {
     // Most dependencies are known; only for the others it is worth to know where they stand.

@@ -35,7 +35,7 @@ enum NetworkOnline {
         item.finding(
           notPulledIn, "this unit is ordered after \(target) but does not pull it in", at: after,
           help: "add Wants=\(target)",
-          severity: item.context.note(if: item.onlyTriggers || item.isWanted(by: target)),
+          severity: item.context.note(if: item.onlyTriggers || item.lists(target, in: .wantedBy)),
           fix: item.insertion("Wants=\(target)", after: after)))
     })
 

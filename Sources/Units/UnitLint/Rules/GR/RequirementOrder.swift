@@ -100,7 +100,7 @@ enum RequirementOrder {
         // Started along with the other unit, a timer or a target has nothing that could come too early.
         let runsNothing =
           [.timer, .path, .target].contains(item.unit.name.type)
-          && item.isWanted(by: name)
+          && item.lists(name, in: .wantedBy)
         report.add(
           item.finding(
             rule, "\(key.rawValue)=\(name) does not define an order", at: index, help: "add After=\(name)",

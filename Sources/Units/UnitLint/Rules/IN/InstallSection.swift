@@ -207,7 +207,7 @@ enum InstallSection {
           help: "use WantedBy=multi-user.target",
           // These start the service in any boot but the smallest, and who starts after a target does not delay it.
           severity: ["default.target", "basic.target"].contains(name)
-            ? .note : item.context.note(if: item.owner.words(.after).contains { $0.word == name })))
+            ? .note : item.context.note(if: item.owner.lists(name, in: .after))))
     }
   }
 

@@ -79,7 +79,7 @@ enum SecretArguments {
       guard item.setting.value.utf8.contains(UInt8(ascii: "@")), item.setting.value.contains("://") else {
         return
       }
-      let value = TemplateLines.masked(item.setting.value)
+      let value = item.maskedValue
       guard let separator = value.firstRange(of: "://") else { return }
       let rest = value[separator.upperBound...]
       let authority = rest.prefix { !"/?# \"',".contains($0) }

@@ -74,7 +74,8 @@ enum SharedPlaces {
         item.atValue(
           socket, "another user can create this name first", help: "move it to /run",
           // The boot creates it before anybody can log in.
-          severity: item.context.note(if: !item.context.isUser && item.owner.isWanted(by: "sockets.target"))))
+          severity: item.context.note(
+            if: !item.context.isUser && item.owner.lists("sockets.target", in: .wantedBy))))
     })
 
   static let outputRule = UnitRule(
