@@ -46,7 +46,7 @@ enum FilePermissions {
       guard let text = EnvironmentText(item), let file = item.context.settings.files.file(text.path),
         file.mode & 0o004 != 0,
         let line = text.lines.first(where: {
-          SecretArguments.namesSecret($0.name) && !$0.value.isEmpty && !$0.value.hasPrefix("/")
+          Secrets.isNamed(by: $0.name) && !$0.value.isEmpty && !$0.value.hasPrefix("/")
         })
       else { return }
       report.add(

@@ -38,6 +38,9 @@ enum SecretArguments {
       "[Service]\nExecStart=/bin/serverd --private-key key.pem --token=env:TOKEN",
       "[Service]\nExecStart=/usr/bin/podman run --secret db,type=env -e DB_PASSWORD -e TOKEN_FILE=/run/a app:1",
       "[Service]\nExecStart=/usr/bin/env TOKEN=${A} /bin/serverd --network-passphrase ${NETWORK}",
+      "[Service]\nExecStart=/bin/sh -c 'TOKEN=$(cat /run/a) exec a'\nExecStop=/bin/sh -c 'TOKEN=$A exec b'",
+      "[Service]\nExecStart=/bin/serverd --tls-private-key ${A} --es.client-private-key ${B}",
+      "[Service]\nExecStart=/bin/serverd --token $TOKEN_FILE --jwt-secret ${DATA}/jwt --password a.enc --max-token 512",
     ],
     fires: ["[Service]\nExecStart=/usr/bin/docker run -e DB_PASSWORD=${DB_PASSWORD} app:1"],
     .command { item, report in
@@ -45,14 +48,16 @@ enum SecretArguments {
         let (name, joined) = word.flagAndValue
         let isFlag = name.utf8.first == UInt8(ascii: "-")
         // For a container, --secret names a secret that the engine keeps.
-        guard isFlag || joined != nil && VariableReference.isName(name.utf8), namesSecret(name),
+        guard isFlag || joined != nil && VariableReference.isName(name.utf8), Secrets.isNamed(by: name),
           name != "--secret" || !["docker", "podman"].contains(item.program),
           // env replaces itself, and its arguments, with the program.
           isFlag || item.program != "env"
         else { continue }
         let following = position + 1 < item.arguments.count ? item.arguments[position + 1].text : ""
         let value = joined.map { String($0) } ?? following
-        guard isSecret(value) else { continue }
+        // A shell hands the value of its own variable to the program, and not to the process list.
+        let isOfShell = position == item.script?.index && value.hasPrefix("$") && !value.hasPrefix("${")
+        guard Secrets.mayBe(value), !isOfShell else { continue }
         // The client that starts a detached container ends at once.
         let isBrief = ["docker", "podman"].contains(item.program) && item.hasArgument("-d", "--detach")
         report.add(
@@ -62,7 +67,7 @@ enum SecretArguments {
               ? "pass a file instead, with LoadCredential= and ${CREDENTIALS_DIRECTORY}"
               : "set it in an EnvironmentFile= that only root can read, and pass only the name, or use --env-file",
             severity: item.setting.context.note(
-              if: !isFlag && isBrief || isStandIn(value, item.setting.context))))
+              if: !isFlag && isBrief || Secrets.isStandIn(value, item.setting.context))))
         // One file takes all variables.
         if !isFlag { return }
       }
@@ -94,7 +99,8 @@ enum SecretArguments {
         item.atValue(
           url, "the URL contains a password", start..<start + authority.utf8.count,
           help: "pass the password in a file or credential",
-          severity: item.context.note(if: isStandIn(String(login[colon...].dropFirst()), item.context))))
+          severity: item.context.note(
+            if: Secrets.isStandIn(String(login[colon...].dropFirst()), item.context))))
     })
 
   static let environmentRule = UnitRule(
@@ -102,75 +108,24 @@ enum SecretArguments {
     nearMisses: [
       "[Service]\nEnvironment=DB_PASSWORD_FILE=/run/pw TOKEN_TTL=5 S3_ACCESS_KEY=app PUBLIC_API_KEY=a SECRET=\nExecStart=/bin/true",
       "[Service]\nEnvironment=USE_TOKEN=a PASSWORD=none PROXY_PASS=http://127.0.0.1\nExecStart=/bin/true",
+      "[Service]\nEnvironment=API_KEY=op://Team/db/key DB_SECRET=arn:aws:ssm:db TOKEN=${TOKEN}\nExecStart=/bin/true",
     ],
+    fires: ["[Service]\nEnvironment=PASSWORD=$ecret\nExecStart=/bin/true"],
     .settings(of: [.environment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words {
         let parts = word.text.split(separator: "=", maxSplits: 1)
-        guard parts.count == 2, namesSecret(parts[0]), isSecret(String(parts[1])) else { continue }
+        guard parts.count == 2, Secrets.isNamed(by: parts[0]), Secrets.mayBe(String(parts[1])) else {
+          continue
+        }
+        // systemd expands no variable here; only a build puts a secret in its place.
+        let isVariable = parts[1].hasPrefix("${") || parts[1] == "$" + parts[0]
+        guard !isVariable || item.context.stock.isPart else { continue }
         report.add(
           item.atValue(
             environment, "every user can read the secret \(parts[0]) with `systemctl show`", word.range,
             help: "use LoadCredential=, or an EnvironmentFile= that only root can read",
-            severity: item.context.note(if: isStandIn(String(parts[1]), item.context))))
+            severity: item.context.note(
+              if: isVariable || Secrets.isStandIn(String(parts[1]), item.context))))
       }
     })
-
-  /// Whether a flag or variable names a secret by its last word; `--token-file` and `--password-policy` do
-  /// not.
-  static func namesSecret(_ name: Substring) -> Bool {
-    // Most names end otherwise, and need not be taken apart.
-    let end = String(decoding: name.utf8.suffix(3), as: UTF8.self).lowercased()
-    guard secretEndings.contains(end) else { return false }
-    let words = name.lowercased().split { $0 == "-" || $0 == "_" || $0 == "." }
-    guard let last = words.last else { return false }
-    // These only tell the clusters of etcd and the networks of Stellar apart.
-    if words.suffix(2) == ["network", "passphrase"] || words.suffix(3) == ["initial", "cluster", "token"] {
-      return false
-    }
-    if words.dropLast().contains(where: switchWords.contains) { return false }
-    if words.suffix(3).contains(where: { $0 == "public" || $0 == "publishable" }) { return false }
-    if secretWords.contains(last) { return true }
-    guard last == "key", let kind = words.dropLast().last else { return false }
-    // S3's access key is the name of an account; its secret access key is the password.
-    return ["api", "secret", "private", "encryption", "auth", "signing"].contains(kind)
-      || kind == "access"
-        && (words.contains("secret") || Set(words).isDisjoint(with: ["aws", "minio", "s3"]))
-  }
-
-  private static let secretWords: Set<Substring> = [
-    "password", "passwd", "pass", "passphrase", "secret", "token", "apikey", "psk",
-  ]
-  private static let secretEndings: Set<String> = Set(secretWords.map { String($0.suffix(3)) })
-
-  /// Words that make a switch of a name, as in `--no-ask-password`.
-  private static let switchWords: Set<Substring> = [
-    "allow", "ask", "disable", "enable", "no", "require", "skip", "use", "without",
-  ]
-
-  /// Whether a value is a word such as `admin` or `changeme` in a project's sources, where everybody can read it anyway.
-  private static func isStandIn(_ value: String, _ context: LintContext) -> Bool {
-    context.stock.isPart && value.utf8.count <= 15
-      && value.allSatisfy { $0.isLowercase || $0.isNumber || $0 == "-" }
-  }
-
-  private static let placeEndings = [".conf", ".json", ".key", ".pem", ".txt", ".yaml", ".yml"]
-
-  /// Whether a value may be a secret itself and not the place of one.
-  static func isSecret(_ value: String) -> Bool {
-    guard let first = value.utf8.first, !placeEndings.contains(where: value.hasSuffix) else { return false }
-    switch first {
-    case UInt8(ascii: "/"), UInt8(ascii: "-"), UInt8(ascii: "@"), UInt8(ascii: "%"), UInt8(ascii: "."),
-      UInt8(ascii: "~"), UInt8(ascii: "<"):
-      return false
-    case UInt8(ascii: "$"):
-      return !value.hasSuffix("_FILE}") && !value.hasSuffix("_PATH}") && !value.contains("DIRECTORY")
-    // A masked tag of a template: its words tell what it stands for.
-    case UInt8(ascii: "_"):
-      return !["dir", "file", "hash", "path"].contains(where: value.lowercased().contains)
-    default:
-      return !["0", "1", "true", "false", "yes", "no", "on", "off", "none", "stdin", "prompt"].contains(
-        value.lowercased())
-        && !["env:", "file:", "http://", "https://"].contains(where: value.hasPrefix)
-    }
-  }
 }

@@ -52,7 +52,7 @@ enum SharedPlaces {
     .settings(of: [.setCredential]) { item, report in
       let name = item.setting.value.prefix { $0 != ":" }
       let value = item.setting.value.dropFirst(name.count + 1)
-      guard SecretArguments.namesSecret(name), !value.isEmpty,
+      guard Secrets.isNamed(by: name), !value.isEmpty,
         !item.unit.values(.loadCredential).contains(where: { $0.hasPrefix(name + ":") || $0 == name })
       else { return }
       report.add(
