@@ -82,12 +82,14 @@ enum AssignedValues {
   static let reservedRule = UnitRule(
     reserved,
     nearMisses: [
-      "[Service]\nEnvironment=LISTEN_ADDRESS=a NOTIFY=1 NOTIFY_SOCKET= STATE_DIRECTORY=/x\nExecStart=/bin/true"
+      "[Service]\nEnvironment=LISTEN_ADDRESS=a NOTIFY=1 NOTIFY_SOCKET= STATE_DIRECTORY=/x\nExecStart=/bin/true",
+      "[Service]\nEnvironment=CREDENTIALS_DIRECTORY=/run/a WATCHDOG_USEC=5\nExecStart=/bin/true",
     ],
+    fires: ["[Service]\nLoadCredential=a:/a\nEnvironment=CREDENTIALS_DIRECTORY=/run/a\nExecStart=/bin/true"],
     .settings(of: [.environment]) { item, report in
       // An empty value keeps a program from notifying.
       for (word, name, value) in assignments(item.setting.value)
-      where reservedNames.contains(name) && !value.isEmpty {
+      where reservedNames.contains(name) && !value.isEmpty && isSet(name, for: item.unit) {
         report.add(
           item.atValue(
             reserved, "systemd sets \(name) itself", word.range, help: "remove the assignment"))
@@ -218,6 +220,13 @@ enum AssignedValues {
   }
 
   /// systemd.exec(5), "ENVIRONMENT VARIABLES IN SPAWNED PROCESSES"
+  /// Some variables exist only with the setting that they are for (systemd.exec(5)).
+  private static func isSet(_ name: Substring, for unit: LoadedUnit) -> Bool {
+    if name.hasPrefix("WATCHDOG_") { return unit.has(.watchdogSec) }
+    return name != "CREDENTIALS_DIRECTORY"
+      || unit.settings.prefix(LintChecks.maximum).contains { $0.name.contains("Credential") }
+  }
+
   private static let reservedNames: Set<Substring> = [
     "NOTIFY_SOCKET", "LISTEN_FDS", "LISTEN_PID", "LISTEN_FDNAMES", "MAINPID", "MANAGERPID", "INVOCATION_ID",
     "WATCHDOG_USEC", "WATCHDOG_PID", "SYSTEMD_EXEC_PID", "JOURNAL_STREAM", "CREDENTIALS_DIRECTORY",

@@ -111,9 +111,12 @@ enum StartLimits {
       nearMisses: [
         "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd",
         "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=1s",
+        "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStartPre=/bin/sleep 3\nExecStart=/bin/serverd\nRestart=always",
+        "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/sh -c 'sleep 3; exec a'\nRestart=always",
       ],
       .unit { item, report in
         guard item.restarts, let limit = StartLimit(item), limit.interval == 0, limit.delay < 1,
+          !sleeps(item),
           let index = item.unit.index(of: .restartSec) ?? item.unit.index(of: .restart)
         else { return }
         let fix =
@@ -143,6 +146,16 @@ enum StartLimits {
             help: "set StartLimitBurst= and StartLimitIntervalSec= in [Unit]"))
       }),
   ]
+
+  /// Whether each attempt of a service pauses by itself. A loop that waits for something pauses only until that is there.
+  private static func sleeps(_ item: UnitCase) -> Bool {
+    [.execStartPre, .execStart, .execStartPost, .execStopPost].flatMap(item.commands).contains { command in
+      let words = ([command.program] + command.arguments.map(\.text)).flatMap {
+        $0.split { " ;/".contains($0) }
+      }
+      return words.contains("sleep") && !words.contains("do")
+    }
+  }
 }
 
 /// How often a service may start before systemd gives up (systemd.unit(5), StartLimitIntervalSec=).
