@@ -14,7 +14,7 @@ enum SourceDoubts {
     DR009 EN003 EN004 EN005 EN012 EN014 EN015 EN016 EN019 EN023 EN024 EX005 EX007 EX015 EX017 EX019 EX021 \
     EX022 EX023 EX027 EX028 EX031 EX042 EX044 EX045 EX050 EX051 EX052 EX053 EX055 EX056 EX057 EX058 EX059 \
     GR001 GR002 GR003 GR004 GR005 GR011 GR012 GR021 GR036 GR043 IN006 IN014 LC013 LC023 LC027 SE001 SE002 \
-    SE003 SE015 SE017 SE024 SE029 SE030 SE031 SE035 SE040 TI004 TI015 TP002 TP006
+    SE003 SE015 SE017 SE024 SE029 SE030 SE031 SE040 TI004 TI015 TP002 TP006
     """.split(separator: " ").map(String.init))
 
   private static let doubts: [(reason: String, rules: String)] = [
@@ -50,6 +50,9 @@ enum SourceDoubts {
     "GR013", "IN005", "IN006", "IN010", "EX004", "EN003", "EN004", "EN005", "EN020", "TI004", "MT001",
   ]
 
+  /// Rules for a known directive that systemd ignores as it is written.
+  private static let ofIgnoredLines: Set = ["SY003", "SY006", "SY013"]
+
   static func applied(to report: Report, _ context: LintContext) -> Report {
     guard context.isOpen, !context.settings.hasFormerSeverities,
       report.diagnostics.contains(where: { $0.severity > .note })
@@ -72,6 +75,11 @@ enum SourceDoubts {
           doubt(&finding, .note, "not certain without the unit's own file")
         } else if isSource, let unit = file?.unit, isOfAnotherType(unit) {
           doubt(&finding, .note, inSources + "the file may be installed under another name")
+        } else if isSource, !isDropIn, finding.severity == .warning,
+          ofIgnoredLines.contains(finding.code.description),
+          let unit = file?.unit, let line, DefaultValues.applies(line.key, line.value, in: unit)
+        {
+          doubt(&finding, .note, "the line asks for the default, so nothing is lost")
         } else if isSource, finding.code != Code("SY020") || !context.settings.isVersionGiven {
           weigh(&finding, in: file, isUnfinished: isUnfinished)
         }

@@ -164,7 +164,9 @@ import UnitGraphs
       ("Environment=PASSWORD=admin", "SE003"), ("ExecStartPre=/bin/a --password admin", "SE001"),
       ("MemoryLimit=1G", "SY020"), ("Environment=PATH=/usr/bin:~/bin", "EN005"),
       ("ExecStop=/bin/b 1 # red", "SY006"), ("UMask=0000", "SE014"),
-      (".include /lib/systemd/system/b.service", "SY011"),
+      (".include /lib/systemd/system/b.service", "SY011"), ("EOF", "SY011"), ("```", "SY011"),
+      ("Environment=API_KEY=REDACTED", "SE003"), ("Environment=URL=db://app:***@db/app", "SE002"),
+      ("ExecStartPre=/bin/rm -rf /run/a.lock || true", "EX005"), ("PrivateTmp=\"no\"", "SY013"),
     ])
   func `a line that may be harmless in sources is a warning once installed`(line: String, code: String) {
     #expect(codes(service(line)) == [])
@@ -179,6 +181,11 @@ import UnitGraphs
       ("Type=oneshot\nWatchdogSec=30", ["LC013 warning"]),
       ("Type=oneshot\nWatchdogSec=30\nTimeoutSec=60", []),
       ("ExecStartPre=/usr/bin/autossh -i ~/.ssh/key a", []), ("ExecStartPre=/bin/cat ~/a", ["EX005 warning"]),
+      ("ExecStartPre=/bin/mkdir -p /run/a || true", ["EX005 warning"]),
+      ("PrivateDevices=no # for the TPM", []),
+      ("PrivateDevices=yes\nPrivateDevices=no # for the TPM", ["SY013 warning", "SY006 warning"]),
+      ("DynamicUser=yes\nPrivateTmp=no # shared", ["SY013 warning", "SY006 warning"]),
+      ("[Unit]\nNice=0", []), ("[Unit]\nNice=5", ["SY003 warning"]),
     ] as [(String, [String])])
   func `a mistake is one warning, if it changes what the unit does`(lines: String, found: [String]) {
     #expect(codes(service(lines)) == found)

@@ -44,17 +44,21 @@ enum ShellSyntax {
         })
       else { return }
       // In the sources of a working project, the program evidently ignores these words.
-      let onlyDetaches = item.arguments.drop { $0.range != word.range }.allSatisfy {
-        [">", "2>", "&>", "2>&1", "&"].contains($0.text) || $0.text.hasSuffix("/dev/null")
-      }
+      let rest = item.arguments.drop { $0.range != word.range }.map(\.text)
+      let onlyForgives = rest == ["||", "true"] || rest == ["||", ":"]
+      let isHarmless =
+        rest.allSatisfy { [">", "2>", "&>", "2>&1", "&"].contains($0) || $0.hasSuffix("/dev/null") }
+        || onlyForgives && item.program == "rm" && item.hasOption("f", "--force")
       report.add(
         item.at(
           word, rule,
           word.text.hasPrefix("$(")
             ? "systemd does not run the command in $(…): no shell runs this line"
             : "'\(item.written(word))' is passed to the program as is: no shell runs this line",
-          help: "run the line with /bin/sh -c '…', or quote the word if you mean it literally",
-          severity: item.setting.context.note(if: onlyDetaches && item.setting.context.stock.isPart)))
+          help: onlyForgives
+            ? "to ignore a failure, put - before the program instead"
+            : "run the line with /bin/sh -c '…', or quote the word if you mean it literally",
+          severity: item.setting.context.note(if: isHarmless && item.setting.context.stock.isPart)))
     })
 
   static let semicolonRule = UnitRule(

@@ -73,6 +73,9 @@ enum LineWithoutEquals {
     example: "[Service]\nExecStart=/bin/echo one\n  two",
     instead: "[Service]\nExecStart=/bin/echo one \\\n  two")
 
+  /// How lines start that a here-document, Markdown, YAML or another language's comment leaves, and that hold no setting.
+  private static let leftovers = ["EOF", "EOL", "EOT", "```", "---", "// "]
+
   static let unitRule = UnitRule(
     rule, nearMisses: ["[Service]\n; two\n\nExecStart=/bin/true"],
     .file { item, report in
@@ -88,6 +91,12 @@ enum LineWithoutEquals {
             item.finding(
               rule, "systemd 246 and later ignore .include", at: element.text,
               help: "put your changes in a drop-in of the other unit",
+              severity: item.context.note(if: item.context.stock.isPart)))
+        case .stray(.missingEquals)
+        where leftovers.contains { item.source.bytes[element.text].starts(with: $0.utf8) }:
+          report.add(
+            item.finding(
+              rule, "this line has no '='", at: element.text, help: "remove the line",
               severity: item.context.note(if: item.context.stock.isPart)))
         case .stray(.missingEquals):
           report.add(
