@@ -3,7 +3,7 @@ internal import SystemdUnits
 
 /// What is in a file whose name ends like a unit's. Outside of a root, other files have such names too: D-Bus and Avahi
 /// have services of their own, and a repository may hold links as text.
-enum FileContents {
+enum FileContents: Equatable {
   case unit
   /// systemd never sees the file.
   case foreign

@@ -235,7 +235,8 @@ struct UnitReader {
     case .foreign: foreign.insert(directory.place + "/" + name)
     case .link("/dev/null"): take(.link(target: "/dev/null"), name, in: directory)
     case .link(let target):
-      guard let found = try linked(target, from: directory.place) else {
+      guard let found = try linked(target, from: directory.place), FileContents(found.bytes) != .foreign
+      else {
         foreign.insert(directory.place + "/" + name)
         return
       }
@@ -304,7 +305,12 @@ struct UnitReader {
     switch paths.place(of: path) {
     case .success(let place) where place.kind == .file:
       let file = paths.host(place.path)
-      take(.file(try HostFile.read(file, limit: Self.maximumBytes)), name, in: directory)
+      let bytes = try HostFile.read(file, limit: Self.maximumBytes)
+      if root == nil, isUnit, FileContents(bytes) == .foreign {
+        foreign.insert(path)
+        return
+      }
+      take(.file(bytes), name, in: directory)
       if let source = entries.last?.source { linkedFiles[source] = file }
     // The system says why it cannot be opened.
     case .failure(.unknown): _ = try HostReader(paths.host(path))

@@ -34,6 +34,9 @@ import UnitGraphs
     ]
     #expect(try findings(files, "u") == [])
     #expect(try findings(files, "u/org.a.service") == [])
+    for link in ["-> ../u/org.a.service", "../u/org.a.service"] {
+      #expect(try findings(files.merging(["v/org.a.service": link]) { $1 }, "v") == [], "\(link)")
+    }
     // systemd would read them there.
     let installed = [
       "r/etc/systemd/system/default.target": "",
