@@ -49,11 +49,13 @@ extension LintContext {
   }
 
   /// Whether only its template's [Install] starts an instance, which does not say that anybody enables this one.
-  func isInstanceToEnable(_ node: Int) -> Bool {
-    graph.nodes[node].name.isInstance
-      && index.dependants(on: node).allSatisfy { edge in
-        if case .install = edge.origin { true } else { !edge.kind.pullsIn }
-      }
+  func isInstanceToEnable(_ node: Int) -> Bool { graph.nodes[node].name.isInstance && needsEnabling(node) }
+
+  /// Whether nothing but an [Install] section pulls a unit in.
+  func needsEnabling(_ node: Int) -> Bool {
+    index.dependants(on: node).allSatisfy { edge in
+      if case .install = edge.origin { true } else { !edge.kind.pullsIn }
+    }
   }
 
   /// A node's name.

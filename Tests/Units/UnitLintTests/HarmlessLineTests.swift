@@ -313,4 +313,21 @@ import UnitGraphs
   func `a slip in the target that starts a unit is an error`(target: String, found: [String]) {
     #expect(codes(service().replacing("multi-user", with: target)) == found)
   }
+
+  @Test func `a cycle that needs a timer and its service enabled is no error in a project`() {
+    let timer =
+      "# a.timer\n[Unit]\nAfter=multi-user.target\n[Timer]\nOnBootSec=1min\n[Install]\nWantedBy=timers.target\n"
+    let both = timer + "# a.service\n" + service()
+    #expect(codes(both) == [])
+    #expect(codes(both, .standard).contains("GR004 error"))
+    #expect(codes(both + "Also=a.timer\n") == ["GR004 error"])
+    #expect(codes(timer + "# a.service\n" + service(unit: "Wants=a.timer")) == ["GR004 error"])
+  }
+
+  @Test func `a target may stand for one run of a service`() {
+    let text =
+      "# a.service\n[Service]\nType=oneshot\nExecStart=/bin/a\n# a.target\n[Unit]\nBindsTo=a.service\nAfter=a.service"
+    #expect(codes(text) == [])
+    #expect(codes(text + Self.install) == ["GR032 error"])
+  }
 }

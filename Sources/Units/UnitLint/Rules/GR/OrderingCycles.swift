@@ -180,12 +180,15 @@ extension Report {
       (span ?? fallback).map { Label(graph.describe(edge), at: $0) }
     }
     let isApart = spansLogin(text, context) || needsInstance(cycle, context)
+    let choice = triggerAndService(cycle, context)
     let effect =
-      rule == OrderingCycleRules.latent || isApart ? "nothing starts all of them together yet" : text.effect
+      rule == OrderingCycleRules.latent || isApart
+      ? "nothing starts all of them together yet"
+      : choice.map { "if both \($0) are enabled, \(text.effect)" } ?? text.effect
     var finding = Diagnostic(
       rule, "ordering cycle: \(text.ring) (each starts before the next); \(effect)", at: fallback,
       related: related, help: text.help,
-      severity: context.note(if: isApart || leavesInitrd(cycle, context))
+      severity: context.note(if: isApart || choice != nil || leavesInitrd(cycle, context))
         ?? severityForVersion(text, context),
       unit: owner?.name.description ?? text.names[0])
     finding.isPath = related.count > 1
@@ -211,6 +214,20 @@ extension Report {
         }
         return unit.name.isTemplate && unit.value(.defaultInstance) != context.graph.nodes[node].name.instance
       }
+  }
+
+  /// A timer or path unit in a cycle and its service, if each has to be enabled: projects enable one of the two.
+  private func triggerAndService(_ cycle: OrderingCycle, _ context: LintContext) -> String? {
+    guard context.stock.isPart else { return nil }
+    for node in cycle.units where [.timer, .path].contains(context.graph.nodes[node].name.type) {
+      guard context.needsEnabling(node), context.unit(at: Int32(node))?.unit.has(.also) == false,
+        let service = context.index.dependencies(of: node).first(where: { $0.kind == .triggers })?.to,
+        cycle.units.contains(Int(service)), context.needsEnabling(Int(service)),
+        context.unit(at: service)?.unit.has(.also) == false
+      else { continue }
+      return "\(context.name(of: Int32(node))) and \(context.name(of: service))"
+    }
+    return nil
   }
 
   /// Whether a cycle joins the start of a user's manager with the graphical session, which begins when that is over.

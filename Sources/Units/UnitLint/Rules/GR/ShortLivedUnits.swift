@@ -45,7 +45,10 @@ enum ShortLivedUnits {
               bound, "\(other.unit.name) becomes inactive when it finishes, which stops this unit",
               at: Int(setting),
               related: other.label("oneshot without RemainAfterExit=yes", at: other.unit.index(of: .type)),
-              help: "set RemainAfterExit=yes in \(other.unit.name), or use Requires="))
+              help: "set RemainAfterExit=yes in \(other.unit.name), or use Requires=",
+              // Such a target stands for one run of the service, as suspend.target did.
+              severity: item.context.note(
+                if: item.unit.name.type == .target && !item.unit.has(.wantedBy) && !item.unit.has(.wants))))
         }
       }),
     UnitRule(
