@@ -219,7 +219,6 @@ enum AssignedValues {
     return false
   }
 
-  /// systemd.exec(5), "ENVIRONMENT VARIABLES IN SPAWNED PROCESSES"
   /// Some variables exist only with the setting that they are for (systemd.exec(5)).
   private static func isSet(_ name: Substring, for unit: LoadedUnit) -> Bool {
     if name.hasPrefix("WATCHDOG_") { return unit.has(.watchdogSec) }
@@ -227,6 +226,7 @@ enum AssignedValues {
       || unit.settings.prefix(LintChecks.maximum).contains { $0.name.contains("Credential") }
   }
 
+  /// systemd.exec(5), "ENVIRONMENT VARIABLES IN SPAWNED PROCESSES"
   private static let reservedNames: Set<Substring> = [
     "NOTIFY_SOCKET", "LISTEN_FDS", "LISTEN_PID", "LISTEN_FDNAMES", "MAINPID", "MANAGERPID", "INVOCATION_ID",
     "WATCHDOG_USEC", "WATCHDOG_PID", "SYSTEMD_EXEC_PID", "JOURNAL_STREAM", "CREDENTIALS_DIRECTORY",

@@ -42,7 +42,10 @@ enum SecretArguments {
       "[Service]\nExecStart=/bin/serverd --tls-private-key ${A} --es.client-private-key ${B}",
       "[Service]\nExecStart=/bin/serverd --token $TOKEN_FILE --jwt-secret ${DATA}/jwt --password a.enc --max-token 512",
     ],
-    fires: ["[Service]\nExecStart=/usr/bin/docker run -e DB_PASSWORD=${DB_PASSWORD} app:1"],
+    fires: [
+      "[Service]\nExecStart=/usr/bin/docker run -e DB_PASSWORD=${DB_PASSWORD} app:1",
+      "[Service]\nExecStart=/bin/serverd --token ${APP_FILES_TOKEN}",
+    ],
     .command { item, report in
       for (position, word) in item.arguments.enumerated() {
         let (name, joined) = word.flagAndValue
@@ -57,7 +60,7 @@ enum SecretArguments {
         let value = joined.map { String($0) } ?? following
         // A shell hands the value of its own variable to the program, and not to the process list.
         let isOfShell = position == item.script?.index && value.hasPrefix("$") && !value.hasPrefix("${")
-        guard Secrets.mayBe(value), !isOfShell else { continue }
+        guard Secrets.mayBe(value), !isOfShell, !Secrets.takesKeyFile(name) else { continue }
         // The client that starts a detached container ends at once.
         let isBrief = ["docker", "podman"].contains(item.program) && item.hasArgument("-d", "--detach")
         report.add(
@@ -110,7 +113,10 @@ enum SecretArguments {
       "[Service]\nEnvironment=USE_TOKEN=a PASSWORD=none PROXY_PASS=http://127.0.0.1\nExecStart=/bin/true",
       "[Service]\nEnvironment=API_KEY=op://Team/db/key DB_SECRET=arn:aws:ssm:db TOKEN=${TOKEN}\nExecStart=/bin/true",
     ],
-    fires: ["[Service]\nEnvironment=PASSWORD=$ecret\nExecStart=/bin/true"],
+    fires: [
+      "[Service]\nEnvironment=PASSWORD=$ecret\nExecStart=/bin/true",
+      "[Service]\nEnvironment=WG_CLIENT_PRIVATE_KEY=c2VjcmV0\nExecStart=/bin/true",
+    ],
     .settings(of: [.environment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words {
         let parts = word.text.split(separator: "=", maxSplits: 1)

@@ -18,14 +18,16 @@ enum Secrets {
     if words.suffix(3).contains(where: { $0 == "public" || $0 == "publishable" }) { return false }
     if secretWords.contains(last) { return true }
     guard last == "key", let kind = words.dropLast().last else { return false }
-    // The keys of TLS and SSH are named by their files.
-    if kind == "private", !Set(words).isDisjoint(with: ["cert", "client", "server", "ssh", "ssl", "tls"]) {
-      return false
-    }
     // S3's access key is the name of an account; its secret access key is the password.
     return ["api", "secret", "private", "encryption", "auth", "signing"].contains(kind)
       || kind == "access"
         && (words.contains("secret") || Set(words).isDisjoint(with: ["aws", "minio", "s3"]))
+  }
+
+  /// Whether an option is one for a key of TLS or SSH, which programs take as a file.
+  static func takesKeyFile(_ option: Substring) -> Bool {
+    option.hasPrefix("-") && option.hasSuffix("private-key")
+      && ["cert", "client", "ssh", "ssl", "tls"].contains(where: option.contains)
   }
 
   private static let secretWords: Set<Substring> = [
@@ -64,7 +66,8 @@ enum Secrets {
       UInt8(ascii: "~"), UInt8(ascii: "<"):
       return false
     case UInt8(ascii: "$"):
-      return !["$$", "/", "_FILE", "_PATH", "DIRECTORY"].contains(where: value.contains)
+      return !["$$", "/", "DIRECTORY"].contains(where: value.contains)
+        && !["_FILE", "_FILE}", "_PATH", "_PATH}"].contains(where: value.hasSuffix)
     // A masked tag of a template: its words tell what it stands for.
     case UInt8(ascii: "_"):
       return !["/", "dir", "file", "hash", "location", "path"].contains(where: value.lowercased().contains)
