@@ -3,9 +3,10 @@ import UnitGraphs
 
 /// The defaults that units most often spell out (systemd.exec(5), systemd.kill(5), systemd.service(5)).
 enum DefaultValues {
+  /// Not User= and Group=: systemd takes a comment there for a part of the name, and the service fails.
   private static let values: [String: Substring] = [
-    "Group": "root", "KillMode": "control-group", "KillSignal": "SIGTERM", "Nice": "0", "OOMScoreAdjust": "0",
-    "Restart": "no", "StandardOutput": "journal", "Type": "simple", "UMask": "0022", "User": "root",
+    "KillMode": "control-group", "KillSignal": "SIGTERM", "Nice": "0", "OOMScoreAdjust": "0",
+    "Restart": "no", "StandardOutput": "journal", "Type": "simple", "UMask": "0022",
   ]
   /// How the names of switches start that are off.
   private static let switches = [

@@ -185,6 +185,7 @@ import UnitGraphs
       ("PrivateDevices=no # for the TPM", []),
       ("PrivateDevices=yes\nPrivateDevices=no # for the TPM", ["SY013 warning", "SY006 warning"]),
       ("DynamicUser=yes\nPrivateTmp=no # shared", ["SY013 warning", "SY006 warning"]),
+      ("User=root # for port 80", ["SY006 warning"]), ("---\n  --port 80", ["SY011 warning"]),
       ("[Unit]\nNice=0", []), ("[Unit]\nNice=5", ["SY003 warning"]),
     ] as [(String, [String])])
   func `a mistake is one warning, if it changes what the unit does`(lines: String, found: [String]) {

@@ -82,21 +82,23 @@ enum LineWithoutEquals {
       var former: UnitSource.Element?
       for element in item.source.elements {
         guard element.kind != .blank, element.kind != .comment else { continue }
+        let text = item.source.bytes[element.text]
+        if element.kind == .stray(.missingEquals), leftovers.contains(where: { text.starts(with: $0.utf8) }) {
+          report.add(
+            item.finding(
+              rule, "this line has no '='", at: element.text, help: "remove the line",
+              severity: item.context.note(if: item.context.stock.isPart)))
+          continue
+        }
         defer { former = element }
         switch element.kind {
         // One lost backslash or one pasted text is one mistake.
         case .stray(.missingEquals) where former?.kind == element.kind: break
-        case .stray(.missingEquals) where item.source.bytes[element.text].starts(with: ".include ".utf8):
+        case .stray(.missingEquals) where text.starts(with: ".include ".utf8):
           report.add(
             item.finding(
               rule, "systemd 246 and later ignore .include", at: element.text,
               help: "put your changes in a drop-in of the other unit",
-              severity: item.context.note(if: item.context.stock.isPart)))
-        case .stray(.missingEquals)
-        where leftovers.contains { item.source.bytes[element.text].starts(with: $0.utf8) }:
-          report.add(
-            item.finding(
-              rule, "this line has no '='", at: element.text, help: "remove the line",
               severity: item.context.note(if: item.context.stock.isPart)))
         case .stray(.missingEquals):
           report.add(
