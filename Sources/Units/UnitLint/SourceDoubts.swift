@@ -94,7 +94,7 @@ enum SourceDoubts {
   ) {
     let code = finding.code.description
     if ofValues.contains(code), let file, let span = finding.span,
-      let value = file.source.assignment(at: span)?.value,
+      let value = file.source.assignment(at: span).map({ withoutComment($0.value) }),
       mayBeReplaced(value, of: finding, in: file.unit)
         || file.source.isTemplate && (["SY015", "EX004"].contains(code) || hasOddMarks(value, code))
     {
@@ -145,6 +145,11 @@ enum SourceDoubts {
       && value.split(separator: " ").contains { word in
         word.count { "#!%()[]^~".contains($0) } > 1 || word.contains("::") && code != "SY013"
       }
+  }
+
+  /// The words of a comment, such as TODO, are no placeholders.
+  private static func withoutComment(_ value: String) -> String {
+    value.firstRange(of: " # ").map { String(value[..<$0.lowerBound]) } ?? value
   }
 
   /// Every install script has its own marks for sed or envsubst.

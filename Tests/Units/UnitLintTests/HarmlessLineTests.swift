@@ -183,9 +183,12 @@ import UnitGraphs
       ("ExecStartPre=/usr/bin/autossh -i ~/.ssh/key a", []), ("ExecStartPre=/bin/cat ~/a", ["EX005 warning"]),
       ("ExecStartPre=/bin/mkdir -p /run/a || true", ["EX005 warning"]),
       ("PrivateDevices=no # for the TPM", []),
-      ("PrivateDevices=yes\nPrivateDevices=no # for the TPM", ["SY013 warning", "SY006 warning"]),
-      ("DynamicUser=yes\nPrivateTmp=no # shared", ["SY013 warning", "SY006 warning"]),
+      ("PrivateDevices=yes\nPrivateDevices=no # for the TPM", ["SY006 warning"]),
+      ("DynamicUser=yes\nPrivateTmp=no # shared", ["SY006 warning"]),
       ("User=root # for port 80", ["SY006 warning"]), ("---\n  --port 80", ["SY011 warning"]),
+      ("Restart=always # TODO: less than <5> times", ["SY006 warning"]),
+      ("TimeoutSec=5 ; at most", ["SY006 warning"]),
+      ("ExecStop=/usr/bin/docker run -e A_TOKEN=admin -e B_TOKEN=${B} -e C_TOKEN=${C} a", ["SE001 warning"]),
       ("[Unit]\nNice=0", []), ("[Unit]\nNice=5", ["SY003 warning"]),
     ] as [(String, [String])])
   func `a mistake is one warning, if it changes what the unit does`(lines: String, found: [String]) {
@@ -330,5 +333,28 @@ import UnitGraphs
       "# a.service\n[Service]\nType=oneshot\nExecStart=/bin/a\n# a.target\n[Unit]\nBindsTo=a.service\nAfter=a.service"
     #expect(codes(text) == [])
     #expect(codes(text + Self.install) == ["GR032 error"])
+  }
+
+  @Test func `a value with a comment is a warning of its own if SY006 is off`() {
+    var settings = LintSettings()
+    settings.ignored = ["SY006"]
+    let found = UnitLint.run(
+      LintTarget(LintHarness.entries(service("Restart=always # keep it up"))), settings)
+    #expect(found.sorted.filter { $0.severity > .note }.map(\.code) == [Code("SY013")])
+  }
+
+  @Test(arguments: [
+    ("k3s --token K10a::b", "warning", "with `systemctl show`"),
+    ("k3s --token ${A}", "note", "in the process list"),
+    ("mysqldump --password=${A}", "note", "in the process list"),
+    ("a --token ${A}", "warning", "in the process list"),
+  ])
+  func `a program that overwrites its arguments hides only what the unit does not show`(
+    command: String, severity: String, place: String
+  ) throws {
+    let found = UnitLint.run(LintTarget(LintHarness.entries(service("ExecStartPre=/bin/" + command))))
+    let finding = try #require(found.sorted.first { $0.code == Code("SE001") })
+    #expect(finding.severity.rawValue == severity)
+    #expect(finding.message.hasSuffix(place))
   }
 }

@@ -28,7 +28,8 @@ enum VariablesInWords {
       guard item.setting.setting.value.utf8.contains(UInt8(ascii: "$")), !item.command.expandsNoVariables,
         !item.command.runsInShell, item.program != "ssh", !item.hasArgument("-c"), item.script == nil
       else { return }
-      let known = UnitEnvironment(item.unit, item.setting.context.settings.files).names.union([
+      // Few commands need it, and it takes reading the whole unit.
+      lazy var known = UnitEnvironment(item.unit, item.setting.context.settings.files).names.union([
         "HOME", "USER",
       ])
       // Quotes often keep a variable for the program.

@@ -63,18 +63,29 @@ enum SecretArguments {
         guard Secrets.mayBe(value), !isOfShell, !Secrets.takesKeyFile(name) else { continue }
         // The client that starts a detached container ends at once.
         let isBrief = ["docker", "podman"].contains(item.program) && item.hasArgument("-d", "--detach")
+        let isWiped = isFlag && wipingPrograms.contains(item.program)
+        let isVariable = value.hasPrefix("$")
+        let isStandIn = Secrets.isStandIn(value, item.setting.context)
         report.add(
           item.at(
-            word, argument, "every user can read the value of \(name) in the process list",
+            word, argument,
+            "every user can read the value of \(name) "
+              + (isWiped && !isVariable ? "with `systemctl show`" : "in the process list"),
             help: isFlag
               ? "pass a file instead, with LoadCredential= and ${CREDENTIALS_DIRECTORY}"
               : "set it in an EnvironmentFile= that only root can read, and pass only the name, or use --env-file",
-            severity: item.setting.context.note(
-              if: !isFlag && isBrief || Secrets.isStandIn(value, item.setting.context))))
+            severity: item.setting.context.note(if: isWiped && isVariable || !isFlag && isBrief || isStandIn))
+        )
         // One file takes all variables.
-        if !isFlag { return }
+        if !isFlag, !isStandIn { return }
       }
     })
+
+  /// Programs that overwrite their arguments as soon as they have read them. systemd still shows the command as the unit
+  /// has it, with the names of its variables.
+  private static let wipingPrograms: Set<Substring> = [
+    "k3s", "mariadb", "mariadb-admin", "mariadb-dump", "mysql", "mysqladmin", "mysqldump",
+  ]
 
   static let urlRule = UnitRule(
     url,
@@ -123,7 +134,7 @@ enum SecretArguments {
         guard parts.count == 2, Secrets.isNamed(by: parts[0]), Secrets.mayBe(String(parts[1])) else {
           continue
         }
-        // systemd expands no variable here; only a build puts a secret in its place.
+        // systemd expands no variable here: it is no secret, unless a project's build puts one in its place.
         let isVariable = parts[1].hasPrefix("${") || parts[1] == "$" + parts[0]
         guard !isVariable || item.context.stock.isPart else { continue }
         report.add(

@@ -54,8 +54,7 @@ enum Secrets {
   /// How the places of secrets start: in files, at an address or in a secret manager.
   private static let placeStarts = [
     "arn:", "env:", "file:", "http://", "https://", "keyring:", "keys/", "op://", "projects/", "secrets/",
-    "ssm:",
-    "vault:",
+    "ssm:", "vault:",
   ]
 
   /// Whether a value may be a secret itself and not the place of one.

@@ -83,17 +83,12 @@ enum LineWithoutEquals {
       for element in item.source.elements {
         guard element.kind != .blank, element.kind != .comment else { continue }
         let text = item.source.bytes[element.text]
-        if element.kind == .stray(.missingEquals), leftovers.contains(where: { text.starts(with: $0.utf8) }) {
-          report.add(
-            item.finding(
-              rule, "this line has no '='", at: element.text, help: "remove the line",
-              severity: item.context.note(if: item.context.stock.isPart)))
-          continue
-        }
-        defer { former = element }
+        let isLeftover =
+          element.kind == .stray(.missingEquals) && leftovers.contains { text.starts(with: $0.utf8) }
+        defer { if !isLeftover { former = element } }
         switch element.kind {
         // One lost backslash or one pasted text is one mistake.
-        case .stray(.missingEquals) where former?.kind == element.kind: break
+        case .stray(.missingEquals) where !isLeftover && former?.kind == element.kind: break
         case .stray(.missingEquals) where text.starts(with: ".include ".utf8):
           report.add(
             item.finding(
@@ -104,7 +99,10 @@ enum LineWithoutEquals {
           report.add(
             item.finding(
               rule, "this line has no '='", at: element.text,
-              help: "add a backslash to the end of the previous line, or turn this one into a comment"))
+              help: isLeftover
+                ? "remove the line"
+                : "add a backslash to the end of the previous line, or turn this one into a comment",
+              severity: item.context.note(if: isLeftover && item.context.stock.isPart)))
         case .stray(.missingKey):
           report.add(item.finding(rule, "this line has no name before '='", at: element.text))
         default: break
