@@ -106,6 +106,10 @@ enum SourceDoubts {
       let isSettled =
         usuallySettled.contains(code) || ["EX008", "MT002"].contains(code) && isFragment(file?.unit)
       doubt(&finding, finding.severity == .error && !isSettled ? .warning : .note, inSources + known)
+    } else if code == "EX006", let file, !file.source.isTemplate,
+      let line = finding.span.flatMap(file.source.assignment), TemplateText.hasMarker(line.value)
+    {
+      doubt(&finding, .warning, inSources + "the script that fills in this line may keep only one of them")
     } else if code == "IN005", file == nil {
       doubt(&finding, .note, inSources + "a build may install a copy instead of the link")
     } else if finding.severity == .warning, finding.code.family != "SY", !evident.contains(code) {

@@ -44,7 +44,8 @@ public enum UnitLint {
     report = SourceDoubts.applied(to: report, context)
     if settings.hasFormerSeverities { report = FormerSeverities.applied(to: report) }
     if settings.refusesIgnoredLines { report = refusingIgnoredLines(report, active) }
-    return Suppressions.apply(to: report, context)
+    // Last, because a mistake that is ignored explains nothing.
+    return Consequences.lowered(in: Suppressions.apply(to: report, context), context)
   }
 
   /// Files and links that systemd does not read as units although their names say that they are meant to be some.

@@ -189,6 +189,9 @@ import UnitGraphs
       ("Restart=always # TODO: less than <5> times", ["SY006 warning"]),
       ("TimeoutSec=5 ; at most", ["SY006 warning"]),
       ("ExecStop=/usr/bin/docker run -e A_TOKEN=admin -e B_TOKEN=${B} -e C_TOKEN=${C} a", ["SE001 warning"]),
+      ("Environment=\u{2019}OPTS=-a -b\u{2019}", ["SY029 warning"]),
+      ("Environment=A-B=1 # why", ["EN004 warning", "SY006 warning"]),
+      ("Restart=sometimes\nNice=5 # why", ["SY013 warning", "SY006 warning"]),
       ("[Unit]\nNice=0", []), ("[Unit]\nNice=5", ["SY003 warning"]),
     ] as [(String, [String])])
   func `a mistake is one warning, if it changes what the unit does`(lines: String, found: [String]) {
@@ -356,5 +359,10 @@ import UnitGraphs
     let finding = try #require(found.sorted.first { $0.code == Code("SE001") })
     #expect(finding.severity.rawValue == severity)
     #expect(finding.message.hasSuffix(place))
+  }
+
+  @Test(arguments: [("/home/__USER__/b", "warning"), ("/bin/b", "error")])
+  func `a script that edits start commands may choose one`(program: String, severity: String) {
+    #expect(codes(service("ExecStart=" + program)) == ["EX006 " + severity])
   }
 }

@@ -39,12 +39,6 @@ enum InlineComment {
           fix: item.replacing(cut..<end, by: "", .safe)))
     })
 
-  /// Whether this rule reports a comment in the setting's value.
-  static func reports(_ item: SettingCase) -> Bool {
-    item.context.settings.isReported(rule.code)
-      && item.setting.kind.flatMap { start(of: item.setting.value, $0) } != nil
-  }
-
   /// Where a comment seems to start: behind a blank, outside of quotes. In command lines `;` separates
   /// commands and `#fff` may be meant, so only a `#` that stands alone counts there.
   private static func start(of value: String, _ kind: DirectiveKind) -> Int? {

@@ -36,18 +36,17 @@ enum InvalidValue {
     .setting { item, report in
       guard let kind = item.setting.kind, !item.setting.value.isEmpty else { return }
       let value = item.setting.value
+      let severity = { item.context.note(if: meansDefault(item)) }
       switch kind {
       case .boolean:
         guard ValueReading.boolean(value) == nil else { return }
-        report.add(
-          item.atValue(rule, "'\(value)' is not a boolean", help: "write yes or no", severity: severity(item))
-        )
+        report.add(item.atValue(rule, "'\(value)' is not a boolean", help: "write yes or no"))
       case .seconds:
         guard ValueReading.seconds(value) == nil else { return }
         report.add(
           item.atValue(
             rule, "'\(value)' is not a time span",
-            help: "write a number with a unit, such as 90s or 1min 30s", severity: severity(item)))
+            help: "write a number with a unit, such as 90s or 1min 30s", severity: severity()))
       default:
         if let finding = choice(kind, item) {
           report.add(finding)
@@ -57,7 +56,7 @@ enum InvalidValue {
           report.add(
             item.atValue(
               rule, "\(item.setting.name)= does not accept '\(value)'", help: "write \(wanted)",
-              severity: severity(item)))
+              severity: severity()))
         }
       }
     })
@@ -78,11 +77,6 @@ enum InvalidValue {
           help: "use a value that the older version supports, or raise --systemd-version",
           severity: item.context.settings.isVersionGiven ? nil : .note))
     })
-
-  /// A note if nothing is lost, or if a comment spoils the value: that is one mistake, and SY006 has its fix.
-  private static func severity(_ item: SettingCase) -> Severity? {
-    item.context.note(if: meansDefault(item) || InlineComment.reports(item))
-  }
 
   /// Whether a value asks for what applies anyway once systemd has ignored it.
   private static func meansDefault(_ item: SettingCase) -> Bool {
@@ -117,7 +111,7 @@ enum InvalidValue {
       rule, "\(item.setting.name)= does not accept '\(value)'",
       help: meant.map { "did you mean \($0)?" } ?? "use one of \(all.joined(separator: ", "))",
       // A mistyped word is as good as none, like a mistyped directive.
-      severity: meant == nil ? severity(item) : .error,
+      severity: meant == nil ? item.context.note(if: meansDefault(item)) : .error,
       fix: meant.flatMap { item.replacing(0..<value.utf8.count, by: $0, .unsafe) })
   }
 
