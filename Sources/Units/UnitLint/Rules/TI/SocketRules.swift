@@ -91,20 +91,18 @@ enum SocketRules {
     var byPlace: [String: [Listener]] = [:]
     for unit in context.set.units where unit.name.type == .socket && !unit.isMasked && !unit.name.isTemplate {
       let item = UnitCase(context, unit)
+      let isBound = unit.has(.bindToDevice) || unit.flag(.reusePort, false)
       for key in [SettingKey.listenStream, .listenDatagram, .listenSequentialPacket] {
         for index in unit.indices(of: key) {
           guard let address = SocketAddress(unit.settings[index].value, key) else { continue }
-          let listener = Listener(
-            unit: item, setting: index, address: address,
-            isBound: unit.has(.bindToDevice) || unit.flag(.reusePort, false))
+          let listener = Listener(unit: item, setting: index, address: address, isBound: isBound)
           // Of hundreds on one port the first few tell it all.
           guard byPlace[address.place, default: []].count < 16 else { continue }
           byPlace[address.place, default: []].append(listener)
         }
       }
     }
-    for place in byPlace.keys.sorted() {
-      let listeners = byPlace[place] ?? []
+    for (_, listeners) in byPlace.filter({ $0.value.count > 1 }).sorted(by: { $0.key < $1.key }) {
       for (number, later) in listeners.enumerated() where context.isAsked(later.unit.unit) {
         let earlier = listeners[..<number].first {
           $0.address.overlaps(later.address) && !($0.isBound || later.isBound)
