@@ -9,8 +9,9 @@ enum Consequences {
   private static let effects: Set = [Code("EN003"), Code("EN004"), Code("SY013"), Code("SY014")]
 
   static func lowered(in report: Report, _ context: LintContext) -> Report {
-    let found = report.diagnostics.filter { $0.severity > .note && causes.contains($0.code) }.compactMap(
-      \.span)
+    let found = report.diagnostics.compactMap {
+      $0.severity > .note && causes.contains($0.code) ? $0.span : nil
+    }
     guard !found.isEmpty, !context.settings.hasFormerSeverities else { return report }
     var files: [SourceID: UnitSource] = [:]
     for unit in context.set.units {

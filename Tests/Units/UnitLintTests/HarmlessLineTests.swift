@@ -349,7 +349,7 @@ import UnitGraphs
   @Test(arguments: [
     ("k3s --token K10a::b", "warning", "with `systemctl show`"),
     ("k3s --token ${A}", "note", "in the process list"),
-    ("mysqldump --password=${A}", "note", "in the process list"),
+    ("mysqldump --password=${A}", "warning", "in the process list"),
     ("a --token ${A}", "warning", "in the process list"),
   ])
   func `a program that overwrites its arguments hides only what the unit does not show`(

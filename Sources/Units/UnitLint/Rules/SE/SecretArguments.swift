@@ -63,9 +63,11 @@ enum SecretArguments {
         guard Secrets.mayBe(value), !isOfShell, !Secrets.takesKeyFile(name) else { continue }
         // The client that starts a detached container ends at once.
         let isBrief = ["docker", "podman"].contains(item.program) && item.hasArgument("-d", "--detach")
-        let isWiped = isFlag && wipingPrograms.contains(item.program)
+        // k3s overwrites its arguments. systemd still shows the command as the unit has it, with the names of variables.
+        let isWiped = isFlag && item.program == "k3s"
         let isVariable = value.hasPrefix("$")
         let isStandIn = Secrets.isStandIn(value, item.setting.context)
+        let isHarmless = isWiped && isVariable || !isFlag && isBrief || isStandIn
         report.add(
           item.at(
             word, argument,
@@ -74,18 +76,11 @@ enum SecretArguments {
             help: isFlag
               ? "pass a file instead, with LoadCredential= and ${CREDENTIALS_DIRECTORY}"
               : "set it in an EnvironmentFile= that only root can read, and pass only the name, or use --env-file",
-            severity: item.setting.context.note(if: isWiped && isVariable || !isFlag && isBrief || isStandIn))
-        )
+            severity: item.setting.context.note(if: isHarmless)))
         // One file takes all variables.
         if !isFlag, !isStandIn { return }
       }
     })
-
-  /// Programs that overwrite their arguments as soon as they have read them. systemd still shows the command as the unit
-  /// has it, with the names of its variables.
-  private static let wipingPrograms: Set<Substring> = [
-    "k3s", "mariadb", "mariadb-admin", "mariadb-dump", "mysql", "mysqladmin", "mysqldump",
-  ]
 
   static let urlRule = UnitRule(
     url,
