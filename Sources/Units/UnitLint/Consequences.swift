@@ -2,8 +2,8 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// One mistake is one warning. A trailing comment or a curly quote spoils the rest of its value, and the warnings about
-/// that rest become notes.
+/// In a project, one mistake is one warning. A trailing comment or a curly quote spoils the rest of its value, and the
+/// warnings about that rest become notes.
 enum Consequences {
   private static let causes: Set = [Code("SY006"), Code("SY029")]
   private static let effects: Set = [Code("EN003"), Code("EN004"), Code("SY013"), Code("SY014")]
@@ -12,7 +12,7 @@ enum Consequences {
     let found = report.diagnostics.compactMap {
       $0.severity > .note && causes.contains($0.code) ? $0.span : nil
     }
-    guard !found.isEmpty, !context.settings.hasFormerSeverities else { return report }
+    guard !found.isEmpty, context.stock.isPart, !context.settings.hasFormerSeverities else { return report }
     var files: [SourceID: UnitSource] = [:]
     for unit in context.set.units {
       for case let file? in unit.fragments.map(\.source) { files[file.source] = file }

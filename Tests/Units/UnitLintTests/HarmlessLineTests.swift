@@ -186,7 +186,7 @@ import UnitGraphs
       ("PrivateDevices=yes\nPrivateDevices=no # for the TPM", ["SY006 warning"]),
       ("DynamicUser=yes\nPrivateTmp=no # shared", ["SY006 warning"]),
       ("User=root # for port 80", ["SY006 warning"]), ("---\n  --port 80", ["SY011 warning"]),
-      ("Restart=always # TODO: less than <5> times", ["SY006 warning"]),
+      ("Restart=always # NEVER less than <5> times", ["SY006 warning"]),
       ("TimeoutSec=5 ; at most", ["SY006 warning"]),
       ("ExecStop=/usr/bin/docker run -e A_TOKEN=admin -e B_TOKEN=${B} -e C_TOKEN=${C} a", ["SE001 warning"]),
       ("Environment=\u{2019}OPTS=-a -b\u{2019}", ["SY029 warning"]),
@@ -342,7 +342,8 @@ import UnitGraphs
     var settings = LintSettings()
     settings.ignored = ["SY006"]
     let found = UnitLint.run(
-      LintTarget(LintHarness.entries(service("Restart=always # keep it up"))), settings)
+      LintTarget(LintHarness.entries(service("Restart=always # keep it up"))), settings,
+      stock: .standard.forDirectory(.sources))
     #expect(found.sorted.filter { $0.severity > .note }.map(\.code) == [Code("SY013")])
   }
 
@@ -364,5 +365,10 @@ import UnitGraphs
   @Test(arguments: [("/home/__USER__/b", "warning"), ("/bin/b", "error")])
   func `a script that edits start commands may choose one`(program: String, severity: String) {
     #expect(codes(service("ExecStart=" + program)) == ["EX006 " + severity])
+  }
+
+  @Test func `an installed unit has a warning for the comment and one for the value`() {
+    #expect(
+      codes(service("Restart=always # why"), .standard.amongOthers) == ["SY013 warning", "SY006 warning"])
   }
 }
