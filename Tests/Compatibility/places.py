@@ -1,6 +1,7 @@
 """Scratch directories with what users have on disk, and a build's programs at work in them."""
 
 import contextlib
+import json
 import os
 import pathlib
 import shutil
@@ -9,6 +10,8 @@ import tempfile
 
 HERE = pathlib.Path(__file__).resolve().parent
 RECORDED = HERE / "recorded"
+# The commits that are recorded, oldest first. Each offers what those before it do.
+VERSIONS = ["f6bdaba", "79f002d6"]
 PATIENCE = 120  # seconds for one command line
 # The programs wait for the disk whenever they write, and a busy disk takes longer than all the rest.
 MEMORY = "/dev/shm"
@@ -17,6 +20,11 @@ MEMORY = "/dev/shm"
 def programs_directory():
     """Where the programs to test are."""
     return pathlib.Path(os.environ.get("IMAGEGEN_PROGRAMS", HERE.parents[1] / ".build/debug")).resolve()
+
+
+def corrections(version):
+    """Differences from a version's record that are there because the recorded result was wrong."""
+    return list(json.loads((RECORDED / version / "corrected.json").read_text()))
 
 
 class Programs:
@@ -33,7 +41,7 @@ class Programs:
             shutil.copy2(pathlib.Path(source, name), directory)
             self.path.append(str(directory))
 
-    def run(self, line, directory):
+    def run(self, line, directory, patience=PATIENCE):
         """Runs a command line in a shell; returns exit status, output and errors."""
         words = ["sh", "-c", line]
         # The installer changes owners, which takes root, if only of a namespace.
@@ -41,20 +49,21 @@ class Programs:
             words = ["unshare", "--user", "--map-root-user", *words]
         environment = {"PATH": ":".join([*self.path, os.environ["PATH"]]), "LC_ALL": "C.UTF-8", "TERM": "dumb"}
         result = subprocess.run(words, cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True,
-                                timeout=PATIENCE, check=False)
+                                timeout=patience, check=False)
         return result.returncode, result.stdout.decode(errors="replace"), result.stderr.decode(errors="replace")
 
 
 class Places:
-    """Makes directories with the stored files and `units`, for the programs of a build."""
+    """Makes directories with a version's stored files and `units`, for the programs of a build."""
 
-    def __init__(self, programs=None):
+    def __init__(self, version, programs=None):
+        self.version = version
         self.build = tempfile.TemporaryDirectory(prefix="imagegen-")
         self.scratch = tempfile.TemporaryDirectory(prefix="imagegen-", dir=MEMORY)
         self.programs = Programs(programs or programs_directory(), self.build.name)
         self.stored = pathlib.Path(self.scratch.name, "stored")
         shutil.copytree(HERE / "units", self.stored / "units")
-        subprocess.run(["tar", "--extract", "--preserve-permissions", "--file", RECORDED / "stored.tar.xz"],
+        subprocess.run(["tar", "--extract", "--preserve-permissions", "--file", RECORDED / version / "stored.tar.xz"],
                        cwd=self.stored, check=True)
 
     @contextlib.contextmanager

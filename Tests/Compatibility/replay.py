@@ -3,16 +3,19 @@
 import concurrent.futures
 import os
 
-from places import HERE
+from places import HERE, VERSIONS
 from shapes import shape
 
 
-def parts():
-    """The lines of each part, by its name."""
+def parts(version):
+    """The lines of each part that a version has, by the part's name."""
     lines = {}
     for line in (HERE / "command-lines.txt").read_text().splitlines():
         if line.startswith("["):
-            part = lines.setdefault(line.strip("[]"), [])
+            name, _, first = line.strip("[]").partition(", since ")
+            part = []
+            if VERSIONS.index(first or VERSIONS[0]) <= VERSIONS.index(version):
+                lines[name] = part
         elif line and not line.startswith("#"):
             if line in part:
                 raise ValueError(f"{line} is repeated: write it in another way, the record needs a name for each")
@@ -45,5 +48,5 @@ def result(status, output, errors):
 def replay(places):
     """Results of all command lines, by part and line."""
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        runs = {part: pool.submit(run_part, places, lines) for part, lines in parts().items()}
+        runs = {part: pool.submit(run_part, places, lines) for part, lines in parts(places.version).items()}
         return {part: run.result() for part, run in runs.items()}

@@ -13,8 +13,8 @@ LINE = "imagegen lint units/wrong"
 
 class Comparing(unittest.TestCase):
     def setUp(self):
-        self.surface = (RECORDED / "surface.txt").read_text().splitlines()
-        self.runs = json.loads((RECORDED / "runs.json").read_text())
+        self.surface = (RECORDED / "f6bdaba/surface.txt").read_text().splitlines()
+        self.runs = json.loads((RECORDED / "f6bdaba/runs.json").read_text())
 
     def differences(self, change):
         """What is found when the result of a command line is changed."""

@@ -1,4 +1,4 @@
-"""Today's programs work with what commit f6bdaba left on users' disks: recorded/stored.tar.xz, made by make-stored.
+"""Today's programs work with what earlier versions left on users' disks: recorded/VERSION/stored.tar.xz.
 
 Its node certificates expire in December 2036, the longest life that profiles allow. These tests fail from then on.
 """
@@ -7,13 +7,17 @@ import json
 import re
 import unittest
 
-from places import Places
+from places import HERE, Places
 
 
 class StoredFiles(unittest.TestCase):
+    """What make-stored made."""
+
+    version = "f6bdaba"
+
     @classmethod
     def setUpClass(cls):
-        cls.places = Places()
+        cls.places = Places(cls.version)
         cls.addClassCleanup(cls.places.close)
 
     def setUp(self):
@@ -88,18 +92,18 @@ class StoredFiles(unittest.TestCase):
 
     # The installer
 
-    def install(self, line):
+    def install(self, line, root="node"):
         """The output of the installer in the node's root."""
-        return self.run_line(f"imagegen-install {line} --root $PWD/node")
+        return self.run_line(f"imagegen-install {line} --root $PWD/{root}")
 
-    def version(self):
-        return json.loads(self.install("status --json"))["version"]
+    def active(self, root="node"):
+        return json.loads(self.install("status --json", root))["version"]
 
     def test_an_installed_node_passes_attest_and_rolls_back(self):
-        self.assertEqual(self.version(), "0.2.0")
+        self.assertEqual(self.active(), "0.2.0")
         self.install("attest")
         self.install("rollback --no-start")
-        self.assertEqual(self.version(), "0.1.0")
+        self.assertEqual(self.active(), "0.1.0")
         self.install("attest")
 
     def test_an_old_bundle_installs(self):
@@ -107,17 +111,103 @@ class StoredFiles(unittest.TestCase):
         self.install("rollback --no-start")
         self.install(f"verify {bundle}")
         self.install(f"install {bundle} --secrets out/unibus/homer/extra-files --no-start")
-        self.assertEqual(self.version(), "0.2.0")
+        self.assertEqual(self.active(), "0.2.0")
 
     def test_a_new_bundle_replaces_an_old_release(self):
         fleet = self.directory / "profiles/unibus/fleet.yaml"
         fleet.write_text(fleet.read_text().replace("version: 0.2.0, sequence: 2", "version: 0.3.0, sequence: 3"))
         self.run_line("imagegen build homer")
         self.install("install out/unibus/homer/bundle/homer-0.3.0.tar --secrets out/unibus/homer/extra-files --no-start")
-        self.assertEqual(self.version(), "0.3.0")
+        self.assertEqual(self.active(), "0.3.0")
         self.install("attest")
         self.install("rollback --no-start")
-        self.assertEqual(self.version(), "0.2.0")
+        self.assertEqual(self.active(), "0.2.0")
+
+
+class ExtendedFiles(StoredFiles):
+    """The same from 79f002d6, and what make-extended and make-deployed made."""
+
+    version = "79f002d6"
+
+    def test_a_staged_release_is_installed_with_its_secrets(self):
+        staged = json.loads(self.install("status --json", "staged"))["staged"]
+        self.install("install third/homer-0.3.0.tar --no-start", "staged")
+        self.assertEqual(json.loads(self.install("status --json", "staged"))["active"], staged)
+        self.install("attest", "staged")
+
+    def test_an_unconfirmed_release_is_confirmed(self):
+        release = json.loads(self.install("status --json", "unconfirmed"))["unconfirmed"]["release"]
+        self.install(f"confirm {release}", "unconfirmed")
+        self.install("rollback --if-unconfirmed --no-start", "unconfirmed")
+        self.assertEqual(self.active("unconfirmed"), "0.3.0")
+
+    def test_an_unconfirmed_release_is_left(self):
+        self.install("rollback --if-unconfirmed --no-start", "unconfirmed")
+        self.assertEqual(self.active("unconfirmed"), "0.2.0")
+        self.install("attest", "unconfirmed")
+
+    def test_a_node_that_was_deployed_takes_a_new_release_and_goes_back(self):
+        self.assertEqual((self.directory / "deployed/etc/imagegen/node").read_text(), "shop/node01\n")
+        before = self.active("deployed")
+        self.run_line("cd team && sed -i 's/version: [0-9.]*, sequence: [0-9]*/version: 0.9.0, sequence: 9/' "
+                      "profiles/shop/fleet.yaml && imagegen build node01")
+        self.install("install team/out/shop/node01/bundle/node01-0.9.0.tar --no-start --skip ND037", "deployed")
+        self.assertEqual(self.active("deployed"), "0.9.0")
+        self.install("rollback --no-start", "deployed")
+        self.assertEqual(self.active("deployed"), before)
+        self.install("attest", "deployed")
+
+    def test_the_last_rollout_is_resumed_or_taken_back(self):
+        last = json.loads((self.directory / "team/out/.deploy/shop/last.json").read_text())
+        for option, member in (("--resume", "release"), ("--rollback", "former")):
+            # No node can be reached from a network namespace of its own, so the plan has only the record to go by.
+            line = f"cd team && unshare --net --map-root-user imagegen deploy shop {option} --format json"
+            plan = json.loads(self.places.programs.run(line, self.directory)[1])
+            self.assertEqual({node["name"]: node["release"] for node in plan["plans"][0]["nodes"]},
+                             {node["node"]: node[member] for node in last["nodes"]})
+
+    def test_build_keeps_what_deploy_remembers(self):
+        before = self.files("team/out/.deploy")
+        self.assertEqual(sorted(re.sub(r"\d+$", "", path) for path in before),
+                         ["shop/last.json", "shop/lease-", "shop/removed"])
+        self.run_line("cd team && imagegen build --all")
+        self.assertEqual(self.files("team/out/.deploy"), before)
+
+    def test_a_rotation_goes_on_where_it_is(self):
+        def secrets(words):
+            self.run_line(f"cd team && imagegen secrets shop {words}")
+
+        for store, steps in (("trusting", ["sign", "retire"]), ("signing", ["retire"]), ("retired", [])):
+            before = self.files(f"team/{store}")
+            secrets(f"--secrets {store}")
+            self.assertEqual(self.files(f"team/{store}"), before)
+            for step in steps:
+                secrets(f"--secrets {store} --rotate peers --step {step}")
+            secrets(f"--secrets {store} --check")
+
+    def test_a_baseline_hides_the_findings_that_it_lists(self):
+        found = json.loads(self.run_line("imagegen lint units/wrong --baseline baseline.json --format json"))
+        self.assertEqual([finding for finding in found["diagnostics"] if finding["severity"] != "note"], [])
+
+    def test_reports_of_machines_are_listed(self):
+        self.assertIn("52:54:00:00:09:09", self.run_line("imagegen publish --list --to pxe"))
+
+    def test_a_boot_test_stays_with_its_files(self):
+        proofs = self.files("proved/current/proof")
+        self.assertTrue(proofs)
+        self.run_line("imagegen publish --installed node01 --to proved && imagegen publish --disarm node01 --to proved")
+        self.assertEqual(self.files("proved/current/proof"), proofs)
+
+    def test_a_marked_disk_keeps_its_owner_and_earlier_orders(self):
+        def mark(*words):
+            return self.run_line(f"'{HERE}/mark-disk' disk.img {' '.join(words)}").splitlines()
+
+        first, second, third = "ab" * 16, "cd" * 16, "ef" * 16
+        self.assertEqual([line for line in mark() if "NUMBER" not in line],
+                         [f"IMAGEGEN-NONCE {second}", "IMAGEGEN-OWNER plasmacloud/node01", "IMAGEGEN-STATE installed",
+                          f"IMAGEGEN-FORMER {first}"])
+        mark(third, "plasmacloud/node01", "claimed")
+        self.assertEqual(mark()[-2:], [f"IMAGEGEN-FORMER {second}", f"IMAGEGEN-FORMER {first}"])
 
 
 if __name__ == "__main__":

@@ -1,17 +1,18 @@
-"""Today's program offers the verbs, options and rules of commit f6bdaba."""
+"""Today's program offers the verbs, options and rules of each earlier version."""
 
-import json
 import unittest
 
 from comparing import surface_differences
-from places import HERE, RECORDED, Places
+from places import RECORDED, VERSIONS, Places, corrections
 from surface import surface
 
 
 class Surface(unittest.TestCase):
     def test_every_recorded_verb_option_and_rule_is_offered(self):
-        places = Places()
+        places = Places(VERSIONS[0])
         self.addCleanup(places.close)
-        lost = surface_differences((RECORDED / "surface.txt").read_text().splitlines(), surface(places))
-        corrected = json.loads((HERE / "corrected.json").read_text())
-        self.assertCountEqual(lost, [line for line in corrected if line.startswith("no longer offered")])
+        offered = surface(places)
+        for version in VERSIONS:
+            with self.subTest(version):
+                lost = surface_differences((RECORDED / version / "surface.txt").read_text().splitlines(), offered)
+                self.assertCountEqual(lost, [line for line in corrections(version) if line.startswith("no longer offered")])
