@@ -17,10 +17,14 @@ func name(_ path: String) -> String { String(path.split(separator: "/").last ?? 
 
 /// A Swift module in Sources/SUBJECT/MODULE. A test compares its imports with this list and with
 /// docs/architecture.md. Tests can look inside it in a release too, so that CI compiles it once and tests what is shipped.
-func module(_ path: String, _ dependencies: [String] = []) -> Target {
+///
+/// - Parameter resources: Whether it has a directory `Resources`, whose scripts and Nix modules Plugins/Resources embeds.
+func module(_ path: String, _ dependencies: [String] = [], resources: Bool = false) -> Target {
   .target(
     name: name(path), dependencies: dependencies.map { .byName(name: $0) }, path: "Sources/" + path,
-    swiftSettings: strict + [.unsafeFlags(["-enable-testing"], release)])
+    exclude: resources ? ["Resources"] : [],
+    swiftSettings: strict + [.unsafeFlags(["-enable-testing"], release)],
+    plugins: resources ? ["Resources"] : nil)
 }
 
 /// The modules that the on-node installer consists of. Embedded Swift modules cannot be imported by ordinary ones, and
@@ -124,7 +128,7 @@ let package = Package(
     module("Fleet/SecretStore", ["Encodings", "FleetModel", "Host"]),
     module(
       "Fleet/SecretGeneration",
-      ["COpenSSL", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SecretStore"]),
+      ["Bundles", "COpenSSL", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SecretStore"]),
     .target(
       name: "COpenSSL", path: "Sources/Fleet/COpenSSL", linkerSettings: [.linkedLibrary("crypto")]),
 
@@ -134,7 +138,8 @@ let package = Package(
     module("Units/UnitLint", ["Diagnostics", "Encodings", "Hardening", "SystemdUnits", "UnitGraphs"]),
     module("Units/Hardening", ["Diagnostics", "FleetModel", "SystemdUnits"]),
     module("Units/BootSimulation", ["Encodings", "SystemdUnits", "UnitGraphs"]),
-    module("Units/NodeUnits", ["Artifacts", "Diagnostics", "FleetModel", "Hardening", "SystemdUnits"]),
+    module(
+      "Units/NodeUnits", ["Artifacts", "Bundles", "Diagnostics", "FleetModel", "Hardening", "SystemdUnits"]),
     module(
       "Units/UnitInspection",
       [
@@ -149,7 +154,7 @@ let package = Package(
     // Netboot: booting from the network
     module(
       "Netboot/NetbootEmission",
-      ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel"]),
+      ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel"], resources: true),
     module("Netboot/NetbootCheck", ["Diagnostics"]),
     module(
       "Netboot/BootImages",
@@ -159,7 +164,7 @@ let package = Package(
       [
         "Archives", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "NetbootEmission",
         "NodeUnits",
-      ]),
+      ], resources: true),
     module(
       "Netboot/BootRoots",
       [
@@ -181,7 +186,7 @@ let package = Package(
         "Deployment", "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host", "NetbootEmission",
         "NodeConnections",
         "Pipeline", "Profiles", "SecretStore",
-      ]),
+      ], resources: true),
     module(
       "Netboot/NetbootLab",
       [
@@ -193,13 +198,17 @@ let package = Package(
     module("Output/Artifacts", ["Diagnostics", "Digests"]),
     module(
       "Output/NodeFiles",
-      ["Artifacts", "Diagnostics", "Encodings", "FleetModel", "NodeUnits", "SecretStore", "SystemdUnits"]),
+      [
+        "Artifacts", "BundleEmission", "Bundles", "Diagnostics", "Encodings", "FleetModel", "NodeUnits",
+        "SecretStore",
+        "SystemdUnits",
+      ]),
     module(
       "Output/NixEmission",
       [
         "Artifacts", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "NodeUnits",
         "SystemdUnits",
-      ]),
+      ], resources: true),
     module(
       "Output/BundleEmission",
       ["Artifacts", "Bundles", "Compression", "Diagnostics", "Digests", "Encodings", "FleetModel"]),
@@ -250,13 +259,14 @@ let package = Package(
 
     // Rollout: releases on running nodes
     module("Rollout/RolloutPlanning", ["Diagnostics", "FleetModel"]),
-    module("Rollout/NodeConnections", ["Encodings", "Host"]),
+    module("Rollout/NodeConnections", ["Bundles", "Encodings", "Host"], resources: true),
     module(
       "Rollout/Deployment",
       [
-        "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
+        "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel",
+        "Hardening", "Host",
         "NodeConnections", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration",
-        "SecretStore",
+        "SecretStore", "SystemdUnits",
       ]),
 
     // Tool: the command line
@@ -266,7 +276,8 @@ let package = Package(
     module(
       "Tool/AllRules",
       [
-        "BringUp", "BundleEmission", "DiagnosticRendering", "Diagnostics", "DiskPlanning", "FleetRules",
+        "BringUp", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics", "DiskPlanning",
+        "FleetRules",
         "Hardening", "NetbootCheck", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits", "Pipeline",
         "Profiles", "RolloutPlanning", "SecretGeneration", "UnitLint", "YAMLSources",
       ]),
@@ -284,6 +295,7 @@ let package = Package(
       linkerSettings: [.unsafeFlags(["-static-stdlib", "-L" + staticLibraries], release)],
       plugins: ["BuiltCommit"]),
     .plugin(name: "BuiltCommit", capability: .buildTool()),
+    .plugin(name: "Resources", capability: .buildTool(), exclude: ["embed"]),
 
     // Tests of one module each.
     tests(of: "Base/Diagnostics"),
@@ -334,7 +346,10 @@ let package = Package(
     tests(of: "Output/Artifacts", ["Diagnostics"]),
     tests(
       of: "Output/NodeFiles",
-      ["Artifacts", "Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "SeededRandom"]),
+      [
+        "Artifacts", "Bundles", "Diagnostics", "Encodings", "FleetModel", "Host", "Repository",
+        "SeededRandom",
+      ]),
     tests(
       of: "Output/NixEmission",
       [
@@ -360,7 +375,7 @@ let package = Package(
       ]),
     tests(of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host"]),
     tests(of: "Output/Building", ["Diagnostics", "Digests", "Host", "Pipeline", "Repository"]),
-    tests(of: "Node/Bundles", ["Host"]),
+    tests(of: "Node/Bundles", ["Encodings", "Host"]),
     tests(
       of: "Node/Installer",
       [
@@ -368,8 +383,8 @@ let package = Package(
         "Repository", "SecretGeneration", "SecretStore",
       ]),
     tests(of: "Rollout/RolloutPlanning", ["Diagnostics", "FleetModel", "SeededRandom"]),
-    tests(of: "Rollout/NodeConnections", ["Encodings", "Host"]),
-    tests(of: "Tool/AllRules", ["Diagnostics", "Profiles", "YAMLSources"]),
+    tests(of: "Rollout/NodeConnections", ["Bundles", "Encodings", "Host", "Repository"]),
+    tests(of: "Tool/AllRules", ["Bundles", "Diagnostics", "Host", "Profiles", "Repository", "YAMLSources"]),
     tests(of: "Tool/CommandLineKit", ["Host", "SeededRandom"]),
     tests(of: "Tool/DiagnosticRendering", ["Diagnostics", "Encodings", "Host", "SeededRandom"]),
 

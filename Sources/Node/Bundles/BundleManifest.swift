@@ -136,6 +136,9 @@ public struct BundleManifest: Sendable {
 
   /// A unit to be enabled and watched.
   public struct Unit: Sendable {
+    /// The last step of every boot. It only says how the cluster was then.
+    public static let clusterHealth = "cluster-health-check.service"
+
     /// Its name.
     public var name: String
     /// Whether it starts at boot: it has an [Install] section.
@@ -177,6 +180,8 @@ public struct BundleManifest: Sendable {
     public var quorum: String?
     /// Statuses that an answer over HTTP may have; none for 200 alone.
     public var statuses: [Int] = []
+    /// Header fields of a request over HTTP, in order.
+    public var headers: [(name: String, value: String)] = []
     /// Where the port is bound; `nil` for the loopback address. A manifest says it of the port itself.
     public var address: String?
 

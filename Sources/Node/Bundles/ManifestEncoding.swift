@@ -195,6 +195,7 @@ extension BundleManifest.Probe {
         "fields": fields.isEmpty
           ? nil : .object(fields.map { JSONValue.Member($0.key, .string($0.value)) }),
         "body": body.map(JSONValue.string),
+        "headers": headers.isEmpty ? nil : .array(headers.map { .strings([$0.name, $0.value]) }),
         "status": statuses.isEmpty ? nil : .array(statuses.map { .integer($0) }), "quorum": quorum,
       ])
     case .dns(let port, let name, let answer):

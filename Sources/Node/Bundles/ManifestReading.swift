@@ -131,6 +131,11 @@ extension BundleManifest {
       guard let number = status.number else { throw .field("status") }
       probe.statuses.append(number)
     }
+    for header in row.value["headers"]?.elements ?? [] {
+      guard let parts = header.elements, parts.count == 2, let name = parts[0].text, let value = parts[1].text
+      else { throw .field("headers") }
+      probe.headers.append((name, value))
+    }
     return probe
   }
 }

@@ -1,4 +1,5 @@
 internal import BundleReading
+internal import Bundles
 internal import InstallerCalls
 
 /// A release that goes again unless somebody confirms it in time.

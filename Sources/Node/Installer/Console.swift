@@ -1,4 +1,5 @@
 internal import BundleReading
+internal import Bundles
 internal import Encodings
 public import InstallerCalls
 
@@ -12,6 +13,8 @@ public final class Console {
   var service = "imagegen-install"
   /// The last error that was said, for whoever asks later what went wrong.
   private(set) var lastError: String?
+  /// The unit that this run has given up on.
+  var failedUnit: String?
 
   /// Takes where to write: the bytes, and whether they are for standard error.
   public init(calls: any InstallerCalls, write: @escaping ([UInt8], Bool) -> Void) {
@@ -30,34 +33,40 @@ public final class Console {
 
   /// Something that happened: a level of syslog(3), in capitals.
   func say(_ level: String, _ message: String, _ more: [JSONValue.Member] = []) {
-    if level == "ERROR" { lastError = String(decoding: Self.clean(message), as: UTF8.self) }
+    say(LogLine(level: level, message: message), more)
+  }
+
+  /// The same about a unit or a file, which the message names as well.
+  func say(_ level: String, _ message: String, about subject: String?) {
+    say(LogLine(level: level, message: message, subject: subject), [])
+  }
+
+  private func say(_ line: LogLine, _ more: [JSONValue.Member]) {
+    var line = line
+    line.message = String(decoding: Self.clean(line.message), as: UTF8.self)
+    line.subject = line.subject.map { String(decoding: Self.clean($0), as: UTF8.self) }
+    if line.isError { lastError = line.message }
     guard isJSON else {
       let told = more.map { " \($0.key)=\(String(decoding: $0.value.compact, as: UTF8.self))" }.joined()
-      return write(Self.clean("\(service): \(message)\(told)") + [10], true)
+      return write(Self.clean("\(service): \(line.message)\(told)") + [10], true)
     }
-    let members = [
-      JSONValue.Member("timestamp", .string(Timestamp(secondsSince1970: calls.seconds()).withOffset)),
-      .init("level", .string(level)),
-      .init("service", .string(service)), .init("operation", .string(operation)),
-      .init("message", .string(String(decoding: Self.clean(message), as: UTF8.self))),
-    ]
-    write(JSONValue.object(members + more).compact + [10], true)
+    let time = Timestamp(secondsSince1970: calls.seconds()).withOffset
+    write(line.json(time: time, service: service, operation: operation, more: more).compact + [10], true)
   }
 
   /// A refusal, with its rule and what to do.
   func refuse(_ refusal: Refusal, isWaived: Bool = false) {
-    let subject = refusal.subject.map { String(decoding: Self.clean($0), as: UTF8.self) }
     guard !isJSON else {
-      var members = [JSONValue.Member("code", .integer(Int(refusal.code.rawValue)))]
-      if let rule = refusal.rule { members.append(.init("rule", .string(rule))) }
-      if let subject { members.append(.init("subject", .string(subject))) }
-      if let help = refusal.help { members.append(.init("help", .string(help))) }
-      return say(isWaived ? "WARN" : "ERROR", refusal.message, members)
+      var line = LogLine(
+        level: isWaived ? "WARN" : "ERROR", message: refusal.message, subject: refusal.subject)
+      (line.code, line.rule, line.help) = (
+        refusal.code, refusal.rule.flatMap { NodeRule(rawValue: $0) }, refusal.help
+      )
+      return say(line, [])
     }
     let word = isWaived ? "skipped" : "refused"
-    say(
-      "ERROR",
-      "\(word)\(refusal.rule.map { "[\($0)]" } ?? ""): \(subject.map { "\($0): " } ?? "")\(refusal.message)")
+    let subject = refusal.subject.map { "\($0): " } ?? ""
+    say("ERROR", "\(word)\(refusal.rule.map { "[\($0)]" } ?? ""): \(subject)\(refusal.message)")
     if let help = refusal.help { write(Self.clean("  help: \(help)") + [10], true) }
   }
 

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import InstallerCalls
 
 /// What the command line says. A class, as everything that runs has it.

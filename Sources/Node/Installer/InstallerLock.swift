@@ -1,4 +1,5 @@
 internal import BundleReading
+internal import Bundles
 internal import InstallerCalls
 
 /// The lock that everything holds that changes a node's releases.

@@ -1,11 +1,12 @@
 internal import BundleReading
+internal import Bundles
 internal import Encodings
 public import InstallerCalls
 
 /// The program `imagegen-install`: one verb, its words, an exit status.
 public enum InstallerProgram {
   /// The program's version: that of the tool it comes with.
-  public static let version = "0.1.0"
+  public static let version = "0.2.0"
 
   /// A verb of the command line.
   struct Verb {
@@ -154,7 +155,7 @@ public enum InstallerProgram {
     let session = Session(tree: tree, options: options, console: console)
     let status = run(verb, session, console)
     if !["verify", "check", "plan", "status", "attest", "hold", "gc"].contains(verb) {
-      LastRun.write(tree, verb, options, status, console.lastError)
+      LastRun.write(tree, verb, options, status, console.lastError, console.failedUnit)
     }
     return status
   }

@@ -24,11 +24,10 @@ extension Session {
     let restarts = isActive ? [] : try restarts(for: bundle, from: old)
     let bytes = bundle.manifest.files.reduce(0) { $0 + $1.size }
     guard !options.isJSON else {
-      console.result(
-        .object([
-          "changed": .bool(!isActive), "add": .strings(added), "change": .strings(changed),
-          "remove": .strings(removed), "restart": .strings(restarts), "bytes": .integer(bytes),
-        ]))
+      var plan = ReleasePlan()
+      (plan.isChanged, plan.added, plan.changed, plan.removed) = (!isActive, added, changed, removed)
+      (plan.restarts, plan.bytes) = (restarts, bytes)
+      console.result(plan.json)
       return .done
     }
     if isActive { console.result("nothing to change: the release is already active") }

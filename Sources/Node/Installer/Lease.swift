@@ -1,4 +1,5 @@
 internal import BundleReading
+internal import Bundles
 internal import Encodings
 internal import InstallerCalls
 
@@ -80,10 +81,8 @@ struct Lease {
     (max(0, end - calls.milliseconds()) + 999) / 1000
   }
 
-  func json(_ calls: any InstallerCalls) -> JSONValue {
-    .object([
-      "run": .string(run), "since": .string(Timestamp(secondsSince1970: since).text),
-      "seconds": .integer(secondsLeft(calls)),
-    ])
+  func status(_ calls: any InstallerCalls) -> InstallerStatus.Lease {
+    InstallerStatus.Lease(
+      run: run, since: Timestamp(secondsSince1970: since).text, seconds: secondsLeft(calls))
   }
 }

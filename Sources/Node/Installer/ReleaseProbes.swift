@@ -46,23 +46,7 @@ struct ReleaseHealth {
   let root: String
   let console: Console
 
-  /// A service, and why it is not ready.
-  struct Service {
-    var unit: String
-    var isLive: Bool
-    var isReady: Bool
-    var reason: String?
-    /// When it became active, in seconds since 1970.
-    var since: Int?
-
-    var json: JSONValue {
-      .object([
-        "unit": .string(unit), "live": .bool(isLive), "ready": .bool(isReady),
-        "reason": reason.map { .string($0) },
-        "since": since.map { .string(Timestamp(secondsSince1970: $0).text) },
-      ])
-    }
-  }
+  typealias Service = InstallerStatus.Service
 
   private var activation: Activation { Activation(tree: tree, root: root, console: console) }
 
@@ -71,7 +55,8 @@ struct ReleaseHealth {
   func services(of release: InstalledRelease, isLive: Bool = false) -> [Service] {
     let probes = ReleaseProbes(calls: tree.calls, manifest: release.manifest)
     var found: [Service] = []
-    for unit in release.manifest.units where unit.isEnabled && unit.name != Self.lastStep {
+    for unit in release.manifest.units where unit.isEnabled && unit.name != BundleManifest.Unit.clusterHealth
+    {
       for name in UnitText.names(unit) {
         let state = activation.state(name)
         let isStep = activation.isStep(name, release)
@@ -89,7 +74,6 @@ struct ReleaseHealth {
     return found.sorted { $0.unit < $1.unit }
   }
 
-  private static let lastStep = "cluster-health-check.service"
   /// As often may a service fail while it is watched.
   private static let patience = 3
 
@@ -120,7 +104,7 @@ struct ReleaseHealth {
         if since != nil { breaks += 1 }
         since = nil
         if breaks == Self.patience { return end(services, "not steady: \(reason)") }
-        if reason != told { console.say("INFO", "waiting for \(reason)") }
+        if reason != told { console.say("INFO", "waiting for \(reason)", about: failed[0].unit) }
         told = reason
         if now >= deadline { return end(services, "not ready: \(reason)") }
       }
@@ -130,7 +114,7 @@ struct ReleaseHealth {
   }
 
   private func end(_ services: [Service], _ problem: String?) -> Int32 {
-    if let problem { console.say("ERROR", problem) }
+    if let problem { console.say("ERROR", problem, about: services.first { !$0.isReady }?.unit) }
     console.result(
       console.isJSON
         ? JSONValue.object([

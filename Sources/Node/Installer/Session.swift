@@ -208,7 +208,7 @@ struct Session {
     guard tree.calls.user() == 0 else { throw Refusal(.notPermitted, "run this as root") }
     let run = options.endedRun ?? options.words[1]
     let lease = try Lease.change(tree, run: run, seconds: options.leaseTime)
-    let json = lease.map { $0.json(tree.calls) }
+    let json = lease.map { $0.status(tree.calls).json }
     console.result(
       options.isJSON
         ? (json ?? .object([:])).compact

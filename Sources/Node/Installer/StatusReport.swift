@@ -18,39 +18,20 @@ extension Session {
     let isLive = options.root == "/"
     let idle = isLive ? activation.idle(release) : []
     if options.isJSON {
-      console.result(
-        .object([
-          "active": release.map { .string($0.id) }, "node": release.map { .string($0.manifest.target.node) },
-          "fleet": release.map { .string($0.manifest.target.fleet) },
-          "version": release.map { .string($0.manifest.version) },
-          "sequence": release.map { .integer($0.manifest.sequence) },
-          "waived": release.map { .strings($0.waived) }, "previous": previous.map { .string($0) },
-          "floor": .integer(floor), "interrupted": run == .unknown ? nil : .bool(run == .interrupted),
-          "running": run == .unknown ? nil : .bool(run == .running),
-          "idle": idle.isEmpty ? nil : .strings(idle.map { $0.name }),
-          "staged": staged.map { .string($0) },
-          "unconfirmed": waiting.map { waiting in
-            .object(["release": .string(waiting.release), "seconds": .integer(secondsLeft(waiting))])
-          },
-          "heldBy": lease.map { $0.json(tree.calls) },
-          "bootId": line("proc/sys/kernel/random/boot_id").map { .string($0) },
-          "clock": .object([
-            "time": .string(Timestamp(secondsSince1970: tree.calls.seconds()).text),
-            "synchronised": .bool(tree.calls.isClockSet() > 0),
-          ]),
-          "services": isLive && tree.calls.user() == 0 ? release.map { services(of: $0) } : nil,
-          "certificates": release.map { certificates(of: $0) },
-          "groups": release.map { release in
-            .array(
-              release.manifest.quorums.map { group in
-                .object([
-                  "group": .string(group.group), "voters": .integer(group.size), "unit": .string(group.unit),
-                  "votes": .bool(group.votes),
-                ])
-              })
-          },
-          "lastRun": LastRun.read(tree),
-        ]))
+      var status = InstallerStatus()
+      if let release { describe(release, in: &status) }
+      (status.previous, status.staged, status.floor) = (previous, staged, floor)
+      if run != .unknown { (status.isInterrupted, status.isRunning) = (run == .interrupted, run == .running) }
+      status.idle = idle.map { $0.name }
+      status.unconfirmed = waiting.map { .init(release: $0.release, seconds: secondsLeft($0)) }
+      status.lease = lease?.status(tree.calls)
+      status.bootID = line("proc/sys/kernel/random/boot_id")
+      status.clock = .init(
+        time: Timestamp(secondsSince1970: tree.calls.seconds()).text,
+        isSynchronised: tree.calls.isClockSet() > 0)
+      if isLive, tree.calls.user() == 0 { status.services = release.map { services(of: $0) } }
+      status.lastRun = LastRun.read(tree)
+      console.result(status.json)
     } else if let release {
       let manifest = release.manifest
       console.result(
@@ -91,19 +72,29 @@ extension Session {
     return bytes.map { String(decoding: Array($0.prefix { $0 != 10 }), as: UTF8.self) }
   }
 
-  private func services(of release: InstalledRelease) -> JSONValue {
-    let health = ReleaseHealth(tree: tree, root: options.root, console: console)
-    return .array(
-      health.services(of: release).map { service in
-        var service = service
-        service.since = activation.activeSince(service.unit)
-        return service.json
-      })
+  private func describe(_ release: InstalledRelease, in status: inout InstallerStatus) {
+    let manifest = release.manifest
+    status.active = InstallerStatus.Release(
+      id: release.id, fleet: manifest.target.fleet, node: manifest.target.node, version: manifest.version,
+      sequence: manifest.sequence)
+    status.waived = release.waived
+    status.certificates = certificates(of: release)
+    status.groups = manifest.quorums.map {
+      InstallerStatus.Group(name: $0.group, voters: $0.size, unit: $0.unit, votes: $0.votes)
+    }
+  }
+
+  private func services(of release: InstalledRelease) -> [InstallerStatus.Service] {
+    ReleaseHealth(tree: tree, root: options.root, console: console).services(of: release).map { service in
+      var service = service
+      service.since = activation.activeSince(service.unit).map { Timestamp(secondsSince1970: $0).text }
+      return service
+    }
   }
 
   /// A file may have several, as while an authority is replaced: the first to end counts.
-  private func certificates(of release: InstalledRelease) -> JSONValue {
-    var rows: [JSONValue] = []
+  private func certificates(of release: InstalledRelease) -> [InstallerStatus.Certificate] {
+    var rows: [InstallerStatus.Certificate] = []
     for secret in release.manifest.secrets where !secret.isPrivate {
       let bytes = lenient { () throws(NodeFailure) in
         let place =
@@ -115,12 +106,9 @@ extension Session {
       }
       let ends = PEM.certificates((bytes ?? nil) ?? []).compactMap { CertificateWindow(der: $0)?.end }
       guard let end = ends.min() else { continue }
-      rows.append(
-        .object([
-          "path": .string("/" + secret.path), "notAfter": .string(Timestamp(secondsSince1970: end).text),
-        ]))
+      rows.append(.init(path: "/" + secret.path, notAfter: Timestamp(secondsSince1970: end).text))
     }
-    return .array(rows)
+    return rows
   }
 
   func attest() throws(Refusal) -> ExitCode {
@@ -132,22 +120,12 @@ extension Session {
       console.refuse(Refusal(rule: .edit, difference.what, subject: "/" + difference.path))
     }
     if options.isJSON {
+      let statement = DriftStatement(
+        differences: differences.map { .init(path: "/" + $0.path, what: $0.what) })
       console.result(
-        .object([
-          "_type": .string("https://in-toto.io/Statement/v1"),
-          "subject": .array([
-            .object([
-              "name": .string(release.manifest.target.node),
-              "digest": .object(["sha256": .string(String(release.id.prefix(64)))]),
-            ])
-          ]),
-          "predicateType": .string("urn:imagegen:attest:1"),
-          "predicate": .object([
-            "date": .string(Timestamp(secondsSince1970: tree.calls.seconds()).text),
-            "differences": .array(
-              differences.map { .object(["path": .string("/" + $0.path), "what": .string($0.what)]) }),
-          ]),
-        ]))
+        statement.json(
+          node: release.manifest.target.node, digest: String(release.id.prefix(64)),
+          date: Timestamp(secondsSince1970: tree.calls.seconds()).text))
     } else if differences.isEmpty {
       console.result("all files match the signed release")
     }

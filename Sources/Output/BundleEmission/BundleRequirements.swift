@@ -1,6 +1,6 @@
-import Bundles
+public import Bundles
 import Digests
-import FleetModel
+public import FleetModel
 
 /// What a node must have for its bundle, as the manifest says it.
 struct BundleRequirements {
@@ -171,7 +171,7 @@ struct BundleRequirements {
 
 extension BundleManifest.Probe {
   /// A service's probe as the manifest says it.
-  init(_ probe: Health.Probe) {
+  public init(_ probe: Health.Probe) {
     let kind: Kind =
       switch probe.kind {
       case .tcp(let port): .tcp(port: Int(port.value.value))
@@ -183,5 +183,6 @@ extension BundleManifest.Probe {
       }
     self.init(kind, quorum: probe.quorum?.description)
     statuses = probe.statuses.map(\.value)
+    address = probe.address?.description
   }
 }

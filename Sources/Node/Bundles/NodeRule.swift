@@ -1,7 +1,5 @@
-internal import BundleReading
-
 /// What is asked of a node before anything is written. Numbers are stable; docs/node-rules.md says what each asks.
-enum NodeRule: String, CaseIterable {
+public enum NodeRule: String, CaseIterable, Sendable {
   case signature = "ND001"
   case key = "ND002"
   case floor = "ND003"
@@ -51,7 +49,7 @@ enum NodeRule: String, CaseIterable {
   case unconfirmed = "ND047"
 
   /// The status that the installer ends with where the rule refuses.
-  var code: ExitCode {
+  public var code: ExitCode {
     switch self {
     case .signature: .signature
     case .key: .key
@@ -77,7 +75,7 @@ enum NodeRule: String, CaseIterable {
   /// runs the installer can know better than the node does and which may be otherwise by the time the service runs; and
   /// to be wrong about it costs a service that does not live, which is noticed and taken back, or a file that is kept
   /// beside. What says whose the bundle is, for whom, and whether it can run here at all is never passed over.
-  var isWaivable: Bool {
+  public var isWaivable: Bool {
     switch self {
     case .address, .clockSource, .peerName, .quorum, .otherSet, .foreignFile, .edit, .diskLayout, .memory:
       true
@@ -86,7 +84,7 @@ enum NodeRule: String, CaseIterable {
   }
 
   /// The one rule of a class of refusals that are found before the node is looked at.
-  init?(of code: ExitCode) {
+  public init?(of code: ExitCode) {
     switch code {
     case .signature: self = .signature
     case .key: self = .key
@@ -96,12 +94,5 @@ enum NodeRule: String, CaseIterable {
   }
 
   /// The names of rules that `--skip` takes, in order.
-  static let waivable = allCases.filter { $0.isWaivable }.map { $0.rawValue }
-}
-
-extension Refusal {
-  /// What a rule refuses.
-  init(rule: NodeRule, _ message: String, subject: String? = nil, help: String? = nil) {
-    self.init(rule.code, message, rule: rule.rawValue, subject: subject, help: help)
-  }
+  public static let waivable = allCases.filter { $0.isWaivable }.map { $0.rawValue }
 }

@@ -1,0 +1,70 @@
+public import Encodings
+
+/// What a node says of itself: `imagegen-install status --json`. What an earlier installer leaves out is `nil` or empty.
+/// Times are in UTC, as `Timestamp` writes them.
+public struct InstallerStatus: Hashable, Sendable {
+  public var active: Release?
+  /// Rules that were skipped for the active release.
+  public var waived: [String] = []
+  /// The release that a rollback returns to.
+  public var previous: String?
+  /// The lowest sequence that can be installed.
+  public var floor = 0
+  /// Whether a run was interrupted, and whether one is in progress; only root can tell.
+  public var isInterrupted: Bool?
+  public var isRunning: Bool?
+  /// Units that should run and do not.
+  public var idle: [String] = []
+  public var staged: String?
+  public var unconfirmed: Unconfirmed?
+  public var lease: Lease?
+  public var bootID: String?
+  public var clock: Clock?
+  /// Only root gets them, and only of the running system.
+  public var services: [Service]?
+  public var certificates: [Certificate] = []
+  /// The quorum groups of the active release.
+  public var groups: [Group] = []
+  public var keys: Keys?
+  public var lastRun: Run?
+
+  public init() {}
+
+  public var json: JSONValue {
+    .object([
+      "active": active.map { .string($0.id) }, "node": active.map { .string($0.node) },
+      "fleet": active?.fleet.map { .string($0) }, "version": active.map { .string($0.version) },
+      "sequence": active.map { .integer($0.sequence) }, "waived": active.map { _ in .strings(waived) },
+      "previous": previous.map { .string($0) }, "floor": .integer(floor),
+      "interrupted": isInterrupted.map { .bool($0) }, "running": isRunning.map { .bool($0) },
+      "idle": idle.isEmpty ? nil : .strings(idle), "staged": staged.map { .string($0) },
+      "unconfirmed": unconfirmed?.json, "heldBy": lease?.json, "bootId": bootID.map { .string($0) },
+      "clock": clock?.json, "services": services.map { .array($0.map { $0.json }) },
+      "certificates": active.map { _ in .array(certificates.map { $0.json }) },
+      "groups": active.map { _ in .array(groups.map { $0.json }) }, "keys": keys?.json,
+      "lastRun": lastRun?.json,
+    ])
+  }
+
+  /// `nil` for what is not an object.
+  public init?(_ json: JSONValue) {
+    guard json.members != nil else { return nil }
+    active = json["active"]?.text.map {
+      Release(
+        id: $0, fleet: json["fleet"]?.text, node: json.text("node"), version: json.text("version"),
+        sequence: json.number("sequence"))
+    }
+    (waived, idle, floor) = (json.texts("waived"), json.texts("idle"), json.number("floor"))
+    (previous, staged, bootID) = (json["previous"]?.text, json["staged"]?.text, json["bootId"]?.text)
+    isInterrupted = json["interrupted"].map { $0 == .bool(true) }
+    isRunning = json["running"].map { $0 == .bool(true) }
+    unconfirmed = json["unconfirmed"].map { Unconfirmed($0) }
+    lease = json["heldBy"].map { Lease($0) }
+    clock = json["clock"].map { Clock($0) }
+    services = json["services"]?.elements?.map { Service($0) }
+    certificates = json["certificates"]?.elements?.map { Certificate($0) } ?? []
+    groups = json["groups"]?.elements?.map { Group($0) } ?? []
+    keys = json["keys"].map { Keys($0) }
+    lastRun = json["lastRun"].map { Run($0) }
+  }
+}

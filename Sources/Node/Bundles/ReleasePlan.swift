@@ -1,0 +1,38 @@
+public import Encodings
+
+/// What installing a release would change on a node: `imagegen-install plan --json`.
+public struct ReleasePlan: Hashable, Sendable {
+  /// Whether another release is active.
+  public var isChanged = false
+  /// Files, relative to the root.
+  public var added: [String] = []
+  public var changed: [String] = []
+  public var removed: [String] = []
+  /// Units that start or restart, those included that require one of them.
+  public var restarts: [String] = []
+  /// Units that read their files again and keep running.
+  public var reloads: [String] = []
+  /// Units that the release no longer has.
+  public var stops: [String] = []
+  /// The size of the release's files.
+  public var bytes = 0
+
+  public init() {}
+
+  public var json: JSONValue {
+    .object([
+      "changed": .bool(isChanged), "add": .strings(added), "change": .strings(changed),
+      "remove": .strings(removed), "restart": .strings(restarts), "reload": .strings(reloads),
+      "stop": .strings(stops), "bytes": .integer(bytes),
+    ])
+  }
+
+  /// `nil` for what is not a plan.
+  public init?(_ json: JSONValue) {
+    guard json["restart"]?.elements != nil else { return nil }
+    isChanged = json["changed"] == .bool(true)
+    (added, changed, removed) = (json.texts("add"), json.texts("change"), json.texts("remove"))
+    (restarts, reloads, stops) = (json.texts("restart"), json.texts("reload"), json.texts("stop"))
+    bytes = json["bytes"]?.number ?? 0
+  }
+}
