@@ -7,8 +7,7 @@ import UnitGraphs
 enum SourceDoubts {
   private static let ofProgram = "this depends on what the program does"
 
-  /// Beside SY, the rules whose warnings need no guess. In public projects, fewer than half of the other rules' warnings
-  /// were worth a change.
+  /// Beside SY, the rules whose warnings need no guess. The warnings of all others are notes in sources.
   static let evident = Set(
     """
     DR009 EN003 EN004 EN005 EN012 EN014 EN015 EN016 EN019 EN023 EN024 EX005 EX007 EX015 EX017 EX019 EX021 \
@@ -117,7 +116,7 @@ enum SourceDoubts {
     }
   }
 
-  /// Errors that in the sources of public projects were nearly always settled by the installation: repositories avoid `@`
+  /// Errors that the installation nearly always settles: repositories avoid `@`
   /// and `\` in file names, and scripts add triggers or start units.
   private static let usuallySettled: Set = [
     "LC004", "MT001", "MT006", "SY017", "TI002", "TI003", "TI005",
