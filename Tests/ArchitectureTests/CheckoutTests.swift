@@ -38,10 +38,8 @@ import Testing
   }
 
   @Test func scriptsAreExecutable() throws {
-    let sourced: Set = ["scripts/compiler", "scripts/digest-inputs", "scripts/packages", "scripts/parts"]
-    let records = "scripts/records/"
-    for file in try Checkout.tracked("scripts", ".ci")
-    where !sourced.contains(file) && !file.hasPrefix(records) {
+    let sourced: Set = ["scripts/compiler", "scripts/packages", "scripts/parts"]
+    for file in try Checkout.tracked("scripts", ".ci") where !sourced.contains(file) {
       let mode = try Checkout.mode(file)
       #expect(mode & 0o111 == 0o111, "\(file) cannot be run")
       #expect(try Checkout.text(file).hasPrefix("#!"), "\(file) does not name its interpreter")
