@@ -24,6 +24,8 @@ public struct Health: Sendable {
     public var quorum: Name?
     /// Statuses that an answer over HTTP may have; none for 200 alone.
     public var statuses: [Sourced<Int>] = []
+    /// Headers of a request over HTTP, in order of name. Names differ by more than case; values are printable ASCII.
+    public var headers: [(name: String, value: Sourced<String>)] = []
     /// The node's address that a TCP or DNS port is bound to; `nil` where it answers on the loopback interface.
     public var address: IPAddress?
 

@@ -13,6 +13,8 @@ public struct Fleet: Sendable {
   public var formed: Sourced<Bool>
   /// Version, anti-rollback number and date of what is built.
   public var release: Release
+  /// The most nodes of one service that restart together; `nil` where the profile leaves it to the rollout.
+  public var atOnce: Sourced<AtOnce>?
   /// By name.
   public var networks: [Name: Network]
   /// By name.

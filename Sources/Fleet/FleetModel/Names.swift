@@ -73,15 +73,17 @@ public struct AccountName: Hashable, Sendable, CustomStringConvertible {
   private init(unchecked text: String) { description = text }
 }
 
-/// A name of an environment variable: a capital or underscore, then those and digits.
+/// A name of an environment variable: a letter or underscore, then those and digits (systemd.exec(5)).
 public struct VariableName: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The name as written.
   public let description: String
 
   /// Checks and takes a name; `nil` when it is none.
   public init?(_ text: String) {
-    guard let first = text.utf8.first, text.utf8.count <= 128, (65...90).contains(first) || first == 95,
-      text.utf8.allSatisfy({ (65...90).contains($0) || (48...57).contains($0) || $0 == 95 })
+    guard let first = text.utf8.first, text.utf8.count <= 4096, !(48...57).contains(first),
+      text.utf8.allSatisfy({
+        (65...90).contains($0) || (97...122).contains($0) || (48...57).contains($0) || $0 == 95
+      })
     else { return nil }
     description = text
   }

@@ -33,6 +33,8 @@ public struct Service: Sendable {
   public var identity: Identity
   /// Secrets and certificates systemd hands over (LoadCredential=).
   public var credentials: [Credential]
+  /// Where the secrets and certificates that it declares are on the node.
+  public var secretPaths: [TargetPath] = []
   /// Variables set in the unit, in order.
   public var environment: [EnvironmentEntry]
   /// Variables kept in a file, in order; `nil` when the service has no such file.

@@ -32,7 +32,8 @@ enum Grammar {
     AccountName($0) != nil
   }
   static let variable = ScalarType(
-    "a variable name in upper case", pattern: "^[A-Z_][A-Z0-9_]*$"
+    "a variable name: a letter or underscore, then letters, digits and underscores",
+    pattern: "^[A-Za-z_][A-Za-z0-9_]*$"
   ) { VariableName($0) != nil }
   static let directive = ScalarType(
     "a systemd directive such as ProtectSystem", pattern: "^[A-Z][A-Za-z0-9]*$"
@@ -204,6 +205,13 @@ enum Grammar {
       && text.utf8.allSatisfy {
         (65...90).contains($0) || (97...122).contains($0) || (48...57).contains($0) || $0 == 45 || $0 == 95
       }
+  }
+  /// RFC 9110, 5.5, without bytes beyond ASCII. Servers drop spaces at either end.
+  static let headerValue = ScalarType(
+    "a header value: printable ASCII, without spaces at its ends", pattern: "^[!-~]([ -~]*[!-~])?$"
+  ) { text in
+    (1...4096).contains(text.utf8.count) && text.utf8.allSatisfy { (32...126).contains($0) }
+      && text.utf8.first != 32 && text.utf8.last != 32
   }
   /// systemd.exec(5), process properties: one limit, or a soft and a hard one.
   static let resourceLimit = ScalarType(

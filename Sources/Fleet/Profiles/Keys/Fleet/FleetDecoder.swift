@@ -21,6 +21,7 @@ struct FleetDecoder {
     if let compression = release.sourced("compression", Release.Compression.init(rawValue:)) {
       fleet.release.compression = compression
     }
+    fleet.atOnce = tree["rollout"]?.sourced("at-once", AtOnce.init)
     fleet.domain = identity.sourced("domain", DomainName.init)
     fleet.formed = identity.boolean("formed", default: false, named: "fleet.formed")
     for (name, node) in tree.named("networks") { fleet.networks[name.value] = network(name, node) }

@@ -16,6 +16,8 @@ enum FleetSchema {
         "release", .object(release), required: true, "Version, sequence and date of the release.",
         example: "{version: 0.1.0, sequence: 1, epoch: 2025-12-12}"),
       Field(
+        "rollout", .object(rollout), "How `imagegen deploy` changes running nodes.", example: "{at-once: 2}"),
+      Field(
         "networks", .map(key: Grammar.name, value: .object(network)), "Networks, by name.",
         example: "{lan: {cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1]}}"),
       Field(
@@ -73,6 +75,19 @@ enum FleetSchema {
         "compression", .scalar(Grammar.choice(Release.Compression.self)),
         "Compression of programs in bundles.", default: .value("none"), example: "zstd"),
     ])
+
+  static let rollout = ObjectSchema(
+    "a rollout",
+    [
+      Field(
+        "at-once", .scalar(atOnce),
+        "Most nodes of one service that restart together, after the first has gone alone. `--at-once` overrides it.",
+        default: .described("a third of the service's nodes"), example: "25%")
+    ])
+
+  private static let atOnce = ScalarType(AtOnce.expected, pattern: "^([1-9][0-9]*|([1-9][0-9]?|100)%)$") {
+    AtOnce($0) != nil
+  }
 
   static let network = ObjectSchema(
     "a network",

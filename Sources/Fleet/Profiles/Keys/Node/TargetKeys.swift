@@ -16,13 +16,21 @@ extension NodeSchema {
         "version", .scalar(Grammar.fileName), "VERSION_ID of the distribution in os-release.",
         example: "\"12\""),
       Field(
-        "systemd", .scalar(Grammar.integer(240...999, "a systemd version from 240")),
-        "systemd version that the units target.", default: .described("258 on NixOS, else 252"),
+        "systemd",
+        .scalar(
+          Grammar.integer(
+            Target.oldestSystemdVersion...999, "a systemd version from \(Target.oldestSystemdVersion)")),
+        "systemd version that the units target. A node with an older one refuses the bundle.",
+        default: .described(
+          KnownSystem.all.map { "\($0.systemdVersion) on \($0.title), " }.joined() + "else \(otherSystemd)"),
         example: "254"),
       Field(
         "architecture", .scalar(Grammar.choice(Architecture.self)), "Processor architecture.",
         default: .value("x86_64"), example: "aarch64"),
     ])
+
+  /// What units are checked against on a system that the table does not have.
+  static let otherSystemd = 252
 
   /// There is one in May and one in November.
   private static let release = ScalarType("a NixOS release such as 25.11", pattern: "^[0-9]{2}\\.(05|11)$") {
@@ -36,7 +44,6 @@ extension NodeSchema {
 extension NodeSettings {
   var target: Target {
     let node = tree["target"]
-    let isDistribution = node?["distribution"] != nil
     let system: Sourced<Target.System> =
       if let id = node?.text("distribution") {
         id.map { .distribution(id: $0, version: node?["version"]?.scalarText ?? "") }
@@ -47,7 +54,9 @@ extension NodeSettings {
     return Target(
       system: system,
       systemdVersion: node?.integer("systemd")
-        ?? Sourced(isDistribution ? 252 : 258, .standard("target.systemd")),
+        ?? Sourced(
+          KnownSystem.of(system.value)?.systemdVersion ?? NodeSchema.otherSystemd, .standard("target.systemd")
+        ),
       architecture: node?.sourced("architecture", Architecture.init(rawValue:))
         ?? Sourced(.x86_64, .standard("target.architecture")))
   }

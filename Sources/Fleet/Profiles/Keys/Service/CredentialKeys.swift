@@ -144,6 +144,7 @@ extension ServiceResolution {
     deliveries.append(
       Delivery(
         reference: reference, path: path, mode: FileMode(reference.isPrivate ? 0o600 : 0o644), owner: owner))
+    evaluation.service.secretPaths.append(path.value)
     if isOwn { return path.value.description }
     evaluation.service.credentials.append(Credential(id: Sourced(id, name.origin), path: path.value))
     return "/run/credentials/\(unit)/\(id)"

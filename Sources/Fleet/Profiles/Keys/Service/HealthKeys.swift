@@ -22,6 +22,10 @@ extension ServiceSchema {
           Field(scheme, .scalar(Grammar.name), required: true, "Name of the port.", example: "api"),
           Field("path", .value(Grammar.urlPath), "URL path.", default: .value("/"), example: "/health"),
           Field(
+            "headers", .map(key: Grammar.headerName, value: .value(Grammar.headerValue)),
+            "Headers of the request. They are readable on the node, so they must not contain secrets.",
+            example: "{Host: shop.my.example}"),
+          Field(
             "json", .map(key: Grammar.fileName, value: .value(Grammar.text)),
             "Fields that the response must contain.", example: "{status: healthy}"),
           Field("body", .value(Grammar.text), "Full response to expect.", example: "ok"),
@@ -82,8 +86,34 @@ extension ServiceResolution {
     // 200 alone is what holds without the key.
     let statuses = node.list("status", Grammar.decimal)
     if statuses.map(\.value) != [200] { probe.statuses = statuses }
+    probe.headers = headers(ofProbe: node)
     probe.address = address(ofPort: (node.text("tcp") ?? node.text("dns"))?.value)
     return probe
+  }
+
+  /// They say how the request and its answer are framed, which only the probe itself knows.
+  private static let ownHeaders = ["connection", "content-length", "transfer-encoding"]
+
+  private mutating func headers(ofProbe probe: YAMLNode) -> [(name: String, value: Sourced<String>)] {
+    guard let node = probe["headers"] else { return [] }
+    var headers: [(name: String, value: Sourced<String>)] = []
+    for entry in node.entries {
+      let name = entry.key.lowercased()
+      if Self.ownHeaders.contains(name) {
+        evaluation.add(
+          Diagnostic(
+            ProfileRules.invalidValue, "a probe cannot set the header \(entry.key)", at: entry.keySpan,
+            help: "remove it"))
+      } else if let first = headers.first(where: { $0.name.lowercased() == name }) {
+        evaluation.add(
+          Diagnostic(
+            ProfileRules.contradiction, "\(entry.key) and \(first.name) are the same header",
+            at: entry.keySpan, help: "remove one of the two"))
+      } else if let value = value(entry.key, of: node, as: Grammar.headerValue) {
+        headers.append((entry.key, value))
+      }
+    }
+    return headers.sorted { $0.name < $1.name }
   }
 
   private mutating func http(_ node: YAMLNode, port: Sourced<PortNumber>, isSecure: Bool) -> Health.Probe.Kind
