@@ -142,6 +142,39 @@ import Testing
     }
   }
 
+  @Test func `an action is done beside options of publishing, and a note names each`() throws {
+    try with { place in
+      let idle = [
+        ["--kernel", "none"], ["--modules", "none"], ["--installer", "none"], ["--ipxe", "none"], ["--grub"],
+        ["--server", "192.0.2.1"], ["--uki"], ["--sign-key", "none"], ["--sign-cert", "none"],
+        ["--dhcp", "proxy"],
+        ["--require-proof"], ["--all"],
+      ]
+      func act(_ words: String...) throws {
+        let outcome = try place.run(["publish", "--to", "pxe"] + words + idle.joined())
+        #expect(outcome.status == 0, "\(words): \(outcome.errors)")
+        for option in idle {
+          #expect(outcome.errors.contains("note: \(option[0]) has no effect"), "\(words): \(outcome.errors)")
+        }
+      }
+      _ = try publish(place, "plasmacloud/node01")
+      _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02", "--arm")
+      try act("--disarm", "node01")
+      #expect(try !script(place).contains("imagegen.nonce="))
+      try act("--installed", "node01")
+      #expect(try script(place).contains("sanboot"))
+      #expect(
+        try place.require("publish", "--list", "node01", "--to", "pxe").output.contains(
+          "plasmacloud/node01 installed, plasmacloud/node02 armed"))
+      try HostFile.write([], to: place.folder + "/log", mode: 0o644)
+      try act("--reports", "log")
+      for action in ["--list", "--rollback", "--collect"] { try act(action) }
+      let unsigned = try place.run(["publish", "plasmacloud/node01", "--sign-key", "none"] + Self.source)
+      #expect(
+        unsigned.status == 0 && unsigned.errors.contains("note: --sign-key has no effect without --uki"))
+    }
+  }
+
   @Test func mistakesAreSaid() throws {
     try with { place in
       for (words, status, text) in [
@@ -154,8 +187,10 @@ import Testing
         (["publish", "--disarm", "--to", "pxe"], 2, "--disarm needs a node name or --all"),
         (["publish", "node01", "--rollback", "--to", "pxe"], 2, "--rollback is about the whole root"),
         (
-          ["publish", "--list", "--kernel", "vmlinuz", "--to", "pxe"], 2, "--kernel has no effect with --list"
+          ["publish", "node01", "--disarm", "--dry-run", "--to", "pxe"], 2,
+          "--dry-run has no effect with --disarm"
         ),
+        (["publish", "node01", "--retire", "--all", "--to", "pxe"], 2, "--all has no effect with --retire"),
         (["publish", "node01", "--again", "--to", "pxe"], 2, "--again has no effect without --arm"),
         (["publish", "plasmacloud/node01", "--to", "pxe", "--kernel", "none", "--modules", "m"], 3, "none"),
       ] {

@@ -9,6 +9,7 @@ internal import NetbootPublishing
 enum PublishCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let options = try PublishOptions(session)
+    if !session.isQuiet { Console.say(options.notes.map { "note: \($0)\n" }.joined()) }
     guard let action = options.action else { return try await publish(session, options) }
     guard RootCheck.isRoot(options.root) else {
       throw CommandFailure(
@@ -53,7 +54,7 @@ enum PublishCommand {
       tell(nodes, generation)
     case .disarm, .installed:
       let (generation, count) = try await root.set(
-        isInstalled: action == .installed, of: options.isAll ? nil : options.nodes)
+        isInstalled: action == .installed, of: options.nodes.isEmpty ? nil : options.nodes)
       let state = action == .installed ? "boots from disk" : "may not be wiped"
       session.tell("\(counted(count, "node")) \(state); published generation \(generation)")
     }
@@ -153,137 +154,5 @@ enum PublishCommand {
 
   private static func counted(_ number: Int, _ word: String) -> String {
     "\(number) \(word)\(number == 1 ? "" : "s")"
-  }
-}
-
-/// The arguments of `publish`.
-private struct PublishOptions {
-  /// What is done instead of publishing nodes.
-  enum Action: Equatable {
-    case list, rollback, collect, disarm, installed, retire
-    case reports(log: String)
-  }
-
-  let root: String
-  let nodes: [String]
-  let isAll: Bool
-  let action: Action?
-  let isProxy: Bool?
-  /// Whether --yes answers what a terminal would be asked.
-  let isAnswered: Bool
-  let isTrial: Bool
-  private let arguments: ParsedArguments
-
-  init(_ session: Session) throws(CommandFailure) {
-    let arguments = session.arguments
-    self.arguments = arguments
-    guard let path = arguments.value("to") else {
-      throw .usage(
-        "publish needs --to DIR, the root of the boot server", help: "run `imagegen publish --all --to DIR`")
-    }
-    (root, nodes, isAll) = (path, arguments.operands, arguments.flag("all"))
-    let actions: [(word: String, action: Action)] = [
-      ("list", .list), ("rollback", .rollback), ("collect", .collect), ("disarm", .disarm),
-      ("installed", .installed), ("retire", .retire),
-      ("reports", .reports(log: arguments.value("reports") ?? "")),
-    ].filter { arguments.flag($0.0) }
-    guard actions.count <= 1, actions.isEmpty || !arguments.flag("arm") else {
-      throw .usage(
-        "--\(actions[0].word) cannot be combined with another action",
-        help:
-          "use only one of --list, --rollback, --collect, --arm, --disarm, --installed, --retire and --reports"
-      )
-    }
-    action = actions.first?.action
-    isProxy = arguments.value("dhcp").map { $0 == "proxy" }
-    (isAnswered, isTrial) = (arguments.flag("yes"), arguments.flag("dry-run"))
-    if let word = actions.first?.word { try check(action: word) } else { try checkPublishing() }
-  }
-
-  /// Refuses what would have no effect: somebody who writes it expects one.
-  private func check(action: String) throws(CommandFailure) {
-    let takesNodes = ["disarm", "installed", "retire"].contains(action)
-    let allowed: Set = [
-      "to", action, ["disarm": "all", "installed": "all", "reports": "follow"][action] ?? action,
-    ]
-    for option in ToolTable.publish.options
-    where arguments.flag(option.long) && !allowed.contains(option.long) {
-      throw .usage("--\(option.long) has no effect with --\(action)", help: "remove --\(option.long)")
-    }
-    guard takesNodes || nodes.isEmpty else {
-      throw .usage("--\(action) is about the whole root", help: "remove \(nodes.joined(separator: " "))")
-    }
-    guard !takesNodes || isAll != !nodes.isEmpty else {
-      throw .usage(
-        isAll
-          ? "--all cannot be combined with node names"
-          : "--\(action) needs a node name\(allowed.contains("all") ? " or --all" : "")",
-        help: "run `imagegen publish --\(action) NODE --to \(root)`")
-    }
-  }
-
-  /// What is asked for in the wrong way is said before anything is looked for.
-  private func checkPublishing() throws(CommandFailure) {
-    guard isAll != !nodes.isEmpty else {
-      throw .usage(
-        nodes.isEmpty ? "publish needs a node name or --all" : "--all cannot be combined with node names",
-        help: "run `imagegen publish --all --to \(root)`")
-    }
-    for option in ["yes", "again"] where arguments.flag(option) && !arguments.flag("arm") {
-      throw .usage("--\(option) has no effect without --arm", help: "remove --\(option)")
-    }
-    if arguments.flag("follow") {
-      throw .usage("--follow has no effect without --reports", help: "remove --follow")
-    }
-    for option in ["sign-key", "sign-cert"] where arguments.flag(option) && !arguments.flag("uki") {
-      throw .usage("--\(option) has no effect without --uki", help: "add --uki, or remove --\(option)")
-    }
-    if isProxy == true {
-      guard arguments.value("server") != nil else {
-        throw .usage(
-          "--dhcp proxy needs --server",
-          help: "add --server ADDRESS: nodes report to it, and the other DHCP server does not announce it")
-      }
-      for option in ["uki", "grub"] where arguments.flag(option) {
-        throw .usage(
-          "--\(option) cannot be used with --dhcp proxy",
-          help: """
-            remove --\(option), or use --dhcp own: with a proxy, UEFI HTTP boot gets no answer and the signed \
-            GRUB cannot find its script
-            """)
-      }
-    }
-    if arguments.flag("uki"), arguments.value("server") == nil {
-      throw .usage("--uki needs --server", help: "add --server ADDRESS: UEFI HTTP boot needs full URLs")
-    }
-  }
-
-  func request(_ session: Session) -> PublishRequest {
-    var request = PublishRequest(session, root: root)
-    request.isProxy = isProxy
-    request.isUnified = arguments.flag("uki")
-    request.signingKey = arguments.value("sign-key")
-    request.signingCertificate = arguments.value("sign-cert")
-    request.isArming = arguments.flag("arm")
-    request.armsInstalled = arguments.flag("again")
-    request.mirror = arguments.value("mirror")
-    request.isTrial = isTrial
-    request.requiresProof = arguments.flag("require-proof")
-    return request
-  }
-}
-
-extension PublishRequest {
-  /// The arguments that `publish` and `prove` share.
-  init(_ session: Session, root: String) {
-    self.init()
-    let arguments = session.arguments
-    (nodes, profiles, secrets) = (arguments.operands, session.profiles, session.secrets)
-    (jobs, self.root) = (session.jobs, root)
-    (kernel, modules) = (arguments.value("kernel"), arguments.value("modules"))
-    installer = arguments.value("installer")
-    if let folder = arguments.value("ipxe") { ipxe = folder }
-    usesGRUB = arguments.flag("grub")
-    server = arguments.value("server")
   }
 }

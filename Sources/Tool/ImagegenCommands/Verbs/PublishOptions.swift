@@ -1,0 +1,152 @@
+internal import CommandLineKit
+internal import Diagnostics
+internal import NetbootPublishing
+
+/// The arguments of `publish`.
+struct PublishOptions {
+  /// What is done instead of publishing nodes.
+  enum Action: Equatable {
+    case list, rollback, collect, disarm, installed, retire
+    case reports(log: String)
+  }
+
+  /// Options that get a note where they have no effect; all others, and any with `--retire`, are refused there.
+  /// Scripts pass these to every call of `publish`, and a refused `--disarm` would leave a disk armed.
+  private static let tolerated: Set = [
+    "all", "dhcp", "grub", "installer", "ipxe", "kernel", "modules", "require-proof", "server", "sign-cert",
+    "sign-key", "uki",
+  ]
+
+  let root: String
+  let nodes: [String]
+  private let isAll: Bool
+  let action: Action?
+  let isProxy: Bool?
+  /// Whether --yes answers what a terminal would be asked.
+  let isAnswered: Bool
+  let isTrial: Bool
+  /// What was given and has no effect.
+  private(set) var notes: [String] = []
+  private let arguments: ParsedArguments
+
+  init(_ session: Session) throws(CommandFailure) {
+    let arguments = session.arguments
+    self.arguments = arguments
+    guard let path = arguments.value("to") else {
+      throw .usage(
+        "publish needs --to DIR, the root of the boot server", help: "run `imagegen publish --all --to DIR`")
+    }
+    (root, nodes, isAll) = (path, arguments.operands, arguments.flag("all"))
+    let actions: [(word: String, action: Action)] = [
+      ("list", .list), ("rollback", .rollback), ("collect", .collect), ("disarm", .disarm),
+      ("installed", .installed), ("retire", .retire),
+      ("reports", .reports(log: arguments.value("reports") ?? "")),
+    ].filter { arguments.flag($0.0) }
+    guard actions.count <= 1, actions.isEmpty || !arguments.flag("arm") else {
+      throw .usage(
+        "--\(actions[0].word) cannot be combined with another action",
+        help:
+          "use only one of --list, --rollback, --collect, --arm, --disarm, --installed, --retire and --reports"
+      )
+    }
+    action = actions.first?.action
+    isProxy = arguments.value("dhcp").map { $0 == "proxy" }
+    (isAnswered, isTrial) = (arguments.flag("yes"), arguments.flag("dry-run"))
+    if let word = actions.first?.word { try check(action: word) } else { try checkPublishing() }
+  }
+
+  private mutating func idle(_ option: String, _ circumstance: String) throws(CommandFailure) {
+    let message = "--\(option) has no effect \(circumstance)"
+    guard Self.tolerated.contains(option), action != .retire else {
+      throw .usage(message, help: "remove --\(option)")
+    }
+    notes.append(message)
+  }
+
+  private mutating func check(action: String) throws(CommandFailure) {
+    let takesAll = ["disarm", "installed"].contains(action)
+    let effective: Set = ["to", action, takesAll ? "all" : action == "reports" ? "follow" : action]
+    for option in ToolTable.publish.options.map(\.long)
+    where arguments.flag(option) && !effective.contains(option) {
+      try idle(option, "with --\(action)")
+    }
+    let names = nodes.joined(separator: " ")
+    if takesAll || action == "retire" {
+      guard !nodes.isEmpty || isAll && takesAll else {
+        throw .usage(
+          "--\(action) needs a node name\(takesAll ? " or --all" : "")",
+          help: "run `imagegen publish --\(action) NODE --to \(root)`")
+      }
+      if takesAll, isAll, !nodes.isEmpty {
+        try idle("all", "with node names: --\(action) applies only to \(names)")
+      }
+    } else if !nodes.isEmpty {
+      // It would change what other nodes boot, which is more than was asked for.
+      guard action != "rollback" else {
+        throw .usage("--rollback is about the whole root", help: "remove \(names)")
+      }
+      notes.append("--\(action) is about the whole root, not only about \(names)")
+    }
+  }
+
+  /// What is asked for in the wrong way is said before anything is looked for.
+  private mutating func checkPublishing() throws(CommandFailure) {
+    guard isAll != !nodes.isEmpty else {
+      throw .usage(
+        nodes.isEmpty ? "publish needs a node name or --all" : "--all cannot be combined with node names",
+        help: "run `imagegen publish --all --to \(root)`")
+    }
+    for (option, needed) in [
+      ("yes", "arm"), ("again", "arm"), ("follow", "reports"), ("sign-key", "uki"), ("sign-cert", "uki"),
+    ] where arguments.flag(option) && !arguments.flag(needed) {
+      try idle(option, "without --\(needed)")
+    }
+    if isProxy == true {
+      guard arguments.value("server") != nil else {
+        throw .usage(
+          "--dhcp proxy needs --server",
+          help: "add --server ADDRESS: nodes report to it, and the other DHCP server does not announce it")
+      }
+      for option in ["uki", "grub"] where arguments.flag(option) {
+        throw .usage(
+          "--\(option) cannot be used with --dhcp proxy",
+          help: """
+            remove --\(option), or use --dhcp own: with a proxy, UEFI HTTP boot gets no answer and the signed \
+            GRUB cannot find its script
+            """)
+      }
+    }
+    if arguments.flag("uki"), arguments.value("server") == nil {
+      throw .usage("--uki needs --server", help: "add --server ADDRESS: UEFI HTTP boot needs full URLs")
+    }
+  }
+
+  func request(_ session: Session) -> PublishRequest {
+    var request = PublishRequest(session, root: root)
+    request.isProxy = isProxy
+    request.isUnified = arguments.flag("uki")
+    request.signingKey = arguments.value("sign-key")
+    request.signingCertificate = arguments.value("sign-cert")
+    request.isArming = arguments.flag("arm")
+    request.armsInstalled = arguments.flag("again")
+    request.mirror = arguments.value("mirror")
+    request.isTrial = isTrial
+    request.requiresProof = arguments.flag("require-proof")
+    return request
+  }
+}
+
+extension PublishRequest {
+  /// The arguments that `publish` and `prove` share.
+  init(_ session: Session, root: String) {
+    self.init()
+    let arguments = session.arguments
+    (nodes, profiles, secrets) = (arguments.operands, session.profiles, session.secrets)
+    (jobs, self.root) = (session.jobs, root)
+    (kernel, modules) = (arguments.value("kernel"), arguments.value("modules"))
+    installer = arguments.value("installer")
+    if let folder = arguments.value("ipxe") { ipxe = folder }
+    usesGRUB = arguments.flag("grub")
+    server = arguments.value("server")
+  }
+}
