@@ -233,7 +233,7 @@ import Testing
     #expect(ModuleTexts.all.map(\.name) == names)
     for module in ModuleTexts.all {
       let file = try HostFile.read(Repository.root + "/nix/" + module.name, limit: 1 << 20)
-      #expect(module.text == String(decoding: file, as: UTF8.self), "run scripts/embed-nix-modules")
+      #expect(module.text == String(decoding: file, as: UTF8.self), "\(module.name)")
     }
   }
 

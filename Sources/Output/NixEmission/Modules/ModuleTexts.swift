@@ -10,7 +10,11 @@ public struct ModuleText: Sendable {
 public enum ModuleTexts {
   /// In order of name.
   public static let all: [ModuleText] = [
-    defaultModule, diskGuardModule, diskPlanModule, diskUnlockModule, firstBootAutomationModule,
-    netbootBaseModule,
+    ModuleText(name: "default.nix", text: Resource.default),
+    ModuleText(name: "disk-guard.nix", text: Resource.diskGuard),
+    ModuleText(name: "disk-plan.nix", text: Resource.diskPlan),
+    ModuleText(name: "disk-unlock.nix", text: Resource.diskUnlock),
+    ModuleText(name: "first-boot-automation.nix", text: Resource.firstBootAutomation),
+    ModuleText(name: "netboot-base.nix", text: Resource.netbootBase),
   ]
 }
