@@ -80,6 +80,10 @@ in
     # The program speaks HTTPS through curl.
     environment.systemPackages = [ pkgs.curl ] ++ lib.optional (cfg.package != null) cfg.package;
 
-    systemd.services = steps;
+    systemd.services = lib.mkMerge [
+      steps
+      # A unit's PATH does not have the system's packages.
+      (lib.mapAttrs (_: _: { path = [ pkgs.curl ]; }) steps)
+    ];
   };
 }

@@ -254,6 +254,10 @@ def first_boot(evaluated, folder, say):
     for name in ("imagegen-install", "curl"):
         if name not in evaluated["packages"]:
             say(f"steps run, and the system has no {name}")
+    for name, unit in evaluated["units"].items():
+        is_step = re.search(r"^ExecStart=\S*/imagegen-install ", unit["text"], re.MULTILINE)
+        if is_step and not re.search(r'^Environment="PATH=[^"]*-curl[^/"]*/bin[:"]', unit["text"], re.MULTILINE):
+            say(f"{name} has no curl in its PATH")
     if evaluated["etc"].get("imagegen/first-boot.json") != open(f"{folder}/files/etc/imagegen/first-boot.json").read():
         say("NixOS has another first-boot.json")
 
