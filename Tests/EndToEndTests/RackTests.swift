@@ -134,7 +134,7 @@ import Testing
       try rack.publish("a1 --arm")
       let script = """
         mkdir in && cd in && cpio -i -d --quiet < "$(find ../pxe -name install.cpio)" &&
-        grep -r -l '^#!' . | xargs shellcheck --severity=warning --exclude=SC2034 &&
+        grep -r -l '^#!' . | xargs shellcheck --severity=warning &&
         . files/etc/default/grub && echo "$GRUB_CMDLINE_LINUX"
         """
       let result = Outcome(try HostProgram.run(["sh", "-c", script], directory: rack.place.folder))

@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import FleetModel
 internal import Host
 
 /// A kernel and its modules, wherever they come from.
@@ -16,11 +17,11 @@ struct KernelSource {
   static func find(_ word: String?, modules: String?, takesCloud: Bool) throws(CommandFailure) -> KernelSource
   {
     if let word, word == "debian" || word.hasPrefix("debian:") {
-      return try debian(word == "debian" ? "linux-image-cloud-amd64" : String(word.dropFirst(7)))
+      return try debian(word == "debian" ? standardPackage(isVirtual: true) : String(word.dropFirst(7)))
     }
     guard let kernel = word ?? newest(takesCloud: false) ?? newest(takesCloud: takesCloud || modules != nil)
     else {
-      return try debian("linux-image-amd64")
+      return try debian(standardPackage(isVirtual: false))
     }
     guard let folder = modules ?? beside(kernel) else {
       throw .usage(
@@ -28,6 +29,11 @@ struct KernelSource {
         help: "add --modules /lib/modules/VERSION")
     }
     return KernelSource(kernel: kernel, modules: trimmed(folder))
+  }
+
+  /// The built-in image is Debian's on x86_64, whatever the node goes on to install.
+  private static func standardPackage(isVirtual: Bool) -> String {
+    KnownSystem.Kernels.debian.package(for: .x86_64, isVirtual: isVirtual)
   }
 
   private static func trimmed(_ path: String) -> String {

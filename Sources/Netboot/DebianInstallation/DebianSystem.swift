@@ -20,7 +20,8 @@ public struct DebianSystem: Sendable {
     public init(root: StoredFile) { self.root = root }
   }
 
-  let suite: String
+  /// Where its packages come from.
+  public let apt: KnownSystem.Apt
   private let node: Node
   private let layout: LayoutScript
 
@@ -29,10 +30,11 @@ public struct DebianSystem: Sendable {
     guard case .distribution(let id, let version) = node.target.system.value, let request = node.disk,
       let plan = DiskPlanner.plan(request).value
     else { return Checked(nil, Report()) }
-    let suite = id == "debian" ? RootRecipe.suites[version] : nil
+    let apt = node.target.known.flatMap { $0.installsItself ? $0.apt : nil }
     var obstacles = Obstacle.all(node, request, plan)
-    if suite == nil {
-      obstacles = [Obstacle("it runs \(id) \(version)", node.target.system.span, "use Debian 12 or 13")]
+    if apt == nil {
+      let titles = KnownSystem.all.filter(\.installsItself).map(\.title).joined(separator: " or ")
+      obstacles = [Obstacle("it runs \(id) \(version)", node.target.system.span, "use \(titles)")]
     }
     var report = Report()
     for obstacle in obstacles {
@@ -42,14 +44,13 @@ public struct DebianSystem: Sendable {
           at: obstacle.span ?? node.name.span, help: obstacle.help + ", or install the node yourself",
           node: node.name.value.description))
     }
-    guard let suite, obstacles.isEmpty else { return Checked(nil, report) }
-    return Checked(DebianSystem(suite: suite, node: node, layout: LayoutScript(plan)), report)
+    guard let apt, obstacles.isEmpty else { return Checked(nil, report) }
+    return Checked(DebianSystem(apt: apt, node: node, layout: LayoutScript(plan)), report)
   }
 
   /// Beyond those of every node.
   var packages: [String] {
     node.packages.map(\.value) + node.netboot.firmwarePackages + layout.packages
-      + (suite == "bookworm" ? [] : ["login", "systemd-cryptsetup"])
   }
 
   /// Bytes of memory that the installation needs: the files stay in memory, and tools and boot image need some.
@@ -70,8 +71,8 @@ public struct DebianSystem: Sendable {
     ]
     var texts = [
       ("settings", settings.map { "\($0)=\(shellWord($1))\n" }.joined()),
-      ("prepare", InstallerScripts.prepare), ("disks", InstallerScripts.disks),
-      ("install", InstallerScripts.install),
+      ("prepare", Resource.prepare), ("disks", Resource.disks),
+      ("install", Resource.install),
       ("layout", layout.text),
       ("authorized_keys", node.access.authorizedKeys.map { $0.value + "\n" }.joined()),
     ]

@@ -2,7 +2,7 @@ internal import DiskPlanning
 internal import Encodings
 internal import FleetModel
 
-/// A disk plan as calls of the functions in `InstallerScripts.disks`, each after those that make its devices.
+/// A disk plan as calls of the functions in `Resources/disks.sh`, each after those that make its devices.
 struct LayoutScript: Sendable {
   private let plan: DiskPlan
   private var lines: [[String]] = []

@@ -21,28 +21,6 @@ struct WaitingMachine: Sendable {
   /// Whether its disk has a finished installation.
   var wasInstalled: Bool { facts["IMAGEGEN-STATE"] == ["installed"] }
 
-  private static let question = """
-    run=/run/imagegen
-    . /etc/os-release
-    if [ "$ID" = imagegen ]; then
-      echo system image
-      echo "node $(imagegen-fact fleet)/$(imagegen-fact node)"
-      imagegen-fact disk | cut -d ' ' -f 2 | sed 's/^/disk /'
-      echo "order $(imagegen-order)"
-      grep -q ' imagegen.install=' /proc/cmdline && repeat=--repeatable && echo debian yes
-      [ -e $run/claimed ] || imagegen-claim --check $repeat 2>&1 | sed 's/^\\(imagegen-claim: \\)*/refusal /'
-      imagegen-mark "$(cat $run/target)"
-    elif [ -e $run/carried ] && [ -e $run/claimed ]; then
-      echo system carried
-    elif [ "$VARIANT_ID" = installer ]; then
-      echo system installer
-      echo "serial $(lsblk --nodeps --noheadings --output SERIAL "$1" | tr -d '[:space:]')"
-      dd if="$1" bs=4096 skip=255 count=1 | tr -d '\\000' | grep -a '^IMAGEGEN-'
-    fi
-    [ -d /sys/firmware/efi ] && echo firmware uefi || echo firmware bios
-
-    """
-
   init(answer: String) {
     let pairs = answer.split(separator: "\n").map { $0.split(separator: " ", maxSplits: 1) }.filter {
       $0.count == 2
@@ -53,7 +31,7 @@ struct WaitingMachine: Sendable {
   init(_ node: Node, _ shell: NodeShell) async throws(ConnectionFailure) {
     let device = node.machineDisks.first?.device.value.description ?? ""
     let result = try await shell.run(
-      Self.question, [device], on: node.installer, route: .fresh, seconds: 180)
+      Resource.waitingMachine, [device], on: node.installer, route: .fresh, seconds: 180)
     self.init(answer: String(decoding: result.output, as: UTF8.self))
   }
 

@@ -75,6 +75,9 @@ struct MachineDisk {
       }
   }
 
+  /// The name of its image in the machine's state directory.
+  func file(of node: Node) -> String { "\(node.name.value)\(name.map { "-\($0)" } ?? "").qcow2" }
+
   /// The argument of `-device`, for its drive, without a place in the boot order.
   var device: String {
     "\(model.rawValue),drive=disk\(number)" + (serial.map { ",serial=\($0)" } ?? "")

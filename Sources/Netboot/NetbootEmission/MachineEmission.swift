@@ -1,5 +1,6 @@
 public import Artifacts
 public import Diagnostics
+internal import Encodings
 public import FleetModel
 
 /// Writes `vm/`: scripts that make the node's disk and start the node under QEMU, with the addresses,
@@ -24,7 +25,6 @@ public enum MachineEmission {
             help: "use at most \(MachineDisk.serialLimit) letters, digits, dots, hyphens or underscores",
             node: node.name.value.description)))
     }
-    let name = node.name.value.description
     let launch = LaunchScript(node: node, disks: disks, networks: fleet.networks.keys.sorted())
     var files = [("vm/launch", ArtifactKind.launch, launch.text, node.machine.memory.origin)]
     if let first = node.machineDisks.first {
@@ -33,8 +33,7 @@ public enum MachineEmission {
         disk.size.value.bytes == 0 ? ByteCount(bytes: 40 << 30) : disk.size.value
       }
       let script = DiskScript(
-        node: name, fleet: node.fleet.description, size: size(first),
-        others: node.machineDisks.dropFirst().map { ($0.name.value, size($0)) })
+        node: node, disks: zip(disks, node.machineDisks).map { ($0.file(of: node), size($1)) })
       files.append(("vm/create-disk", .disk, script.text, first.size.origin))
     }
     return Checked(
@@ -43,6 +42,12 @@ public enum MachineEmission {
           Artifact($0, mode: 0o755, kind: kind, content: .bytes(Array(text.utf8)), origin: origin)
         }
       })
+  }
+
+  /// A script with what the profile decides in variables before it.
+  static func script(_ body: String, title: String, values: KeyValuePairs<String, String>) -> String {
+    "#!/bin/sh\n# \(title), as its profile says. Written by imagegen.\n"
+      + values.map { "\($0)=\(shellWord($1))\n" }.joined() + body
   }
 
   /// What a change of a file in `vm/` means; `nil` for others.

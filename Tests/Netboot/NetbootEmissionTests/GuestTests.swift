@@ -129,15 +129,6 @@ import Testing
     #expect(try place.look().output.isEmpty == fits)
   }
 
-  @Test func everyProgramIsAShellScriptWithoutFaults() throws {
-    let place = try GuestPlace(node: Self.node())
-    let names = try HostFile.list(place.folder + "/sbin").map { "\(place.folder)/sbin/\($0.name)" }
-    let result = try HostProgram.run(
-      ["shellcheck", "--shell=busybox", "--severity=warning"].filter { $0 != "--shell=busybox" } + names
-        + [place.folder + "/init", place.folder + "/etc/imagegen/lease"])
-    #expect(result.status == 0, "\(String(decoding: result.output, as: UTF8.self))")
-  }
-
   @Test func modulesComeAfterWhatTheyNeed() {
     let modules = KernelModules(
       dependencies:

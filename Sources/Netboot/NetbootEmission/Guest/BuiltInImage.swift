@@ -32,16 +32,25 @@ public enum BuiltInImage {
 
   /// Programs of ours in `/sbin`, by name.
   static let programs: [(name: String, text: String)] = [
-    ("imagegen-claim", GuestWiping.claim), ("imagegen-disks", GuestReport.disks),
-    ("imagegen-fact", GuestInit.fact), ("imagegen-fit", GuestReport.fit),
-    ("imagegen-forget", GuestWiping.forget), ("imagegen-installed", GuestWiping.installed),
-    ("imagegen-mark", GuestWiping.mark), ("imagegen-network", GuestInit.network),
-    ("imagegen-report", GuestReport.report), ("imagegen-say", GuestInit.say),
-    ("imagegen-tell", GuestReport.tell), ("imagegen-drivers", GuestHardware.drivers),
-    ("imagegen-is", GuestHardware.links), ("imagegen-inventory", GuestHardware.inventory),
-    ("imagegen-order", GuestOrders.order), ("imagegen-fetch", GuestOrders.fetch),
-    ("imagegen-stage", GuestOrders.stage), ("imagegen-follow", GuestOrders.follow),
-    ("nohup", GuestInit.nohup),
+    ("imagegen-claim", Resource.imagegenClaim),
+    ("imagegen-disks", Resource.imagegenDisks),
+    ("imagegen-fact", Resource.imagegenFact),
+    ("imagegen-fit", Resource.imagegenFit),
+    ("imagegen-forget", Resource.imagegenForget),
+    ("imagegen-installed", Resource.imagegenInstalled),
+    ("imagegen-mark", Resource.imagegenMark),
+    ("imagegen-network", Resource.imagegenNetwork),
+    ("imagegen-report", Resource.imagegenReport),
+    ("imagegen-say", Resource.imagegenSay),
+    ("imagegen-tell", Resource.imagegenTell),
+    ("imagegen-drivers", Resource.imagegenDrivers),
+    ("imagegen-is", Resource.imagegenIs),
+    ("imagegen-inventory", Resource.imagegenInventory),
+    ("imagegen-order", Resource.imagegenOrder),
+    ("imagegen-fetch", Resource.imagegenFetch),
+    ("imagegen-stage", Resource.imagegenStage),
+    ("imagegen-follow", Resource.imagegenFollow),
+    ("nohup", Resource.nohup),
   ]
 
   /// The base's members.
@@ -56,8 +65,8 @@ public enum BuiltInImage {
       // Where ssh-copy-id, and so nixos-anywhere, puts keys for dropbear.
       ArchiveMember("etc/dropbear/authorized_keys", mode: 0o777, .link("../../root/.ssh/authorized_keys")),
       ArchiveMember("bin/busybox", mode: 0o755, .file(parts.busybox)),
-      program("init", GuestInit.start), program("etc/imagegen/lease", GuestInit.lease),
-      text("etc/inittab", GuestInit.table(hasShell: hasShell)),
+      program("init", Resource.firstProcess), program("etc/imagegen/lease", Resource.lease),
+      text("etc/inittab", initTable(hasShell: hasShell)),
       text("etc/passwd", "root:x:0:0:root:/root:/bin/sh\n"), text("etc/group", "root:x:0:\ntty:x:5:\n"),
       // The password is no hash of any: keys alone log in.
       ArchiveMember("etc/shadow", mode: 0o600, .file(Array("root:*:0:0:99999:7:::\n".utf8))),
@@ -112,6 +121,12 @@ public enum BuiltInImage {
       )
     }
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// `/etc/inittab` of busybox's init: no login on the console, which anybody may stand before.
+  private static func initTable(hasShell: Bool) -> String {
+    (hasShell ? "::respawn:/usr/sbin/dropbear -F -s -j -k -P /run/dropbear.pid\n" : "")
+      + "::respawn:/sbin/imagegen-follow\n::ctrlaltdel:/sbin/reboot\n"
   }
 
   private static func text(_ path: String, _ text: String) -> ArchiveMember {

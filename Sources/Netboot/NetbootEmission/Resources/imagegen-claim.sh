@@ -1,0 +1,60 @@
+#!/bin/sh
+# imagegen-claim: may this disk be wiped? Once for each nonce that an operator armed, and only on the machine of the
+# profile. Writes the nonce to the disk before it says yes. Written by imagegen.
+# An order to wipe names the nonces that the boot server knows of this machine. A disk that was wiped for another one since
+# is refused: the order comes from an older copy of the root, or from a forgotten server.
+# --check writes nothing. --repeatable is for an installer whose system marks the disk as installed before it does any
+# work: until then, the same nonce may begin again.
+# 0 yes; 4 not armed; 5 not the machine of the profile; 6 the disk was given to somebody else, or for this nonce before;
+# 7 the disk failed
+run=${IMAGEGEN_RUN:-/run/imagegen}
+refuse() { echo "imagegen-claim: $2" >&2; exit "$1"; }
+case " $* " in *" --repeatable "*) state=installing ;; *) state=claimed ;; esac
+nonce=
+known=
+for word in $(cat "${IMAGEGEN_CMDLINE:-/proc/cmdline}"); do
+  case $word in
+    imagegen.nonce=*) nonce=${word#imagegen.nonce=} ;;
+    imagegen.former=*) known=${word#imagegen.former=} ;;
+  esac
+done
+case $nonce in
+  "") refuse 4 "this boot is not armed: imagegen publish --arm" ;;
+  *[!0-9a-f]*) refuse 4 "the nonce is not hexadecimal" ;;
+esac
+[ "${#nonce}" -eq 32 ] || refuse 4 "the nonce has not 32 digits"
+[ -e "$run/fit" ] || refuse 5 "imagegen-report has not run"
+[ ! -s "$run/fit" ] || refuse 5 "$(cat "$run/fit")"
+[ -s "$run/target" ] || refuse 5 "the profile names no disk"
+name=$(cat "$run/target")
+owner=$(imagegen-fact fleet)/$(imagegen-fact node)
+imagegen-mark "$name" > "$run/mark" || refuse 7 "cannot read $name"
+if [ "$state" = installing ] && grep -q -x "IMAGEGEN-NONCE $nonce" "$run/mark" &&
+  grep -q -x "IMAGEGEN-STATE installing" "$run/mark"; then
+  known=$(echo "$nonce" | cut -c 1-16)
+elif grep -q -x -e "IMAGEGEN-NONCE $nonce" -e "IMAGEGEN-FORMER $nonce" "$run/mark"; then
+  refuse 6 "$name was given for this nonce before"
+fi
+while read -r _ disk _; do
+  was=$(imagegen-mark "$disk" | sed -n 's/^IMAGEGEN-OWNER //p')
+  if [ -n "$was" ] && [ "$was" != "$owner" ]; then
+    refuse 6 "$disk belongs to $was; if $owner may have it, run imagegen-forget $disk"
+  fi
+done < "$run/matched"
+# The command line has the first 16 digits of the orders that the server knows of, and a hyphen behind those whose
+# installation had not ended when it armed this node.
+last=$(sed -n 's/^IMAGEGEN-NONCE \(.\{16\}\).*/\1/p' "$run/mark")
+number=$(sed -n 's/^IMAGEGEN-NUMBER //p' "$run/mark")
+if [ -n "$last" ]; then
+  unfinished=-
+  if grep -q -x "IMAGEGEN-STATE installed" "$run/mark"; then unfinished=; fi
+  case ",$known," in
+    *",$last,"* | *",${number:-none},"* | *",$last$unfinished,"* | *",${number:-none}$unfinished,"*) ;;
+    *) refuse 6 "$name was installed since by an order that this boot server does not know; read its reports, then arm again" ;;
+  esac
+fi
+case " $* " in *" --check "*) exit 0 ;; esac
+imagegen-mark "$name" "$nonce" "$owner" "$state" || refuse 7 "$name does not keep what is written"
+# Whoever partitions the disk during this boot asks for this.
+: > "$run/claimed"
+echo "${IMAGEGEN_DEVICES:-/dev}/$name"

@@ -1,0 +1,61 @@
+#!/bin/sh
+# imagegen-fit MEMORY: reads what imagegen-disks writes, and says why this machine is not the one of the profile.
+# Exits with 1 if there is a reason. Leaves the name of the first disk in `target`, and those of all in `matched`.
+# Written by imagegen.
+run=${IMAGEGEN_RUN:-/run/imagegen}
+firmware=${IMAGEGEN_FIRMWARE:-/sys/class/dmi/id}
+block=${IMAGEGEN_BLOCK:-/sys/block}
+cat > "$run/found"
+rm -f "$run/target"
+: > "$run/matched"
+unfit=0
+wrong() { echo "$*"; unfit=1; }
+plain() { tr -d ' \n\000' | tr 'A-F' 'a-f'; }
+# Firmware and kernel keep some of the memory for themselves.
+wanted=$(imagegen-fact memory)
+if [ -n "$wanted" ] && [ "$1" -lt $((wanted / 8 * 7)) ]; then
+  wrong "it has $1 bytes of memory, and the profile says $wanted"
+fi
+for fact in uuid serial; do
+  wanted=$(imagegen-fact "$fact" | plain)
+  [ -n "$wanted" ] || continue
+  found=$(plain < "$firmware/product_$fact" 2> /dev/null)
+  [ "$found" = "$wanted" ] || wrong "its firmware has the $fact ${found:-none}, and the profile says $wanted"
+done
+imagegen-fact disk > "$run/wanted"
+while read -r disk device serial bytes; do
+  count=0
+  # The volumes of one RAID controller and the namespaces of one NVMe disk share a serial number: the path decides then.
+  sharing=$(cut -d ' ' -f 2 "$run/found" | grep -c -x -F -e "$serial")
+  while read -r other number room; do
+    [ "$serial" = - ] || [ "$number" = "$serial" ] || continue
+    # A world wide name decides also if the disk that it names is missing, and another volume has the serial number.
+    named=
+    case $device in */wwn-0x* | */scsi-3* | */nvme-eui.*)
+      named=$(cat "$block/$other/wwid" "$block/$other/device/wwid" 2> /dev/null | grep -E '^(naa|eui)[.]') ;;
+    esac
+    if [ "$serial" = - ] || [ "$sharing" -gt 1 ] || [ -n "$named" ]; then imagegen-is "$other" "$number" "$device" || continue; fi
+    count=$((count + 1)) name=$other size=$room
+  done < "$run/found"
+  if [ "$count" = 1 ]; then
+    if [ "$size" -lt "$bytes" ]; then
+      wrong "disk $disk ($name) has $size bytes, and the profile says $bytes"
+    elif grep -q " $name " "$run/matched"; then
+      wrong "disk $disk ($name) is also another disk of the profile"
+    else
+      echo "$disk $name $device" >> "$run/matched"
+      [ -e "$run/target" ] || echo "$name" > "$run/target"
+    fi
+  elif [ "$count" = 0 ] && [ "$sharing" = 1 ]; then
+    wrong "disk $disk ($device) is not there; another disk has the serial number $serial"
+  elif [ "$count" -gt 1 ] || [ "$sharing" -gt 1 ]; then
+    wrong "several disks match disk $disk; set its device to a path with the world wide name"
+  else
+    if [ "$serial" != - ]; then
+      wrong "disk $disk with serial number $serial is not there; there are: $(cut -d ' ' -f 2 "$run/found" | tr '\n' ' ')"
+    else
+      wrong "disk $disk ($device) is not there; serial numbers: $(cut -d ' ' -f 2 "$run/found" | tr '\n' ' ')"
+    fi
+  fi
+done < "$run/wanted"
+exit $unfit

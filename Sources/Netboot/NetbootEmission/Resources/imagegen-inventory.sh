@@ -1,0 +1,25 @@
+#!/bin/sh
+# imagegen-inventory: a line for each network card, each disk's path, and each storage or network device without a driver.
+# Written by imagegen.
+sys=${IMAGEGEN_SYS:-/sys}
+for card in "$sys"/class/net/*; do
+  [ -e "$card/device" ] || continue
+  driver=$(readlink "$card/device/driver")
+  echo "CARD $(cat "$card/address") driver=${driver##*/}"
+done
+for device in "$sys"/bus/pci/devices/*; do
+  [ -e "$device/class" ] && [ ! -e "$device/driver" ] || continue
+  read -r class < "$device/class"
+  case $class in 0x01*) kind=storage ;; 0x02*) kind=network ;; *) continue ;; esac
+  echo "UNDRIVEN $kind:$(cut -c 3- "$device/vendor"):$(cut -c 3- "$device/device") pci=${device##*/}"
+done
+dmesg 2> /dev/null | sed -n 's/.*Direct firmware load for \([^ ]*\) failed.*/UNDRIVEN firmware:\1/p' | sort -u
+while read -r name serial _; do
+  id=$(cat "$sys/block/$name/wwid" "$sys/block/$name/device/wwid" 2> /dev/null | head -n 1)
+  case $name:$serial:$id in
+    nvme*:eui.* | nvme*:nvme.* | nvme*:uuid.*) echo "LINK $name:nvme-$id" ;;
+    *:naa.*) echo "LINK $name:wwn-0x${id#naa.}" ;;
+    vd*:none:*) ;;
+    vd*) echo "LINK $name:virtio-$serial" ;;
+  esac
+done < "${IMAGEGEN_RUN:-/run/imagegen}/disks"

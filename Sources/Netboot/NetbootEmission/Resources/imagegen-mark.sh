@@ -1,0 +1,23 @@
+#!/bin/sh
+# imagegen-mark DISK [NONCE OWNER STATE]: what a disk remembers of being wiped: for which nonces, whose it is, a number of
+# the installation's own, and whether that ended. Writes it with NONCE. Written by imagegen.
+# The mark is in the eight sectors before the first partition of every layout. Partitioning writes the first 34 sectors and
+# the last 33, and disko no more than the first 440 bytes and the signatures of file systems: so the mark outlives the wipe
+# that it allowed.
+disk=${IMAGEGEN_DEVICES:-/dev}/$1
+# 4096 bytes from sector 2040 on.
+test "${IMAGEGEN_DISK_TEST:--b}" "$disk" || { echo "imagegen-mark: $disk is no disk" >&2; exit 7; }
+read_mark() { dd if="$disk" bs=4096 skip=255 count=1 2> /dev/null | tr -d '\000' | grep '^IMAGEGEN-'; }
+if [ $# -lt 2 ]; then
+  read_mark
+  exit 0
+fi
+number=$(read_mark | sed -n 's/^IMAGEGEN-NUMBER //p')
+if [ "$4" != installed ] || [ -z "$number" ]; then number=$(head -c 8 /dev/urandom | od -A n -t x1 | tr -d ' \n'); fi
+former=$(read_mark | sed -n 's/^IMAGEGEN-\(NONCE\|FORMER\) //p' | grep -v -x -F -e "$2" | head -n 70)
+text=$(
+  printf 'IMAGEGEN-NONCE %s\nIMAGEGEN-NUMBER %s\nIMAGEGEN-OWNER %s\nIMAGEGEN-STATE %s\n' "$2" "$number" "$3" "$4"
+  for nonce in $former; do echo "IMAGEGEN-FORMER $nonce"; done
+)
+printf '%s\n' "$text" | dd of="$disk" bs=4096 seek=255 count=1 conv=sync,notrunc,fsync 2> /dev/null || exit 7
+[ "$(read_mark)" = "$text" ] || exit 7
