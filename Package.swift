@@ -331,7 +331,8 @@ let package = Package(
     tests(
       of: "Units/NodeUnits",
       [
-        "Diagnostics", "Encodings", "FleetModel", "Hardening", "Host", "Repository", "SystemdUnits",
+        "Bundles", "Diagnostics", "Encodings", "FleetModel", "Hardening", "Host", "Repository",
+        "SystemdUnits",
         "UnitLint",
       ]),
     tests(of: "Units/UnitInspection", ["Diagnostics", "Host", "SystemdUnits", "UnitGraphs"]),
@@ -358,7 +359,10 @@ let package = Package(
       ]),
     tests(
       of: "Output/BundleEmission",
-      ["Archives", "Artifacts", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
+      [
+        "Archives", "Artifacts", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
+        "NodeUnits",
+      ]),
     tests(
       of: "Output/Pictures",
       [
@@ -375,7 +379,7 @@ let package = Package(
       ]),
     tests(of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host"]),
     tests(of: "Output/Building", ["Diagnostics", "Digests", "Host", "Pipeline", "Repository"]),
-    tests(of: "Node/Bundles", ["Encodings", "Host"]),
+    tests(of: "Node/Bundles", ["Digests", "Encodings", "Host"]),
     tests(
       of: "Node/Installer",
       [

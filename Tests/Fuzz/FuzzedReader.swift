@@ -128,9 +128,6 @@ enum FuzzedReader: String, CaseIterable {
       _ = Inspection.variables(value)
     }
     _ = Inspection.hasPlaceholder(bytes)
-    precondition(
-      ServiceFiles.paths(in: bytes).allSatisfy { !$0.isEmpty && !$0.hasPrefix("/") },
-      "paths begin at the root")
     var manifest = FuzzedBundle.draft.manifest
     manifest.units = [.init(name: "a@.service", isEnabled: true, instances: ["x"], live: nil, ready: nil)]
     for path in UnitText.enabled(manifest, [Places.units + "a@.service": bytes]).keys {

@@ -69,6 +69,8 @@ public struct BundleManifest: Sendable {
     public var digest: SHA256Digest
     /// How the blob holds it.
     public var encoding: Encoding
+    /// Of its content without the comments that imagegen puts at its top; `nil` if it has none.
+    public var body: SHA256Digest?
 
     /// Makes a file.
     public init(
@@ -136,9 +138,6 @@ public struct BundleManifest: Sendable {
 
   /// A unit to be enabled and watched.
   public struct Unit: Sendable {
-    /// The last step of every boot. It only says how the cluster was then.
-    public static let clusterHealth = "cluster-health-check.service"
-
     /// Its name.
     public var name: String
     /// Whether it starts at boot: it has an [Install] section.
@@ -149,6 +148,8 @@ public struct BundleManifest: Sendable {
     public var live: Probe?
     /// May need a quorum.
     public var ready: Probe?
+    /// `nil` in manifests of imagegen 0.1.0.
+    public var conduct: Conduct?
 
     /// Makes a unit.
     public init(name: String, isEnabled: Bool, instances: [String], live: Probe?, ready: Probe?) {

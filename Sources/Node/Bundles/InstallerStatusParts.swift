@@ -9,9 +9,14 @@ extension InstallerStatus {
     public var node: String
     public var version: String
     public var sequence: Int
+    /// The version of imagegen that built it.
+    public var builder: String?
 
-    public init(id: String, fleet: String?, node: String, version: String, sequence: Int) {
+    public init(
+      id: String, fleet: String?, node: String, version: String, sequence: Int, builder: String? = nil
+    ) {
       (self.id, self.fleet, self.node, self.version, self.sequence) = (id, fleet, node, version, sequence)
+      self.builder = builder
     }
   }
 

@@ -11,6 +11,8 @@ public struct LogLine: Hashable, Sendable {
   public var rule: NodeRule?
   /// The file, port or unit that the line is about.
   public var subject: String?
+  /// What a unit that the installer waits for has answered last, or what it is doing.
+  public var answer: String?
   /// What to do, for someone who runs the installer by hand.
   public var help: String?
 
@@ -26,7 +28,8 @@ public struct LogLine: Hashable, Sendable {
       "timestamp": .string(time), "level": .string(level), "service": .string(service),
       "operation": .string(operation), "message": .string(message),
       "code": code.map { .integer(Int($0.rawValue)) }, "rule": rule.map { .string($0.rawValue) },
-      "subject": subject.map { .string($0) }, "help": help.map { .string($0) },
+      "subject": subject.map { .string($0) }, "answer": answer.map { .string($0) },
+      "help": help.map { .string($0) },
     ])
     return .object((line.members ?? []) + more)
   }
@@ -37,6 +40,6 @@ public struct LogLine: Hashable, Sendable {
     self.init(level: level, message: message, subject: json["subject"]?.text)
     code = json["code"]?.number.flatMap { Int32(exactly: $0) }.flatMap { ExitCode(rawValue: $0) }
     rule = json["rule"]?.text.flatMap { NodeRule(rawValue: $0) }
-    help = json["help"]?.text
+    (answer, help) = (json["answer"]?.text, json["help"]?.text)
   }
 }

@@ -111,7 +111,8 @@ extension BundleManifest {
       && parts.allSatisfy { !$0.isEmpty && !$0.elementsEqual(".".utf8) && !$0.elementsEqual("..".utf8) }
   }
 
-  private static func parents(of path: String) -> [String] {
+  /// The directories above a path, the outermost first.
+  public static func parents(of path: String) -> [String] {
     path.utf8.indices.filter { path.utf8[$0] == UInt8(ascii: "/") }.map { String(path[..<$0]) }
   }
 }
@@ -132,7 +133,7 @@ extension BundleManifest.File {
       "mode": .string(octal(mode)), "user": .string(owner), "group": .string(owner),
       "size": .integer(size), "sha256": .string(digest.description),
       "blob": .string(BundleLayout.blobName(digest)), "enc": .string(isCompressed ? "zstd" : "raw"),
-      "csize": isCompressed ? .integer(storedSize) : nil,
+      "body_sha256": body.map { .string($0.description) }, "csize": isCompressed ? .integer(storedSize) : nil,
     ])
   }
 
@@ -179,6 +180,11 @@ extension BundleManifest.Unit {
       "instances": instances.isEmpty ? nil : .strings(instances.sorted()),
       "health": live == nil && ready == nil
         ? nil : .object(["live": live?.json, "ready": ready?.json]),
+      "role": conduct.map { .string($0.role.rawValue) }, "reads": conduct.map { .strings($0.reads.sorted()) },
+      "requires": conduct.map { .strings($0.requires.sorted()) },
+      "after": conduct.map { .strings($0.after.sorted()) },
+      "start_seconds": conduct.map { .integer($0.startSeconds) },
+      "stop_seconds": conduct.map { .integer($0.stopSeconds) },
     ])
   }
 }

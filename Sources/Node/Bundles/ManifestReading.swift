@@ -80,10 +80,12 @@ extension BundleManifest {
     guard type == "file" else { throw .field("type") }
     // Sums of sizes are reckoned with from here on.
     guard try row.count("size") <= BundleFormat.memberLimit else { throw .memberSize(path) }
-    return File(
+    var file = File(
       path: path, fileClass: fileClass, mode: try row.mode(), owner: try row.text("user"),
       size: try row.count("size"), digest: try row.digest("sha256"),
       encoding: isCompressed ? .zstd(size: try row.count("csize")) : .raw)
+    if row.value["body_sha256"] != nil { file.body = try row.digest("body_sha256") }
+    return file
   }
 
   private static func secret(_ row: ManifestObject) throws(BundleError) -> Secret {
@@ -102,10 +104,24 @@ extension BundleManifest {
 
   private static func unit(_ row: ManifestObject) throws(BundleError) -> Unit {
     let health = row.value["health"].map { ManifestObject($0) }
-    return Unit(
+    var unit = Unit(
       name: try row.text("name"), isEnabled: try row.flag("enable"),
       instances: row.value["instances"] == nil ? [] : try row.texts("instances"),
       live: try probe(health?.value["live"]), ready: try probe(health?.value["ready"]))
+    if row.value["role"] != nil { unit.conduct = try conduct(row) }
+    return unit
+  }
+
+  private static func conduct(_ row: ManifestObject) throws(BundleError) -> Unit.Conduct {
+    guard let role = Unit.Role(rawValue: try row.text("role")) else { throw .field("role") }
+    var conduct = Unit.Conduct(role)
+    conduct.reads = try row.texts("reads")
+    conduct.requires = try row.texts("requires")
+    conduct.after = try row.texts("after")
+    // A larger number is not written again as it was, so the manifest is refused.
+    conduct.startSeconds = min(try row.count("start_seconds"), Unit.Conduct.longestWait)
+    conduct.stopSeconds = min(try row.count("stop_seconds"), Unit.Conduct.longestWait)
+    return conduct
   }
 
   private static func probe(_ value: JSONValue?) throws(BundleError) -> Probe? {

@@ -2,58 +2,40 @@ internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-/// Has the system's manager run what changed, and watches whether it lives.
+/// Has systemd run what changed, in the order that the units state.
 struct Activation {
   let tree: NodeTree
   let root: String
   let console: Console
-
-  /// How long a unit may take to become active, and to live, unless it asks for more.
-  static let patience = 120_000
-  private static let day = 86_400_000
+  /// The operator's limit on the wait for services, in seconds.
+  var timeout: Int?
 
   /// Why a release is not to stay.
   struct Failure: Error {
     var code: ExitCode
     var message: String
+    /// The unit that is the cause.
+    var unit: String?
   }
+
+  var manager: ServiceManager { ServiceManager(calls: tree.calls, root: root) }
+  private var unsettled: UnsettledUnits { UnsettledUnits(tree: tree, console: console) }
 
   // MARK: Forwards
 
-  /// Stops what is gone, starts what is new or changed, and waits until all of it lives. `also`: units to start in any case.
-  func run(from old: InstalledRelease?, to new: InstalledRelease, also: [String] = []) throws(Failure) {
-    let changed = try prepare(from: old, to: new, self.changed(from: old, to: new) + also)
-    if !changed.isEmpty {
-      let daemons = changed.filter { !isStep($0, new) }
-      if new.manifest.formsQuorum {
-        // A member of a cluster that forms lives and waits for the others: nobody may wait for it to be ready. What ran
-        // before is gone first, or it would be taken for what comes.
-        try startAnew(changed)
-      } else if !daemons.isEmpty {
-        do throws(Failure) {
-          // They may start one after another.
-          let total = startLimits(of: daemons, new).reduce(0, +)
-          try systemctl(["restart"] + daemons, patience: min(max(Self.patience, total), Self.day))
-        } catch {
-          throw crash(among: daemons) ?? error
-        }
-      }
-      // A step may wait for a service, which is watched meanwhile.
-      let steps = changed.filter { isStep($0, new) }
-      if !new.manifest.formsQuorum, !steps.isEmpty { try systemctl(["restart", "--no-block"] + steps) }
-      try UnitWatch(activation: self, release: new, names: daemons + steps).wait()
-    }
-    settle()
+  /// Stops what is gone, starts what is new or changed, and waits until all of it lives. `idle`: units to start in any case.
+  func run(from old: InstalledRelease?, to new: InstalledRelease, idle: [String] = []) throws(Failure) {
+    try replace(old, by: new, changed: changed(from: old, to: new), idle: idle, isWayBack: false)
   }
 
   /// Has the units of the active release run that do not; says whether there were any.
   func complete(_ release: InstalledRelease?) throws(Failure) -> Bool {
     let idle = idle(release).map { $0.name }
-    guard !idle.isEmpty || !unsettled.isEmpty else { return false }
+    guard !idle.isEmpty || !isSettled else { return false }
     if let release {
-      try run(from: release, to: release, also: idle)
+      try run(from: release, to: release, idle: idle)
     } else {
-      try reload(without: unsettled)
+      try reload(without: unsettled.names, of: nil)
       settle()
     }
     return true
@@ -65,16 +47,8 @@ struct Activation {
   /// they may need nodes that are down.
   /// `changed`: what differs between the two, found while both were on the disk.
   func goBack(from new: InstalledRelease, to old: InstalledRelease?, changed: [String]) throws(Failure) {
-    if let old {
-      let changed = try prepare(from: new, to: old, changed)
-      if !changed.isEmpty {
-        try startAnew(changed)
-        let daemons = changed.filter { !isStep($0, old) }
-        try UnitWatch(activation: self, release: old, names: daemons, isWayBack: true).wait()
-      }
-    } else {
-      try reload(without: new.manifest.units.flatMap { UnitText.names($0) }.sorted())
-    }
+    if let old { return try replace(new, by: old, changed: changed, idle: [], isWayBack: true) }
+    try reload(without: new.manifest.units.flatMap { $0.startedNames }.sorted(), of: new)
     settle()
   }
 
@@ -84,8 +58,8 @@ struct Activation {
     do throws(NodeFailure) {
       let release = try InstalledRelease.at(tree, Places.current)
       let names = idle(release).map { $0.name }
-      guard !names.isEmpty, manage(["daemon-reload"]) == 0 else { return }
-      _ = manage(["start", "--no-block"] + names)
+      guard !names.isEmpty, manager.attempt(["daemon-reload"]) == 0 else { return }
+      manager.attempt(["start", "--no-block"] + names)
     } catch {
       console.say("WARN", error.message)
     }
@@ -93,33 +67,86 @@ struct Activation {
 
   /// Has the unit run that goes back unless the release is confirmed.
   func startCountdown() throws(Failure) {
-    try reload()
-    try systemctl(["restart", ConfirmationUnit.name], .manager)
+    try manager.run(["daemon-reload"], .manager)
+    try manager.run(["restart", ConfirmationUnit.name], .manager)
   }
 
-  /// Stops units and starts them, without waiting for them to be ready.
-  private func startAnew(_ names: [String]) throws(Failure) {
-    try systemctl(["stop"] + names)
-    // systemd keeps the number of restarts until the next start: crashes of the other release would count for this one.
-    _ = manage(["reset-failed"] + names)
-    try systemctl(["start", "--no-block"] + names)
-  }
+  // MARK: Both ways
 
-  // MARK: What both begin with
+  private func replace(
+    _ old: InstalledRelease?, by new: InstalledRelease, changed: [String], idle: [String], isWayBack: Bool
+  ) throws(Failure) {
+    let interrupted = unsettled.names
+    let staying = Set(new.manifest.units.flatMap { $0.startedNames })
+    let gone = Set((old?.manifest.units ?? []).flatMap { $0.startedNames } + interrupted).subtracting(staying)
+    let stale = Set(changed + interrupted)
+    let all = new.units.filter { stale.contains($0.name) || idle.contains($0.name) }
+    let (firewall, units) = (all.filter { $0.role == .firewall }, all.filter { $0.role != .firewall })
+    // What waits for other nodes is gone before it starts again, or the old process would be taken for the new one.
+    let ordered =
+      isWayBack || new.manifest.formsQuorum
+      ? units : units.filter { unit in units.contains { unit.follows($0) || $0.follows(unit) } }
+    let others = units.filter { unit in !ordered.contains { $0 === unit } }
 
-  /// Stops what is gone and makes directories; the units to start.
-  private func prepare(
-    from old: InstalledRelease?, to new: InstalledRelease, _ changed: [String]
-  ) throws(Failure) -> [String] {
-    let interrupted = unsettled
-    let names = Set(new.manifest.units.flatMap { UnitText.names($0) })
-    let before = Set((old?.manifest.units ?? []).flatMap { UnitText.names($0) } + interrupted)
-    try reload(without: before.filter { !names.contains($0) }.sorted())
+    let anchor = try writeAnchor(of: ordered)
+    try reload(without: gone.sorted(), of: old)
     try makeState(new)
-    let wanted = Set(changed + interrupted)
-    return new.manifest.units.filter { $0.isEnabled }.flatMap { UnitText.names($0) }.filter {
-      wanted.contains($0)
-    }.sorted()
+    if !firewall.isEmpty {
+      // The new rules do not close a port that only the old process listens on.
+      let moving = units.filter { leavesPort($0, from: old, to: new) }
+      try manage(["stop"], moving, seconds: moving.stopSeconds)
+      try manage(["reload-or-restart"], firewall)
+    }
+    let stopping = ordered.filter { stale.contains($0.name) }
+    try manage(["stop"], stopping, seconds: stopping.stopSeconds)
+    // systemd keeps the number of restarts until the next start: crashes of the other release would count for this one.
+    if !units.isEmpty { manager.attempt(["reset-failed"] + units.names) }
+    let watch = UnitWatch(
+      activation: self, release: new, units: units.filter { !isWayBack || $0.role != .step },
+      isWayBack: isWayBack)
+    try manage(["start", "--no-block"] + anchor, ordered)
+    try manage(["restart", "--no-block"], others.filter { stale.contains($0.name) })
+    try manage(["start", "--no-block"], others.filter { !stale.contains($0.name) })
+    try watch.wait()
+    settle()
+  }
+
+  private func manage(_ words: [String], _ units: [ReleaseUnit], seconds: Int = 0) throws(Failure) {
+    guard let first = units.first else { return }
+    do throws(Failure) {
+      try manager.run(words + units.names, seconds: seconds)
+    } catch {
+      throw Failure(code: error.code, message: error.message, unit: units.count == 1 ? first.name : nil)
+    }
+  }
+
+  /// systemctl(1) asks for one unit after the other, and the first one would not wait for the second. Starting a target that
+  /// wants them all is one transaction, which systemd orders as it does a boot.
+  private func writeAnchor(of units: [ReleaseUnit]) throws(Failure) -> [String] {
+    guard units.count > 1 else { return [] }
+    let text = """
+      # Written by imagegen-install.
+      [Unit]
+      Description=Changed services of the active release
+      DefaultDependencies=no
+      StopWhenUnneeded=yes
+      \(units.map { "Wants=\($0.name)\n" }.joined())
+      """
+    do throws(NodeFailure) {
+      return try tree.writeVolatile(text, to: Places.anchor) ? [Places.name(Places.anchor)] : []
+    } catch {
+      throw Failure(code: .rolledBack, message: error.message)
+    }
+  }
+
+  private func leavesPort(_ unit: ReleaseUnit, from old: InstalledRelease?, to new: InstalledRelease) -> Bool
+  {
+    (old?.manifest.ports ?? []).contains { port in
+      UnitText.runs(unit.row, as: port.unit)
+        && !new.manifest.ports.contains {
+          $0.number == port.number && $0.transport == port.transport && $0.unit == port.unit
+        }
+    }
   }
 
   /// Has the folders made that the services write to, as a boot would (tmpfiles.d(5)): a unit whose `ReadWritePaths=`
@@ -137,25 +164,23 @@ struct Activation {
     }
   }
 
-  /// Has the manager read its units again. Those whose files are gone stop first: afterwards it would not know their
-  /// `ExecStop=`, and a firewall would stay closed.
-  private func reload(without gone: [String] = []) throws(Failure) {
-    stop(gone)
-    try systemctl(["daemon-reload"], .manager)
+  /// Has systemd read its units again. Those whose files are gone stop first: afterwards it would not know their `ExecStop=`,
+  /// and a firewall would stay closed. That one stops last, when nothing listens behind it.
+  private func reload(without gone: [String], of release: InstalledRelease?) throws(Failure) {
+    // One that is not loaded has stopped, which systemctl(1) calls a failure.
+    let running = gone.filter { manager.state($0) != "inactive" }
+    let seconds = (release?.units ?? []).filter { running.contains($0.name) }.stopSeconds
+    for isFirewall in [false, true] {
+      let names = running.filter { ($0 == BundleManifest.Unit.firewall) == isFirewall }
+      if !names.isEmpty { manager.stopRemoved(names, seconds: seconds) }
+    }
+    try manager.run(["daemon-reload"], .manager)
   }
 
-  /// Units that a boot would start and that run something else than they did: their own file, or one that they read, is not
-  /// what it was.
+  /// Units that restart or reload, in order.
   func changed(from old: InstalledRelease?, to new: InstalledRelease) -> [String] {
-    if let old, old.id == new.id { return [] }
-    let tree = tree
-    var files = ServiceFiles(new.manifest) { path in
-      lenient { () throws(NodeFailure) in
-        try tree.read(Places.stored(path, in: new.id), limit: UnitText.limit)
-      } ?? nil
-    }
-    let restarted = files.restarted(after: old?.manifest, secrets: changedSecrets(from: old, to: new))
-    return new.manifest.units.filter { restarted.contains($0.name) }.flatMap { UnitText.names($0) }.sorted()
+    let change = new.change(from: old, in: tree)
+    return (change.restarts + change.reloads).sorted()
   }
 
   /// The same for the way back, where there may be nothing to go back to.
@@ -163,195 +188,35 @@ struct Activation {
     old.map { changed(from: new, to: $0) } ?? []
   }
 
-  /// Secrets that one of two releases holds with another content than the other.
-  private func changedSecrets(from old: InstalledRelease?, to new: InstalledRelease) -> Set<String> {
-    guard let old else { return Set(new.secrets) }
-    let content = { (path: String, release: InstalledRelease) in
-      release.secrets.contains(path)
-        ? lenient { () throws(NodeFailure) in
-          try tree.read(Places.stored(path, in: release.id), limit: SecretFolder.fileLimit)
-        } ?? nil : nil
-    }
-    return Set((old.secrets + new.secrets).filter { content($0, old) != content($0, new) })
-  }
-
-  /// Whether a unit does something once, and has ended when it is done.
-  func isStep(_ name: String, _ release: InstalledRelease) -> Bool {
-    values(of: "Type", in: name, release) == ["oneshot"]
-  }
-
-  /// How long each of these services may take to start, in milliseconds, up to a day.
-  func startLimits(of names: [String], _ release: InstalledRelease) -> [Int] {
-    names.filter { !isStep($0, release) }.flatMap { values(of: "TimeoutStartSec", in: $0, release) }
-      .compactMap { $0.hasSuffix("s") ? UInt32($0.dropLast()) : nil }.map { min(Int($0) * 1000, Self.day) }
-  }
-
-  private func values(of key: String, in name: String, _ release: InstalledRelease) -> [String] {
-    guard let unit = release.manifest.units.first(where: { UnitText.names($0).contains(name) }) else {
-      return []
-    }
-    do throws(NodeFailure) {
-      let path = Places.stored(Places.units + unit.name, in: release.id)
-      return UnitText.values(of: key, in: try tree.read(path, limit: UnitText.limit) ?? [])
-    } catch {
-      return []
-    }
-  }
-
-  // MARK: The manager
-
-  private func systemctl(_ words: [String], _ code: ExitCode = .rolledBack, patience: Int = Self.patience)
-    throws(Failure)
-  {
-    let status = manage(words, patience: patience)
-    guard status != 0 else { return }
-    let hint = root == "/" ? "" : "; use --no-start for a root that does not run"
-    throw Failure(
-      code: code, message: "systemctl \(words.joined(separator: " ")) exited with status \(status)\(hint)")
-  }
-
-  /// With the root, which systemctl(1) refuses for these verbs: units of the running system are not those of another root.
-  private func manage(_ words: [String], patience: Int = Self.patience) -> Int32 {
-    let command = ["systemctl"] + (root == "/" ? [] : ["--root=" + root]) + words
-    // A unit may have to stop first.
-    return tree.calls.run(command, input: [], outputLimit: 4096, milliseconds: 180_000 + patience).status
-  }
-
-  /// One that is not loaded has stopped, which systemctl(1) calls a failure.
-  private func stop(_ names: [String]) {
-    let names = names.filter { state($0) != "inactive" }
-    if !names.isEmpty { _ = manage(["stop"] + names) }
-  }
-
-  /// `active`, `failed` or another word of systemctl(1), is-active; empty if there is no manager to ask.
-  func state(_ name: String) -> String {
-    let run = tree.calls.run(
-      ["systemctl", "is-active", name], input: [], outputLimit: 64, milliseconds: 30_000)
-    return String(decoding: run.output.filter { $0 > 32 }, as: UTF8.self)
-  }
-
   /// Units of a release that a boot would start and that do not run.
   func idle(_ release: InstalledRelease?) -> [(name: String, state: String)] {
-    guard let release else { return [] }
-    return release.manifest.units.filter { $0.isEnabled }.flatMap { UnitText.names($0) }.sorted().map {
-      (name: $0, state: state($0))
-    }.filter { unit in
-      unit.state == "failed" || unit.state == "inactive" && !isStep(unit.name, release)
+    (release?.units ?? []).compactMap { unit in
+      let state = manager.state(unit.name)
+      let hasToRun = unit.role == .daemon || unit.role == .firewall
+      return state == "failed" || state == "inactive" && hasToRun ? (unit.name, state) : nil
     }
-  }
-
-  /// How a unit's process ended, and how often the manager has started it again.
-  struct Restarts {
-    var name: String
-    var count: Int
-    /// It failed, or is down until the manager starts it again.
-    var isDown: Bool
-    var end: String
-
-    /// More than that and it is broken. A service that only waits for another one needs fewer.
-    var isLoop: Bool { count >= 5 }
-
-    var failure: Failure {
-      Failure(
-        code: .rolledBack,
-        message: "\(name) fails with \(end) (restarts: \(count)); run `journalctl -u \(name)` to see why")
-    }
-  }
-
-  /// When a unit became active, in seconds since 1970.
-  func activeSince(_ name: String) -> Int? {
-    let run = tree.calls.run(
-      ["systemctl", "show", "--property=ActiveEnterTimestampMonotonic", name], input: [], outputLimit: 128,
-      milliseconds: 30_000)
-    guard let value = UnitText.assignments(run.output).first?.value, let moment = Int(value), moment > 0
-    else {
-      return nil
-    }
-    return tree.calls.seconds() - (tree.calls.milliseconds() - moment / 1000) / 1000
-  }
-
-  func restarts(of name: String) -> Restarts {
-    let run = tree.calls.run(
-      ["systemctl", "show", "--property=NRestarts,SubState,ExecMainCode,ExecMainStatus,Result", name],
-      input: [],
-      outputLimit: 256, milliseconds: 30_000)
-    var values: [String: String] = [:]
-    for (key, value) in UnitText.assignments(run.output) { values[key] = value }
-    // 1 is CLD_EXITED of waitid(2); the others are signals.
-    let how = values["ExecMainCode"] == "1" ? "exit status" : "signal"
-    let status = values["ExecMainStatus"] ?? "0"
-    // The main process is not the cause if it never ran, or if systemd ended it after a timeout.
-    let result = values["Result"] ?? "unknown"
-    return Restarts(
-      name: name, count: values["NRestarts"].flatMap { Int($0) } ?? 0,
-      isDown: ["auto-restart", "failed"].contains(values["SubState"] ?? ""),
-      end: status == "0" || result == "timeout" ? "result \(result)" : "\(how) \(status)")
-  }
-
-  /// The unit that fails most often: others may only have failed because they need it.
-  func crash(among names: [String]) -> Failure? {
-    var worst: Restarts?
-    for name in names {
-      let found = restarts(of: name)
-      if found.count > worst?.count ?? (found.isDown ? -1 : 0) { worst = found }
-    }
-    return worst?.failure
   }
 
   // MARK: Runs that are cut off
 
-  /// Units that a run was about to stop and start when it was cut off.
-  private var unsettled: [String] {
-    do throws(NodeFailure) {
-      let text = try tree.read(Places.unsettled, limit: 1 << 20) ?? []
-      return text.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }.filter {
-        UnitText.isName($0)
-      }
-    } catch {
-      return []
-    }
-  }
-
   /// Whether no run before this one was cut off while it changed units.
-  var isSettled: Bool { unsettled.isEmpty }
+  var isSettled: Bool { unsettled.names.isEmpty }
 
-  /// Keeps which units are about to change, before the switch: if the run ends here, the next one has them run what is
-  /// active. A root without /run is not running.
+  /// Keeps which units are about to change, before the switch.
   func announce(from old: InstalledRelease?, to new: InstalledRelease?) {
-    let units = { (release: InstalledRelease?) in
-      Set((release?.manifest.units ?? []).flatMap { UnitText.names($0) })
-    }
-    let staying = units(new)
-    let names = Set(
-      units(old).filter { !staying.contains($0) } + unsettled
-        + (new.map { changed(from: old, to: $0) } ?? []))
-    do throws(NodeFailure) {
-      guard try tree.status("run")?.kind == .directory else { return }
-      try tree.makeFolders(Places.parent(Places.unsettled))
-      try tree.remove(Places.unsettled)
-      try tree.create(Places.unsettled, mode: 0o644, isDurable: false) { file throws(NodeFailure) in
-        try tree.write(names.sorted().flatMap { Array($0.utf8) + [10] }, to: file, Places.unsettled)
-      }
-    } catch {
-      console.say("WARN", error.message)
-    }
+    guard let new else { return unsettled.add((old?.manifest.units ?? []).flatMap { $0.startedNames }) }
+    let change = new.change(from: old, in: tree)
+    unsettled.add(change.stops + change.restarts + change.reloads)
   }
 
   /// The units are as the active release has them.
-  func settle() {
-    do throws(NodeFailure) {
-      if try tree.status(Places.unsettled) != nil { try tree.remove(Places.unsettled) }
-    } catch {
-      console.say("WARN", error.message)
-    }
-  }
+  func settle() { unsettled.clear() }
 }
 
-/// What a question gives that may fail without consequence.
-func lenient<Value>(_ body: () throws(NodeFailure) -> Value) -> Value? {
-  do throws(NodeFailure) {
-    return try body()
-  } catch {
-    return nil
+extension Console {
+  /// Says why a release is not to stay. The first unit to fail is the cause, whatever happens on the way back.
+  func say(_ failure: Activation.Failure) {
+    failedUnit = failedUnit ?? failure.unit
+    say("ERROR", failure.message, about: failure.unit)
   }
 }

@@ -61,12 +61,7 @@ struct Confirmation {
 
   /// Begins to count, now.
   static func count(_ tree: NodeTree) throws(NodeFailure) {
-    guard try tree.status("run")?.kind == .directory else { return }
-    try tree.makeFolders(Places.parent(Places.counting))
-    try tree.remove(Places.counting)
-    try tree.create(Places.counting, mode: 0o644, isDurable: false) { file throws(NodeFailure) in
-      try tree.write(Array("\(tree.calls.milliseconds())\n".utf8), to: file, Places.counting)
-    }
+    try tree.writeVolatile("\(tree.calls.milliseconds())\n", to: Places.counting)
   }
 
   /// Milliseconds that are left; `nil` where nothing has counted since the boot.

@@ -41,6 +41,13 @@ public final class Console {
     say(LogLine(level: level, message: message, subject: subject), [])
   }
 
+  /// Says why the installer waits for a unit.
+  func waiting(for unit: String, _ answer: String) {
+    var line = LogLine(level: "INFO", message: "waiting for \(unit) (\(answer))", subject: unit)
+    line.answer = String(decoding: Self.clean(answer), as: UTF8.self)
+    say(line, [])
+  }
+
   private func say(_ line: LogLine, _ more: [JSONValue.Member]) {
     var line = line
     line.message = String(decoding: Self.clean(line.message), as: UTF8.self)

@@ -44,7 +44,7 @@ extension Session {
       do throws(Activation.Failure) {
         try activation.goBack(from: new, to: old, changed: changed)
       } catch {
-        console.say("ERROR", error.message)
+        console.say(error)
         console.say("ERROR", "\(name) is installed again, but its services do not run")
         status = .unhealthy
       }

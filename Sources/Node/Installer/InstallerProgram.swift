@@ -207,7 +207,7 @@ public enum InstallerProgram {
         "  --from DIR             secrets: the new files, at their paths on the node",
         "  --for TIME             hold: how long; ends by itself",
         "  --end RUN              hold: end the lease of RUN",
-        "  --timeout SECONDS      time limit for health and cluster-health",
+        "  --timeout SECONDS      time limit for health and cluster-health, and for the services of install and secrets",
         "  --steady TIME          health: how long all services have to stay ready",
         "  --live                 health: wait until the service is live instead of ready",
         "  --leader-srv NAME      join: ask the leaders in these DNS SRV records",

@@ -5,63 +5,6 @@ internal import Encodings
 internal import InstallerCalls
 
 extension Session {
-  // MARK: plan
-
-  func plan(_ bundle: OpenBundle) throws(Refusal) -> ExitCode {
-    let old = try current()
-    var before: [String: SHA256Digest] = [:]
-    for file in old?.manifest.files ?? [] { before[file.path] = file.digest }
-    var (added, changed): ([String], [String]) = ([], [])
-    for file in bundle.manifest.files {
-      guard let digest = before.removeValue(forKey: file.path) else {
-        added.append(file.path)
-        continue
-      }
-      if digest != file.digest { changed.append(file.path) }
-    }
-    let removed = before.keys.sorted()
-    let isActive = old?.id.hasPrefix(bundle.digest.description) ?? false
-    let restarts = isActive ? [] : try restarts(for: bundle, from: old)
-    let bytes = bundle.manifest.files.reduce(0) { $0 + $1.size }
-    guard !options.isJSON else {
-      var plan = ReleasePlan()
-      (plan.isChanged, plan.added, plan.changed, plan.removed) = (!isActive, added, changed, removed)
-      (plan.restarts, plan.bytes) = (restarts, bytes)
-      console.result(plan.json)
-      return .done
-    }
-    if isActive { console.result("nothing to change: the release is already active") }
-    for path in added { console.result("add /\(path)") }
-    for path in changed { console.result("change /\(path)") }
-    for path in removed { console.result("remove /\(path)") }
-    for unit in restarts { console.result("restart \(unit)") }
-    console.result("\(bytes) bytes in \(Places.releases)")
-    return .done
-  }
-
-  /// Units that `install` would restart. Without the bundle's contents nobody knows who reads a file.
-  private func restarts(for bundle: OpenBundle, from old: InstalledRelease?) throws(Refusal) -> [String] {
-    let manifest = bundle.manifest
-    var byPath: [String: BundleManifest.File] = [:]
-    for file in manifest.files { byPath[file.path] = file }
-    var files = ServiceFiles(manifest) { path in
-      guard !bundle.isHead, let file = byPath[path] else { return nil }
-      do throws(Refusal) {
-        return try bundle.text(of: file, limit: UnitText.limit)
-      } catch {
-        return nil
-      }
-    }
-    var secrets = Set<String>()
-    if let old {
-      for (path, bytes) in try brought(bundle, nil) where old.secrets.contains(path) {
-        if try secret(path, of: old) != bytes { secrets.insert(path) }
-      }
-    }
-    let restarted = files.restarted(after: old?.manifest, secrets: secrets)
-    return manifest.units.filter { restarted.contains($0.name) }.flatMap { UnitText.names($0) }.sorted()
-  }
-
   // MARK: stage, install
 
   /// A release that this node can run, and what it takes to have it on the disk.
@@ -275,8 +218,7 @@ extension Session {
       texts[file.path] = text
     }
     return InstalledRelease(
-      id: id, manifest: bundle.manifest, secrets: secrets,
-      enabled: UnitText.enabled(bundle.manifest, texts), waived: waived)
+      id: id, manifest: bundle.manifest, secrets: secrets, texts: texts, waived: waived)
   }
 
   /// Foreign files where the release has links, once the rule about them was skipped. The host's /etc/hosts is always set
@@ -368,7 +310,7 @@ extension Session {
       }
       return status
     } catch {
-      console.say("ERROR", error.message)
+      console.say(error)
       console.say("ERROR", "\(name) is installed, but its services do not run")
       return .unhealthy
     }
@@ -382,9 +324,9 @@ extension Session {
       do throws(Activation.Failure) {
         // A release is only confirmed if all its services run, also unchanged ones that were down before.
         let idle = options.confirmWithin == nil ? [] : activation.idle(new).map { $0.name }
-        try activation.run(from: old, to: new, also: idle)
+        try activation.run(from: old, to: new, idle: idle)
       } catch {
-        console.say("ERROR", error.message)
+        console.say(error)
         return try goBack(switching, from: new, to: old, error.code)
       }
     }
@@ -430,7 +372,7 @@ extension Session {
         activation.settle()
       }
     } catch {
-      console.say("ERROR", error.message)
+      console.say(error)
       let state = old.map { "\($0.title) is installed again, but its services do not run" }
       console.say("ERROR", state ?? "removed \(new.title), but its services may still run")
       return .rollbackFailed

@@ -41,8 +41,10 @@ enum Places {
   static let lease = "run/imagegen/lease"
   /// What the last run did.
   static let lastRun = "run/imagegen/last-run"
+  /// A target that wants the units which start together; see `Activation`.
+  static let anchor = "run/systemd/system/imagegen-release.target"
   /// Where units are.
-  static let units = "etc/systemd/system/"
+  static let units = ReleaseChange.unitFolder
 
   static func set(_ id: String) -> String { sets + "/" + id }
   static func release(_ id: String) -> String { releases + "/" + id }
@@ -86,5 +88,26 @@ extension NodeTree {
       made.append(folder)
     }
     return made
+  }
+
+  /// Replaces a file below /run. A root without /run is not running: it gets none, and the result is false.
+  @discardableResult
+  func writeVolatile(_ text: String, to path: String) throws(NodeFailure) -> Bool {
+    guard try status("run")?.kind == .directory else { return false }
+    try makeFolders(Places.parent(path))
+    try remove(path)
+    try create(path, mode: 0o644, isDurable: false) { file throws(NodeFailure) in
+      try write(Array(text.utf8), to: file, path)
+    }
+    return true
+  }
+}
+
+/// What a question gives that may fail without consequence.
+func lenient<Value>(_ body: () throws(NodeFailure) -> Value) -> Value? {
+  do throws(NodeFailure) {
+    return try body()
+  } catch {
+    return nil
   }
 }

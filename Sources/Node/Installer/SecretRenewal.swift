@@ -53,7 +53,7 @@ extension Session {
     } catch {
       throw undone(switching, old, error, wasSettled)
     }
-    let restarts = activation.changed(from: old, to: new.release)
+    let restarts = new.release.change(from: old, in: tree).restarts
     let status = try activate(switching, from: old, to: new.release, leaves: leaves)
     return end(renewed.keys.sorted(), restarts, status)
   }
@@ -85,11 +85,7 @@ extension Session {
       if let bytes { secrets.append(Staging.StagedSecret(secret: secret, bytes: bytes)) }
     }
     let id = try freeName(String(release.id.prefix(64)), besides: other)
-    return (
-      InstalledRelease(
-        id: id, manifest: release.manifest, secrets: secrets.map { $0.secret.path }, enabled: release.enabled,
-        waived: release.waived), secrets
-    )
+    return (InstalledRelease(release, id: id, secrets: secrets.map { $0.secret.path }), secrets)
   }
 
   private func write(_ copy: Copy, from release: InstalledRelease) throws(Refusal) {

@@ -178,7 +178,9 @@ struct Session {
   /// The active release for people: `magnus 0.2.0`, or `no release`.
   func installedName() throws(Refusal) -> String { try current()?.title ?? "no release" }
 
-  var activation: Activation { Activation(tree: tree, root: options.root, console: console) }
+  var activation: Activation {
+    Activation(tree: tree, root: options.root, console: console, timeout: options.timeout)
+  }
 
   /// Nobody else may be able to put something else in the place of the installer's folders, and what is not the
   /// installer's is not replaced.

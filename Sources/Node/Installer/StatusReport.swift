@@ -76,7 +76,7 @@ extension Session {
     let manifest = release.manifest
     status.active = InstallerStatus.Release(
       id: release.id, fleet: manifest.target.fleet, node: manifest.target.node, version: manifest.version,
-      sequence: manifest.sequence)
+      sequence: manifest.sequence, builder: manifest.toolVersion)
     status.waived = release.waived
     status.certificates = certificates(of: release)
     status.groups = manifest.quorums.map {
@@ -87,7 +87,9 @@ extension Session {
   private func services(of release: InstalledRelease) -> [InstallerStatus.Service] {
     ReleaseHealth(tree: tree, root: options.root, console: console).services(of: release).map { service in
       var service = service
-      service.since = activation.activeSince(service.unit).map { Timestamp(secondsSince1970: $0).text }
+      service.since = activation.manager.activeSince(service.unit).map {
+        Timestamp(secondsSince1970: $0).text
+      }
       return service
     }
   }

@@ -2,101 +2,176 @@ internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
-/// Waits until units of a release live.
+/// Waits until units of a release live. It is made before they are started, to tell their next start from their last one.
 struct UnitWatch {
-  private struct Unit {
-    var name: String
-    var probes: [BundleManifest.Probe]
+  /// How long a unit may take to become active, and to live, unless it asks for more; in seconds.
+  static let patience = 120
+
+  private final class Watched {
+    let unit: ReleaseUnit
+    let probes: [BundleManifest.Probe]
     /// It may crash until other nodes are there.
-    var needsOthers: Bool
+    let needsOthers: Bool
+    let before: ServiceManager.History
+    var phase = Phase.queued
     /// When it was first seen to live, and to do so ever since.
     var since: Int?
+    /// The last that was said of it.
+    var told = ""
+
+    init(
+      _ unit: ReleaseUnit, probes: [BundleManifest.Probe], needsOthers: Bool, before: ServiceManager.History
+    ) {
+      (self.unit, self.probes, self.needsOthers, self.before) = (unit, probes, needsOthers, before)
+    }
+  }
+
+  private enum Phase: Equatable {
+    /// The process of the other release has not ended.
+    case stopping
+    /// It waits for its turn.
+    case queued
+    /// systemd did not try to start it, as something that it requires has failed.
+    case blocked
+    case starting
+    /// It runs, and this is what its probe says.
+    case unready(String)
+    /// It has to stay so for a moment.
+    case up
+    case done
   }
 
   private let activation: Activation
   private let release: InstalledRelease
   /// Nothing waits for nodes that are down: a service that is starting counts as one that lives.
   private let isAlone: Bool
-  private let units: [Unit]
+  /// The operator's limit. It is for the release on trial, and not for the way back.
+  private let timeout: Int?
+  private let units: [Watched]
   private var calls: any InstallerCalls { activation.tree.calls }
+  private var manager: ServiceManager { activation.manager }
 
-  init(activation: Activation, release: InstalledRelease, names: [String], isWayBack: Bool = false) {
+  init(activation: Activation, release: InstalledRelease, units: [ReleaseUnit], isWayBack: Bool) {
     self.activation = activation
     self.release = release
     let forms = release.manifest.formsQuorum
     isAlone = isWayBack || forms
-    units = names.compactMap { name in
-      guard let unit = release.manifest.units.first(where: { UnitText.names($0).contains(name) }) else {
-        return nil
-      }
+    timeout = isWayBack ? nil : activation.timeout
+    self.units = units.map { unit in
       // What tells that it lives; never a quorum.
-      var probes = [unit.live].compactMap { $0 }
-      if let ready = unit.ready, ready.quorum == nil { probes.append(ready) }
+      var probes = [unit.row.live].compactMap { $0 }
+      if let ready = unit.row.ready, ready.quorum == nil { probes.append(ready) }
       probes = isWayBack ? [] : probes.filter { $0.quorum == nil || !forms }
-      return Unit(name: name, probes: probes, needsOthers: forms && unit.live == nil)
+      return Watched(
+        unit, probes: probes, needsOthers: forms && unit.row.live == nil,
+        before: activation.manager.history(of: unit.name))
     }
   }
 
   func wait() throws(Activation.Failure) {
-    var units = units
-    let patience = activation.startLimits(of: units.map { $0.name }, release).reduce(Activation.patience, max)
-    var deadline = calls.milliseconds() + patience
+    let services = units.map { $0.unit }.filter { $0.role != .step }
+    let patience = timeout ?? services.reduce(Self.patience) { max($0, $1.conduct.startSeconds) }
+    let began = calls.milliseconds()
+    var deadline = began + patience * 1000
+    var waiting = units
     var pause = 100
     while true {
-      var waiting: [Unit] = []
-      for unit in units {
-        if let unit = try look(at: unit) { waiting.append(unit) }
+      for unit in waiting { unit.phase = try look(at: unit) }
+      let count = waiting.count
+      waiting.removeAll { $0.phase == .done }
+      guard let first = waiting.first else { return }
+      let now = calls.milliseconds()
+      // The time to start begins when the old processes have gone. Without a limit for all, a unit that is ordered after
+      // another one has its own.
+      let isStopping = waiting.contains { $0.phase == .stopping } && now < began + services.stopSeconds * 1000
+      if isStopping || waiting.count < count && timeout == nil { deadline = now + patience * 1000 }
+      // Whoever is up when time is up may show that it stays so.
+      var late = waiting.filter { $0.phase != .up }
+      // A step waits for services, so it is only the cause where none of them is late.
+      let causes = late.filter { $0.unit.role != .step && $0.phase != .queued && $0.phase != .blocked }
+      if !causes.isEmpty { late = causes }
+      if waiting.allSatisfy({ $0.phase == .blocked }) { throw failure(first, after: patience) }
+      if now >= deadline, !late.isEmpty {
+        throw failure(late.first { $0.phase != .queued && $0.phase != .blocked } ?? late[0], after: patience)
       }
-      if waiting.isEmpty { return }
-      // A unit that is ordered after another one begins to start only now.
-      if waiting.count < units.count { deadline = calls.milliseconds() + patience }
-      units = waiting
-      guard calls.milliseconds() < deadline else {
-        // An inactive one only waits for its turn.
-        let slow = units.first { activation.state($0.name) != "inactive" } ?? units[0]
-        throw activation.crash(among: units.map { $0.name })
-          ?? Activation.Failure(
-            code: .rolledBack, message: "\(slow.name) is not running after \(patience / 1000) s")
-      }
+      if now - began >= 1000 { for unit in late { tell(unit) } }
       // A process that dies at once was active for a moment: it is asked again a second later.
-      calls.pause(milliseconds: units.contains { $0.since != nil } ? 1000 : pause)
-      pause = min(2000, pause * 2)
+      calls.pause(milliseconds: late.isEmpty ? 1000 : pause)
+      pause = min(1000, pause * 2)
     }
   }
 
-  /// The unit as it is to be looked at again; `nil` if it lives.
-  private func look(at unit: Unit) throws(Activation.Failure) -> Unit? {
-    var unit = unit
-    let state = activation.state(unit.name)
-    let names = units.map { $0.name }
-    if state == "failed" {
-      throw activation.crash(among: names)
-        ?? Activation.Failure(code: .rolledBack, message: "\(unit.name) failed")
-    }
-    // A oneshot that is done is inactive again.
-    if state == "inactive", unit.probes.isEmpty { return nil }
+  private func look(at watched: Watched) throws(Activation.Failure) -> Phase {
+    let name = watched.unit.name
+    let history = manager.history(of: name)
+    let state = manager.state(name)
+    // Both are unknown where systemd has not answered.
+    let isUntried = history.tried != nil && history.tried == watched.before.tried
+    let hasNotStarted = history.entered != nil && history.entered == watched.before.entered
     let isActive = state == "active" || state == "reloading"
-    var isUp = isActive
-    if !isActive {
-      let restarts = activation.restarts(of: unit.name)
-      if restarts.isLoop, !unit.needsOthers { throw restarts.failure }
-      isUp = isAlone && state == "activating" && !restarts.isDown
+    var phase = Phase.up
+    if history.hasJob, isUntried {
+      phase = state == "deactivating" ? .stopping : isAlone ? .up : .queued
+    } else if state == "failed" {
+      throw manager.crash(among: units.map { $0.unit.name })
+        ?? Activation.Failure(code: .rolledBack, message: "\(name) failed", unit: name)
+    } else if state == "inactive", !history.hasJob {
+      // It has done its work, or a condition has skipped it.
+      if watched.probes.isEmpty, !isUntried || isAlone { return .done }
+      phase = isUntried ? .blocked : .starting
+    } else if !isActive {
+      if history.isLoop, !watched.needsOthers { throw history.failure }
+      if history.isDown, hasNotStarted, !isAlone, watched.unit.role == .daemon { throw history.failure }
+      if !isAlone || state != "activating" || history.isDown { phase = .starting }
     }
-    guard isUp, unit.probes.allSatisfy({ holds($0) }) else {
-      unit.since = nil
-      return unit
+    if phase == .up, let answer = refusal(of: watched) { phase = isActive ? .unready(answer) : .starting }
+    guard phase == .up else {
+      watched.since = nil
+      return phase
     }
     let now = calls.milliseconds()
-    let since = unit.since ?? now
-    unit.since = since
-    guard now - since >= (isActive ? 1000 : 5000) else { return unit }
-    if !isActive {
-      activation.console.say("INFO", "\(unit.name) is starting; it may be waiting for other nodes")
-    }
+    let since = watched.since ?? now
+    watched.since = since
+    guard now - since >= (isActive ? 1000 : 5000) else { return .up }
+    if !isActive { activation.console.say("INFO", "\(name) is starting; it may be waiting for other nodes") }
+    return .done
+  }
+
+  private func refusal(of watched: Watched) -> String? {
+    let probes = ReleaseProbes(calls: calls, manifest: release.manifest)
+    for probe in watched.probes { if let answer = probes.refusal(probe) { return answer } }
     return nil
   }
 
-  private func holds(_ probe: BundleManifest.Probe) -> Bool {
-    ReleaseProbes(calls: calls, manifest: release.manifest).refusal(probe) == nil
+  /// Says what a unit is waited for, whenever that changes.
+  private func tell(_ watched: Watched) {
+    let reason: String
+    switch watched.phase {
+    case .stopping: reason = "it is stopping"
+    case .starting: reason = watched.unit.role == .daemon ? "it is starting" : "it has not finished"
+    case .unready(let answer): reason = answer
+    case .queued, .blocked, .up, .done: return
+    }
+    guard reason != watched.told else { return }
+    watched.told = reason
+    activation.console.waiting(for: watched.unit.name, reason)
+  }
+
+  private func failure(_ watched: Watched, after seconds: Int) -> Activation.Failure {
+    let name = watched.unit.name
+    if let crash = manager.crash(among: units.filter { $0.phase != .done }.map { $0.unit.name }) {
+      return crash
+    }
+    let message =
+      switch watched.phase {
+      case .stopping: "took longer than \(watched.unit.conduct.stopSeconds) s to stop"
+      case .blocked:
+        "was not started, as a unit that it requires failed; run `systemctl --failed` to see which"
+      case .unready(let answer): "runs, but is not ready after \(seconds) s: \(answer)"
+      default:
+        watched.unit.role == .daemon
+          ? "is not running after \(seconds) s" : "has not finished after \(seconds) s"
+      }
+    return Activation.Failure(code: .rolledBack, message: "\(name) \(message)", unit: name)
   }
 }

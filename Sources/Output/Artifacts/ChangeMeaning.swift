@@ -22,6 +22,8 @@ public enum ChangeClass: String, CaseIterable, Comparable, Sendable {
 public struct ChangeMeaning: Sendable {
   /// Units that run before and after, and are interrupted.
   public private(set) var restarts: Set<String> = []
+  /// Units that read their files again and keep running.
+  public private(set) var reloads: Set<String> = []
   /// Units that the node did not have.
   public private(set) var starts: Set<String> = []
   /// Units that the node no longer has.
@@ -44,12 +46,13 @@ public struct ChangeMeaning: Sendable {
 
   private init() {}
 
-  /// Units that start, stop and restart; `nil` for none at all.
+  /// Units that start, stop, restart and reload; `nil` for none at all.
   public static func units(
-    restarts: [String] = [], starts: [String] = [], stops: [String] = []
+    restarts: [String] = [], reloads: [String] = [], starts: [String] = [], stops: [String] = []
   ) -> ChangeMeaning? {
     var meaning = ChangeMeaning()
     meaning.restarts = Set(restarts)
+    meaning.reloads = Set(reloads)
     meaning.starts = Set(starts)
     meaning.stops = Set(stops)
     return meaning.parts.isEmpty ? nil : meaning
@@ -70,6 +73,7 @@ public struct ChangeMeaning: Sendable {
     var seen = Set(whole.sentences.map(\.words))
     while let next = meanings.next() {
       whole.restarts.formUnion(next.restarts)
+      whole.reloads.formUnion(next.reloads)
       whole.starts.formUnion(next.starts)
       whole.stops.formUnion(next.stops)
       whole.opens.formUnion(next.opens)
@@ -92,7 +96,7 @@ public struct ChangeMeaning: Sendable {
   private var parts: [Part] {
     let lists: [(ChangeClass, String, Set<String>)] = [
       (.port, "opens", opens), (.port, "closes", closes), (.restart, "restarts", restarts),
-      (.restart, "starts", starts), (.restart, "stops", stops),
+      (.restart, "starts", starts), (.restart, "stops", stops), (.content, "reloads", reloads),
     ]
     return sentences
       + lists.filter { !$0.2.isEmpty }.map { kind, verb, names in

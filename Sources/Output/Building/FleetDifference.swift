@@ -82,7 +82,7 @@ public struct FleetDifference {
       node: "\(part.context.fleet.name.value)/\(name)",
       entries: changes.map { entry($0, NodeBuilding.meaning(of: $0, on: node)) },
       disks: node.machineDisks.map(\.device.value.description),
-      dependants: NodeUnits.dependants(on: node))
+      units: NodeUnits.table(for: node))
   }
 
   /// Shared modules that a node goes on importing, and that are not as a build wrote them. Other changes of its units show
@@ -126,7 +126,9 @@ public struct FleetDifference {
       case .removed: .removed
       case .changed, .mode: .changed
       }
-    let permissions = change.kind == .mode ? ChangeMeaning(.content, "only its permissions change") : nil
+    // A service restarts to read its file with other rights; the mode of a secret in the results is not the node's.
+    let isOnlyMode = change.kind == .mode && change.path(below: "files") == nil
+    let permissions = isOnlyMode ? ChangeMeaning(.content, "only its permissions change") : nil
     return NodeChanges.Entry(
       path: change.path, change: kind,
       meaning: permissions ?? (isForeign ? nil : meaning) ?? Self.unknown(change))

@@ -1,4 +1,5 @@
 internal import Artifacts
+internal import Bundles
 
 /// What a build would change for one node: its own files, and for NixOS those of the flake.
 public struct NodeChanges {
@@ -24,8 +25,7 @@ public struct NodeChanges {
   public internal(set) var entries: [Entry]
   /// Devices of the node's disks.
   let disks: [String]
-  /// Units that restart with the one that they require.
-  let dependants: [String: [String]]
+  let units: UnitTable
 
   public var reboots: Bool { entries.contains { $0.meaning.kind == .reboot } }
   /// Devices that the next installation wipes, where only that makes the change.
@@ -38,15 +38,13 @@ public struct NodeChanges {
   public var stops: [String] { union(\.stops) }
   /// Units that it has before and after, those included that systemd restarts because they require one that changes.
   public var restarts: [String] {
-    let others = Set(starts + stops)
-    var found = Set(union(\.restarts))
-    var waiting = Array(found)
-    while let unit = waiting.popLast() {
-      for dependant in dependants[unit] ?? [] where found.insert(dependant).inserted {
-        waiting.append(dependant)
-      }
-    }
-    return found.subtracting(others).sorted()
+    let direct = Set(union(\.restarts))
+    let files = units.units.filter { $0.startedNames.contains(where: direct.contains) }.map(\.name)
+    return direct.union(units.effect(on: files).restarts).subtracting(starts + stops).sorted()
+  }
+  /// Units that read their files again and keep running.
+  public var reloads: [String] {
+    union(\.reloads)
   }
 
   /// How many files change in each way, heaviest first, without those that are none.

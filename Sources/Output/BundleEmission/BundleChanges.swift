@@ -19,11 +19,12 @@ extension BundleEmission {
     guard let new = manifest("bundle/" + next, change.next), former == nil || old != nil else {
       return ChangeMeaning(.restart, "restarts every service")
     }
-    return installation(of: new, after: old) { path in
-      let units = String(BundleContents.unitFolder.dropFirst())
-      return change.next.bytes(
+    let texts = { (path: String) in
+      let units = ReleaseChange.unitFolder
+      return change.former.bytes(
         of: path.hasPrefix(units) ? "units/" + path.dropFirst(units.count) : "files/" + path)
     }
+    return installation(of: new, after: old, oldTexts: texts)
       ?? ChangeMeaning(.content, "imagegen-install restarts nothing for it")
   }
 
@@ -32,42 +33,26 @@ extension BundleEmission {
   }
 
   /// What `imagegen-install plan` says as well, and for the same reasons.
-  ///
-  /// - Parameter text: a file of the new bundle by its path on the node; `nil` where it is not known.
   static func installation(
-    of new: BundleManifest, after old: BundleManifest?, text: @escaping (String) -> [UInt8]?
+    of new: BundleManifest, after old: BundleManifest?, oldTexts: ReleaseChange.Texts
   ) -> ChangeMeaning? {
     let ports = { (manifest: BundleManifest) in Set(manifest.ports.map { "\($0.transport) \($0.number)" }) }
-    let present = running(new) { _ in true }
-    let former = old.map { running($0) { _ in true } } ?? []
-    var files = ServiceFiles(new, text: text)
-    let restarted = files.restarted(after: old, secrets: renewedSecrets(in: new, after: old))
-    let changed = running(new) { restarted.contains($0.name) }
+    let change = ReleaseChange(
+      from: old, to: new, secrets: renewedSecrets(in: new, after: old), oldTexts: oldTexts)
+    let former = Set(old?.units.flatMap(\.startedNames) ?? [])
     return .all(
       [
         .ports(from: old.map(ports) ?? [], to: ports(new)),
         .units(
-          restarts: present.intersection(former).intersection(changed).sorted(),
-          starts: present.subtracting(former).intersection(changed).sorted(),
-          stops: former.subtracting(present).sorted()),
+          restarts: change.restarts.filter(former.contains), reloads: change.reloads.filter(former.contains),
+          starts: (change.restarts + change.reloads).filter { !former.contains($0) }, stops: change.stops),
       ].compactMap { $0 })
   }
 
-  /// Paths of certificates with another fingerprint, and of their keys. Of other secrets the manifests do not tell.
-  private static func renewedSecrets(in new: BundleManifest, after old: BundleManifest?) -> Set<String> {
-    let before = Dictionary((old?.secrets ?? []).map { ($0.path, $0.fingerprint) }) { first, _ in first }
-    let renewed = new.secrets.filter { before[$0.path] != .some($0.fingerprint) }
-    return Set(renewed.flatMap { [$0.path] + [$0.certificate?.key].compactMap { $0 } })
-  }
-
-  /// Names that enabled units run under.
-  private static func running(
-    _ manifest: BundleManifest, where isMeant: (BundleManifest.Unit) -> Bool
-  ) -> Set<String> {
-    Set(
-      manifest.units.filter { $0.isEnabled && isMeant($0) }.flatMap { unit -> [String] in
-        guard !unit.instances.isEmpty, let at = unit.name.firstIndex(of: "@") else { return [unit.name] }
-        return unit.instances.map { unit.name[...at] + $0 + unit.name[unit.name.index(after: at)...] }
-      })
+  /// Secrets that come or go, certificates with another fingerprint, and their keys. Of other changes the manifests do not tell.
+  private static func renewedSecrets(in new: BundleManifest, after old: BundleManifest?) -> [String] {
+    var before = Dictionary((old?.secrets ?? []).map { ($0.path, $0.fingerprint) }) { first, _ in first }
+    let renewed = new.secrets.filter { before.removeValue(forKey: $0.path) != .some($0.fingerprint) }
+    return renewed.flatMap { [$0.path] + [$0.certificate?.key].compactMap { $0 } } + before.keys
   }
 }

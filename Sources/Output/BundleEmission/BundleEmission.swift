@@ -1,5 +1,5 @@
 public import Artifacts
-import Bundles
+public import Bundles
 public import Diagnostics
 public import Digests
 public import FleetModel
@@ -36,10 +36,12 @@ public enum BundleEmission {
   ///
   /// - Parameters:
   ///   - contents: `BundleContents.files` of the node.
+  ///   - units: What `NodeUnits` says of the node's units.
   ///   - signing: without anybody who can sign, the bundle has no `manifest.sig`, which is said.
   ///   - fingerprint: SHA-256 of a delivered certificate's DER, once it is minted.
   public static func artifacts(
-    for node: Node, of fleet: Fleet, contents: [BundleFile], build: Build, signing: BundleSigning,
+    for node: Node, of fleet: Fleet, contents: [BundleFile], units: UnitTable, build: Build,
+    signing: BundleSigning,
     fingerprint: (SecretReference) -> SHA256Digest? = { _ in nil }
   ) -> Checked<[Artifact]> {
     let name = "bundle/\(node.name.value)-\(fleet.release.version.value).tar"
@@ -55,7 +57,7 @@ public enum BundleEmission {
       toolVersion: build.toolVersion, fingerprint: fingerprint)
     let frames = fleet.release.compression.value == .zstd ? frames(of: contents, build) : [:]
     manifest.files = contents.map { $0.manifestFile(frames) }
-    manifest.units = BundleUnits(node: node).units(in: contents)
+    manifest.units = BundleUnits(node: node, table: units).units(in: manifest)
     let statements = BundleAttestations(
       node: node, fleet: fleet, files: manifest.files, toolVersion: build.toolVersion,
       inputs: build.inputs)
@@ -114,8 +116,10 @@ public enum BundleEmission {
 extension BundleFile {
   /// The file's row in the manifest.
   func manifestFile(_ frames: [SHA256Digest: Int]) -> BundleManifest.File {
-    BundleManifest.File(
+    var file = BundleManifest.File(
       path: path.relative, fileClass: fileClass, mode: mode.bits, owner: owner.description,
       size: size, digest: digest, encoding: frames[digest].map { .zstd(size: $0) } ?? .raw)
+    if hasHeader, case .bytes(let bytes) = content { file.body = ReleaseChange.bodyDigest(of: bytes) }
+    return file
   }
 }

@@ -28,6 +28,8 @@ public struct BundleFile: Sendable {
   public let digest: SHA256Digest
   /// Why it is there.
   public var origin: Origin
+  /// Whether it begins with comments of imagegen's, which may change without a restart.
+  var hasHeader = false
 
   /// Makes a file.
   public init(
@@ -58,7 +60,7 @@ public struct BundleFile: Sendable {
 /// Which files a node's bundle brings.
 public enum BundleContents {
   /// Where units of `units/` are installed (systemd.unit(5), for units of the administrator).
-  public static let unitFolder = "/etc/systemd/system/"
+  public static let unitFolder = "/" + ReleaseChange.unitFolder
   /// Where first-boot steps are described; a node with NixOS takes nothing else of `files/`.
   public static let stepFolder = "/etc/imagegen/"
 
@@ -66,7 +68,11 @@ public enum BundleContents {
   ///
   /// Nix writes units and configuration of a NixOS node, whose /etc is read-only: its bundle brings
   /// programs and what first boot needs.
-  public static func files(of node: Node, artifacts: [Artifact]) -> Checked<[BundleFile]> {
+  ///
+  /// - Parameter hasHeader: Whether imagegen begins a file with comments of its own.
+  public static func files(of node: Node, artifacts: [Artifact], hasHeader: (TargetPath) -> Bool) -> Checked<
+    [BundleFile]
+  > {
     var report = Report()
     var files = programs(of: node, report: &report)
     let known = declared(by: node)
@@ -77,10 +83,11 @@ public enum BundleContents {
       switch artifact.content {
       case .bytes(let bytes):
         let (owner, fileClass) = known[path] ?? (.root, isUnit ? .unit : .configuration)
-        files.append(
-          BundleFile(
-            path: path, fileClass: fileClass, mode: FileMode(artifact.mode), owner: owner,
-            content: .bytes(bytes), origin: artifact.origin))
+        var file = BundleFile(
+          path: path, fileClass: fileClass, mode: FileMode(artifact.mode), owner: owner,
+          content: .bytes(bytes), origin: artifact.origin)
+        file.hasHeader = hasHeader(path)
+        files.append(file)
       case .file(let source, let digest, let size):
         let (owner, fileClass) = known[path] ?? (.root, .configuration)
         files.append(

@@ -115,7 +115,7 @@ struct BundleRequirements {
     return BundleManifest.Target(
       node: node.name.value.description, fleet: node.fleet.description,
       architecture: node.target.architecture.value.rawValue, system: system,
-      systemVersion: version, systemdVersion: node.target.systemdVersion.value)
+      systemVersion: version, systemdVersion: node.target.leastSystemdVersion)
   }
 
   /// Accounts that are made, and those that services name and must find.
@@ -183,6 +183,7 @@ extension BundleManifest.Probe {
       }
     self.init(kind, quorum: probe.quorum?.description)
     statuses = probe.statuses.map(\.value)
+    headers = probe.headers.map { ($0.name, $0.value.value) }
     address = probe.address?.description
   }
 }

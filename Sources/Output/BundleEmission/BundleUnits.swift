@@ -1,25 +1,24 @@
 import Bundles
 import FleetModel
 
-/// The units of a bundle with what the node must know to enable and watch them.
+/// The units of a bundle with what the node must know to enable, restart and watch them.
 struct BundleUnits {
   let node: Node
+  let table: UnitTable
 
-  /// A row for each unit file; drop-ins belong to units that are there already.
-  func units(in files: [BundleFile]) -> [BundleManifest.Unit] {
+  /// A row for each unit file that the manifest lists.
+  func units(in manifest: BundleManifest) -> [BundleManifest.Unit] {
+    let paths = Set(manifest.files.map(\.path) + manifest.secrets.map(\.path))
+    let sizes = Self.sizes(of: paths)
     var services: [String: Service] = [:]
     for service in node.services { services[Self.fileName(of: service)] = service }
-    return files.compactMap { file in
-      guard file.fileClass == .unit, case .bytes(let text) = file.content,
-        file.path.parent.map({ "\($0)/" }) == BundleContents.unitFolder
-      else { return nil }
-      let name = file.path.lastComponent
-      let service = services[name]
-      return BundleManifest.Unit(
-        name: name, isEnabled: Self.hasInstallSection(text),
-        instances: service?.instances.map(\.value) ?? [],
-        live: (service?.health.live).map(BundleManifest.Probe.init),
-        ready: (service?.health.ready).map(BundleManifest.Probe.init))
+    return table.units.filter { paths.contains(ReleaseChange.unitFolder + $0.name) }.map { row in
+      var row = row
+      let reads = (row.conduct?.reads ?? []).filter(paths.contains)
+      row.conduct?.reads = Self.shortened(reads, among: sizes)
+      row.live = (services[row.name]?.health.live).map(BundleManifest.Probe.init)
+      row.ready = (services[row.name]?.health.ready).map(BundleManifest.Probe.init)
+      return row
     }
   }
 
@@ -28,8 +27,21 @@ struct BundleUnits {
     service.unitName.value + (service.instances.isEmpty ? ".service" : "@.service")
   }
 
-  /// Whether a line of the unit is `[Install]` (systemctl(1), enable).
-  private static func hasInstallSection(_ text: [UInt8]) -> Bool {
-    text.split(separator: UInt8(ascii: "\n")).contains { $0.elementsEqual("[Install]".utf8) }
+  /// Names a directory in place of its files if a unit reads all of them and they are many: a manifest's size is limited, and
+  /// a payload may have thousands.
+  private static func shortened(_ reads: [String], among all: [String: Int]) -> [String] {
+    let many = 8
+    guard reads.count >= many else { return reads }
+    let own = sizes(of: reads)
+    let names = reads.map { path in
+      BundleManifest.parents(of: path).first { own[$0] == all[$0] && own[$0] ?? 0 >= many }.map { $0 + "/" }
+        ?? path
+    }
+    return Set(names).sorted()
+  }
+
+  /// How many of the paths are below each directory.
+  private static func sizes(of paths: some Sequence<String>) -> [String: Int] {
+    paths.flatMap(BundleManifest.parents).reduce(into: [:]) { $0[$1, default: 0] += 1 }
   }
 }

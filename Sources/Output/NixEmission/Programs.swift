@@ -1,10 +1,14 @@
 internal import Diagnostics
 internal import FleetModel
+internal import NodeUnits
 
 /// Where NixOS has the services' programs: `packages.SERVICE.PROGRAM`, a package of an input.
 struct Programs {
+  typealias Package = (attribute: Program.FlakeAttribute, expression: Sourced<NixExpression>)
+
   private let system: String
   private var services: [(name: String, packages: NixSet)] = []
+  private var byPath: [TargetPath: Package] = [:]
   private var seen = Set<Program.FlakeAttribute>()
   private(set) var references = PathReferences()
   /// Each package once, for the profile of the system: plain units and people find programs there.
@@ -47,11 +51,17 @@ struct Programs {
     if services.last?.name != serviceName { services.append((serviceName, NixSet())) }
     services[services.count - 1].packages.add(name, to: package(nix.value), nix.origin)
     let package = NixExpression.reference("packages", serviceName, name)
+    for path in program.paths where byPath[path] == nil {
+      byPath[path] = (nix.value, Sourced(package, nix.origin))
+    }
     if seen.insert(nix.value).inserted { profile.append(Sourced(package, nix.origin)) }
     let place = [NixStringPart.interpolation(package), .literal("/bin/" + program.executable.value)]
     references.add(program.path.value.description, place)
     references.add(Self.profilePath(program.executable.value), place)
   }
+
+  /// The package that has what other systems have at this path.
+  func package(at path: TargetPath) -> Package? { byPath[path] }
 
   /// Where the running system has a program, whichever generation it is.
   static func profilePath(_ executable: String) -> String { "/run/current-system/sw/bin/" + executable }

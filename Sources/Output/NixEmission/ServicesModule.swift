@@ -10,6 +10,8 @@ struct ServicesModule {
   private let units: [UnitFile]
   private let contents: [TargetPath: [UInt8]]
   private let shared: SharedServices
+  private let inputs: ServiceInputs
+  private let files: [TargetPath: File]
   /// Places among the node's services, by the name of the unit file.
   private let services: [String: Int]
   /// The modules that `expression` imports.
@@ -20,6 +22,8 @@ struct ServicesModule {
     self.node = node
     self.units = units
     self.contents = contents
+    inputs = ServiceInputs(node)
+    files = Dictionary(Self.files(of: node).map { ($0.path.value, $0) }) { first, _ in first }
     services = Dictionary(zip(node.services.map(\.unitFileName), 0...)) { first, _ in first }
   }
 
@@ -39,7 +43,7 @@ struct ServicesModule {
         ["environment", "systemPackages"], to: .list(programs.profile.map(\.value)), first.origin,
         startsGroup: true)
     }
-    let hasTriggers = units.contains { !triggers(of: $0).isEmpty }
+    let hasTriggers = files.keys.contains { contents[$0] != nil }
     return wrapped(importing(module), programs, hasSteps: !steps.isEmpty, hasTriggers: hasTriggers)
   }
 
@@ -58,14 +62,7 @@ struct ServicesModule {
     return whole
   }
 
-  /// First-boot units are those that run the on-node executable.
-  private func isFirstBoot(_ unit: UnitFile) -> Bool {
-    let executables = executables
-    return unit.values("ExecStart", in: "Service").contains { value in
-      let program = value.utf8.prefix { $0 != 32 }
-      return executables.contains { program.elementsEqual($0.utf8) }
-    }
-  }
+  private func isFirstBoot(_ unit: UnitFile) -> Bool { NodeUnits.isStep(unit.name, on: node) }
 
   /// The on-node executable, as units for other systems and for NixOS name it.
   private var executables: [String] {
@@ -86,9 +83,9 @@ struct ServicesModule {
       }
       share(unit, at: ["systemd", options.kind, options.name], &report)
       var set = options.options
-      let triggers = triggers(of: unit)
+      let triggers = triggers(of: unit, programs)
       if let first = triggers.first {
-        set.add("restartTriggers", to: .list(triggers.map(Self.source(of:))), first.origin)
+        set.add("restartTriggers", to: .list(triggers.map(\.value)), first.origin)
       }
       kinds[options.kind, default: NixSet()].add(options.name, set: set)
     }
@@ -102,17 +99,24 @@ struct ServicesModule {
     }
   }
 
-  /// Files that a unit's service reads when it starts: NixOS restarts a unit by itself only when the unit's own file
-  /// changes.
-  private func triggers(of unit: UnitFile) -> [Sourced<TargetPath>] {
-    guard let service = services[unit.name].map({ node.services[$0] }) else { return [] }
-    return (service.files.map(\.path) + [service.environmentFile?.path].compactMap { $0 })
-      .filter { contents[$0.value] != nil }.sorted { $0.value < $1.value }
-  }
-
-  /// What NixOS made of a file.
-  private static func source(of path: Sourced<TargetPath>) -> NixExpression {
-    .reference("config", "environment", "etc", nameInEtc(path.value), "source")
+  /// What a unit's service reads when it starts: NixOS restarts a unit by itself only when the unit's own file changes.
+  /// Secrets are not in the store, so a rollout restarts their readers.
+  private func triggers(of unit: UnitFile, _ programs: Programs) -> [Sourced<NixExpression>] {
+    guard let index = services[unit.name] else { return [] }
+    let service = node.services[index]
+    // The packages of its command are in the unit already.
+    let words = service.command.map(\.content.value)
+    var packages = Set(
+      service.programs.filter { words.contains(.program($0.name.value)) }.compactMap(\.nix?.value))
+    return inputs[service].flatMap { path -> [Sourced<NixExpression>] in
+      if let package = programs.package(at: path) {
+        return packages.insert(package.attribute).inserted ? [package.expression] : []
+      }
+      guard let file = files[path], contents[path] != nil else { return [] }
+      let source = NixExpression.reference("config", "environment", "etc", Self.nameInEtc(path), "source")
+      let rights = file.isLink ? [] : [NixExpression.literal("\(file.mode.value) \(file.owner.value)")]
+      return ([source] + rights).map { Sourced($0, file.path.origin) }
+    }
   }
 
   /// What targets start of template units. NixOS has no place for it in the template: there its
@@ -185,7 +189,7 @@ struct ServicesModule {
   private func addFiles(to module: inout NixSet) {
     var etc = NixSet()
     var links = NixSet()
-    for file in files.sorted(by: { $0.path.value < $1.path.value }) {
+    for file in files.values.sorted(by: { $0.path.value < $1.path.value }) {
       guard let content = contents[file.path.value] else { continue }
       let name = Self.nameInEtc(file.path.value)
       etc.add(name, to: .set(options(file, content)), file.path.origin)
@@ -214,16 +218,14 @@ struct ServicesModule {
 
   /// Directories and rights that units count on; those of files that NixOS writes are its own.
   private var rules: [Sourced<String>] {
-    let own = Set(files.map(\.path.value))
-    return NodeUnits.temporaryFiles(for: node).filter { !own.contains($0.path) }.map {
+    NodeUnits.temporaryFiles(for: node).filter { files[$0.path] == nil }.map {
       Sourced($0.text, $0.origin)
     }
   }
 
-  /// A public file of root's is a link into the store; others are copies with their mode and owner.
   private func options(_ file: File, _ content: [UInt8]) -> NixSet {
     var set = NixSet()
-    if file.mode.value != FileMode(0o644) || file.owner.value != .root {
+    if !file.isLink {
       set.add("mode", file.mode.map(\.description))
       set.add("user", file.owner.map(\.description))
       set.add("group", file.owner.map(\.description))
@@ -236,9 +238,12 @@ struct ServicesModule {
     let path: Sourced<TargetPath>
     let mode: Sourced<FileMode>
     let owner: Sourced<AccountName>
+
+    /// A public file of root's is a link into the store; others are copies with their mode and owner.
+    var isLink: Bool { mode.value == FileMode(0o644) && owner.value == .root }
   }
 
-  private var files: [File] {
+  private static func files(of node: Node) -> [File] {
     node.services.flatMap { service in
       service.files.map { File(path: $0.path, mode: $0.mode, owner: $0.owner) }
         + [service.environmentFile].compactMap {

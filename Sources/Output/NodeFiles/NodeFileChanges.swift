@@ -1,4 +1,5 @@
 public import Artifacts
+import Bundles
 public import FleetModel
 import NodeUnits
 
@@ -6,10 +7,11 @@ extension NodeFiles {
   /// What a change of a file in `units/`, `files/`, `extra-files/` or `disk-keys/` means; `nil` for others.
   public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {
     if let unit = change.path(below: "units") {
-      return NodeUnits.meaning(ofUnit: unit, change.kind, on: node)
+      return onlyComments(change) ?? NodeUnits.meaning(ofUnit: unit, change.kind, on: node)
     }
     if let path = change.path(below: "files").flatMap({ TargetPath("/" + $0) }) {
-      return SystemFiles(node: node).meaning(of: path.description)
+      return (NodeUnits.hasHeader(path, on: node) ? onlyComments(change) : nil)
+        ?? SystemFiles(node: node).meaning(of: path.description)
         ?? NodeUnits.meaning(ofFile: path, change.kind, on: node)
     }
     if let path = change.path(below: "extra-files").flatMap({ TargetPath("/" + $0) }) {
@@ -26,5 +28,13 @@ extension NodeFiles {
       ? ChangeMeaning(
         .wipe, "the disk keeps its passphrase until a new installation, which wipes the disk")
       : ChangeMeaning(.content, "only an installation reads the passphrase")
+  }
+
+  private static func onlyComments(_ change: FileChange) -> ChangeMeaning? {
+    guard change.kind == .changed, let old = change.former.bytes(of: change.path),
+      let new = change.next.bytes(of: change.path),
+      ReleaseChange.bodyDigest(of: old) == ReleaseChange.bodyDigest(of: new)
+    else { return nil }
+    return ChangeMeaning(.content, "only the comments at its top change")
   }
 }

@@ -5,6 +5,7 @@ internal import FleetModel
 internal import NetbootEmission
 internal import NixEmission
 internal import NodeFiles
+internal import NodeUnits
 internal import SystemdUnits
 
 /// Every output there is, in the order it is made. A new one is a line here.
@@ -56,10 +57,13 @@ enum ArtifactCatalogue {
   }
 
   private static func bundle(_ draft: NodeDraft) -> Checked<[Artifact]> {
-    var contents = BundleContents.files(of: draft.node, artifacts: draft.artifacts)
+    var contents = BundleContents.files(of: draft.node, artifacts: draft.artifacts) {
+      NodeUnits.hasHeader($0, on: draft.node)
+    }
     guard let files = contents.value else { return Checked(nil, contents.report) }
     let bundle = BundleEmission.artifacts(
       for: draft.node, of: draft.fleet, contents: files,
+      units: NodeUnits.table(for: draft.node, units: draft.units),
       build: BundleEmission.Build(
         toolVersion: draft.environment.toolVersion, inputs: draft.inputs, frame: draft.environment.frame,
         attests: draft.environment.makesViews),

@@ -1,3 +1,4 @@
+import Bundles
 import Diagnostics
 import FleetModel
 import Hardening
@@ -10,9 +11,6 @@ import SystemdUnits
 /// directory that operators look at and clean by hand; without capabilities, in a read-only system,
 /// because they talk to other machines.
 struct FirstBootUnits {
-  /// The last unit of the first boot, and of every boot: it leaves no marker.
-  static let healthUnit = "cluster-health-check.service"
-
   /// What a request may take at most, beside the pauses between tries.
   private static let requestLimit = TimeSpan.seconds(10)
   /// What starting, certificates and a slow disk may take on top.
@@ -101,7 +99,8 @@ struct FirstBootUnits {
     let last = node.services.count * Self.requestLimit.milliseconds
     let timeout = total([wait.milliseconds, last, Self.slack.milliseconds])
     return finish(
-      Self.healthUnit, unit, service: ["cluster-health"], timeout: (timeout, wait.origin), isRepeated: true)
+      BundleManifest.Unit.clusterHealth, unit, service: ["cluster-health"], timeout: (timeout, wait.origin),
+      isRepeated: true)
   }
 
   // MARK: Parts

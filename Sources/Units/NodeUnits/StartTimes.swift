@@ -1,3 +1,4 @@
+import Bundles
 public import FleetModel
 
 /// How long the units of a node take to start: what a simulated boot reckons with.
@@ -34,7 +35,7 @@ public enum StartTimes {
       }
     }
     if plan.hasFirstBoot, node.firstBoot.clusterHealth.value {
-      found.append((FirstBootUnits.healthUnit, 0))
+      found.append((BundleManifest.Unit.clusterHealth, 0))
     }
     return found.sorted { $0.unit < $1.unit }
   }

@@ -1,4 +1,5 @@
 public import Artifacts
+internal import Bundles
 public import FleetModel
 
 /// What changes mean for the units of a node.
@@ -13,6 +14,7 @@ extension NodeUnits {
     let units = running(name, on: node)
     let meaning: ChangeMeaning? =
       switch kind {
+      case .changed where name == BundleManifest.Unit.firewall: .units(reloads: units)
       case _ where isDropIn: restarting(units, on: node)
       case .changed, .mode: restarting(units, on: node)
       case .added: .units(starts: units)
@@ -49,25 +51,26 @@ extension NodeUnits {
   public static func meaning(
     ofFile path: TargetPath, _ kind: FileChange.Kind, on node: Node
   ) -> ChangeMeaning {
-    let readers = node.services.filter { $0.reads(path) }.flatMap(\.startedUnits)
+    let inputs = ServiceInputs(node)
+    let readers = node.services.filter { inputs[$0].contains(path) }.flatMap(\.startedUnits)
     if let meaning = restarting(readers, on: node) { return meaning }
     if path.description == firstBootFile || path == node.clusterConfig?.path.value {
       return ChangeMeaning(.content, "changes what first-boot steps do, which run once")
     }
-    return kind == .removed
-      ? ChangeMeaning(.content, "no service reads \(path) any more")
-      : ChangeMeaning(.restart, "restarts the services that read \(path)")
+    return ChangeMeaning(
+      .content, kind == .removed ? "the node no longer has \(path)" : "no service reads \(path)")
   }
 
-  /// The units that systemd restarts along with others, by the unit that they require.
-  public static func dependants(on node: Node) -> [String: [String]] {
-    NodePlan(node, paths: .native).dependants.mapValues { $0.map(\.unit) }
-  }
-}
-
-extension Service {
-  fileprivate func reads(_ path: TargetPath) -> Bool {
-    files.contains { $0.path.value == path } || environmentFile?.path.value == path
-      || credentials.contains { $0.path == path }
+  /// Whether imagegen begins a file of the node with comments of its own. It adds none to users' text, and JSON has none.
+  public static func hasHeader(_ path: TargetPath, on node: Node) -> Bool {
+    for service in node.services {
+      for file in service.files where file.path.value == path {
+        switch file.content {
+        case .toml, .environment: return true
+        case .json, .text: return false
+        }
+      }
+    }
+    return path.description != firstBootFile
   }
 }

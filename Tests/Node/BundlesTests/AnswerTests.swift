@@ -6,7 +6,8 @@ import Testing
 @Suite struct AnswerTests {
   @Test func `a status with every member is read as it was written`() {
     var status = InstallerStatus()
-    status.active = .init(id: "ab.2", fleet: "shop", node: "web1", version: "1.2.3", sequence: 7)
+    status.active = .init(
+      id: "ab.2", fleet: "shop", node: "web1", version: "1.2.3", sequence: 7, builder: "0.2.0")
     (status.waived, status.previous, status.floor, status.staged) = (["ND035"], "cd", 7, "ef")
     (status.isInterrupted, status.isRunning, status.idle, status.bootID) = (
       true, false, ["a.service"], "boot"
@@ -39,7 +40,7 @@ import Testing
 
   @Test func `a log line and a statement of drift are read as they were written`() {
     var line = LogLine(level: "ERROR", message: "is taken", subject: "tcp 80")
-    (line.code, line.rule, line.help) = (.port, .port, "stop it")
+    (line.code, line.rule, line.help, line.answer) = (.port, .port, "stop it", "GET /: 400")
     let json = line.json(time: "now", service: "imagegen-install", operation: "check", more: [])
     #expect(LogLine(json) == line)
     #expect(ReleasePlan(json) == nil)

@@ -19,9 +19,10 @@ import Testing
       let installed = demo.run("install", releases[0], "--secrets", demo.secrets, calls: calls)
       try #require(installed.status == 0, "\(installed.errors)")
       #expect(
-        calls.programs == [
+        calls.programs.filter { !$0.contains("show") } == [
           ["systemctl", "--root=\(demo.root)", "daemon-reload"],
-          ["systemctl", "--root=\(demo.root)", "restart", "demo.service"],
+          ["systemctl", "--root=\(demo.root)", "reset-failed", "demo.service"],
+          ["systemctl", "--root=\(demo.root)", "restart", "--no-block", "demo.service"],
           ["systemctl", "is-active", "demo.service"],
           // Once more: it lives on.
           ["systemctl", "is-active", "demo.service"],

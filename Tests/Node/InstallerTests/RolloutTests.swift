@@ -35,6 +35,11 @@ import Testing
           "etc/systemd/system/\(name).service", "[Service]\n\(text)[Install]\nWantedBy=multi-user.target\n",
           .unit)
       }
+      let reads = [["opt/demo/bin/demo", "opt/demo/demo.env", "opt/demo/secrets/key"], ["opt/other/"], []]
+      for (index, role) in [BundleManifest.Unit.Role.daemon, .daemon, .step].enumerated() {
+        draft.manifest.units[index].conduct = .init(role)
+        draft.manifest.units[index].conduct?.reads = reads[index]
+      }
       return try demo.write(draft.bytes(demo.signer), "two\(version)")
     }
   }

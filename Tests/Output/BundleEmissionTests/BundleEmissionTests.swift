@@ -104,7 +104,7 @@ import Testing
       #"{"port":8470,"proto":"tcp","unit":"membershipd-cluster.service"}"#,
       #"{"host":"homer.bus.example","name":"homer","port":6250,"proto":"tcp"}"#,
       #"{"group":"control","lone_node_serves":false,"need":2,"size":3,"unit":"membershipd-cluster.service","votes":true}"#,
-      #"{"enable":true,"health":{"ready":{"fields":{"status":"ok"},"kind":"http","quorum":"control","url":"https://127.0.0.1:8470/healthz"}},"name":"membershipd-cluster.service"}"#,
+      #"{"after":[],"enable":true,"health":{"ready":{"fields":{"status":"ok"},"kind":"http","quorum":"control","url":"https://127.0.0.1:8470/healthz"}},"name":"membershipd-cluster.service","reads":["opt/unibus/cluster.env","opt/unibus/membershipd"],"requires":[],"role":"daemon","start_seconds":90,"stop_seconds":90}"#,
       #""class":"env""#, #""path":"opt/unibus/cluster.env""#, #""user":"unibus""#,
       #""path":"etc/systemd/system/membershipd-cluster.service.d/10-limits.conf""#,
       #""directories":["etc","etc/imagegen","etc/systemd","etc/systemd/system","etc/systemd/system/membershipd-cluster.service.d","opt","opt/unibus"]"#,
@@ -126,7 +126,7 @@ import Testing
     var fixture = try Fixture()
     fixture.node.target.system = said(.nixos(stateVersion: "24.11"))
     let files = try #require(
-      BundleContents.files(of: fixture.node, artifacts: fixture.artifacts()).value)
+      BundleContents.files(of: fixture.node, artifacts: fixture.artifacts(), hasHeader: { _ in false }).value)
     #expect(files.map(\.path.description) == ["/opt/unibus/membershipd", "/etc/imagegen/steps.json"])
   }
 
@@ -179,11 +179,11 @@ import Testing
     let path = said(try #require(TargetPath("/opt/unibus/Membershipd")))
     fixture.node.deliveries[0].path = path
     let contents = try #require(
-      BundleContents.files(of: fixture.node, artifacts: fixture.artifacts()).value)
+      BundleContents.files(of: fixture.node, artifacts: fixture.artifacts(), hasHeader: { _ in false }).value)
     let build = BundleEmission.Build(toolVersion: "0.1.0", inputs: nil)
     let emit = {
       BundleEmission.artifacts(
-        for: fixture.node, of: fixture.fleet, contents: contents, build: build,
+        for: fixture.node, of: fixture.fleet, contents: contents, units: UnitTable([]), build: build,
         signing: BundleSigning(signers: []))
     }
     #expect(emit().report.diagnostics.map(\.code.description) == ["BU002"])

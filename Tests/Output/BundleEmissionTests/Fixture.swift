@@ -4,6 +4,7 @@ import Bundles
 import Diagnostics
 import Digests
 import FleetModel
+import NodeUnits
 import Testing
 
 /// A node of a three-node cluster on a distribution, with a payload, a secret and a certificate.
@@ -128,9 +129,9 @@ struct Fixture {
   func bundle(
     signing: BundleSigning = BundleSigning(signers: []), frame: [UInt8]? = nil
   ) throws -> (path: String, bytes: [UInt8], report: Report) {
-    let contents = BundleContents.files(of: node, artifacts: try artifacts())
+    let contents = BundleContents.files(of: node, artifacts: try artifacts()) { _ in false }
     let checked = BundleEmission.artifacts(
-      for: node, of: fleet, contents: try #require(contents.value),
+      for: node, of: fleet, contents: try #require(contents.value), units: NodeUnits.table(for: node),
       build: BundleEmission.Build(toolVersion: "0.1.0", inputs: .zero, frame: { _, _, _ in frame?.count }),
       signing: signing)
     let artifact = try #require(checked.value?.first)

@@ -73,6 +73,14 @@ enum Fixture {
     ]
     node.disk = disk
     node.services = [chainfire, flaredb]
+    let (origin, second) = (node.name.origin, written(TimeSpan.seconds(1), "pause"))
+    node.services[0].join = JoinStep(
+      moment: Sourced(.afterLive, origin), path: Sourced("/add", origin),
+      leaderPort: chainfire.ports[0].number,
+      leaderURL: Sourced("https://node01:2379", origin), raftAddress: Sourced("node01:2380", origin),
+      body: .table([], origin), accepted: [], alreadyMember: [],
+      retry: RetryPolicy(attempts: Sourced(1, origin), firstDelay: second, longestDelay: second),
+      healthTimeout: second, group: chainfire.name.value)
     node.hosts = (1...3).map {
       HostsEntry(address: address("192.168.100.1\($0)"), names: ["node0\($0).plasma.local", "node0\($0)"])
     }

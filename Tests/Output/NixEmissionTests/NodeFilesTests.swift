@@ -104,7 +104,7 @@ import Testing
     "wantedBy":["multi-user.target"]}}}},
     "systemd":{"services":{"chainfire":{"after":["network-online.target"],
     "description":"Chainfire: \"the\" store, 100%%","documentation":["man:x(1)","https://example.org/a"],
-    "restartTriggers":["STORE-1"],
+    "restartTriggers":["STORE-1","STORE-c"],
     "serviceConfig":{"CapabilityBoundingSet":"","ExecReload":"/opt/plasmacloud/bin/chainfire-server-old",
     "ExecStart":"STORE-c/bin/chainfire-server --config /etc/plasmacloud/chainfire.toml --x \"$${Y} %%\"",
     "LoadCredential":["tls.crt:/etc/nixos/secrets/node01.crt","tls.key:/etc/nixos/secrets/node01.key"],
@@ -112,7 +112,7 @@ import Testing
     "unitConfig":{"StartLimitIntervalSec":"0"},"wantedBy":["multi-user.target"],"wants":["network-online.target"]},
     "flaredb":{"after":["network-online.target","chainfire.service","chainfire-cluster-join.service"],
     "description":"FlareDB","requires":["chainfire-cluster-join.service","chainfire.service"],
-    "restartTriggers":["STORE-2","STORE-3"],
+    "restartTriggers":["STORE-2","STORE-3","0640 flaredb","STORE-f"],
     "serviceConfig":{"EnvironmentFile":"/opt/flaredb/cluster.env","ExecStart":"STORE-f/bin/flaredb-server"},
     "wantedBy":["multi-user.target"],"wants":["network-online.target"]}},
     "tmpfiles":{"settings":{"imagegen":{"/opt/flaredb/cluster.env":{"L+":{"argument":"/etc/imagegen/opt/flaredb/cluster.env"}}}}}}}

@@ -1,3 +1,4 @@
+import Bundles
 import FleetModel
 
 @testable import NodeUnits
@@ -10,7 +11,9 @@ extension NodeUnits {
     let plan = NodePlan(node, paths: .native)
     names += node.services.filter { plan.join(of: $0) != nil }.map(\.joinUnit)
     names += node.services.filter { plan.setup(of: $0) != nil }.map(\.setupUnit)
-    if plan.hasFirstBoot, node.firstBoot.clusterHealth.value { names.append(FirstBootUnits.healthUnit) }
+    if plan.hasFirstBoot, node.firstBoot.clusterHealth.value {
+      names.append(BundleManifest.Unit.clusterHealth)
+    }
     return names.sorted()
   }
 }

@@ -42,7 +42,7 @@ extension Inspection {
     for (port, socket) in held {
       let owner = owners[socket]
       let ours = manifest.units.contains { unit in
-        owner == unit.name || UnitText.names(unit).contains { $0 == owner }
+        owner == unit.name || unit.startedNames.contains { $0 == owner }
       }
       guard !ours, told.insert("\(port.transport) \(port.number)").inserted else { continue }
       refuse(
@@ -139,29 +139,15 @@ extension Inspection {
   private func restarts(_ unit: String) -> Bool {
     guard let current, !isActive else { return false }
     let texts = texts
-    var files = ServiceFiles(manifest) { texts[$0] }
-    let restarted = files.restarted(after: current.manifest, secrets: renewedSecrets(current))
-    guard manifest.units.contains(where: { restarted.contains($0.name) && UnitText.runs($0, as: unit) })
-    else {
-      return false
+    let restarts = current.change(to: manifest, brought: brought, texts: { texts[$0] }, in: tree).restarts
+    let isRestarted = manifest.units.contains { row in
+      UnitText.runs(row, as: unit) && row.startedNames.contains { restarts.contains($0) }
     }
+    guard isRestarted else { return false }
     return current.manifest.ports.contains { port in
       port.unit == unit && port.transport == "tcp"
         && tree.calls.connect(port.address ?? "127.0.0.1", port: port.number, milliseconds: 1000) == 0
     }
-  }
-}
-
-extension Inspection {
-  /// Secrets that are brought with another content than the active release has.
-  func renewedSecrets(_ current: InstalledRelease) -> Set<String> {
-    Set(
-      brought.keys.filter { path in
-        let stored = lenient { () throws(NodeFailure) in
-          try tree.read(Places.stored(path, in: current.id), limit: SecretFolder.fileLimit)
-        }
-        return (stored ?? nil) != brought[path]
-      })
   }
 }
 

@@ -37,8 +37,8 @@ extension Inspection {
   /// Nothing that starts with the next boot waits for itself, for systemd would leave a unit out; and nothing needs a
   /// unit that goes with the release before.
   private mutating func order(_ index: UnitIndex) throws(NodeFailure) {
-    let own = manifest.units.flatMap { UnitText.names($0) }
-    let former = Set((current?.manifest.units ?? []).flatMap { UnitText.names($0) })
+    let own = manifest.units.flatMap { $0.startedNames }
+    let former = Set((current?.manifest.units ?? []).flatMap { $0.startedNames })
     guard !own.isEmpty || !former.isEmpty else { return }
     let graph = try UnitGraph(index, from: ["default.target"] + own)
     for name in graph.units.keys.sorted() where !own.contains(name) {

@@ -12,8 +12,13 @@ public struct FlakeUse: Sendable {
   public init(_ node: Node) {
     firstBootProgram = node.firstBoot.executable.value.lastComponent
     hasOwnModule = !node.ownModules.isEmpty
+    let inputs = ServiceInputs(node)
+    var packages: [TargetPath: Program.FlakeAttribute] = [:]
+    for program in node.services.flatMap(\.programs) {
+      for path in program.paths { packages[path] = packages[path] ?? program.nix?.value }
+    }
     for service in node.services {
-      for package in Set(service.programs.compactMap(\.nix?.value)) {
+      for package in Set(inputs[service].compactMap { packages[$0] }) {
         units[package, default: []] += service.startedUnits
       }
     }

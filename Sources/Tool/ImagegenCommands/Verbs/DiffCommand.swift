@@ -69,7 +69,8 @@ enum DiffCommand {
     }
     if node.reboots { lines.append("reboots") }
     for (word, names) in [
-      ("opens", node.opens), ("closes", node.closes), ("restarts", node.restarts), ("starts", node.starts),
+      ("opens", node.opens), ("closes", node.closes), ("restarts", node.restarts), ("reloads", node.reloads),
+      ("starts", node.starts),
       ("stops", node.stops),
     ]
     where !names.isEmpty {
@@ -86,7 +87,7 @@ enum DiffCommand {
         "reboots": .bool(node.reboots),
         "opens": .strings(node.opens),
         "closes": .strings(node.closes),
-        "restarts": .strings(node.restarts),
+        "restarts": .strings(node.restarts), "reloads": .strings(node.reloads),
         "starts": .strings(node.starts),
         "stops": .strings(node.stops),
         "changes": .array(

@@ -1,0 +1,115 @@
+public import Digests
+
+/// What happens to the units of a node when a release takes the place of another.
+public struct ReleaseChange {
+  /// A file of one of the two releases, by its path; `nil` where it cannot be read.
+  public typealias Texts = (String) -> [UInt8]?
+
+  /// Units that start or restart, those that reload, and those that are gone: the names that they run under, in order.
+  public let restarts: [String]
+  public let reloads: [String]
+  public let stops: [String]
+
+  /// Where units are.
+  public static let unitFolder = "etc/systemd/system/"
+
+  /// - Parameters:
+  ///   - secrets: Paths of those that have another content.
+  ///   - oldTexts: Only asked for files of imagegen 0.1.0, whose manifests do not tell header comments from the rest.
+  ///   - newTexts: The same.
+  public init(
+    from old: BundleManifest?, to new: BundleManifest, secrets: [String], oldTexts: Texts,
+    newTexts: Texts = { _ in nil }
+  ) {
+    var touched = new.units.map { $0.name }
+    if let old {
+      let changed = secrets + Self.changedFiles(old, new, oldTexts, newTexts)
+      touched = Self.units(reading: changed, Side(old), Side(new))
+    }
+    let effect = UnitTable(new.units).effect(on: touched)
+    let staying = Set(new.units.flatMap { $0.startedNames })
+    let former = Set((old?.units ?? []).flatMap { $0.startedNames })
+    // One more instance of a template changes no file.
+    let added = new.units.filter { $0.isEnabled && !$0.instances.isEmpty }.flatMap { $0.startedNames }
+    restarts = Set(effect.restarts + added.filter { !former.contains($0) }).sorted()
+    reloads = effect.reloads
+    stops = former.subtracting(staying).sorted()
+  }
+
+  /// The digest of a generated file without the comments at its top, which no program reads.
+  public static func bodyDigest(of bytes: [UInt8]) -> SHA256Digest {
+    var rest = bytes[...]
+    while rest.first == UInt8(ascii: "#"), let end = rest.firstIndex(of: 10) { rest = rest[(end + 1)...] }
+    return SHA256.digest(of: Array(rest))
+  }
+
+  private static func changedFiles(
+    _ old: BundleManifest, _ new: BundleManifest, _ oldTexts: Texts, _ newTexts: Texts
+  ) -> [String] {
+    var before: [String: BundleManifest.File] = [:]
+    for file in old.files { before[file.path] = file }
+    let body = { (file: BundleManifest.File, text: [UInt8]?) in file.body ?? text.map { bodyDigest(of: $0) } }
+    var changed: [String] = []
+    for file in new.files {
+      if let former = before.removeValue(forKey: file.path), former.mode == file.mode,
+        former.owner == file.owner
+      {
+        if former.digest == file.digest { continue }
+        if file.body != nil || former.body != nil,
+          body(former, old.namesReaders ? nil : oldTexts(file.path))
+            == body(file, new.namesReaders ? nil : newTexts(file.path))
+        {
+          continue
+        }
+      }
+      changed.append(file.path)
+    }
+    return changed + before.keys
+  }
+
+  private static func units(reading paths: [String], _ old: Side, _ new: Side) -> [String] {
+    var found: [String] = []
+    for path in paths {
+      if path.hasPrefix(unitFolder) {
+        let first = String(path.dropFirst(unitFolder.utf8.count).prefix { $0 != "/" })
+        found.append(first.hasSuffix(".d") ? String(first.dropLast(2)) : first)
+      } else if old.knows(path) || new.knows(path) {
+        found += old.readers(of: path) + new.readers(of: path)
+      } else if path == BundleManifest.Unit.firewallRules {
+        found.append(BundleManifest.Unit.firewall)
+      } else if !isSystems(path) {
+        // Any service may read it.
+        found += new.table.units.filter { $0.role == .daemon || $0.role == .job }.map { $0.name }
+      }
+    }
+    return found
+  }
+
+  /// What imagegen 0.1.0 wrote for the system and for first-boot steps, and not for a service.
+  private static func isSystems(_ path: String) -> Bool {
+    ["etc/hosts", "etc/imagegen/first-boot.json"].contains(path)
+      || ["etc/modules-load.d/", "etc/sysctl.d/", "etc/systemd/", "etc/sysusers.d/", "etc/tmpfiles.d/"]
+        .contains { path.hasPrefix($0) }
+  }
+
+  /// One of the two releases.
+  private struct Side {
+    let table: UnitTable
+    /// Its files and secrets, if its manifest says who reads them.
+    private let known: Set<String>
+
+    init(_ manifest: BundleManifest) {
+      table = UnitTable(manifest.units)
+      known =
+        manifest.namesReaders ? Set(manifest.files.map { $0.path } + manifest.secrets.map { $0.path }) : []
+    }
+
+    func knows(_ path: String) -> Bool { known.contains(path) }
+    func readers(of path: String) -> [String] { knows(path) ? table.readers(of: path) : [] }
+  }
+}
+
+extension BundleManifest {
+  /// Whether it says which unit reads which file, as those of imagegen 0.1.0 do not.
+  public var namesReaders: Bool { units.allSatisfy { $0.conduct != nil } }
+}

@@ -1,0 +1,53 @@
+extension BundleManifest.Unit {
+  /// What a change means for a unit.
+  public enum Role: String, Sendable {
+    /// It keeps running, and restarts.
+    case daemon
+    /// A one-shot service: it runs once more, before what is ordered after it.
+    case job
+    /// A step of the first boot: it reads its files anew whenever it runs.
+    case step
+    /// It reloads: a stopped firewall would let everyone in.
+    case firewall
+  }
+
+  /// What the generator knows of a unit, so that nobody has to guess it from the unit's text.
+  public struct Conduct: Hashable, Sendable {
+    public var role: Role
+    /// Its files, programs and secrets. A path that ends with a slash stands for all that the release has below it.
+    public var reads: [String] = []
+    /// Unit files of the release with which systemd restarts it.
+    public var requires: [String] = []
+    /// Unit files of the release that it is ordered after.
+    public var after: [String] = []
+    /// How long systemd lets it start and stop, up to `longestWait`.
+    public var startSeconds = 0
+    public var stopSeconds = 0
+
+    /// A day, in seconds.
+    public static let longestWait = 86_400
+
+    public init(_ role: Role) { self.role = role }
+  }
+
+  /// The last step of every boot. It only says how the cluster was then.
+  public static let clusterHealth = "cluster-health-check.service"
+  /// The unit that loads the node's firewall, and the file that it loads.
+  public static let firewall = "imagegen-firewall.service"
+  public static let firewallRules = "etc/imagegen/firewall.nft"
+
+  /// Its role. Manifests of imagegen 0.1.0 state none, but steps and the firewall have fixed names in them.
+  public var role: Role {
+    if let conduct { return conduct.role }
+    if name == Self.firewall { return .firewall }
+    let isStep = name.hasSuffix("-cluster-join.service") || name.hasSuffix("-initial-setup.service")
+    return isStep || name == Self.clusterHealth ? .step : .daemon
+  }
+
+  /// The names that it runs under: its own, or those of a template's instances.
+  public var startedNames: [String] {
+    guard !instances.isEmpty, let at = name.utf8.firstIndex(of: UInt8(ascii: "@")) else { return [name] }
+    let (head, tail) = (name[...at], name[name.utf8.index(after: at)...])
+    return instances.map { "\(head)\($0)\(tail)" }
+  }
+}

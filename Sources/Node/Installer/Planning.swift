@@ -1,0 +1,52 @@
+internal import BundleReading
+internal import Bundles
+internal import Digests
+internal import Encodings
+internal import InstallerCalls
+
+/// `plan`: what `install` would change.
+extension Session {
+  func plan(_ bundle: OpenBundle) throws(Refusal) -> ExitCode {
+    let old = try current()
+    var plan = ReleasePlan()
+    var before: [String: SHA256Digest] = [:]
+    for file in old?.manifest.files ?? [] { before[file.path] = file.digest }
+    for file in bundle.manifest.files {
+      let digest = before.removeValue(forKey: file.path)
+      if digest == nil {
+        plan.added.append(file.path)
+      } else if digest != file.digest {
+        plan.changed.append(file.path)
+      }
+    }
+    plan.removed = before.keys.sorted()
+    plan.bytes = bundle.manifest.files.reduce(0) { $0 + $1.size }
+    let change = try change(to: bundle, from: old)
+    (plan.restarts, plan.reloads, plan.stops) = (change.restarts, change.reloads, change.stops)
+    // The active release may come again with other secrets.
+    plan.isChanged = old?.id.hasPrefix(bundle.digest.description) != true || !plan.restarts.isEmpty
+    guard !options.isJSON else {
+      console.result(plan.json)
+      return .done
+    }
+    if !plan.isChanged { console.result("nothing to change: the release is already active") }
+    for (verb, names) in [
+      ("add /", plan.added), ("change /", plan.changed), ("remove /", plan.removed), ("stop ", plan.stops),
+      ("reload ", plan.reloads), ("restart ", plan.restarts),
+    ] {
+      for name in names { console.result(verb + name) }
+    }
+    console.result("\(plan.bytes) bytes in \(Places.releases)")
+    return .done
+  }
+
+  private func change(to bundle: OpenBundle, from old: InstalledRelease?) throws(Refusal) -> ReleaseChange {
+    let manifest = bundle.manifest
+    guard let old else { return ReleaseChange(from: nil, to: manifest, secrets: [], oldTexts: { _ in nil }) }
+    let texts = { (path: String) -> [UInt8]? in
+      guard !bundle.isHead, let file = manifest.files.first(where: { $0.path == path }) else { return nil }
+      do throws(Refusal) { return try bundle.text(of: file, limit: UnitText.limit) } catch { return nil }
+    }
+    return old.change(to: manifest, brought: try brought(bundle, try staged(bundle)), texts: texts, in: tree)
+  }
+}

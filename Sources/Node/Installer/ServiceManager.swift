@@ -1,0 +1,108 @@
+internal import Bundles
+internal import InstallerCalls
+
+/// systemd, as systemctl(1) gives access to it.
+struct ServiceManager {
+  let calls: any InstallerCalls
+  let root: String
+
+  /// How long a command may take that waits for no service, in milliseconds.
+  private static let patience = 180_000
+
+  /// - Parameter seconds: How long the units may take.
+  func run(_ words: [String], _ code: ExitCode = .rolledBack, seconds: Int = 0) throws(Activation.Failure) {
+    let status = attempt(words, seconds: seconds)
+    guard status != 0 else { return }
+    let hint = root == "/" ? "" : "; use --no-start for a root that does not run"
+    let end =
+      status == Self.timedOut
+      ? "took longer than \(Self.patience / 1000 + seconds) s" : "exited with status \(status)\(hint)"
+    throw Activation.Failure(code: code, message: "systemctl \(words.joined(separator: " ")) \(end)")
+  }
+
+  /// ETIMEDOUT, as the status of a program that was ended.
+  private static let timedOut: Int32 = -110
+
+  /// With the root, which systemctl(1) refuses for these verbs: units of the running system are not those of another root.
+  @discardableResult
+  func attempt(_ words: [String], seconds: Int = 0, through wrapper: [String] = []) -> Int32 {
+    let command = wrapper + ["systemctl"] + (root == "/" ? [] : ["--root=" + root]) + words
+    return calls.run(command, input: [], outputLimit: 4096, milliseconds: Self.patience + seconds * 1000)
+      .status
+  }
+
+  /// Stops units whose files are gone, without systemctl's advice to reload first.
+  func stopRemoved(_ names: [String], seconds: Int) {
+    attempt(["stop"] + names, seconds: seconds, through: ["env", "SYSTEMD_LOG_LEVEL=err"])
+  }
+
+  /// `active`, `failed` or another word of systemctl(1), is-active; empty if there is no manager to ask.
+  func state(_ name: String) -> String {
+    let run = calls.run(["systemctl", "is-active", name], input: [], outputLimit: 64, milliseconds: 30_000)
+    return String(decoding: run.output.filter { $0 > 32 }, as: UTF8.self)
+  }
+
+  /// What has become of a unit, and what is about to.
+  struct History {
+    let name: String
+    /// How often systemd has started it again by itself.
+    let restarts: Int
+    /// It failed, or is down until systemd starts it again.
+    let isDown: Bool
+    /// How its process ended.
+    let end: String
+    /// Whether systemd has still to stop or start it.
+    let hasJob: Bool
+    /// When systemd last tried to start it, and when it last became active: microseconds of this boot, 0 for never.
+    let tried: Int?
+    let entered: Int?
+
+    /// More than that and it is broken. A service that only waits for another one needs fewer.
+    var isLoop: Bool { restarts >= 5 }
+
+    var failure: Activation.Failure {
+      Activation.Failure(
+        code: .rolledBack,
+        message: "\(name) \(end) (restarts: \(restarts)); run `journalctl -u \(name)` to see why",
+        unit: name)
+    }
+  }
+
+  func history(of name: String) -> History {
+    let properties =
+      "NRestarts,SubState,ExecMainCode,ExecMainStatus,Result,Job,ConditionTimestampMonotonic,ActiveEnterTimestampMonotonic"
+    let run = calls.run(
+      ["systemctl", "show", "--property=" + properties, name], input: [], outputLimit: 512,
+      milliseconds: 30_000)
+    var values: [String: String] = [:]
+    for (key, value) in UnitText.assignments(run.output) { values[key] = value }
+    let number = { (key: String) in values[key].flatMap { Int($0) } }
+    // 1 is CLD_EXITED of waitid(2); the others are signals.
+    let how = number("ExecMainCode") == 1 ? "exit status" : "signal"
+    let (status, result) = (number("ExecMainStatus") ?? 0, values["Result"] ?? "unknown")
+    // The main process is not the cause if it never ran, or if systemd ended it after a timeout.
+    let cause = status == 0 || result == "timeout" ? "result \(result)" : "\(how) \(status)"
+    return History(
+      name: name, restarts: number("NRestarts") ?? 0,
+      isDown: ["auto-restart", "failed"].contains(values["SubState"] ?? ""),
+      end: result == "success" && status == 0 ? "does not keep running" : "fails with " + cause,
+      hasJob: number("Job") ?? 0 > 0, tried: number("ConditionTimestampMonotonic"),
+      entered: number("ActiveEnterTimestampMonotonic"))
+  }
+
+  /// When a unit became active, in seconds since 1970.
+  func activeSince(_ name: String) -> Int? {
+    guard let moment = history(of: name).entered, moment > 0 else { return nil }
+    return calls.seconds() - (calls.milliseconds() - moment / 1000) / 1000
+  }
+
+  /// The unit that fails most often: others may only have failed because they need it.
+  func crash(among names: [String]) -> Activation.Failure? {
+    var worst: History?
+    for name in names {
+      let found = history(of: name)
+      if found.restarts > worst?.restarts ?? (found.isDown ? -1 : 0) { worst = found }
+    }
+    return worst?.failure
+  }
+}

@@ -1,0 +1,98 @@
+public import Bundles
+internal import Diagnostics
+public import FleetModel
+public import SystemdUnits
+
+extension NodeUnits {
+  /// What each unit of a node reads and needs, and what a change means for it.
+  ///
+  /// - Parameter units: What `units(for:)` made of the node, for callers that have it already.
+  public static func table(for node: Node, units: [UnitFile]? = nil) -> UnitTable {
+    UnitTable(UnitRows(node, units ?? Self.units(for: node).value ?? []).rows)
+  }
+
+  /// Whether a unit file is that of a first-boot step.
+  public static func isStep(_ file: String, on node: Node) -> Bool {
+    node.firstBoot.isEnabled.value && file == BundleManifest.Unit.clusterHealth
+      || node.services.contains {
+        $0.join != nil && $0.joinUnit == file || $0.setup != nil && $0.setupUnit == file
+      }
+  }
+}
+
+/// Reads the units as they are written, so that raw directives count as well.
+private struct UnitRows {
+  private typealias Conduct = BundleManifest.Unit.Conduct
+
+  private let node: Node
+  private let units: [UnitFile]
+  private let inputs: ServiceInputs
+  /// Places among the node's services, by the name of the unit file.
+  private let services: [String: Int]
+  /// Unit files, by the names that dependencies have for them.
+  private var files: [String: String] = [:]
+  /// By unit file, those that say `Before=` of it.
+  private var predecessors: [String: [String]] = [:]
+
+  init(_ node: Node, _ units: [UnitFile]) {
+    (self.node, self.units, inputs) = (node, units, ServiceInputs(node))
+    services = Dictionary(zip(node.services.map(\.unitFileName), 0...)) { first, _ in first }
+    for unit in units { files[unit.name] = unit.name }
+    for service in node.services {
+      for name in service.startedUnits { files[name] = service.unitFileName }
+    }
+    for unit in units {
+      for later in named(by: ["Before"], in: unit) { predecessors[later, default: []].append(unit.name) }
+    }
+  }
+
+  var rows: [BundleManifest.Unit] {
+    units.map { unit in
+      let service = services[unit.name].map { node.services[$0] }
+      // NixOS starts instances by their escaped names, and the installer by those of the profile.
+      let instances = service?.instances.map {
+        node.target.isNixOS ? UnitEscaping.escape($0.value) : $0.value
+      }
+      var row = BundleManifest.Unit(
+        name: unit.name, isEnabled: true, instances: instances ?? [], live: nil, ready: nil)
+      row.conduct = conduct(of: unit, service)
+      return row
+    }
+  }
+
+  private func conduct(of unit: UnitFile, _ service: Service?) -> Conduct {
+    var conduct = Conduct(.step)
+    if let service {
+      conduct.role = unit.values("Type", in: "Service").last == "oneshot" ? .job : .daemon
+      conduct.reads = inputs[service].map(\.relative)
+    } else if unit.name == BundleManifest.Unit.firewall {
+      conduct.role = .firewall
+      conduct.reads = [BundleManifest.Unit.firewallRules]
+    }
+    conduct.requires = named(by: ["Requires", "Requisite", "BindsTo", "PartOf"], in: unit)
+    conduct.after = Set(named(by: ["After"], in: unit) + (predecessors[unit.name] ?? [])).sorted()
+    conduct.startSeconds = seconds("TimeoutStartSec", in: unit)
+    conduct.stopSeconds = seconds("TimeoutStopSec", in: unit)
+    return conduct
+  }
+
+  /// The node's other unit files that these dependencies name.
+  private func named(by keys: [String], in unit: UnitFile) -> [String] {
+    let words = unit.directives(in: "Unit").filter { keys.contains($0.key) }.flatMap {
+      $0.value.split(separator: " ")
+    }
+    return Set(words.compactMap { files[String($0)] }).subtracting([unit.name]).sorted()
+  }
+
+  private func seconds(_ key: String, in unit: UnitFile) -> Int {
+    guard
+      let value = unit.directives(in: "Service").last(where: { [key, "TimeoutSec"].contains($0.key) })?.value
+    else { return Self.standardTimeout }
+    let seconds = Int(value) ?? TimeSpan(value).map { ($0.milliseconds + 999) / 1000 } ?? 0
+    // 0 and `infinity` turn the limit off.
+    return seconds > 0 ? min(seconds, Conduct.longestWait) : Conduct.longestWait
+  }
+
+  /// DefaultTimeoutStartSec= and DefaultTimeoutStopSec= of systemd-system.conf(5).
+  private static let standardTimeout = 90
+}

@@ -1,0 +1,64 @@
+internal import Diagnostics
+public import FleetModel
+
+/// Which service reads which file of a node. Everything that says what restarts takes it from here.
+///
+/// A service reads the files, programs and secrets that it declares. It also reads another one's if a command or a variable of
+/// its own has the exact path, which never takes the file from its owner.
+public struct ServiceInputs: Sendable {
+  /// By the name of the service's unit file, in order.
+  private var paths: [String: [TargetPath]] = [:]
+
+  public init(_ node: Node) {
+    let owned = node.services.map(Self.declared)
+    let others = [node.clusterConfig?.path.value].compactMap(\.self)
+    let known = Dictionary((owned.joined() + others).map { ($0.description, $0) }) { first, _ in first }
+    for (service, own) in zip(node.services, owned) {
+      let named = Self.commandsAndVariables(of: service).flatMap(Self.paths).compactMap { known[$0] }
+      paths[service.unitFileName] = Set(own + named).sorted()
+    }
+  }
+
+  /// What a service reads, in order.
+  public subscript(service: Service) -> [TargetPath] { paths[service.unitFileName] ?? [] }
+
+  private static func declared(by service: Service) -> [TargetPath] {
+    service.files.map(\.path.value) + [service.environmentFile?.path.value].compactMap(\.self)
+      + service.secretPaths
+      + service.programs.flatMap(\.paths)
+  }
+
+  private static func commandsAndVariables(of service: Service) -> [String] {
+    var variables = service.environment + (service.environmentFile?.entries ?? [])
+    for case .environment(let entries) in service.files.map(\.content) { variables += entries }
+    let words = service.command.compactMap {
+      if case .text(let text) = $0.content.value { text } else { nil }
+    }
+    let directives = service.rawDirectives.filter { directive in
+      ["Exec", "Environment", "LoadCredential", "BindPaths", "BindReadOnlyPaths"].contains(
+        where: directive.key.hasPrefix)
+    }
+    return words + variables.map(\.value.value) + directives.map(\.value.value)
+  }
+
+  /// What can be an absolute path in a text: all of it, a part between separators, or what follows an option's letter,
+  /// systemd's prefixes or `file://`.
+  private static func paths(in text: String) -> [String] {
+    guard text.utf8.contains(UInt8(ascii: "/")) else { return [] }
+    let parts = text.utf8.split(whereSeparator: separators.contains).compactMap { part -> String? in
+      guard let slash = part.firstIndex(of: UInt8(ascii: "/")) else { return nil }
+      let prefix = part[..<slash]
+      guard prefix.allSatisfy("-@+!".utf8.contains) || prefix.count == 2 && prefix.first == UInt8(ascii: "-")
+      else { return nil }
+      return "/" + String(decoding: part[slash...].drop { $0 == UInt8(ascii: "/") }, as: UTF8.self)
+    }
+    return [text] + parts
+  }
+
+  private static let separators = Set(" \t\n\"'`=:,;&|<>()[]{}?".utf8)
+}
+
+extension Program {
+  /// Where a host without NixOS has it, and what comes with it.
+  public var paths: [TargetPath] { [path.value] + companions.compactMap(path(of:)) }
+}
