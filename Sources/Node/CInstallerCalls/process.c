@@ -80,6 +80,8 @@ long node_read_input(void *buffer, size_t count) {
 void node_outlive_client(void) {
   signal(SIGPIPE, SIG_IGN);
   signal(SIGHUP, SIG_IGN);
+  // Where the caller ignored this one, the kernel would keep no exit status.
+  signal(SIGCHLD, SIG_DFL);
 }
 
 int64_t node_seconds(void) {
@@ -177,93 +179,126 @@ bool node_join(int process) {
   return WIFEXITED(state) && WEXITSTATUS(state) == 0;
 }
 
-// Starts a program with these for its input and output. Not posix_spawn(3): that needs a third of the C library.
-static int spawn(const char *const *words, int input, int output, pid_t *child) {
-  const char *folders = getenv("PATH");
-  // Of the child, which runs in this memory until it is another program.
-  volatile int error = 0;
-  pid_t made = vfork();
-  if (made == 0) {
-    sigset_t none;
-    memset(&none, 0, sizeof none);
-    sigprocmask(SIG_SETMASK, &none, NULL);
-    signal(SIGPIPE, SIG_DFL);
-    if (dup2(input, 0) < 0 || dup2(output, 1) < 0) error = errno;
-    else error = become(words, folders ? folders : DEFAULT_PATH);
+// In a copy of this process: becomes a program with these for its input and output, or writes an errno to `failure`.
+static _Noreturn void start(const char *const *words, int input, int output, int failure) {
+  sigset_t none;
+  memset(&none, 0, sizeof none);
+  sigprocmask(SIG_SETMASK, &none, NULL);
+  signal(SIGPIPE, SIG_DFL);
+  // A group of its own, so that what it starts ends with it when time is up.
+  setpgid(0, 0);
+  // Where this process began without standard streams, a pipe has their numbers.
+  failure = fcntl(failure, F_DUPFD_CLOEXEC, 3);
+  output = fcntl(output, F_DUPFD_CLOEXEC, 3);
+  input = fcntl(input, F_DUPFD_CLOEXEC, 3);
+  int error;
+  if (dup2(input, 0) < 0 || dup2(output, 1) < 0) {
+    error = errno;
+  } else {
+    const char *folders = getenv("PATH");
+    error = folders ? become(words, folders) : ENOENT;
     // A unit's PATH may be shorter than a login's: NixOS names what it knows of.
-    if (error == ENOENT && folders) error = become(words, DEFAULT_PATH);
-    _exit(127);
+    int later = become(words, DEFAULT_PATH);
+    if (error == ENOENT) error = later;
   }
-  if (made < 0) return -errno;
-  if (error != 0) {
-    while (waitpid(made, NULL, 0) < 0 && errno == EINTR) continue;
-    return -error;
-  }
-  *child = made;
+  node_print(failure, &error, sizeof error);
+  _exit(127);
+}
+
+// A program that runs, and the ends of its pipes: -1 once they are closed.
+struct program {
+  pid_t process;
+  int to, from, failure;
+  bool has_ended;
+  // Its exit status, 128 and its signal, or why neither is known.
+  int status;
+};
+
+static void close_end(int *end) {
+  if (*end >= 0) close(*end);
+  *end = -1;
+}
+
+// Not posix_spawn(3): that needs a third of the C library. Not vfork(2): no time limit holds while it waits.
+static int spawn(const char *const *words, struct program *program) {
+  int in[2] = {-1, -1}, out[2] = {-1, -1}, failure[2] = {-1, -1};
+  bool has_pipes = pipe2(in, O_CLOEXEC) == 0 && pipe2(out, O_CLOEXEC) == 0 && pipe2(failure, O_CLOEXEC | O_NONBLOCK) == 0;
+  int made = has_pipes ? node_fork() : -errno;
+  if (made == 0) start(words, in[0], out[1], failure[1]);
+  close_end(&in[0]), close_end(&out[1]), close_end(&failure[1]);
+  *program = (struct program){.process = made, .to = in[1], .from = out[0], .failure = failure[0]};
+  if (made < 0) return made;
+  // Nothing waits for a program that reads nothing.
+  fcntl(program->to, F_SETFL, O_NONBLOCK);
   return 0;
 }
 
-// Feeds a program its input and reads its output, whichever it is ready for, until the output or the time ends:
-// -ETIMEDOUT for the last. Closes `to`.
-static int talk(int to, const char *input, size_t input_count, int from, char *output, size_t size, size_t *written,
-                int64_t deadline) {
-  *written = 0;
+static bool has_ended(struct program *program) {
+  if (program->has_ended) return true;
+  int state = 0;
+  pid_t found = waitpid(program->process, &state, WNOHANG);
+  if (found == 0) return false;
+  program->status = found < 0 ? -errno : WIFEXITED(state) ? WEXITSTATUS(state) : 128 + WTERMSIG(state);
+  return program->has_ended = true;
+}
+
+// Kernels before 5.3 have no descriptor of a process to wait for, so its end is looked for more and more seldom.
+static bool ends_by(struct program *program, int64_t deadline) {
+  for (long rest = 20000; !has_ended(program); rest = rest < 20000000 ? rest * 2 : rest) {
+    if (node_milliseconds() >= deadline) return false;
+    nanosleep(&(struct timespec){.tv_nsec = rest}, NULL);
+  }
+  return true;
+}
+
+// Feeds a program its input and reads its output, whichever it is ready for, until the program or the time ends.
+static void talk(struct program *program, const char *input, size_t input_count, char *output, size_t size,
+                 size_t *written, int64_t deadline) {
   for (size_t sent = 0;;) {
-    if (to >= 0 && sent == input_count) close(to), to = -1;
-    int64_t left = deadline - node_milliseconds();
-    struct pollfd waiting[2] = {{from, POLLIN, 0}, {to, POLLOUT, 0}};
-    int ready = left <= 0 ? 0 : poll(waiting, to >= 0 ? 2 : 1, (int)(left > 1000000 ? 1000000 : left));
-    if (ready < 0 && errno == EINTR) continue;
-    if (ready == 0 && deadline <= node_milliseconds()) {
-      if (to >= 0) close(to);
-      return -ETIMEDOUT;
-    }
-    if (ready <= 0) continue;
-    if (to >= 0 && waiting[1].revents) {
-      ssize_t put = write(to, input + sent, input_count - sent);
+    if (sent == input_count) close_end(&program->to);
+    if (program->to < 0 && program->from < 0) return;
+    bool keeps = output && *written < size;
+    // What it has left running may hold the pipe for ever: only what is in there still counts.
+    bool is_over = has_ended(program);
+    if (is_over ? !keeps : node_milliseconds() >= deadline) return;
+    struct pollfd waiting[2] = {{program->from, POLLIN, 0}, {program->to, POLLOUT, 0}};
+    if (poll(waiting, 2, is_over ? 0 : 50) < 0) continue;
+    if (is_over && !waiting[0].revents) return;
+    if (waiting[1].revents) {
+      ssize_t put = write(program->to, input + sent, input_count - sent);
       if (put > 0) sent += (size_t)put;
       // It reads no more: what it says counts.
       else if (errno != EINTR && errno != EAGAIN) sent = input_count;
     }
     if (!waiting[0].revents) continue;
-    char rest[512];
-    int keeps = output && *written < size;
-    ssize_t got = read(from, keeps ? output + *written : rest, keeps ? size - *written : sizeof rest);
-    if (got < 0 && errno == EINTR) continue;
-    if (got <= 0) {
-      if (to >= 0) close(to);
-      return 0;
-    }
-    if (keeps) *written += (size_t)got;
+    char rest[4096];
+    ssize_t got = read(program->from, keeps ? output + *written : rest, keeps ? size - *written : sizeof rest);
+    if (got > 0 && keeps) *written += (size_t)got;
+    if (got == 0 || (got < 0 && errno != EINTR)) close_end(&program->from);
   }
 }
 
 int node_run(const char *const *words, const void *input, size_t input_count, char *output, size_t output_count,
              size_t *written, int64_t milliseconds) {
+  int64_t deadline = node_milliseconds() + milliseconds;
   *written = 0;
-  int in[2], out[2];
-  if (pipe2(in, O_CLOEXEC) < 0) return -errno;
-  if (pipe2(out, O_CLOEXEC) < 0) {
-    int error = errno;
-    close(in[0]), close(in[1]);
-    return -error;
+  struct program program;
+  int result = spawn(words, &program);
+  if (result == 0) {
+    talk(&program, input, input_count, output, output_count, written, deadline);
+    if (ends_by(&program, deadline)) {
+      int error;
+      result = read(program.failure, &error, sizeof error) == sizeof error ? -error : program.status;
+    } else {
+      // It may not have come to make its group.
+      kill(-program.process, SIGKILL), kill(program.process, SIGKILL);
+      // One that waits for a dead disk does not even end by this.
+      ends_by(&program, node_milliseconds() + 1000);
+      result = -ETIMEDOUT;
+    }
   }
-  // Nothing waits for a program that reads nothing.
-  fcntl(in[1], F_SETFL, O_NONBLOCK);
-  pid_t child;
-  int error = spawn(words, in[0], out[1], &child);
-  close(in[0]), close(out[1]);
-  if (error < 0) {
-    close(in[1]), close(out[0]);
-    return error;
-  }
-  int state = 0;
-  int result = talk(in[1], input, input_count, out[0], output, output_count, written, node_milliseconds() + milliseconds);
-  close(out[0]);
-  if (result < 0) kill(child, SIGKILL);
-  while (waitpid(child, &state, 0) < 0 && errno == EINTR) continue;
-  if (result < 0) return result;
-  return WIFEXITED(state) ? WEXITSTATUS(state) : 128 + WTERMSIG(state);
+  close_end(&program.to), close_end(&program.from), close_end(&program.failure);
+  return result;
 }
 
 // A socket and where it is to lead; the socket, or why there is none.
@@ -287,11 +322,15 @@ static int open_socket(const char *address, int port, int type, struct sockaddr_
 }
 
 static int wait_for(int descriptor, short events, int64_t milliseconds) {
-  struct pollfd waiting = {descriptor, events, 0};
-  return poll(&waiting, 1, (int)(milliseconds > 1000000 ? 1000000 : milliseconds)) > 0 ? 0 : -ETIMEDOUT;
+  int64_t deadline = node_milliseconds() + milliseconds;
+  for (int64_t left = milliseconds; left > 0; left = deadline - node_milliseconds()) {
+    struct pollfd waiting = {descriptor, events, 0};
+    if (poll(&waiting, 1, (int)(left > 1000000 ? 1000000 : left)) > 0) return 0;
+  }
+  return -ETIMEDOUT;
 }
 
-int node_connect(const char *address, int port, int64_t milliseconds) {
+int node_open_stream(const char *address, int port, int64_t milliseconds) {
   struct sockaddr_storage to;
   socklen_t length;
   int connection = open_socket(address, port, SOCK_STREAM, &to, &length);
@@ -302,8 +341,21 @@ int node_connect(const char *address, int port, int64_t milliseconds) {
     if (wait_for(connection, POLLOUT, milliseconds) < 0) error = ETIMEDOUT;
     else if (getsockopt(connection, SOL_SOCKET, SO_ERROR, &error, &size) < 0) error = errno;
   }
+  if (error == 0) return connection;
   close(connection);
   return -error;
+}
+
+long node_send(int stream, const void *bytes, size_t count, int64_t milliseconds) {
+  if (wait_for(stream, POLLOUT, milliseconds) < 0) return -ETIMEDOUT;
+  ssize_t sent = send(stream, bytes, count, MSG_NOSIGNAL);
+  return sent < 0 ? -errno : sent;
+}
+
+long node_receive(int stream, void *buffer, size_t count, int64_t milliseconds) {
+  if (wait_for(stream, POLLIN, milliseconds) < 0) return -ETIMEDOUT;
+  ssize_t got = read(stream, buffer, count);
+  return got < 0 ? -errno : got;
 }
 
 long node_exchange(const char *address, int port, const void *question, size_t question_count, void *answer,

@@ -98,7 +98,19 @@ public final class LinuxCalls: InstallerCalls {
   }
 
   public func connect(_ address: String, port: Int, milliseconds: Int) -> Int32 {
-    unsafe node_connect(address, Int32(clamping: port), Int64(milliseconds))
+    let stream = openStream(address, port: port, milliseconds: milliseconds)
+    return stream < 0 ? stream : close(stream)
+  }
+  public func openStream(_ address: String, port: Int, milliseconds: Int) -> Int32 {
+    unsafe node_open_stream(address, Int32(clamping: port), Int64(milliseconds))
+  }
+  public func send(_ stream: Int32, _ bytes: ArraySlice<UInt8>, milliseconds: Int) -> Int {
+    unsafe bytes.withUnsafeBytes { unsafe node_send(stream, $0.baseAddress, $0.count, Int64(milliseconds)) }
+  }
+  public func receive(_ stream: Int32, _ buffer: inout [UInt8], milliseconds: Int) -> Int {
+    unsafe buffer.withUnsafeMutableBytes {
+      unsafe node_receive(stream, $0.baseAddress, $0.count, Int64(milliseconds))
+    }
   }
   public func exchange(
     _ address: String, port: Int, _ question: [UInt8], limit: Int, milliseconds: Int

@@ -105,7 +105,14 @@ public protocol InstallerCalls: AnyObject {
   func fork(_ work: () -> Bool) -> Int32
   /// Waits for a copy, and says whether its work went well.
   func join(_ process: Int32) -> Bool
+  /// Whether a port takes a connection: 0, or why not.
   func connect(_ address: String, port: Int, milliseconds: Int) -> Int32
+  /// A connection over TCP, for `send`, `receive` and `close`.
+  func openStream(_ address: String, port: Int, milliseconds: Int) -> Int32
+  /// Sends once: how many of the bytes.
+  func send(_ stream: Int32, _ bytes: ArraySlice<UInt8>, milliseconds: Int) -> Int
+  /// Receives once: how many bytes, 0 at the end.
+  func receive(_ stream: Int32, _ buffer: inout [UInt8], milliseconds: Int) -> Int
   /// Sends a datagram and gives the answer to it; nothing when there is none in time.
   func exchange(_ address: String, port: Int, _ question: [UInt8], limit: Int, milliseconds: Int) -> [UInt8]
   /// Reads from standard input; 0 at its end.
@@ -134,6 +141,18 @@ extension InstallerCalls {
   }
   /// For runs that are given nothing.
   public func readInput(_ buffer: UnsafeMutableRawBufferPointer) -> Int { 0 }
+  /// For nodes on which no server runs.
+  public func openStream(_ address: String, port: Int, milliseconds: Int) -> Int32 {
+    -NodeErrno.refused.number
+  }
+  /// For the same.
+  public func send(_ stream: Int32, _ bytes: ArraySlice<UInt8>, milliseconds: Int) -> Int {
+    -Int(NodeErrno.refused.number)
+  }
+  /// For the same.
+  public func receive(_ stream: Int32, _ buffer: inout [UInt8], milliseconds: Int) -> Int {
+    -Int(NodeErrno.refused.number)
+  }
 }
 
 /// A number of errno(3).
@@ -159,6 +178,9 @@ public struct NodeErrno: Error, Hashable, Sendable {
   public static let tooManyOpen = NodeErrno(24)
   public static let quota = NodeErrno(122)
   public static let wouldBlock = NodeErrno(11)
+  public static let timedOut = NodeErrno(110)
+  /// ECONNREFUSED.
+  public static let refused = NodeErrno(111)
 }
 
 /// What uname(2) names.

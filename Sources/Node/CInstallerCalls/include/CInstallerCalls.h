@@ -69,15 +69,19 @@ long node_working_directory(char *_Nullable buffer, size_t count);
 // Names in a folder, each followed by a zero, into the buffer: their length in all; ERANGE when it is too small.
 long node_list(int descriptor, char *_Nullable buffer, size_t count);
 
-// Runs a program with this input and keeps its output up to the buffer's size. Its exit status, or 128 and the signal that ended it; ETIMEDOUT when it was killed because time was up.
+// Runs a program with this input and keeps its output up to the buffer's size. Its exit status, or 128 and the signal
+// that ended it; ETIMEDOUT when time was up, and it was killed with what it had started.
 int node_run(const char *_Nullable const *_Nullable words, const void *_Nullable input, size_t input_count,
              char *_Nullable output, size_t output_count, size_t *written, int64_t milliseconds);
 // A copy of this process, for work that changes nothing: 0 in the copy, the copy's number here. It ends when this one does.
 int node_fork(void);
 // Waits for a copy: whether it ended with 0.
 bool node_join(int process);
-// Connects over TCP to a numeric address: 0, or why not.
-int node_connect(const char *address, int port, int64_t milliseconds);
+// Connects over TCP to a numeric address: the connection, or why there is none.
+int node_open_stream(const char *address, int port, int64_t milliseconds);
+// Sends or receives once, as soon as the connection is ready for it: how many bytes. 0 received is its end.
+long node_send(int stream, const void *_Nullable bytes, size_t count, int64_t milliseconds);
+long node_receive(int stream, void *_Nullable buffer, size_t count, int64_t milliseconds);
 
 // Sends a datagram to a numeric address and receives one from there: its length, or why there is none.
 long node_exchange(const char *address, int port, const void *_Nullable question, size_t question_count,
