@@ -43,9 +43,15 @@ struct Planner {
     }
     if request.hasReleaseKey {
       try lookAtReleaseKey(.releaseKey)
-      // Public halves alone are other people's.
-      for key in try store.folder.releaseFiles() where key.isPrivate && key != .releaseKey {
-        try lookAtReleaseKey(key)
+      let files = try store.folder.releaseFiles()
+      for key in files where key.isPrivate && key != .releaseKey { try lookAtReleaseKey(key) }
+      // Public halves alone are other people's. A node that gets one which it cannot read refuses every release.
+      let own = (files.filter(\.isPrivate) + [.releaseKey]).map(\.publicHalf)
+      for half in files where !half.isPrivate && !own.contains(half) {
+        guard let bytes = try? store.folder.read(half), let fault = ReleasePublicKey.fault(of: bytes) else {
+          continue
+        }
+        store.addUnreadable(half, fault, Subject())
       }
     }
     if let name = request.furtherReleaseKey { try lookAtReleaseKey(.releaseKey(name)) }
@@ -304,7 +310,7 @@ struct Planner {
     let half = key.publicHalf
     let state = try stateOfHalves(key, half, Subject()) { key, half in
       guard let expected = try? ReleasePublicKey(ofPrivateKey: key) else { return nil }
-      return half.map { $0 == expected.line } ?? true
+      return half.map { ReleasePublicKey(line: $0) == expected } ?? true
     }
     add(.releaseKey, state, [key, half], nil)
   }

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Digests
 internal import Encodings
 
@@ -14,15 +15,20 @@ public struct ReleasePublicKey: Hashable, Sendable {
     self.bytes = bytes
   }
 
-  /// Reads the line; `nil` when it is none or when its identifier is another key's.
+  /// Reads the file as a node does; `nil` when it has no key or when its identifier is another key's.
   public init?(line: [UInt8]) {
-    guard line.last == 10 else { return nil }
-    let words = line.dropLast().split(separator: 32, omittingEmptySubsequences: false)
-    guard words.count == 3, words[0].elementsEqual("ed25519".utf8),
-      let bytes = Base64.decode(Array(words[2])),
-      let key = ReleasePublicKey(bytes: bytes), words[1].elementsEqual(key.identifier.utf8)
-    else { return nil }
-    self = key
+    guard let key = try? BundleKey(file: line) else { return nil }
+    bytes = key.bytes
+  }
+
+  /// Why a node would not read a file; `nil` if it would.
+  static func fault(of file: [UInt8]) -> String? {
+    do throws(KeyFile.Fault) {
+      _ = try BundleKey(file: file)
+      return nil
+    } catch {
+      return (error.line.map { "line \($0): " } ?? "") + error.message
+    }
   }
 
   /// Takes the public half of a private key in PEM.

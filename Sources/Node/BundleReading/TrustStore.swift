@@ -6,8 +6,8 @@ public import InstallerCalls
 public struct TrustStore: Sendable {
   /// Where they are on a node.
   public static let folder = "etc/imagegen/keys.d"
-  /// Most bytes of each file in it.
-  private static let fileLimit = 4096
+  /// Most bytes of a key and of the threshold, and of the list of revoked keys, which only grows.
+  private static let (fileLimit, listLimit) = (4096, 1 << 20)
   /// Most keys.
   private static let keyLimit = 64
 
@@ -25,35 +25,28 @@ public struct TrustStore: Sendable {
     self.threshold = threshold
   }
 
+  /// Identifiers of the keys whose signatures count, in order.
+  public var trustedIDs: [String] { keys.map { $0.keyID }.filter { !revoked.contains($0) }.sorted() }
+  /// Identifiers of revoked keys, in order.
+  public var revokedIDs: [String] { revoked.sorted() }
+
   /// Reads a directory of the tree, `.` for the tree's root. `owner`: who may own the keys besides root.
+  ///
+  /// One file that is not understood refuses all: it might have revoked a key, or asked for another signature.
   public init(_ tree: NodeTree, _ folder: String, owner: UInt32 = 0) throws(Refusal) {
     self.init(keys: [])
-    do throws(NodeFailure) {
-      guard let status = try tree.status(folder), status.kind == .directory else {
-        throw tree.failure("open", folder, .missing)
+    let files = KeyFolder(tree: tree, folder: folder, owner: owner)
+    for name in try files.names() {
+      if name.utf8.count > 4, name.hasSuffix(".pub") {
+        try add(key: name, of: files)
+      } else if name == "revoked" {
+        let help =
+          "write one identifier on each line: the second word of the key's .pub file; a comment starts with #"
+        revoked = try files.read(name, limit: Self.listLimit, help: help, KeyFile.revoked)
+      } else if name == "threshold" {
+        let help = "write how many keys must have signed, such as 2"
+        threshold = try files.read(name, limit: Self.fileLimit, help: help, KeyFile.threshold)
       }
-      let reader = KeyReader(tree: tree, owner: owner)
-      try reader.guardWriters(status, folder)
-      for name in try tree.list(folder) {
-        let path = NodeTree.path(of: name, in: folder)
-        if name.utf8.count > 4, name.hasSuffix(".pub") {
-          try add(key: reader.bytes(path), tree, path)
-        } else if name == "revoked" {
-          revoked = Set(try reader.words(path))
-        } else if name == "threshold" {
-          threshold = try reader.words(path).first.flatMap { Int($0) } ?? 0
-        }
-      }
-    } catch {
-      let isOpen = error.reason == .notPermitted
-      throw Refusal(
-        .key, isOpen ? "other users can replace /\(error.path)" : error.message,
-        help: isOpen
-          ? "run `chown root` and `chmod go-w` on it"
-          : "create this directory with the fleet's release.pub in it; only root may have write access")
-    }
-    guard (1...BundleFormat.signatureLimit).contains(threshold) else {
-      throw Refusal(.key, "the file threshold must contain a number from 1 to \(BundleFormat.signatureLimit)")
     }
   }
 
@@ -86,38 +79,21 @@ public struct TrustStore: Sendable {
     throw Refusal(.signature, "\(valid) of \(threshold) required signatures are valid")
   }
 
-  private mutating func add(key bytes: [UInt8], _ tree: NodeTree, _ path: String) throws(NodeFailure) {
-    do throws(BundleError) {
-      let key = try BundleKey(file: bytes)
-      guard Ed25519.isStrong(key: key.bytes), keys.count < Self.keyLimit else { throw .signature }
-      if !keys.contains(key) { keys.append(key) }
-    } catch {
-      // EKEYREJECTED: no key line, or a key under which anything is signed.
-      throw tree.failure("trust the key", path, NodeErrno(129))
+  private mutating func add(key name: String, of files: KeyFolder) throws(Refusal) {
+    let help = "copy the file again from secrets/FLEET/keys, or remove it"
+    let key = try files.read(name, limit: Self.fileLimit, help: help) { bytes throws(KeyFile.Fault) in
+      try BundleKey(file: bytes)
     }
-  }
-
-  /// Reads files that no other user could have written.
-  private struct KeyReader {
-    let tree: NodeTree
-    let owner: UInt32
-
-    func bytes(_ path: String) throws(NodeFailure) -> [UInt8] {
-      guard let status = try tree.status(path), status.kind == .file else {
-        throw tree.failure("trust", path, .link)
-      }
-      try guardWriters(status, path)
-      return try tree.read(path, limit: fileLimit) ?? []
+    guard Ed25519.isStrong(key: key.bytes) else {
+      throw Refusal(
+        .key, "\(files.place(name)): the key is weak: anybody can sign for it", help: "remove the file")
     }
-
-    func words(_ path: String) throws(NodeFailure) -> [String] {
-      try bytes(path).split { $0 == 10 || $0 == 32 }.map { String(decoding: $0, as: UTF8.self) }
+    guard !keys.contains(key) else { return }
+    guard keys.count < Self.keyLimit else {
+      throw Refusal(
+        .key, "\(files.place(name)): a node trusts at most \(Self.keyLimit) keys",
+        help: "remove the keys that sign no more")
     }
-
-    func guardWriters(_ status: NodeStatus, _ path: String) throws(NodeFailure) {
-      guard status.mode & 0o022 == 0, status.owner == 0 || status.owner == owner else {
-        throw tree.failure("trust", path, .notPermitted)
-      }
-    }
+    keys.append(key)
   }
 }

@@ -12,7 +12,7 @@ public struct BundleSignature: Hashable, Comparable, Sendable {
   public init(_ bytes: [UInt8], publicKey: [UInt8]) throws(BundleError) {
     guard bytes.count == 64, publicKey.count == 32 else { throw .signature }
     self.bytes = bytes
-    keyID = String(SHA256.digest(of: publicKey).description.prefix(16))
+    keyID = KeyLine.identifier(of: publicKey)
   }
 
   private init(keyID: String, bytes: [UInt8]) {
@@ -60,34 +60,20 @@ public struct BundleSignature: Hashable, Comparable, Sendable {
   }
 }
 
-/// A key that signs bundles, as a node's key folder holds it: one line `ed25519 KEYID BASE64`.
-public struct BundleKey: Hashable, Sendable {
-  /// The 32 bytes (RFC 8032).
-  public let bytes: [UInt8]
-  /// The first 16 hexadecimal digits of their SHA-256.
-  public let keyID: String
-
-  /// Reads a key file; its identifier must be its key's.
-  public init(file: [UInt8]) throws(BundleError) {
-    guard file.last == 10 else { throw .signature }
-    let (keyID, bytes) = try KeyLine.read(Array(file.dropLast()))
-    guard bytes.count == 32, SHA256.digest(of: bytes).description.prefix(16) == keyID else {
-      throw .signature
-    }
-    self.bytes = bytes
-    self.keyID = keyID
-  }
-}
-
 /// `ed25519 KEYID BASE64`, as both signatures and keys are written.
 enum KeyLine {
   static func read(_ line: [UInt8]) throws(BundleError) -> (keyID: String, bytes: [UInt8]) {
     let words = line.split(separator: 32, maxSplits: 3, omittingEmptySubsequences: false).map { Array($0) }
-    guard words.count == 3, words[0] == Array("ed25519".utf8), words[1].count == 16,
-      words[1].allSatisfy({ (48...57).contains($0) || (97...102).contains($0) }), words[2].count <= 128,
+    guard words.count == 3, words[0] == Array("ed25519".utf8), isIdentifier(words[1]), words[2].count <= 128,
       let bytes = Base64.decode(words[2])
     else { throw .signature }
     return (String(decoding: words[1], as: UTF8.self), bytes)
+  }
+
+  static func identifier(of key: [UInt8]) -> String { String(SHA256.digest(of: key).description.prefix(16)) }
+
+  static func isIdentifier(_ word: [UInt8]) -> Bool {
+    word.count == 16 && word.allSatisfy { (48...57).contains($0) || (97...102).contains($0) }
   }
 
   static func write(_ keyID: String, _ bytes: [UInt8]) -> String {

@@ -102,7 +102,7 @@ struct Session {
     return bytes
   }
 
-  private func trust() throws(Refusal) -> TrustStore {
+  func trust() throws(Refusal) -> TrustStore {
     let calls = tree.calls
     guard let keys = options.keys else { return try TrustStore(tree, TrustStore.folder) }
     let folder = calls.openNamed(keys, isFolder: true)

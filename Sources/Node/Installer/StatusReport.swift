@@ -17,6 +17,7 @@ extension Session {
     let lease = lenient { () throws(NodeFailure) in try Lease.current(tree) } ?? nil
     let isLive = options.root == "/"
     let idle = isLive ? activation.idle(release) : []
+    let keys = keys(areNeeded: release != nil)
     if options.isJSON {
       var status = InstallerStatus()
       if let release { describe(release, in: &status) }
@@ -30,6 +31,7 @@ extension Session {
         time: Timestamp(secondsSince1970: tree.calls.seconds()).text,
         isSynchronised: tree.calls.isClockSet() > 0)
       if isLive, tree.calls.user() == 0 { status.services = release.map { services(of: $0) } }
+      status.keys = keys
       status.lastRun = LastRun.read(tree)
       console.result(status.json)
     } else if let release {
@@ -42,6 +44,7 @@ extension Session {
     } else {
       console.result("no release is installed")
     }
+    if let keys { tell(keys) }
     for unit in idle { console.say("WARN", "\(unit.name) is \(unit.state)") }
     if let waiting, run != .running {
       console.say(
@@ -60,6 +63,27 @@ extension Session {
       console.say("WARN", "another run is in progress or was interrupted; run `status` as root to see which")
     }
     return .done
+  }
+
+  /// `nil` on a node that has no directory of keys and needs none: it has never had a bundle.
+  private func keys(areNeeded: Bool) -> InstallerStatus.Keys? {
+    let folder = lenient { () throws(NodeFailure) in try tree.status(TrustStore.folder) } ?? nil
+    guard areNeeded || folder != nil || options.keys != nil else { return nil }
+    do throws(Refusal) {
+      let store = try trust()
+      return .init(trusted: store.trustedIDs, revoked: store.revokedIDs, threshold: store.threshold)
+    } catch {
+      return .init(trusted: [], revoked: [], threshold: 0, problem: error.message)
+    }
+  }
+
+  private func tell(_ keys: InstallerStatus.Keys) {
+    if let problem = keys.problem { return console.say("WARN", "cannot read the trusted keys: \(problem)") }
+    guard !options.isJSON else { return }
+    let needed = keys.threshold > 1 ? "; \(keys.threshold) must sign" : ""
+    console.result(
+      "trusted keys: \(keys.trusted.isEmpty ? "none" : keys.trusted.joined(separator: " "))\(needed)")
+    console.result("revoked keys: \(keys.revoked.isEmpty ? "none" : keys.revoked.joined(separator: " "))")
   }
 
   private func secondsLeft(_ waiting: Confirmation) -> Int {

@@ -191,7 +191,7 @@ import Testing
     try workshop.put(half.bytes, "keys/raw")
     let digest = try workshop.openssl("dgst", "-sha256", "-r", "keys/raw").output
     #expect(digest.hasPrefix(half.identifier))
-    for damaged in [Array(line.dropLast()), Array(line.dropFirst()), line + [10]] {
+    for damaged in [Array(line.dropLast(2)), Array(line.dropFirst()), line + line] {
       #expect(ReleasePublicKey(line: damaged) == nil)
     }
   }

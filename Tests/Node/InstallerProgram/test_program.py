@@ -242,7 +242,8 @@ class Program(unittest.TestCase):
     def test_a_root_that_does_not_run_needs_no_start(self):
         status, said = self.run_verb("install", self.made / "1.tar")
         self.assertEqual((status, "use --no-start" in said), (43, True), said)
-        self.assertEqual(self.run_verb("status"), (0, "no release is installed\n"))
+        status, said = self.run_verb("status")
+        self.assertEqual((status, said.splitlines()[0]), (0, "no release is installed"))
         self.assertFalse((self.root / "opt/demo").exists())
 
     def test_a_link_on_the_way_to_a_file_is_refused_before_anything_changes(self):

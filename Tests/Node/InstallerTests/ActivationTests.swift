@@ -135,7 +135,7 @@ import Testing
       #expect(outcome.status == 40)
       #expect(outcome.errors.contains("no release was installed before"), "\(outcome.errors)")
       #expect(!outcome.errors.contains("rolled back to"), "\(outcome.errors)")
-      #expect(demo.run("status").output == "no release is installed\n")
+      #expect(demo.run("status").output.hasPrefix("no release is installed\n"))
     }
   }
 

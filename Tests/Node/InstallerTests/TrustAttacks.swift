@@ -79,7 +79,7 @@ extension AttackForge {
     add(
       "other identifier", "x.pub",
       line.replacing(demo.signer.publicKey.identifier, with: String(repeating: "0", count: 16)))
-    add("no end", "x.pub", String(line.dropLast()))
+    add("cut", "x.pub", String(line.dropLast(3)))
     add("large", "x.pub", line + String(repeating: " ", count: 5000))
     add("writable", "x.pub", line, mode: 0o666)
     add("group", "x.pub", line, mode: 0o664)
