@@ -124,6 +124,7 @@ struct Inspection {
       refuse(.processor, "the bundle is for \(target.architecture) machines")
     }
     try operatingSystem(target)
+    try systemd()
   }
 
   private mutating func operatingSystem(_ target: BundleManifest.Target) throws(NodeFailure) {

@@ -1,0 +1,44 @@
+internal import BundleReading
+internal import Bundles
+internal import InstallerCalls
+
+extension Inspection {
+  /// systemd knows every directive that the units may have: it would pass over the others, sandboxes among them.
+  mutating func systemd() throws(NodeFailure) {
+    // Earlier builders wrote 252 for every system, also for those that have less and ran their bundles.
+    guard !Self.isLower(manifest.toolVersion, "0.2.0") else { return }
+    let wanted = manifest.target.systemdVersion
+    let version: Int? = if let running = runningSystemd() { running } else { try installedSystemd() }
+    guard let found = version, found < wanted else { return }
+    refuse(
+      .system, "the bundle needs systemd \(wanted) or later, but this is systemd \(found)",
+      help: "set target.systemd to \(found) in the node's profile and build again, or upgrade the system")
+  }
+
+  /// `systemd 252 (252.39-1~deb12u1)`.
+  private func runningSystemd() -> Int? {
+    guard isLive else { return nil }
+    let run = tree.calls.run(["systemctl", "--version"], input: [], outputLimit: 256, milliseconds: 10_000)
+    return run.status == 0 ? Self.number(in: run.output, after: "systemd ") : nil
+  }
+
+  /// No program of another root can be run, but systemd names its private library by its version.
+  private func installedSystemd() throws(NodeFailure) -> Int? {
+    var versions: [Int] = []
+    let triplet = "\(manifest.target.architecture)-linux-gnu"
+    for library in ["usr/lib/\(triplet)", "usr/lib", "usr/lib64", "lib"] {
+      guard let folder = try tree.resolved(library + "/systemd"), try tree.status(folder)?.kind == .directory
+      else { continue }
+      versions += try tree.list(folder).compactMap {
+        Self.number(in: Array($0.utf8), after: "libsystemd-shared-")
+      }
+    }
+    return versions.max()
+  }
+
+  private static func number(in text: [UInt8], after start: String) -> Int? {
+    guard text.starts(with: start.utf8) else { return nil }
+    return Int(
+      String(decoding: text.dropFirst(start.utf8.count).prefix { (48...57).contains($0) }, as: UTF8.self))
+  }
+}
