@@ -2,6 +2,7 @@ internal import DiagnosticRendering
 internal import NetbootCheck
 internal import BringUp
 internal import BundleEmission
+internal import Bundles
 internal import SecretGeneration
 public import Diagnostics
 internal import DiskPlanning
@@ -19,13 +20,15 @@ internal import YAMLSources
 
 /// Every rule there is, in order of code: what `imagegen explain` knows.
 public enum RuleCatalogue {
-  public static let all: [Rule] =
-    (YAMLRules.all + ProfileRules.all + ContentRules.all + MeaningRules.all + FleetRules.all
+  public static let all: [Rule] = (ofTool + NodeRule.allCases.map { Rule($0) }).sorted { $0.code < $1.code }
+
+  /// Those that `imagegen` checks itself: nodes check the others.
+  public static let ofTool: [Rule] =
+    YAMLRules.all + ProfileRules.all + ContentRules.all + MeaningRules.all + FleetRules.all
     + HardeningRules.all
     + NodeUnitRules.all + DiskRules.all + NetbootRules.all + BundleRules.all + CertificateRules.all
     + NixRules.all + NodeFileRules.all + PipelineRules.all + UnitLintRules.all
-    + LintRunRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all + RolloutRules.all)
-    .sorted { $0.code < $1.code }
+    + LintRunRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all + RolloutRules.all
 
   /// The rule of a code, in any case, or of a name.
   public static func rule(_ word: String) -> Rule? {

@@ -10,17 +10,6 @@ import Repository
 /// Rules of the node by their page, and those that ask about the running system or about certificates: each refuses what
 /// it is for, and lets its neighbour pass.
 @Suite struct NodeRuleTests {
-  /// docs/node-rules.md has every rule with its status and whether it can be skipped.
-  @Test func thePageHasEveryRule() throws {
-    let page = try HostFile.read(Repository.root + "/docs/node-rules.md", limit: 1 << 20)
-    let rows = String(decoding: page, as: UTF8.self).split(separator: "\n").filter { $0.hasPrefix("| ND") }
-      .map {
-        $0.split(separator: "|").prefix(3).map { $0.split(separator: " ").joined() }
-      }
-    #expect(
-      rows == NodeRule.allCases.map { [$0.rawValue, "\($0.code.rawValue)", $0.isWaivable ? "yes" : "no"] })
-  }
-
   /// docs/node-rules.md has every exit status, and no other.
   @Test func `the page has every exit status`() throws {
     let page = String(

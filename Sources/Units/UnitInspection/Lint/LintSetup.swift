@@ -113,7 +113,7 @@ struct LintSetup {
   }
 
   private static func isKnown(_ word: String) -> Bool {
-    RuleCatalogue.all.contains { $0.code.description == word || $0.code.family == word }
+    RuleCatalogue.ofTool.contains { $0.code.description == word || $0.code.family == word }
   }
 
   private static var families: String {
