@@ -347,10 +347,7 @@ let package = Package(
     tests(of: "Output/Artifacts", ["Diagnostics"]),
     tests(
       of: "Output/NodeFiles",
-      [
-        "Artifacts", "Bundles", "Diagnostics", "Encodings", "FleetModel", "Host", "Repository",
-        "SeededRandom",
-      ]),
+      ["Artifacts", "Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "SeededRandom"]),
     tests(
       of: "Output/NixEmission",
       [

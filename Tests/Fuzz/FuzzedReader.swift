@@ -46,15 +46,18 @@ enum FuzzedReader: String, CaseIterable {
         precondition(BundleSignature.file(found) == bytes, "signatures have one way to be written")
       }
       _ = try? BundleKey(file: bytes)
+      _ = try? KeyFile.revoked(bytes)
+      _ = try? KeyFile.threshold(bytes)
     case .log: Self.log(bytes)
     case .manifest:
       if let manifest = try? BundleManifest(reading: bytes) {
         precondition((try? manifest.encoded()) == bytes, "a manifest has one way to be written")
       }
     case .node: Self.node(bytes)
-    case .plan: _ = try? FirstBootPlan(reading: bytes)
+    case .plan: _ = try? FirstBootPlan(reading: bytes).encoded
     case .response:
-      guard case .status(let status, let body)? = WebClient.answer(bytes) else { return }
+      var reader = ResponseReader()
+      guard case .status(let status, let body) = reader.take(bytes[...]) ?? reader.answerAtEnd else { return }
       precondition(!(100..<200).contains(status) && body.count < bytes.count, "an answer has a header")
       _ = ProbeAnswer.difference(body, [(key: "status", value: "ok")], nil)
       precondition(

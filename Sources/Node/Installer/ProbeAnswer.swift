@@ -36,7 +36,8 @@ enum ProbeAnswer {
     }
   }
 
-  private static func trimmed(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+  /// Without white space around it.
+  static func trimmed(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
     var bytes = bytes.drop { $0 <= 32 }
     while let last = bytes.last, last <= 32 { bytes = bytes.dropLast() }
     return bytes

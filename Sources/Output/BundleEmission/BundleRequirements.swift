@@ -85,19 +85,25 @@ struct BundleRequirements {
     return SHA256.digest(of: Array(words.joined(separator: "\0").utf8))
   }
 
-  /// Programs that probes run, and curl where one asks over HTTP or a first-boot step does.
+  /// Programs that probes run, and curl where one asks over HTTPS or a first-boot step does.
   private var commands: [String] {
     var found = Set<String>()
-    if node.firstBoot.isEnabled.value { found.insert("curl") }
+    if stepsSpeakHTTPS { found.insert("curl") }
     if !node.target.isNixOS, node.hasFirewall.value { found.insert("nft") }
     for probe in node.services.flatMap({ [$0.health.live, $0.health.ready] }) {
       switch probe?.kind {
-      case .http: found.insert("curl")
+      case .http(_, let isSecure, _, _): if isSecure { found.insert("curl") }
       case .command(let words): if let first = words.first { found.insert(first.value) }
       case .tcp, .dns, nil: break
       }
     }
     return found.sorted()
+  }
+
+  private var stepsSpeakHTTPS: Bool {
+    guard node.firstBoot.isEnabled.value else { return false }
+    let servers = node.services.flatMap { [$0.join?.leaderURL.value, $0.setup?.server] }
+    return (servers + [node.clusterConfig?.webhook?.value]).contains { $0?.hasPrefix("https://") ?? false }
   }
 
   /// A new cluster starts with a majority at once: one voter after the other would wait for ever.

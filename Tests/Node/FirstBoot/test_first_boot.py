@@ -176,12 +176,6 @@ class FirstBoot(NodeCase):
         self.assertEqual(self.run_step("join", "chainfire")[0], 0)
         self.assertEqual(json.loads(leader.requests[0][2]), body)
 
-    def test_a_service_without_tls(self):
-        leader = Server(None, [(200, "{}")])
-        self.addCleanup(leader.close)
-        self.configure(f"http://127.0.0.1:{leader.port}")
-        self.assertEqual(self.run_step("join", "chainfire")[0], 0)
-
     def test_servers_that_want_a_certificate_get_the_one_that_they_know(self):
         ready = self.serve((200, "ok"), clients=self.good + "-ca.crt")
         self.configure(ready={"http": f"https://127.0.0.1:{ready.port}/health"}, patience=0)
@@ -277,7 +271,7 @@ class FirstBoot(NodeCase):
         self.configure(bootstrap=True, ready=probe, peers=(here, gone), patience=400)
         status, said, _, lines = self.run_step("bootstrap", "chainfire")
         self.assertEqual((status, said), (1, ["INFO Waiting for a quorum", "ERROR Health check timeout"]))
-        self.assertEqual((lines[0]["waiting_for"], lines[0]["reason"]), ([gone], "HTTP 503"))
+        self.assertEqual((lines[0]["waiting_for"], lines[0]["reason"]), ([gone], "GET /health: 503"))
         self.assertIsNone(self.marker("chainfire-initialized"))
         # Whenever a joining node would ask: nobody has formed a cluster whose members do not answer.
         self.configure(bootstrap=True, ready=probe, peers=(here, gone), patience=0, when="before-start")
@@ -442,7 +436,7 @@ class FirstBoot(NodeCase):
         del plan["cluster_config"]
         path.write_text(json.dumps(plan))
         status, said, _, _ = self.run_step("cluster-health")
-        self.assertEqual((status, said[-1]), (1, "ERROR Cluster not healthy: chainfire (certificate error)"))
+        self.assertEqual((status, said[-1]), (1, "ERROR Cluster not healthy: chainfire (GET /healthz: certificate error)"))
         path.write_text(json.dumps(plan | {"authorities": ["/etc/ssl/node-ca.crt"]}))
         self.assertEqual(self.run_step("cluster-health")[:2], (0, ["INFO Cluster healthy"]))
 

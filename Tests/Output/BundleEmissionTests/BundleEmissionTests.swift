@@ -94,6 +94,21 @@ import Testing
     #expect(!manifest.contains("keys/cluster-pass"))
   }
 
+  @Test(arguments: [("http", "http"), ("https", "http"), ("http", "https")])
+  func `a node needs curl only if a probe or a step speaks HTTPS`(probe: String, step: String) throws {
+    var fixture = try Fixture()
+    fixture.node.firstBoot.isEnabled = said(true)
+    fixture.node.services[0].health.ready?.kind = .http(
+      url: said(probe + "://127.0.0.1/up"), secure: probe == "https", fields: [], body: nil)
+    fixture.node.services[0].join = JoinStep(
+      moment: said(.afterLive), path: said("/add"), leaderPort: said(try #require(PortNumber(80))),
+      leaderURL: said(step + "://homer:80"), raftAddress: said("magnus:81"), body: .boolean(said(true)),
+      accepted: [], alreadyMember: [],
+      retry: RetryPolicy(attempts: said(1), firstDelay: said(.seconds(1)), longestDelay: said(.seconds(1))),
+      healthTimeout: said(.seconds(1)), group: try #require(Name("control")))
+    #expect(try manifest(of: fixture).contains(#""curl""#) == [probe, step].contains("https"))
+  }
+
   @Test func theManifestSaysWhatTheNodeNeeds() throws {
     let manifest = try manifest(of: Fixture())
     for piece in [

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Encodings
 
 /// `cluster-config.json`, held against nix/cluster-config.schema.json by hand: a node has no validator.
@@ -6,13 +7,6 @@ struct ClusterFacts {
   struct Member {
     var leader: String
     var peers: [String]
-  }
-
-  /// Paths of certificates on the node.
-  struct Certificates {
-    var authority: String
-    var certificate: String
-    var key: String
   }
 
   var node: String
@@ -24,7 +18,7 @@ struct ClusterFacts {
   var peers: [String: [String]] = [:]
   /// The facts under `services`, by service.
   var members: [String: Member] = [:]
-  var certificates: Certificates?
+  var certificates: FirstBootPlan.Certificates?
   /// Where the report of `cluster-health` is posted, if the fleet says so: a key of the fleet's own, as a URL of this
   /// kind is a secret more often than not.
   var webhook: String?
@@ -54,7 +48,7 @@ struct ClusterFacts {
     }
     webhook = row.value["webhook_url"] == nil ? nil : try Self.url(row, "webhook_url")
     guard let tls = row.row("tls"), try tls.flag("enabled") else { return }
-    certificates = Certificates(
+    certificates = FirstBootPlan.Certificates(
       authority: try Self.path(tls, "ca_cert_path"), certificate: try Self.path(tls, "node_cert_path"),
       key: try Self.path(tls, "node_key_path"))
   }
@@ -99,7 +93,7 @@ extension ClusterFacts {
     guard candidates.count > 1 else { return candidates.first }
     let port = WebAddress(top.leader)?.port
     let fitting = candidates.filter { name in
-      let leader = members[name]?.leader ?? joining.first { $0.name == name }?.leader
+      let leader = members[name]?.leader ?? joining.first { $0.name == name }?.join?.leader
       return leader.flatMap { WebAddress($0)?.port } == port
     }
     return fitting.count == 1 ? fitting[0] : nil
@@ -113,8 +107,8 @@ extension ClusterFacts {
     let isPrimary = primary(in: plan) == service.name
     guard let own else { return isPrimary ? top.leader : besideTop(service) }
     guard isPrimary, !Self.isSame(own, top.leader) else { return own }
-    if Self.isSame(top.leader, service.leader) { return own }
-    if Self.isSame(own, service.leader) { return top.leader }
+    if Self.isSame(top.leader, service.join?.leader) { return own }
+    if Self.isSame(own, service.join?.leader) { return top.leader }
     throw ConfigurationFault(
       """
       cluster-config.json: leader_url is \(top.leader), but services.\(service.name).leader_url is \(own); \
@@ -124,11 +118,11 @@ extension ClusterFacts {
 
   /// The leader of a service of which the file has at most a list of peers: at its own port on the host of `leader_url`.
   private func besideTop(_ service: FirstBootPlan.Service) -> String? {
-    guard let built = service.leader, let own = WebAddress(built), let host = WebAddress(top.leader)?.host,
-      host != own.host
-    else { return service.leader ?? top.leader }
+    guard let built = service.join?.leader, let own = WebAddress(built), let other = WebAddress(top.leader),
+      other.host != own.host
+    else { return service.join?.leader ?? top.leader }
     let port = own.port.map { ":\($0)" } ?? ""
-    return "\(own.scheme)://" + (host.utf8.contains(58) ? "[" + host + "]" : host) + port
+    return "\(own.scheme)://" + other.bracketedHost + port
   }
 
   /// All lists of voters in the file. A service has two if the file contradicts itself.
@@ -146,57 +140,5 @@ extension ClusterFacts {
     guard let other else { return false }
     let plain = { (url: String) in url.utf8.last == 47 ? String(url.dropLast()) : url }
     return plain(one) == plain(other)
-  }
-}
-
-/// An `http` or `https` URL, as far as anything here looks at one.
-struct WebAddress {
-  var scheme: String
-  var host: String
-  var port: Int?
-
-  init?(_ text: String) {
-    guard text.utf8.count <= 2048, text.utf8.allSatisfy({ (33...126).contains($0) && $0 != 34 && $0 != 92 })
-    else {
-      return nil
-    }
-    guard let scheme = ["https://", "http://"].first(where: { text.hasPrefix($0) }) else { return nil }
-    let rest = Array(text.utf8.dropFirst(scheme.utf8.count))
-    let authority = Array(rest.prefix { $0 != 47 && $0 != 63 && $0 != 35 })
-    self.scheme = String(decoding: scheme.utf8.dropLast(3), as: UTF8.self)
-    guard !authority.contains(64) else { return nil }
-    let name = String(decoding: authority, as: UTF8.self)
-    if let (host, port) = Self.hostAndPort(name) {
-      (self.host, self.port) = (host, port)
-    } else if let (host, _) = Self.hostAndPort(name + ":1") {
-      (self.host, port) = (host, nil)
-    } else {
-      return nil
-    }
-  }
-
-  /// `HOST:PORT`, an IPv6 address in brackets.
-  static func hostAndPort(_ text: String) -> (host: String, port: Int)? {
-    let bytes = Array(text.utf8)
-    guard let colon = bytes.lastIndex(of: 58),
-      let port = Int(String(decoding: bytes[(colon + 1)...], as: UTF8.self)),
-      (1...65535).contains(port)
-    else { return nil }
-    var host = Array(bytes[..<colon])
-    if host.first == 91 {
-      guard host.last == 93, host.count > 2 else { return nil }
-      host = Array(host.dropFirst().dropLast())
-      guard
-        host.allSatisfy({
-          (48...58).contains($0) || (97...102).contains($0) || (65...70).contains($0) || $0 == 46
-        })
-      else { return nil }
-    } else {
-      let isName = host.allSatisfy {
-        (97...122).contains($0) || (65...90).contains($0) || (48...57).contains($0) || $0 == 45 || $0 == 46
-      }
-      guard isName, let first = host.first, first != 45, first != 46, host.last != 45 else { return nil }
-    }
-    return (String(decoding: host, as: UTF8.self), port)
   }
 }

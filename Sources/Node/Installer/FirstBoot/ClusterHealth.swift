@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Encodings
 internal import InstallerCalls
 
@@ -40,7 +41,7 @@ struct ClusterHealth {
   private func look() -> State {
     let prober = Prober(calls: run.calls, clients: run.clients(plan, facts))
     var state = State()
-    for service in plan.services {
+    for service in plan.services.sorted(by: { $0.name < $1.name }) {
       let live = service.live.flatMap { prober.refusal($0) }
       // What does not live need not be asked whether it is ready.
       let ready = live == nil ? service.ready.flatMap { prober.refusal($0) } : live
@@ -133,12 +134,12 @@ struct ClusterHealth {
     guard let webhook = facts?.webhook else { return }
     // A receiver may be somebody else's: this node's certificate is not shown, and the system's authorities count too.
     var reason = ""
-    for client in run.clients(plan, facts) + [WebClient(calls: run.calls)] {
-      let plain = WebClient(calls: run.calls, authority: client.authority)
-      switch plain.send(webhook, .init(body: report.compact), seconds: 10) {
+    for var client in WebClient.distinct(run.clients(plan, facts) + [run.client()], for: webhook) {
+      client.identity = nil
+      switch client.send(WebRequest(url: webhook, method: "POST", body: report.compact), seconds: 10) {
       case .status(200...299, _): return
       case .status(let status, _): reason = "HTTP \(status)"
-      case .failure(let text, _): reason = text
+      case .failure(let failure): reason = failure.kind
       }
     }
     run.console.say("WARN", "cannot send the report: \(reason)")

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Encodings
 internal import InstallerCalls
 
@@ -171,12 +172,16 @@ struct FirstBootRun {
     let configured = facts?.certificates
     let known = plan.certificates.filter { $0.certificate != configured?.certificate }
     let clients = ([configured].compactMap { $0 } + known).map { tls in
-      let identity = (certificate: hostPath(tls.certificate), key: hostPath(tls.key))
-      return WebClient(calls: calls, authority: hostPath(tls.authority), identity: identity)
+      client(trusting: tls.authority, showing: (hostPath(tls.certificate), hostPath(tls.key)))
     }
     guard configured == nil else { return clients }
-    return clients + plan.authorities.map { WebClient(calls: calls, authority: hostPath($0)) }
-      + [WebClient(calls: calls)]
+    return clients + plan.authorities.map { client(trusting: $0) } + [client()]
+  }
+
+  func client(trusting authority: String? = nil, showing identity: (certificate: String, key: String)? = nil)
+    -> WebClient
+  {
+    WebClient(calls: calls, authority: authority.map { hostPath($0) }, identity: identity, root: options.root)
   }
 }
 

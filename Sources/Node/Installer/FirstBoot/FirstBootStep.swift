@@ -20,7 +20,8 @@ struct FirstBootStep {
   /// Waits until the service can do its work; with `--live` until it lives, which a node alone does as well.
   func health() -> Bool {
     let probe = run.options.isLive ? service.live ?? service.ready : service.ready ?? service.live
-    let patience = run.options.timeout.map { $0 * 1000 } ?? service.join?.patience ?? service.setup?.patience
+    let request = service.join?.request ?? service.setup?.request
+    let patience = run.options.timeout.map { $0 * 1000 } ?? request?.patience
     guard waitFor(probe, patience ?? plan.patience) else { return false }
     console.say("INFO", "Service healthy")
     return true
@@ -53,7 +54,7 @@ struct FirstBootStep {
     }
     if let outcome = try alreadyMember() { return outcome }
     try demand(isBootstrap: true)
-    guard waitFor(service.ready ?? service.live, join.patience) else { return .gaveUp }
+    guard waitFor(service.ready ?? service.live, join.request.patience) else { return .gaveUp }
     return mark("initialized", "Cluster initialized")
   }
 
@@ -67,8 +68,8 @@ struct FirstBootStep {
     let problems = Preflight(run: run, plan: plan, facts: facts).problems(leaders: leaders)
     for problem in problems { console.say("ERROR", "Preflight failed: \(problem)") }
     guard problems.isEmpty else { return .gaveUp }
-    guard waitFor(probeBeforeJoining, join.patience) else { return .gaveUp }
-    let sent = send(join, what: "Join request") { attempt in
+    guard waitFor(probe(at: join.moment), join.request.patience) else { return .gaveUp }
+    let sent = send(join.request, what: "Join request") { attempt in
       // When a rack is switched on, its name server may be later than this node.
       if attempt > 1, discovered.isEmpty {
         discovered = leadersInDNS()
@@ -83,7 +84,7 @@ struct FirstBootStep {
       let outcome = mark("joined", nil)
       return outcome == .done ? .already : outcome
     case .refused:
-      console.say("ERROR", "Failed to join cluster after \(join.retry.attempts) attempts")
+      console.say("ERROR", "Failed to join cluster after \(join.request.retry.attempts) attempts")
       return .gaveUp
     }
   }
@@ -99,8 +100,8 @@ struct FirstBootStep {
       """)
   }
 
-  private var probeBeforeJoining: BundleManifest.Probe? {
-    switch service.joined {
+  private func probe(at moment: FirstBootPlan.Moment) -> BundleManifest.Probe? {
+    switch moment {
     case .beforeStart: nil
     case .afterLive: service.live
     case .afterReady: service.ready ?? service.live
@@ -124,8 +125,9 @@ struct FirstBootStep {
   private func leaders(discovered: [String]) throws(ConfigurationFault) -> [String] {
     let configured = try facts?.leader(of: service, in: plan)
     let isChanged =
-      service.leader.map { built in configured.map { !ClusterFacts.isSame($0, built) } ?? false } ?? false
-    if let built = service.leader, let configured, isChanged, run.options.leaderRecords == nil {
+      (service.join?.leader).map { built in configured.map { !ClusterFacts.isSame($0, built) } ?? false }
+      ?? false
+    if let built = service.join?.leader, let configured, isChanged, run.options.leaderRecords == nil {
       console.say(
         "WARN", "asking \(configured), the leader in cluster-config.json; first-boot.json has \(built)")
     }
@@ -136,17 +138,17 @@ struct FirstBootStep {
     }
     let leaders = preferred + discovered
     if !leaders.isEmpty { return leaders }
-    guard let leader = configured ?? service.leader else {
+    guard let leader = configured ?? service.join?.leader else {
       throw ConfigurationFault("no leader configured for \(service.name)")
     }
     return [leader]
   }
 
-  private var leaderRecords: String? { run.options.leaderRecords ?? service.leaderRecords }
+  private var leaderRecords: String? { run.options.leaderRecords ?? service.join?.leaderRecords }
 
   private func leadersInDNS() -> [String] {
     guard let leaderRecords else { return [] }
-    let scheme = service.leader.flatMap { WebAddress($0)?.scheme } ?? "https"
+    let scheme = (service.join?.leader).flatMap { WebAddress($0)?.scheme } ?? "https"
     return NameTable(tree: run.tree).leaders(leaderRecords, scheme: scheme)
   }
 
@@ -163,24 +165,23 @@ struct FirstBootStep {
     } catch {
       throw ConfigurationFault(error.message)
     }
-    guard waitFor(service.ready ?? service.live, setup.patience) else { return .gaveUp }
-    switch send(setup, what: "Setup request", to: { _ in own(setup) }) {
+    guard waitFor(service.ready ?? service.live, setup.request.patience) else { return .gaveUp }
+    switch send(setup.request, what: "Setup request", to: { _ in own(setup) }) {
     case .accepted(let answer): return mark("initialized", "Initial setup complete", answer: answer)
     case .already(let status): return mark("initialized", "Initial setup was done before (HTTP \(status))")
     case .refused:
-      console.say("ERROR", "Initial setup failed after \(setup.retry.attempts) attempts")
+      console.say("ERROR", "Initial setup failed after \(setup.request.retry.attempts) attempts")
       return .gaveUp
     }
   }
 
   /// The service on this node, under the name that its certificate has.
-  private func own(_ setup: FirstBootPlan.Request) -> String {
-    if let server = service.setupServer { return server }
+  private func own(_ setup: FirstBootPlan.Setup) -> String {
+    if let server = setup.server { return server }
     if case .http(let url, _, _)? = service.ready?.kind, let address = WebAddress(url) {
-      let host = address.host.utf8.contains(58) ? "[\(address.host)]" : address.host
-      return "\(address.scheme)://\(host):\(service.setupPort)"
+      return "\(address.scheme)://\(address.bracketedHost):\(setup.port)"
     }
-    return "\(facts?.certificates == nil ? "http" : "https")://127.0.0.1:\(service.setupPort)"
+    return "\(facts?.certificates == nil ? "http" : "https")://127.0.0.1:\(setup.port)"
   }
 
   // MARK: Requests
@@ -203,13 +204,15 @@ struct FirstBootStep {
       let url = (server.utf8.last == 47 ? String(server.dropLast()) : server) + request.path
       var reason = ""
       var words: String?
-      switch answer(url, request.message) {
+      let message = WebRequest(
+        url: url, method: request.method ?? "POST", headers: request.headers, body: request.body.compact)
+      switch answer(to: message) {
       case .status(let status, let body):
         if request.accepted.contains(status) { return .accepted(body) }
         if request.already.contains(status) { return .already(status) }
         reason = "HTTP \(status)"
         words = WebClient.words(body)
-      case .failure(let text, _): reason = text
+      case .failure(let failure): reason = failure.kind
       }
       console.say(
         "ERROR", "\(what) failed: \(reason)",
@@ -226,11 +229,11 @@ struct FirstBootStep {
   }
 
   /// A server that one client does not trust has not been told anything: the next one asks.
-  private func answer(_ url: String, _ message: WebClient.Message) -> WebClient.Answer {
-    var answer = WebClient.Answer.failure("no host to ask", 0)
+  private func answer(to request: WebRequest) -> WebClient.Answer {
+    var answer = WebClient.Answer.failure(.untrusted)
     for client in clients {
-      answer = client.send(url, message, seconds: 10)
-      guard case .failure(WebClient.untrusted, _) = answer else { break }
+      answer = client.send(request, seconds: 10)
+      guard answer == .failure(.untrusted) else { break }
     }
     return answer
   }
@@ -246,117 +249,5 @@ struct FirstBootStep {
     }
     if let message { console.say("INFO", message) }
     return .done
-  }
-}
-
-/// What must hold before anybody is asked anything.
-struct Preflight {
-  let run: FirstBootRun
-  let plan: FirstBootPlan
-  let facts: ClusterFacts?
-
-  /// Bytes that the disk and the memory must have left.
-  private static let (leastDisk, leastMemory) = (1 << 20, 16 << 20)
-
-  /// What does not.
-  func problems(leaders: [String]) -> [String] {
-    network(leaders) + certificates() + machine()
-  }
-
-  private func network(_ leaders: [String]) -> [String] {
-    let names = NameTable(tree: run.tree)
-    let hosts = leaders.compactMap { WebAddress($0)?.host }
-    if hosts.contains(where: { !names.addresses($0).isEmpty }) { return [] }
-    return ["\(hosts.joined(separator: ", ")) cannot be resolved"]
-  }
-
-  private func certificates() -> [String] {
-    guard let tls = facts?.certificates else { return [] }
-    var problems: [String] = []
-    for path in [tls.authority, tls.certificate, tls.key] {
-      guard let (bytes, mode) = file(path) else {
-        problems.append("\(path) is missing")
-        continue
-      }
-      if path == tls.key {
-        if mode & 0o077 != 0 { problems.append("\(path) is readable by other users") }
-        continue
-      }
-      guard let window = PEM.firstCertificate(bytes).flatMap({ CertificateWindow(der: $0) }) else {
-        problems.append("\(path) is not a certificate")
-        continue
-      }
-      let now = run.calls.seconds()
-      if now < window.start {
-        problems.append("\(path) is not valid before \(Timestamp(secondsSince1970: window.start).text)")
-      }
-      if now > window.end {
-        problems.append("\(path) expired \(Timestamp(secondsSince1970: window.end).text)")
-      }
-    }
-    return problems
-  }
-
-  private func machine() -> [String] {
-    var problems: [String] = []
-    let machine = run.calls.name(.machine)
-    if machine != "x86_64" { problems.append("the processor is \(machine), not x86_64") }
-    if let left = memory(), left < Self.leastMemory {
-      problems.append("only \(left) bytes of memory are free")
-    }
-    do throws(NodeFailure) {
-      let folder = try run.tree.status(plan.state) == nil ? "var" : plan.state
-      let space = try run.tree.inFolder(folder) { folder throws(NodeFailure) in
-        switch run.calls.space(folder) {
-        case .success(let space): return space
-        case .failure(let reason): throw NodeFailure("measure", plan.state, reason)
-        }
-      }
-      if space.isReadOnly { problems.append("/\(plan.state) is read-only") }
-      if space.bytes < Self.leastDisk || space.inodes < 16 {
-        problems.append("/\(plan.state) has only \(space.bytes) bytes and \(space.inodes) inodes free")
-      }
-    } catch {
-      problems.append(error.message)
-    }
-    return problems
-  }
-
-  private func file(_ path: String) -> ([UInt8], UInt32)? {
-    do throws(NodeFailure) {
-      guard let place = try run.tree.resolved(String(path.dropFirst())),
-        let status = try run.tree.status(place),
-        let bytes = try run.tree.read(place, limit: 1 << 16)
-      else { return nil }
-      return (bytes, status.mode)
-    } catch {
-      return nil
-    }
-  }
-
-  /// What is free, and what the kernel would give back of its cache: as sysfs has it for each memory node, since the
-  /// unit's sandbox hides /proc/meminfo.
-  private func memory() -> Int? {
-    var left: Int?
-    do throws(NodeFailure) {
-      for number in 0..<64 {
-        guard let text = try run.tree.read("sys/devices/system/node/node\(number)/meminfo", limit: 1 << 16)
-        else {
-          break
-        }
-        for line in text.split(separator: 10) {
-          // `Node 0 MemFree: 18743492 kB`
-          let words = line.split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
-          guard words.count > 3, ["MemFree:", "FilePages:"].contains(words[2]), let size = Int(words[3])
-          else {
-            continue
-          }
-          left = (left ?? 0) + size * 1024
-        }
-      }
-      return left
-    } catch {
-      return nil
-    }
   }
 }

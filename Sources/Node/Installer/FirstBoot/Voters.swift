@@ -30,8 +30,8 @@ struct Voters {
     let known = Set(clusters.map { $0.name })
     // cluster-config.json has services; the plan of the build has groups, and a release without such a plan.
     let built = plan.groups.isEmpty ? Self.installed(tree) : plan.groups
-    clusters += built.filter { !known.contains($0.service) && !known.contains($0.cluster.name) }.map {
-      $0.cluster
+    clusters += built.filter { !known.contains($0.service) && !known.contains($0.name) }.map {
+      Cluster(name: $0.name, voters: $0.voters)
     }
     self.clusters = clusters
   }
@@ -66,7 +66,7 @@ struct Voters {
   }
 
   /// The groups of the active release whose voters it names, this node among them.
-  private static func installed(_ tree: NodeTree) -> [(service: String, cluster: Cluster)] {
+  private static func installed(_ tree: NodeTree) -> [FirstBootPlan.Group] {
     do throws(NodeFailure) {
       guard let manifest = try InstalledRelease.at(tree, Places.current)?.manifest else { return [] }
       return manifest.quorums.compactMap { group in
@@ -81,7 +81,8 @@ struct Voters {
         // Of a group without a port for its peers nothing can be asked.
         guard voters.count == group.size else { return nil }
         let unit = group.unit.hasSuffix(".service") ? String(group.unit.dropLast(8)) : group.unit
-        return (unit, Cluster(name: group.group, voters: voters.sorted { $0.key < $1.key }.map { $0.value }))
+        return FirstBootPlan.Group(
+          name: group.group, service: unit, voters: voters.sorted { $0.key < $1.key }.map { $0.value })
       }
     } catch {
       return []

@@ -1,0 +1,62 @@
+internal import Bundles
+internal import InstallerCalls
+
+/// Asks probes.
+struct Prober {
+  let calls: any InstallerCalls
+  /// For HTTPS, tried one after the other until one holds.
+  let clients: [WebClient]
+
+  /// Whether a probe holds, asked once; why not, otherwise.
+  func refusal(_ probe: BundleManifest.Probe) -> String? {
+    let host = Self.host(probe.address)
+    switch probe.kind {
+    case .tcp(let port):
+      let result = calls.connect(host, port: port, milliseconds: 2000)
+      return result == 0 ? nil : "port \(port): \(NodeErrno(-result).text)"
+    case .dns(let port, let name, let answer):
+      let found = NameQuestion(name, .address).ask(calls, host, port: port, milliseconds: 2000)
+      guard let found else { return "port \(port) of \(name) does not answer" }
+      guard let answer else { return found.isEmpty ? "\(name) has no address" : nil }
+      return found.contains { $0.text == answer } ? nil : "\(name) is not \(answer)"
+    case .command(let words):
+      let status = calls.run(words, input: [], outputLimit: 0, milliseconds: 30_000).status
+      if status == -NodeErrno.timedOut.number { return "\(words[0]) did not end within 30 s" }
+      if status < 0 { return "cannot run \(words[0]): \(NodeErrno(-status).text)" }
+      return status == 0 ? nil : "\(words[0]) ended with \(status)"
+    case .http(let url, let fields, let body):
+      let reason = refusal(WebRequest(url: url, headers: probe.headers)) { status, answer in
+        guard (probe.statuses.isEmpty ? [200] : probe.statuses).contains(status) else { return "\(status)" }
+        return ProbeAnswer.difference(answer, fields, body).map { "\(status), but \($0)" }
+      }
+      // Without the query, which may have a token.
+      return reason.map { "GET \(WebAddress(url)?.path ?? "?"): \($0)" }
+    }
+  }
+
+  private func refusal(_ request: WebRequest, judging: (Int, [UInt8]) -> String?) -> String? {
+    var unfit: String?
+    var failure = WebFailure.untrusted
+    for client in WebClient.distinct(clients, for: request.url) {
+      switch client.send(request, seconds: 5) {
+      case .status(let status, let answer):
+        guard let reason = judging(status, answer) else { return nil }
+        unfit = unfit ?? reason
+      case .failure(let found):
+        guard found.mayBeOfCertificates else { return unfit ?? found.reason }
+        // A client that a server does not trust says less than one that came further.
+        if failure == .untrusted { failure = found }
+      }
+    }
+    return unfit ?? failure.reason
+  }
+
+  /// Where something answers that is bound to an address: a wildcard is this node's loopback interface as well.
+  private static func host(_ address: String?) -> String {
+    switch address {
+    case nil, "0.0.0.0": "127.0.0.1"
+    case "::": "::1"
+    case .some(let address): address
+    }
+  }
+}
