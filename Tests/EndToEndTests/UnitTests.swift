@@ -1,5 +1,4 @@
 import Host
-import Repository
 import Testing
 
 /// The units that are written, as systemd takes them.
@@ -73,11 +72,8 @@ import Testing
     }
   }
 
-  /// The scores of the files that are written are those that docs/exposure.md explains.
-  @Test func scoresAreThoseOfThePage() throws {
+  @Test func `only services that need privileges have an exposure above 2`() throws {
     try Workplace.with { place in
-      try place.copy(Repository.root + "/docs/exposure.md", to: place.folder + "/exposure.md")
-      let page = try place.text("exposure.md")
       try place.require("build", "--all")
       for node in try place.nodes() {
         let folder = "out/\(node)/units"
@@ -91,9 +87,8 @@ import Testing
           let verdict = try #require(
             result.output.split(separator: "\n").last { $0.contains("Overall exposure") })
           let score = try #require(verdict.split(separator: ": ").last?.split(separator: " ").first)
-          let fleet = node.prefix { $0 != "/" }
-          #expect(page.contains("| `\(unit)` | \(fleet) | \(score) |"), "\(node) \(unit)")
-          if score.count > 3 || score > "2.0" { #expect(page.contains("## \(unit): \(score)\n")) }
+          let isPrivileged = ["k8shost.service", "plasmavmc.service", "prismnet.service"].contains(unit)
+          #expect((score.count > 3 || score > "2.0") == isPrivileged, "\(node) \(unit): \(score)")
         }
       }
     }

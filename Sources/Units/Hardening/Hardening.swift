@@ -7,7 +7,7 @@ public import SystemdUnits
 public enum Hardening {
   /// All presets, in the order of documentation.
   public static let presets: [Preset] = [
-    .networkDaemon, .storageDaemon, .networkController, .virtualMachineManager, .containerHost,
+    .networkDaemon, .application, .storageDaemon, .networkController, .virtualMachineManager, .containerHost,
     .firstBootStep, .none,
   ]
 

@@ -102,6 +102,27 @@ extension Preset {
       Setting("UMask", "0077"),
     ])
 
+  /// What ordinary programs do without saying so, and no more. It still has no capability, no device and no way to
+  /// write outside its own directories.
+  static let application = networkDaemon.relaxed(
+    "application",
+    "a program that was not written for a sandbox, such as PostgreSQL, Node.js, Java or Python",
+    without: ["MemoryDenyWriteExecute", "PrivateUsers", "ProcSubset", "ProtectClock", "ProtectProc"],
+    with: [Setting("SystemCallFilter", "@system-service @pkey adjtimex clock_adjtime mincore")],
+    because: [
+      "just-in-time compilers generate code at run time": ["MemoryDenyWriteExecute"],
+      "runtimes and monitors read /proc/stat, /proc/meminfo and the entries of other processes": [
+        "ProcSubset", "ProtectProc",
+      ],
+      "a private user namespace shows every other local user as nobody, which breaks peer authentication": [
+        "PrivateUsers"
+      ],
+      "servers set their own user, limits and priorities, and monitors read the clock's state with adjtimex":
+        [
+          "ProtectClock", "SystemCallFilter",
+        ],
+    ])
+
   /// Storage engines work on files: raw disks are an exception with a reason, as they let a daemon
   /// write past every file system.
   static let storageDaemon = networkDaemon.relaxed(

@@ -7,7 +7,7 @@ import SystemdUnits
 public struct TemporaryFileLine: Hashable, Sendable {
   /// What it does.
   public enum Kind: String, Sendable {
-    /// Makes a directory, or sets the rights of the one that is there.
+    /// Makes a directory, and leaves one that is there as it is.
     case directory = "d"
     /// Sets the rights of what is there.
     case rights = "z"
@@ -28,8 +28,9 @@ public struct TemporaryFileLine: Hashable, Sendable {
   public var text: String {
     // A target path holds no control character, so that there is always a spelling.
     let path = UnitQuoting.listWord(path.description) ?? path.description
-    let owner = owner?.description ?? "-"
-    return "\(kind.rawValue) \(path) \(mode?.description ?? "-") \(owner) \(owner) -"
+    let prefix = kind == .directory ? ":" : ""
+    let owner = owner.map { prefix + $0.description } ?? "-"
+    return "\(kind.rawValue) \(path) \(mode.map { prefix + $0.description } ?? "-") \(owner) \(owner) -"
   }
 }
 
@@ -48,16 +49,16 @@ extension NodeUnits {
       lines[path.value] = TemporaryFileLine(
         kind: kind, path: path.value, mode: mode, owner: owner, origin: path.origin)
     }
+    let written = WrittenDirectories(node)
     for service in node.services {
-      if let path = service.workingDirectory, !isManaged(path.value, by: service),
-        lines[path.value] == nil
+      if let path = service.workingDirectory, !isManaged(path.value, by: service), lines[path.value] == nil,
+        !written.all.contains(where: { $0.path.value == path.value })
       {
         add(.directory, path, nil, nil)
       }
     }
-    for service in node.services {
-      guard case .account(let account) = service.identity else { continue }
-      for path in service.writablePaths { add(.directory, path, FileMode(0o750), account.value) }
+    for directory in written.all where written.usesTemporaryFiles {
+      add(.directory, directory.path, WrittenDirectories.mode, directory.owner)
     }
     for service in node.services {
       for file in service.files where file.owner.value != .root {

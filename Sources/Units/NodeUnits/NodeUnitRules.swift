@@ -10,6 +10,16 @@ public enum NodeUnitRules {
     instead: "files: {config: {path: /etc/app/app.toml, …}}",
     ignoreWhen: "The file is for another program.")
 
+  static let enclosedFile = Rule(
+    "PR099", "file-in-written-directory",
+    finds: "A file, program or secret of a release inside a directory that a service writes to.",
+    why: """
+      The installer would create the directory for root before the service's user gets it, and systemd-tmpfiles \
+      refuses to set an owner below a user's directory. The service could also replace the signed file.
+      """,
+    example: "user: redis\nwrites: [/srv/redis]\nfiles: {config: {path: /srv/redis/redis.conf, …}}",
+    instead: "user: redis\nwrites: [/srv/redis]\nfiles: {config: {path: /etc/redis/redis.conf, …}}")
+
   static let stateOnMountPoint = Rule(
     "PR090", "state-on-mount-point",
     finds: "A volume mounted on the state directory of a service with DynamicUser=.",
@@ -57,6 +67,6 @@ public enum NodeUnitRules {
 
   /// All of them, in order of code.
   public static let all: [Rule] = [
-    openToAll, stateOnMountPoint, unwritableValue, oneshotRestart, transientWriter, hiddenFile,
+    openToAll, stateOnMountPoint, unwritableValue, oneshotRestart, transientWriter, hiddenFile, enclosedFile,
   ]
 }

@@ -104,11 +104,18 @@ struct ServiceUnit {
     if service.start.kind.value == .oneshot {
       lines.add("RemainAfterExit", "yes", service.start.kind.origin)
     }
+    let created = WrittenDirectories(plan.node).created(by: service)
+    for directory in created {
+      lines.add(
+        "ExecStartPre", "+" + ExecWord.line(directory.command, paths: plan.paths), directory.path.origin)
+    }
+    // systemd looks for these before ExecStartPre= too, when they may still be missing.
+    let optional = Set(created.map(\.path.value))
     lines.add(
       "ExecStart", ExecWord.line(words, paths: plan.paths),
       words.first?.origin ?? service.name.origin)
     if let path = service.workingDirectory {
-      lines.addText("WorkingDirectory", path.value.description, path.origin)
+      lines.addText("WorkingDirectory", Self.text(of: path.value, optional), path.origin)
     }
     addEnvironment(&lines)
     addIdentity(&lines)
@@ -121,8 +128,12 @@ struct ServiceUnit {
     for limit in service.limits {
       lines.addText("Limit" + limit.name.uppercased(), limit.value.value, limit.value.origin)
     }
-    addSandbox(&lines, &report)
+    addSandbox(&lines, optional: optional, &report)
     return lines
+  }
+
+  private static func text(of path: TargetPath, _ optional: Set<TargetPath>) -> String {
+    (optional.contains(path) ? "-" : "") + path.description
   }
 
   private func addEnvironment(_ lines: inout UnitLines) {
@@ -197,9 +208,13 @@ struct ServiceUnit {
     }
     lines.add("TimeoutStartSec", start.timeout.description, start.timeout.origin)
     lines.add("TimeoutStopSec", start.stopTimeout.description, start.stopTimeout.origin)
+    // The main process stops its workers in its own order. With the default, all get SIGTERM at once.
+    if !service.rawDirectives.contains(where: { $0.section == "Service" && $0.key == "KillMode" }) {
+      lines.add("KillMode", "mixed", .standard("unit.kill-mode"))
+    }
   }
 
-  private func addSandbox(_ lines: inout UnitLines, _ report: inout Report) {
+  private func addSandbox(_ lines: inout UnitLines, optional: Set<TargetPath>, _ report: inout Report) {
     let sandbox = Hardening.directives(
       for: service.sandbox, identity: service.identity, ports: service.ports)
     report.merge(sandbox.report)
@@ -209,7 +224,7 @@ struct ServiceUnit {
     var isReadOnly = directives.contains { $0.key == "ProtectSystem" && $0.value == "strict" }
     if case .dynamic = service.identity { isReadOnly = true }
     for path in service.writablePaths {
-      if isReadOnly { lines.addWord("ReadWritePaths", path.value.description, path.origin) }
+      if isReadOnly { lines.addWord("ReadWritePaths", Self.text(of: path.value, optional), path.origin) }
       if case .dynamic = service.identity {
         report.add(
           Diagnostic(

@@ -102,7 +102,7 @@ import Testing
       "etc/sysctl.d/60-imagegen.conf": "net.core.somaxconn = 4096\n",
       "etc/sysusers.d/imagegen.conf": "u unibus - \"unibus\" /opt/unibus\n",
       "etc/tmpfiles.d/imagegen.conf":
-        "z /opt/unibus/cluster.env 0640 unibus unibus -\nd /opt/unibus/local_files 0750 unibus unibus -\n",
+        "z /opt/unibus/cluster.env 0640 unibus unibus -\nd /opt/unibus/local_files :0750 :unibus :unibus -\n",
       "opt/unibus/cluster.env": "NODE_NAME=node02\n",
     ]
     for (path, lines) in expected.sorted(by: { $0.key < $1.key }) {

@@ -20,7 +20,7 @@ import Testing
     let lines = NodeUnits.temporaryFiles(for: try node(&fixture))
     #expect(
       lines.map(\.text) == [
-        "d /opt/unibus - - - -", "d /opt/unibus/local_files 0750 unibus unibus -",
+        "d /opt/unibus - - - -", "d /opt/unibus/local_files :0750 :unibus :unibus -",
         "z /opt/unibus/tls/node.key 0600 unibus unibus -",
       ])
   }

@@ -38,6 +38,7 @@ import Testing
         RestartSec=5s
         TimeoutStartSec=90s
         TimeoutStopSec=30s
+        KillMode=mixed
         """)
     #expect(unit.values("LimitNOFILE", in: "Service") == ["65536"])
     #expect(unit.values("ReadWritePaths", in: "Service") == ["/opt/unibus/local_files"])
@@ -104,6 +105,19 @@ import Testing
     var service = try fixture.service("chainfire")
     service.ports = [try fixture.port("api", 9000, .local)]
     #expect(try unit(service, &fixture).values("After", in: "Unit").isEmpty)
+  }
+
+  @Test func `the main process alone gets SIGTERM, unless the profile sets KillMode`() throws {
+    var fixture = Fixture()
+    var service = try fixture.service("db")
+    let modes = { (node: Node) in
+      NodeUnits.units(for: node).value?.first { $0.name == "db.service" }?.values("KillMode", in: "Service")
+    }
+    #expect(modes(try fixture.node([service])) == ["mixed"])
+    service.rawDirectives = [
+      RawDirective(section: "Service", key: "KillMode", value: fixture.sourced("process"))
+    ]
+    #expect(modes(try fixture.node([service])) == ["process"])
   }
 
   @Test func rawDirectivesComeLast() throws {

@@ -1,0 +1,91 @@
+public import Diagnostics
+public import FleetModel
+import Hardening
+
+/// Files of a release inside a directory that belongs to a service, where they cannot be installed.
+public enum EnclosedFiles {
+  private struct File {
+    let path: Sourced<TargetPath>
+    let place: Span?
+    /// Whether the release itself has it, rather than the extra files.
+    let isConfiguration: Bool
+    let owner: AccountName
+  }
+
+  /// An error for each.
+  public static func report(on node: Node) -> Report {
+    var report = Report()
+    let owned = WrittenDirectories(node).all.filter { $0.owner != .root }
+    guard !owned.isEmpty || node.services.contains(where: { !$0.state.isEmpty }) else { return report }
+    // A payload directory has many files at one place of the profile.
+    var reported: Set<Span?> = []
+    for file in files(of: node) {
+      guard let (directory, reason, span) = obstacle(to: file, owned, node),
+        reported.insert(file.place ?? span).inserted
+      else { continue }
+      report.add(
+        Diagnostic(
+          NodeUnitRules.enclosedFile, "\(file.path.value) cannot be installed in \(directory), \(reason)",
+          at: file.place ?? span,
+          related: file.place == nil ? [] : span.map { [Label("the directory", at: $0)] } ?? [],
+          help: "keep the file outside that directory; a service that changes it needs a copy of its own"))
+    }
+    return report
+  }
+
+  private static func obstacle(to file: File, _ owned: [WrittenDirectories.Directory], _ node: Node)
+    -> (directory: String, reason: String, span: Span?)?
+  {
+    let path = file.path.value.description
+    let isInside = { (directory: String) in path == directory || path.hasPrefix(directory + "/") }
+    // The file would come first, in a directory of root's, and that would then stay root's.
+    if let directory = owned.first(where: { isInside($0.path.value.description) }),
+      !isLinked(file, into: directory.path.value, on: node)
+    {
+      return ("\(directory.path.value)", "which \(directory.owner) writes to", directory.path.span)
+    }
+    for service in node.services where !service.identity.isRoot {
+      guard let state = service.state.first(where: { isInside("/var/lib/" + $0.path.value) }) else {
+        continue
+      }
+      // systemd moves the directory of a dynamic user, and systemd-tmpfiles sets no owner below an account's.
+      if case .account = service.identity, file.isConfiguration, file.owner == .root || node.target.isNixOS {
+        continue
+      }
+      return ("/var/lib/" + state.path.value, "the state directory of \(service.name.value)", state.name.span)
+    }
+    return nil
+  }
+
+  /// Outside /etc, NixOS has systemd-tmpfiles make the directory and then the link in it.
+  private static func isLinked(_ file: File, into directory: TargetPath, on node: Node) -> Bool {
+    node.target.isNixOS && file.isConfiguration && !directory.description.hasPrefix("/etc/")
+      && file.path.value.steps.dropLast().last == directory
+  }
+
+  private static func files(of node: Node) -> [File] {
+    var files = node.deliveries.map {
+      File(path: $0.path, place: $0.path.span, isConfiguration: false, owner: $0.owner)
+    }
+    if let path = node.clusterConfig?.path {
+      files.append(File(path: path, place: path.span, isConfiguration: false, owner: .root))
+    }
+    for service in node.services {
+      files += service.files.map {
+        File(path: $0.path, place: $0.path.span ?? $0.name.span, isConfiguration: true, owner: $0.owner.value)
+      }
+      if let file = service.environmentFile {
+        files.append(
+          File(path: file.path, place: file.path.span, isConfiguration: true, owner: file.owner.value))
+      }
+      for program in service.programs where program.payload != nil && !node.target.isNixOS {
+        files += ([program.path.value] + program.companions.compactMap(program.path(of:))).map {
+          File(
+            path: Sourced($0, program.path.origin), place: program.path.span ?? program.name.span,
+            isConfiguration: true, owner: .root)
+        }
+      }
+    }
+    return files
+  }
+}

@@ -1,0 +1,31 @@
+import Hardening
+import Host
+import Repository
+import Testing
+
+/// docs/sandboxes.md: an introduction, and the presets as `Hardening` has them.
+@Suite struct SandboxPageTests {
+  private static let mark = "<!-- Generated from the presets"
+
+  @Test func `the page lists every preset with its reasons`() throws {
+    let path = Repository.root + "/docs/sandboxes.md"
+    let recorded = String(decoding: try HostFile.read(path, limit: 1 << 20), as: UTF8.self)
+    var lines = ["\(Self.mark) by SandboxPageTests: write above this line only. -->"]
+    for preset in Hardening.presets {
+      lines += [
+        "", "## \(preset.name)", "", preset.summary.prefix(1).uppercased() + preset.summary.dropFirst() + ".",
+      ]
+      guard !preset.relaxations.isEmpty else { continue }
+      lines += ["", "| differs from `\(Hardening.defaultPreset.name)` in | because |", "|---|---|"]
+      lines += preset.relaxations.map {
+        "| \($0.directives.map { "`\($0)`" }.joined(separator: " ")) | \($0.reason) |"
+      }
+    }
+    let introduction = recorded[..<(try #require(recorded.firstRange(of: Self.mark)).lowerBound)]
+    let page = introduction + lines.joined(separator: "\n") + "\n"
+    if HostEnvironment.value("IMAGEGEN_RECORD") != nil {
+      try HostFile.write(Array(page.utf8), to: path, mode: 0o644)
+    }
+    #expect(recorded == page, "run this test with IMAGEGEN_RECORD=1 and review the difference")
+  }
+}
