@@ -305,7 +305,7 @@ let package = Package(
     tests(of: "Base/Compression", ["Host"]),
     tests(of: "Base/Archives", ["Digests", "Host"]),
     tests(of: "Fleet/YAMLSources", ["Diagnostics", "SeededRandom"]),
-    tests(of: "Fleet/FleetModel"),
+    tests(of: "Fleet/FleetModel", ["Diagnostics"]),
     tests(
       of: "Fleet/Profiles",
       ["Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "SeededRandom", "YAMLSources"]),
@@ -370,8 +370,10 @@ let package = Package(
     tests(
       of: "Output/Pipeline",
       [
-        "Artifacts", "BootSimulation", "Diagnostics", "Digests", "DiskPlanning", "FleetModel", "Hardening",
-        "Host", "NixEmission", "NodeUnits", "Profiles", "Repository", "SystemdUnits", "UnitGraphs",
+        "Archives", "Artifacts", "BootSimulation", "DebianInstallation", "Diagnostics", "Digests",
+        "DiskPlanning", "FleetModel", "Hardening",
+        "Host", "NetbootEmission", "NixEmission", "NodeUnits", "Profiles", "Repository", "SystemdUnits",
+        "UnitGraphs",
         "UnitLint",
       ]),
     tests(of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host"]),

@@ -6,7 +6,7 @@ enum NixOSStarter {
   private static let fleetFile = """
     # Settings of the whole fleet. `imagegen check` reports mistakes, with line and column;
     # `imagegen explain KEY` explains a key, such as disk.layout.
-    fleet: {schema: 1, name: FLEETNAME, domain: example.internal, formed: false}
+    fleet: {schema: 1, name: FLEETNAME, domain: example.internal, formed: false, imagegen: 0.2.0}
 
     # Increase the sequence with every release. The outputs contain no other date than this one.
     release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}

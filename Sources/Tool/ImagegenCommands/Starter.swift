@@ -33,13 +33,14 @@ enum Starter {
   private static let fleetFile = """
     # Settings of the whole fleet. `imagegen check` reports mistakes, with line and column;
     # `imagegen explain CODE` explains them.
-    fleet: {schema: 1, name: FLEETNAME, domain: example.internal, formed: false}
+    fleet: {schema: 1, name: FLEETNAME, domain: example.internal, formed: false, imagegen: 0.2.0}
 
     # Increase the sequence with every release. The outputs contain no other date than this one.
     release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 
     networks:
-      lan: {cidr: 10.10.0.0/24, gateway: 10.10.0.1, dns: [10.10.0.1], names: hosts-file}
+      # The hosts configure their own network. With `networkd: true` imagegen does: then add gateway and dns.
+      lan: {cidr: 10.10.0.0/24, names: hosts-file}
 
     # `imagegen secrets FLEETNAME` creates the CA, and a certificate for each node.
     authorities:
@@ -52,7 +53,7 @@ enum Starter {
     # Default settings for every node. Roles and nodes can override them.
     defaults:
       mode: bootstrap
-      target: {distribution: debian, version: "12", systemd: 252}
+      target: {distribution: debian, version: "12"}
       # Only those whom a port's `from` names can connect to it. Other ports stay as they are.
       firewall: true
 
@@ -82,6 +83,7 @@ enum Starter {
           peers: {each: hello, port: raft, as: "{host}:{port}"}
           certificate: {certificate: tls}
           key: {key: tls}
+    # Use `application` for a program that was not written for a sandbox: PostgreSQL, Node.js, Java, Python.
     sandbox: {preset: network-daemon}
     health:
       live: {tcp: api}
@@ -99,7 +101,8 @@ enum Starter {
   private static let nodeFile = """
     node: node0NUMBER
     roles: [server]
-    mac: "52:54:00:10:00:0NUMBER"
+    # For network boot, or with `networkd: true`:
+    # mac: "52:54:00:10:00:0NUMBER"
     addresses: {lan: 10.10.0.1NUMBER}
 
     """

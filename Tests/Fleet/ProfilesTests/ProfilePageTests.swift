@@ -103,7 +103,8 @@ private enum ProfilePage {
     let standard = key.isRequired ? "required" : key.standard ?? ""
     let name = prefix + (key.path.last ?? "")
     let cells = [
-      "`\(name)`", key.summary, key.shortValue, standard, "`\(key.example)`",
+      "`\(name)`", key.summary + (key.field.effect.map { " Effect: " + $0.manual } ?? ""), key.shortValue,
+      standard, "`\(key.example)`",
     ]
     return "| " + cells.map { $0.replacing("|", with: "\\|") }.joined(separator: " | ") + " |"
   }

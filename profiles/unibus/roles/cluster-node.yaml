@@ -1,4 +1,3 @@
 # yaml-language-server: $schema=../../imagegen.schema.json
 role: cluster-node
 services: [membershipd]
-cluster-role: all-in-one

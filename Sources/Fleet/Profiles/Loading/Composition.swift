@@ -4,11 +4,13 @@ internal import YAMLSources
 
 /// Puts a document over another, key by key, as the schema says.
 ///
-/// Mappings are merged, additive values add up, everything else is replaced: lists, values, references and the
-/// contents of files as a whole. `key+` adds to a list or to a file's content, `key-` takes away from a list, null unsets.
+/// Mappings and the contents of files are merged, additive values add up, everything else is replaced: lists, values
+/// and references. `key+` adds to a list, `key-` takes away from it, `key=` replaces a file's content, null unsets.
 struct Composition {
   /// Words that were to be taken away and were not there.
   private(set) var report = Report()
+  /// Changes whose result was another one in early versions.
+  private(set) var changedMeanings = Report()
   /// The default of `outputs`, which depends on the node's system.
   var standardOutputs: [Output] = []
 
@@ -75,6 +77,9 @@ struct Composition {
         value = apply(listOperator, change.value, to: former ?? standardList(of: field, at: change.keySpan))
       } else {
         value = merge(former, change.value, as: type)
+      }
+      if let field, let found = EarlierComposition.difference(change, of: field, from: former, to: value) {
+        changedMeanings.add(found)
       }
       let entry = YAMLEntry(key: key, keySpan: change.keySpan, value: value)
       if let index { entries[index] = entry } else { entries.append(entry) }

@@ -26,13 +26,13 @@ enum ContentScan {
         } else if isName {
           return
         } else if ContentScan.isPrivateKey(text) || ContentScan.hasCredentials(text)
-          || (ContentScan.looksLikeValue(text) && ContentScan.isSecretName(key))
+          || (ContentScan.looksLikeValue(text) && SecretName(key).isSecret)
         {
           report.add(
             Diagnostic(
               isCommand ? ContentRules.secretInCommand : ContentRules.secretInProfile,
               "\(key.isEmpty ? "this" : key) contains a secret in plain text", at: node.span,
-              help: "declare it under secrets in fleet.yaml and refer to it with {secret: NAME}"))
+              help: ContentScan.help(on: key)))
         }
       case .sequence(let elements):
         for (index, element) in elements.enumerated() {
@@ -59,18 +59,28 @@ enum ContentScan {
       if ContentScan.placeholder(in: text) != nil { return visit(node, key: key, isCommand: true) }
       let parts = text.split(separator: "=", maxSplits: 1)
       let isAssigned =
-        parts.count == 2 && ContentScan.isSecretName(String(parts[0]))
+        parts.count == 2 && SecretName(String(parts[0])).isSecret
         && ContentScan.looksLikeValue(String(parts[1]))
       let followsFlag =
         (flag?.hasPrefix("-") ?? false) && !(flag ?? "").contains("=")
-        && ContentScan.isSecretName(flag ?? "") && !text.hasPrefix("-") && ContentScan.looksLikeValue(text)
+        && SecretName(flag ?? "").isSecret && !text.hasPrefix("-") && ContentScan.looksLikeValue(text)
       if isAssigned || followsFlag || ContentScan.hasCredentials(text) {
         report.add(
           Diagnostic(
             ContentRules.secretInCommand, "the command line contains a secret", at: node.span,
-            help: "pass it in a file with {secret: NAME}: every user on the node can read command lines"))
+            help:
+              "pass the path of a file, as in `--password-file, {secret: NAME}`: every user on the node can read command lines"
+          ))
       }
     }
+  }
+
+  /// A reference is the path of a file, so it cannot simply take the value's place.
+  private static func help(on key: String) -> String {
+    let isVariable = Grammar.variable.accepts(key) && key == key.uppercased()
+    return
+      "declare it under secrets in fleet.yaml and in the service's credentials, and give the program the path of "
+      + "that file, as in `\(isVariable ? key + "_FILE" : "password_file"): {secret: NAME}`"
   }
 
   /// Keys of the profile language whose value is a name, not a value; `credentials` and `secrets` hold names alone.
@@ -116,22 +126,6 @@ enum ContentScan {
     // Few texts of this length have a blank, and looking for a text in a text is slow.
     text.utf8.count > 30 && text.utf8.contains(32) && text.contains("-----BEGIN")
       && text.contains("PRIVATE KEY-----")
-  }
-
-  /// Whether a key, option or variable names a secret itself rather than where it is kept.
-  static func isSecretName(_ name: String) -> Bool {
-    let words = name.lowercased().split { character in
-      guard let byte = character.asciiValue else { return !(character.isLetter || character.isNumber) }
-      return !((97...122).contains(byte) || (48...57).contains(byte))
-    }.map(String.init)
-    guard let last = words.last,
-      !["file", "path", "dir", "directory", "id", "name", "ttl", "length", "kind"].contains(last)
-    else { return false }
-    let telling = ["pass", "credential"]
-    let endings = ["password", "passwd", "passphrase", "secret", "token", "apikey"]
-    return words.contains { word in telling.contains(word) || endings.contains { word.hasSuffix($0) } }
-      || (last == "key"
-        && ["api", "private", "access", "signing", "encryption"].contains(words.dropLast().last ?? ""))
   }
 
   /// Whether a text is a secret's value: no path, no variable, no plain word for on or off.

@@ -79,6 +79,9 @@ public struct ProfileSet: Sendable {
   /// The fleet's name as `fleet.yaml` gives it.
   public var name: String? { fleet["fleet"]?["name"]?.scalarText }
 
+  /// Whether the fleet names a version of imagegen. The versions that read some things differently had no such key.
+  var statesVersion: Bool { fleet["fleet"]?["imagegen"] != nil }
+
   /// Where a file is that findings show by that name: relative to the fleet's folder, and as it is opened.
   /// `nil` for files of neither folder.
   public func place(ofFileShownAs shown: String) -> (relative: String, path: String)? {

@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import FleetModel
 internal import YAMLSources
 
 /// What os-release(5) contains on the distributions that people run. Others may be right as well, so only a near miss of
@@ -20,6 +21,15 @@ enum Distribution {
             help: "did you mean \(meant)?"))
       }
       return report
+    }
+    if let system = KnownSystem.of(.distribution(id: name, version: target["version"]?.scalarText ?? "")),
+      let systemd = target.integer("systemd"), systemd.value > system.systemdVersion
+    {
+      report.add(
+        Diagnostic(
+          ProfileRules.unknownDistribution,
+          "\(system.title) has systemd \(system.systemdVersion), not \(systemd.value)", at: systemd.span,
+          help: "remove `systemd`"))
     }
     // VERSION_ID of all of them is a number, unlike VERSION_CODENAME.
     if let version = target["version"], let text = version.scalarText, text.first?.isNumber != true {

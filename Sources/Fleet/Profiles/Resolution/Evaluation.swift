@@ -12,6 +12,8 @@ struct Evaluation {
   /// The service, as far as it is resolved: ports, files, programs.
   var service: Service
   let parameters: [Name: Sourced<String>]
+  /// As the service declares them on this node.
+  var declaredParameters: [Name: ServiceTemplate.Parameter] = [:]
   /// Paths of delivered files, by credential and part.
   var credentialPaths: [Name: CredentialPaths] = [:]
   var posture: [String: Sourced<String>] = [:]
@@ -44,7 +46,8 @@ struct Evaluation {
 
   /// The text of a scalar or a reference.
   mutating func text(_ node: YAMLNode) -> Sourced<String>? {
-    switch node.content {
+    checkTypedReferences(in: node)
+    return switch node.content {
     case .scalar(let text, _): Sourced(text, node.origin)
     case .mapping(let entries):
       switch reference(node, entries) {
@@ -69,6 +72,7 @@ struct Evaluation {
       if isPlain, let number = Grammar.decimal(text) { return .integer(Sourced(number, node.origin)) }
       if isPlain, PlainScalar.isFraction(text) { return .fraction(Sourced(text, node.origin)) }
       if isPlain, text == "true" || text == "false" { return .boolean(Sourced(text == "true", node.origin)) }
+      checkTypedReferences(in: node)
       return .text(Sourced(text, node.origin))
     case .sequence(let elements):
       var values: [ConfigurationValue] = []
@@ -83,10 +87,17 @@ struct Evaluation {
       }
       return .list(values, node.origin)
     case .mapping(let entries):
-      if Reference.isReference(entries), !isQuotedContent(node, entries) { return reference(node, entries) }
+      if Reference.isReference(entries), !isQuotedContent(node, entries) {
+        let value = reference(node, entries)
+        if let value, let name = node["parameter"]?.scalarText {
+          checkType(of: value, parameter: name, at: node.span)
+        }
+        return value
+      }
       reportNearReference(entries)
       var members: [(key: Sourced<String>, value: ConfigurationValue)] = []
       for entry in entries {
+        checkSecretPath(entry.value, named: entry.key, .key)
         guard let value = content(entry.value) else { continue }
         members.append((Sourced(entry.key, entry.origin), value))
       }
@@ -124,6 +135,11 @@ struct Evaluation {
       return text(node).map { [$0] } ?? []
     }
     guard case .list(let items, _)? = reference(node, node.entries) else { return [] }
+    if items.count != 1 {
+      noteChangedMeaning(
+        "this is one argument for each node", formerly: "made one argument of all", at: node.span,
+        edit: "add `join: \" \"` for one argument")
+    }
     return items.compactMap { if case .text(let text) = $0 { text } else { nil } }
   }
 
@@ -193,7 +209,7 @@ struct Evaluation {
 
   private mutating func parameter(_ leading: YAMLEntry, _ word: String) -> ConfigurationValue? {
     guard let name = Name(word), let value = parameters[name] else {
-      let declared = context.templates[service.name.value]?.parameters ?? [:]
+      let declared = declaredParameters
       let isDeclared = Name(word).map { declared[$0] != nil } ?? false
       report.add(
         Diagnostic(
@@ -206,7 +222,7 @@ struct Evaluation {
             : Self.suggestion(for: word, among: declared.keys.map(\.description))))
       return nil
     }
-    switch context.templates[service.name.value]?.parameters[name]?.type {
+    switch declaredParameters[name]?.type {
     case .string: return .text(value)
     case .boolean: return .boolean(value.map { Grammar.truth($0) == true })
     case .number where PlainScalar.isFraction(value.value): return .fraction(value)
@@ -246,6 +262,11 @@ struct Evaluation {
     if leading.key == "port" { return .integer(Sourced(Int(port.number.value.value), origin)) }
     if port.isLoopback { return .text(Sourced("127.0.0.1:\(port.number.value)", origin)) }
     if leading.key == "listen", let wildcard = wildcard(for: port) {
+      if wildcard == "[::]", port.network == nil, entry.automatic.isEmpty {
+        noteChangedMeaning(
+          "{listen: \(word)} is [::] on a node with IPv6", formerly: "wrote 0.0.0.0", at: leading.value.span,
+          edit: "write {address: \(word), as: \"0.0.0.0:{port}\"} for IPv4 alone")
+      }
       return .text(Sourced("\(wildcard):\(port.number.value)", origin))
     }
     guard
@@ -284,6 +305,7 @@ struct Evaluation {
   /// `{address: PORT, as: FORM}`: a text with this node's names and address in it.
   private mutating func ownAddress(_ node: YAMLNode, _ word: String) -> ConfigurationValue? {
     guard let place = node["address"], let form = node.text("as") else { return nil }
+    checkTypedReferences(in: node["as"] ?? place)
     let port = service.ports.first { $0.name.value.description == word }
     let network =
       port == nil ? Name(word).flatMap { context.fleet.networks[$0]?.name.value } : port?.network?.value

@@ -15,6 +15,7 @@ public struct FleetResolution {
   private var broken: Set<Name> = []
   private var disks: [TargetPath: Sourced<Name>] = [:]
   private var bases: ComposedNode.Bases = [:]
+  private var effects: EffectCheck
 
   /// Decodes the fleet, reads every node once for its roster entry and keeps nothing else of it.
   public static func resolve(_ profiles: ProfileSet) -> Checked<FleetContext> {
@@ -25,6 +26,7 @@ public struct FleetResolution {
 
   private init(profiles: ProfileSet) {
     self.profiles = profiles
+    effects = EffectCheck(profiles)
   }
 
   private mutating func resolve() -> FleetContext? {
@@ -73,6 +75,7 @@ public struct FleetResolution {
     }
     if incomplete.isEmpty, !report.hasErrors, !fleet.roster.isEmpty {
       findUnusedServices(Set(runners.keys).union(fleet.groups.values.map(\.service.value)))
+      report.merge(effects.report)
     }
     return FleetContext(
       fleet: fleet, profiles: profiles, templates: templates, ports: ports, places: places, runners: runners,
@@ -198,7 +201,10 @@ public struct FleetResolution {
       incomplete.insert(file.name)
     }
     guard !incomplete.contains(file.name) else { return entry }
-    addDifferences(of: node, to: &entry, context)
+    let overridden = addDifferences(of: node, to: &entry, context)
+    let settings = NodeSettings(
+      tree: node.tree, entry: entry, fleet: context.fleet, fullName: context.fleet.fullName(of: entry))
+    effects.add(node, settings: settings, declared: context.templates, overridden: overridden)
     checkDisk(of: node)
     checkBinding(of: entry, context)
     return entry
@@ -245,13 +251,16 @@ public struct FleetResolution {
     }
   }
 
+  /// Returns the services that differ on the node, as it has them.
   private mutating func addDifferences(
     of node: ComposedNode, to entry: inout NodeEntry, _ context: FleetContext
-  ) {
+  ) -> [Name: YAMLNode] {
+    var trees: [Name: YAMLNode] = [:]
     for service in node.services where node.changes(service.value) && !context.isBroken(service.value) {
       guard let checked = NodeTemplates.template(of: service.value, on: node, context) else { continue }
       report.merge(checked.report)
       guard let template = checked.value else { continue }
+      trees[service.value] = template.tree
       let parameters = ParameterResolution.resolve(template, settings: node.tree)
       report.merge(parameters.report)
       let facts = facts(template, entry: entry, parameters: parameters.value ?? [:], context)
@@ -264,6 +273,7 @@ public struct FleetResolution {
         if !isSame { entry.portOverrides[service.value, default: [:]][port.name.value] = port }
       }
     }
+    return trees
   }
 
   private mutating func unknownNetwork(_ network: Sourced<Name>, _ context: FleetContext) {
@@ -286,6 +296,7 @@ enum NodeTemplates {
     var composition = Composition()
     let tree = overrides.reduce(declared.tree) { composition.merge($0, $1, as: ServiceSchema.document) }
     var report = composition.report
+    if !context.profiles.statesVersion { report.merge(composition.changedMeanings) }
     report.merge(Completeness.report(on: tree, as: ServiceSchema.document))
     var decoder = ServiceDecoder(tree, folder: declared.folder)
     let decoded = decoder.decode()

@@ -23,11 +23,11 @@ enum Reference {
       && word.utf8.allSatisfy { Self.isLetter($0) || Self.isInner($0) }
   }
 
-  private static func isLetter(_ byte: UInt8) -> Bool {
+  static func isLetter(_ byte: UInt8) -> Bool {
     (65...90).contains(byte) || (97...122).contains(byte)
   }
 
-  private static func isInner(_ byte: UInt8) -> Bool { (48...57).contains(byte) || byte == 45 || byte == 95 }
+  static func isInner(_ byte: UInt8) -> Bool { (48...57).contains(byte) || byte == 45 || byte == 95 }
 
   /// The entry that tells which reference it is: `each` and `leader` before `port`, which they have too.
   static func leadingEntry(_ entries: [YAMLEntry]) -> YAMLEntry? {

@@ -14,6 +14,7 @@ struct ServiceResolution {
     self.template = template
     self.secretsDirectory = secretsDirectory
     self.evaluation = evaluation
+    self.evaluation.declaredParameters = template.parameters
   }
 
   var report: Report { evaluation.report }
@@ -40,6 +41,9 @@ struct ServiceResolution {
     evaluation.service.join = join()
     evaluation.service.setup = setup()
     evaluation.service.tasks = tasks()
+    for directive in (template.tree["unit"]?.entries ?? []).flatMap(\.value.entries) {
+      for value in [directive.value] + directive.value.elements { evaluation.checkTypedReferences(in: value) }
+    }
     evaluation.service.dependencies = template.fixed.dependencies.map { dependency in
       var dependency = dependency
       let other = dependency.service.value
@@ -53,7 +57,9 @@ struct ServiceResolution {
 
   private mutating func command() -> [CommandWord] {
     var words: [CommandWord] = []
-    for node in template.tree["command"]?.elements ?? [] {
+    let written = template.tree["command"]?.elements ?? []
+    evaluation.checkSecretPaths(inCommand: written)
+    for node in written {
       if let program = node["program"]?.sourced(Name.init),
         evaluation.service.programs.contains(where: { $0.name.value == program.value })
       {

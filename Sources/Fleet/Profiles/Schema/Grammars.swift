@@ -113,6 +113,8 @@ enum Grammar {
   static let relativePath = ScalarType(
     "a path inside the fleet's directory", pattern: "^[^/ ][^ ]*$"
   ) { TargetPath("/" + $0) != nil }
+  static let statePath = ScalarType(
+    "a path relative to /var/lib", pattern: relativePath.pattern, accepts: relativePath.accepts)
   static let sibling = ScalarType("a relative path such as ../plasmacloud", pattern: "^[A-Za-z0-9_./-]+$") {
     text in
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)

@@ -17,7 +17,11 @@ public struct ProfileKey: Sendable {
   /// The keys of its mapping, or of each of its mappings.
   public let keys: [String]
   let field: Field
+  /// Its own, or that of the nearest key above it.
+  let reach: Effect?
 
+  /// Where it has an effect, with values in backticks; `nil` where it has one on every node.
+  public var effect: String? { reach?.manual }
   public var summary: String { field.summary }
   public var isRequired: Bool { field.isRequired }
   /// What holds without it, with values in backticks; `nil` where nothing does.
@@ -137,12 +141,14 @@ struct ProfileKeyWalk {
   private mutating func add(
     _ field: Field, _ place: ProfileKey.Place, _ path: [String], example: String, snippet: [String]
   ) {
+    let above = keys.last { $0.place == place && path.starts(with: $0.path) }
     keys.append(
       ProfileKey(
         place: place, path: path + [field.key], files: place.files(of: path.first ?? field.key),
         example: example,
         snippet: snippet.joined(separator: "\n"),
-        keys: field.type.objects.flatMap { $0.fields.map(\.key) }.uniqued, field: field))
+        keys: field.type.objects.flatMap { $0.fields.map(\.key) }.uniqued, field: field,
+        reach: field.effect ?? above?.reach))
   }
 }
 

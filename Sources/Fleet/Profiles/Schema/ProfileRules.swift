@@ -3,14 +3,17 @@ public import Diagnostics
 /// What is checked of a profile's form. Its YAML is checked before (PR001…), its meaning after (FL…).
 public enum ProfileRules {
   /// All of them, in order of code.
-  public static let all: [Rule] = [
-    unknownKey, wrongType, invalidValue, missingKey, elementCount, misplacedOperator, fileName, wrongKind,
-    unreadable, unknownReference, unknownParameter, exclusiveKeys, missingFleet, unknownPlaceholder, tooMany,
-    nothingToRemove, listedTwice, ambiguousValue, commandStart, contradiction, variableTwice, unreadableFile,
-    wrongTransport, postureOfOneNode, directoryTwice, reservedPath, noHardwareReport, earlierVersion,
-    olderValue, literalPlaceholder, ignoredFile, unusedService, unknownDistribution,
-    unusableModule,
-  ]
+  public static let all: [Rule] =
+    [
+      unknownKey, wrongType, invalidValue, missingKey, elementCount, misplacedOperator, fileName, wrongKind,
+      unreadable, unknownReference, unknownParameter, exclusiveKeys, missingFleet, unknownPlaceholder,
+      tooMany,
+      nothingToRemove, listedTwice, ambiguousValue, commandStart, contradiction, variableTwice,
+      unreadableFile,
+      wrongTransport, postureOfOneNode, directoryTwice, reservedPath, noHardwareReport, earlierVersion,
+      olderValue, literalPlaceholder, ignoredFile, unusedService, unknownDistribution,
+      unusableModule,
+    ] + IntentRules.all
 
   static let unknownKey = Rule(
     "PR020", "unknown-key",
@@ -198,7 +201,8 @@ public enum ProfileRules {
     ignoreWhen: "You will add it to a node later.")
   static let unknownDistribution = Rule(
     "PR055", "unknown-distribution", .warning,
-    finds: "A misspelt distribution, or a version that its os-release cannot contain.",
+    finds:
+      "A misspelt distribution, a version that its os-release cannot contain, or a newer systemd than it has.",
     why: "`imagegen-install` compares both with the node and refuses to install.",
     example: "target: {distribution: debain, version: bookworm}",
     instead: "target: {distribution: debian, version: \"12\"}")

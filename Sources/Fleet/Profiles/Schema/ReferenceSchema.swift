@@ -24,10 +24,10 @@ enum ReferenceSchema {
     reference("file", Grammar.name, "Path of one of this service's files.", example: "config"),
     reference("state", Grammar.name, "Path of a state directory.", example: "data"),
     reference("env", Grammar.variable, "A variable of the unit, written as ${NAME}.", example: "LOG_LEVEL"),
-    reference("secret", Grammar.name, "Path of a delivered secret, by credential name.", example: "admin"),
+    privatePath("secret", "Path of a delivered secret, by credential name.", example: "admin"),
     reference("certificate", Grammar.name, "Path of a certificate, by credential name.", example: "tls"),
-    reference(
-      "key", Grammar.name, "Path of a certificate's private key, by credential name.", example: "tls"),
+    privatePath(
+      "key", "Path of a certificate's private key, by credential name.", example: "tls"),
     reference("authority", Grammar.name, "Path of the CA certificate, by credential name.", example: "tls"),
     ObjectSchema(
       "a `leader` reference",
@@ -58,7 +58,7 @@ enum ReferenceSchema {
           "as", .scalar(Grammar.text), required: true,
           "Format, with {name}, {host}, {fqdn}, {address} and {port}.", example: "\"{host}:{port}\""),
         Field(
-          "join", .scalar(Grammar.text),
+          "join", .scalar(Grammar.lines),
           "Separator. Without one, the result is a list; in a command, one argument for each if `as` starts with `-`.",
           example: "\",\""),
       ]),
@@ -68,6 +68,17 @@ enum ReferenceSchema {
     _ key: String, _ type: ScalarType, _ summary: String, example: String
   ) -> ObjectSchema {
     ObjectSchema("a reference", [Field(key, .scalar(type), required: true, summary, example: example)])
+  }
+
+  private static func privatePath(_ key: String, _ summary: String, example: String) -> ObjectSchema {
+    ObjectSchema(
+      "a `\(key)` reference",
+      [
+        Field(key, .scalar(Grammar.name), required: true, summary, example: example),
+        Field(
+          "as-path", .scalar(Grammar.boolean),
+          "States that the program expects a path here, although the name means a password.", example: "true"),
+      ])
   }
 
   /// The variant that a key starts; `nil` when the key starts none.

@@ -87,6 +87,8 @@ struct Field: Sendable {
   let standard: Default?
   /// A value as YAML. A test reads each with the decoder.
   let example: String
+  /// Where it has an effect; `nil` for wherever the key above it has one. A test sets each key on each target.
+  private(set) var effect: Effect?
 
   /// What holds without a key.
   enum Default: Sendable {
@@ -106,7 +108,7 @@ struct Field: Sendable {
 
   init(
     _ key: String, _ type: SchemaType, required: Bool = false, added: Bool = true, _ summary: String,
-    default standard: Default? = nil, example: String
+    default standard: Default? = nil, effect: Effect? = nil, example: String
   ) {
     self.key = key
     self.type = type
@@ -115,6 +117,14 @@ struct Field: Sendable {
     self.summary = summary
     self.standard = standard
     self.example = example
+    self.effect = effect
+  }
+
+  /// The same key in a place where it has this effect.
+  func with(_ effect: Effect) -> Field {
+    var field = self
+    field.effect = effect
+    return field
   }
 }
 

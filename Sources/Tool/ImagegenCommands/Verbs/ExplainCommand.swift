@@ -117,6 +117,7 @@ private enum KeyManual {
     ]
     if !key.keys.isEmpty { sections.append(("Keys", key.keys.joined(separator: ", "))) }
     if let standard = key.standard { sections.append(("Default", standard.replacing("`", with: ""))) }
+    if let effect = key.effect { sections.append(("Effect", effect.replacing("`", with: ""))) }
     sections.append(("Example", indented(key.snippet)))
     return ImagegenCommands.page(key.description, sections)
   }
@@ -127,6 +128,7 @@ private enum KeyManual {
       "value": .string(key.value), "isRequired": .bool(key.isRequired),
       "keys": key.keys.isEmpty ? nil : .strings(key.keys),
       "default": key.standard.map { .string($0.replacing("`", with: "")) }, "example": .string(key.snippet),
+      "effect": key.effect.map { .string($0.replacing("`", with: "")) },
     ])
   }
 }

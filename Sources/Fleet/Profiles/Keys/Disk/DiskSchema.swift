@@ -28,7 +28,7 @@ enum DiskSchema {
   private static let generations = Field(
     "generations", .scalar(Grammar.integer(1...100, "a number from 1 to 100")),
     "Number of system generations to keep bootable. Each has a kernel and initrd on the boot partition.",
-    default: .value("5"), example: "10")
+    default: .value("5"), effect: .nixos(instead: "remove it"), example: "10")
 
   static let disk = ObjectSchema(
     "a disk",
@@ -43,7 +43,7 @@ enum DiskSchema {
       generations,
       Field(
         "generation-size", .scalar(Grammar.space), "Size of one generation's kernel and initrd.",
-        default: .value("64MiB"), example: "128MiB"),
+        default: .value("64MiB"), effect: .fact, example: "128MiB"),
       Field(
         "group", .scalar(Grammar.name), "Name of the LVM volume group or ZFS pool.", default: .value("pool"),
         example: "vg0"),
@@ -57,6 +57,7 @@ enum DiskSchema {
         example: "{secret: disk-passphrase}"),
       Field(
         "unlock", .object(unlock), "How an encrypted disk is unlocked without its console, on NixOS.",
+        effect: .nixos(instead: "remove it, and type the passphrase at the console"),
         example: "{ways: [tpm, ssh]}"),
       Field("swap", .either(.scalar(Grammar.space), .object(swap)), "Swap space.", example: "8GiB"),
       Field(
@@ -224,22 +225,23 @@ enum DiskSchema {
         example: "ext4"),
       Field(
         "mount", .scalar(Grammar.text), "Mount point of the file system.",
-        default: .described("not mounted"), example: "/srv"),
-      options,
+        default: .described("not mounted"), effect: .fileSystem, example: "/srv"),
+      options.with(.fileSystem),
       Field(
-        "mkfs", .list(.scalar(Grammar.toolArgument), minimum: 1), "Arguments of mkfs.",
+        "mkfs", .list(.scalar(Grammar.toolArgument), minimum: 1), "Arguments of mkfs.", effect: .fileSystem,
         example: "[-m, \"1\"]"),
       Field(
         "subvolumes", .map(key: Grammar.subvolume, value: .object(subvolume)), "Subvolumes of btrfs.",
+        effect: .btrfs,
         example: "{/root: {mount: /}, /home: {mount: /home}}"),
       Field(
         "swap-files", .map(key: Grammar.swapFile, value: .scalar(Grammar.space)),
-        "Swap files of btrfs, below its mount point.", example: "{swapfile: 4GiB}"),
+        "Swap files of btrfs, below its mount point.", effect: .btrfs, example: "{swapfile: 4GiB}"),
       Field(
         "raid", .scalar(Grammar.choice(["raid0", "raid1", "raid10"])),
-        "Profile of the data of a btrfs over several devices.", example: "raid1"),
+        "Profile of the data of a btrfs over several devices.", effect: .btrfs, example: "raid1"),
       Field(
-        "devices", .list(.scalar(Grammar.device), minimum: 1), "Further devices of a btrfs.",
+        "devices", .list(.scalar(Grammar.device), minimum: 1), "Further devices of a btrfs.", effect: .btrfs,
         example: "[/dev/mapper/second]"),
       Field(
         "swap", .either(.scalar(Grammar.boolean), .object(swapOnIt)),

@@ -16,25 +16,27 @@ enum FleetSchema {
         "release", .object(release), required: true, "Version, sequence and date of the release.",
         example: "{version: 0.1.0, sequence: 1, epoch: 2025-12-12}"),
       Field(
-        "rollout", .object(rollout), "How `imagegen deploy` changes running nodes.", example: "{at-once: 2}"),
+        "rollout", .object(rollout), "How `imagegen deploy` changes running nodes.",
+        effect: .command("deploy"), example: "{at-once: 2}"),
       Field(
         "networks", .map(key: Grammar.name, value: .object(network)), "Networks, by name.",
         example: "{lan: {cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1]}}"),
       Field(
         "authorities", .map(key: Grammar.name, value: .object(authority)),
-        "Certificate authorities, by name.", example: "{cluster: {key: ecdsa-p256, days: 3650}}"),
+        "Certificate authorities, by name.", effect: .command("secrets"),
+        example: "{cluster: {key: ecdsa-p256, days: 3650}}"),
       Field(
         "secrets", .map(key: Grammar.name, value: .object(secret)), "Secrets to generate, by name.",
-        example: "{admin: {kind: password}}"),
+        effect: .command("secrets"), example: "{admin: {kind: password}}"),
       Field(
         "groups", .map(key: Grammar.name, value: .object(group)), "Quorum groups, by name.",
         example: "{store: {service: store, voters: [node01, node02, node03]}}"),
       Field(
         "inputs", .map(key: Grammar.name, value: .object(input)), "Inputs of the fleet's flake, by name.",
-        example: "{nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}}"),
+        effect: .nixosAlternative, example: "{nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}}"),
       Field(
         "cluster-config", .object(clusterConfig), "Configuration file for the first-boot units on the node.",
-        example: "{primary: store, groups: [store], tls: cluster}"),
+        effect: .outputs([.extraFiles]), example: "{primary: store, groups: [store], tls: cluster}"),
       Field(
         "defaults", .object(ObjectSchema("a node", NodeSchema.settings)), "Default settings for every node.",
         example: "{access: {user: root}, machine: {memory: 4GiB}}"),
@@ -52,7 +54,8 @@ enum FleetSchema {
       Field("domain", .scalar(Grammar.nodeDomain), "DNS domain of the nodes.", example: "my.example"),
       Field(
         "imagegen", .scalar(Grammar.version),
-        "Lowest version of imagegen that can read the fleet. Earlier versions refuse it.", example: "0.1.0"),
+        "Lowest version of imagegen that can read the fleet. Earlier versions refuse it, and `check` stops warning about what they read differently.",
+        example: "0.1.0"),
       Field(
         "formed", .scalar(Grammar.boolean),
         "Whether the cluster already exists. If true, no node may bootstrap it.", default: .value("false"),
@@ -73,7 +76,8 @@ enum FleetSchema {
         example: "2025-12-12"),
       Field(
         "compression", .scalar(Grammar.choice(Release.Compression.self)),
-        "Compression of programs in bundles.", default: .value("none"), example: "zstd"),
+        "Compression of programs in bundles.", default: .value("none"), effect: .outputs([.bundle]),
+        example: "zstd"),
     ])
 
   static let rollout = ObjectSchema(
@@ -94,31 +98,36 @@ enum FleetSchema {
     [
       Field(
         "cidr", .scalar(Grammar.block), "Address block. Omit it for the public internet.",
-        example: "192.168.100.0/24"),
-      Field("gateway", .scalar(Grammar.address), "Default gateway.", example: "192.168.100.1"),
+        effect: .fact, example: "192.168.100.0/24"),
+      Field(
+        "gateway", .scalar(Grammar.address), "Default gateway.", effect: .interfaces(isFact: true),
+        example: "192.168.100.1"),
       Field(
         "on-link", .scalar(Grammar.boolean),
         """
         Whether nodes reach the gateway directly although its address is outside the block. They always do if the \
         block is a single address or the gateway's address is link-local.
-        """, default: .value("false"), example: "true"),
+        """, default: .value("false"), effect: .interfaces(isFact: true), example: "true"),
       Field(
         "routes", .map(key: Grammar.block, value: .scalar(Grammar.address)),
-        "Static routes: the gateway for each destination.", example: "{10.0.0.0/8: 192.168.100.254}"),
+        "Static routes: the gateway for each destination.", effect: .interfaces(isFact: false),
+        example: "{10.0.0.0/8: 192.168.100.254}"),
       Field(
         "dns", .list(.scalar(Grammar.address), minimum: 0), "DNS servers, in order.",
+        effect: .interfaces(isFact: true), example: "[192.168.100.1]"),
+      Field(
+        "ntp", .list(.scalar(Grammar.host), minimum: 0), "NTP servers.", effect: .interfaces(isFact: false),
         example: "[192.168.100.1]"),
-      Field("ntp", .list(.scalar(Grammar.host), minimum: 0), "NTP servers.", example: "[192.168.100.1]"),
       Field(
         "names", .scalar(Grammar.choice(Network.NameResolution.self)), "How peers' names are resolved.",
         default: .value("hosts-file"), example: "dns"),
       Field(
         "mtu", .scalar(Grammar.integer(576...9216, "an MTU from 576 to 9216")),
-        "MTU in bytes.", example: "9000"),
+        "MTU in bytes.", effect: .interfaces(isFact: false), example: "9000"),
       Field(
         "site", .scalar(Grammar.name),
         "Networks with the same site reach each other through their routers, so their nodes are peers.",
-        example: "dc1"),
+        effect: .fact, example: "dc1"),
     ])
 
   static let authority = ObjectSchema(

@@ -9,11 +9,15 @@ extension NodeSchema {
     [
       Field(
         "ssh", .scalar(Grammar.host), "Host name or SSH alias to connect to.",
-        default: .described("the host name with its domain"), example: "node01.my.example"),
+        default: .described("the host name with its domain"), effect: .command("deploy"),
+        example: "node01.my.example"),
       Field(
-        "user", .scalar(Grammar.account), "User to log in as.", default: .value("root"), example: "operator"),
+        "user", .scalar(Grammar.account), "User to log in as.", default: .value("root"),
+        effect: .command("deploy"), example: "operator"),
       Field(
         "authorized-keys", .list(.scalar(publicKey), minimum: 0), "SSH public keys that may log in.",
+        effect: .installation(
+          isInBootImage: true, instead: "add and remove keys in ~/.ssh/authorized_keys on the node"),
         example:
           "[ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4 operator@example]"
       ),
@@ -23,6 +27,7 @@ extension NodeSchema {
         Hash of root's password at the console of a NixOS node, for repairs when ssh does not answer. `mkpasswd` prints \
         one.
         """,
+        effect: .nixos(instead: "remove it"),
         example:
           "\"$6$example$bkUYAcL9mhzNB6xw4MTZWgZAtIe5MCoytvHYwFlJzYe7Z.6Tk3YU6ENCd5eyDZQ50VwZ0DCGqfvxKYPJ0Hb2l/\""
       ),

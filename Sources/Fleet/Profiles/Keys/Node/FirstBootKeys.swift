@@ -14,16 +14,16 @@ extension NodeSchema {
         "executable", .scalar(Grammar.path), "Path of the executable on the node.",
         default: .described(
           "`imagegen-install` in `/run/current-system/sw/bin` on NixOS, else in `/usr/local/bin`"),
-        example: "/opt/mycloud/imagegen-install"),
+        effect: .firstBoot, example: "/opt/mycloud/imagegen-install"),
       Field(
         "state-directory", .scalar(Grammar.fileName), "Directory for marker files, inside /var/lib.",
-        default: .value("first-boot-automation"), example: "first-boot"),
+        default: .value("first-boot-automation"), effect: .firstBoot, example: "first-boot"),
       Field(
         "cluster-health", .scalar(Grammar.boolean), "Whether to check every endpoint at the end.",
-        default: .value("true"), example: "false"),
+        default: .value("true"), effect: .firstBoot, example: "false"),
       Field(
         "cluster-health-timeout", .scalar(Grammar.limit), "Time limit for the cluster health check.",
-        default: .value("5min"), example: "10min"),
+        default: .value("5min"), effect: .clusterHealth, example: "10min"),
     ])
 }
 

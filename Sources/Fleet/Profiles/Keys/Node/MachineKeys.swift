@@ -5,19 +5,22 @@ internal import YAMLSources
 /// `machine`.
 extension NodeSchema {
   static let machine = ObjectSchema(
-    "a virtual machine",
+    "a machine",
     [
       Field(
-        "memory", .scalar(memory), "Memory size. 8GB is 8GiB here.", default: .described("`4GiB`"),
-        example: "8GiB"),
+        "memory", .scalar(memory),
+        "Memory size; 8GB is 8GiB here. If it is set, the installer checks that the node has that much.",
+        default: .described("`4GiB`"),
+        effect: .fact, example: "8GiB"),
       Field(
-        "processors", .scalar(Grammar.integer(1...256, "a number from 1 to 256")), "Number of processors.",
-        default: .value("2"), example: "4"),
+        "processors", .scalar(Grammar.integer(1...256, "a number from 1 to 256")),
+        "Number of processors of the QEMU machine.",
+        default: .value("2"), effect: .outputs([.vm]), example: "4"),
       Field(
         "virtual", .scalar(Grammar.boolean),
         "Whether the node itself is a virtual machine. Servers get drivers for disk controllers, and firmware.",
         default: .described("what the hardware report says, else whether its disks are virtio disks"),
-        example: "true"),
+        effect: .outputs([.netboot, .nixos]), example: "true"),
     ])
 
   private static let memory = ScalarType(

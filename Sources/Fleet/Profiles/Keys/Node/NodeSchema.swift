@@ -28,7 +28,7 @@ enum NodeSchema {
   static let settings: [Field] = [
     Field(
       "services", .list(.scalar(Grammar.name), minimum: 0), "Services that run on the node.",
-      example: "[store, web]"),
+      effect: .outputs([.units, .nixos]), example: "[store, web]"),
     Field(
       "mode", .scalar(Grammar.choice(ClusterMode.self)),
       "Whether the node bootstraps the cluster or joins an existing one.", default: .value("join"),
@@ -38,7 +38,7 @@ enum NodeSchema {
       default: .described("the node name"), example: "web01"),
     Field(
       "mac", .scalar(Grammar.mac), "MAC address, for a node with one network interface.",
-      example: "\"52:54:00:00:01:01\""),
+      effect: .interfaces(isFact: true), example: "\"52:54:00:00:01:01\""),
     Field(
       "addresses", addresses, "Addresses by network, for a node with one network interface.",
       example: "{lan: 192.168.100.11}"),
@@ -51,20 +51,23 @@ enum NodeSchema {
       """
       Whether to write systemd-networkd files for the interfaces on a host without NixOS. The host must run \
       systemd-networkd and nothing else that configures them.
-      """, default: .value("false"), example: "true"),
+      """, default: .value("false"), effect: .networkd, example: "true"),
     Field(
       "firewall", .scalar(Grammar.boolean),
       """
       Whether a firewall closes the services' ports to everyone but those in `from`. On a host without NixOS it is an \
       nftables table of its own, and other ports stay as they are.
-      """, default: .described("`true` on NixOS, else `false`"), example: "true"),
+      """, default: .described("`true` on NixOS, else `false`"), effect: .outputs([.files, .nixos]),
+      example: "true"),
     Field(
       "host-id", .scalar(Grammar.hostID), "networking.hostId.",
-      default: .described("derived from the fleet's and the node's name"), example: "0a0b0c0d"),
+      default: .described("derived from the fleet's and the node's name"),
+      effect: .nixos(instead: "remove it, or write /etc/hostid on the node"), example: "0a0b0c0d"),
     Field(
       "cluster-role", .scalar(Grammar.choice(["control-plane", "worker", "all-in-one"])),
       "Value of node_role in cluster-config.json.",
-      default: .described("the first role of that name, else `all-in-one`"), example: "worker"),
+      default: .described("the first role of that name, else `all-in-one`"), effect: .clusterRole,
+      example: "worker"),
     Field("target", .object(target), "The operating system.", example: "{nixos: \"25.11\"}"),
     Field(
       "outputs", .list(.scalar(Grammar.choice(Output.self)), minimum: 0), "Outputs to write for the node.",
@@ -78,24 +81,30 @@ enum NodeSchema {
     Field(
       "disk", .either(.scalar(Grammar.relativePath), .variants([DiskSchema.disk, DiskSchema.ownFile])),
       "Disk layout, or a disko file of your own. Omit it if imagegen must not partition the disk.",
+      effect: .partitioning,
       example:
         "{layout: lvm, device: /dev/disk/by-id/virtio-node01, size: 100GiB, volumes: {root: 80GiB, data: rest}}"
     ),
     Field(
-      "machine", .object(machine), "Memory and processors of the node's QEMU virtual machine.",
+      "machine", .object(machine), "Memory, processors and kind of the machine.",
       example: "{memory: 8GiB, processors: 4}"),
     Field(
       "netboot", .object(netboot),
-      "How the boot server identifies the node, and what it boots.", example: "{serial: CZ1234567A}"),
+      "How the boot server identifies the node, and what it boots.", effect: .outputs([.netboot]),
+      example: "{serial: CZ1234567A}"),
     Field(
       "sysctl", .map(key: sysctlKey, value: .scalar(sysctlValue)), "sysctl settings.",
+      effect: .boot(
+        instead: "after a change, run `systemctl restart systemd-sysctl` on the node, or reboot it"),
       example: "{vm.swappiness: 10}"),
     Field(
       "kernel", .object(kernel), "Kernel modules and arguments.",
       example: "{modules: [br_netfilter], arguments: [console=ttyS0]}"),
     Field(
       "packages", .list(.scalar(package), minimum: 0),
-      "Packages to install on NixOS, and on a Debian that `publish --arm` installs.", example: "[htop, curl]"),
+      "Packages to install.",
+      effect: .installation(isInBootImage: false, instead: "install them with the node's package manager"),
+      example: "[htop, curl]"),
     Field(
       "secrets-directory", .scalar(Grammar.path),
       "Default directory for delivered secrets.",
@@ -117,11 +126,11 @@ enum NodeSchema {
       """
       Your own NixOS modules. They are copied unchanged, with the files that they refer to by relative path. `nix-` \
       removes one that the fleet or a role adds.
-      """, example: "[nix/postgresql.nix, nix/node01.nix]"),
+      """, effect: .nixos(instead: "remove it"), example: "[nix/postgresql.nix, nix/node01.nix]"),
     Field(
       "facter", .scalar(Grammar.relativePath),
       "nixos-facter report of this machine. Provides its drivers and is used to check the disks.",
-      example: "facter/node01.json"),
+      effect: .nixos(instead: "remove it"), example: "facter/node01.json"),
   ]
 
   /// The first address in a network is the one by which peers know the node.
@@ -138,20 +147,26 @@ enum NodeSchema {
       """, example: "{lan: [192.168.100.11, 192.168.100.12], six: slaac}"),
     Field(
       "mtu", .scalar(Grammar.integer(576...9216, "an MTU from 576 to 9216")),
-      "MTU in bytes.", default: .described("the MTU of its network"), example: "9000"),
+      "MTU in bytes.", default: .described("the MTU of its network"), effect: .interfaces(isFact: false),
+      example: "9000"),
   ]
 
   static let links = [
     ObjectSchema(
       "a network interface",
-      [Field("mac", .scalar(Grammar.mac), required: true, "MAC address.", example: "\"52:54:00:00:01:01\"")]
+      [
+        Field(
+          "mac", .scalar(Grammar.mac), required: true, "MAC address.", effect: .interfaces(isFact: true),
+          example: "\"52:54:00:00:01:01\"")
+      ]
         + linkCommon),
     ObjectSchema(
       "a bond",
       [
         Field(
           "bond", .list(.scalar(Grammar.mac), minimum: 1), required: true,
-          "MAC addresses of the bonded interfaces.", example: "[\"52:54:00:00:01:01\", \"52:54:00:00:01:02\"]"
+          "MAC addresses of the bonded interfaces.", effect: .interfaces(isFact: false),
+          example: "[\"52:54:00:00:01:01\", \"52:54:00:00:01:02\"]"
         ),
         Field(
           "mode",
@@ -160,14 +175,14 @@ enum NodeSchema {
               "balance-rr", "active-backup", "balance-xor", "broadcast", "802.3ad", "balance-tlb",
               "balance-alb",
             ])), "Bonding mode, Mode= in systemd.netdev(5).", default: .described("`active-backup`"),
-          example: "802.3ad"),
+          effect: .interfaces(isFact: false), example: "802.3ad"),
       ] + linkCommon),
     ObjectSchema(
       "a VLAN",
       [
         Field(
           "vlan", .scalar(Grammar.integer(1...4094, "a VLAN ID from 1 to 4094")), required: true,
-          "VLAN ID.", example: "20"),
+          "VLAN ID.", effect: .interfaces(isFact: false), example: "20"),
         Field("on", .scalar(Grammar.name), required: true, "Parent link.", example: "lan"),
       ] + linkCommon),
     ObjectSchema(
@@ -175,7 +190,8 @@ enum NodeSchema {
       [
         Field(
           "bridge", .list(.scalar(Grammar.name), minimum: 0), required: true,
-          "Links that the bridge connects. They have no addresses of their own.", example: "[lan]")
+          "Links that the bridge connects. They have no addresses of their own.",
+          effect: .interfaces(isFact: false), example: "[lan]")
       ] + linkCommon),
   ]
 
@@ -184,13 +200,17 @@ enum NodeSchema {
     [
       Field(
         "modules", .list(.scalar(kernelModule), minimum: 0), "Modules to load at boot.",
+        effect: .boot(
+          instead: "after a change, run `systemctl restart systemd-modules-load` on the node, or reboot it"),
         example: "[br_netfilter]"),
       Field(
         "boot-modules", .list(.scalar(kernelModule), minimum: 0),
-        "Modules that the initrd needs to find the disks, on NixOS. Those of disk controllers in `modules` are added.",
+        "Modules that the initrd needs to find the disks. Those of disk controllers in `modules` are added.",
+        effect: .installation(isInBootImage: true, instead: "add them to the node's initrd yourself"),
         example: "[megaraid_sas]"),
       Field(
         "arguments", .list(.scalar(kernelWord), minimum: 0), "Kernel command line arguments.",
+        effect: .installation(isInBootImage: true, instead: "set them in the node's boot loader"),
         example: "[console=ttyS0]"),
     ])
 

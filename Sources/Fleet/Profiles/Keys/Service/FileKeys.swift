@@ -89,13 +89,21 @@ extension ServiceResolution {
       return evaluation.content(format.value).map(ConfigurationFile.Content.toml)
     case "json": return evaluation.content(format.value).map(ConfigurationFile.Content.json)
     case "env": return .environment(variables(format.value))
-    default: return evaluation.text(format.value).map(ConfigurationFile.Content.text)
+    default:
+      if format.value["each"] != nil, format.value["join"] == nil {
+        evaluation.add(
+          Diagnostic(
+            IntentRules.listOnOneLine, "file \(name.value) gets all nodes on one line", at: format.value.span,
+            help: "add `join: \"\\n\"` for a line each, or `join: \" \"` to keep the spaces"))
+      }
+      return evaluation.text(format.value).map(ConfigurationFile.Content.text)
     }
   }
 
   private mutating func variables(_ node: YAMLNode) -> [EnvironmentEntry] {
     var entries: [EnvironmentEntry] = []
     for entry in node.entries {
+      evaluation.checkSecretPath(entry.value, named: entry.key, .variable)
       guard let name = VariableName(entry.key), let value = evaluation.text(entry.value) else { continue }
       entries.append(EnvironmentEntry(name: Sourced(name, entry.origin), value: value))
     }

@@ -67,6 +67,7 @@ extension ServiceResolution {
     if let quorum, evaluation.context.fleet.groups[quorum.value] == nil {
       evaluation.unknownGroup(quorum.value.description, at: quorum.span)
     }
+    evaluation.checkSecretPaths(inCommand: node["command"]?.elements ?? [])
     let kind: Health.Probe.Kind? =
       if let port = port(node, "tcp") {
         .tcp(port)
@@ -98,6 +99,7 @@ extension ServiceResolution {
     guard let node = probe["headers"] else { return [] }
     var headers: [(name: String, value: Sourced<String>)] = []
     for entry in node.entries {
+      evaluation.checkSecretPath(entry.value, named: entry.key, .header)
       let name = entry.key.lowercased()
       if Self.ownHeaders.contains(name) {
         evaluation.add(

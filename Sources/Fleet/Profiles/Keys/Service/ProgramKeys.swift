@@ -10,11 +10,11 @@ extension ServiceSchema {
       Field(
         "nix", .scalar(Grammar.flakeAttribute),
         "Flake attribute on NixOS. self# refers to packages that the fleet's flake builds from payloads.",
-        example: "self#store"),
+        effect: .nixosAlternative, example: "self#store"),
       Field(
         "payload", .scalar(Grammar.relativePath),
         "File to include in bundles, or a directory that contains the executable and what it needs.",
-        example: "payloads/store"),
+        effect: .outputs([.bundle, .nixos]), example: "payloads/store"),
       Field(
         "sha256", .scalar(Grammar.digest),
         "SHA-256 digest of that file. For a directory, `check` prints the digest of all its files.",

@@ -8,7 +8,9 @@ extension ServiceSchema {
     "a sandbox",
     [
       Field(
-        "preset", .scalar(Grammar.name), "Name of the preset.", default: .value("network-daemon"),
+        "preset", .scalar(Grammar.name),
+        "Name of the preset. Use `application` for a program that was not written for a sandbox.",
+        default: .value("network-daemon"),
         example: "container-host"),
       Field(
         "except",

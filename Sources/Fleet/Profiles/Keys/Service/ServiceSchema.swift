@@ -54,7 +54,8 @@ enum ServiceSchema {
       "state", .map(key: Grammar.name, value: .either(.scalar(Grammar.size), .object(state))),
       "Directories in /var/lib, with their expected size.", example: "{data: 10GiB}"),
     Field(
-      "writes", .list(.scalar(Grammar.path), minimum: 0), "Other paths that the service writes to.",
+      "writes", .list(.scalar(Grammar.path), minimum: 0),
+      "Other directories that the service writes to. A missing one is created for its user; an existing one stays as it is.",
       example: "[/srv/exports]"),
     Field("runtime-directory", .scalar(Grammar.fileName), "Directory in /run.", example: "store"),
     Field(
@@ -66,20 +67,20 @@ enum ServiceSchema {
     Field(
       "credentials", .map(key: Grammar.name, value: .variants(credentials)),
       "Certificates and secrets to deliver, by name.",
-      example: "{tls: {certificate: cluster, usage: [server]}}"),
+      effect: .outputs([.extraFiles]), example: "{tls: {certificate: cluster, usage: [server]}}"),
     Field(
       "environment", .map(key: Grammar.variable, value: word), "Variables set in the unit.",
       example: "{LOG_LEVEL: info}"),
     Field(
       "environment-file", .object(environmentFile), "Variables to write to an environment file.",
-      example: "{path: /etc/store/env, entries: {NODE_NAME: {node: name}}}"),
+      effect: .outputs([.files]), example: "{path: /etc/store/env, entries: {NODE_NAME: {node: name}}}"),
     Field("sandbox", .object(sandbox), "Sandbox preset and exceptions.", example: "{preset: network-daemon}"),
     Field(
       "limits", .map(key: Grammar.choice(limitNames), value: .scalar(Grammar.resourceLimit)),
       "Resource limits, as in the Limit…= directives.", example: "{nofile: 65536}"),
     Field(
       "files", .map(key: Grammar.name, value: .object(file)), "Configuration files, by name.",
-      example: "{config: {toml: {listen: {listen: api}}}}"),
+      effect: .outputs([.files]), example: "{config: {toml: {listen: {listen: api}}}}"),
     Field(
       "health",
       .object(
@@ -88,7 +89,7 @@ enum ServiceSchema {
           [
             Field(
               "live", .variants(probes), "Checks that the process answers, even on a lone node.",
-              example: "{tcp: api}"),
+              effect: .outputs([.bundle, .files]), example: "{tcp: api}"),
             Field(
               "ready", .variants(probes), "Checks that the service can do its work.",
               example: "{http: api, path: /health}"),
@@ -96,17 +97,17 @@ enum ServiceSchema {
       example: "{live: {tcp: api}, ready: {http: api, path: /health}}"),
     Field(
       "join", .object(join), "How a node joins the cluster.",
-      example: "{post: /members, json: {name: {node: name}}}"),
+      effect: .firstBoot, example: "{post: /members, json: {name: {node: name}}}"),
     Field(
       "setup", .object(setup), "Step that runs once, when the cluster is new.",
-      example: "{post: /setup, json: {cluster: {node: fleet}}}"),
+      effect: .firstBoot, example: "{post: /setup, json: {cluster: {node: fleet}}}"),
     Field(
       "tasks", .map(key: Grammar.name, value: .object(task)),
       "Scripts that `imagegen run` and `imagegen deploy` run on a node, by name.",
-      example: "{backup: {script: store backup, when: before-update}}"),
+      effect: .command("run"), example: "{backup: {script: store backup, when: before-update}}"),
     Field(
       "posture", .map(key: Grammar.name, value: word), "Facts that must be equal on all members.",
-      example: "{tls: required}"),
+      effect: .fact, example: "{tls: required}"),
     Field(
       "instances", .list(.scalar(Grammar.fileName), minimum: 0), "Instances of a template unit.",
       example: "[eu, us]"),

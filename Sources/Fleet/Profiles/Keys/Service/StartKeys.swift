@@ -13,16 +13,19 @@ extension ServiceSchema {
       Field(
         "notifies", .scalar(Grammar.choice(StartPolicy.Notification.self)),
         "With type notify: whether the notification means live or ready.", default: .described("`live`"),
-        example: "ready"),
+        effect: .fact, example: "ready"),
       Field(
-        "estimate", .scalar(Grammar.duration), "Estimated start time.", default: .value("1s"), example: "15s"),
+        "estimate", .scalar(Grammar.duration), "Estimated start time.", default: .value("1s"),
+        effect: .command("simulate"), example: "15s"),
       Field("timeout", .scalar(Grammar.limit), "TimeoutStartSec=.", default: .value("90s"), example: "5min"),
       Field(
         "stop-timeout", .scalar(Grammar.limit), "TimeoutStopSec=.", default: .value("90s"), example: "2min"),
       Field(
         "restart", .scalar(Grammar.choice(StartPolicy.Restart.self)), "Restart=.", default: .value("always"),
         example: "on-failure"),
-      Field("restart-delay", .scalar(Grammar.limit), "RestartSec=.", default: .value("5s"), example: "10s"),
+      Field(
+        "restart-delay", .scalar(Grammar.limit), "RestartSec=.", default: .value("5s"), effect: .restart,
+        example: "10s"),
       Field(
         "pid-file", .scalar(Grammar.path), "PIDFile=, for type forking.", example: "/run/store/store.pid"),
     ])

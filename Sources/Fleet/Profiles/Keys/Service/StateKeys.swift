@@ -8,7 +8,7 @@ extension ServiceSchema {
     "a state directory",
     [
       Field(
-        "path", .scalar(Grammar.relativePath), "Path inside /var/lib.",
+        "path", .scalar(Grammar.statePath), "Path inside /var/lib.",
         default: .described("the service name"), example: "store/data"),
       Field("size", .scalar(Grammar.size), "Expected size.", example: "10GiB"),
     ])

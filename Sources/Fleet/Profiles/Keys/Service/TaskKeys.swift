@@ -37,6 +37,7 @@ extension ServiceResolution {
   mutating func tasks() -> [ServiceTask] {
     template.tree.named("tasks").compactMap { name, node in
       guard let script = node.text("script") else { return nil }
+      evaluation.checkTypedReferences(in: node["script"] ?? node)
       var task = ServiceTask(name: name.value, script: script.value)
       if let trigger = node.sourced("when", ServiceTask.Trigger.init(rawValue:)) {
         task.trigger = trigger.value
@@ -45,6 +46,7 @@ extension ServiceResolution {
       task.description = node.text("description")?.value
       task.example = node.list("example") { $0 }.map(\.value)
       task.environment = (node["environment"]?.entries ?? []).compactMap { entry in
+        evaluation.checkSecretPath(entry.value, named: entry.key, .variable)
         guard let name = VariableName(entry.key), let value = textOutsideUnit(entry.value) else { return nil }
         return EnvironmentEntry(name: Sourced(name, entry.origin), value: value)
       }

@@ -1,0 +1,144 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// Values that are valid, and most likely not what their author means.
+extension Evaluation {
+  // MARK: Paths of secrets
+
+  /// Where a name stands, which decides what a program may offer in its place.
+  enum NameKind {
+    case variable, key, option, header
+  }
+
+  /// Reports a value that is the path of a secret, where its name means the secret itself.
+  mutating func checkSecretPath(_ node: YAMLNode, named name: String, _ kind: NameKind) {
+    for element in node.elements { checkSecretPath(element, named: name, kind) }
+    guard let reference = secretReference(node), node.sourced("as-path", Grammar.truth)?.value != true,
+      SecretName(name).refusesPath
+    else { return }
+    let first =
+      switch kind {
+      case .variable:
+        "use \(name)_FILE if the program reads it, or start the program from a script that reads the file"
+      case .key: "use the program's key for a file that contains the secret, if it has one"
+      case .option: "use the program's option for a file that contains the secret, if it has one"
+      case .header: "remove the header, or use a `command` probe that reads the file"
+      }
+    add(
+      Diagnostic(
+        IntentRules.pathAsSecret, "\(name) would get the path of the secret's file, not the secret",
+        at: node.span,
+        help: "\(first); if \(name) does take a path, write {\(reference), as-path: true}"))
+  }
+
+  /// The same for the words of a command line: `--password`, then the path.
+  mutating func checkSecretPaths(inCommand words: [YAMLNode]) {
+    for (before, word) in zip(words, words.dropFirst()) {
+      guard let option = before.scalarText, option.hasPrefix("-"), !option.contains("="),
+        // Such options take no value, so what follows is an operand.
+        !["-no-", "-ask-", "-skip-", "-stdin", "-prompt"].contains(where: { option.contains($0) })
+      else { continue }
+      checkSecretPath(word, named: option, .option)
+    }
+  }
+
+  /// `secret: NAME` or `key: NAME`, if the value is the path of one: by a reference, or typed out.
+  private func secretReference(_ node: YAMLNode) -> String? {
+    guard !credentialPaths.isEmpty, node.scalarText?.hasPrefix("/") ?? Reference.isReference(node.entries)
+    else { return nil }
+    return credentialPaths.compactMap { name, paths -> String? in
+      let key = paths.secret == nil ? "key" : "secret"
+      let isMeant =
+        node.scalarText.map { $0 == paths.secret ?? paths.key } ?? (node[key]?.scalarText == name.description)
+      return isMeant ? "\(key): \(name)" : nil
+    }.min()
+  }
+
+  // MARK: References inside a text
+
+  /// Reports `{port: http}` inside a text. Other languages have such braces too, so only what would work as a
+  /// reference of this service counts.
+  mutating func checkTypedReferences(in node: YAMLNode) {
+    guard let text = node.scalarText else { return }
+    for typed in Reference.typed(in: text) where knows(typed.key, typed.word, at: node.span) {
+      let isOfPort = ["port", "listen", "address"].contains(typed.key)
+      add(
+        Diagnostic(
+          IntentRules.referenceInText, "{\(typed.key): \(typed.word)} is not replaced inside a text",
+          at: node.span,
+          help: isOfPort
+            ? "write the whole text as {address: \(typed.word), as: \"…\"}, with {address} and {port} in it"
+            : "write the value itself; a reference only works in place of a whole value"))
+    }
+  }
+
+  private func knows(_ key: String, _ word: String, at span: Span) -> Bool {
+    guard let field = ReferenceSchema.variant(startedBy: key)?.fields.first,
+      case .scalar(let grammar) = field.type,
+      grammar.accepts(word)
+    else { return false }
+    switch key {
+    case "each": return Name(word).flatMap { context.templates[$0] } != nil
+    case "leader": return Name(word).flatMap { context.fleet.groups[$0] } != nil
+    case "env":
+      let tree = context.templates[service.name.value]?.tree
+      return tree?["environment"]?[word] != nil || tree?["environment-file"]?["entries"]?[word] != nil
+    default:
+      let value = YAMLNode(content: .scalar(word, isPlain: true), span: span)
+      var trial = self
+      return trial.text(
+        YAMLNode(content: .mapping([YAMLEntry(key: key, keySpan: span, value: value)]), span: span))
+        != nil
+    }
+  }
+
+  // MARK: Earlier meanings
+
+  /// Early versions wrote whole numbers as numbers and all else as strings, whatever a parameter's type.
+  mutating func checkType(of value: ConfigurationValue, parameter: String, at span: Span) {
+    let types: (today: String, former: String)
+    switch value {
+    case .boolean: types = ("a boolean", "a string")
+    case .text(let text) where Grammar.decimal(text.value) != nil: types = ("a string", "a number")
+    default: return
+    }
+    noteChangedMeaning(
+      "parameter \(parameter) is \(types.today) in this file", formerly: "wrote \(types.former)", at: span)
+  }
+
+  mutating func noteChangedMeaning(_ today: String, formerly: String, at span: Span, edit: String? = nil) {
+    guard !context.profiles.statesVersion else { return }
+    add(.changedMeaning(today, formerly: formerly, at: span, edit: edit))
+  }
+}
+
+extension Reference {
+  /// What looks like a reference inside a text: `{KEY: WORD}` or `{KEY: WORD, …`. A shell's `${…}` is not one.
+  static func typed(in text: String) -> [(key: String, word: String)] {
+    guard text.utf8.contains(UInt8(ascii: "{")) else { return [] }
+    let bytes = Array(text.utf8)
+    return bytes.indices.compactMap { start in
+      guard bytes[start] == UInt8(ascii: "{"), start == 0 || bytes[start - 1] != UInt8(ascii: "$") else {
+        return nil
+      }
+      var rest = bytes[(start + 1)...]
+      func name() -> String {
+        rest = rest.drop { $0 == 32 }
+        let word = rest.prefix { isLetter($0) || isInner($0) }
+        rest = rest.dropFirst(word.count).drop { $0 == 32 }
+        return String(decoding: word, as: UTF8.self)
+      }
+      let key = name()
+      guard let schema = ReferenceSchema.variant(startedBy: key), rest.popFirst() == UInt8(ascii: ":") else {
+        return nil
+      }
+      let word = name()
+      switch rest.popFirst() {
+      case UInt8(ascii: "}"): return (key, word)
+      case UInt8(ascii: ","): return schema.field(name()) == nil ? nil : (key, word)
+      default: return nil
+      }
+    }
+  }
+}

@@ -1,0 +1,73 @@
+internal import Diagnostics
+
+/// Where a valid profile does something other than its author means.
+enum IntentRules {
+  /// All of them, in order of code.
+  static let all: [Rule] = [
+    idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning,
+  ]
+
+  static let idleKey = Rule(
+    "PR100", "key-without-effect", .warning,
+    finds: "A key that has no effect on a node, given its target and its outputs.",
+    why: """
+      The node does not get what the profile says: a package is missing, or a removed SSH key still logs in. \
+      `imagegen explain KEY` says where a key has an effect.
+      """,
+    example: "target: {distribution: debian, version: \"12\"}\npackages: [jq]",
+    instead: "target: {distribution: debian, version: \"12\"}  # and `apt-get install jq` on the node",
+    ignoreWhen: "The key describes what something else sets up. To spare single nodes, set it to null there.")
+  static let deferredKey = Rule(
+    "PR101", "key-not-applied-by-deploy", .warning,
+    finds: "A key that only takes effect when the node is installed, or at its next boot.",
+    why: "`imagegen deploy` reports success, and the running node keeps its former setting.",
+    example: "target: {distribution: debian, version: \"12\"}\nsysctl: {net.core.somaxconn: 1024}",
+    instead: "sysctl: {net.core.somaxconn: 1024}  # and `systemctl restart systemd-sysctl` after the deploy",
+    ignoreWhen: "The node has booted, or was installed, since the key changed.")
+  static let pathAsSecret = Rule(
+    "PR102", "path-as-secret",
+    finds: "The path of a secret's file in a variable, key or option that is named like the secret itself.",
+    why: """
+      The program takes the path for its password, and anyone can guess that. If the program does expect a path \
+      there, write {secret: NAME, as-path: true}.
+      """,
+    example: "environment: {POSTGRES_PASSWORD: {secret: password}}",
+    instead: "environment: {POSTGRES_PASSWORD_FILE: {secret: password}}")
+  static let referenceInText = Rule(
+    "PR103", "reference-in-text", .warning,
+    finds: "A reference to something that the service has, typed inside a text.",
+    why: "A reference is only replaced where it is the whole value, so the program gets the braces.",
+    example: "files: {site: {text: \"listen {port: http};\"}}",
+    instead: "files: {site: {text: {address: http, as: \"listen {port};\"}}}",
+    ignoreWhen: "The program reads the braces itself. Quote the name to say so: {port: \"http\"}.")
+  static let listOnOneLine = Rule(
+    "PR104", "list-on-one-line", .warning,
+    finds: "An `each` reference without `join` as the text of a file.",
+    why: "The file gets all nodes on one line, with spaces between them.",
+    example: "text: {each: db, port: sql, as: \"server {name} {address}:{port}\"}",
+    instead: "text: {each: db, port: sql, as: \"server {name} {address}:{port}\", join: \"\\n\"}")
+  static let changedMeaning = Rule(
+    "PR105", "changed-meaning", .warning,
+    finds: """
+      An override or a reference to which early versions of imagegen gave another meaning, in a fleet without \
+      `fleet.imagegen`.
+      """,
+    why: "The node may get what the profile was written to remove, such as a key of a configuration file.",
+    example: "override: {app: {files: {config: {toml: {level: warn}}}}}",
+    instead: "override: {app: {files: {config: {toml=: {level: warn}}}}}  # or toml+ to keep the other keys",
+    ignoreWhen:
+      "Today's meaning is the one you want. Add `imagegen: 0.2.0` to `fleet` in fleet.yaml to say so.")
+}
+
+extension Diagnostic {
+  /// - Parameter edit: How to say which of the two meanings is wanted, where the language has a way.
+  static func changedMeaning(_ today: String, formerly: String, at span: Span, edit: String? = nil)
+    -> Diagnostic
+  {
+    let accept = "add `imagegen: 0.2.0` to `fleet` in fleet.yaml"
+    return Diagnostic(
+      IntentRules.changedMeaning, "\(today); early versions of imagegen \(formerly)", at: span,
+      help: edit.map { "\($0); to accept today's meaning everywhere, \(accept)" }
+        ?? "if this is right, \(accept)")
+  }
+}

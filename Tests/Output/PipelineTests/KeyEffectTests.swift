@@ -1,0 +1,98 @@
+import Diagnostics
+import FleetModel
+import Testing
+
+@testable import Profiles
+
+/// Sets each key of the profile language on each kind of node, and builds the node.
+@Suite struct KeyEffectTests {
+  /// Without `report`: a page that repeats a value is not an effect.
+  static let nodes = [
+    "NixOS": "outputs: [nixos, units, files, extra-files, bundle, netboot, vm]\n" + KeyFleet.disk,
+    "NixOS with its flake alone": "outputs: [nixos, files]\n" + KeyFleet.disk,
+    "Debian": KeyFleet.debian + "outputs: [units, files, extra-files, bundle]",
+    "Debian that installs itself": KeyFleet.debian + "outputs: [units, files, extra-files, bundle, netboot]\n"
+      + KeyFleet.disk,
+    "Debian with units alone": KeyFleet.debian + "outputs: [units]",
+  ]
+
+  /// They say what a file is or which files are read, and ask nothing of a node.
+  private static let structure: Set = [
+    "fleet", "fleet.schema", "fleet.imagegen", "uses", "defaults", "node", "role", "roles", "service",
+  ]
+
+  /// The fleet has one valid value for each, so another one can only show that it is read.
+  private static let fixed: Set = [
+    "cluster-config.primary", "cluster-config.groups", "groups.NAME.service", "networks.NAME.on-link", "mode",
+  ]
+
+  @Test(arguments: nodes.keys.sorted())
+  func `every key changes an output or gets a finding`(kind: String) throws {
+    var fleet = KeyFleet(node: try #require(Self.nodes[kind]))
+    let keys = ProfileManual.keys.filter { [.fleet, .node, .service].contains($0.place) }
+    var faults: [String] = []
+    for key in keys where !Self.structure.contains(key.description) {
+      // A node with few outputs is only asked for the keys that say where they have an effect, and one that
+      // imagegen does not install has one finding for all of its disk.
+      if kind.hasSuffix("alone"), key.field.effect == nil || key.path[0] == "disk" { continue }
+      if kind == "Debian", key.path[0] == "disk", key.path.count > 2 { continue }
+      let (without, with) = try fleet.pair(for: key)
+      if let fault = Self.fault(of: key, without: without, with: with) {
+        faults.append("\(key.description): \(fault)")
+      }
+    }
+    #expect(keys.count > 250)
+    for fault in faults { Issue.record("\(kind): \(fault)") }
+  }
+
+  private static func fault(of key: ProfileKey, without: TextFleet, with: TextFleet) -> String? {
+    if let error = with.findings.first(where: { $0.severity == .error }) {
+      // Some keys contradict the target, and some of a disk's any one layout. What is refused is not ignored.
+      let isRefused =
+        [ProfileRules.exclusiveKeys, ProfileRules.contradiction].map(\.code).contains(error.code)
+        || key.path[0] == "disk" || fixed.contains(key.description)
+      return isRefused ? nil : "its example needs a context or a value in KeyFleet: \(error.message)"
+    }
+    guard let before = without.model, let after = with.model else {
+      return "its context is invalid: \(without.findings.map(\.message))"
+    }
+    let own = with.findings.filter {
+      with.isIn(key.place == .fleet ? "own/fleet.yaml" : "key.yaml", $0) && $0.message.contains("node01")
+    }
+    if own.contains(where: { $0.code == IntentRules.idleKey.code }) { return nil }
+    if with.outputs != without.outputs || (with.hasObstacle && key.path[0] == "disk") { return nil }
+    let isDeferred = own.contains { $0.code == IntentRules.deferredKey.code }
+    // Whether a command other than `build` reads it from the model.
+    let isReadLater =
+      switch key.reach {
+      case .command, .fact: true
+      case .outputs(let outputs): outputs.contains(.netboot)
+      default: isDeferred
+      }
+    return isReadLater && text(of: before) != text(of: after)
+      ? nil : "it is ignored in silence: give it an effect, or say in its row where it has one"
+  }
+
+  /// A value by its parts, without the places that they come from.
+  private static func text(of value: Any) -> String {
+    guard !(value is Origin || value is Span) else { return "" }
+    let parts = Mirror(reflecting: value).children.map { ($0.label ?? "") + text(of: $0.value) }
+    return parts.isEmpty ? "\(value)" : "(\(parts.sorted().joined(separator: " ")))"
+  }
+
+  @Test(arguments: [
+    ("packages: [jq]", "PR100"), ("kernel: {arguments: [quiet]}", "PR100"),
+    ("access: {authorized-keys: [\(KeyFleet.publicKey)]}", "PR100"),
+    ("sysctl: {net.core.somaxconn: 1234}", "PR101"), ("kernel: {modules: [br_netfilter]}", "PR101"),
+  ])
+  func `what deploy does not apply on a running Debian is a warning`(line: String, code: String) throws {
+    let fleet = try TextFleet(service: "", node: line)
+    #expect(fleet.codes == [code])
+    #expect(fleet.findings.map(\.severity) == [.warning])
+  }
+
+  @Test(arguments: ["packages: []", "networkd: false", "sysctl: {}", "packages: null"])
+  func `a value that asks for nothing gets no finding`(line: String) throws {
+    #expect(try TextFleet(service: "", node: line).codes == [])
+  }
+}
