@@ -24,6 +24,7 @@ import Testing
   /// The fleet has one valid value for each, so another one can only show that it is read.
   private static let fixed: Set = [
     "cluster-config.primary", "cluster-config.groups", "groups.NAME.service", "networks.NAME.on-link", "mode",
+    "program.NAME.sha256",
   ]
 
   @Test(arguments: nodes.keys.sorted())
