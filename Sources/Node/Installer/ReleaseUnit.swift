@@ -36,9 +36,10 @@ final class ReleaseUnit {
     return conduct
   }
 
-  /// Whether it has to wait for the other one. A step waits for its services by itself.
+  /// Whether it has to wait for the other one. The last step of a boot is ordered after all services, and waits by itself.
   func follows(_ other: ReleaseUnit) -> Bool {
-    role != .step && (conduct.after.contains(other.row.name) || conduct.after.contains(other.name))
+    let earlier = role == .step ? conduct.requires : conduct.after
+    return earlier.contains(other.row.name) || earlier.contains(other.name)
   }
 }
 

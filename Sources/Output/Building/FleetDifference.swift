@@ -127,7 +127,8 @@ public struct FleetDifference {
       case .changed, .mode: .changed
       }
     // A service restarts to read its file with other rights; the mode of a secret in the results is not the node's.
-    let isOnlyMode = change.kind == .mode && change.path(below: "files") == nil
+    let isOnlyMode =
+      change.kind == .mode && ["files", "flake/payloads"].allSatisfy { change.path(below: $0) == nil }
     let permissions = isOnlyMode ? ChangeMeaning(.content, "only its permissions change") : nil
     return NodeChanges.Entry(
       path: change.path, change: kind,

@@ -107,7 +107,16 @@ public enum BundleContents {
 
   private static func programs(of node: Node, report: inout Report) -> [BundleFile] {
     var files: [BundleFile] = []
-    var known: [TargetPath: SHA256Digest] = [:]
+    var places: [TargetPath: Int] = [:]
+    // Two services may share a payload, each with its own executable in it. The manifest finds what differs at one path.
+    func add(_ file: BundleFile) {
+      if let place = places[file.path], files[place].digest == file.digest {
+        if file.fileClass == .program { files[place] = file }
+        return
+      }
+      places[file.path] = files.count
+      files.append(file)
+    }
     for service in node.services {
       for program in service.programs {
         guard let payload = program.payload else {
@@ -121,17 +130,14 @@ public enum BundleContents {
           }
           continue
         }
-        // Two services may run one program; what differs at one path is found by the manifest.
-        let digest = payload.digest.value
-        if known.updateValue(digest, forKey: program.path.value) == digest { continue }
-        files.append(
+        add(
           BundleFile(
             path: program.path.value, fileClass: .program, mode: FileMode(0o755), owner: .root,
-            content: .file(path: payload.path.value, digest: digest, size: payload.size),
+            content: .file(path: payload.path.value, digest: payload.digest.value, size: payload.size),
             origin: payload.path.origin))
         for companion in program.companions {
           guard let path = program.path(of: companion) else { continue }
-          files.append(
+          add(
             BundleFile(
               path: path, fileClass: companion.isExecutable ? .program : .configuration,
               mode: FileMode(companion.isExecutable ? 0o755 : 0o644), owner: .root,

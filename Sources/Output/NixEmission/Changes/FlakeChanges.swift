@@ -65,7 +65,7 @@ extension NixEmission {
       if parts.count == 2, parts[0] == "modules" {
         return module(parts[1]).map { meaning in { _ in meaning } }
       }
-      if parts.count == 4, parts[0] == "payloads" { return { $0.meaning(ofPackage: parts[2]) } }
+      if parts.count >= 4, parts[0] == "payloads" { return { $0.meaning(ofPackage: parts[2]) } }
       return nil
     case nil: return nil
     }
