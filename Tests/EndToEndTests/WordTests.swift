@@ -46,7 +46,7 @@ import Testing
     try Workplace.with { place in
       let version = try place.require("--version").output
       #expect(
-        try Regex("imagegen 0\\.1\\.0 \\(commit ([0-9a-f]{12,40}(-dirty)?|unknown)\\)\n").wholeMatch(
+        try Regex("imagegen 0\\.2\\.0 \\(commit ([0-9a-f]{12,40}(-dirty)?|unknown)\\)\n").wholeMatch(
           in: version) != nil)
       #expect(try place.require("build", "--version").output == version)
       // Manual pages of one version are the same bytes.

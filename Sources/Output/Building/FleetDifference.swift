@@ -126,9 +126,8 @@ public struct FleetDifference {
       case .removed: .removed
       case .changed, .mode: .changed
       }
-    // A service restarts to read its file with other rights; the mode of a secret in the results is not the node's.
-    let isOnlyMode =
-      change.kind == .mode && ["files", "flake/payloads"].allSatisfy { change.path(below: $0) == nil }
+    // The bundle and the flake say which mode a file gets on the node. Only a payload's own is part of a package.
+    let isOnlyMode = change.kind == .mode && change.path(below: "flake/payloads") == nil
     let permissions = isOnlyMode ? ChangeMeaning(.content, "only its permissions change") : nil
     return NodeChanges.Entry(
       path: change.path, change: kind,
