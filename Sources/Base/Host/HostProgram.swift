@@ -45,11 +45,12 @@ public enum HostProgram {
   ///   - directory: Where it works.
   ///   - limit: How much it may write, output and errors together, in bytes.
   ///   - seconds: How long it may take.
+  ///   - listener: Takes each line of its standard error as it arrives.
   /// - Throws: ENOENT when there is no such program, ETIMEDOUT and EFBIG when it was killed because
   ///   it took too long or wrote too much.
   public static func run(
     _ argv: [String], input: [UInt8] = [], environment: [String: String]? = nil, directory: String? = nil,
-    limit: Int = 64 << 20, seconds: Int = 600
+    limit: Int = 64 << 20, seconds: Int = 600, listener: (@Sendable ([UInt8]) -> Void)? = nil
   ) throws(HostError) -> Result {
     guard let name = argv.first, let program = find(name) else {
       throw HostError(operation: "run", path: argv.first ?? "", errno: linux_ENOENT)
@@ -60,7 +61,7 @@ public enum HostProgram {
     }
     var run = ProgramRun(
       child: try start(program, argv, variables: variables, directory: directory), name: name, input: input,
-      limit: limit, deadline: linux_milliseconds() + 1000 * Int64(max(seconds, 0)))
+      limit: limit, deadline: linux_milliseconds() + 1000 * Int64(max(seconds, 0)), listener: listener)
     return try run.finish()
   }
 
@@ -134,6 +135,9 @@ private struct ProgramRun {
   let input: [UInt8]
   let limit: Int
   let deadline: Int64
+  let listener: (@Sendable ([UInt8]) -> Void)?
+  /// How much of `errors` the listener has.
+  var heard = 0
   var written = 0
   var output: [UInt8] = []
   var errors: [UInt8] = []
@@ -196,6 +200,10 @@ private struct ProgramRun {
     guard let piece = try read(child.errors) else { return false }
     if piece.isEmpty { Self.close(&child.errors) }
     errors += piece
+    while let listener, let end = errors[heard...].firstIndex(of: 10) {
+      listener(Array(errors[heard..<end]))
+      heard = end + 1
+    }
     return !piece.isEmpty
   }
 

@@ -5,7 +5,7 @@ extension HostProgram {
   /// processors, and a program on another machine may take minutes.
   public static func runAside(
     _ argv: [String], input: [UInt8] = [], environment: [String: String]? = nil, limit: Int = 64 << 20,
-    seconds: Int = 600
+    seconds: Int = 600, listener: (@Sendable ([UInt8]) -> Void)? = nil
   ) async throws(HostError) -> Result {
     let outcome = await withCheckedContinuation {
       (continuation: CheckedContinuation<Swift.Result<Result, HostError>, Never>) in
@@ -13,7 +13,9 @@ extension HostProgram {
         do throws(HostError) {
           continuation.resume(
             returning: .success(
-              try run(argv, input: input, environment: environment, limit: limit, seconds: seconds)))
+              try run(
+                argv, input: input, environment: environment, limit: limit, seconds: seconds,
+                listener: listener)))
         } catch {
           continuation.resume(returning: .failure(error))
         }
