@@ -84,12 +84,10 @@ public struct FleetDeployment: Sendable {
   public func survey() async -> FleetSurvey { await FleetSurvey(nodes, shell) }
 
   /// Carries out a plan, and remembers it.
-  ///
-  /// - Parameter tell: Takes a line for each thing that happens.
-  public func carryOut(_ plan: DeploymentPlan, tell: @escaping @Sendable (String) -> Void)
+  public func carryOut(_ plan: DeploymentPlan, talk: RolloutTalk)
     async throws(CommandFailure) -> Report
   {
-    let (context, supplies) = try begin(plan.choices, tell: tell)
+    let (context, supplies) = try begin(plan.choices, talk: talk)
     let run = try DeploymentRun(plan, flake: flake, context)
     let planned = Set(plan.nodes.map(\.name))
     var record = RunRecord(plan, of: plan.nodes + nodes.filter { !planned.contains($0.name) })
@@ -118,7 +116,7 @@ public struct FleetDeployment: Sendable {
   }
 
   /// Prepares to change nodes. From here on, Ctrl-C ends the run between two steps.
-  func begin(_ choices: DeploymentChoices, tell: @escaping @Sendable (String) -> Void) throws(CommandFailure)
+  func begin(_ choices: DeploymentChoices, talk: RolloutTalk) throws(CommandFailure)
     -> (RunContext, Supplies)
   {
     let supplies = try Supplies(secrets)
@@ -128,7 +126,7 @@ public struct FleetDeployment: Sendable {
     } catch {
       throw .environment(error)
     }
-    return (RunContext(shell: shell, next: next, name: runName, choices: choices, listener: tell), supplies)
+    return (RunContext(shell: shell, next: next, name: runName, choices: choices, talk: talk), supplies)
   }
 
   private func write(_ record: RunRecord) throws(CommandFailure) {

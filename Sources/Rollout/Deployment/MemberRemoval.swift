@@ -1,3 +1,4 @@
+internal import Bundles
 public import Diagnostics
 public import Encodings
 internal import FleetModel
@@ -102,10 +103,10 @@ public struct MemberRemoval: Sendable {
   }
 
   /// Removes the member, then stops it: until it is removed, its vote may be needed.
-  public func carryOut(in deployment: FleetDeployment, tell: @escaping @Sendable (String) -> Void)
+  public func carryOut(in deployment: FleetDeployment, talk: RolloutTalk)
     async throws(CommandFailure) -> Report
   {
-    let (context, supplies) = try deployment.begin(DeploymentChoices(), tell: tell)
+    let (context, supplies) = try deployment.begin(DeploymentChoices(), talk: talk)
     let changing = tasks.map(\.voter) + (isAlive ? [node] : [])
     let report = await Leases(changing: changing, among: deployment.nodes, survey: survey, context).holding(
       supplies
@@ -119,7 +120,8 @@ public struct MemberRemoval: Sendable {
       return await node.attempt(context.next) { () async throws(ConnectionFailure) in
         let files = node.clusterServices.flatMap(\.memberFiles)
         return context.refusal(
-          try await context.shell.retire(units: node.clusterUnits, paths: files, on: node.host), node,
+          try await context.shell.retire(
+            units: node.clusterUnits, paths: files, stopSeconds: node.stopSeconds, on: node.host), node,
           "cannot be stopped")
       }
     }

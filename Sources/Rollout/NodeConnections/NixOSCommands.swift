@@ -2,8 +2,6 @@ internal import Host
 
 /// The steps of a rollout on a NixOS node.
 extension NodeShell {
-  private static let nixosProgram = NixOSScript.functions + "\"$@\"\n"
-
   /// Copies a system and everything it needs into the node's Nix store.
   public func copy(system: String, to host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
     // Nix accepts unsigned paths only from root and from trusted users.
@@ -18,17 +16,17 @@ extension NodeShell {
         ], seconds: 4 * 3600))
   }
 
-  /// Calls a function of the script for NixOS nodes, over a connection of its own.
+  /// Calls a function of nixos-system.sh, over a connection of its own.
   public func nixos(_ words: [String], on host: RemoteHost, seconds: Int = 600)
     async throws(ConnectionFailure) -> Outcome
   {
-    try await command(Self.nixosProgram, words, on: host, route: .fresh, seconds: seconds)
+    try await command(Resource.nixosSystem, words, on: host, route: .fresh, seconds: seconds)
   }
 
   /// Calls such a function as a unit of the node; see `begin`.
   public func begin(nixos words: [String], secrets: [UInt8] = [], on host: RemoteHost)
     async throws(ConnectionFailure) -> Outcome
   {
-    try await begin(Self.nixosProgram, words, secrets: secrets, on: host)
+    try await begin(Resource.nixosSystem, words, secrets: secrets, on: host)
   }
 }

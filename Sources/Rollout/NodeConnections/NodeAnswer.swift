@@ -1,9 +1,12 @@
+internal import Bundles
 internal import Encodings
 
 /// What was found on a node.
 public struct NodeAnswer: Hashable, Sendable {
   /// SHA-256 of the installer, in hexadecimal; `nil` if there is none.
   public let installer: String?
+  /// Its version; `nil` if there is none that runs.
+  public let installerVersion: DottedVersion?
   /// What it runs; `nil` for a bare machine.
   public let status: NodeStatus?
   /// As `uname -m` says it.
@@ -38,25 +41,29 @@ public struct NodeAnswer: Hashable, Sendable {
     let files = { (kind: String, paths: [String]) in
       paths.enumerated().reduce(into: [String: String]()) { $0[$1.element] = values["\(kind).\($1.offset)"] }
     }
-    let report = json("status")
+    let report = json("status").flatMap(InstallerStatus.init)
     installer = values["installer"].map { String($0.prefix(64)) }
+    installerVersion = values["installer.version"].flatMap { $0.isEmpty ? nil : DottedVersion($0) }
     status =
-      NodeStatus(nixos: values, status: report)
-      ?? report.flatMap { NodeStatus(status: $0, attest: json("attest")) }
+      NodeStatus(nixos: values, lease: report?.lease)
+      ?? report.map { NodeStatus($0, drift: json("attest").flatMap(DriftStatement.init)) }
     architecture = values["architecture"] ?? ""
     system = values["system"] ?? ""
     bootID = values["boot"] ?? ""
-    identity = values["identity"] ?? report?["fleet"]?.text.map { "\($0)/\(report?["node"]?.text ?? "")" }
+    identity =
+      values["identity"] ?? report?.active.flatMap { active in active.fleet.map { "\($0)/\(active.node)" } }
     hasKeys = values["key"] != nil
-    isBusy = values["switch"] == "running" || report?["running"] == .bool(true)
+    isBusy = values["switch"] == "running" || report?.isRunning == true
     isRemoved = values["removed"] != nil
-    needsReboot = values["reboot"] != nil
+    let running = KernelRelease(values["kernel"]?[...] ?? "")
+    let installed = (values["kernels"] ?? "").split(separator: " ").map(KernelRelease.init)
+    needsReboot = values["reboot"] != nil || installed.contains { $0.updates(running) }
     secrets = files("secret", question.secrets).mapValues { String($0.prefix(64)) }
     certificates = files("certificate", question.certificates).compactMapValues {
       Base64.decode(Array($0.utf8))
     }
   }
 
-  /// Whether the machine runs NixOS.
-  public var isNixOS: Bool { system.hasPrefix("nixos") }
+  /// `ID` in its os-release(5).
+  public var systemID: String { String(system.prefix { $0 != " " }) }
 }

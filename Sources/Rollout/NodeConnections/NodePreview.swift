@@ -1,54 +1,48 @@
+public import Bundles
 internal import Encodings
 internal import Host
 
 /// What a node says of a release before it has it.
 public struct NodePreview: Hashable, Sendable {
-  /// A reason against the release.
-  public struct Refusal: Hashable, Sendable {
-    /// The rule of the node: `ND015`.
-    public let rule: String?
-    /// What is wrong.
-    public let message: String
-    /// What to do.
-    public let help: String?
+  /// What the node needs to tell.
+  public struct Question: Sendable {
+    let head: [UInt8]
+    let options: [String]
+    /// A program to ask in place of the node's installer.
+    public var installer: [UInt8] = []
+    /// Public keys, for a machine that has none yet.
+    public var keys: [[UInt8]] = []
+
+    /// - Parameter head: The beginning of the bundle.
+    public init(head: [UInt8], options: [String]) { (self.head, self.options) = (head, options) }
   }
 
-  /// Services that may restart.
-  public let restarts: [String]
+  /// What would change; `nil` if the node could not tell.
+  public let plan: ReleasePlan?
   /// Reasons against the release.
-  public let refusals: [Refusal]
+  public let refusals: [NodeRefusal]
 
-  static let question = """
-    umask 077
-    head=$(mktemp -p /run) || exit
-    trap 'rm -f "$head"' EXIT
-    cat >"$head"
-    imagegen-install plan --manifest "$head" --json 2>/dev/null
-    imagegen-install check --manifest "$head" --json "$@" 2>&1 >/dev/null
-
-    """
-
-  /// Reads both answers. An installer that does not know `--manifest` says nothing of use.
-  init(_ output: [UInt8]) {
-    let lines = output.split(separator: 10).compactMap { try? JSONReader.parse(Array($0)) }
-    restarts = lines.lazy.compactMap { $0["restart"]?.elements }.first?.compactMap(\.text) ?? []
-    refusals = lines.compactMap { line in
-      guard line["level"]?.text == "ERROR", line["rule"] != nil, let message = line["message"]?.text else {
-        return nil
-      }
-      let subject = line["subject"]?.text.map { "\($0): " } ?? ""
-      return Refusal(rule: line["rule"]?.text, message: subject + message, help: line["help"]?.text)
-    }
+  init(_ result: HostProgram.Result) {
+    plan =
+      result.output.split(separator: 10).lazy.compactMap {
+        (try? JSONReader.parse(Array($0))).flatMap(ReleasePlan.init)
+      }.first
+    refusals = NodeShell.Outcome(result).refusals
   }
 }
 
 extension NodeShell {
   /// Asks a node what a release would change and whether anything speaks against it. Nothing remains on the node.
-  ///
-  /// - Parameter head: The beginning of the bundle.
-  public func preview(
-    _ head: [UInt8], options: [String], on host: RemoteHost
-  ) async throws(ConnectionFailure) -> NodePreview {
-    NodePreview(try await run(NodePreview.question, options, input: head, on: host, seconds: 120).output)
+  public func preview(_ question: NodePreview.Question, on host: RemoteHost) async throws(ConnectionFailure)
+    -> NodePreview
+  {
+    let keys = question.keys.flatMap {
+      String(decoding: $0, as: UTF8.self).split(whereSeparator: \.isNewline)
+    }
+    return NodePreview(
+      try await run(
+        Resource.previewRelease,
+        ["\(question.installer.count)", keys.joined(separator: "\n")] + question.options,
+        input: question.installer + question.head, on: host, seconds: 300))
   }
 }

@@ -1,4 +1,3 @@
-internal import Encodings
 internal import Host
 
 /// What a node is asked, with one command that changes nothing.
@@ -13,28 +12,11 @@ public struct NodeQuestion: Hashable, Sendable {
   /// Asks for no files.
   public init() {}
 
-  /// Prints lines of `KEY VALUE`. Files are named by their number, as paths may contain spaces.
-  var script: String {
-    let digests = secrets.enumerated().map { "file secret.\($0) \(shellWord($1)) sha256sum\n" }
-    let contents = certificates.enumerated().map { "file certificate.\($0) \(shellWord($1)) 'base64 -w 0'\n" }
-    return """
-      file() { [ ! -f "$2" ] || echo "$1 $($3 <"$2")"; }
-      echo "switch $(systemctl show --property=SubState --value imagegen-deploy.service)"
-      if program=$(command -v imagegen-install); then
-        file installer "$program" sha256sum
-        echo "status $(imagegen-install status --json 2>/dev/null)"
-        echo "attest $(imagegen-install attest --json 2>/dev/null)"
-      fi
-      echo "architecture $(uname -m)"
-      (. /etc/os-release && echo "system $ID $VERSION_ID")
-      file boot /proc/sys/kernel/random/boot_id cat
-      file identity /etc/imagegen/node cat
-      file removed \(NodeShell.removalMarker) true
-      file reboot /run/reboot-required true
-      for key in /etc/imagegen/keys.d/*.pub; do file key "$key" true; done
-
-      """ + digests.joined() + contents.joined() + NixOSScript.functions
-        + "[ ! -e /etc/NIXOS ] || describe \(units.map(shellWord).joined(separator: " "))\n"
+  /// For describe-node.sh.
+  var arguments: [String] {
+    [NodeShell.removalMarker] + secrets.flatMap { ["--secret", $0] }
+      + certificates.flatMap { ["--certificate", $0] }
+      + units
   }
 }
 
@@ -43,7 +25,9 @@ extension NodeShell {
   public func ask(
     _ host: RemoteHost, _ question: NodeQuestion = NodeQuestion(), route: Route = .shared, seconds: Int = 120
   ) async throws(ConnectionFailure) -> NodeAnswer {
-    let result = try await run(question.script, on: host, route: route, seconds: seconds)
+    let result = try await run(
+      Resource.describeNode + Resource.nixosSystem, question.arguments, on: host, route: route,
+      seconds: seconds)
     let answer = NodeAnswer(result.output, to: question)
     // Without sudo or a shell there is no answer, which is not that of a bare machine.
     guard !answer.architecture.isEmpty else { throw .noLogin(Outcome(result).message) }

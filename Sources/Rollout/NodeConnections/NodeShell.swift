@@ -93,30 +93,36 @@ public struct NodeShell: Sendable {
 
     """
 
-  /// Runs a shell script, by default as root. It travels through standard input, so that the node's process list does not show it;
-  /// `input` follows it.
+  /// Runs a shell script, by default as root. It travels through standard input with its arguments, so that neither the
+  /// node's process list nor the account's login shell sees them; `input` follows it.
   ///
-  /// - Parameter arguments: `$1` and so on; never a secret.
+  /// - Parameters:
+  ///   - arguments: `$1` and so on; never a secret.
+  ///   - listener: Takes each line of its standard error as it arrives.
   public func run(
     _ script: String, _ arguments: [String] = [], input: [UInt8] = [], on host: RemoteHost,
-    route: Route = .shared,
-    seconds: Int = 60, asRoot: Bool = true
+    route: Route = .shared, seconds: Int = 60, asRoot: Bool = true,
+    listener: (@Sendable ([UInt8]) -> Void)? = nil
   ) async throws(ConnectionFailure) -> HostProgram.Result {
     // In braces, a script that was cut off on its way does not run at all.
-    let script = "{\n" + Self.path + script + "\n}\n"
+    let script = "{\n" + Self.path + Self.setting(arguments) + "\n" + script + "\n}\n"
     // The shell reads the script byte by byte up to its end, and leaves the rest to the commands in it.
     let program = "eval \"$(head -c \(script.utf8.count))\""
-    let words =
-      (asRoot && host.needsSudo ? ["sudo", "-n", "--"] : []) + ["sh", "-c", program, "imagegen"] + arguments
+    let words = (asRoot && host.needsSudo ? ["sudo", "-n", "--"] : []) + ["sh", "-c", program, "imagegen"]
     let result = try await local(
       ["ssh"] + options(route) + ["--", host.destination, words.map(shellWord).joined(separator: " ")],
-      input: Array(script.utf8) + input, seconds: seconds)
+      input: Array(script.utf8) + input, seconds: seconds, listener: listener)
     switch ConnectionFailure(status: result.status, errors: result.errors) {
     case nil: return result
     case .otherHostKey(let shown, _):
       throw .otherHostKey(shown: shown, pinned: await pinnedFingerprint(of: host))
     case let failure?: throw failure
     }
+  }
+
+  /// The command that makes words the arguments of a script.
+  static func setting(_ arguments: [String]) -> String {
+    (["set", "--"] + arguments.map(shellWord)).joined(separator: " ")
   }
 
   private func pinnedFingerprint(of host: RemoteHost) async -> String? {
@@ -164,12 +170,13 @@ public struct NodeShell: Sendable {
 
   /// Runs a program on the operator's machine.
   func local(
-    _ words: [String], input: [UInt8] = [], seconds: Int
+    _ words: [String], input: [UInt8] = [], seconds: Int, listener: (@Sendable ([UInt8]) -> Void)? = nil
   ) async throws(ConnectionFailure) -> HostProgram.Result {
     guard HostProgram.find(words[0]) != nil else { throw .noProgram("\(words[0]) is not installed here") }
     do throws(HostError) {
       // Ctrl-C at a terminal is for this program alone, which ends between two steps.
-      return try await HostProgram.runAside(["setsid"] + words, input: input, seconds: seconds)
+      return try await HostProgram.runAside(
+        ["setsid"] + words, input: input, seconds: seconds, listener: listener)
     } catch {
       throw .silent("\(words[0]) took longer than \(seconds) s")
     }

@@ -1,4 +1,4 @@
-public import Encodings
+public import Bundles
 
 /// What a node says of itself: `imagegen-install status --json` and `attest --json`, or the same facts of a NixOS system.
 ///
@@ -14,108 +14,63 @@ public struct NodeStatus: Hashable, Sendable {
     public let version: String
     /// The sequence of a bundle.
     public let sequence: Int?
+    /// The version of imagegen that built a bundle.
+    public var builder: String?
 
     /// The same for all installations of one build.
     public var digest: String { id.hasPrefix("/") ? id : String(id.prefix(64)) }
   }
 
-  /// A service of the active release.
-  public struct Service: Hashable, Sendable {
-    /// Its unit.
-    public let unit: String
-    /// Whether it does its work.
-    public let isReady: Bool
-    /// Why it does not.
-    public let reason: String?
-  }
-
-  /// A quorum group, as the active release knows it.
-  public struct Group: Hashable, Sendable {
-    public let voters: Int
-    /// The unit that serves it.
-    public let unit: String?
-    /// Whether this node is one of the voters; false if its installer does not tell.
-    public let votes: Bool
-  }
-
-  /// Another rollout that holds the node.
-  public struct Lease: Hashable, Sendable {
-    /// Its name.
-    public let run: String
-    /// Since when, in UTC.
-    public let since: String
-    /// Until it ends by itself.
-    public let seconds: Int
-  }
-
   /// `nil` if no release is installed.
-  public private(set) var release: Release?
+  public let release: Release?
   /// The release that a rollback returns to.
-  public let previous: String?
+  public private(set) var previous: String?
   /// Whether the node boots what it runs now.
   public private(set) var isBootDefault = true
   /// Services of the active release.
-  public private(set) var services: [Service]
+  public private(set) var services: [InstallerStatus.Service] = []
+  /// Whether `services` has all of them. Earlier installers list only what does not run.
+  public private(set) var listsServices = true
   /// Units that should run and do not.
-  public let idle: [String]
+  public private(set) var idle: [String] = []
   /// Files that differ from the signed release.
-  public let differences: [String]
+  public private(set) var differences: [String] = []
   /// Whether a run was interrupted.
-  public let isInterrupted: Bool
+  public private(set) var isInterrupted = false
   /// Seconds until the node leaves an unconfirmed release.
-  public private(set) var unconfirmed: Int?
-  /// Who holds the node.
-  public let lease: Lease?
+  public let unconfirmed: Int?
+  /// Another rollout that holds the node.
+  public let lease: InstallerStatus.Lease?
   /// The quorum groups that the active release belongs to, by name.
-  public let groups: [String: Group]
-  /// What the last run ended with.
-  public let lastMessage: String?
+  public private(set) var groups: [String: InstallerStatus.Group] = [:]
+  /// The installer's last run.
+  public private(set) var lastRun: InstallerStatus.Run?
 
-  /// Reads both answers; `nil` where `status` is none.
-  ///
-  /// - Parameter attest: `nil` if no release is installed.
-  public init?(status: JSONValue, attest: JSONValue?) {
-    guard status.members != nil else { return nil }
-    release = status["active"]?.text.map { id in
-      Release(
-        id: id, node: status["node"]?.text, version: status["version"]?.text ?? "",
-        sequence: status["sequence"]?.number)
+  /// - Parameter drift: `nil` if no release is installed.
+  init(_ status: InstallerStatus, drift: DriftStatement?) {
+    release = status.active.map {
+      Release(id: $0.id, node: $0.node, version: $0.version, sequence: $0.sequence, builder: $0.builder)
     }
     // That unit only says how the cluster was when the node booted.
-    idle = Self.texts(status["idle"]).filter { $0 != "cluster-health-check.service" }
-    services = (status["services"]?.elements ?? []).compactMap { service in
-      service["unit"]?.text.map { unit in
-        Service(
-          unit: unit, isReady: (service["ready"] ?? service["live"]) == .bool(true),
-          reason: service["reason"]?.text)
-      }
-    }
-    previous = status["previous"]?.text
-    differences = (attest?["predicate"]?["differences"]?.elements ?? []).compactMap { $0["path"]?.text }
-    isInterrupted = status["interrupted"] == .bool(true)
-    unconfirmed = status["unconfirmed"].map { $0["seconds"]?.number ?? 0 }
-    lease = status["heldBy"].flatMap { lease in
-      lease["run"]?.text.map {
-        Lease(run: $0, since: lease["since"]?.text ?? "", seconds: lease["seconds"]?.number ?? 0)
-      }
-    }
-    groups = Dictionary(
-      (status["groups"]?.elements ?? []).compactMap { group in
-        guard let name = group["group"]?.text, let voters = group["voters"]?.number else { return nil }
-        return (name, Group(voters: voters, unit: group["unit"]?.text, votes: group["votes"] == .bool(true)))
-      }, uniquingKeysWith: { first, _ in first })
-    lastMessage = status["lastRun"]?["message"]?.text
+    idle = status.idle.filter { $0 != BundleManifest.Unit.clusterHealth }
+    (services, listsServices) = (status.services ?? [], status.services != nil)
+    (previous, lease, lastRun) = (status.previous, status.lease, status.lastRun)
+    differences = drift?.differences.map(\.path) ?? []
+    isInterrupted = status.isInterrupted == true
+    unconfirmed = status.unconfirmed?.seconds
+    groups = Dictionary(status.groups.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
   }
 
   /// Reads the lines of a NixOS node; `nil` for other nodes. Its installer only knows the lease.
-  init?(nixos values: [String: String], status: JSONValue?) {
+  init?(nixos values: [String: String], lease: InstallerStatus.Lease?) {
     guard let system = values["nixos"] else { return nil }
-    self.init(status: .object(["heldBy": status?["heldBy"]]), attest: nil)
+    self.lease = lease
     release = Release(system: system)
     isBootDefault = values["nixos.default"] == system
     unconfirmed = values["nixos.unconfirmed"].map { max(0, Int($0) ?? 0) }
     services = values.filter { $0.key.hasPrefix("unit.") }.sorted(by: <).map {
-      Service(unit: String($0.key.dropFirst(5)), isReady: $0.value == "0", reason: nil)
+      InstallerStatus.Service(
+        unit: String($0.key.dropFirst(5)), isLive: $0.value == "0", isReady: $0.value == "0")
     }
   }
 
@@ -123,8 +78,6 @@ public struct NodeStatus: Hashable, Sendable {
   public var isSettled: Bool {
     unconfirmed == nil && isBootDefault && !isInterrupted && idle.isEmpty && differences.isEmpty
   }
-
-  private static func texts(_ value: JSONValue?) -> [String] { (value?.elements ?? []).compactMap(\.text) }
 
   /// Services and units that do not do their work.
   public var broken: [String] {

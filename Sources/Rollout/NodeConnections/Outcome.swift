@@ -1,3 +1,4 @@
+public import Bundles
 internal import Encodings
 public import Host
 
@@ -8,6 +9,15 @@ extension NodeShell {
     public let status: Int32
     /// What it said last, for people.
     public let message: String
+    /// The rules of the node that refused.
+    public private(set) var refusals: [NodeRefusal] = []
+    /// The units that it gave up on.
+    public private(set) var units: [String] = []
+
+    /// The status of `confirm` on a node that runs another release by now.
+    public static let otherRelease = ExitCode.layout
+    /// Statuses besides 0 with which a switch has reached its release.
+    static let switched = [ExitCode.recoveredNew, .waived]
 
     /// Describes a step that did not run on the node.
     public init(status: Int32 = 0, message: String = "") {
@@ -15,24 +25,35 @@ extension NodeShell {
       self.message = message
     }
 
-    /// Reads the JSON lines of the installer, or what another program said.
+    /// Reads the log of the installer, or what another program said.
     public init(_ result: HostProgram.Result) {
-      status = result.status
-      let lines = result.errors.split(separator: 10).map { Array($0) }
-      let errors = lines.compactMap { line -> String? in
-        guard let value = try? JSONReader.parse(line), value["level"]?.text == "ERROR" else { return nil }
-        return ["rule", "subject", "message"].compactMap { value[$0]?.text }.joined(separator: ": ")
+      self.init(status: result.status, log: result.errors.split(separator: 10).map { Array($0) })
+    }
+
+    init(status: Int32, log: [[UInt8]]) {
+      self.status = status
+      let errors = log.compactMap(LogLine.init(bytes:)).filter(\.isError)
+      refusals = errors.filter { $0.rule != nil }.map(NodeRefusal.init)
+      // The subject of a refusal is a file or a port, and its message does not repeat it.
+      for unit in errors.filter({ $0.code == nil }).compactMap(\.subject) where !units.contains(unit) {
+        units.append(unit)
       }
       message =
         errors.isEmpty
-        ? lines.last.map { String(decoding: $0, as: UTF8.self) } ?? "exit status \(result.status)"
-        : errors.prefix(5).joined(separator: "; ")
+        ? log.last.map { String(decoding: $0, as: UTF8.self) } ?? "exit status \(status)"
+        : errors.prefix(5).map { $0.code == nil ? $0.message : NodeRefusal($0).text }.joined(separator: "; ")
     }
 
-    /// Whether the command did what it should; 50 says that rules were waived.
-    public var isDone: Bool { status == 0 || status == 50 }
+    private var code: ExitCode? { ExitCode(rawValue: status) }
+
+    /// Whether the command did what it should.
+    public var isDone: Bool { code == .done || code == .waived }
+    /// The same of a switch, which may also have finished what an earlier one began.
+    public var isSwitched: Bool { isDone || code.map(Self.switched.contains) == true }
     /// Whether another installer or another rollout has the node.
-    public var isBusy: Bool { status == 32 }
+    public var isBusy: Bool { code == .busy }
+    /// Whether the release that was to be confirmed is gone.
+    public var hasOtherRelease: Bool { code == Self.otherRelease }
   }
 
   func command(
@@ -40,5 +61,13 @@ extension NodeShell {
     route: Route = .shared, seconds: Int = 60
   ) async throws(ConnectionFailure) -> Outcome {
     Outcome(try await run(script, arguments, input: input, on: host, route: route, seconds: seconds))
+  }
+}
+
+extension LogLine {
+  /// `nil` for a line of another program.
+  init?(bytes: [UInt8]) {
+    guard let json = try? JSONReader.parse(bytes) else { return nil }
+    self.init(json)
   }
 }

@@ -14,6 +14,8 @@ struct Group {
   var down: [Name] { voters.filter { !up.contains($0) } }
   /// Voters without a release.
   private var bare: Set<Name>
+  /// Voters whose change does not restart its service.
+  private let undisturbed: Set<Name>
 
   init(_ group: QuorumGroup, size: Int?, _ nodes: [RolloutNode]) {
     name = group.name.value
@@ -23,11 +25,20 @@ struct Group {
     up = Set(voters).intersection(
       nodes.lazy.filter { $0.state.isUp && !$0.downIn.contains(group.name.value) }.map(\.name))
     bare = Set(voters).intersection(nodes.lazy.filter { $0.state == .bare }.map(\.name))
+    undisturbed = Set(voters).intersection(
+      nodes.lazy.filter { !$0.restarts(group.service.value) }.map(\.name))
   }
 
+  /// The voters that restart its service when they change.
+  var restarting: [Name] { voters.filter { !undisturbed.contains($0) } }
+
+  /// The voters that it loses while these nodes change.
+  func losses(_ changing: Set<Name>) -> Set<Name> { up.intersection(changing).subtracting(undisturbed) }
+
   /// Whether it loses nothing, or keeps its majority.
-  func spares(_ away: Set<Name>) -> Bool {
-    up.isDisjoint(with: away) || up.subtracting(away).count >= majority
+  func spares(_ changing: Set<Name>) -> Bool {
+    let lost = losses(changing).count
+    return lost == 0 || up.count - lost >= majority
   }
 
   /// The group once it counts a new voter, which it does before that one is up.

@@ -27,14 +27,25 @@ public struct RolloutNode: Hashable, Sendable {
   public let joins: Bool
   /// Groups whose service is not ready on it, although others are.
   let downIn: Set<Name>
+  /// Its services that are not ready.
+  let stopped: Set<Name>
+  /// The services that its change restarts; `nil` if that is not known, so all of them count.
+  let restarts: Set<Name>?
   var isJoining: Bool { joins && state == .bare }
 
   /// Describes a node.
-  public init(_ name: Name, _ state: State, isStale: Bool, joins: Bool = false, downIn: Set<Name> = []) {
+  public init(
+    _ name: Name, _ state: State, isStale: Bool, joins: Bool = false, downIn: Set<Name> = [],
+    stopped: Set<Name> = [], restarts: Set<Name>? = nil
+  ) {
     self.downIn = downIn
     self.name = name
     self.state = state
     self.isStale = isStale
     self.joins = joins
+    self.stopped = stopped
+    self.restarts = restarts
   }
+
+  func restarts(_ service: Name) -> Bool { restarts?.contains(service) ?? true }
 }

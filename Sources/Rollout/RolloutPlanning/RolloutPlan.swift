@@ -1,6 +1,7 @@
 public import FleetModel
 
-/// The order in which the nodes of a running fleet change, so that every group that has a majority of its voters keeps it.
+/// The order in which the nodes of a running fleet change, so that every group that has a majority of its voters keeps it,
+/// and every service most of its nodes.
 ///
 /// A node that is down already takes no majority away, so it goes first: once it is back, its group can spare another one.
 /// After that, all voters that can be up are up, and no order of the others would allow more than this one does.
@@ -22,9 +23,21 @@ public struct RolloutPlan: Hashable, Sendable {
     /// Why they change now.
     public let kind: Kind
     /// In order of name.
-    public let nodes: [Name]
+    public fileprivate(set) var nodes: [Name]
     /// Groups that lose their majority meanwhile, as the operator allowed.
-    public let interrupts: [Name]
+    public fileprivate(set) var interrupts: [Name] = []
+    /// Services that restart here for the first time, on one node.
+    public fileprivate(set) var tries: [Name] = []
+  }
+
+  /// A node that restarts a service while the other nodes of that service are down or left out.
+  public struct LastNode: Hashable, Sendable {
+    /// The node.
+    public let node: Name
+    /// The service.
+    public let service: Name
+    /// Its other nodes, in order of name.
+    public let others: [Name]
   }
 
   /// A node that cannot change without taking a majority away.
@@ -58,13 +71,17 @@ public struct RolloutPlan: Hashable, Sendable {
   public private(set) var waves: [Wave] = []
   /// In order of node.
   public private(set) var refusals: [Refusal] = []
+  /// In order of wave.
+  public private(set) var lastNodes: [LastNode] = []
 
   /// What decides the order besides the nodes themselves.
   public struct Choices: Sendable {
     /// The node that goes first, if it is up.
     public var canary: Name?
-    /// How many nodes change at the same time where no group forbids it.
-    public var width = 1
+    /// How many nodes of one service restart together; `nil` for a third.
+    public var atOnce: AtOnce?
+    /// Nodes that the operator leaves out. Their services count them as down.
+    public var without: Set<Name> = []
     /// Groups that may lose their majority.
     public var interrupted: Set<Name> = []
     /// Those of them whose voters all change in one step, as two versions of theirs cannot work together.
@@ -80,8 +97,12 @@ public struct RolloutPlan: Hashable, Sendable {
   ///
   /// - Parameters:
   ///   - nodes: All nodes of the fleet that vote or change.
+  ///   - services: The services of each node of the fleet.
   ///   - starts: The steps in which a new fleet starts, used if no node has a release.
-  public init(_ nodes: [RolloutNode], groups: [QuorumGroup], starts: [[Name]], choices: Choices = Choices()) {
+  public init(
+    _ nodes: [RolloutNode], groups: [QuorumGroup], services: [Name: [Name]] = [:], starts: [[Name]],
+    choices: Choices = Choices()
+  ) {
     var stale = nodes.filter { $0.isStale && $0.state != .silent }
     guard !stale.isEmpty else { return }
     var groups = groups.map { Group($0, size: choices.sizes[$0.name.value], nodes) }.sorted {
@@ -94,19 +115,19 @@ public struct RolloutPlan: Hashable, Sendable {
     let together = Set(groups.filter { choices.together.contains($0.name) }.flatMap(\.voters))
       .intersection(stale.filter { !$0.isJoining }.map(\.name))
     stale.removeAll { together.contains($0.name) }
-    let down = stale.filter { !$0.state.isUp && !$0.isJoining }.map(\.name).sorted()
-    if !down.isEmpty { waves.append(Wave(kind: .repair, nodes: down, interrupts: [])) }
-    groups.repair(down)
+    var limits = ServiceLimits(nodes, services: services, choices)
+    repair(stale.filter { !$0.state.isUp && !$0.isJoining }, &groups, &limits, choices)
     // A new node in the place of a voter that was lost comes before the updates: its group still counts the lost one. One
     // that makes its group larger comes after them: the others know its name only then.
     let joining = stale.filter(\.isJoining).map(\.name).sorted()
     let voters = Set(groups.flatMap(\.voters))
     let replacing = Set(groups.filter { $0.size >= $0.voters.count }.flatMap(\.voters)).intersection(joining)
     // Each voter has caught up before the next one joins.
-    waves += replacing.sorted().map { Wave(kind: .join, nodes: [$0], interrupts: []) }
+    waves += replacing.sorted().map { Wave(kind: .join, nodes: [$0]) }
     groups.repair(replacing)
     change(together: together, groups, choices)
     groups.repair(together)
+    limits.repair(replacing.union(together))
     var running = stale.filter(\.state.isUp)
     // A node that is down in one group and serves another: its update may be what lets the first spare a voter.
     while let index = running.firstIndex(where: { node in
@@ -114,21 +135,23 @@ public struct RolloutPlan: Hashable, Sendable {
         && groups.allSatisfy { $0.spares([node.name]) || choices.interrupted.contains($0.name) }
     }) {
       let name = running.remove(at: index).name
-      update([name], groups, choices)
+      change([name], as: .update, groups, &limits, choices)
       groups.repair([name])
     }
-    update(running.map(\.name), groups, choices)
+    let undisturbed = running.filter { $0.restarts == [] && $0.name != choices.canary }.map(\.name)
+    change(Set(running.map(\.name)).subtracting(undisturbed), as: .update, groups, &limits, choices)
+    add(undisturbed: undisturbed)
     for name in joining where voters.contains(name) && !replacing.contains(name) {
       for group in groups where !group.admits(name) && !choices.interrupted.contains(group.name) {
         refusals.append(
           Refusal(.grow, of: name, group.grown, down: group.down.filter { !joining.contains($0) }))
       }
-      waves.append(Wave(kind: .join, nodes: [name], interrupts: []))
+      waves.append(Wave(kind: .join, nodes: [name]))
       groups.repair([name])
     }
     let others = joining.filter { !voters.contains($0) }
-    if !others.isEmpty { waves.append(Wave(kind: .join, nodes: others, interrupts: [])) }
-    if !refusals.isEmpty { waves = [] }
+    if !others.isEmpty { waves.append(Wave(kind: .join, nodes: others)) }
+    if !refusals.isEmpty { (waves, lastNodes) = ([], []) }
   }
 
   private mutating func change(together names: Set<Name>, _ groups: [Group], _ choices: Choices) {
@@ -136,7 +159,7 @@ public struct RolloutPlan: Hashable, Sendable {
     let short = groups.filter { !$0.spares(names) || choices.together.contains($0.name) }
     for group in short where !choices.interrupted.contains(group.name) {
       refusals.append(
-        Refusal(.spare, of: group.up.intersection(names).min() ?? first, group, down: group.down))
+        Refusal(.spare, of: group.losses(names).min() ?? first, group, down: group.down))
     }
     waves.append(Wave(kind: .update, nodes: names.sorted(), interrupts: short.map(\.name)))
   }
@@ -154,40 +177,65 @@ public struct RolloutPlan: Hashable, Sendable {
     }
     guard refusals.isEmpty else { return }
     waves = starts.map { $0.filter(chosen.contains).sorted() }.filter { !$0.isEmpty }.map {
-      Wave(kind: .form, nodes: $0, interrupts: [])
+      Wave(kind: .form, nodes: $0)
     }
   }
 
-  private mutating func update(_ names: [Name], _ groups: [Group], _ choices: Choices) {
-    let leaders = Set(groups.map(\.leader))
-    let order = names.sorted { left, right in
-      let ranks = [left, right].map { $0 == choices.canary ? 0 : leaders.contains($0) ? 2 : 1 }
-      return ranks[0] == ranks[1] ? left < right : ranks[0] < ranks[1]
-    }
+  /// Nodes that are down. One that still serves something waits for its turn, unless a group needs it for a majority.
+  private mutating func repair(
+    _ nodes: [RolloutNode], _ groups: inout [Group], _ limits: inout ServiceLimits, _ choices: Choices
+  ) {
+    let needed = Set(groups.filter { $0.up.count < $0.majority }.flatMap(\.voters))
+    let first = nodes.map(\.name).filter { needed.contains($0) || !limits.isInterrupted(by: $0) }
+    if !first.isEmpty { waves.append(Wave(kind: .repair, nodes: first.sorted())) }
+    limits.repair(first)
+    change(Set(nodes.map(\.name)).subtracting(first), as: .repair, groups, &limits, choices)
+    groups.repair(nodes.map(\.name))
+  }
+
+  /// Puts nodes into waves that their groups and services can spare.
+  private mutating func change(
+    _ names: Set<Name>, as kind: Wave.Kind, _ groups: [Group], _ limits: inout ServiceLimits,
+    _ choices: Choices
+  ) {
     var memberships: [Name: [Group]] = [:]
-    for group in groups { for voter in group.voters { memberships[voter, default: []].append(group) } }
-    var rounds: [(nodes: [Name], interrupts: Set<Name>)] = []
-    // The round after the last one with a voter of the group: even a large group never spares two at once, as one of them
-    // may stay down.
-    var next: [Name: Int] = [:]
-    for name in order {
-      let own = memberships[name] ?? []
-      let short = own.filter { !$0.spares([name]) }
-      if let group = short.first(where: { !choices.interrupted.contains($0.name) }) {
-        refusals.append(Refusal(.spare, of: name, group, down: group.down))
-        continue
-      }
-      // The first node changes alone: it shows whether the release works.
-      let first = rounds.isEmpty ? 0 : max(1, own.compactMap { next[$0.name] }.max() ?? 1)
-      let place =
-        rounds.indices.dropFirst(first).first { rounds[$0].nodes.count < max(choices.width, 1) }
-        ?? rounds.count
-      if place == rounds.count { rounds.append(([], [])) }
-      rounds[place].nodes.append(name)
-      rounds[place].interrupts.formUnion(short.map(\.name))
-      for group in own { next[group.name] = place + 1 }
+    for group in groups { for voter in group.restarting { memberships[voter, default: []].append(group) } }
+    let leaders = Set(groups.map(\.leader))
+    var open = names.map { name in
+      (rank: name == choices.canary ? 0 : leaders.contains(name) ? 3 : limits.isWeakened(name) ? 1 : 2, name)
+    }.sorted(by: <).map { (name: $0.1, groups: memberships[$0.1] ?? []) }
+    open.removeAll { node in
+      let group = node.groups.first { !$0.spares([node.name]) && !choices.interrupted.contains($0.name) }
+      if let group { refusals.append(Refusal(.spare, of: node.name, group, down: group.down)) }
+      return group != nil
     }
-    waves += rounds.map { Wave(kind: .update, nodes: $0.nodes.sorted(), interrupts: $0.interrupts.sorted()) }
+    while !open.isEmpty {
+      // Even a large group never spares two at once, as one of them may stay down.
+      var taken = Set<Name>()
+      let due = open.filter { node in node.groups.count { !taken.insert($0.name).inserted } == 0 }.map(\.name)
+      let first = due.first { $0 == choices.canary || limits.isFirst($0) }
+      let nodes = Set(first.map { [$0] } ?? limits.spared(of: due))
+      let voting = open.filter { nodes.contains($0.name) }.flatMap(\.groups)
+      waves.append(
+        Wave(
+          kind: kind, nodes: nodes.sorted(),
+          interrupts: voting.filter { !$0.spares(nodes) }.map(\.name).sorted(),
+          tries: first.map { limits.untried(on: $0) } ?? []))
+      lastNodes += limits.lastNodes(among: nodes)
+      limits.update(nodes)
+      open.removeAll { nodes.contains($0.name) }
+    }
+  }
+
+  /// Nodes on which no service restarts need no wave of their own. They join the last update, so that a release that fails
+  /// before it leaves them as they are.
+  private mutating func add(undisturbed names: [Name]) {
+    guard !names.isEmpty else { return }
+    if let last = waves.indices.last, waves[last].kind == .update {
+      waves[last].nodes = (waves[last].nodes + names).sorted()
+    } else {
+      waves.append(Wave(kind: .update, nodes: names.sorted()))
+    }
   }
 
   /// Why nodes cannot be away together now; `nil` if they can.
@@ -196,7 +244,7 @@ public struct RolloutPlan: Hashable, Sendable {
   ) -> Refusal? {
     for group in groups.lazy.map({ Group($0, size: choices.sizes[$0.name.value], nodes) })
     where !choices.interrupted.contains(group.name) && !group.spares(away) {
-      return group.up.intersection(away).min().map { Refusal(.spare, of: $0, group, down: group.down) }
+      return group.losses(away).min().map { Refusal(.spare, of: $0, group, down: group.down) }
     }
     return nil
   }

@@ -124,6 +124,14 @@ public enum RolloutRules {
     example: "imagegen deploy etcd --remove node02  # without such a task",
     instead: "tasks: {leave: {when: remove-member, script: 'store member remove \"$MEMBER\"'}}")
 
+  /// A service that has no other node to serve meanwhile.
+  public static let lastNode = Rule(
+    "RO016", "last-node-restarts", .warning,
+    finds: "A restart of a service whose other nodes are all down or left out.",
+    why: "The service does not answer while the node restarts, and longer if the new release fails.",
+    example: "imagegen deploy shop --without web2  # of web1 and web2",
+    instead: "repair web2 first, then run imagegen deploy shop")
+
   /// A release that did not work.
   public static let failed = Rule(
     "RO020", "release-failed",
@@ -179,7 +187,7 @@ public enum RolloutRules {
   public static let all = [
     silentNode, hostKey, otherHostKey, noAccess, majority, wrongNode, secrets, held, edited, refused,
     unsupported,
-    documentationAddress, secondCluster, distrust, noRemoval, failed, lost, unhealthy, expiry, task,
+    documentationAddress, secondCluster, distrust, noRemoval, lastNode, failed, lost, unhealthy, expiry, task,
     interrupted,
   ]
 }

@@ -39,7 +39,8 @@ extension ToolTable {
     "deploy", summary: "install releases on running nodes, without losing a quorum",
     discussion: """
       Builds the nodes and prints which ones would change, in which order and why. With --yes, it does that: copies \
-      and checks all releases first, then updates one voter of a group at a time, and only while the others are ready. \
+      and checks all releases first, then updates them in steps. Of each service that restarts, one node goes first and \
+      alone, then a third at a time; of a quorum group one voter at a time, and only while the others are ready. \
       A node whose new release does not work, or that can no longer be reached, goes back by itself. Only --install wipes disks.
       """,
     usage: "NODE... | --all",
@@ -53,6 +54,11 @@ extension ToolTable {
       OptionSpec("all", short: "a", help: "all nodes of all fleets"),
       OptionSpec("yes", short: "y", help: "carry out the plan"),
       OptionSpec("canary", .one("NODE"), help: "update this node first"),
+      OptionSpec(
+        "at-once", .one("N|P%"),
+        help:
+          "most nodes of one service that restart together; default: rollout.at-once of the fleet, or a third"
+      ),
       OptionSpec("without", .many("NODE"), help: "leave out this node, for example because it is down"),
       OptionSpec(
         "interrupt", .many("GROUP"), help: "allow this quorum group to lose its majority during the update"),
@@ -68,7 +74,7 @@ extension ToolTable {
         "secrets-only", help: "keep the releases, and send the secrets and certificates that exist now"),
       OptionSpec(
         "reboot", .choice(["never", "needed", "always"]), standard: "never",
-        help: "reboot the nodes, in the same order; needed: those whose kernel has changed"),
+        help: "reboot the nodes, in the same order; needed: those with a new kernel or /run/reboot-required"),
       OptionSpec(
         "confirm-within", .one("TIME"),
         help:

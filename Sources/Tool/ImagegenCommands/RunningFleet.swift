@@ -1,7 +1,9 @@
 internal import CommandLineKit
 internal import Deployment
+internal import DiagnosticRendering
 internal import Diagnostics
 internal import FleetModel
+internal import Host
 internal import Pipeline
 internal import Profiles
 
@@ -15,6 +17,12 @@ extension Session {
     NextCommands(
       fleet: part.context.fleet.name.value.description, words: [arguments.verb] + words,
       places: arguments.words(of: "profiles", "out", "secrets"), decisions: decisions)
+  }
+
+  /// Where a rollout says what it does.
+  var rolloutTalk: RolloutTalk {
+    let isShown = !isQuiet && format == .text
+    return RolloutTalk(isTerminal: HostTerminal.isTerminal(.standardError)) { if isShown { Console.say($0) } }
   }
 
   /// Works with the running nodes of a fleet.

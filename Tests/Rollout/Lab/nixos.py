@@ -60,7 +60,7 @@ class Update(etcd.EtcdCase):
     def test_a_slow_service_gets_its_time_to_start(self):
         self.lab.edit("services/etcd.yaml", "timeout: 120s", "timeout: 1h")
         self.lab.deploy()
-        self.assertRegex(self.lab.on("node02", "cat /var/log/switch-caller"), "^timeout 4500 ")
+        self.assertRegex(self.lab.on("node02", "cat /var/log/switch-caller"), "^timeout 4590 ")
 
     def test_a_system_that_is_not_ready_goes_back_with_its_secrets(self):
         certificates = "cat /etc/nixos/secrets/*.crt"

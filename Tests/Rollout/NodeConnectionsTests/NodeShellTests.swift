@@ -1,3 +1,4 @@
+import Bundles
 import Encodings
 import Host
 import Testing
@@ -74,6 +75,24 @@ struct NodeAnswerTests {
     #expect(status.broken == ["a.service"])
     #expect(status.differences == ["/etc/a"])
     #expect(status.services.isEmpty && status.lease == nil)
+  }
+
+  @Test(arguments: [
+    ("6.1.0-9-amd64", "6.1.0-10-amd64 6.1.0-9-amd64", true),
+    ("6.1.0-10-amd64", "6.1.0-10-amd64 6.1.0-9-amd64", false),
+    ("6.1.0-9-amd64", "6.1.0-10-cloud-amd64 6.1.0-10-amd64.dpkg-tmp", false), ("6.1.0-9-amd64", "", false),
+    ("6.1.0-28-cloud-amd64", "6.12.9+bpo-cloud-amd64", true),
+    ("6.12.43+deb13-amd64", "6.12.48+deb13-amd64", true),
+    ("5.15.0-99-generic", "5.15.0-100-generic", true), ("6.8.0-51-generic", "6.8.0-1021-aws", false),
+  ])
+  func `a newer kernel of the same flavour needs a reboot`(running: String, installed: String, isDue: Bool) {
+    #expect(NodeAnswer(Array("kernel \(running)\nkernels \(installed) \n".utf8)).needsReboot == isDue)
+  }
+
+  @Test func `versions of installers compare by their numbers`() {
+    let version = { NodeAnswer(Array("installer.version \($0 as String)\n".utf8)).installerVersion }
+    #expect(version("imagegen-install 0.2.0") == DottedVersion("0.2.0") && version("") == nil)
+    #expect(DottedVersion("0.10.0") > DottedVersion("0.2.1"))
   }
 
   @Test func `a bare machine has no status`() {

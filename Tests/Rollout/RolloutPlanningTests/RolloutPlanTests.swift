@@ -96,7 +96,7 @@ struct RolloutPlanTests {
 
   @Test func `nodes without a group change side by side, after the first`() {
     var choices = RolloutPlan.Choices()
-    choices.width = 2
+    choices.atOnce = .nodes(2)
     let plan = RolloutPlan(
       (1...5).map { node("w\($0)") }, groups: [], starts: [], choices: choices)
     #expect(waves(plan) == ["update w1", "update w2 w3", "update w4 w5"])

@@ -60,7 +60,7 @@ struct RolloutPlayerTests {
         masks.indices.filter { _ in Int.random(in: 0..<6, using: &generator) == 0 }
       }
       var choices = RolloutPlan.Choices()
-      choices.width = Int.random(in: 1...3, using: &generator)
+      choices.atOnce = .nodes(Int.random(in: 1...3, using: &generator))
       let plan = RolloutPlan(
         names.indices.map {
           RolloutNode(

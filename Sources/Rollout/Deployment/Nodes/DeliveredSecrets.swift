@@ -8,8 +8,6 @@ struct DeliveredSecrets: Sendable {
   private let directory: String
   /// All files, by their paths on the node.
   let paths: [String]
-  /// Those that running services read.
-  private(set) var ofServices: [String] = []
   /// Certificates, those of CAs included.
   private(set) var certificates: [String] = []
   /// Certificates of CAs.
@@ -17,22 +15,18 @@ struct DeliveredSecrets: Sendable {
 
   init(_ node: Node, directory: String) {
     self.directory = directory
-    let others = [
-      node.clusterConfig?.path.description,
-      node.target.isNixOS ? node.access.consolePassword?.path.description : nil,
-    ]
-    paths = Set(node.deliveries.map(\.path.value.description) + others.compactMap(\.self)).sorted()
+    let others =
+      [node.clusterConfig?.path.description].compactMap(\.self) + node.target.nodeSystem.secrets(of: node)
+    paths = Set(node.deliveries.map(\.path.value.description) + others).sorted()
     for delivery in node.deliveries {
       let path = delivery.path.value.description
       switch delivery.reference {
-      case .hostKey, .hostPublicKey, .clusterConfig: continue
-      case .secret, .certificateKey: break
+      case .hostKey, .hostPublicKey, .clusterConfig, .secret, .certificateKey: break
       case .certificate: certificates.append(path)
       case .authorityCertificate(let name):
         certificates.append(path)
         authorities.append((name, path))
       }
-      ofServices.append(path)
     }
   }
 

@@ -1,3 +1,4 @@
+internal import Bundles
 public import FleetModel
 public import NodeConnections
 internal import NodeUnits
@@ -13,8 +14,6 @@ public struct DeploymentNode: Sendable {
     let joinUnit: String?
     /// Its data, and the markers that say that the node is a member.
     let memberFiles: [String]
-    /// Secrets that systemd hands to it.
-    let credentials: [String]
     let tasks: [NodeTask]
   }
 
@@ -26,7 +25,11 @@ public struct DeploymentNode: Sendable {
   let identity: String
   /// What ssh may call it.
   let pins: HostKeyPins.Host
-  let isNixOS: Bool
+  /// An address for `access.ssh`, if the profile leaves that at the node's name.
+  var unusedAddress: String? {
+    profile.access.sshHost.span == nil ? profile.addresses.first?.address.value.description : nil
+  }
+  let system: any NodeSystem
   /// Whether `build` writes a bundle or a NixOS system for it.
   let hasRelease: Bool
   /// As `uname -m` says it.
@@ -39,6 +42,9 @@ public struct DeploymentNode: Sendable {
   let secrets: DeliveredSecrets
   /// How long its slowest service may take until it is ready, in seconds.
   let startSeconds: Int
+  /// How long its services may take to stop, one after another, in seconds.
+  let stopSeconds: Int
+  private let profile: Node
   /// What was built for it. Nix has to be asked for that of a NixOS node.
   public internal(set) var release: BuiltRelease?
 
@@ -50,8 +56,9 @@ public struct DeploymentNode: Sendable {
     identity = "\(node.fleet)/\(name)"
     pins = HostKeyPins.Host(node)
     architecture = node.target.architecture.value.rawValue
-    isNixOS = node.target.isNixOS
-    hasRelease = node.outputs.contains(isNixOS ? .nixos : .bundle)
+    profile = node
+    system = node.target.nodeSystem
+    hasRelease = node.outputs.contains(system.output)
     joins = node.mode.value == .join
     groups = node.memberships.filter(\.votes).map(\.group)
     services = node.services.map { service in
@@ -62,16 +69,16 @@ public struct DeploymentNode: Sendable {
         name: service.name.value, units: service.startedUnits,
         joinUnit: service.join != nil && node.firstBoot.isEnabled.value ? service.joinUnit : nil,
         memberFiles: (service.state.map(\.path.value) + markers).map { "/var/lib/" + $0 },
-        credentials: service.credentials.map(\.path.description),
         tasks: service.tasks.map { NodeTask($0, of: service) })
     }
     secrets = DeliveredSecrets(node, directory: "\(results)/\(name)/extra-files")
     startSeconds = (node.services.map(\.start.timeout.value.milliseconds).max() ?? 0) / 1000
-    release = hasRelease && !isNixOS ? BuiltRelease(node: "\(results)/\(name)") : nil
+    stopSeconds = node.services.reduce(0) { $0 + min($1.start.stopTimeout.value.milliseconds / 1000, 86_400) }
+    release = hasRelease ? system.release(in: "\(results)/\(name)") : nil
   }
 
-  /// How long it may take to activate a release: its services may start one after another.
-  var activationSeconds: Int { 900 + min(startSeconds, 86_400) * services.count }
+  /// How long it may take to activate a release: its services may stop and start one after another.
+  var activationSeconds: Int { 900 + stopSeconds + min(startSeconds, 86_400) * services.count }
 
   var tasks: [NodeTask] { services.flatMap(\.tasks) }
 
@@ -87,12 +94,20 @@ public struct DeploymentNode: Sendable {
   /// Their units.
   var clusterUnits: [String] { clusterServices.flatMap { $0.units + [$0.joinUnit].compactMap(\.self) } }
 
-  /// Units that may read one of these secrets. A secret that is no unit's credential may be read by any.
-  func readers(of paths: [String]) -> [String] {
-    let isShared = paths.contains { path in
-      secrets.ofServices.contains(path) && !services.contains { $0.credentials.contains(path) }
-    }
-    return services.filter { isShared || $0.credentials.contains(where: paths.contains) }.flatMap(\.units)
+  /// Units that restart when these secrets change.
+  func restarts(forSecrets paths: [String]) -> [String] {
+    paths.isEmpty
+      ? [] : NodeUnits.table(for: profile).effect(ofChanging: paths.map { String($0.dropFirst()) }).restarts
+  }
+
+  /// The services that have one of these units.
+  func services(withUnits units: [String]) -> Set<Name> {
+    Set(services.filter { $0.units.contains(where: units.contains) }.map(\.name))
+  }
+
+  /// `nil` for a unit that is not a service's own.
+  func sandbox(of unit: String) -> ServiceSandbox? {
+    profile.services.first { $0.startedUnits.contains(unit) }.map { ServiceSandbox($0) }
   }
 
   var question: NodeQuestion {

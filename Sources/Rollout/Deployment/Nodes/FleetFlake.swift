@@ -9,6 +9,9 @@ struct FleetFlake: Sendable {
 
   let directory: String
 
+  /// How many systems Nix is asked for at the same time. Each evaluation takes about a gigabyte.
+  static func width(jobs: Int) -> Int { min(jobs, 4) }
+
   /// The store path of a node's system, without building it.
   func evaluate(_ node: Name) async throws(Failure) -> String {
     let path = String(decoding: try await nix("eval", ["--raw"], node, attribute: ".outPath"), as: UTF8.self)

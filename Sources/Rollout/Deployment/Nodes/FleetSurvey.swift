@@ -1,3 +1,4 @@
+internal import Bundles
 public import FleetModel
 public import NodeConnections
 internal import RolloutPlanning
@@ -39,9 +40,7 @@ public struct FleetSurvey: Sendable {
     let units =
       status.groups[group.name.value.description]?.unit.map { [$0] } ?? node.service(of: group)?.units ?? []
     if status.broken.contains(where: units.contains) { return .down }
-    // Earlier installers list only what does not run.
-    let isListed = status.services.contains { units.contains($0.unit) }
-    return isListed || status.services.isEmpty && !answer.isNixOS ? .ready : .absent
+    return status.services.contains { units.contains($0.unit) } || !status.listsServices ? .ready : .absent
   }
 
   func isReady(_ node: DeploymentNode, in group: QuorumGroup) -> Bool {
@@ -58,7 +57,9 @@ public struct FleetSurvey: Sendable {
 
   /// A node as the order of a rollout sees it. Each group asks its own service: a failed exporter does not make a voter
   /// free to restart. Nor does a service that cannot be found: it is not counted, and its node changes alone.
-  func state(of node: DeploymentNode, isStale: Bool = false, interrupted: Set<Name> = []) -> RolloutNode {
+  func state(of node: DeploymentNode, step: DeploymentStep? = nil, interrupted: Set<Name> = []) -> RolloutNode
+  {
+    let isStale = step != nil
     guard let answer = self[node.name] else { return RolloutNode(node.name, .silent, isStale: isStale) }
     guard let status = answer.status, status.release != nil, !answer.isRemoved else {
       return RolloutNode(node.name, .bare, isStale: isStale, joins: node.joins)
@@ -71,7 +72,8 @@ public struct FleetSurvey: Sendable {
       : !down.isEmpty && node.groups.allSatisfy { down.union(interrupted).contains($0.name.value) }
     return RolloutNode(
       node.name, isDown ? .unready : .ready, isStale: isStale, joins: node.joins,
-      downIn: Set(uncounted.map(\.name.value)))
+      downIn: Set(uncounted.map(\.name.value)), stopped: node.services(withUnits: status.broken),
+      restarts: step?.restartingServices)
   }
 
   /// How many voters each running group has. Releases name a new voter before it has joined, so the oldest one counts.

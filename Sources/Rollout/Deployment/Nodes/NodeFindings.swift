@@ -19,7 +19,10 @@ extension DeploymentNode {
       case .silent:
         (
           RolloutRules.silentNode,
-          "repair it and run `\(next.again)`; deploy leaves it out with --without \(name)"
+          (unusedAddress.map {
+            "set `access: {ssh: \($0)}` if ssh does not know it as \(host.destination), or "
+          } ?? "")
+            + "repair it and run `\(next.again)`; deploy leaves it out with --without \(name)"
         )
       case .noHostKey:
         (
@@ -56,7 +59,7 @@ extension DeploymentNode {
         "has the architecture \(answer.architecture), not \(architecture)"
       } else if let owner, owner != identity, owner != name.description {
         "belongs to \(owner)"
-      } else if answer.isNixOS != isNixOS {
+      } else if !system.runs(on: answer) {
         "runs \(answer.system)"
       } else {
         nil
@@ -64,8 +67,7 @@ extension DeploymentNode {
     guard let machine else { return Report() }
     return finding(
       RolloutRules.wrongNode, "is reached at a machine that \(machine)",
-      help: "check access: {ssh: …} and the node's addresses"
-        + (isNixOS ? "; deploy --install installs NixOS" : ""))
+      help: system.wrongMachineHelp)
   }
 }
 

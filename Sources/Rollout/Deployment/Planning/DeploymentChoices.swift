@@ -28,8 +28,12 @@ public struct DeploymentChoices: Sendable {
   public var interrupted: Set<Name> = []
   /// Those of them whose voters all change in one step.
   public var together: Set<Name> = []
-  /// Nodes that change at the same time where no group forbids it.
-  public var width = 1
+  /// Nodes that are left out.
+  public var without: Set<Name> = []
+  /// How many nodes of one service restart together; `nil` for a third.
+  public var atOnce: AtOnce?
+  /// How much work the operator's machine does at the same time. It has no say in the steps.
+  public var jobs = 1
   /// Rules of the nodes that are waived.
   public var skipped: [String] = []
   /// Which nodes reboot.
@@ -49,8 +53,8 @@ public struct DeploymentChoices: Sendable {
   /// What decides the order.
   func order(sizes: [Name: Int]) -> RolloutPlan.Choices {
     var order = RolloutPlan.Choices()
-    (order.canary, order.interrupted, order.width, order.sizes) = (canary, interrupted, width, sizes)
-    order.together = together
+    (order.canary, order.interrupted, order.atOnce, order.sizes) = (canary, interrupted, atOnce, sizes)
+    (order.together, order.without) = (together, without)
     return order
   }
 }

@@ -1,3 +1,4 @@
+internal import Bundles
 public import Diagnostics
 internal import FleetModel
 internal import NodeConnections
@@ -21,22 +22,25 @@ public struct DeploymentPlan: Sendable {
   public internal(set) var report = Report()
 
   /// - Parameters:
+  ///   - services: The services of each node of the fleet.
   ///   - removed: Nodes that were taken out of their clusters since the last rollout, with their groups.
   ///   - starts: The steps in which a new fleet starts.
   init(
-    _ nodes: [DeploymentNode], groups: [QuorumGroup], steps: [Name: DeploymentStep], survey: FleetSurvey?,
+    _ nodes: [DeploymentNode], groups: [QuorumGroup], services: [Name: [Name]], steps: [Name: DeploymentStep],
+    survey: FleetSurvey?,
     earlier: RunRecord?, removed: [Name: [Name]], choices: DeploymentChoices, starts: () -> [[Name]]
   ) {
     (self.nodes, self.steps, self.survey, self.earlier, self.choices) = (
       nodes, steps, survey, earlier, choices
     )
     let states = nodes.map { node in
-      survey?.state(of: node, isStale: steps[node.name] != nil, interrupted: choices.interrupted)
+      survey?.state(of: node, step: steps[node.name], interrupted: choices.interrupted)
         ?? RolloutNode(node.name, .ready, isStale: steps[node.name] != nil)
     }
     let isNew = states.allSatisfy { $0.state == .bare || $0.state == .silent }
     order = choices.order(sizes: survey?.sizes(of: groups, removed: removed) ?? [:])
-    rollout = RolloutPlan(states, groups: groups, starts: isNew ? starts() : [], choices: order)
+    rollout = RolloutPlan(
+      states, groups: groups, services: services, starts: isNew ? starts() : [], choices: order)
   }
 
   /// Chosen nodes that are as they should be, in order of name.

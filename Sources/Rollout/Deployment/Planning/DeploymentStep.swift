@@ -1,3 +1,5 @@
+internal import Bundles
+internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 
@@ -22,6 +24,8 @@ struct DeploymentStep: Sendable {
   let secrets: [String]
   /// What the node said of the release.
   var preview: NodePreview?
+  /// Whether the node reboots after its switch, or will if its new system needs that.
+  let mayReboot: Bool
 
   /// `nil` for a node that is as it should be.
   ///
@@ -50,6 +54,8 @@ struct DeploymentStep: Sendable {
     }
     let reboots = choices.reboot == .always || choices.reboot == .needed && answer?.needsReboot == true
     guard let action = action ?? (reboots ? .reboot : nil) else { return nil }
+    let mayGetKernel = node.system.isWholeSystem && action != .secrets
+    mayReboot = reboots || choices.reboot == .needed && (answer == nil || mayGetKernel)
     (self.node, self.action, self.answer, self.secrets) = (node, action, answer, secrets)
   }
 
@@ -70,8 +76,39 @@ struct DeploymentStep: Sendable {
   /// Whether the node runs nothing that it could return to.
   var isFirst: Bool { answer != nil && former == nil || answer?.isRemoved == true }
 
-  /// Services that may restart, as far as the node can tell beforehand.
+  /// Units that are known to restart.
   var restarts: [String] {
-    Set((preview?.restarts ?? []) + (isFirst ? [] : node.readers(of: secrets))).sorted()
+    isFirst ? [] : Set((preview?.plan?.restarts ?? []) + node.restarts(forSecrets: secrets)).sorted()
+  }
+
+  /// Units that are reloaded, and go on running.
+  var reloads: [String] { isFirst ? [] : preview?.plan?.reloads ?? [] }
+
+  /// Units that the node no longer has afterwards.
+  var stops: [String] { preview?.plan?.stops ?? [] }
+
+  /// Whether nothing but `restarts` restarts. A release that is unconfirmed or half installed may still go either way.
+  var knowsRestarts: Bool {
+    guard let status = answer?.status, status.unconfirmed == nil, !status.isInterrupted, !isFirst, !mayReboot,
+      !node.system.isWholeSystem
+    else { return false }
+    switch action {
+    case .install: return preview?.plan != nil
+    // Who reads a secret is known of the release that this version has built, not of an earlier one.
+    case .secrets: return node.release?.isActive(in: status) == true && former?.builder == ToolVersion.number
+    case .rollback, .reboot: return false
+    }
+  }
+
+  /// Services that restart, or are down and have to come up. `nil` if any of them may be interrupted, as also by a
+  /// unit that stops for good: the profile no longer says whose that was.
+  var restartingServices: Set<Name>? {
+    knowsRestarts && stops.isEmpty ? node.services(withUnits: restarts + (answer?.status?.broken ?? [])) : nil
+  }
+
+  /// The groups that lose the node's vote meanwhile.
+  var restartingGroups: [QuorumGroup] {
+    let services = restartingServices
+    return node.groups.filter { services?.contains($0.service.value) ?? true }
   }
 }

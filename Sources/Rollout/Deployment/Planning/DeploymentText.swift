@@ -19,8 +19,13 @@ extension DeploymentPlan {
     }
     var text = "\(Self.count(steps.count, "node")) in \(Self.count(waves.count, "step"))\n"
     for (index, wave) in waves.enumerated() {
-      text += "\(index + 1). \(Self.reason(wave))\n"
+      text += "\(index + 1). \(title(of: wave))\n"
       for step in wave.nodes.compactMap({ steps[$0] }) { text += "     \(line(step))\n" }
+    }
+    let unknown = steps.values.count { !$0.knowsRestarts && !$0.isFirst && !$0.mayReboot }
+    if unknown > 0 {
+      text +=
+        "restarts are not known for \(Self.count(unknown, "node")): all services count as restarting there\n"
     }
     for (task, node) in finalTasks { text += "then: task \(task.name) on \(node.name)\n" }
     if !unchanged.isEmpty { text += "unchanged: \(unchanged.listed)\n" }
@@ -36,21 +41,31 @@ extension DeploymentPlan {
     "\(number) \(noun)\(number == 1 ? "" : "s")"
   }
 
-  private static func reason(_ wave: RolloutPlan.Wave) -> String {
+  private func title(of wave: RolloutPlan.Wave) -> String {
+    let steps = wave.nodes.compactMap { self.steps[$0] }
     switch wave.kind {
-    case .form: "first start, all together"
-    case .repair: "down or unconfirmed, so no group loses a voter"
-    case .join: wave.nodes.count == 1 ? "joins the cluster" : "join the cluster"
-    case .update where wave.interrupts.isEmpty: "update; all groups keep their majority"
-    case .update: "update; interrupts \(wave.interrupts.listed)"
+    case .form:
+      return rollout.waves.count == 1 && steps.count > 1 ? "first start, all together" : "first start"
+    case .join where steps.contains { $0.node.clusterServices.isEmpty }: return "first start"
+    case .join: return steps.count == 1 ? "joins the cluster" : "join the cluster"
+    case .repair where steps.allSatisfy(\.isFirst): return "first start"
+    case .repair where steps.allSatisfy { $0.node.groups.isEmpty }:
+      return "not serving, so nothing is interrupted"
+    case .repair: return "down or unconfirmed, so no group loses a voter"
+    case .update where !wave.interrupts.isEmpty: return "update; interrupts \(wave.interrupts.listed)"
+    case .update where steps.allSatisfy { $0.restartingServices == [] }: return "update; no service restarts"
+    case .update where steps.contains { !$0.restartingGroups.isEmpty }:
+      return "update; all groups keep their majority"
+    case .update: return wave.tries.isEmpty ? "update" : "update; first node of \(wave.tries.listed)"
     }
   }
 
   private func line(_ step: DeploymentStep) -> String {
     var cells = [step.node.name.description, step.change]
-    if !step.restarts.isEmpty { cells.append("may restart \(step.restarts.joined(separator: ", "))") }
+    for (verb, units) in [("restarts", step.restarts), ("reloads", step.reloads), ("stops", step.stops)]
+    where !units.isEmpty { cells.append("\(verb) \(units.joined(separator: ", "))") }
     cells += tasks(before: step).map { "after task \($0.name)" }
-    if choices.reboot != .never, step.action != .reboot {
+    if step.mayReboot, step.action != .reboot {
       cells.append(choices.reboot == .always ? "reboots" : "reboots if needed")
     }
     return cells.joined(separator: "  ")
@@ -84,6 +99,8 @@ extension DeploymentPlan {
       "name": .string(step.node.name.description), "action": .string(action),
       "from": step.former.map { .string($0.version) }, "to": version.map { .string($0) },
       "release": step.target.isEmpty ? nil : .string(step.target), "restarts": .strings(step.restarts),
+      "reloads": .strings(step.reloads), "stops": .strings(step.stops),
+      "restartsKnown": .bool(step.knowsRestarts),
       "secrets": .strings(step.secrets), "tasks": .strings(tasks(before: step).map(\.name)),
     ])
   }
@@ -95,7 +112,7 @@ extension DeploymentStep {
     let from = former.map { $0.version + " " } ?? (answer == nil ? "" : "no release ")
     switch action {
     case .install:
-      return "\(from)-> \(node.release?.version ?? (node.isNixOS ? "the flake's system" : "no bundle"))"
+      return "\(from)-> \(node.release?.version ?? node.system.unknownRelease)"
     case .secrets: return "\(from)with new secrets"
     case .rollback: return "\(from)-> the release before"
     case .reboot: return "reboots"

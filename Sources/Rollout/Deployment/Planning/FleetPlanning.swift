@@ -1,4 +1,5 @@
 internal import BringUp
+internal import Bundles
 public import Diagnostics
 internal import FleetModel
 internal import Host
@@ -31,7 +32,7 @@ extension FleetDeployment {
       ? nil : await settledSurvey(of: nodes)
     var report = Report()
     if let survey, choices.goal == .release {
-      report = await evaluate(&nodes, survey, width: min(choices.width, 4))
+      report = await evaluate(&nodes, survey, width: FleetFlake.width(jobs: choices.jobs))
     }
     var steps: [Name: DeploymentStep] = [:]
     for node in nodes where choices.nodes.contains(node.name) {
@@ -42,9 +43,11 @@ extension FleetDeployment {
       }
       steps[node.name] = DeploymentStep(node, survey?[node.name], earlier: earlier?[node.name], choices)
     }
-    for (name, preview) in await previews(of: Array(steps.values), choices) { steps[name]?.preview = preview }
+    for (name, preview) in await previews(of: steps, choices) { steps[name]?.preview = preview }
+    let services = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.services.map(\.name) }
     var plan = DeploymentPlan(
-      nodes, groups: groups, steps: steps, survey: survey, earlier: earlier, removed: removals.groups,
+      nodes, groups: groups, services: services, steps: steps, survey: survey, earlier: earlier,
+      removed: removals.groups,
       choices: choices
     ) {
       BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)
@@ -79,9 +82,12 @@ extension FleetDeployment {
 
   /// Has Nix name the systems of the NixOS nodes that have answered.
   private func evaluate(_ nodes: inout [DeploymentNode], _ survey: FleetSurvey, width: Int) async -> Report {
-    let asked = nodes.filter { $0.isNixOS && $0.hasRelease && survey[$0.name] != nil }
-    let systems = await FleetSurvey.each(asked, width: width) { node -> Result<String, FleetFlake.Failure> in
-      do throws(FleetFlake.Failure) { return .success(try await flake.evaluate(node.name)) } catch {
+    let asked = nodes.filter { $0.hasRelease && $0.release == nil && survey[$0.name] != nil }
+    let systems = await FleetSurvey.each(asked, width: width) {
+      node -> Result<BuiltRelease?, FleetFlake.Failure> in
+      do throws(FleetFlake.Failure) {
+        return .success(try await node.system.release(of: node.name, in: flake))
+      } catch {
         return .failure(error)
       }
     }
@@ -89,7 +95,7 @@ extension FleetDeployment {
     for index in nodes.indices {
       switch systems[nodes[index].name] {
       case nil: break
-      case .success(let path): nodes[index].release = BuiltRelease(system: path)
+      case .success(let release): nodes[index].release = release
       case .failure(let failure):
         report.merge(
           nodes[index].finding(
@@ -100,15 +106,19 @@ extension FleetDeployment {
     return report
   }
 
-  /// What the nodes say of the bundles that they would get.
-  private func previews(of steps: [DeploymentStep], _ choices: DeploymentChoices) async -> [Name: NodePreview]
+  /// What the nodes say of the releases that they would get. Another node's machine is not asked.
+  private func previews(of steps: [Name: DeploymentStep], _ choices: DeploymentChoices) async -> [Name:
+    NodePreview]
   {
-    let asked = steps.filter {
-      $0.action == .install && $0.former != nil && $0.answer?.status?.isInterrupted == false
+    let asked = steps.values.filter {
+      $0.action == .install && $0.answer.map($0.node.identityFindings)?.hasErrors == false
     }
+    guard !asked.isEmpty else { return [:] }
+    // A plan can do without the installer.
+    let supplies = try? Supplies(secrets)
     return await FleetSurvey.each(asked.map(\.node)) { node in
-      guard let head = try? node.release?.head() else { return nil }
-      return try? await shell.preview(head, options: choices.skipOptions, on: node.host)
+      guard let step = steps[node.name] else { return nil }
+      return await node.system.preview(of: step, choices, supplies, shell)
     }.compactMapValues(\.self)
   }
 }

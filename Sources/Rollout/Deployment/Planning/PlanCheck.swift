@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
@@ -32,6 +33,7 @@ struct PlanCheck {
     let causes = [RolloutRules.hostKey, RolloutRules.otherHostKey, RolloutRules.noAccess].map(\.code)
     if !report.diagnostics.contains(where: { causes.contains($0.code) }) { report.merge(majorities) }
     report.merge(newGroups)
+    report.merge(lastNodes)
     report.merge(TrustCheck(plan: plan, next: next).report)
     report.merge(Self.placeholders(of: plan.nodes, in: fleet))
     return report
@@ -80,12 +82,10 @@ struct PlanCheck {
     guard node.hasRelease else {
       return node.finding(
         RolloutRules.unsupported, "has no release to deploy",
-        help: "add \(node.isNixOS ? "nixos" : "bundle") to its outputs")
+        help: "add \(node.system.output.rawValue) to its outputs")
     }
-    guard node.isNixOS || node.release != nil else {
-      return node.finding(
-        RolloutRules.secrets, "has no bundle in the output directory", help: "run `\(next.command("build"))`")
-    }
+    let unbuilt = node.system.buildFindings(of: node, next)
+    guard !unbuilt.hasErrors else { return unbuilt }
     let missing = node.secrets.missing
     guard !missing.isEmpty || node.release?.isSigned == false else { return Report() }
     return node.finding(
@@ -98,33 +98,29 @@ struct PlanCheck {
   private func refusals(of step: DeploymentStep) -> Report {
     var report = Report()
     let node = step.node
-    guard let status = step.answer?.status else { return report }
-    if step.action == .install, !status.differences.isEmpty, !status.isInterrupted {
-      let isWaived = plan.choices.skipped.contains("ND041")
+    let status = step.answer?.status
+    if step.action == .install, let status, !status.differences.isEmpty, !status.isInterrupted {
+      let isWaived = plan.choices.skipped.contains(NodeRule.edit.rawValue)
       report.merge(
         node.finding(
           RolloutRules.edited, "has files that were changed by hand: \(Self.some(status.differences))",
           help: isWaived
             ? nil
-            : "copy what you need into the profile, then run `\(next.again) --skip ND041` to replace them",
+            : "copy what you need into the profile, then run `\(next.again) --skip \(NodeRule.edit.rawValue)` to replace them",
           severity: isWaived ? .warning : nil))
     }
-    if case .rollback(let release) = step.action, !node.isNixOS, status.unconfirmed == nil,
-      status.previous?.hasPrefix(release) != true
-    {
+    if case .rollback(let release) = step.action, let status, node.system.hasLost(release, status) {
       report.merge(
         node.finding(
           RolloutRules.refused, "no longer has the release that it ran before the rollout",
           help: "restore the earlier profiles, increase release.sequence, and run `\(next.command("deploy"))`"
         ))
     }
-    // The plan counts the voters itself, and knows which of them it repairs first.
-    for refusal in step.preview?.refusals ?? [] where !["ND038", "ND041"].contains(refusal.rule) {
+    // The plan counts the voters itself, and knows which of them it repairs first. A bare machine gets its name later.
+    let settled: [NodeRule?] = [.quorum, .edit] + (step.former == nil ? [.node] : [])
+    for refusal in step.preview?.refusals ?? [] where !settled.contains(refusal.rule) {
       report.merge(
-        node.finding(
-          RolloutRules.refused,
-          "refuses the release: \(refusal.rule.map { "\($0): " } ?? "")\(refusal.message)",
-          help: (refusal.help ?? "fix this on the node") + ", then run `\(next.again)`"))
+        node.finding(RolloutRules.refused, "refuses the release: \(refusal.text)", help: refusal.help(next)))
     }
     return report
   }
@@ -173,6 +169,20 @@ struct PlanCheck {
           help: "run `\(next.again) --together \(name)` to start them in one step", severity: .warning))
     }
     return report
+  }
+
+  private var lastNodes: Report {
+    plan.rollout.lastNodes.reduce(into: Report()) { report, last in
+      let isLeftOut = last.others.allSatisfy(plan.choices.without.contains)
+      let others = Self.some(last.others.map(\.description))
+      report.add(
+        Diagnostic(
+          RolloutRules.lastNode,
+          "\(last.node) restarts service \(last.service), and is its only node "
+            + (isLeftOut ? "without \(others)" : "that serves: not \(others)"),
+          at: nil, help: "repair or deploy \(others) first, unless the service may be down meanwhile",
+          node: last.node.description))
+    }
   }
 
   private var majorities: Report {

@@ -23,28 +23,28 @@ struct DeploymentRun: Sendable {
             message: "tar cannot read the secrets of \(step.node.name) in the output directory",
             help: "run `\(context.next.command("build"))`")
         }
-        let updater: any NodeUpdater =
-          step.node.isNixOS
-          ? NixOSUpdater(step: step, secrets: secrets, flake: flake, shell: context.shell)
-          : BundleUpdater(
-            step: step, secrets: secrets,
-            isWithoutMajority: wave.kind == .repair || !wave.interrupts.isEmpty
-              || step.node.groups.contains { plan.order.sizes[$0.name.value] ?? .max < $0.voters.count },
-            context: context)
-        switches[step.node.name] = NodeSwitch(step: step, updater: updater, context: context)
+        let isWithoutMajority =
+          wave.kind == .repair || !wave.interrupts.isEmpty
+          || step.node.groups.contains { plan.order.sizes[$0.name.value] ?? .max < $0.voters.count }
+        let order = UpdateOrder(
+          step: step, secrets: secrets, isWithoutMajority: isWithoutMajority, flake: flake, context: context)
+        switches[step.node.name] = NodeSwitch(
+          step: step, updater: step.node.system.updater(for: order), context: context)
       }
     }
   }
 
   func carryOut() async -> Report {
     let nodes = plan.nodes.filter { switches[$0.name] != nil }
-    // Each evaluation of a NixOS system takes about a gigabyte.
-    var report = await context.each(
-      nodes, width: nodes.contains(where: \.isNixOS) ? min(plan.choices.width, 4) : 16
-    ) {
-      node throws(ConnectionFailure) in try await switches[node.name]?.stage() ?? Report()
+    let width = nodes.map { $0.system.stagingWidth(jobs: plan.choices.jobs) }.min() ?? 1
+    var report = await context.each(nodes, width: width) { node throws(ConnectionFailure) in
+      try await switches[node.name]?.stage() ?? Report()
     }
-    for wave in plan.rollout.waves where !report.hasErrors { report.merge(await change(wave)) }
+    let waves = plan.rollout.waves
+    for (index, wave) in waves.enumerated() where !report.hasErrors {
+      if waves.count > 1 { context.talk.tell("step \(index + 1) of \(waves.count): \(wave.nodes.listed)") }
+      report.merge(await change(wave))
+    }
     for (task, node) in plan.finalTasks where !report.hasErrors {
       report.merge(await context.run(task, on: node))
     }
@@ -66,9 +66,9 @@ struct DeploymentRun: Sendable {
     report = await context.each(nodes, width: 256) { node throws(ConnectionFailure) in
       try await switches[node.name]?.run() ?? Report()
     }
-    guard plan.choices.reboot != .never else { return report }
+    let rebooting = steps.filter(\.mayReboot).map(\.node)
     // Nodes that were down together are voters now.
-    for part in wave.kind == .update ? [nodes] : nodes.map({ [$0] }) where !report.hasErrors {
+    for part in wave.kind == .update ? [rebooting] : rebooting.map({ [$0] }) where !report.hasErrors {
       report = await gate(part)
       guard !report.hasErrors else { break }
       report = await context.each(part) { node throws(ConnectionFailure) in
@@ -78,26 +78,37 @@ struct DeploymentRun: Sendable {
     return report
   }
 
+  private func refusal(
+    toSpare nodes: [DeploymentNode], in groups: [QuorumGroup], asking voters: [DeploymentNode]
+  )
+    async -> RolloutPlan.Refusal?
+  {
+    let survey = await FleetSurvey(voters, context.shell)
+    // A voter that has started since the plan has made its group larger.
+    var order = plan.order
+    for group in groups {
+      let installed = survey.installedVoters(of: group)
+      order.sizes[group.name.value] = order.sizes[group.name.value].map { max($0, installed) }
+    }
+    return RolloutPlan.refusal(
+      toSpare: Set(nodes.map(\.name)), among: voters.map { survey.state(of: $0, step: plan.steps[$0.name]) },
+      groups: groups, choices: order)
+  }
+
   /// Waits until the nodes' groups can spare them: what the plan found may have changed since.
   private func gate(_ nodes: [DeploymentNode]) async -> Report {
     guard let first = nodes.first else { return Report() }
-    let groups = nodes.flatMap(\.groups)
+    let groups = nodes.flatMap { plan.steps[$0.name]?.restartingGroups ?? [] }
     let voters = Set(groups.flatMap(\.voters).map(\.value))
     // The plan does without the voters that were silent, and each question would wait for them again.
     let asked = plan.nodes.filter { voters.contains($0.name) && plan.survey?[$0.name] != nil }
     var refusal: RolloutPlan.Refusal?
-    _ = await Deadline(seconds: context.choices.confirmation(of: first) / 2).poll { () -> Bool? in
-      let survey = await FleetSurvey(asked, context.shell)
-      // A voter that has started since then has made its group larger.
-      var order = plan.order
-      for group in groups {
-        let installed = survey.installedVoters(of: group)
-        order.sizes[group.name.value] = order.sizes[group.name.value].map { max($0, installed) }
+    let deadline = Deadline(seconds: context.choices.confirmation(of: first) / 2)
+    _ = await context.talk.waiting(first.name, for: "the other voters") {
+      await deadline.poll { () -> Bool? in
+        refusal = await self.refusal(toSpare: nodes, in: groups, asking: asked)
+        return refusal == nil || HostInterruption.isWanted ? true : nil
       }
-      refusal = RolloutPlan.refusal(
-        toSpare: Set(nodes.map(\.name)), among: asked.map { survey.state(of: $0) }, groups: groups,
-        choices: order)
-      return refusal == nil || HostInterruption.isWanted ? true : nil
     }
     let resume =
       plan.choices.goal == .release && plan.steps.values.allSatisfy { $0.action == .install }

@@ -6,69 +6,111 @@ internal import RolloutPlanning
 /// Takes one node to its next release.
 ///
 /// The release is confirmed only after the node was ready and reached by a new connection. Whatever happens to the operator
-/// before that, the node goes back by itself. What a failed node runs is asked afterwards, never assumed.
+/// before that, the node goes back by itself.
 struct NodeSwitch: Sendable {
   let step: DeploymentStep
   let updater: any NodeUpdater
   let context: RunContext
 
-  private var node: DeploymentNode { step.node }
-  private var shell: NodeShell { context.shell }
+  var node: DeploymentNode { step.node }
+  var shell: NodeShell { context.shell }
   private var window: Int { context.choices.confirmation(of: node) }
+  /// Seconds in which a node that nobody confirms is back.
+  var wayBack: Int { window + 60 + node.stopSeconds }
 
-  /// Limits in seconds: of going back, and of a server's firmware and boot.
-  private static let (revertLimit, bootLimit) = (60, 900)
+  /// Seconds for a server's firmware and boot.
+  private static let bootLimit = 900
+  /// Seconds for which services that have restarted must stay ready.
+  private static let steadiness = 5
 
   /// Brings the release. A copy that was cut off goes on where it was.
   func stage() async throws(ConnectionFailure) -> Report {
     if step.action == .install { context.tell(node, "gets release \(node.release?.version ?? "")") }
-    var outcome: NodeShell.Outcome?
-    for _ in 0..<2 where outcome?.isBusy ?? true { outcome = try? await updater.stage() }
-    if let outcome, !outcome.isBusy { return context.refusal(outcome, node, "cannot take the release") }
-    return context.refusal(try await updater.stage(), node, "cannot take the release")
+    let outcome = try await context.talk.waiting(node.name, for: "its release") {
+      () throws(ConnectionFailure) in
+      for _ in 0..<2 { if let outcome = try? await updater.stage(), !outcome.isBusy { return outcome } }
+      return try await updater.stage()
+    }
+    return context.refusal(outcome, node, "cannot take the release")
   }
 
   func run() async throws(ConnectionFailure) -> Report {
     let held = try await context.hold(node)
     guard !held.hasErrors, step.action != .reboot else { return held }
     context.tell(node, "switches: \(step.change)")
+    let clock = Stopwatch()
     // A switch that takes the network away may cut off the answer to its own start.
     if let begun = try? await updater.begin(confirmWithin: window), !begun.isDone {
       return context.refusal(begun, node, "cannot start the update")
     }
-    // The countdown starts only when the installer has waited for the services, for up to two minutes.
-    switch await end(silence: 120 + window + Self.revertLimit) {
-    case nil, .running: return lost
-    case .ended(0), .ended(34), .ended(50), .forgotten: break
-    case .ended(let status):
-      let said = try? await shell.ask(node.host, route: .fresh).status?.lastMessage
-      return await failure(said ?? "the switch exited with status \(status)")
+    return await context.talk.waiting(node.name, for: "the switch") {
+      guard let (state, waited) = await end() else { return lost }
+      if let outcome = state.outcome, !outcome.isSwitched {
+        return await failure(SwitchProblem(outcome, failedSwitch: state))
+      }
+      if let problem = await (step.isFirst ? keepFirst(waited) : keep(waited)) {
+        return await failure(problem)
+      }
+      context.tell(node, "all services ready after \(clock.seconds) s")
+      return Report()
     }
-    if let problem = await (step.isFirst ? keepFirst() : keep()) { return await failure(problem) }
-    context.tell(node, "all services ready")
-    return Report()
+  }
+
+  /// Waits for the end of the switch, and tells how many seconds of it went by waiting for services to start. `nil` if the node
+  /// stays silent, or never ends.
+  private func end() async -> (SwitchState, waited: Int)? {
+    // A switch that fails activates the previous release as well.
+    let limit = Deadline(seconds: 2 * node.activationSeconds)
+    // The countdown starts only when the installer has stopped the services, and waited for them.
+    let silence = node.stopSeconds + window + wayBack
+    var waiting: Stopwatch?
+    while limit.seconds > 0 {
+      guard let state = await Deadline(seconds: silence).poll({ try? await shell.switchState(on: node.host) })
+      else { break }
+      guard state.isRunning else { return (state, waiting?.seconds ?? 0) }
+      if state.failedAt != nil {
+        context.talk.update(node.name, reason: "the way back")
+      } else if let reason = state.reason {
+        waiting = state.isStopping ? nil : waiting ?? Stopwatch()
+        show(reason)
+      }
+    }
+    return nil
+  }
+
+  private func show(_ reason: WaitReason) {
+    context.talk.update(node.name, reason: "\(reason.unit): \(reason.text)")
+  }
+
+  /// - Parameter waited: Seconds that the switch has used of the time that the operator has granted.
+  private func health(seconds: Int, waited: Int = 0) async throws(ConnectionFailure) -> NodeShell.Outcome {
+    let left = context.choices.confirmWithin.map { max($0 - waited, Self.steadiness) } ?? seconds
+    context.talk.update(node.name, reason: "its services to stay ready", isNews: false)
+    return try await updater.health(
+      HealthWait(
+        seconds: max(1, min(seconds, left)), steady: step.restartingServices == [] ? 0 : Self.steadiness,
+        listener: show))
   }
 
   /// Health, then the confirmation; what went wrong.
-  private func keep() async -> String? {
+  private func keep(_ waited: Int) async -> SwitchProblem? {
     let deadline = Deadline(seconds: window)
-    if let problem = await problem(
-      until: deadline,
-      { () throws(ConnectionFailure) in try await updater.health(seconds: max(1, deadline.seconds - 10)) })
-    {
-      return problem
+    // The node's countdown must leave time for the steadiness and the confirmation.
+    let unready = await problem(until: deadline) { () throws(ConnectionFailure) in
+      try await health(seconds: deadline.seconds - 2 * Self.steadiness, waited: waited)
     }
+    if let unready { return unready }
     if let problem = await problem(until: deadline, updater.confirm) { return problem }
     // A release with the old secrets has the same name as with the new ones.
     guard !step.secrets.isEmpty, let answer = try? await shell.ask(node.host, node.question, route: .fresh)
     else { return nil }
     return step.secrets.first { answer.secrets[$0] == step.answer?.secrets[$0] }.map {
-      "\($0) was not replaced"
+      SwitchProblem("\($0) was not replaced")
     }
   }
 
   /// A first release stays even if it is not ready: it may be waiting for other nodes, and there is nothing to return to.
-  private func keepFirst() async -> String? {
+  private func keepFirst(_ waited: Int) async -> SwitchProblem? {
     let deadline = Deadline(seconds: window)
     if let problem = await problem(until: deadline, updater.confirm) { return problem }
     if step.answer?.isRemoved == true {
@@ -76,69 +118,19 @@ struct NodeSwitch: Sendable {
         starting: node.clusterUnits + node.services.flatMap(\.units), on: node.host)
     }
     return await problem(until: deadline) { () throws(ConnectionFailure) in
-      try await updater.health(seconds: window)
+      try await health(seconds: window, waited: waited)
     }
   }
 
   /// Repeats a command while the node cannot be reached or is busy; `nil` once it is done.
   private func problem(
     until deadline: Deadline, _ command: () async throws(ConnectionFailure) -> NodeShell.Outcome
-  ) async -> String? {
+  ) async -> SwitchProblem? {
     let outcome = await deadline.poll { (try? await command()).flatMap { $0.isBusy ? nil : $0 } }
-    guard let outcome else { return "it could not be reached within \(window) s" }
-    // 29: another release is active.
-    return outcome.isDone
-      ? nil : outcome.status == 29 ? "it was not ready and reached within \(window) s" : outcome.message
-  }
-
-  /// Waits for the end of the switch; `nil` after so many seconds without an answer.
-  private func end(silence: Int) async -> NodeShell.Progress? {
-    // A switch that fails activates the previous release as well.
-    let limit = Deadline(seconds: 2 * node.activationSeconds)
-    while true {
-      let progress = await Deadline(seconds: silence).poll { try? await shell.progress(on: node.host) }
-      guard progress == .running, limit.seconds > 0 else { return progress }
-    }
-  }
-
-  private var lost: Report {
-    node.finding(
-      RolloutRules.lost, "does not answer after the switch",
-      help: "check its network, then run `\(context.next.command("status"))`; the node goes back by itself")
-  }
-
-  /// Shows the journal, has the node go back, and says what it runs then.
-  private func failure(_ reason: String) async -> Report {
-    guard let failed = await settled(within: window + Self.revertLimit) else { return lost }
-    let broken = failed.status?.broken ?? []
-    let units = (broken.isEmpty ? node.services.flatMap(\.units).filter(reason.contains) : broken).prefix(3)
-    for line in (try? await shell.journal(of: Array(units), on: node.host)) ?? [] {
-      context.tell(node, "| \(line)")
-    }
-    if failed.status?.unconfirmed != nil {
-      context.tell(node, "goes back")
-      _ = try? await updater.revert()
-    }
-    guard let answer = await settled(within: window + Self.revertLimit) else { return lost }
-    let active = answer.status?.release.map { "release \($0.version) is active" } ?? "no release is active"
-    guard answer.status?.isInterrupted != true, answer.status?.unconfirmed == nil else {
-      return node.finding(
-        RolloutRules.lost, "could not go back: \(reason); \(active)",
-        help: node.isNixOS ? "reboot the node" : "fix the cause, then run `\(context.next.again)`")
-    }
-    let back =
-      step.isFirst || context.choices.goal != .release
-      ? "" : "; or take back the other nodes with `\(context.next.command("deploy", "--rollback", "--yes"))`"
-    return node.finding(
-      RolloutRules.failed, "failed: \(reason); \(active)",
-      help: "fix the cause, then run `\(context.next.again)`" + back)
-  }
-
-  /// The node's answer once nothing is changing on it.
-  private func settled(within seconds: Int) async -> NodeAnswer? {
-    await Deadline(seconds: seconds).poll {
-      (try? await shell.ask(node.host, node.question, route: .fresh)).flatMap { $0.isBusy ? nil : $0 }
-    }
+    guard let outcome else { return SwitchProblem("it could not be reached within \(window) s") }
+    guard !outcome.isDone else { return nil }
+    return outcome.hasOtherRelease
+      ? SwitchProblem("it was not ready and reached within \(window) s") : SwitchProblem(outcome)
   }
 
   /// Reboots the node if the operator has asked for that, and waits until it is ready again.
@@ -149,8 +141,14 @@ struct NodeSwitch: Sendable {
     let begun = try await shell.reboot(node.host)
     guard begun.isDone else { return context.refusal(begun, node, "cannot reboot") }
     await shell.disconnect(node.host)
+    return try await context.talk.waiting(node.name, for: "the reboot") { () throws(ConnectionFailure) in
+      try await returns(from: before)
+    }
+  }
+
+  private func returns(from before: NodeAnswer) async throws(ConnectionFailure) -> Report {
     // The node is still healthy for a moment before it goes down.
-    let booted = await Deadline(seconds: Self.bootLimit).poll {
+    let booted = await Deadline(seconds: node.stopSeconds + Self.bootLimit).poll {
       (try? await shell.ask(node.host, route: .fresh)).flatMap { $0.bootID == before.bootID ? nil : $0 }
     }
     let help = "look at its console, then run `\(context.next.command("status"))`"
@@ -158,8 +156,9 @@ struct NodeSwitch: Sendable {
       return node.finding(RolloutRules.lost, "has not returned from its reboot", help: help)
     }
     var report = try await context.hold(node)
-    let health = try await updater.health(seconds: window)
+    let health = try await health(seconds: window)
     if !health.isDone {
+      _ = await showJournal(of: health.units, until: nil)
       report.merge(
         node.finding(RolloutRules.unhealthy, "is not ready after its reboot: \(health.message)", help: help))
     }

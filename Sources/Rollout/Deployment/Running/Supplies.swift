@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import Digests
+internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
@@ -7,9 +8,17 @@ internal import SecretStore
 
 /// What a machine needs before it can take part in a rollout: the installer, release keys, and its name.
 struct Supplies: Sendable {
-  private let installer: [UInt8]
+  struct File {
+    let path: String
+    let bytes: [UInt8]
+  }
+
+  /// That of the installer, which comes with the tool.
+  static let version = DottedVersion(ToolVersion.number)
+
+  let installer: [UInt8]
   private let digest: String
-  private var keys: [(path: String, bytes: [UInt8])] = []
+  private(set) var keys: [File] = []
 
   init(_ secrets: SecretFolder) throws(CommandFailure) {
     guard let path = try? HostLibraries.installerPath(), (try? HostLibraries.of(path))?.isEmpty == true else {
@@ -20,7 +29,9 @@ struct Supplies: Sendable {
     do throws(HostError) {
       installer = try HostFile.read(path, limit: 64 << 20)
       for file in try secrets.releaseFiles() where !file.isPrivate {
-        if let bytes = try? secrets.read(file) { keys.append(("/etc/imagegen/keys.d/" + file.name, bytes)) }
+        if let bytes = try? secrets.read(file) {
+          keys.append(File(path: "/etc/imagegen/keys.d/" + file.name, bytes: bytes))
+        }
       }
     } catch {
       throw .environment(error)
@@ -28,20 +39,21 @@ struct Supplies: Sendable {
     digest = SHA256.digest(of: installer).description
   }
 
-  /// Brings what the node lacks. Keys only go where there are none: changing whom a node trusts is the operator's act.
+  /// A newer installer stays: it reads what earlier versions build, and this one may not read what it has installed.
+  func replacesInstaller(of answer: NodeAnswer) -> Bool {
+    answer.installer != digest && answer.installerVersion.map { $0 <= Self.version } ?? true
+  }
+
+  /// Brings what the node lacks.
   func bring(to node: DeploymentNode, _ answer: NodeAnswer, _ context: RunContext)
     async throws(ConnectionFailure) -> Report
   {
     var outcome = NodeShell.Outcome()
-    if answer.installer != digest {
+    if replacesInstaller(of: answer) {
       context.tell(node, "gets imagegen-install")
       outcome = try await context.shell.install(installer, digest: digest, on: node.host)
     }
-    // The pinned host key says which node a bare machine is, whatever its provider has named it.
-    let name =
-      answer.status?.release == nil
-      ? [(path: "/etc/imagegen/node", bytes: Array((node.identity + "\n").utf8))] : []
-    for file in node.isNixOS ? [] : name + (answer.hasKeys ? [] : keys) where outcome.isDone {
+    for file in node.system.files(for: node, answer, self) where outcome.isDone {
       outcome = try await context.shell.add(file.bytes, as: file.path, on: node.host)
     }
     return context.refusal(outcome, node, "cannot be prepared")

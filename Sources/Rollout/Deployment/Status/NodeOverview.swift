@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel

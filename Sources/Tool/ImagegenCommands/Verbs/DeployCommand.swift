@@ -5,6 +5,7 @@ internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
+internal import Host
 internal import Pipeline
 
 /// `imagegen deploy`: releases on running nodes.
@@ -66,8 +67,10 @@ struct DeployCommand {
     var report = plan.report
     if options.isAnswered, plan.isEmpty, !report.hasErrors { try deployment.close(plan) }
     guard options.isAnswered, isPossible else { return report }
-    report.merge(try await deployment.carryOut(plan) { [session] in session.tell($0) })
-    if !report.hasErrors { session.tell("\(deployment.fleet.name.value): \(plan.summary)") }
+    let start = HostClock.milliseconds
+    report.merge(try await deployment.carryOut(plan, talk: session.rolloutTalk))
+    let seconds = (HostClock.milliseconds - start) / 1000
+    if !report.hasErrors { session.tell("\(deployment.fleet.name.value): \(plan.summary) in \(seconds) s") }
     return report
   }
 
@@ -78,7 +81,7 @@ struct DeployCommand {
     var report = removal.report
     try show(removal.text, removal.value, isPossible: !report.hasErrors, of: deployment)
     guard options.isAnswered, !report.hasErrors else { return report }
-    report.merge(try await removal.carryOut(in: deployment) { [session] in session.tell($0) })
+    report.merge(try await removal.carryOut(in: deployment, talk: session.rolloutTalk))
     if !report.hasErrors {
       session.tell(
         "removed \(node.name); delete it from the profiles or replace its machine, then run `\(deployment.next.command("deploy"))`"

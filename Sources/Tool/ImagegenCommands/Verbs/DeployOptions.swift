@@ -7,6 +7,7 @@ internal import FleetModel
 struct DeployOptions {
   private let arguments: ParsedArguments
   private var confirmWithin: Int?
+  private var atOnce: AtOnce?
   private(set) var pins: [(node: String, fingerprint: String)] = []
 
   var isAnswered: Bool { arguments.flag("yes") }
@@ -25,7 +26,7 @@ struct DeployOptions {
 
   /// Options that hold for the next rollout as well.
   var decisions: [String] {
-    arguments.words(of: "without", "interrupt", "together", "skip", "reboot", "confirm-within")
+    arguments.words(of: "without", "interrupt", "together", "at-once", "skip", "reboot", "confirm-within")
   }
 
   /// Options, and those that have no effect beside them.
@@ -36,8 +37,7 @@ struct DeployOptions {
       "remove",
       [
         "all", "resume", "rollback", "secrets-only", "canary", "without", "interrupt", "together", "skip",
-        "reboot",
-        "confirm-within",
+        "reboot", "confirm-within", "at-once",
       ]
     ),
   ]
@@ -72,6 +72,12 @@ struct DeployOptions {
       }
       pins.append((parts[0], parts[1]))
     }
+    if let word = arguments.value("at-once") {
+      atOnce = AtOnce(word)
+      guard atOnce != nil else {
+        throw .usage("--at-once needs \(AtOnce.expected), not \(word)", help: "use, for example: 25%")
+      }
+    }
     if let word = arguments.value("confirm-within") {
       guard let seconds = Int(word) ?? TimeSpan(word).map({ $0.milliseconds / 1000 }),
         (15...86_400).contains(seconds)
@@ -97,8 +103,8 @@ struct DeployOptions {
     var choices = DeploymentChoices()
     choices.goal =
       arguments.flag("rollback") ? .rollback : arguments.flag("secrets-only") ? .secrets : .release
-    choices.nodes = Set(nodes)
-    for word in arguments.values("without") { choices.nodes.remove(try deployment.node(word).name) }
+    for word in arguments.values("without") { choices.without.insert(try deployment.node(word).name) }
+    choices.nodes = Set(nodes).subtracting(choices.without)
     if let word = arguments.value("canary") { choices.canary = try deployment.node(word).name }
     for word in arguments.values("interrupt") + arguments.values("together") {
       guard let name = Name(word), deployment.fleet.groups[name] != nil else {
@@ -110,7 +116,8 @@ struct DeployOptions {
       choices.interrupted.insert(name)
       if arguments.values("together").contains(word) { choices.together.insert(name) }
     }
-    choices.width = jobs
+    choices.atOnce = atOnce ?? deployment.fleet.atOnce?.value
+    choices.jobs = jobs
     choices.skipped = arguments.values("skip")
     choices.reboot = arguments.value("reboot").flatMap(DeploymentChoices.Reboot.init) ?? .never
     choices.confirmWithin = confirmWithin

@@ -1,0 +1,22 @@
+internal import Bundles
+internal import NodeConnections
+
+extension NodeRefusal {
+  /// What the operator can do about it. The node's own help is for its console, and may name options that `deploy` lacks.
+  func help(_ next: NextCommands) -> String {
+    let again = "then run `\(next.again)`"
+    guard let rule else { return "fix the cause, \(again)" }
+    let skip = "`\(next.again) --skip \(rule.rawValue)`"
+    switch rule.remedy {
+    case .asTold:
+      return "\(nodeHelp ?? "fix this on the node or in the profile"), \(again)"
+        + (rule.isWaivable ? "; or waive the rule with \(skip)" : "")
+    case .higherSequence: return "increase release.sequence in fleet.yaml, \(again)"
+    case .otherSecrets where nodeHelp == nil: return "fix the cause, \(again)"
+    case .otherSecrets: return "run `\(next.command("secrets"))`, then `\(next.again)`"
+    case .setAside: return "move or restore the file on the node, \(again); or run \(skip) to set it aside"
+    case .confirmation:
+      return "run `\(next.command("deploy", "--resume", "--yes"))`, or wait until the node has gone back"
+    }
+  }
+}

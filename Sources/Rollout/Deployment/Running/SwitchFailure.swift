@@ -1,0 +1,87 @@
+internal import Bundles
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// Why a node does not keep its new release.
+struct SwitchProblem {
+  let reason: String
+  /// What the node said, if a command failed.
+  private(set) var outcome: NodeShell.Outcome?
+  /// The switch, if that is what failed: the node has then gone back already.
+  private(set) var failedSwitch: SwitchState?
+
+  init(_ reason: String) { self.reason = reason }
+
+  init(_ outcome: NodeShell.Outcome, failedSwitch: SwitchState? = nil) {
+    (reason, self.outcome, self.failedSwitch) = (outcome.message, outcome, failedSwitch)
+  }
+}
+
+/// What follows a switch that went wrong. What the node runs then is asked, never assumed.
+extension NodeSwitch {
+  var lost: Report {
+    node.finding(
+      RolloutRules.lost, "does not answer after the switch",
+      help: "check its network, then run `\(context.next.command("status"))`; the node goes back by itself")
+  }
+
+  /// Shows the journal, has the node go back, and says what it runs then.
+  func failure(_ problem: SwitchProblem) async -> Report {
+    guard let failed = await settled() else { return lost }
+    var (reason, units) = (problem.reason, problem.outcome?.units ?? [])
+    if let state = problem.failedSwitch {
+      // The journal may have dropped the installer's lines.
+      if state.failedAt == nil, let message = failed.status?.lastRun?.message { reason = message }
+      if units.isEmpty, let unit = failed.status?.lastRun?.unit { units = [unit] }
+      if units.isEmpty { for line in state.lines.suffix(10) { context.tell(node, "| \(line)") } }
+    }
+    units += (failed.status?.broken ?? []).filter { !units.contains($0) }
+    let suspect = await showJournal(of: units, until: problem.failedSwitch?.failedAt)
+    if failed.status?.unconfirmed != nil {
+      context.tell(node, "goes back")
+      context.talk.update(node.name, reason: "the way back")
+      _ = try? await updater.revert()
+    }
+    guard let answer = await settled() else { return lost }
+    let active = answer.status?.release.map { "release \($0.version) is active" } ?? "no release is active"
+    guard answer.status?.isInterrupted != true, answer.status?.unconfirmed == nil else {
+      return node.finding(
+        RolloutRules.lost, "could not go back: \(reason); \(active)",
+        help: node.system.stuckHelp(context.next))
+    }
+    let again = "then run `\(context.next.again)`"
+    let help =
+      suspect.map { "\($0.cause); \($0.remedy), \(again)" }
+      ?? problem.outcome?.refusals.first?.help(context.next) ?? "fix the cause, \(again)"
+    let back =
+      step.isFirst || context.choices.goal != .release
+      ? "" : "; or take back the other nodes with `\(context.next.command("deploy", "--rollback", "--yes"))`"
+    return node.finding(RolloutRules.failed, "failed: \(reason); \(active)", help: help + back)
+  }
+
+  /// Shows the end of what units have logged under the new release, and says if that points to a sandbox.
+  func showJournal(of units: [String], until failure: Int?) async -> SandboxSuspect? {
+    var suspect: SandboxSuspect?
+    for unit in units.prefix(3) {
+      let lines = (try? await shell.journal(of: unit, lines: 300, until: failure, on: node.host)) ?? []
+      context.tell(node, lines.isEmpty ? "\(unit) has logged nothing" : "journal of \(unit):")
+      let found = node.sandbox(of: unit).flatMap { SandboxSuspect($0, journal: lines) }
+      let shown = lines.suffix(20)
+      if let line = found?.line, !shown.contains(line) {
+        for line in [line, "…"] { context.tell(node, "| \(line)") }
+      }
+      for line in shown { context.tell(node, "| \(line)") }
+      suspect = suspect ?? found
+    }
+    return suspect
+  }
+
+  /// The node's answer once nothing is changing on it.
+  private func settled() async -> NodeAnswer? {
+    await Deadline(seconds: wayBack).poll {
+      (try? await shell.ask(node.host, node.question, route: .fresh)).flatMap { $0.isBusy ? nil : $0 }
+    }
+  }
+}

@@ -1,0 +1,35 @@
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+
+/// NixOS: a release is a whole system, which Nix builds from the fleet's flake.
+struct NixOSSystem: NodeSystem {
+  let output = Output.nixos
+  let unknownRelease = "the flake's system"
+  let isWholeSystem = true
+  func stagingWidth(jobs: Int) -> Int { FleetFlake.width(jobs: jobs) }
+
+  func runs(on answer: NodeAnswer) -> Bool { answer.systemID == KnownSystem.nixos.id }
+  let wrongMachineHelp = "check access: {ssh: …} and the node's addresses; deploy --install installs NixOS"
+  func stuckHelp(_ next: NextCommands) -> String { "reboot the node" }
+
+  func secrets(of node: Node) -> [String] { node.access.consolePassword.map { [$0.path.description] } ?? [] }
+  func files(for node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies) -> [Supplies.File] { [] }
+
+  func release(in directory: String) -> BuiltRelease? { nil }
+  func release(of node: Name, in flake: FleetFlake) async throws(FleetFlake.Failure) -> BuiltRelease? {
+    BuiltRelease(system: try await flake.evaluate(node))
+  }
+
+  /// Nix says what is wrong when it is asked for the release.
+  func buildFindings(of node: DeploymentNode, _ next: NextCommands) -> Report { Report() }
+  /// Staging looks into the node's Nix store.
+  func hasLost(_ release: String, _ status: NodeStatus) -> Bool { false }
+  func preview(
+    of step: DeploymentStep, _ choices: DeploymentChoices, _ supplies: Supplies?, _ shell: NodeShell
+  )
+    -> NodePreview?
+  { nil }
+
+  func updater(for order: UpdateOrder) -> any NodeUpdater { NixOSUpdater(order: order) }
+}

@@ -1,0 +1,49 @@
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+
+/// What differs between the kinds of system that take releases.
+protocol NodeSystem: Sendable {
+  /// The output of `build` that is the node's release.
+  var output: Output { get }
+  /// What the plan calls a release that it has not seen.
+  var unknownRelease: String { get }
+  /// Whether a release may bring another kernel, and change any unit of the machine.
+  var isWholeSystem: Bool { get }
+  /// How many nodes can get their release at the same time.
+  func stagingWidth(jobs: Int) -> Int
+
+  /// Whether a machine runs this kind of system.
+  func runs(on answer: NodeAnswer) -> Bool
+  /// What to do about a machine that is not the node.
+  var wrongMachineHelp: String { get }
+  /// What to do about a node that could not go back.
+  func stuckHelp(_ next: NextCommands) -> String
+
+  /// Secret files that the system itself reads.
+  func secrets(of node: Node) -> [String]
+  /// Public files that a machine needs before its first release.
+  func files(for node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies) -> [Supplies.File]
+
+  /// The release in a node's directory of `out/FLEET`, if `build` writes it there.
+  func release(in directory: String) -> BuiltRelease?
+  /// The release that only Nix can name, if it is one of those.
+  func release(of node: Name, in flake: FleetFlake) async throws(FleetFlake.Failure) -> BuiltRelease?
+  /// Says if `build` has not left a release that the node would take.
+  func buildFindings(of node: DeploymentNode, _ next: NextCommands) -> Report
+  /// Whether the node is known to have lost a release that it ran before.
+  func hasLost(_ release: String, _ status: NodeStatus) -> Bool
+  /// What the node says of its next release; `nil` if it cannot tell.
+  func preview(
+    of step: DeploymentStep, _ choices: DeploymentChoices, _ supplies: Supplies?, _ shell: NodeShell
+  )
+    async -> NodePreview?
+
+  /// The commands that carry out a step.
+  func updater(for order: UpdateOrder) -> any NodeUpdater
+}
+
+extension Target {
+  /// How a node with this target takes releases.
+  var nodeSystem: any NodeSystem { known == .nixos ? NixOSSystem() : BundleSystem() }
+}

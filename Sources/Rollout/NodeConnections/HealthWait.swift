@@ -1,0 +1,58 @@
+internal import Bundles
+internal import Host
+
+/// Why a node is still waiting for a unit.
+public struct WaitReason: Hashable, Sendable {
+  /// The unit.
+  public let unit: String
+  /// Its last answer: `GET /up: 400`.
+  public let text: String
+
+  /// `nil` for a line about something else.
+  init?(_ line: LogLine) {
+    guard !line.isError, let unit = line.subject, let answer = line.answer else { return nil }
+    (self.unit, text) = (unit, answer)
+  }
+}
+
+/// A wait until all services of a node are ready.
+public struct HealthWait: Sendable {
+  let seconds: Int
+  let steady: Int
+  let listener: @Sendable (WaitReason) -> Void
+
+  /// - Parameters:
+  ///   - seconds: How long they may take.
+  ///   - steady: For how many seconds they then have to stay ready.
+  ///   - listener: Takes each new reason for waiting.
+  public init(seconds: Int, steady: Int, listener: @escaping @Sendable (WaitReason) -> Void) {
+    (self.seconds, self.steady, self.listener) = (seconds, steady, listener)
+  }
+}
+
+extension NodeShell {
+  /// Waits for the services of the active bundle.
+  public func health(_ wait: HealthWait, on host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
+    let words = ["health", "--steady", "\(wait.steady)", "--timeout", "\(wait.seconds)"]
+    return try await health(wait, Self.installerScript, words, on: host)
+  }
+
+  /// Waits for the services of a NixOS system.
+  ///
+  /// - Parameter units: `SERVICE:UNIT`.
+  public func health(_ wait: HealthWait, ofNixOS units: [String], on host: RemoteHost)
+    async throws(ConnectionFailure) -> Outcome
+  {
+    try await health(
+      wait, Resource.nixosSystem, ["steady", "\(wait.seconds)", "\(wait.steady)"] + units, on: host)
+  }
+
+  private func health(_ wait: HealthWait, _ script: String, _ words: [String], on host: RemoteHost)
+    async throws(ConnectionFailure) -> Outcome
+  {
+    Outcome(
+      try await run(script, words, on: host, route: .fresh, seconds: wait.seconds + 60) { line in
+        if let reason = LogLine(bytes: line).flatMap(WaitReason.init) { wait.listener(reason) }
+      })
+  }
+}
