@@ -176,12 +176,16 @@ class Lab:
         assert count == 1, f"{file} has no {old}"
         path.write_text(text)
 
-    def release(self, service=None):
-        """The version of a new release, which restarts the service."""
+    def next_version(self):
         self.sequence += 1
         self.edit("fleet.yaml", r"version: [\d.]+, sequence: \d+", f"version: 0.{self.sequence}.0, sequence: {self.sequence}")
-        self.edit(f"services/{service or self.fleet}.yaml", r"\ndescription: .*", f"\ndescription: release {self.sequence}")
         return f"0.{self.sequence}.0"
+
+    def release(self, service=None):
+        """The version of a new release, which restarts the service."""
+        version = self.next_version()
+        self.edit(f"services/{service or self.fleet}.yaml", r"\ndescription: .*", f"\ndescription: release {self.sequence}")
+        return version
 
     def pin(self, *nodes):
         """Compares the keys that the plan prints with the consoles, and runs the command that it prints."""

@@ -1,21 +1,29 @@
-"""Nodes that the installer of f6bdaba set up by hand. It knows neither leases nor health."""
+"""Nodes that earlier versions set up."""
 
+import json
 import subprocess
 
 import etcd
 from lab import NODES, ROOT
 
-SOURCES = ROOT / ".build/f6bdaba"
+
+def programs(commit, *products):
+    """The directory with the programs of a commit, which are built if they are missing."""
+    sources = ROOT / ".build" / commit
+    for product in products:
+        if not (sources / ".build/release" / product).exists():
+            sources.mkdir(exist_ok=True)
+            build = f"git -C ../.. archive {commit} | tar -x; swift build --configuration release --product {product}"
+            subprocess.run(["sh", "-ec", build], cwd=sources, check=True)
+    return sources / ".build/release"
 
 
 class Former(etcd.EtcdCase):
+    """The installer of f6bdaba, run by hand. It knows neither leases nor health."""
+
     @classmethod
     def form(cls):
-        installer = SOURCES / ".build/release/imagegen-install"
-        if not installer.exists():
-            SOURCES.mkdir(exist_ok=True)
-            build = "git -C ../.. archive f6bdaba | tar -x; swift build --configuration release --product imagegen-install"
-            subprocess.run(["sh", "-ec", build], cwd=SOURCES, check=True)
+        installer = programs("f6bdaba", "imagegen-install") / "imagegen-install"
         cls.lab.pin()
         for node in NODES:
             cls.lab.run(f"""root=/proc/$(cat $LAB/{node}.pid)/root
@@ -31,5 +39,39 @@ class Former(etcd.EtcdCase):
         version = self.lab.release()
         self.lab.deploy()
         self.assertEqual(self.lab.versions(), [version] * 3)
+        self.lab.deploy("--rollback")
+        self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)
+
+
+class Deployed(etcd.EtcdCase):
+    """`deploy` of 79f002d6, with the records that it left in out/.deploy. The tests follow each other."""
+
+    @classmethod
+    def form(cls):
+        cls.former = f"IMAGEGEN={programs('79f002d6', 'imagegen', 'imagegen-install')}/imagegen"
+        pins = " ".join(f"--pin {node}={cls.lab.fingerprint(node)}" for node in NODES)
+        cls.lab.run(f"export {cls.former}; imagegen secrets etcd; imagegen deploy etcd --yes {pins}")
+        cls.lab.release()
+        cls.lab.run(f"{cls.former} imagegen deploy etcd --yes")
+
+    def installers(self):
+        return {self.lab.on(node, "imagegen-install --version") for node in NODES}
+
+    def test_1_the_plan_knows_the_restarts_and_leaves_the_installer(self):
+        self.lab.release()
+        plan = json.loads(self.lab.run("imagegen deploy etcd --format json"))["plans"][0]
+        self.assertEqual([(node["restartsKnown"], "etcd.service" in node["restarts"]) for node in plan["nodes"]], [(True, True)] * 3)
+        self.assertEqual(self.installers(), {"imagegen-install 0.1.0"})
+
+    def test_2_its_last_rollout_is_taken_back(self):
+        self.lab.deploy("--rollback")
+        self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)
+        self.assertNotIn("imagegen-install 0.1.0", self.installers())
+
+    def test_3_they_are_updated_and_taken_back(self):
+        before, version = self.starts(), self.lab.release()
+        self.lab.deploy()
+        self.assertEqual(self.lab.versions(), [version] * 3)
+        self.assert_all_restarted(before)
         self.lab.deploy("--rollback")
         self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)

@@ -1,0 +1,3 @@
+node: web3
+addresses: {public: 10.77.0.13}
+access: {ssh: 10.77.0.13}
