@@ -47,6 +47,8 @@ struct Switching {
     try dropStaged()
     try tree.makeLink("sets/" + new.id, at: Places.current + Self.nextSuffix)
     if let old { try tree.makeLink("sets/" + old, at: Places.previous + Self.nextSuffix) }
+    // A disk that is full after the switch has no room for this link. Nothing is staged now, so that name is free.
+    if let leaves, leaves != old { try tree.makeLink("sets/" + leaves, at: Places.staged + Self.nextSuffix) }
     // The sync of what is staged has it on the disk as well.
     if try Self.floor(tree) < new.manifest.sequence {
       try write(floor: new.manifest.sequence, isDurable: !stages)
@@ -132,8 +134,10 @@ struct Switching {
   func finish(from old: InstalledRelease?, to new: InstalledRelease, leaves: String?) throws(NodeFailure) {
     try removeLinks(of: old, notOf: new)
     if let old {
-      try point(Places.previous, to: leaves, by: Places.previous)
-      if leaves != old.id { try tree.remove(Places.previous + Self.nextSuffix) }
+      try point(Places.previous, to: leaves, by: leaves == old.id ? Places.previous : Places.staged)
+      if leaves != old.id {
+        for pointer in [Places.previous, Places.staged] { try tree.remove(pointer + Self.nextSuffix) }
+      }
     }
     try raise(floor: new.manifest.sequence)
     try tree.sync(Places.state)

@@ -34,6 +34,8 @@ struct UnitWatch {
     /// systemd did not try to start it, as something that it requires has failed.
     case blocked
     case starting
+    /// It has ended like this, and systemd will start it again.
+    case crashed(String)
     /// It runs, and this is what its probe says.
     case unready(String)
     /// It has to stay so for a moment.
@@ -123,6 +125,7 @@ struct UnitWatch {
       if history.isLoop, !watched.needsOthers { throw history.failure }
       if history.isDown, hasNotStarted, !isAlone, watched.unit.role == .daemon { throw history.failure }
       if !isAlone || state != "activating" || history.isDown { phase = .starting }
+      if history.isDown { phase = .crashed(history.end) }
     }
     if phase == .up, let answer = refusal(of: watched) { phase = isActive ? .unready(answer) : .starting }
     guard phase == .up else {
@@ -149,6 +152,7 @@ struct UnitWatch {
     switch watched.phase {
     case .stopping: reason = "it is stopping"
     case .starting: reason = watched.unit.role == .daemon ? "it is starting" : "it has not finished"
+    case .crashed(let end): reason = "it " + end
     case .unready(let answer): reason = answer
     case .queued, .blocked, .up, .done: return
     }
