@@ -94,7 +94,7 @@ import Testing
     // It writes results as `build` does.
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
-    together without yes \
+    together without yes at-once \
     dry-run install kexec wipe
     """,
     "status": "FLEET out secrets", "run": "NODE TASK command out secrets",

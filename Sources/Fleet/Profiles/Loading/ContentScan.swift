@@ -69,7 +69,7 @@ enum ContentScan {
           Diagnostic(
             ContentRules.secretInCommand, "the command line contains a secret", at: node.span,
             help:
-              "pass the path of a file, as in `--password-file, {secret: NAME}`: every user on the node can read command lines"
+              "pass {secret: NAME}, the path of a file, to an option that reads one: every user on the node can read command lines"
           ))
       }
     }

@@ -44,8 +44,8 @@ enum IntentRules {
     "PR104", "list-on-one-line", .warning,
     finds: "An `each` reference without `join` as the text of a file.",
     why: "The file gets all nodes on one line, with spaces between them.",
-    example: "text: {each: db, port: sql, as: \"server {name} {address}:{port}\"}",
-    instead: "text: {each: db, port: sql, as: \"server {name} {address}:{port}\", join: \"\\n\"}")
+    example: "files: {pool: {text: {each: db, port: sql, as: \"server {address}:{port}\"}}}",
+    instead: "files: {pool: {text: {each: db, port: sql, as: \"server {address}:{port}\", join: \"\\n\"}}}")
   static let changedMeaning = Rule(
     "PR105", "changed-meaning", .warning,
     finds: """

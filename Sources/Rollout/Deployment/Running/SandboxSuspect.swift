@@ -46,7 +46,7 @@ struct SandboxSuspect {
     Sign(
       directive: "ProtectSystem", effect: "needs every path that the unit names to exist",
       words: [["226/namespace", "failed at step namespace"]],
-      remedy: "correct the path that the journal names, in `writes` or `state`"),
+      remedy: "set `user`, for whom `writes` creates directories, or correct the path in `writes` or `state`"),
     Sign(
       directive: "SystemCallFilter", effect: "ends a program that makes another system call",
       words: [["sigsys", "31/sys", "bad system call"]]),
