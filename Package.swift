@@ -125,7 +125,9 @@ let package = Package(
     module("Fleet/Profiles", ["Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "YAMLSources"]),
     module("Fleet/FleetRules", ["Diagnostics", "FleetModel"]),
     module("Fleet/BringUp", ["Diagnostics", "FleetModel"]),
-    module("Fleet/SecretStore", ["Encodings", "FleetModel", "Host"]),
+    module("Fleet/Age", ["CAge", "Encodings"]),
+    .target(name: "CAge", path: "Sources/Fleet/CAge", linkerSettings: [.linkedLibrary("sodium")]),
+    module("Fleet/SecretStore", ["Age", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
     module(
       "Fleet/SecretGeneration",
       ["Bundles", "COpenSSL", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SecretStore"]),
@@ -191,7 +193,7 @@ let package = Package(
       "Netboot/NetbootLab",
       [
         "Artifacts", "BootImages", "BootRoots", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
-        "NetbootCheck", "NetbootEmission", "NetbootPublishing", "Pipeline", "Profiles",
+        "NetbootCheck", "NetbootEmission", "NetbootPublishing", "Pipeline", "Profiles", "SecretStore",
       ]),
 
     // Output: what `build` writes
@@ -277,9 +279,9 @@ let package = Package(
       "Tool/AllRules",
       [
         "BringUp", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics", "DiskPlanning",
-        "FleetRules",
-        "Hardening", "NetbootCheck", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits", "Pipeline",
-        "Profiles", "RolloutPlanning", "SecretGeneration", "UnitLint", "YAMLSources",
+        "FleetRules", "Hardening", "NetbootCheck", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits",
+        "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration", "SecretStore", "UnitLint",
+        "YAMLSources",
       ]),
     module(
       "Tool/ImagegenCommands",
@@ -376,8 +378,10 @@ let package = Package(
         "UnitGraphs",
         "UnitLint",
       ]),
-    tests(of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host"]),
-    tests(of: "Output/Building", ["Diagnostics", "Digests", "Host", "Pipeline", "Repository"]),
+    tests(
+      of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host", "SecretStore"]),
+    tests(
+      of: "Output/Building", ["Diagnostics", "Digests", "Host", "Pipeline", "Repository", "SecretStore"]),
     tests(of: "Node/Bundles", ["Digests", "Encodings", "Host"]),
     tests(
       of: "Node/Installer",

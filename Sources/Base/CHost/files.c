@@ -28,6 +28,8 @@ int linux_open_file(int folder, const char *name, bool follow) {
   RETURN_CALL(int, openat(folder, name, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK | (follow ? 0 : O_NOFOLLOW)));
 }
 
+int linux_open_stream(const char *name) { RETURN_CALL(int, open(name, O_RDONLY | O_CLOEXEC | O_NOCTTY)); }
+
 int linux_open_folder(int folder, const char *name, bool follow) {
   RETURN_CALL(int, openat(folder, name, O_RDONLY | O_CLOEXEC | O_DIRECTORY | (follow ? 0 : O_NOFOLLOW)));
 }

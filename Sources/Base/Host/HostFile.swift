@@ -48,6 +48,12 @@ public enum HostFile {
     return try HostFolder.read(HostDescriptor(number), limit: limit, path: path)
   }
 
+  /// The bytes of a file or a pipe that a user has named, such as `<(pass show key)`; EFBIG beyond `limit`.
+  public static func readStream(_ path: String, limit: Int) throws(HostError) -> [UInt8] {
+    let number = unsafe try path.check("open") { name in unsafe linux_open_stream(name) }
+    return try HostDescriptor(number).read(limit: limit, expecting: 0, path: path)
+  }
+
   /// All that the program is given on its standard input; EFBIG when there are more than `limit` bytes.
   public static func readInput(limit: Int) throws(HostError) -> [UInt8] {
     var result = 0

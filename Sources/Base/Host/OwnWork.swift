@@ -40,7 +40,7 @@ public enum OwnWork {
   public static func objection(toAddingSecrets path: String) throws(HostError) -> ForeignWork? {
     guard let found = try entries(of: path) else { return nil }
     let names = Set(found.map(\.name))
-    var isStore = !names.isDisjoint(with: [".lock", "authorities", "keys", "known_hosts"])
+    var isStore = !names.isDisjoint(with: [".lock", "authorities", "keys", "known_hosts", "operators"])
     if !isStore {
       // Keys that a person put there before the first run.
       isStore = true

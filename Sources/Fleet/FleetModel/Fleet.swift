@@ -168,6 +168,8 @@ public struct Authority: Sendable {
   public var days: Sourced<Int>
   /// Days the certificates it signs are valid.
   public var leafDays: Sourced<Int>
+  /// Whether its key is kept outside the store, and only brought when a certificate is due.
+  public var isOffline = false
 
   /// Makes an authority.
   public init(
@@ -180,7 +182,7 @@ public struct Authority: Sendable {
   }
 }
 
-/// A secret that `imagegen secrets` mints. Profiles never hold its value.
+/// A secret that `imagegen secrets` mints, or that an operator supplies. Profiles never hold its value.
 public struct SecretDeclaration: Sendable {
   /// What the secret is made of.
   public enum Kind: String, CaseIterable, Sendable {
@@ -190,6 +192,13 @@ public struct SecretDeclaration: Sendable {
     case password
     /// 32 random bytes, raw.
     case key32
+    /// A value that an operator supplies.
+    case given
+    /// A certificate of another CA and its key, which an operator supplies.
+    case givenCertificate = "given-certificate"
+
+    /// Whether only an operator can supply it.
+    public var isGiven: Bool { self == .given || self == .givenCertificate }
   }
 
   /// Who shares it.
@@ -206,6 +215,8 @@ public struct SecretDeclaration: Sendable {
   public var kind: Sourced<Kind>
   /// Who shares it.
   public var scope: Sourced<Scope>
+  /// DNS names, wildcards and addresses that a given certificate must cover.
+  public var names: [Sourced<String>] = []
 
   /// Makes a declaration.
   public init(name: Sourced<Name>, kind: Sourced<Kind>, scope: Sourced<Scope>) {

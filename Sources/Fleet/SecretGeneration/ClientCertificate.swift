@@ -26,7 +26,7 @@ public struct ClientCertificate: Hashable, Sendable {
   /// The requested clients and those in the store, as the certificates of the directory `keys`.
   static func all(_ requested: [ClientCertificate], in folder: SecretFolder) throws(HostError) -> NodeSecrets?
   {
-    let clients = Set(requested + (try folder.sharedFiles()).compactMap(ClientCertificate.init))
+    let clients = Set(requested + (try folder.files(in: SecretFile.keys)).compactMap(ClientCertificate.init))
     let requests = clients.map { client in
       CertificateRequest(
         authority: client.authority, name: "client.\(client.name).\(client.authority)", usages: [.client],

@@ -142,7 +142,7 @@ struct SecretMaker {
 
   /// Makes a declared secret.
   func makeSecret(_ kind: SecretDeclaration.Kind, as file: SecretFile) throws(MintingFailure) {
-    var value = SecretValue.text(try MintingFailure.random(SecretValue.randomBytes(for: kind)), kind)
+    guard var value = try SecretValue.generate(kind) else { throw .store(.missing(file)) }
     defer { wipe(&value) }
     try add(value, file)
   }

@@ -33,19 +33,15 @@ public enum SecretMint {
     passphrases: Passphrases = Passphrases()
   ) throws(HostError) -> Checked<[MintingPlan.Item]> {
     do throws(SecretError) {
-      return try folder.locked(patience: patience) { () throws(SecretError) in
-        do throws(HostError) {
+      return try folder.transaction(patience: patience) { folder throws(SecretError) in
+        let minted = try SecretError.onHost { () throws(HostError) in
           let fresh = try Self.plan(plan.request, in: folder, now: now, passphrases: passphrases)
           var minter = Minter(folder, now: now, passphrases, report: fresh.report)
-          if let value = fresh.value {
-            if !value.mintable.isEmpty { try folder.ignore() }
-            try minter.mint(value)
-          }
-          try folder.sync()
+          if let value = fresh.value { try minter.mint(value) }
           return Checked(minter.made, minter.report)
-        } catch {
-          throw .host(error)
         }
+        try folder.commit()
+        return minted
       }
     } catch {
       switch error {

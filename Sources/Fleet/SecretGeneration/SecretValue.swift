@@ -1,30 +1,19 @@
 internal import Encodings
 internal import FleetModel
+internal import SecretStore
 
 /// Values of declared secrets.
 enum SecretValue {
-  /// How many random bytes a value is made of.
-  static func randomBytes(for kind: SecretDeclaration.Kind) -> Int {
-    kind == .password ? 24 : 32
-  }
-
-  /// A value made of random bytes, which are wiped. Whoever is done with the value wipes it.
-  static func text(_ bytes: consuming [UInt8], _ kind: SecretDeclaration.Kind) -> [UInt8] {
-    var random = bytes
-    switch kind {
-    case .key32: return random
-    case .password:
-      let text = Base64.urlSafe(random) + [10]
-      wipe(&random)
-      return text
-    case .hex32:
-      let digits = Array("0123456789abcdef".utf8)
-      var text: [UInt8] = []
-      text.reserveCapacity(65)
-      for byte in random { text += [digits[Int(byte >> 4)], digits[Int(byte & 15)]] }
-      text.append(10)
-      wipe(&random)
-      return text
+  /// A new value; `nil` for a kind that only an operator can supply. Whoever is done with the value wipes it.
+  static func generate(_ kind: SecretDeclaration.Kind) throws(MintingFailure) -> [UInt8]? {
+    var random = try MintingFailure.random(kind == .password ? 24 : 32)
+    defer { wipe(&random) }
+    let digits = Array("0123456789abcdef".utf8)
+    return switch kind {
+    case .key32: random
+    case .password: Base64.urlSafe(random) + [10]
+    case .hex32: random.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] } + [10]
+    case .given, .givenCertificate: nil
     }
   }
 
@@ -35,6 +24,7 @@ enum SecretValue {
     case .hex32: 64...65
     case .password: 1...4096
     case .key32: 32...32
+    case .given, .givenCertificate: 1...SecretFolder.limit
     }
   }
 }

@@ -21,7 +21,7 @@ struct StoreInspection {
   init(_ folder: SecretFolder) { self.folder = folder }
 
   /// Adds a finding.
-  mutating func add(_ rule: Rule, _ message: String, _ subject: Subject, help: String) {
+  mutating func add(_ rule: Rule, _ message: String, _ subject: Subject, help: String?) {
     report.add(
       Diagnostic(rule, message, at: subject.span, help: help, node: subject.node?.description))
   }
@@ -92,8 +92,8 @@ struct StoreInspection {
       switch error {
       case .host(let error): throw error
       case .flawed(_, let flaw): addFlaw(flaw, of: file, subject)
-      case .missing, .taken, .busy, .foreign:
-        add(CertificateRules.unreadableMaterial, error.message, subject, help: "run `imagegen secrets` again")
+      case .missing, .taken, .busy, .foreign, .locked, .refused:
+        add(CertificateRules.unreadableMaterial, error.message, subject, help: error.help)
       }
       return nil
     }
@@ -107,28 +107,14 @@ struct StoreInspection {
   }
 
   private mutating func addFlaw(_ flaw: SecretFlaw, of file: SecretFile, _ subject: Subject) {
-    let path = "\(folder.path)/\(file)"
     switch flaw {
-    case .folderExposed(let path, _):
+    case .folderExposed, .folderNotReal:
       // One finding for the folder, not one for each file that should be in it.
       guard reportedFlaws.insert(flaw).inserted else { return }
-      add(CertificateRules.flawedFile, "\(file) \(flaw.message)", subject, help: "run `chmod 0700 \(path)`")
-    case .folderNotReal(let path):
-      guard reportedFlaws.insert(flaw).inserted else { return }
-      add(
-        CertificateRules.flawedFile, "\(file) \(flaw.message)", subject,
-        help: "create the directory \(path) with mode 0700")
-    case .exposed:
-      let mode = file.isPrivate ? "0600" : "0644"
-      add(
-        CertificateRules.flawedFile, "\(file) \(flaw.message)", subject,
-        help: "run `chmod \(mode) \(path)`, then find out who may have used the file")
-    case .notRegular:
-      add(
-        CertificateRules.flawedFile, "\(file) \(flaw.message)", subject,
-        help: "put a regular file at \(path), not a link")
-    case .empty:
-      add(CertificateRules.flawedFile, "\(file) \(flaw.message)", subject, help: removal(of: [file]))
+    default: break
     }
+    add(
+      CertificateRules.flawedFile, "\(file) \(flaw.message)", subject,
+      help: flaw.help(for: file, at: folder.path(of: file)))
   }
 }

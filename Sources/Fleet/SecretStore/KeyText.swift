@@ -14,8 +14,25 @@ public enum KeyText {
     return pairs.map { isBig ? $0.1 : $0.0 }
   }
 
+  /// The words of each line that has any.
+  public static func lines(_ bytes: [UInt8]) -> [[String]] {
+    plain(bytes).split { $0 == 10 || $0 == 13 }.map { line in
+      line.split { $0 == 32 || $0 == 9 }.map { String(decoding: $0, as: UTF8.self) }
+    }.filter { !$0.isEmpty }
+  }
+
+  /// Whether git has left both sides of a merge in a file.
+  public static func hasConflict(_ bytes: [UInt8]) -> Bool {
+    bytes.split(separator: 10).contains { $0.starts(with: "<<<<<<<".utf8) || $0.starts(with: ">>>>>>>".utf8) }
+  }
+
+  /// Whether a text has a private key of PEM, OpenSSH or age.
+  public static func hasPrivateKey(_ bytes: [UInt8]) -> Bool {
+    ["PRIVATE KEY-----", "AGE-SECRET-KEY-", "AGE-PLUGIN-"].contains { plain(bytes).contains(Array($0.utf8)) }
+  }
+
   /// A certificate as nodes read it: PEM. One that is PEM already keeps its bytes.
-  static func certificate(_ bytes: [UInt8]) -> [UInt8] {
+  public static func certificate(_ bytes: [UInt8]) -> [UInt8] {
     let text = plain(bytes)
     // DER begins with a sequence whose length takes two bytes.
     guard text.starts(with: [0x30, 0x82]) else { return text }

@@ -17,6 +17,9 @@ public struct SecretFile: Hashable, Comparable, Sendable, CustomStringConvertibl
     self.init(folder: parts[0], name: parts[1])
   }
 
+  /// Takes the path of a file on the disk, plain or sealed.
+  init?(stored path: String) { self.init(path.hasSuffix(".age") ? String(path.dropLast(4)) : path) }
+
   init(folder: String, name: String) {
     self.folder = folder
     self.name = name
@@ -30,6 +33,13 @@ public struct SecretFile: Hashable, Comparable, Sendable, CustomStringConvertibl
 
   /// Whether somebody who reads it gains a power.
   public var isPrivate: Bool { !name.hasSuffix(".crt") && !name.hasSuffix(".pub") }
+
+  /// Whether an encrypted store seals it for all operators. With a further signer's key there, one operator could give
+  /// two signatures.
+  public var isShared: Bool { isPrivate && (!isOfRelease || self == .releaseKey) }
+
+  /// Its path in an encrypted store.
+  var sealedPath: String { path + ".age" }
 
   /// Permissions it is made with: 0600, or 0644 where it is public.
   public var mode: UInt16 { isPrivate ? 0o600 : 0o644 }
@@ -81,6 +91,9 @@ extension SecretFile {
     )
   }
 
+  /// The CA that a file of `authorities` belongs to.
+  public var authority: Name? { folder == Self.authorities ? Name(String(name.prefix { $0 != "." })) : nil }
+
   /// A node's certificate.
   public static func certificate(_ request: CertificateRequest, of node: Name) -> SecretFile {
     SecretFile(folder: node.description, name: "\(request.name).crt")
@@ -99,6 +112,15 @@ extension SecretFile {
   /// A declared secret of one node.
   public static func own(_ secret: Name, of node: Name) -> SecretFile {
     SecretFile(folder: node.description, name: secret.description)
+  }
+
+  /// A given certificate and its key: the fleet's, or one node's.
+  public static func givenCertificate(_ secret: Name, of node: Name?) -> Pair {
+    let folder = node?.description ?? keys
+    return (
+      SecretFile(folder: folder, name: "given.\(secret).key"),
+      SecretFile(folder: folder, name: "given.\(secret).crt")
+    )
   }
 
   /// A node's ssh host key.
@@ -122,7 +144,7 @@ extension SecretFile {
   }
 
   /// Whether it is a key that signs bundles, or the public half of one.
-  var isOfRelease: Bool {
+  public var isOfRelease: Bool {
     folder == Self.keys && (name.hasSuffix(".key") || name.hasSuffix(".pub"))
       && (name.hasPrefix("release.") || name.hasPrefix("release-"))
   }

@@ -6,12 +6,12 @@ internal import FleetModel
 internal import Host
 public import NetbootEmission
 internal import SecretGeneration
-internal import SecretStore
+public import SecretStore
 
 /// A root with what its manifests say.
 public struct PublishedRoot: ~Copyable {
   public let root: BootRoot
-  private let secrets: String
+  private let secrets: SecretStores
 
   /// What stands before the manifest's bytes in the signed message: a signature of a bundle is none of a root.
   private static let domain = Array("imagegen/netboot/v1\0".utf8)
@@ -20,7 +20,7 @@ public struct PublishedRoot: ~Copyable {
   ///
   /// - Parameter secrets: Where the fleets' release keys are, which sign manifests.
   public nonisolated(nonsending) static func with<Value>(
-    _ path: String, secrets: String, patience: Int = 10,
+    _ path: String, secrets: SecretStores, patience: Int = 10,
     _ work: nonisolated(nonsending) (borrowing PublishedRoot) async throws(BootRootError) -> Value
   ) async throws(BootRootError) -> Value {
     let whole = try BootRootError.host { () throws(HostError) in try RootReading.absolute(path) }
@@ -29,7 +29,7 @@ public struct PublishedRoot: ~Copyable {
     }
   }
 
-  private init(root: consuming BootRoot, secrets: String) {
+  private init(root: consuming BootRoot, secrets: SecretStores) {
     self.root = root
     self.secrets = secrets
   }
@@ -133,7 +133,7 @@ public struct PublishedRoot: ~Copyable {
   /// A line for each fleet that has a release key here, as in a bundle.
   private func signature(of manifest: [UInt8], _ plan: BootPlan) -> [UInt8]? {
     let signatures = Set(plan.machines.map(\.fleet)).sorted().compactMap { fleet -> BundleSignature? in
-      guard let signer = ReleaseSigner(SecretFolder("\(secrets)/\(fleet)")),
+      guard let signer = ReleaseSigner(secrets.folder(of: fleet)),
         let bytes = signer.sign(Self.domain + manifest)
       else { return nil }
       return try? BundleSignature(bytes, publicKey: signer.publicKey.bytes)

@@ -6,17 +6,17 @@ internal import NetbootEmission
 internal import NodeConnections
 public import Pipeline
 internal import Profiles
-internal import SecretStore
+public import SecretStore
 
 /// The choices of `deploy --install`.
 public struct InstallRequest: Sendable {
   let out: String
-  let secrets: String
+  let secrets: SecretStores
   let pins: [String: String]
   let wiped: [String]
   let kexec: String?
 
-  public init(out: String, secrets: String, pins: [String: String], wiped: [String], kexec: String?) {
+  public init(out: String, secrets: SecretStores, pins: [String: String], wiped: [String], kexec: String?) {
     (self.out, self.secrets, self.pins, self.wiped, self.kexec) = (out, secrets, pins, wiped, kexec)
   }
 }
@@ -45,7 +45,7 @@ public struct FleetInstallation: Sendable {
     do throws(HostError) {
       let others = try await RunningVoters(
         asking: peers, results: "\(request.out)/\(fleet.name.value)",
-        knownHosts: "\(request.secrets)/\(fleet.name.value)/\(HostKeyPins.name)")
+        knownHosts: "\(request.secrets.folder(of: fleet.name.value).path)/\(HostKeyPins.name)")
       directory = try HostFile.makeTemporaryDirectory(prefix: "imagegen-install")
       shell = try NodeShell(hosts: nodes.map(\.installer), knownHosts: "\(directory)/\(HostKeyPins.name)")
       let cluster = ClusterGuard(

@@ -11,6 +11,7 @@ internal import NetbootEmission
 public import NetbootPublishing
 internal import Pipeline
 internal import Profiles
+internal import SecretStore
 
 /// What is to be tried, and from which root.
 public struct TrialRequest: Sendable {
@@ -48,7 +49,7 @@ public struct BootTrials: Sendable {
     let generation: String?
     /// Files of the store for a root made for the trial.
     let files: [String: DigestedBytes]
-    let secrets: String
+    let secrets: SecretStores
 
     public var node: String { "\(subject.machine.node)" }
     public var firmware: String { subject.firmware }

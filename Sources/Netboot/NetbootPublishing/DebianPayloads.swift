@@ -92,7 +92,7 @@ struct DebianPayloads {
   }
 
   private func keys(of fleet: Name) -> [(name: String, bytes: [UInt8])] {
-    let secrets = SecretFolder("\(request.secrets)/\(fleet)")
+    let secrets = request.secrets.folder(of: fleet)
     return ((try? secrets.releaseFiles()) ?? []).filter { !$0.isPrivate }.compactMap { file in
       (try? secrets.read(file)).map { (file.name, $0) }
     }
@@ -104,7 +104,7 @@ struct DebianPayloads {
   ) async throws(CommandFailure) -> [String: StoredFile] {
     let names = nodes.filter { node in
       node.outputs.contains(.bundle) && node.deliveries.isEmpty && node.clusterConfig == nil
-        && (try? SecretFolder("\(request.secrets)/\(node.fleet)").missing(among: [.releaseKey]))?.isEmpty
+        && (try? request.secrets.folder(of: node.fleet).missing(among: [.releaseKey]))?.isEmpty
           == true
     }.map(\.identity)
     guard !names.isEmpty else { return [:] }

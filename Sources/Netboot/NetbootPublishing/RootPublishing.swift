@@ -5,13 +5,14 @@ internal import FleetModel
 internal import Host
 internal import NetbootCheck
 internal import NetbootEmission
+public import SecretStore
 
 /// What `imagegen publish` is to put into a boot server's root.
 public struct PublishRequest: Sendable {
   /// Nodes or fleets by name; none means all.
   public var nodes: [String] = []
   public var profiles = "profiles"
-  public var secrets = "secrets"
+  public var secrets = SecretStores("secrets")
   /// The root's directory.
   public var root = ""
   /// How many nodes are read, and how many threads compress, at a time.

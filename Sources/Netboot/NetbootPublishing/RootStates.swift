@@ -3,15 +3,16 @@ public import Diagnostics
 internal import FleetModel
 internal import Host
 internal import NetbootEmission
+public import SecretStore
 
 /// A boot server's root without the profiles: which machine may be wiped, which boots from its disk, and which
 /// generation serves.
 public struct RootStates: Sendable {
   private let path: String
-  private let secrets: String
+  private let secrets: SecretStores
 
   /// Names a root.
-  public init(_ path: String, secrets: String) {
+  public init(_ path: String, secrets: SecretStores) {
     self.path = path
     self.secrets = secrets
   }

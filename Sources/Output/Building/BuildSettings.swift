@@ -8,12 +8,12 @@ internal import Pipeline
 internal import Profiles
 internal import Publishing
 internal import SecretGeneration
-internal import SecretStore
+public import SecretStore
 
 /// Where a build reads and writes.
 public struct BuildSettings: Sendable {
   /// Secrets are in `secrets/FLEET`.
-  public var secrets: String
+  public var secrets: SecretStores
   /// Results go to `out/FLEET`.
   public var out: String
   /// Results of another build of the same release: its signatures are added to the bundles.
@@ -21,7 +21,7 @@ public struct BuildSettings: Sendable {
   /// Nodes that are built at once.
   public var jobs: Int
 
-  public init(secrets: String, out: String, signatures: String?, jobs: Int) {
+  public init(secrets: SecretStores, out: String, signatures: String?, jobs: Int) {
     self.secrets = secrets
     self.out = out
     self.signatures = signatures
@@ -38,7 +38,7 @@ struct BuildInputs {
   init(_ settings: BuildSettings, _ context: FleetContext) {
     self.settings = settings
     self.context = context
-    store = SecretFolder(settings.secrets + "/" + context.fleet.name.value.description)
+    store = settings.secrets.folder(of: context.fleet.name.value)
   }
 
   /// What is said of certificates that are no longer valid, or soon will not be.
@@ -47,7 +47,7 @@ struct BuildInputs {
   /// - Parameter scratch: A directory on a disk with room for compressed payloads.
   func sources(scratch: String) -> ArtifactSources {
     ArtifactSources(
-      profiles: context.profiles.folder, secrets: store.path, scratch: scratch, threads: settings.jobs)
+      profiles: context.profiles.folder, secrets: store, scratch: scratch, threads: settings.jobs)
   }
 
   func environment(origins: OriginTexts, frames: PayloadFrames) -> BuildEnvironment {

@@ -1,7 +1,7 @@
 internal import Artifacts
 internal import Digests
 internal import Host
-internal import SecretStore
+public import SecretStore
 
 /// Where the bytes of artifacts come from.
 public struct ArtifactSources: Sendable {
@@ -19,9 +19,9 @@ public struct ArtifactSources: Sendable {
   ///   - secrets: `secrets/FLEET`.
   ///   - scratch: A folder on a disk with room for the payloads' frames. Nothing is left in it.
   ///   - threads: How many compress at once.
-  public init(profiles: String, secrets: String, scratch: String, threads: Int) {
+  public init(profiles: String, secrets: SecretFolder, scratch: String, threads: Int) {
     self.profiles = profiles
-    self.secrets = SecretFolder(secrets)
+    self.secrets = secrets
     frames = PayloadFrames(profiles: profiles, scratch: scratch, threads: threads)
   }
 

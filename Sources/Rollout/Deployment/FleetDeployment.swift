@@ -5,7 +5,7 @@ internal import Host
 internal import NodeConnections
 internal import Pipeline
 public import Profiles
-internal import SecretStore
+public import SecretStore
 
 /// A fleet whose nodes can be asked and changed.
 public struct FleetDeployment: Sendable {
@@ -34,11 +34,12 @@ public struct FleetDeployment: Sendable {
   ///   - out: Where `build` writes its results.
   ///   - secrets: Where the secrets of all fleets are.
   public nonisolated(nonsending) static func with(
-    _ context: FleetContext, out: String, secrets: String, jobs: Int, next: NextCommands,
+    _ context: FleetContext, out: String, secrets: SecretStores, jobs: Int, next: NextCommands,
     _ work: nonisolated(nonsending) (FleetDeployment) async throws(CommandFailure) -> Report
   ) async throws(CommandFailure) -> Report {
     let fleet = context.fleet
     let results = "\(out)/\(fleet.name.value)"
+    let folder = secrets.folder(of: fleet.name.value)
     let loaded = await fleet.roster.map(\.name.value).sorted().mapped(jobs: jobs) { name in
       let checked = FleetLoading.node(name, in: context)
       let node = checked.value?.node
@@ -51,7 +52,6 @@ public struct FleetDeployment: Sendable {
     let report = loaded.reduce(into: Report()) { $0.merge($1.report) }
     guard !report.hasErrors else { return report }
     let nodes = loaded.compactMap(\.node)
-    let folder = SecretFolder("\(secrets)/\(fleet.name.value)")
     let shell: NodeShell
     do throws(HostError) {
       shell = try NodeShell(hosts: nodes.map(\.host), knownHosts: "\(folder.path)/\(HostKeyPins.name)")

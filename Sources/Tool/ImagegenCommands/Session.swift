@@ -6,6 +6,7 @@ internal import FleetModel
 internal import Host
 internal import Encodings
 internal import Pipeline
+internal import SecretStore
 
 /// One run of a command: its options, the fleets it works on and what was found in them.
 struct Session {
@@ -19,6 +20,12 @@ struct Session {
         """),
     OptionSpec("out", .one("DIR"), standard: "out", help: "where to write results"),
     OptionSpec("secrets", .one("DIR"), standard: "secrets", help: "where secrets are stored"),
+    OptionSpec(
+      "identity", .one("FILE"),
+      help: """
+        private ssh or age key that opens an encrypted store; default: $IMAGEGEN_STORE_KEY (the fleet's key itself), \
+        $IMAGEGEN_IDENTITY, ~/.config/age/keys.txt, ~/.ssh/id_ed25519, ~/.ssh/id_rsa
+        """),
     OptionSpec(
       "format",
       .choice(["text", "json", "sarif", "github", "junit", "dot", "mermaid", "svg"]), standard: "text",
@@ -40,11 +47,13 @@ struct Session {
   let format: OutputFormat
   let jobs: Int
   private let color: Bool
+  private let keyring: Keyring
   /// The way to the project's directory, for places that are not given.
   private let project: String
 
   init(_ arguments: ParsedArguments) throws(CommandFailure) {
     self.arguments = arguments
+    keyring = Keyring(identity: arguments.value("identity"), variable: HostEnvironment.value)
     format = OutputFormat(rawValue: arguments.value("format") ?? "text") ?? .text
     if let word = arguments.value("format"), !["text", "json"].contains(word) {
       let verbs =
@@ -79,7 +88,7 @@ struct Session {
 
   var profiles: String { place("profiles") }
   var out: String { place("out") }
-  var secrets: String { place("secrets") }
+  var secrets: SecretStores { SecretStores(place("secrets"), keyring: keyring) }
   var isQuiet: Bool { arguments.flag("quiet") }
 
   private func place(_ option: String) -> String {

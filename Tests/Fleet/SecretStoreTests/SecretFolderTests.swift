@@ -44,7 +44,7 @@ private func file(_ path: String) throws -> SecretFile { try #require(SecretFile
   @Test func theRemainsOfAKilledRunAreNoHindrance() throws {
     try withFolder { folder in
       try folder.add([1], as: file("keys/one"))
-      try HostFile.write([9], to: folder.path + "/keys/.new", mode: 0o600)
+      try HostFile.write([9], to: folder.path + "/.new", mode: 0o600)
       try folder.add([2], as: file("keys/two"))
       #expect(try folder.read(file("keys/two")) == [2])
       #expect(try HostFile.list(folder.path + "/keys").map(\.name) == ["one", "two"])

@@ -3,6 +3,7 @@ import Diagnostics
 import Host
 import Pipeline
 import Repository
+import SecretStore
 import Testing
 
 /// A copy of one of the project's fleets, to build, edit and compare.
@@ -25,7 +26,7 @@ struct Workshop {
   }
 
   var settings: BuildSettings {
-    BuildSettings(secrets: folder + "/secrets", out: folder + "/out", signatures: nil, jobs: 2)
+    BuildSettings(secrets: SecretStores(folder + "/secrets"), out: folder + "/out", signatures: nil, jobs: 2)
   }
 
   private func selection(_ nodes: [String]) throws -> FleetSelection {

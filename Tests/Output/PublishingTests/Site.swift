@@ -4,6 +4,7 @@ import Digests
 import Host
 import Encodings
 import Publishing
+import SecretStore
 import Testing
 
 /// A place with profiles, secrets and results, for one test.
@@ -14,7 +15,7 @@ struct Site {
   var profiles: String { path + "/profiles" }
   var secrets: String { path + "/secrets" }
   var sources: ArtifactSources {
-    ArtifactSources(profiles: profiles, secrets: secrets, scratch: path, threads: 2)
+    ArtifactSources(profiles: profiles, secrets: SecretFolder(secrets), scratch: path, threads: 2)
   }
 
   /// Runs a test in a new place and removes it.

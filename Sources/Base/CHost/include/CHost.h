@@ -27,6 +27,8 @@ struct linux_status {
 
 // Opening. `follow` says whether a link in the last part of the name is followed.
 int linux_open_file(int folder, const char *name, bool follow);
+// Also a pipe: opening and reading wait for its writer.
+int linux_open_stream(const char *name);
 int linux_open_folder(int folder, const char *name, bool follow);
 // As linux_open_file by a relative path of several parts, none of them a link (ELOOP) or `..` (EXDEV).
 // openat2(2) could do that since Linux 5.6; walking the parts does it everywhere.

@@ -44,15 +44,13 @@ public struct DeploymentNode: Sendable {
   let startSeconds: Int
   /// How long its services may take to stop, one after another, in seconds.
   let stopSeconds: Int
-  private let profile: Node
+  let profile: Node
   /// What was built for it. Nix has to be asked for that of a NixOS node.
   public internal(set) var release: BuiltRelease?
 
   init(_ node: Node, results: String) {
     name = node.name.value
-    host = RemoteHost(
-      node: name.description, destination: node.access.sshHost.value, user: node.access.user.value.description
-    )
+    host = RemoteHost(node)
     identity = "\(node.fleet)/\(name)"
     pins = HostKeyPins.Host(node)
     architecture = node.target.architecture.value.rawValue

@@ -3,6 +3,7 @@ internal import Diagnostics
 internal import Host
 internal import Encodings
 internal import Profiles
+internal import SecretStore
 
 /// `imagegen init`.
 enum InitCommand {
@@ -43,7 +44,7 @@ enum InitCommand {
   private static func ignore(_ session: Session) throws(HostError) {
     let place = WorkingFolder()
     guard let here = place.path, IgnoreFile.isInRepository(here) else { return }
-    let folders = [session.secrets, session.out].compactMap {
+    let folders = [session.secrets.path, session.out].compactMap {
       WorkingFolder.relative(place.absolute($0), to: here)
     }
     try IgnoreFile.add(folders.filter { !$0.isEmpty }, in: here)

@@ -50,7 +50,7 @@ enum SecretsCommand {
       request.furtherReleaseKey = name
       hosts = []
     }
-    let folder = SecretFolder(session.secrets + "/" + part.context.fleet.name.value.description)
+    let folder = session.secrets.folder(of: part.context.fleet.name.value)
     let passphrases = try passphrases(session)
     let now = HostClock.secondsSince1970
     let epoch = part.context.fleet.release.epoch.value

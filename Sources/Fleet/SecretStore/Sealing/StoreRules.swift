@@ -1,0 +1,85 @@
+public import Diagnostics
+
+/// The rules about a store as a whole, and about encrypted ones.
+public enum StoreRules {
+  /// All of them, in order of code.
+  public static let all = [
+    otherStore, lostSecret, missingValue, notOpened, damagedStore, earlierKey, operatorWithoutKey, plainFile,
+    knownToFormerOperator, notInGit,
+  ]
+
+  public static let otherStore = Rule(
+    "CE050", "second-store",
+    finds: "A fleet whose secrets exist already, but not in this directory.",
+    why:
+      "New secrets would replace the passwords and data keys on the nodes, which may be their last copies.",
+    example: "git clone …; imagegen secrets shop   # the plain store is on another machine",
+    instead: "imagegen operators add NAME KEY.pub   # on that machine; then commit the store")
+
+  public static let lostSecret = Rule(
+    "CE051", "secret-not-in-this-copy",
+    finds: "A secret that the fleet has, and that this copy of the store lacks.",
+    why:
+      "A new value would replace the one that the nodes use. Data that the old one encrypts would be lost.",
+    example: "imagegen secrets shop   # in last week's copy of secrets/shop",
+    instead: "an up-to-date copy, or `imagegen secrets replace NAME` if you want another value")
+
+  public static let missingValue = Rule(
+    "CE052", "given-secret-missing",
+    finds: "A secret of kind given or given-certificate that no operator has supplied.",
+    why: "imagegen never generates it, so the nodes that need it cannot be deployed.",
+    example: "secrets: {mail-token: {kind: given}}   # and only `imagegen secrets shop`",
+    instead: "imagegen secrets set shop/mail-token")
+
+  public static let notOpened = Rule(
+    "CE053", "store-not-opened", .note,
+    finds: "An encrypted store that was checked without a key.",
+    why: "imagegen could not compare private keys with their certificates.",
+    example: "imagegen secrets shop --check   # in a job without secrets",
+    instead: "imagegen secrets shop --check --identity ~/.ssh/id_ed25519")
+
+  public static let damagedStore = Rule(
+    "CE054", "damaged-store",
+    finds: "A file of an encrypted store that is damaged, was moved, or has the conflict markers of a merge.",
+    why: "A node would get no value, or that of another secret.",
+    example: "git mv keys/old.age keys/new.age",
+    instead: "imagegen secrets show old | imagegen secrets set new")
+
+  public static let earlierKey = Rule(
+    "CE055", "sealed-for-earlier-key",
+    finds: "A secret that is sealed for a key that a removed operator has.",
+    why:
+      "Git merges a branch that removes an operator with one that adds a value, and that operator can read the value.",
+    example: "git merge   # a removal and a new value",
+    instead: "imagegen secrets shop   # then replace the value")
+
+  public static let operatorWithoutKey = Rule(
+    "CE056", "operator-without-key",
+    finds: "An operator who does not have the store's current key.",
+    why:
+      "Git merges a branch that removes an operator with one that adds another, and the new one can read nothing.",
+    example: "git merge   # a removal and a new operator",
+    instead: "imagegen secrets shop   # by an operator who has the key")
+
+  public static let plainFile = Rule(
+    "CE057", "secret-not-sealed", .warning,
+    finds: "A private file that is not encrypted, in an encrypted store.",
+    why:
+      "Git ignores it, so other operators do not have it. Beside a sealed file of the same name, it is not used.",
+    example: "cp company.key secrets/shop/authorities/cluster.key",
+    instead: "imagegen secrets shop   # seals it")
+
+  public static let knownToFormerOperator = Rule(
+    "CE058", "known-to-former-operator", .warning,
+    finds: "A secret that a removed operator could read, or a login that they still have.",
+    why: "Their key opens the store in git's history for ever.",
+    example: "imagegen operators remove laptop   # and nothing else",
+    instead: "imagegen secrets replace shop/db-password   # for each secret that the warning names")
+
+  public static let notInGit = Rule(
+    "CE059", "store-not-shared", .warning,
+    finds: "An encrypted store that git ignores, or that only one operator can open.",
+    why: "With that machine or that key, the fleet loses all its secrets.",
+    example: "imagegen operators add laptop ~/.ssh/id_ed25519.pub   # and no second one",
+    instead: "imagegen operators add recovery recovery.pub")
+}
