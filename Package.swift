@@ -349,7 +349,10 @@ let package = Package(
     tests(of: "Output/Artifacts", ["Diagnostics"]),
     tests(
       of: "Output/NodeFiles",
-      ["Artifacts", "Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "SeededRandom"]),
+      [
+        "Artifacts", "Diagnostics", "Encodings", "FleetModel", "Host", "Repository", "SecretStore",
+        "SeededRandom",
+      ]),
     tests(
       of: "Output/NixEmission",
       [
@@ -379,7 +382,7 @@ let package = Package(
         "UnitLint",
       ]),
     tests(
-      of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host", "SecretStore"]),
+      of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host"]),
     tests(
       of: "Output/Building", ["Diagnostics", "Digests", "Host", "Pipeline", "Repository", "SecretStore"]),
     tests(of: "Node/Bundles", ["Digests", "Encodings", "Host"]),

@@ -116,6 +116,11 @@ extension DiskPlanner {
           Diagnostic(
             .unusablePassphrase, "\(secret.value) contains raw bytes, which cannot be typed at the console",
             at: secret.span, help: "use a secret of kind password"))
+      } else if encryption.kind == .givenCertificate {
+        report.add(
+          Diagnostic(
+            .unusablePassphrase, "\(secret.value) is a certificate, not a passphrase", at: secret.span,
+            help: "use a secret of kind password"))
       }
     }
   }

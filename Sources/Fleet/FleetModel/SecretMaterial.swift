@@ -39,6 +39,12 @@ public enum SecretReference: Hashable, Sendable {
   case certificateKey(CertificateRequest)
   /// An authority's certificate.
   case authorityCertificate(Name)
+  /// A declared certificate of another CA, with its chain.
+  case givenCertificate(Name, SecretDeclaration.Scope)
+  /// Its private key.
+  case givenKey(Name, SecretDeclaration.Scope)
+  /// An environment file made of declared secrets. Each of them is also delivered as a file of its own.
+  case variables([SecretVariable])
   /// The ssh host key of the node (ed25519, OpenSSH format).
   case hostKey
   /// Its public half.
@@ -49,9 +55,29 @@ public enum SecretReference: Hashable, Sendable {
   /// Whether somebody who reads it gains a power.
   public var isPrivate: Bool {
     switch self {
-    case .secret, .certificateKey, .hostKey, .clusterConfig: true
-    case .certificate, .authorityCertificate, .hostPublicKey: false
+    case .secret, .certificateKey, .givenKey, .variables, .hostKey, .clusterConfig: true
+    case .certificate, .authorityCertificate, .givenCertificate, .hostPublicKey: false
     }
+  }
+
+  /// Its name among the fleet's `secrets`, if it is one of them.
+  public var declared: Name? {
+    switch self {
+    case .secret(let name, _), .givenCertificate(let name, _), .givenKey(let name, _): name
+    default: nil
+    }
+  }
+}
+
+extension Fleet {
+  /// The command that puts a node's missing secret material into the store.
+  public func command(supplying reference: SecretReference, on node: Name) -> String {
+    guard let secret = reference.declared.flatMap({ secrets[$0] }), secret.kind.value.isGiven else {
+      return "imagegen secrets \(name.value)"
+    }
+    return "imagegen secrets set \(name.value)/\(secret.name.value)"
+      + (secret.scope.value == .node ? " --node \(node)" : "")
+      + (secret.kind.value == .givenCertificate ? " --from CERTIFICATE --from KEY" : "")
   }
 }
 

@@ -39,6 +39,8 @@ public struct Service: Sendable {
   public var environment: [EnvironmentEntry]
   /// Variables kept in a file, in order; `nil` when the service has no such file.
   public var environmentFile: EnvironmentFile?
+  /// Variables that contain secrets; `nil` when it has none.
+  public var secretEnvironment: SecretEnvironment?
   /// Its sandbox.
   public var sandbox: Sandbox
   /// `nofile` and the like, in order of name: systemd's Limit… directives.

@@ -24,6 +24,8 @@ public struct ServiceTask: Sendable {
   public var description: String?
   /// Variables besides those of the service.
   public var environment: [EnvironmentEntry] = []
+  /// Those that contain secrets.
+  public var secretVariables: [SecretVariable] = []
   /// Arguments that the runbook shows.
   public var example: [String] = []
   /// After which it is killed.

@@ -36,10 +36,12 @@ public struct NodeSecrets: Sendable {
       switch delivery.reference {
       case .certificate(let request), .certificateKey(let request):
         if requests.insert(request).inserted { certificates.append(Sourced(request, origin)) }
-      case .secret(let name, .node):
+      case .secret(let name, .node), .givenCertificate(let name, .node):
         if names.insert(name).inserted { secrets.append(Sourced(name, origin)) }
       case .hostKey, .hostPublicKey: hasHostKey = true
-      case .secret(_, .fleet), .authorityCertificate, .clusterConfig: break
+      case .secret(_, .fleet), .givenCertificate(_, .fleet), .givenKey, .variables, .authorityCertificate,
+        .clusterConfig:
+        break
       }
     }
   }

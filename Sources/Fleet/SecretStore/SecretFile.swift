@@ -164,7 +164,11 @@ extension SecretFile {
     case .authorityCertificate(let name): self = .authorityCertificate(name)
     case .hostKey: self = .hostKey(of: node)
     case .hostPublicKey: self = .hostPublicKey(of: node)
-    case .clusterConfig: return nil
+    case .givenCertificate(let name, let scope):
+      self = Self.givenCertificate(name, of: scope == .node ? node : nil).certificate
+    case .givenKey(let name, let scope):
+      self = Self.givenCertificate(name, of: scope == .node ? node : nil).key
+    case .clusterConfig, .variables: return nil
     }
   }
 }

@@ -41,10 +41,10 @@ public struct ArmedInstallation {
     let built = try await FleetBuild(part, registry: selection.registry, settings: settings).run()
     outcome.report = built.report.errors
     guard !outcome.report.hasErrors else { return outcome }
-    guard built.missingSecrets == 0 else {
+    guard built.secrets.missing == 0 else {
       throw CommandFailure(
         status: .findings, message: "secrets of these nodes are missing",
-        help: "run `imagegen secrets \(part.context.fleet.name.value)`")
+        help: built.secrets.help)
     }
     var installation = try await FleetInstallation(
       part,

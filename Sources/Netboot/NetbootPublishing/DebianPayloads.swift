@@ -116,6 +116,11 @@ struct DebianPayloads {
     let selection = try FleetSelection(profiles: request.profiles, operands: names)
     let settings = BuildSettings(secrets: request.secrets, out: out, signatures: nil, jobs: request.jobs)
     for part in selection.parts {
+      // The machine would refuse an unsigned bundle after it has wiped its disk.
+      do throws(SecretError) { try request.secrets.folder(of: part.context.fleet.name.value).unlock() } catch
+      {
+        throw error.failure
+      }
       let built = try await FleetBuild(part, registry: selection.registry, settings: settings).run()
       if let first = built.report.errors.diagnostics.first {
         throw CommandFailure(

@@ -15,9 +15,8 @@ public struct Artifact: Sendable {
     case bytes([UInt8])
     /// In a file of the fleet folder, whose digest was checked when profiles were loaded.
     case file(path: String, digest: SHA256Digest, size: Int)
-    /// In the secret store, relative to `secrets/FLEET`: `node01/node01.key`. Only publishing
-    /// opens it. When it is not there the artifact is left out and listed as missing.
-    case secret(path: String)
+    /// In the secret store. It is left out unless the build puts the bytes in its place.
+    case secret
     /// A symbolic link to this target.
     case link(target: String)
     /// An archive that is put together while it is staged: pieces, one after the other.
@@ -66,6 +65,16 @@ public struct ArtifactTree: Sendable {
 
   /// Makes an empty tree.
   public init() {}
+
+  /// The same tree with the bytes of those secrets that are to be written.
+  public func filled(with secrets: [ArtifactPath: [UInt8]]) -> ArtifactTree {
+    var tree = self
+    for (index, artifact) in artifacts.enumerated() {
+      guard case .secret = artifact.content, let bytes = secrets[artifact.path] else { continue }
+      tree.artifacts[index].content = .bytes(bytes)
+    }
+    return tree
+  }
 
   /// Makes a tree; of two artifacts with one path the first stays, and the path is returned among
   /// `collisions`, as is a path that is another's folder.

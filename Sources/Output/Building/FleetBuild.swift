@@ -1,7 +1,7 @@
 internal import Artifacts
+internal import BundleEmission
 public import Diagnostics
 internal import Digests
-internal import Encodings
 internal import FleetModel
 internal import Host
 internal import NixEmission
@@ -9,15 +9,16 @@ public import Pipeline
 internal import Profiles
 internal import Publishing
 internal import SecretGeneration
-internal import Synchronization
+internal import SecretStore
 
 /// Builds nodes of one fleet: side by side into a stage, which then takes the place of the previous results.
 public struct FleetBuild {
   /// What a build came to. Nothing was written if the report has errors.
   public struct Outcome {
     public fileprivate(set) var report: Report
-    /// Secret files that the nodes need and that do not exist yet.
-    public fileprivate(set) var missingSecrets = 0
+    public fileprivate(set) var secrets = SecretOmissions()
+    fileprivate var hasBundles = false
+    fileprivate var lastCopies = LastCopies()
   }
 
   private let part: FleetSelection.Part
@@ -36,14 +37,23 @@ public struct FleetBuild {
     self.part = part
     self.findings = findings
     self.settings = settings
-    inputs = BuildInputs(settings, part.context)
+    inputs = BuildInputs(settings, part.context, against: settings.out)
     origins = OriginTexts(part.context.profiles, registry: registry)
   }
 
   /// - Parameter progress: Called after each node.
   public nonisolated(nonsending) func run(progress: () -> Void = {}) async throws(CommandFailure) -> Outcome {
+    let found = inputs.store.findings(of: part.context.fleet)
+    guard !found.hasErrors else { return Outcome(report: found) }
+    do throws(SecretError) {
+      if settings.decrypts || inputs.store.keyring.isExplicit { try inputs.store.unlock() }
+    } catch {
+      throw error.failure
+    }
     do throws(PublishingError) {
-      return try await build(progress)
+      var outcome = try await build(progress)
+      outcome.report.merge(found)
+      return outcome
     } catch {
       throw error.failure
     }
@@ -62,9 +72,11 @@ public struct FleetBuild {
   private nonisolated(nonsending) func build(
     in stage: borrowing FleetStage, _ sources: ArtifactSources, _ progress: () -> Void
   ) async throws(PublishingError) -> Outcome {
+    let (signing, unsigned) = needsKeys ? inputs.keys.forBuild() : (BundleSigning(signers: []), nil)
     let job = NodeJob(
-      context: part.context, inputs: InputIdentity.fleet(part.context.profiles),
-      environment: inputs.environment(origins: origins, frames: sources.frames), writer: stage.writer,
+      inputs: inputs, identity: InputIdentity.fleet(part.context.profiles),
+      environment: inputs.environment(origins: origins, frames: sources.frames, signing: signing),
+      writer: stage.writer,
       origins: origins, dates: inputs.dates)
     var gathering = FleetGathering(part.context.fleet)
     await compress(into: sources.frames)
@@ -77,8 +89,18 @@ public struct FleetBuild {
     outcome.report.merge(try writeFleet(gathering, job, &shared))
     if outcome.report.hasErrors { return outcome }
     try stage.writeSums(of: shared.written, kept: shared.kept)
+    outcome.report.merge(try secure(outcome.lastCopies, in: stage))
     try stage.commit()
+    if let unsigned, outcome.hasBundles { outcome.report.add(unsigned) }
     return outcome
+  }
+
+  /// Opening a store may ask for a passphrase, which only a bundle is worth.
+  private var needsKeys: Bool {
+    !inputs.store.isSealed
+      || part.nodes.contains {
+        FleetLoading.node($0, in: part.context).value?.node.outputs.contains(.bundle) == true
+      }
   }
 
   /// Compresses the programs of the first node, which most others have as well; the rest when a node asks for them.
@@ -115,9 +137,11 @@ public struct FleetBuild {
           for diagnostic in built.report.diagnostics where seen.insert(diagnostic).inserted {
             outcome.report.add(diagnostic)
           }
-          outcome.missingSecrets += built.missing
+          outcome.secrets.add(built.secrets)
+          outcome.lastCopies.add(built.lastCopies)
           shared.written += built.flake
           if let node = built.node {
+            outcome.hasBundles = outcome.hasBundles || node.outputs.contains(.bundle)
             gathering.add(node)
             gathering.add(resultsOf: node.name.value, findings: built.findings)
           }
@@ -145,6 +169,7 @@ public struct FleetBuild {
       if former.contains(name.description) {
         if let path = ArtifactPath(name.description), try stage.keep(path) {
           gathering.add(resultsOf: name, findings: try stage.former("\(name)/report/findings.json"))
+          if inputs.withholdsSecrets { try withdrawSecrets(of: name, in: stage) }
         }
         if let path = ArtifactPath("flake/nodes/\(name)"), try stage.keep(path) {
           hasFlakeFolder = true
@@ -160,6 +185,31 @@ public struct FleetBuild {
       report.merge(resolved.report)
     }
     return report
+  }
+
+  // MARK: Secrets of the previous results
+
+  /// Once the store is encrypted, nodes that are not built lose their plain copies too.
+  private func withdrawSecrets(of name: Name, in stage: borrowing FleetStage) throws(PublishingError) {
+    guard !FormerSecrets("\(inputs.former)/\(name)").plain.isEmpty,
+      let node = FleetLoading.node(name, in: part.context).value?.node
+    else { return }
+    let former = try BuiltSecrets(node, inputs).former
+    let paths = former.plain.filter { former.isDispensable($0, inputs) }
+    try stage.writer.withdraw(Set(paths.map(\.description)), of: name.description)
+  }
+
+  /// Secures the last copies of the built nodes, and of those that have left the fleet.
+  private func secure(_ built: LastCopies, in stage: borrowing FleetStage) throws(PublishingError) -> Report {
+    let gone = Set(try stage.former()).subtracting(part.context.fleet.roster.map(\.name.value.description))
+    return try PublishingError.host { () throws(HostError) in
+      var copies = built
+      for name in gone {
+        copies.add(
+          try LastCopies(of: name, FormerSecrets("\(inputs.former)/\(name)"), next: ArtifactTree(), inputs))
+      }
+      return try copies.secure(inputs)
+    }
   }
 
   // MARK: The fleet's own files
@@ -203,72 +253,6 @@ private struct SharedFiles {
   var written: [StagedFile] = []
   /// Files and directories of the previous results that stay as they are.
   var kept: [ArtifactPath] = []
-}
-
-/// Files that several nodes have: the first to ask puts one into the stage.
-private final class StagedPaths: Sendable {
-  private let paths = Mutex<Set<ArtifactPath>>([])
-
-  func claim(_ path: ArtifactPath) -> Bool { paths.withLock { $0.insert(path).inserted } }
-}
-
-/// What every node's task needs.
-private struct NodeJob: Sendable {
-  struct Outcome: Sendable {
-    let report: Report
-    let node: Node?
-    let missing: Int
-    /// Its files in the flake.
-    let flake: [StagedFile]
-    /// `report/findings.json`.
-    var findings: [UInt8]?
-  }
-
-  let context: FleetContext
-  let inputs: SHA256Digest
-  let environment: BuildEnvironment
-  let writer: StageWriter
-  let origins: OriginTexts
-  let dates: CertificateDates
-  let services = StagedPaths()
-
-  func run(_ name: Name) -> Result<Outcome, PublishingError> {
-    let built = NodeBuilding.build(name, in: context, inputs: inputs, environment: environment)
-    guard let products = built.value, !built.report.hasErrors else {
-      return .success(Outcome(report: built.report, node: nil, missing: 0, flake: []))
-    }
-    do throws(PublishingError) {
-      let texts = origins.adding(products.source)
-      let staged = try writer.write(
-        products.tree, node: name.description, header: header(of: products), origin: texts.text)
-      var collisions: [ArtifactPath] = []
-      let new = products.flake.filter { !SharedServices.contains($0) || services.claim($0.path) }
-      let flake = try writer.write(ArtifactTree(new, collisions: &collisions))
-      var report = built.report
-      report.merge(dates.report(on: products.node))
-      var outcome = Outcome(
-        report: report, node: products.node, missing: staged.missing.count, flake: flake.files)
-      outcome.findings = products.findings
-      return .success(outcome)
-    } catch {
-      return .failure(error)
-    }
-  }
-
-  private func header(of products: NodeProducts) -> [JSONValue.Member] {
-    let release = context.fleet.release
-    return [
-      JSONValue.Member("fleet", .string(context.fleet.name.value.description)),
-      JSONValue.Member("node", .string(products.node.name.value.description)),
-      JSONValue.Member(
-        "release",
-        .object([
-          "version": .string(release.version.value), "sequence": .integer(release.sequence.value),
-          "epoch": .integer(release.epoch.value),
-        ])), JSONValue.Member("inputs", .string(products.inputs.description)),
-      JSONValue.Member("tool", .string(ToolVersion.name)),
-    ]
-  }
 }
 
 extension OnNodeProgram {

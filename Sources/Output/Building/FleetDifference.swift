@@ -15,7 +15,7 @@ public struct FleetDifference {
   private let origins: OriginTexts
   private let sources: ArtifactSources
   /// Results of the fleet that the build is compared with.
-  private let former: String
+  private var former: String { inputs.former }
   private let own: OwnResults
 
   /// - Parameters:
@@ -25,11 +25,10 @@ public struct FleetDifference {
     _ part: FleetSelection.Part, registry: SourceRegistry, settings: BuildSettings, against out: String
   ) {
     self.part = part
-    inputs = BuildInputs(settings, part.context)
+    inputs = BuildInputs(settings, part.context, against: out)
     origins = OriginTexts(part.context.profiles, registry: registry)
     sources = inputs.sources(scratch: HostFile.temporaryDirectory)
-    former = out + "/" + part.context.fleet.name.value.description
-    own = OwnResults(former)
+    own = OwnResults(inputs.former)
   }
 
   /// Whether the fleet was ever built there.
@@ -45,7 +44,8 @@ public struct FleetDifference {
   }
 
   private func compare() throws(PublishingError) -> Checked<[NodeChanges]> {
-    let environment = inputs.environment(origins: origins, frames: sources.frames)
+    let environment = inputs.environment(
+      origins: origins, frames: sources.frames, signing: inputs.keys.forComparison(with: former))
     let identity = InputIdentity.fleet(part.context.profiles)
     var report = Report()
     var gathering = FleetGathering(part.context.fleet)
@@ -73,14 +73,22 @@ public struct FleetDifference {
     let node = products.node
     let name = node.name.value.description
     let tree = products.tree.artifacts + products.flake
+    let secrets = SecretComparison(try BuiltSecrets(node, inputs))
+    var files = try self.changes(
+      products.tree.filled(with: secrets.contents).artifacts, among: tree, of: name, in: name, shownIn: "")
+    files += secrets.changes.map {
+      FileChange($0.path.description, $0.kind, former: written(for: name), next: ComparedFiles(tree))
+    }
+    files.sort { $0.path.utf8.lexicographicallyPrecedes($1.path.utf8) }
     let changes =
-      try changes(products.tree.artifacts, among: tree, of: name, in: name, shownIn: "")
+      try files
       + changes(
         products.flake, among: tree, of: name, in: "flake/nodes/" + name, shownIn: "flake/nodes/\(name)/")
       + editedServices(of: name, among: tree)
     return NodeChanges(
       node: "\(part.context.fleet.name.value)/\(name)",
       entries: changes.map { entry($0, NodeBuilding.meaning(of: $0, on: node)) },
+      notCompared: secrets.notCompared,
       disks: node.machineDisks.map(\.device.value.description),
       units: NodeUnits.table(for: node))
   }

@@ -20,9 +20,16 @@ public struct NodeChanges {
     public var kind: String { meaning.kind.rawValue }
   }
 
+  /// A file of which nobody here can tell whether it changes. It has no class.
+  public struct Unknown {
+    public let path: String
+    public let reason: String
+  }
+
   /// `FLEET/NODE`.
   public let node: String
   public internal(set) var entries: [Entry]
+  public let notCompared: [Unknown]
   /// Devices of the node's disks.
   let disks: [String]
   let units: UnitTable

@@ -52,7 +52,11 @@ extension BundleEmission {
   /// Secrets that come or go, certificates with another fingerprint, and their keys. Of other changes the manifests do not tell.
   private static func renewedSecrets(in new: BundleManifest, after old: BundleManifest?) -> [String] {
     var before = Dictionary((old?.secrets ?? []).map { ($0.path, $0.fingerprint) }) { first, _ in first }
-    let renewed = new.secrets.filter { before.removeValue(forKey: $0.path) != .some($0.fingerprint) }
+    let renewed = new.secrets.filter { secret in
+      guard let former = before.removeValue(forKey: secret.path) else { return true }
+      // A certificate that is not in the store has no fingerprint.
+      return secret.fingerprint != nil && secret.fingerprint != former
+    }
     return renewed.flatMap { [$0.path] + [$0.certificate?.key].compactMap { $0 } } + before.keys
   }
 }

@@ -56,15 +56,22 @@ struct BundleRequirements {
     return manifest
   }
 
-  /// What a delivered certificate is asked for: the request that it is minted from.
+  /// What a delivered certificate is asked for: the request that it is minted from, or the names that a given one declares.
   private func certificate(of delivery: Delivery) -> BundleManifest.Certificate? {
-    guard case .certificate(let request) = delivery.reference else { return nil }
     let path = { (reference: SecretReference) in
       node.deliveries.first { $0.reference == reference }?.path.value.relative
     }
-    return BundleManifest.Certificate(
-      names: request.names + request.addresses.map(\.description), usages: request.usages.map(\.rawValue),
-      key: path(.certificateKey(request)), authority: path(.authorityCertificate(request.authority)))
+    switch delivery.reference {
+    case .certificate(let request):
+      return BundleManifest.Certificate(
+        names: request.names + request.addresses.map(\.description), usages: request.usages.map(\.rawValue),
+        key: path(.certificateKey(request)), authority: path(.authorityCertificate(request.authority)))
+    case .givenCertificate(let name, let scope):
+      return BundleManifest.Certificate(
+        names: fleet.secrets[name]?.names.map(\.value) ?? [], usages: [], key: path(.givenKey(name, scope)),
+        authority: nil)
+    default: return nil
+    }
   }
 
   /// What all nodes of the set agree in: the release, the groups with their voters, and the authorities. Nodes

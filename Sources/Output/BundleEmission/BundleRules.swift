@@ -5,7 +5,7 @@ public enum BundleRules {
   /// No release key.
   public static let unsigned = Rule(
     "BU001", "unsigned-bundle", .note,
-    finds: "Bundles without a signature, because the fleet has no release key.",
+    finds: "Bundles without a signature, because the release key is missing or cannot be opened.",
     why: "Nodes refuse them: they install only bundles signed by a key they trust.",
     example: "imagegen build --all",
     instead: "imagegen secrets plasmacloud\nimagegen build --all",

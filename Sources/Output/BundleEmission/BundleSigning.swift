@@ -32,6 +32,10 @@ public struct BundleSigning: Sendable {
   /// The `manifest.sig` of the same bundle of another build, whose signatures are to be taken along; `nil` inside when
   /// there is none.
   public var taken: (@Sendable (Name, ArtifactPath) -> [UInt8]?)?
+  /// Whether the fleet has a key that cannot sign here. The caller knows why, and says so: results do not depend on it.
+  public var hasAbsentSigner = false
+  /// For a comparison without that key: the `manifest.sig` of the bundle that is compared with, to be taken as it is.
+  public var assumed: (@Sendable (Name, ArtifactPath) -> [UInt8]?)?
 
   /// Lists those who sign.
   public init(signers: [Signer]) {
@@ -69,7 +73,11 @@ struct ManifestSignatures {
       }
     }
     if let taken = signing.taken { take(taken(node.name.value, bundle), signing.others) }
-    if signatures.isEmpty, signing.signers.isEmpty {
+    if let file = signing.assumed?(node.name.value, bundle), let former = try? BundleSignature.read(file) {
+      let own = signatures.map(\.keyID)
+      signatures += former.filter { !own.contains($0.keyID) }
+    }
+    if signatures.isEmpty, signing.signers.isEmpty, !signing.hasAbsentSigner {
       report.add(
         Diagnostic(
           BundleRules.unsigned, "the bundles are not signed: the fleet has no release key", at: nil,

@@ -15,8 +15,8 @@ public enum NodeFiles {
     var collector = Collector(node: node)
     if node.outputs.contains(.units) { collector.add(units) }
     if node.outputs.contains(.files) { collector.addConfiguration() }
-    if node.outputs.contains(.extraFiles) { collector.addDeliveries() }
-    if node.outputs.contains(node.target.isNixOS ? .nixos : .netboot) { collector.addDiskKey() }
+    collector.addSecrets()
+    if node.outputs.contains(.extraFiles) { collector.addPrivateSettings() }
     return Checked(collector.artifacts.sorted { $0.path < $1.path }, collector.report)
   }
 
@@ -26,6 +26,13 @@ public enum NodeFiles {
     var checked = artifacts(for: node, units: units.value ?? [])
     checked.report.merge(units.report)
     return checked
+  }
+
+  /// What each of the node's artifacts with the content `.secret` is.
+  public static func secrets(of node: Node) -> [ArtifactPath: SecretReference] {
+    var collector = Collector(node: node)
+    collector.addSecrets()
+    return collector.secrets
   }
 
   /// The bytes of the node's `cluster-config.json`; `nil` where its fleet has none.
@@ -38,6 +45,7 @@ public enum NodeFiles {
 private struct Collector {
   let node: Node
   private(set) var artifacts: [Artifact] = []
+  private(set) var secrets: [ArtifactPath: SecretReference] = [:]
   private(set) var report = Report()
 
   init(node: Node) { self.node = node }
@@ -83,17 +91,32 @@ private struct Collector {
     }
   }
 
-  /// Several services may read one file, an authority's certificate for example: it comes once.
-  mutating func addDeliveries() {
-    var seen: [TargetPath: SecretReference] = [:]
-    for delivery in node.deliveries where seen[delivery.path.value] != delivery.reference {
-      guard let file = SecretFile(delivery.reference, of: node.name.value) else { continue }
-      seen[delivery.path.value] = delivery.reference
-      add(
-        "extra-files", delivery.path.description, mode: delivery.mode.bits,
-        kind: kind(of: delivery.reference),
-        .secret(path: file.path), delivery.path.origin)
+  mutating func addSecrets() {
+    for delivery in node.deliveries where node.outputs.contains(.extraFiles) {
+      add(delivery.reference, "extra-files", delivery.path.map(\.description), mode: delivery.mode.bits)
     }
+    guard node.outputs.contains(node.target.isNixOS ? .nixos : .netboot) else { return }
+    // Passphrases of disks go to the installer's memory, and never to the node's own files.
+    for passphrase in node.disk?.passphrases ?? [] {
+      guard let scope = passphrase.scope else { continue }
+      add(
+        .secret(passphrase.secret.value, scope), "disk-keys", passphrase.secret.map { "/\($0)" }, mode: 0o600)
+    }
+  }
+
+  /// Several services may read one file, an authority's certificate for example: it comes once.
+  private mutating func add(
+    _ secret: SecretReference, _ folder: String, _ path: Sourced<String>, mode: UInt16
+  ) {
+    guard SecretSource(secret, of: node.name.value) != nil else { return }
+    if let place = ArtifactPath(folder + path.value), secrets.updateValue(secret, forKey: place) == secret {
+      return
+    }
+    add(folder, path.value, mode: mode, kind: kind(of: secret), .secret, path.origin)
+  }
+
+  /// What comes from the profiles, and is for root alone.
+  mutating func addPrivateSettings() {
     if let password = node.access.consolePassword {
       add(
         "extra-files", password.path.description, mode: 0o600, kind: .secret,
@@ -103,18 +126,6 @@ private struct Collector {
     add(
       "extra-files", config.path.description, mode: 0o600, kind: .configuration, .bytes(bytes),
       config.path.origin)
-  }
-
-  /// Passphrases of disks go to the installer's memory, and never to the node's own files.
-  mutating func addDiskKey() {
-    for passphrase in node.disk?.passphrases ?? [] {
-      guard let scope = passphrase.scope,
-        let file = SecretFile(.secret(passphrase.secret.value, scope), of: node.name.value)
-      else { continue }
-      add(
-        "disk-keys", "/\(passphrase.secret.value)", mode: 0o600, kind: .secret, .secret(path: file.path),
-        passphrase.secret.origin)
-    }
   }
 
   private mutating func add(
@@ -137,9 +148,9 @@ private struct Collector {
 
   private func kind(of reference: SecretReference) -> ArtifactKind {
     switch reference {
-    case .certificate, .authorityCertificate: .certificate
+    case .certificate, .authorityCertificate, .givenCertificate: .certificate
     case .hostPublicKey, .clusterConfig: .configuration
-    case .secret, .certificateKey, .hostKey: .secret
+    case .secret, .certificateKey, .givenKey, .variables, .hostKey: .secret
     }
   }
 }

@@ -4,6 +4,7 @@ public import Diagnostics
 public import Digests
 internal import DiskPlanning
 public import FleetModel
+internal import NodeFiles
 internal import NodeUnits
 public import Profiles
 internal import SystemdUnits
@@ -77,6 +78,9 @@ public enum NodeBuilding {
     guard !report.hasErrors else { return Checked(nil, report) }
     return assemble(draft, source: resolvedNode.source, report)
   }
+
+  /// The files of a node that come from the secret store.
+  public static func secrets(of node: Node) -> [ArtifactPath: SecretReference] { NodeFiles.secrets(of: node) }
 
   /// What a change of one of a node's files means for it; `nil` for a file that no output has.
   public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {

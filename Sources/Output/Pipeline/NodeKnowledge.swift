@@ -17,6 +17,11 @@ public enum NodeKnowledge {
         files.environmentFiles[path] = lines.flatMap { Array(($0 + "\n").utf8) }
         files.paths[path] = .found(KnownFile(.file, mode: file.mode.bits))
       }
+      if let secrets = service.secretEnvironment {
+        files.environmentFiles[secrets.path.value.description] = secrets.variables.flatMap {
+          Array("\($0.name)=secret\n".utf8)
+        }
+      }
       for file in service.files {
         files.paths[file.path.value.description] = .found(KnownFile(.file, mode: file.mode.bits))
       }

@@ -4,12 +4,22 @@ public import Diagnostics
 /// What putting a node's files together can find.
 public enum PipelineRules {
   /// All of them, in order of code.
-  public static let all: [Rule] = [pathTwice, unitNameTaken, takenBySystem]
+  public static let all: [Rule] = [lastCopy, pathTwice, unitNameTaken, takenBySystem]
 
   /// Two files of the fleet itself on one path.
   public static func pathTwice(_ path: ArtifactPath, at span: Span?) -> Diagnostic {
     Diagnostic(pathTwice, "two files of the fleet would be written to \(path)", at: span)
   }
+
+  /// The previous results have a secret that the store may lack.
+  public static let lastCopy = Rule(
+    "CE045", "last-copy", .warning,
+    finds:
+      "Secrets in the results of an earlier build that the store lacks, or that came from another store.",
+    why:
+      "They may be the last copies of keys that nodes still need, so `build` neither deletes nor overwrites them.",
+    example: "imagegen build shop  # while secrets/shop is missing",
+    instead: "imagegen build shop --secrets /media/backup/secrets")
 
   static let pathTwice = Rule(
     "FL047", "path-twice",

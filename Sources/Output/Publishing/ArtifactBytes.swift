@@ -1,14 +1,11 @@
 internal import Artifacts
 internal import Digests
 internal import Host
-public import SecretStore
 
 /// Where the bytes of artifacts come from.
 public struct ArtifactSources: Sendable {
   /// The fleet's profiles, which files of artifacts are relative to: `profiles/FLEET`.
   public let profiles: String
-  /// The fleet's secrets.
-  let secrets: SecretFolder
   /// The fleet's payloads, compressed.
   public let frames: PayloadFrames
 
@@ -16,24 +13,11 @@ public struct ArtifactSources: Sendable {
   ///
   /// - Parameters:
   ///   - profiles: `profiles/FLEET`.
-  ///   - secrets: `secrets/FLEET`.
   ///   - scratch: A folder on a disk with room for the payloads' frames. Nothing is left in it.
   ///   - threads: How many compress at once.
-  public init(profiles: String, secrets: SecretFolder, scratch: String, threads: Int) {
+  public init(profiles: String, scratch: String, threads: Int) {
     self.profiles = profiles
-    self.secrets = secrets
     frames = PayloadFrames(profiles: profiles, scratch: scratch, threads: threads)
-  }
-
-  /// The bytes of a secret; `nil` when it is not there yet.
-  func secret(_ path: String) throws(PublishingError) -> [UInt8]? {
-    guard let file = SecretFile(path) else { throw .unknownSecret(path) }
-    do throws(SecretError) {
-      return try secrets.read(file)
-    } catch {
-      if case .missing = error { return nil }
-      throw .secret(error)
-    }
   }
 
   /// The path of a file of the fleet folder.

@@ -1,3 +1,5 @@
+internal import Digests
+internal import Encodings
 internal import Host
 
 // Taking over former results as they are.
@@ -5,6 +7,31 @@ extension StageWriter {
   /// Takes over what is at the path of the former results; says whether there was anything.
   func keep(_ parts: ArraySlice<String>) throws(PublishingError) -> Bool {
     try keep(parts, from: former, in: stage)
+  }
+
+  /// Takes files out of a node's folder that was taken over, and out of its manifest and its list of digests.
+  public func withdraw(_ paths: Set<String>, of node: String) throws(PublishingError) {
+    try PublishingError.host { () throws(HostError) in
+      let folder = try stage.open(node)
+      let text = try folder.read(NodeManifest.name, limit: 64 << 20)
+      var members =
+        (try? JSONReader.parse(text, limits: JSONLimits(bytes: 64 << 20, depth: 16)))?.members ?? []
+      guard let index = members.firstIndex(where: { $0.key == "files" }) else { return }
+      let files = (members[index].value.elements ?? []).filter { !paths.contains($0["path"]?.text ?? "") }
+      members[index].value = .array(files)
+      let manifest = JSONValue.object(members).pretty
+      var digests = [(path: NodeManifest.name, digest: SHA256.digest(of: manifest))]
+      for file in files {
+        guard let path = file["path"]?.text, let digest = SHA256Digest(file["sha256"]?.text ?? "") else {
+          continue
+        }
+        digests.append((path, digest))
+      }
+      for path in paths { try HostFile.removeTree(folder.path + "/" + path) }
+      try folder.replace(NodeManifest.name, with: manifest, mode: 0o644)
+      try folder.replace(
+        NodeManifest.sumsName, with: DigestList.bytes(of: digests.sorted { $0.path < $1.path }), mode: 0o644)
+    }
   }
 
   private func keep(

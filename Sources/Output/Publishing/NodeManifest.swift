@@ -14,15 +14,13 @@ struct NodeManifest {
   let bytes: [UInt8]
 
   /// Tells of all files of a folder.
-  init(_ folder: StagedFolder, header: [JSONValue.Member], origin: (Origin) -> String) {
+  init(
+    _ folder: StagedFolder, header: [JSONValue.Member], footer: [JSONValue.Member], origin: (Origin) -> String
+  ) {
     let files = folder.files.map { Self.file($0, origin: origin) }
-    let missing = folder.missing.map { item in
-      JSONValue.object(["path": .string(item.path.description), "secret": .string(item.secret)])
-    }
     let members =
-      [JSONValue.Member("version", .integer(1))] + header + [
-        JSONValue.Member("files", .array(files)), JSONValue.Member("missing", .array(missing)),
-      ]
+      [JSONValue.Member("version", .integer(1))] + header + [JSONValue.Member("files", .array(files))]
+      + footer
     bytes = JSONValue.object(members).pretty
   }
 

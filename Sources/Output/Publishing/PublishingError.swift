@@ -19,8 +19,6 @@ public enum PublishingError: Error, Hashable, Sendable {
   case notCompressed(path: String)
   /// A secret is there and must not be used.
   case secret(SecretError)
-  /// The artifact's path into the secret store is none.
-  case unknownSecret(String)
   /// The file system has no exchange of two names.
   case cannotExchange(folder: String)
   /// More folders below each other than anything here needs.
@@ -37,7 +35,6 @@ public enum PublishingError: Error, Hashable, Sendable {
     case .changed(let path): "\(path) changed during the build"
     case .notCompressed(let path): "libzstd cannot compress \(path): no thread support or not enough memory"
     case .secret(let error): error.message
-    case .unknownSecret(let path): "\(path) is not a valid path in the secret store"
     case .cannotExchange(let folder): "the file system of \(folder) cannot swap two directories atomically"
     case .tooDeep(let path): "\(path) is nested too deeply"
     }
@@ -48,26 +45,30 @@ public enum PublishingError: Error, Hashable, Sendable {
     switch self {
     case .host(let error) where error.isLackOfSpace:
       "free some space, or use --out with a directory on a larger disk"
-    case .host, .unknownSecret, .tooDeep: nil
+    case .host, .tooDeep: nil
     case .busy: "wait until the other run has finished"
     case .foreign(let work): work.help
     case .notAFolder: "move it away: the output directory cannot be a link"
     case .changed: "build again; if it happens again, find out what writes to the file"
     case .notCompressed:
       "use a libzstd with thread support, as distributions ship it, or set release.compression to none"
-    case .secret: "run `imagegen secrets --check` to see what is missing"
+    case .secret(.flawed): "run `imagegen secrets --check` to see what is missing"
+    case .secret(let error): error.help
     case .cannotExchange: "use --out with a directory on ext4, xfs, btrfs or tmpfs"
     }
   }
 
   /// The same as a command's failure.
   public var failure: CommandFailure {
-    if case .foreign = self { return CommandFailure(status: .findings, message: message, help: help) }
-    return CommandFailure(status: .environment, message: message, help: help)
+    switch self {
+    case .secret(.locked(let failure)): failure
+    case .foreign, .secret(.refused): CommandFailure(status: .findings, message: message, help: help)
+    default: CommandFailure(status: .environment, message: message, help: help)
+    }
   }
 
   /// Runs a step of the host.
-  static func host<Result: ~Copyable>(
+  public static func host<Result: ~Copyable>(
     _ body: () throws(HostError) -> Result
   ) throws(PublishingError) -> Result {
     do throws(HostError) {

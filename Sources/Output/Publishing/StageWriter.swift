@@ -43,9 +43,11 @@ public final class StageWriter: Sendable {
   ///   - tree: The node's artifacts.
   ///   - name: The node's name, which is the folder's.
   ///   - header: Members of the manifest before its files: the node, the inputs' digest, the tool's version.
+  ///   - footer: Members after its files.
   ///   - origin: How an origin is written.
   public func write(
-    _ tree: ArtifactTree, node name: String, header: [JSONValue.Member], origin: (Origin) -> String
+    _ tree: ArtifactTree, node name: String, header: [JSONValue.Member], footer: [JSONValue.Member] = [],
+    origin: (Origin) -> String
   ) throws(PublishingError) -> StagedFolder {
     let folder = try PublishingError.host { () throws(HostError) in
       try stage.make(name, mode: 0o755, keeps: keepsOfFolders)
@@ -53,7 +55,7 @@ public final class StageWriter: Sendable {
     let old = try former?.open(name)
     var result = StagedFolder(name: name)
     try write(tree.artifacts[...], below: 0, in: folder, former: old, into: &result)
-    let manifest = NodeManifest(result, header: header, origin: origin)
+    let manifest = NodeManifest(result, header: header, footer: footer, origin: origin)
     _ = try put(manifest.bytes, as: NodeManifest.name, mode: 0o644, in: folder, former: old)
     _ = try put(manifest.sums(of: result), as: NodeManifest.sumsName, mode: 0o644, in: folder, former: old)
     return result
@@ -113,12 +115,7 @@ public final class StageWriter: Sendable {
     switch artifact.content {
     case .bytes(let bytes):
       content = try put(bytes, as: name, mode: artifact.mode, in: folder, former: former)
-    case .secret(let path):
-      guard let bytes = try sources.secret(path) else {
-        result.missing.append(MissingSecret(path: artifact.path, secret: path))
-        return
-      }
-      content = try put(bytes, as: name, mode: artifact.mode, in: folder, former: former)
+    case .secret: return
     case .link(let target):
       do throws(HostError) { try folder.symlink(name, to: target) } catch { throw .host(error) }
       content = .link(target: target)

@@ -24,22 +24,12 @@ public struct StagedFile: Sendable {
   public let origin: Origin
 }
 
-/// An artifact that was left out because its secret is not in the store yet.
-public struct MissingSecret: Hashable, Sendable {
-  /// Where it would be, relative to the folder.
-  public let path: ArtifactPath
-  /// What it needs, relative to `secrets/FLEET`.
-  public let secret: String
-}
-
 /// What was staged in one folder.
 public struct StagedFolder: Sendable {
   /// The folder's name in the fleet's; empty for the fleet's folder itself.
   public let name: String
   /// In order of path.
   public internal(set) var files: [StagedFile] = []
-  /// In order of path.
-  public internal(set) var missing: [MissingSecret] = []
 
   init(name: String) {
     self.name = name

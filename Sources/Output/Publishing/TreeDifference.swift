@@ -49,8 +49,9 @@ public struct TreeDifference: Hashable, Sendable {
     var entries: [Entry] = []
     for artifact in tree.artifacts {
       let path = artifact.path.description
+      let kind = former.removeValue(forKey: path)
       guard let facts = try Facts(of: artifact, sources: sources) else { continue }
-      guard let kind = former.removeValue(forKey: path) else {
+      guard let kind else {
         entries.append(Entry(path: path, change: .added))
         continue
       }
@@ -105,15 +106,13 @@ private enum Facts {
   case file(size: Int, digest: SHA256Digest)
   case link(target: String)
 
-  /// Computes it; `nil` when the artifact would be left out.
+  /// Computes it; `nil` for a secret whose bytes are not known, which is not compared.
   init?(of artifact: Artifact, sources: ArtifactSources) throws(PublishingError) {
     switch artifact.content {
     case .bytes(let bytes): self = .file(size: bytes.count, digest: SHA256.digest(of: bytes))
     case .file(_, let digest, let size): self = .file(size: size, digest: digest)
     case .link(let target): self = .link(target: target)
-    case .secret(let path):
-      guard let bytes = try sources.secret(path) else { return nil }
-      self = .file(size: bytes.count, digest: SHA256.digest(of: bytes))
+    case .secret: return nil
     case .concatenation(let pieces):
       let facts = try PieceStream(pieces: pieces, isPadded: true, sources: sources).measure()
       self = .file(size: facts.size, digest: facts.digest)

@@ -12,6 +12,7 @@ struct RunbookBringUp {
       page.paragraph("The cluster exists (`formed: true`). New and reinstalled nodes join it: see Growth.")
       return passphrases(&page)
     }
+    givenSecrets(&page)
     page.commands(["imagegen secrets \(fleet)", "imagegen bringup \(fleet)    # show the order of the start"])
     order(&page)
     if facts.nodes.contains(where: \.target.isNixOS) { install(&page) }
@@ -30,6 +31,17 @@ struct RunbookBringUp {
         "Then set `formed: true` in fleet.yaml and increase `release.sequence`, so that no node can start a second cluster."
       )
     }
+  }
+
+  private func givenSecrets(_ page: inout Markdown) {
+    let commands = facts.nodes.prefix(RunbookFacts.listLimit).flatMap { node in
+      node.deliveries.map(\.reference)
+        .filter { $0.declared.flatMap { facts.fleet.secrets[$0] }?.kind.value.isGiven == true }
+        .map { facts.fleet.command(supplying: $0, on: node.name.value) }
+    }
+    guard !commands.isEmpty else { return }
+    page.paragraph("Supply the secrets that imagegen does not generate:")
+    page.list(Set(commands).sorted().map { "`\($0)`" })
   }
 
   private func install(_ page: inout Markdown) {
@@ -66,8 +78,8 @@ struct RunbookBringUp {
     let encrypted = facts.nodes.prefix(RunbookFacts.listLimit).flatMap { node in
       (node.disk?.passphrases ?? []).compactMap { passphrase -> String? in
         guard let scope = passphrase.scope else { return nil }
-        let folder = scope == .node ? node.name.value.description : "keys"
-        return "\(node.name.value): `secrets/\(fleet)/\(folder)/\(passphrase.secret.value)`"
+        let option = scope == .node ? " --node \(node.name.value)" : ""
+        return "\(node.name.value): `imagegen secrets show \(fleet)/\(passphrase.secret.value)\(option)`"
       }
     }
     guard !encrypted.isEmpty else { return }

@@ -56,7 +56,10 @@ struct RunbookOperations {
   private func secrets(_ page: inout Markdown) {
     page.heading(2, "Secrets")
     page.paragraph(
-      "Back up `secrets/\(fleet)`, and keep it and `extra-files/` off shared disks. To renew certificates that expire soon:"
+      """
+      Once `operators add` has encrypted `secrets/\(fleet)`, commit it. Until then, back it up, and keep it and \
+      `extra-files/` off shared disks. To renew certificates that expire soon:
+      """
     )
     page.commands(["imagegen secrets \(fleet)", "imagegen deploy \(fleet) --secrets-only --yes"])
     guard let node = facts.founders.first ?? facts.nodes.first else { return }

@@ -12,6 +12,10 @@ extension SecretReference {
       """
     case .certificateKey(let request): "private key of certificate \(request.name)"
     case .authorityCertificate(let name): "certificate of CA \(name)"
+    case .givenCertificate(let name, _): "given certificate \(name)"
+    case .givenKey(let name, _): "private key of given certificate \(name)"
+    case .variables(let variables):
+      variables.map { "variable \($0.name) with secret \($0.secret)" }.joined(separator: ", ")
     case .hostKey: "ssh host key"
     case .hostPublicKey: "public ssh host key"
     case .clusterConfig: "cluster configuration"

@@ -96,6 +96,9 @@ enum ToolTable {
     usage: "NODE... | --all", operands: [nodes],
     options: [
       OptionSpec("all", short: "a", help: "build all nodes of all fleets"), signatures,
+      OptionSpec(
+        "extra-files",
+        help: "write the secrets of an encrypted store to extra-files/ and disk-keys/, for nixos-anywhere"),
     ],
     examples: [
       .init("imagegen build node01", "build one node"),

@@ -38,7 +38,10 @@ public struct ServiceInputs: Sendable {
       ["Exec", "Environment", "LoadCredential", "BindPaths", "BindReadOnlyPaths"].contains(
         where: directive.key.hasPrefix)
     }
-    return words + variables.map(\.value.value) + directives.map(\.value.value)
+    let beside = (service.secretEnvironment?.variables ?? []).flatMap(\.parts).compactMap {
+      if case .text(let text) = $0 { text } else { nil }
+    }
+    return words + beside + variables.map(\.value.value) + directives.map(\.value.value)
   }
 
   /// What can be an absolute path in a text: all of it, a part between separators, or what follows an option's letter,

@@ -144,6 +144,9 @@ struct ServiceUnit {
     if let file = service.environmentFile {
       lines.addText("EnvironmentFile", file.path.value.description, file.path.origin)
     }
+    if let path = service.secretEnvironment?.path {
+      lines.addText("EnvironmentFile", path.value.description, path.origin)
+    }
   }
 
   private func addIdentity(_ lines: inout UnitLines) {

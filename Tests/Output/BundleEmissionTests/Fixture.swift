@@ -120,7 +120,7 @@ struct Fixture {
         content: .bytes(Array("[Service]\nLimitNOFILE=65536\n".utf8)), origin: .standard("test")),
       Artifact(
         try #require(ArtifactPath("extra-files/opt/unibus/secrets/cluster.pass")), mode: 0o600,
-        kind: .secret, content: .secret(path: "keys/cluster-pass"), origin: .standard("test")),
+        kind: .secret, content: .secret, origin: .standard("test")),
     ]
     return own + others
   }

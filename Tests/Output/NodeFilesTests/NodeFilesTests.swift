@@ -4,6 +4,7 @@ import FleetModel
 import Host
 import Encodings
 import NodeFiles
+import SecretStore
 import Testing
 
 @Suite struct NodeFilesTests {
@@ -55,11 +56,13 @@ import Testing
 
   @Test func everyFileWithItsModeAndKind() throws {
     var fixture = Fixture()
-    let checked = NodeFiles.artifacts(for: try busNode(&fixture))
+    let node = try busNode(&fixture)
+    let checked = NodeFiles.artifacts(for: node)
     #expect(checked.report.diagnostics.isEmpty)
+    let secrets = NodeFiles.secrets(of: node).compactMapValues { SecretFile($0, of: node.name.value)?.path }
     let rows = (checked.value ?? []).map { artifact in
       let source =
-        if case .secret(let path) = artifact.content { path } else { "bytes" }
+        if case .secret = artifact.content { secrets[artifact.path] ?? "" } else { "bytes" }
       return "\(artifact.path) \(FileMode(artifact.mode)) \(artifact.kind.rawValue) \(source)"
     }
     #expect(

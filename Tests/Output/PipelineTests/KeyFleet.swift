@@ -24,6 +24,7 @@ struct KeyFleet {
     if let value = Self.values[name], let last = lines.popLast() {
       lines.append(last.prefix { $0 != ":" } + ": " + value)
     }
+    if name == "secrets.NAME.names" { lines = ["secrets:", "  site:"] + lines.suffix(1) }
     // The context has the layout.
     if key.path[0] == "disk", name != "disk.layout" { lines.removeAll { $0 == "  layout: lvm" } }
     if key.place == .service { lines = ["override:", "  store:"] + lines.map { "    " + $0 } }
@@ -60,7 +61,8 @@ struct KeyFleet {
     release: {version: 1.0.0, sequence: 7, epoch: 2026-06-06}
     networks: {lan: {cidr: 192.168.100.0/23, gateway: 192.168.99.1, on-link: true}}
     authorities: {cluster: {key: ecdsa-p384}, second: {}}
-    secrets: {admin: {kind: hex32}, other: {kind: hex32}, disk-passphrase: {kind: password}}
+    secrets: {admin: {kind: hex32}, other: {kind: hex32}, disk-passphrase: {kind: password},
+      site: {kind: given-certificate}}
     groups: {store: {service: store, voters: [node01, node02, node03]}}
     inputs:
       nixpkgs: {github: NixOS/own, ref: nixos-25.11-small, \(pin)}
@@ -297,6 +299,7 @@ struct KeyFleet {
     "start.pid-file": "override: {store: {start: {type: forking}}}",
     "credentials.NAME.paths":
       "override: {store: {credentials: {tls: {paths: {certificate: /etc/a, key: /etc/b, authority: /etc/c}}}}}",
+    "secrets.NAME.names": "override: {store: {credentials: {site: {certificate: site}}}}",
     "sandbox.except": "override: {store: {sandbox: {except: {PrivateDevices: {value: 'false', reason: a}}}}}",
     "files.NAME.toml": "override: {store: {files: {config: {json: null, toml: {a: 1}}}}}",
     "files.NAME.env": "override: {store: {files: {config: {json: null, env: {A: b}}}}}",

@@ -56,6 +56,9 @@ struct TextFleet {
     }
     findings = report.sorted
     for artifact in artifacts { outputs[artifact.path.description] = Self.text(of: artifact) }
+    for (path, secret) in model.map({ NodeBuilding.secrets(of: $0.node) }) ?? [:] {
+      outputs[path.description]? += "\(secret)"
+    }
     guard let node = model?.node, node.outputs.contains(.netboot) else { return }
     let system = DebianSystem.of(node)
     hasObstacle = !system.report.diagnostics.isEmpty
@@ -102,7 +105,8 @@ struct TextFleet {
     switch artifact.content {
     case .bytes(let bytes): return mode + String(decoding: bytes, as: UTF8.self)
     case .file(_, let digest, _): return mode + digest.description
-    case .secret(let path), .link(let path): return mode + path
+    case .secret: return mode
+    case .link(let path): return mode + path
     case .concatenation(let pieces):
       return pieces.map { piece in
         switch piece {

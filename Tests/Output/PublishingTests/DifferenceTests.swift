@@ -7,9 +7,8 @@ import Testing
 @Suite struct DifferenceTests {
   @Test func tellsWhatABuildWouldChange() async throws {
     try await Site.with { site in
-      try HostFile.write([9], to: site.secrets + "/keys/pass", mode: 0o600)
       try HostFile.write([8, 8], to: site.profiles + "/payload", mode: 0o644)
-      let pass = try artifact("secret", .secret(path: "keys/pass"), mode: 0o600, kind: .secret)
+      let pass = try artifact("secret", .secret, mode: 0o600, kind: .secret)
       let payload = Artifact.Content.file(path: "payload", digest: SHA256.digest(of: [8, 8]), size: 2)
       let old = try [
         text("same", "1"), text("content", "1"), text("mode", "1"), text("gone/below", "1"),
@@ -20,7 +19,7 @@ import Testing
           "tar", .concatenation([.padded(path: "payload", digest: SHA256.digest(of: [8, 8]), size: 2)])),
       ]
       let folder = site.fleet + "/node01"
-      let first = try tree(old)
+      let first = try tree(old).filled(with: [pass.path: [9]])
       let nothing = try TreeDifference(of: first, against: folder, sources: site.sources)
       #expect(nothing.entries.map(\.change) == [TreeDifference.Change](repeating: .added, count: 10))
       try await site.build([("node01", first)])

@@ -36,7 +36,7 @@ import Testing
       #expect(
         try HostProgram.run(["zstd", "-dc"], input: Array(written.prefix(size))).output == Self.payload)
       #expect(try HostFile.read(site.fleet + "/node02/bundle.tar", limit: 1 << 22) == written)
-      #expect(try HostFile.list(site.path).map(\.name) == ["out", "profiles", "secrets"])
+      #expect(try HostFile.list(site.path).map(\.name) == ["out", "profiles"])
     }
   }
 

@@ -4,18 +4,16 @@ import Digests
 import Host
 import Encodings
 import Publishing
-import SecretStore
 import Testing
 
-/// A place with profiles, secrets and results, for one test.
+/// A place with profiles and results, for one test.
 struct Site {
   let path: String
   var out: String { path + "/out" }
   var fleet: String { out + "/lab" }
   var profiles: String { path + "/profiles" }
-  var secrets: String { path + "/secrets" }
   var sources: ArtifactSources {
-    ArtifactSources(profiles: profiles, secrets: SecretFolder(secrets), scratch: path, threads: 2)
+    ArtifactSources(profiles: profiles, scratch: path, threads: 2)
   }
 
   /// Runs a test in a new place and removes it.
@@ -23,9 +21,6 @@ struct Site {
     let site = Site(path: try HostFile.makeTemporaryDirectory(prefix: "publishing"))
     defer { try? HostFile.removeTree(site.path) }
     try HostFile.makeDirectories(site.profiles, mode: 0o755)
-    for folder in ["", "/node01", "/keys"] {
-      try HostFile.makeDirectories(site.secrets + folder, mode: 0o700)
-    }
     return try await body(site)
   }
 

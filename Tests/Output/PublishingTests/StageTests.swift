@@ -194,51 +194,14 @@ import Testing
 }
 
 @Suite struct SecretTests {
-  @Test func secretsArriveWithTheirModeAndAbsentOnesAreListed() async throws {
+  @Test func `secrets arrive with their mode, and those without bytes are left out`() async throws {
     try await Site.with { site in
-      try HostFile.write([1, 2, 3], to: site.secrets + "/node01/node01.key", mode: 0o600)
-      let nodes = try tree([
-        artifact("extra/node01.key", .secret(path: "node01/node01.key"), mode: 0o600, kind: .secret),
-        artifact("extra/pass", .secret(path: "keys/pass"), mode: 0o600, kind: .secret),
-      ])
-      let folder = try await site.build([("node01", nodes)])[0]
+      let key = try artifact("extra/node01.key", .secret, mode: 0o600, kind: .secret)
+      let nodes = try tree([key, artifact("extra/pass", .secret, mode: 0o600, kind: .secret)])
+      let folder = try await site.build([("node01", nodes.filled(with: [key.path: [1, 2, 3]]))])[0]
       #expect(folder.files.map(\.path.description) == ["extra/node01.key"])
-      #expect(folder.missing.map(\.path.description) == ["extra/pass"])
-      #expect(folder.missing.map(\.secret) == ["keys/pass"])
       #expect(try HostFile.status(site.fleet + "/node01/extra/node01.key")?.mode == 0o600)
-      let manifest = try JSONReader.parse(HostFile.read(site.fleet + "/node01/manifest.json", limit: 1 << 20))
-      #expect(manifest["missing"]?.elements?.first?["secret"]?.text == "keys/pass")
       try site.verify("node01")
-    }
-  }
-
-  @Test func aSecretThatOthersMayReadStopsTheBuild() async throws {
-    try await Site.with { site in
-      let nodes = try tree([
-        artifact("extra/pass", .secret(path: "keys/pass"), mode: 0o600, kind: .secret)
-      ])
-      try await site.build([("node01", nodes)])
-      for (mode, isRefused): (UInt16, Bool) in [(0o640, true), (0o604, true), (0o600, false)] {
-        try HostFile.write([1], to: site.secrets + "/keys/pass", mode: mode)
-        if isRefused {
-          await #expect(throws: PublishingError.self) { try await site.build([("node01", nodes)]) }
-          #expect(try HostFile.status(site.fleet + "/node01/extra/pass") == nil)
-        } else {
-          try await site.build([("node01", nodes)])
-        }
-        #expect(try site.leftovers() == [])
-      }
-      try HostFile.removeTree(site.secrets + "/keys/pass")
-      try HostFile.link(site.secrets + "/keys/pass", to: "/etc/hostname")
-      await #expect(throws: PublishingError.self) { try await site.build([("node01", nodes)]) }
-    }
-  }
-
-  @Test(arguments: ["../x", "/etc/passwd", "keys/../../x", "keys", "", "a/b/c"])
-  func pathsOutOfTheStoreAreRefused(path: String) async throws {
-    try await Site.with { site in
-      let nodes = try tree([artifact("x", .secret(path: path), mode: 0o600, kind: .secret)])
-      await #expect(throws: PublishingError.unknownSecret(path)) { try await site.build([("node01", nodes)]) }
     }
   }
 }

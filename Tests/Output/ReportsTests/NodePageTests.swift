@@ -53,7 +53,7 @@ import Testing
       artifacts: [
         Artifact(
           try #require(ArtifactPath("extra-files/etc/demo/tls.key")), mode: 0o600, kind: .secret,
-          content: .secret(path: "node01/node01.key"), origin: .standard("test")),
+          content: .secret, origin: .standard("test")),
         Artifact(
           try #require(ArtifactPath("units/a.target")), kind: .unit, content: .bytes([]),
           origin: .standard("test")),

@@ -18,7 +18,7 @@ public enum ContentRules {
     finds: "A private key, or a plain-text value whose key, option or variable is named like a secret.",
     why: "Profiles are kept in version control and copied into the Nix store, which every user can read.",
     example: "environment: {CLUSTER_PASS: hunter2}",
-    instead: "environment: {CLUSTER_PASS_FILE: {secret: cluster-pass}}")
+    instead: "environment: {CLUSTER_PASS: {secret-value: cluster-pass}}")
   static let secretInCommand = Rule(
     "FL042", "secret-in-command",
     finds: "A secret in a command line, as an option's value or in a URL.",

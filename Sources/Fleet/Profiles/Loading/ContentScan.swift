@@ -11,6 +11,8 @@ enum ContentScan {
 
   private struct Scan {
     var report = Report()
+    /// Whether the node that is visited is among the variables of a service or a task.
+    var inVariables = false
 
     /// - Parameter inContent: whether it is what a program reads, where a key is just a text.
     mutating func visit(
@@ -32,7 +34,8 @@ enum ContentScan {
             Diagnostic(
               isCommand ? ContentRules.secretInCommand : ContentRules.secretInProfile,
               "\(key.isEmpty ? "this" : key) contains a secret in plain text", at: node.span,
-              help: ContentScan.help(on: key)))
+              help: ContentScan.help(
+                on: key, isVariable: inVariables, isURL: ContentScan.hasCredentials(text))))
         }
       case .sequence(let elements):
         for (index, element) in elements.enumerated() {
@@ -45,6 +48,7 @@ enum ContentScan {
         for entry in entries {
           let isName = inContent ? isReference && entry.key != "as" : ContentScan.isReferenceKey(entry.key)
           let isContent = inContent || ["toml", "json", "env", "environment", "entries"].contains(entry.key)
+          if !inContent { inVariables = ["environment", "entries"].contains(entry.key) }
           visit(entry.value, key: entry.key, isCommand: isCommand, inContent: isContent, isName: isName)
         }
       }
@@ -75,17 +79,21 @@ enum ContentScan {
     }
   }
 
-  /// A reference is the path of a file, so it cannot simply take the value's place.
-  private static func help(on key: String) -> String {
-    let isVariable = Grammar.variable.accepts(key) && key == key.uppercased()
-    return
-      "declare it under secrets in fleet.yaml and in the service's credentials, and give the program the path of "
-      + "that file, as in `\(isVariable ? key + "_FILE" : "password_file"): {secret: NAME}`"
+  /// Only a variable can have the secret itself; elsewhere the program must take the path of a file.
+  private static func help(on key: String, isVariable: Bool, isURL: Bool) -> String {
+    let declare = "declare it under secrets in fleet.yaml and in the service's credentials, and "
+    if isVariable {
+      return declare + "write {secret-value: NAME\(isURL ? ", as: \"…:{value}@…\"" : "")} here"
+    }
+    let name = Grammar.variable.accepts(key) && key == key.uppercased() ? key + "_FILE" : "password_file"
+    return declare + "give the program the path of that file, as in `\(name): {secret: NAME}`, "
+      + "or {secret-value: NAME} in `environment`"
   }
 
   /// Keys of the profile language whose value is a name, not a value; `credentials` and `secrets` hold names alone.
   private static func isReferenceKey(_ key: String) -> Bool {
-    ["secret", "secrets-directory", "key", "authorized-keys", "reason", "description"].contains(key)
+    ["secret", "secret-value", "secrets-directory", "key", "authorized-keys", "reason", "description"]
+      .contains(key)
   }
 
   /// `<LIKE_THIS>`, CHANGEME or TODO as a word of its own.

@@ -31,6 +31,10 @@ struct Evaluation {
     var key: String?
     var authority: String?
     var secret: String?
+    /// Of a secret or a given certificate.
+    var declaration: SecretDeclaration?
+    /// A secret's own file, of which `secret` may be systemd's copy.
+    var delivered: TargetPath?
   }
 
   init(
@@ -190,6 +194,16 @@ struct Evaluation {
           help: "write the value itself: systemd expands variables only in commands"))
       return nil
     case "secret", "certificate", "key", "authority": return credential(leading, word)
+    case "secret-value":
+      report.add(
+        Diagnostic(
+          SecretValueRules.misplaced,
+          "{secret-value: \(word)} only works in a variable of a service or a task",
+          at: node.span,
+          help:
+            "move it to `environment`, or write {secret: \(word)} where the program takes the path of a file")
+      )
+      return nil
     case "address" where node["as"] != nil: return ownAddress(node, word)
     case "port", "listen", "address": return endpoint(leading, word, node.origin)
     default: return nil
@@ -239,6 +253,15 @@ struct Evaluation {
       case "key": paths?.key
       default: paths?.authority
       }
+    if path == nil, paths?.declaration?.kind.value == .givenCertificate {
+      report.add(
+        Diagnostic(
+          ProfileRules.unknownReference, "\(word) is a given certificate, which has no {\(leading.key): …}",
+          at: leading.value.span,
+          help:
+            "write {certificate: \(word)} for the certificate and its chain, or {key: \(word)} for its key"))
+      return nil
+    }
     guard let path else {
       return unknown(leading, leading.key, word, credentialPaths.keys.map(\.description))
     }

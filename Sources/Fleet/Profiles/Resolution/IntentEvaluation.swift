@@ -8,18 +8,24 @@ extension Evaluation {
 
   /// Where a name stands, which decides what a program may offer in its place.
   enum NameKind {
-    case variable, key, option, header
+    case variable, fileVariable, key, option, header
   }
 
   /// Reports a value that is the path of a secret, where its name means the secret itself.
   mutating func checkSecretPath(_ node: YAMLNode, named name: String, _ kind: NameKind) {
     for element in node.elements { checkSecretPath(element, named: name, kind) }
-    guard let reference = secretReference(node), node.sourced("as-path", Grammar.truth)?.value != true,
+    guard let (key, credential) = secretReference(node),
+      node.sourced("as-path", Grammar.truth)?.value != true,
       SecretName(name).refusesPath
     else { return }
+    let hasValue = key == "secret" && credentialPaths[credential]?.declaration?.kind.value != .key32
     let first =
       switch kind {
-      case .variable:
+      case .variable where hasValue:
+        "write {secret-value: \(credential)}, or use \(name)_FILE if the program reads it"
+      case .fileVariable where hasValue:
+        "move it to `environment` as {secret-value: \(credential)}, or use \(name)_FILE if the program reads it"
+      case .variable, .fileVariable:
         "use \(name)_FILE if the program reads it, or start the program from a script that reads the file"
       case .key: "use the program's key for a file that contains the secret, if it has one"
       case .option: "use the program's option for a file that contains the secret, if it has one"
@@ -29,7 +35,7 @@ extension Evaluation {
       Diagnostic(
         IntentRules.pathAsSecret, "\(name) would get the path of the secret's file, not the secret",
         at: node.span,
-        help: "\(first); if \(name) does take a path, write {\(reference), as-path: true}"))
+        help: "\(first); if \(name) does take a path, write {\(key): \(credential), as-path: true}"))
   }
 
   /// The same for the words of a command line: `--password`, then the path.
@@ -44,15 +50,15 @@ extension Evaluation {
   }
 
   /// `secret: NAME` or `key: NAME`, if the value is the path of one: by a reference, or typed out.
-  private func secretReference(_ node: YAMLNode) -> String? {
+  private func secretReference(_ node: YAMLNode) -> (key: String, credential: Name)? {
     guard !credentialPaths.isEmpty, node.scalarText?.hasPrefix("/") ?? Reference.isReference(node.entries)
     else { return nil }
-    return credentialPaths.compactMap { name, paths -> String? in
+    return credentialPaths.compactMap { name, paths -> (key: String, credential: Name)? in
       let key = paths.secret == nil ? "key" : "secret"
       let isMeant =
         node.scalarText.map { $0 == paths.secret ?? paths.key } ?? (node[key]?.scalarText == name.description)
-      return isMeant ? "\(key): \(name)" : nil
-    }.min()
+      return isMeant ? (key, name) : nil
+    }.min { $0 < $1 }
   }
 
   // MARK: References inside a text
@@ -62,6 +68,16 @@ extension Evaluation {
   mutating func checkTypedReferences(in node: YAMLNode) {
     guard let text = node.scalarText else { return }
     for typed in Reference.typed(in: text) where knows(typed.key, typed.word, at: node.span) {
+      // Unlike other braces, these would become a password that anyone can guess.
+      if typed.key == "secret-value" {
+        add(
+          Diagnostic(
+            SecretValueRules.misplaced, "{secret-value: \(typed.word)} is not replaced inside a text",
+            at: node.span,
+            help:
+              "set a variable to {secret-value: \(typed.word), as: \"…{value}…\"}, without quotes around it"))
+        continue
+      }
       let isOfPort = ["port", "listen", "address"].contains(typed.key)
       add(
         Diagnostic(
@@ -81,6 +97,7 @@ extension Evaluation {
     switch key {
     case "each": return Name(word).flatMap { context.templates[$0] } != nil
     case "leader": return Name(word).flatMap { context.fleet.groups[$0] } != nil
+    case "secret-value": return true
     case "env":
       let tree = context.templates[service.name.value]?.tree
       return tree?["environment"]?[word] != nil || tree?["environment-file"]?["entries"]?[word] != nil

@@ -36,6 +36,8 @@ struct ServiceResolution {
     credentials(nodeRequestName: nodeRequestName, altNames: altNames)
     files()
     environment()
+    secretEnvironment()
+    checkRawCommands()
     evaluation.service.command = command()
     evaluation.service.health = health()
     evaluation.service.join = join()
@@ -59,7 +61,7 @@ struct ServiceResolution {
     var words: [CommandWord] = []
     let written = template.tree["command"]?.elements ?? []
     evaluation.checkSecretPaths(inCommand: written)
-    for node in written {
+    for node in written where !refusesAsSecret(node) {
       if let program = node["program"]?.sourced(Name.init),
         evaluation.service.programs.contains(where: { $0.name.value == program.value })
       {

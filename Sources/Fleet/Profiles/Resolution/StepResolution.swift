@@ -51,7 +51,7 @@ extension ServiceResolution {
     let probes = ["live", "ready"].compactMap { template.tree["health"]?[$0] }
     if probes.contains(where: { $0.text("https")?.value == name }) { return "https" }
     if probes.contains(where: { $0.text("http")?.value == name }) { return "http" }
-    let hasCertificate = template.credentials.contains { $0.1["certificate"] != nil }
+    let hasCertificate = evaluation.credentialPaths.values.contains { $0.certificate != nil }
     return hasCertificate || probes.contains { $0["https"] != nil } ? "https" : "http"
   }
 

@@ -19,7 +19,25 @@ extension SchemaValidation {
     }
     validate(node, as: schema, key: leading.key)
     report.merge(Completeness.report(on: node, as: schema))
-    if let form = node["as"] { validateForm(form, hasOtherBraces: leading.key == "address") }
+    guard let form = node["as"] else { return }
+    if leading.key == "secret-value" { return validateSecretForm(form) }
+    validateForm(form, hasOtherBraces: leading.key == "address")
+  }
+
+  /// Other braces are the program's own, as in JSON, unless they are placeholders of other references.
+  private mutating func validateSecretForm(_ node: YAMLNode) {
+    guard let form = node.scalarText else { return }
+    if !Reference.form(form, has: "value") {
+      report.add(
+        Diagnostic(
+          ProfileRules.invalidValue, "the text does not contain {value}", at: node.span,
+          help: "write {value} where the secret belongs, or remove `as`"))
+    } else if let word = ReferenceSchema.placeholders.first(where: { Reference.form(form, has: $0) }) {
+      report.add(
+        Diagnostic(
+          ProfileRules.unknownPlaceholder, "{\(word)} is not replaced beside a secret", at: node.span,
+          help: "write the \(word) itself; only {value} is replaced here"))
+    }
   }
 
   /// What stands between braces in `as`, whether or not there is a peer to put in its place.

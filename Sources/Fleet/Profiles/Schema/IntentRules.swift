@@ -32,7 +32,7 @@ enum IntentRules {
       there, write {secret: NAME, as-path: true}.
       """,
     example: "environment: {POSTGRES_PASSWORD: {secret: password}}",
-    instead: "environment: {POSTGRES_PASSWORD_FILE: {secret: password}}")
+    instead: "environment: {POSTGRES_PASSWORD: {secret-value: password}}")
   static let referenceInText = Rule(
     "PR103", "reference-in-text", .warning,
     finds: "A reference to something that the service has, typed inside a text.",

@@ -1,3 +1,5 @@
+internal import FleetModel
+
 /// References: one-key maps that stand for a value. The first field is the key that tells.
 enum ReferenceSchema {
   static let variants: [ObjectSchema] = [
@@ -25,6 +27,20 @@ enum ReferenceSchema {
     reference("state", Grammar.name, "Path of a state directory.", example: "data"),
     reference("env", Grammar.variable, "A variable of the unit, written as ${NAME}.", example: "LOG_LEVEL"),
     privatePath("secret", "Path of a delivered secret, by credential name.", example: "admin"),
+    ObjectSchema(
+      "a `secret-value` reference",
+      [
+        Field(
+          "secret-value", .scalar(Grammar.name), required: true,
+          "The secret itself, by credential name. Only in variables of services and tasks.", example: "admin"),
+        Field(
+          "as", .scalar(Grammar.text), "Text in which {value} is replaced.",
+          example: "\"postgres://app:{value}@db/app\""),
+        Field(
+          "encode", .scalar(Grammar.choice(SecretVariable.Encoding.self)),
+          "Whether the secret is percent-encoded.",
+          default: .described("`url` where {value} is inside a URL, else `none`"), example: "none"),
+      ]),
     reference("certificate", Grammar.name, "Path of a certificate, by credential name.", example: "tls"),
     privatePath(
       "key", "Path of a certificate's private key, by credential name.", example: "tls"),

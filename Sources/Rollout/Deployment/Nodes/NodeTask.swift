@@ -9,22 +9,43 @@ struct NodeTask: Sendable {
   let declared: ServiceTask
   private let directory: String
   private let user: String?
-  private let variables: [EnvironmentEntry]
+  /// As run-task.sh takes them.
+  private let variables: [String]
 
   init(_ task: ServiceTask, of service: Service) {
     name = "\(service.name.value).\(task.name)"
     declared = task
     directory = service.workingDirectory?.value.description ?? "/"
     user = if case .account(let account) = service.identity { account.value.description } else { nil }
-    variables = service.environment + (service.environmentFile?.entries ?? []) + task.environment
+    let own = Set(task.environment.map(\.name.value) + task.secretVariables.map(\.name))
+    let secret =
+      (service.secretEnvironment?.variables ?? []).filter { !own.contains($0.name) } + task.secretVariables
+    let inherited = service.environment + (service.environmentFile?.entries ?? [])
+    let plain = inherited.filter { !own.contains($0.name.value) } + task.environment
+    // Secrets first: reading them takes programs that a PATH of the task's own may lack.
+    variables = secret.flatMap(Self.words) + plain.map { "\($0.name.value)=\($0.value.value)" }
+  }
+
+  /// The node reads the secret from its own file. So a task needs no key, and before an update it has the secret that the
+  /// running service has.
+  private static func words(of variable: SecretVariable) -> [String] {
+    let parts = variable.parts.map { part in
+      switch part {
+      case .text(let text): "+" + text
+      case .secret(let encoding): encoding.rawValue
+      }
+    }
+    return [
+      "--secret", "\(parts.count)", "\(variable.name)", "\(variable.path)",
+      variable.isLine ? "line" : "exact",
+    ] + parts
   }
 
   /// - Parameter member: The node that leaves the cluster.
   func run(
     _ arguments: [String] = [], member: Name? = nil, on host: RemoteHost, _ shell: NodeShell
   ) async throws(ConnectionFailure) -> HostProgram.Result {
-    let values =
-      variables.map { "\($0.name.value)=\($0.value.value)" } + (member.map { ["MEMBER=\($0)"] } ?? [])
+    let values = variables + (member.map { ["MEMBER=\($0)"] } ?? [])
     return try await shell.runTask(
       name, script: declared.script, arguments: arguments, variables: values, directory: directory,
       user: user,

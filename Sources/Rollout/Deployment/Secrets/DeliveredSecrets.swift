@@ -21,8 +21,8 @@ struct DeliveredSecrets: Sendable {
     for delivery in node.deliveries {
       let path = delivery.path.value.description
       switch delivery.reference {
-      case .hostKey, .hostPublicKey, .clusterConfig, .secret, .certificateKey: break
-      case .certificate: certificates.append(path)
+      case .hostKey, .hostPublicKey, .clusterConfig, .secret, .certificateKey, .givenKey, .variables: break
+      case .certificate, .givenCertificate: certificates.append(path)
       case .authorityCertificate(let name):
         certificates.append(path)
         authorities.append((name, path))

@@ -10,7 +10,8 @@ internal import Profiles
 enum BuildCommand {
   static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let nodes = try nodes(session.arguments)
-    let settings = BuildSettings(session)
+    var settings = BuildSettings(session)
+    settings.decrypts = session.arguments.flag("extra-files")
     let selection = try FleetSelection(profiles: session.profiles, operands: nodes, takesFleets: true)
     var report = selection.report
     var built = 0
@@ -19,7 +20,7 @@ enum BuildCommand {
         let outcome = try await build(part, selection, session, settings)
         report.merge(outcome.report)
         if outcome.report.hasErrors { continue }
-        tell(session, part, missingSecrets: outcome.missingSecrets)
+        tell(session, part, outcome.secrets)
         built += part.nodes.count
       }
     }
@@ -51,18 +52,19 @@ enum BuildCommand {
     return arguments.operands
   }
 
-  private static func tell(_ session: Session, _ part: FleetSelection.Part, missingSecrets missing: Int) {
+  private static func tell(_ session: Session, _ part: FleetSelection.Part, _ secrets: SecretOmissions) {
     let fleet = part.context.fleet.name.value
     let count = part.nodes.count
     session.tell(
       "built \(count == 1 ? "\(fleet)/\(part.nodes[0])" : "\(count) nodes of \(fleet)") in \(session.out)/\(fleet)"
     )
-    if missing > 0 {
+    let files = { (count: Int) in "  note: \(count) secret file\(count == 1 ? " is" : "s are")" }
+    if secrets.missing > 0 {
+      session.tell("\(files(secrets.missing)) missing (listed in manifest.json): \(secrets.help)")
+    }
+    if secrets.withheld > 0 {
       session.tell(
-        """
-          note: \(missing) secret file\(missing == 1 ? " is" : "s are") missing (listed in manifest.json): \
-        run `imagegen secrets \(fleet)`
-        """
+        "\(files(secrets.withheld)) left in the encrypted store for `deploy`; to install by hand, build with --extra-files"
       )
     }
   }

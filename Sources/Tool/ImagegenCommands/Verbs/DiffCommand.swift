@@ -41,14 +41,12 @@ enum DiffCommand {
   private static func text(_ changes: [NodeChanges]) -> String {
     var lines: [String] = []
     for node in changes {
-      if node.entries.isEmpty {
-        lines.append("\(node.node): nothing changes")
-        continue
-      }
       let counts = node.counts.map { "\($0.count) \($0.kind)" }
-      lines.append("\(node.node): \(counts.joined(separator: ", "))")
+      let unchanged = node.notCompared.isEmpty ? "nothing changes" : "nothing changes in what was compared"
+      lines.append("\(node.node): \(counts.isEmpty ? unchanged : counts.joined(separator: ", "))")
       lines += sentences(node).map { "  \($0)" }
       for entry in node.entries { lines.append("  \(sign(of: entry)) \(entry.path)  (\(entry.words))") }
+      lines += node.notCompared.map { "  ? \($0.path)  (not compared: \($0.reason))" }
     }
     return lines.joined(separator: "\n") + "\n"
   }
@@ -80,6 +78,9 @@ enum DiffCommand {
   }
 
   private static func json(_ changes: [NodeChanges]) -> [UInt8] {
+    let unknown = { (file: NodeChanges.Unknown) in
+      JSONValue.object(["path": .string(file.path), "reason": .string(file.reason)])
+    }
     let nodes = changes.map { node in
       JSONValue.object([
         "node": .string(node.node),
@@ -97,6 +98,7 @@ enum DiffCommand {
               "class": .string(entry.kind), "meaning": .string(entry.words),
             ])
           }),
+        "notCompared": node.notCompared.isEmpty ? nil : .array(node.notCompared.map(unknown)),
       ])
     }
     return JSONValue.object(["version": .integer(1), "command": .string("diff"), "nodes": .array(nodes)])

@@ -55,19 +55,36 @@ struct FleetDecoder {
   }
 
   private func authority(_ name: Sourced<Name>, _ node: YAMLNode) -> Authority {
-    Authority(
+    var authority = Authority(
       name: name,
       key: node.sourced("key", Authority.Key.init(rawValue:), default: .ecdsaP256, named: "authority.key"),
       days: node.sourced("days", Grammar.decimal, default: 3650, named: "authority.days"),
       leafDays: node.sourced("leaf-days", Grammar.decimal, default: 825, named: "authority.leaf-days"))
+    authority.isOffline = node.sourced("offline", Grammar.truth)?.value ?? false
+    return authority
   }
 
-  private func secret(_ name: Sourced<Name>, _ node: YAMLNode) -> SecretDeclaration? {
+  private mutating func secret(_ name: Sourced<Name>, _ node: YAMLNode) -> SecretDeclaration? {
     guard let kind = node.sourced("kind", SecretDeclaration.Kind.init(rawValue:)) else { return nil }
-    return SecretDeclaration(
+    var secret = SecretDeclaration(
       name: name, kind: kind,
       scope: node.sourced(
         "per", SecretDeclaration.Scope.init(rawValue:), default: .fleet, named: "secret.per"))
+    secret.names = node.list("names") { IPAddress($0)?.description ?? $0 }
+    if kind.value != .givenCertificate, let names = node["names"] {
+      report.add(
+        Diagnostic(
+          ProfileRules.contradiction, "names only works with kind: given-certificate", at: names.span,
+          help: "set `kind: given-certificate`, or remove names"))
+    }
+    if kind.value == .givenCertificate, let other = tree["authorities"]?[name.value.description] {
+      report.add(
+        Diagnostic(
+          ProfileRules.contradiction, "\(name.value) is both a CA and a given certificate", at: name.span,
+          related: [Label("the CA is here", at: other.span)],
+          help: "rename the given certificate: {certificate: \(name.value)} can only mean one of them"))
+    }
+    return secret
   }
 
   private func group(_ name: Sourced<Name>, _ node: YAMLNode) -> QuorumGroup? {

@@ -26,7 +26,8 @@ enum FleetSchema {
         "Certificate authorities, by name.", effect: .command("secrets"),
         example: "{cluster: {key: ecdsa-p256, days: 3650}}"),
       Field(
-        "secrets", .map(key: Grammar.name, value: .object(secret)), "Secrets to generate, by name.",
+        "secrets", .map(key: Grammar.name, value: .object(secret)),
+        "Secrets that imagegen generates or an operator supplies, by name.",
         effect: .command("secrets"), example: "{admin: {kind: password}}"),
       Field(
         "groups", .map(key: Grammar.name, value: .object(group)), "Quorum groups, by name.",
@@ -142,19 +143,32 @@ enum FleetSchema {
       Field(
         "leaf-days", .scalar(Grammar.integer(1...3650, "a number of days from 1 to 3650")),
         "How long the certificates it issues are valid.", default: .value("825"), example: "365"),
+      Field(
+        "offline", .scalar(Grammar.boolean),
+        "Keeps the CA's key out of the store. `imagegen secrets --ca-key` takes it when a certificate is due.",
+        default: .value("false"), example: "true"),
     ])
 
   static let secret = ObjectSchema(
     "a secret",
     [
       Field(
-        "kind", .scalar(Grammar.choice(SecretDeclaration.Kind.self)), required: true, "Type of secret.",
+        "kind", .scalar(Grammar.choice(SecretDeclaration.Kind.self)), required: true,
+        "Type of secret. given and given-certificate are never generated: `imagegen secrets set` stores them.",
         example: "password"),
       Field(
         "per", .scalar(Grammar.choice(SecretDeclaration.Scope.self)),
         "Whether all nodes share one secret, or each node has its own.", default: .value("fleet"),
         example: "node"),
+      Field(
+        "names", .list(.scalar(certificateName), minimum: 1),
+        "DNS names, wildcards and addresses that a given-certificate must cover.",
+        example: "[shop.my.example, \"*.shop.my.example\"]"),
     ])
+
+  private static let certificateName = ScalarType(
+    "a DNS name in lower case, a wildcard such as *.my.example, or an address", isUnique: true
+  ) { $0.hasPrefix("*.") ? Grammar.domain.accepts(String($0.dropFirst(2))) : Grammar.host.accepts($0) }
 
   static let group = ObjectSchema(
     "a quorum group",

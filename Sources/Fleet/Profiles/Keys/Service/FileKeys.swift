@@ -88,7 +88,7 @@ extension ServiceResolution {
       }
       return evaluation.content(format.value).map(ConfigurationFile.Content.toml)
     case "json": return evaluation.content(format.value).map(ConfigurationFile.Content.json)
-    case "env": return .environment(variables(format.value))
+    case "env": return .environment(variables(format.value.entries, .fileVariable))
     default:
       if format.value["each"] != nil, format.value["join"] == nil {
         evaluation.add(
@@ -100,10 +100,12 @@ extension ServiceResolution {
     }
   }
 
-  private mutating func variables(_ node: YAMLNode) -> [EnvironmentEntry] {
+  private mutating func variables(_ written: [YAMLEntry], _ kind: Evaluation.NameKind = .variable)
+    -> [EnvironmentEntry]
+  {
     var entries: [EnvironmentEntry] = []
-    for entry in node.entries {
-      evaluation.checkSecretPath(entry.value, named: entry.key, .variable)
+    for entry in written {
+      evaluation.checkSecretPath(entry.value, named: entry.key, kind)
       guard let name = VariableName(entry.key), let value = evaluation.text(entry.value) else { continue }
       entries.append(EnvironmentEntry(name: Sourced(name, entry.origin), value: value))
     }
@@ -111,11 +113,13 @@ extension ServiceResolution {
   }
 
   mutating func environment() {
-    if let node = template.tree["environment"] { evaluation.service.environment = variables(node) }
+    if let node = template.tree["environment"] {
+      evaluation.service.environment = variables(node.entries.filter { !$0.isSecretValue })
+    }
     guard let node = template.tree["environment-file"] else { return }
     guard let path = node.sourced("path", TargetPath.init), let entries = node["entries"] else { return }
     evaluation.service.environmentFile = EnvironmentFile(
-      path: path, entries: variables(entries),
+      path: path, entries: variables(entries.entries.filter { !$0.isSecretValue }),
       mode: node.sourced("mode", FileMode.init, default: FileMode(0o640), named: "environment-file.mode"),
       owner: node.sourced("owner", AccountName.init, default: .root, named: "environment-file.owner"))
   }

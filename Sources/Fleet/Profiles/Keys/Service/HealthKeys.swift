@@ -118,9 +118,22 @@ extension ServiceResolution {
     return headers.sorted { $0.name < $1.name }
   }
 
+  private mutating func checkGivenCertificates(cover host: String, at span: Span) {
+    let certificates = evaluation.credentialPaths.values.filter { $0.certificate != nil }
+    let names = certificates.flatMap { $0.declaration?.names.map(\.value) ?? [host] }
+    let wildcard = "*" + host.drop { $0 != "." }
+    guard !names.isEmpty, !names.contains(host), !names.contains(wildcard) else { return }
+    evaluation.add(
+      Diagnostic(
+        SecretValueRules.unverifiableProbe,
+        "the probe asks for the node's own name, which the given certificate does not cover",
+        at: span, help: "use a tcp or http probe, or a command probe that runs `curl --resolve`"))
+  }
+
   private mutating func http(_ node: YAMLNode, port: Sourced<PortNumber>, isSecure: Bool) -> Health.Probe.Kind
   {
     let host = ownHost(forPort: node.text(isSecure ? "https" : "http")?.value)
+    if isSecure { checkGivenCertificates(cover: host, at: node.span) }
     let path = value("path", of: node, as: Grammar.urlPath)?.value ?? "/"
     let url = "\(isSecure ? "https" : "http")://\(host):\(port.value)\(path)"
     var fields: [(key: String, value: String)] = []

@@ -45,7 +45,9 @@ extension ServiceResolution {
       if let timeout = node.sourced("timeout", TimeSpan.init) { task.timeout = timeout.value }
       task.description = node.text("description")?.value
       task.example = node.list("example") { $0 }.map(\.value)
-      task.environment = (node["environment"]?.entries ?? []).compactMap { entry in
+      let variables = node["environment"]?.entries ?? []
+      task.secretVariables = secretVariables(variables.filter(\.isSecretValue))
+      task.environment = variables.filter { !$0.isSecretValue }.compactMap { entry in
         evaluation.checkSecretPath(entry.value, named: entry.key, .variable)
         guard let name = VariableName(entry.key), let value = textOutsideUnit(entry.value) else { return nil }
         return EnvironmentEntry(name: Sourced(name, entry.origin), value: value)

@@ -1,0 +1,135 @@
+internal import Diagnostics
+internal import Digests
+internal import FleetModel
+internal import YAMLSources
+
+extension YAMLEntry {
+  var isSecretValue: Bool { value["secret-value"] != nil }
+}
+
+/// `{secret-value: CREDENTIAL}`.
+extension ServiceResolution {
+  /// The service's variables that are written so.
+  private var secretEntries: [YAMLEntry] {
+    [template.tree["environment"], template.tree["environment-file"]?["entries"]].flatMap {
+      $0?.entries ?? []
+    }
+    .filter(\.isSecretValue)
+  }
+
+  /// Gives these variables a file of their own.
+  mutating func secretEnvironment() {
+    let entries = secretEntries.sorted { $0.key < $1.key }
+    guard let first = entries.first else { return }
+    let variables = secretVariables(entries)
+    let file = "\(evaluation.service.name.value).\(Self.digest(of: variables)).env"
+    guard let path = secretsDirectory.appending(file).map({ Sourced($0, first.origin) }) else { return }
+    evaluation.service.secretEnvironment = SecretEnvironment(path: path, variables: variables)
+    deliver(.variables(variables), to: path, owner: .root)
+  }
+
+  /// The names of variables and the text around secrets belong to a release, but a rollback leaves secret files as they
+  /// are. With this in the file's name, each release finds the file that was made for it.
+  private static func digest(of variables: [SecretVariable]) -> Substring {
+    let lines = variables.map { variable in
+      let parts = variable.parts.map { part in
+        switch part {
+        case .text(let text): text
+        case .secret(let encoding): "\0\(variable.secret) \(encoding.rawValue)\0"
+        }
+      }
+      return "\(variable.name)=\(parts.joined())\n"
+    }
+    return SHA256.digest(of: Array(lines.joined().utf8)).description.prefix(8)
+  }
+
+  mutating func secretVariables(_ entries: [YAMLEntry]) -> [SecretVariable] {
+    entries.compactMap { entry in
+      guard let name = VariableName(entry.key), let word = entry.value.sourced("secret-value", Name.init),
+        let credential = textCredential(word), let declaration = credential.declaration,
+        let path = credential.delivered
+      else { return nil }
+      if let form = entry.value["as"] { evaluation.checkTypedReferences(in: form) }
+      let parts = Self.parts(
+        of: entry.value.text("as")?.value ?? "{value}",
+        encoding: entry.value.sourced("encode", SecretVariable.Encoding.init(rawValue:))?.value)
+      return SecretVariable(name, of: declaration, at: path, parts: parts)
+    }
+  }
+
+  private mutating func textCredential(_ word: Sourced<Name>) -> Evaluation.CredentialPaths? {
+    let name = word.value
+    guard let credential = evaluation.credentialPaths[name] else {
+      evaluation.add(
+        Diagnostic(
+          ProfileRules.unknownReference, "\(evaluation.service.name.value) has no credential named \(name)",
+          at: word.span,
+          help: evaluation.context.fleet.secrets[name] != nil
+            ? "add `\(name): {secret: \(name)}` to the service's credentials"
+            : Evaluation.suggestion(for: "\(name)", among: evaluation.credentialPaths.keys.map(\.description))
+        ))
+      return nil
+    }
+    if credential.secret == nil {
+      evaluation.add(
+        Diagnostic(
+          SecretValueRules.notText, "\(name) is a certificate, which has no single value", at: word.span,
+          help: "give the program the paths {certificate: \(name)} and {key: \(name)}"))
+    } else if credential.declaration?.kind.value == .key32 {
+      evaluation.add(
+        Diagnostic(
+          SecretValueRules.notText, "\(name) is a key32, and a variable cannot contain raw bytes",
+          at: word.span,
+          help: "give the program the path {secret: \(name)}, or declare another secret of kind hex32"))
+    }
+    return credential
+  }
+
+  /// Without an encoding, a secret is percent-encoded inside a URL: after `://`, up to a space, a quote or a semicolon.
+  private static func parts(of form: String, encoding: SecretVariable.Encoding?) -> [SecretVariable.Part] {
+    var parts: [SecretVariable.Part] = []
+    var before: [UInt8] = []
+    for text in Array(form.utf8).split(separator: Array("{value}".utf8), omittingEmptySubsequences: false) {
+      if !text.isEmpty { parts.append(.text(String(decoding: text, as: UTF8.self))) }
+      before += text
+      let word = before[(before.lastIndex(where: " \"';".utf8.contains) ?? 0)...]
+      parts.append(.secret(encoding ?? (word.contains(Array("://".utf8)) ? .url : .unchanged)))
+    }
+    return parts.dropLast()
+  }
+
+  // MARK: Command lines
+
+  /// Reports a word of the command that is a secret's value, itself or through a variable.
+  mutating func refusesAsSecret(_ word: YAMLNode) -> Bool {
+    let variable = word["env"].flatMap { name in secretEntries.first { $0.key == name.scalarText } }
+    guard let credential = (variable?.value ?? word)["secret-value"]?.scalarText else { return false }
+    refuseInCommand(credential, at: word.span)
+    return true
+  }
+
+  /// The same for commands under `unit`, where systemd expands `${NAME}`, and `$NAME` as a word of its own.
+  mutating func checkRawCommands() {
+    for directive in evaluation.service.rawDirectives where directive.key.hasPrefix("Exec") {
+      let line = directive.value.value.replacing("$$", with: "")
+      let unquoted = line.split(omittingEmptySubsequences: false) { $0 == "'" || $0 == "\"" }.enumerated()
+        .flatMap { $0.offset.isMultiple(of: 2) ? $0.element.split(separator: " ") : [$0.element] }
+      for entry in secretEntries where line.contains("${\(entry.key)}") || unquoted.contains("$\(entry.key)")
+      {
+        refuseInCommand(entry.value["secret-value"]?.scalarText ?? "", at: directive.value.span)
+      }
+    }
+  }
+
+  private mutating func refuseInCommand(_ credential: String, at span: Span?) {
+    evaluation.add(
+      Diagnostic(
+        SecretValueRules.misplaced,
+        "the command line would contain the secret \(credential), and every user on the node can read it",
+        at: span,
+        help: """
+          let the program read a variable of `environment` itself, or pass {secret: \(credential)} to an option \
+          that takes a file
+          """))
+  }
+}

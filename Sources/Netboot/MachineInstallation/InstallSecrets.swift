@@ -1,0 +1,89 @@
+internal import FleetModel
+internal import Host
+internal import SecretStore
+
+/// The secrets that the installation of a node needs. Those of an encrypted store are not in the results of its build.
+struct InstallSecrets {
+  private let node: Node
+  private let out: String
+  private let store: SecretFolder
+
+  init(_ node: Node, _ request: InstallRequest) {
+    (self.node, out, store) = (node, request.out, request.secrets.folder(of: node.fleet))
+  }
+
+  /// Of the node's disks.
+  func passphrases() throws(Objection) -> [(secret: Name, bytes: [UInt8])] {
+    try (node.disk?.passphrases ?? []).map { passphrase throws(Objection) in
+      (passphrase.secret.value, try read(.secret(passphrase.secret.value, passphrase.scope ?? .fleet)) ?? [])
+    }
+  }
+
+  /// Opens every secret once: one that is unusable must show before a disk is wiped.
+  func check() throws(Objection) { _ = try files() }
+
+  /// The command of `install.json`, with the secrets in a private directory, in memory where there is one. The command itself
+  /// removes it, also if imagegen is killed meanwhile.
+  func lent(to command: [String]) throws(Objection) -> [String] {
+    guard store.isSealed else { return command }
+    let (files, results) = (try files(), "\(node.fleet)/\(node.name.value)/")
+    let directory: String
+    do throws(HostError) { directory = try Self.directory(with: files, over: out + "/" + results) } catch {
+      throw Objection(
+        "is not installed: \(error.message)", "set XDG_RUNTIME_DIR to a private, writable directory")
+    }
+    return ["sh", "-c", Resource.withSecrets, directory]
+      + command.map { $0.hasPrefix(results) ? directory + "/" + $0.dropFirst(results.count) : $0 }
+  }
+
+  /// The private files, by their paths in the node's results.
+  private func files() throws(Objection) -> [String: [UInt8]] {
+    var files: [String: [UInt8]] = [:]
+    for (secret, bytes) in try passphrases() { files["disk-keys/\(secret)"] = bytes }
+    for delivery in node.deliveries where delivery.reference.isPrivate && node.outputs.contains(.extraFiles) {
+      files["extra-files\(delivery.path.value)"] = try read(delivery.reference)
+    }
+    return files
+  }
+
+  private func read(_ reference: SecretReference) throws(Objection) -> [UInt8]? {
+    do throws(SecretError) {
+      return try SecretSource(reference, of: node.name.value)?.read(from: store)
+    } catch {
+      throw Objection(
+        "cannot get its secrets: \(error.message)", error.help ?? "run `imagegen secrets --check`")
+    }
+  }
+
+  private static func directory(with files: [String: [UInt8]], over results: String) throws(HostError)
+    -> String
+  {
+    var memory: String?
+    for place in [HostEnvironment.value("XDG_RUNTIME_DIR") ?? "", "/dev/shm"]
+    where memory == nil && place.hasPrefix("/") {
+      memory = try? HostFile.makeTemporaryDirectory(prefix: "imagegen-secrets", in: place)
+    }
+    let directory =
+      if let memory { memory } else { try HostFile.makeTemporaryDirectory(prefix: "imagegen-secrets") }
+    do throws(HostError) {
+      for name in ["extra-files", "disk-keys"] { try copy(results + name, to: directory + "/" + name) }
+      for (path, bytes) in files { try HostFile.write(bytes, to: directory + "/" + path, mode: 0o600) }
+    } catch {
+      try? HostFile.removeTree(directory)
+      throw error
+    }
+    return WorkingFolder().absolute(directory)
+  }
+
+  /// With all modes, whatever the umask: nixos-anywhere gives them to the node's directories.
+  private static func copy(_ path: String, to target: String) throws(HostError) {
+    guard let status = try HostFile.status(path) else { return }
+    guard status.kind == .directory else {
+      return try HostFile.write(
+        try HostFile.read(path, limit: SecretFolder.limit), to: target, mode: status.mode)
+    }
+    try HostFile.makeDirectories(target, mode: status.mode)
+    try HostFile.setMode(status.mode, of: target)
+    for entry in try HostFile.list(path) { try copy(path + "/" + entry.name, to: target + "/" + entry.name) }
+  }
+}

@@ -1,0 +1,54 @@
+internal import BundleEmission
+internal import Diagnostics
+internal import Digests
+internal import FleetModel
+internal import Host
+internal import Pipeline
+internal import Profiles
+internal import Publishing
+internal import SecretGeneration
+internal import SecretStore
+
+/// What a build takes from outside the profiles: the store, and the previous results.
+struct BuildInputs: Sendable {
+  let settings: BuildSettings
+  let context: FleetContext
+  let store: SecretFolder
+  let keys: ReleaseKeys
+  /// The fleet's previous results, which need not exist.
+  let former: String
+  /// Whether private files stay out of the results.
+  let withholdsSecrets: Bool
+
+  init(_ settings: BuildSettings, _ context: FleetContext, against out: String) {
+    let fleet = context.fleet.name.value
+    self.settings = settings
+    self.context = context
+    store = settings.secrets.folder(of: fleet)
+    keys = ReleaseKeys(store, otherBuild: settings.signatures.map { "\($0)/\(fleet)" })
+    former = "\(out)/\(fleet)"
+    withholdsSecrets = store.isSealed && !settings.decrypts
+  }
+
+  /// What is said of certificates that are no longer valid, or soon will not be.
+  var dates: CertificateDates { CertificateDates(store, now: HostClock.secondsSince1970) }
+
+  /// - Parameter scratch: A directory on a disk with room for compressed payloads.
+  func sources(scratch: String) -> ArtifactSources {
+    ArtifactSources(profiles: context.profiles.folder, scratch: scratch, threads: settings.jobs)
+  }
+
+  func environment(origins: OriginTexts, frames: PayloadFrames, signing: BundleSigning) -> BuildEnvironment {
+    let (folder, store, kept) = (context.profiles.folder, store, FormerCertificates(in: former))
+    return BuildEnvironment(
+      toolVersion: ToolVersion.number, signing: signing, frame: frames.size,
+      fingerprint: { reference, node in
+        guard !reference.isPrivate, let file = SecretFile(reference, of: node),
+          let text = (try? store.read(file)) ?? kept[file]
+        else { return nil }
+        return try? CertificateFacts(pem: text).fingerprint
+      },
+      text: { SourceFile.bytes(folder + "/" + $0) },
+      place: { origins.text(.profile($0)) })
+  }
+}

@@ -1,0 +1,88 @@
+internal import Artifacts
+internal import Diagnostics
+internal import Digests
+internal import Encodings
+internal import FleetModel
+internal import Host
+internal import NixEmission
+internal import Pipeline
+internal import Profiles
+internal import Publishing
+internal import SecretGeneration
+internal import Synchronization
+
+/// Files that several nodes have: the first to ask puts one into the stage.
+final class StagedPaths: Sendable {
+  private let paths = Mutex<Set<ArtifactPath>>([])
+
+  func claim(_ path: ArtifactPath) -> Bool { paths.withLock { $0.insert(path).inserted } }
+}
+
+/// What every node's task needs.
+struct NodeJob: Sendable {
+  struct Outcome: Sendable {
+    let report: Report
+    let node: Node?
+    /// Its files in the flake.
+    let flake: [StagedFile]
+    /// `report/findings.json`.
+    var findings: [UInt8]?
+    var secrets = SecretOmissions()
+    var lastCopies = LastCopies()
+  }
+
+  let inputs: BuildInputs
+  /// `InputIdentity.fleet`.
+  let identity: SHA256Digest
+  let environment: BuildEnvironment
+  let writer: StageWriter
+  let origins: OriginTexts
+  let dates: CertificateDates
+  let services = StagedPaths()
+  private var context: FleetContext { inputs.context }
+
+  func run(_ name: Name) -> Result<Outcome, PublishingError> {
+    let built = NodeBuilding.build(name, in: context, inputs: identity, environment: environment)
+    guard let products = built.value, !built.report.hasErrors else {
+      return .success(Outcome(report: built.report, node: nil, flake: []))
+    }
+    do throws(PublishingError) {
+      let texts = origins.adding(products.source)
+      let secrets = try BuiltSecrets(products.node, inputs)
+      let tree = products.tree.filled(with: secrets.contents)
+      _ = try writer.write(
+        tree, node: name.description, header: header(of: products), footer: secrets.manifest,
+        origin: texts.text)
+      var collisions: [ArtifactPath] = []
+      let new = products.flake.filter { !SharedServices.contains($0) || services.claim($0.path) }
+      let flake = try writer.write(ArtifactTree(new, collisions: &collisions))
+      var report = built.report
+      report.merge(dates.report(on: products.node))
+      var outcome = Outcome(
+        report: report, node: products.node, flake: flake.files)
+      outcome.findings = products.findings
+      outcome.secrets = SecretOmissions(secrets, of: context.fleet)
+      outcome.lastCopies = try PublishingError.host { () throws(HostError) in
+        try LastCopies(secrets, next: tree, inputs)
+      }
+      return .success(outcome)
+    } catch {
+      return .failure(error)
+    }
+  }
+
+  private func header(of products: NodeProducts) -> [JSONValue.Member] {
+    let release = context.fleet.release
+    return [
+      JSONValue.Member("fleet", .string(context.fleet.name.value.description)),
+      JSONValue.Member("node", .string(products.node.name.value.description)),
+      JSONValue.Member(
+        "release",
+        .object([
+          "version": .string(release.version.value), "sequence": .integer(release.sequence.value),
+          "epoch": .integer(release.epoch.value),
+        ])), JSONValue.Member("inputs", .string(products.inputs.description)),
+      JSONValue.Member("tool", .string(ToolVersion.name)),
+    ]
+  }
+}
