@@ -44,7 +44,7 @@ public struct FleetDeployment: Sendable {
       let checked = FleetLoading.node(name, in: context)
       let node = checked.value?.node
       return (
-        node: node.map { DeploymentNode($0, results: results) },
+        node: node.map { DeploymentNode($0, declared: fleet.secrets, results: results) },
         start: node.map { StartingNode($0, in: fleet) },
         report: checked.report.errors
       )
@@ -88,7 +88,7 @@ public struct FleetDeployment: Sendable {
     async throws(CommandFailure) -> Report
   {
     let (context, supplies) = try begin(plan.choices, talk: talk)
-    let run = try DeploymentRun(plan, flake: flake, context)
+    let run = DeploymentRun(plan, flake: flake, context)
     let planned = Set(plan.nodes.map(\.name))
     var record = RunRecord(plan, of: plan.nodes + nodes.filter { !planned.contains($0.name) })
     // New secrets and reboots do not hide which release can be taken back.

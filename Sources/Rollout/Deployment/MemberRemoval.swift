@@ -15,7 +15,7 @@ public struct MemberRemoval: Sendable {
   public private(set) var report = Report()
 
   /// Asks the nodes, and plans the removal.
-  public init(of node: DeploymentNode, from deployment: FleetDeployment) async {
+  public init(of node: DeploymentNode, from deployment: FleetDeployment) async throws(CommandFailure) {
     self.node = node
     let next = deployment.next
     let voters = deployment.nodes.filter { !$0.groups.isEmpty && $0.name != node.name }
@@ -23,6 +23,10 @@ public struct MemberRemoval: Sendable {
     // Whatever else answers at the address of a dead node is left alone.
     if survey[node.name].map(node.identityFindings)?.hasErrors == true { survey.answers[node.name] = nil }
     self.survey = survey
+    var asked = voters + [node]
+    asked.read(asked.contents(of: deployment.secrets))
+    report = try deployment.checkoutKeys().findings(asked, survey, next)
+    guard !report.hasErrors else { return }
     if node.clusterServices.isEmpty {
       report = node.finding(
         RolloutRules.noRemoval, "is not a member of any cluster",

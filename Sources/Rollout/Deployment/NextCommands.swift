@@ -28,6 +28,9 @@ public struct NextCommands: Sendable {
   /// A verb for the whole fleet.
   public func command(_ verb: String, _ options: String...) -> String { line([verb, fleet] + options) }
 
+  /// Another command of the tool, with the operator's directories.
+  func placed(_ command: String) -> String { ([command] + places.map(shellWord)).joined(separator: " ") }
+
   private func line(_ words: [String]) -> String {
     let end = words.firstIndex(of: "--") ?? words.endIndex
     var words = words

@@ -19,6 +19,10 @@ public struct NodeAnswer: Hashable, Sendable {
   public let identity: String?
   /// Whether the node trusts any release key.
   public let hasKeys: Bool
+  /// Its release keys.
+  public let trust: NodeTrust
+  /// The history of its secrets.
+  public let kept: KeptSecrets
   /// Whether a switch or another installation is in progress.
   public let isBusy: Bool
   /// Whether the node was removed from its clusters.
@@ -53,6 +57,7 @@ public struct NodeAnswer: Hashable, Sendable {
     identity =
       values["identity"] ?? report?.active.flatMap { active in active.fleet.map { "\($0)/\(active.node)" } }
     hasKeys = values["key"] != nil
+    (trust, kept) = (NodeTrust(values), KeptSecrets(values))
     isBusy = values["switch"] == "running" || report?.isRunning == true
     isRemoved = values["removed"] != nil
     let running = KernelRelease(values["kernel"]?[...] ?? "")

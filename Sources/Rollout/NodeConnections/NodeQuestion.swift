@@ -26,7 +26,8 @@ extension NodeShell {
     _ host: RemoteHost, _ question: NodeQuestion = NodeQuestion(), route: Route = .shared, seconds: Int = 120
   ) async throws(ConnectionFailure) -> NodeAnswer {
     let result = try await run(
-      Resource.describeNode + Resource.nixosSystem, question.arguments, on: host, route: route,
+      Resource.describeSecrets + Resource.describeNode + Resource.nixosSystem, question.arguments, on: host,
+      route: route,
       seconds: seconds)
     let answer = NodeAnswer(result.output, to: question)
     // Without sudo or a shell there is no answer, which is not that of a bare machine.

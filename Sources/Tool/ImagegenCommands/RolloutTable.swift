@@ -84,7 +84,7 @@ extension ToolTable {
         "remove", .one("NODE"), help: "only remove this node from its clusters, to retire or replace it"),
       OptionSpec("resume", help: "continue the last rollout"),
       OptionSpec("rollback", help: "take back what the last rollout changed"),
-    ] + InstallCommand.options,
+    ] + SecretOptions.options + InstallCommand.options,
     examples: [
       .init("imagegen deploy etcd", "show what an update of the fleet would do"),
       .init("imagegen deploy etcd --yes --canary node03", "do it, node03 first"),

@@ -16,7 +16,7 @@ extension Session {
   func nextCommands(_ part: FleetSelection.Part, words: [String], decisions: [String] = []) -> NextCommands {
     NextCommands(
       fleet: part.context.fleet.name.value.description, words: [arguments.verb] + words,
-      places: arguments.words(of: "profiles", "out", "secrets"), decisions: decisions)
+      places: arguments.words(of: "profiles", "out", "secrets", "identity"), decisions: decisions)
   }
 
   /// Where a rollout says what it does.

@@ -39,7 +39,7 @@ public struct DeploymentNode: Sendable {
   /// The groups that it votes in.
   let groups: [QuorumGroup]
   let services: [Service]
-  let secrets: DeliveredSecrets
+  var secrets: DeliveredSecrets
   /// How long its slowest service may take until it is ready, in seconds.
   let startSeconds: Int
   /// How long its services may take to stop, one after another, in seconds.
@@ -48,7 +48,7 @@ public struct DeploymentNode: Sendable {
   /// What was built for it. Nix has to be asked for that of a NixOS node.
   public internal(set) var release: BuiltRelease?
 
-  init(_ node: Node, results: String) {
+  init(_ node: Node, declared: [Name: SecretDeclaration] = [:], results: String) {
     name = node.name.value
     host = RemoteHost(node)
     identity = "\(node.fleet)/\(name)"
@@ -69,7 +69,7 @@ public struct DeploymentNode: Sendable {
         memberFiles: (service.state.map(\.path.value) + markers).map { "/var/lib/" + $0 },
         tasks: service.tasks.map { NodeTask($0, of: service) })
     }
-    secrets = DeliveredSecrets(node, directory: "\(results)/\(name)/extra-files")
+    secrets = DeliveredSecrets(node, declared: declared, directory: "\(results)/\(name)/extra-files")
     startSeconds = (node.services.map(\.start.timeout.value.milliseconds).max() ?? 0) / 1000
     stopSeconds = node.services.reduce(0) { $0 + min($1.start.stopTimeout.value.milliseconds / 1000, 86_400) }
     release = hasRelease ? system.release(in: "\(results)/\(name)") : nil

@@ -34,6 +34,8 @@ public struct DeploymentChoices: Sendable {
   public var atOnce: AtOnce?
   /// How much work the operator's machine does at the same time. It has no say in the steps.
   public var jobs = 1
+  /// Which secrets may change or come back.
+  public var secrets = SecretChoices()
   /// Rules of the nodes that are waived.
   public var skipped: [String] = []
   /// Which nodes reboot.

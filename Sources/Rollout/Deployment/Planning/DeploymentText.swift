@@ -29,7 +29,7 @@ extension DeploymentPlan {
     }
     for (task, node) in finalTasks { text += "then: task \(task.name) on \(node.name)\n" }
     if !unchanged.isEmpty { text += "unchanged: \(unchanged.listed)\n" }
-    return text
+    return text + secretCosts.map { "cost: \($0)\n" }.joined()
   }
 
   /// What was done, once it was carried out.
@@ -68,7 +68,7 @@ extension DeploymentPlan {
     if step.mayReboot, step.action != .reboot {
       cells.append(choices.reboot == .always ? "reboots" : "reboots if needed")
     }
-    return cells.joined(separator: "  ")
+    return (cells + SecretDelivery(step).cells).joined(separator: "  ")
   }
 
   /// The plan for programs.
@@ -83,6 +83,7 @@ extension DeploymentPlan {
         }),
       "nodes": .array(steps.sorted { $0.key < $1.key }.map { value(of: $0.value) }),
       "tasks": .strings(finalTasks.map(\.task.name)), "unchanged": .strings(unchanged.map(\.description)),
+      "costs": secretCosts.isEmpty ? nil : .strings(secretCosts),
     ])
   }
 
@@ -102,6 +103,7 @@ extension DeploymentPlan {
       "reloads": .strings(step.reloads), "stops": .strings(step.stops),
       "restartsKnown": .bool(step.knowsRestarts),
       "secrets": .strings(step.secrets), "tasks": .strings(tasks(before: step).map(\.name)),
+      "secretChanges": step.answer != nil && step.sendsSecrets ? SecretDelivery(step).value : nil,
     ])
   }
 }

@@ -30,12 +30,13 @@ extension FleetDeployment {
     let survey =
       isOffline || PlanCheck.placeholders(of: nodes, in: fleet).hasErrors
       ? nil : await settledSurvey(of: nodes)
-    var report = Report()
-    if let survey, choices.goal == .release {
-      report = await evaluate(&nodes, survey, width: FleetFlake.width(jobs: choices.jobs))
+    var report = try await admit(&nodes, survey, choices)
+    let isAdmitted = !report.hasErrors
+    if isAdmitted, let survey, choices.goal == .release {
+      report.merge(await evaluate(&nodes, survey, width: FleetFlake.width(jobs: choices.jobs)))
     }
     var steps: [Name: DeploymentStep] = [:]
-    for node in nodes where choices.nodes.contains(node.name) {
+    for node in nodes where isAdmitted && choices.nodes.contains(node.name) {
       if resumes, let built = node.release, built.digest != earlier?[node.name]?.digest {
         throw CommandFailure(
           status: .findings, message: "\(node.name) was built again since that rollout",
@@ -52,7 +53,7 @@ extension FleetDeployment {
     ) {
       BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)
     }
-    report.merge(PlanCheck(plan: plan, fleet: fleet, next: next, run: runName.text).report)
+    if isAdmitted { report.merge(PlanCheck(plan: plan, fleet: fleet, next: next, run: runName.text).report) }
     plan.report = report
     return plan
   }

@@ -34,7 +34,7 @@ struct PlanCheck {
     if !report.diagnostics.contains(where: { causes.contains($0.code) }) { report.merge(majorities) }
     report.merge(newGroups)
     report.merge(lastNodes)
-    report.merge(TrustCheck(plan: plan, next: next).report)
+    report.merge(SecretCheck(plan: plan, fleet: fleet, next: next).report)
     report.merge(Self.placeholders(of: plan.nodes, in: fleet))
     return report
   }
@@ -86,11 +86,11 @@ struct PlanCheck {
     }
     let unbuilt = node.system.buildFindings(of: node, next)
     guard !unbuilt.hasErrors else { return unbuilt }
-    let missing = node.secrets.missing
-    guard !missing.isEmpty || node.release?.isSigned == false else { return Report() }
+    guard node.release?.isSigned == false, node.secrets.missing(on: step.answer).isEmpty else {
+      return Report()
+    }
     return node.finding(
-      RolloutRules.secrets,
-      missing.isEmpty ? "has an unsigned bundle" : "needs secrets that do not exist: \(Self.some(missing))",
+      RolloutRules.secrets, "has an unsigned bundle",
       help: "run `\(next.command("secrets"))`, then `\(next.again)`")
   }
 
@@ -225,7 +225,7 @@ struct PlanCheck {
     return report
   }
 
-  private static func some(_ paths: [String]) -> String {
+  static func some(_ paths: [String]) -> String {
     paths.prefix(3).joined(separator: ", ") + (paths.count > 3 ? " and \(paths.count - 3) more" : "")
   }
 }

@@ -3,6 +3,7 @@ internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
+internal import SecretStore
 
 /// Carries out a plan: everything is staged on all nodes before the first one switches, then wave follows wave. The first
 /// failure ends the run.
@@ -10,24 +11,21 @@ struct DeploymentRun: Sendable {
   private let plan: DeploymentPlan
   private let context: RunContext
   private var switches: [Name: NodeSwitch] = [:]
+  private var deliveries: [Name: SecretDelivery] = [:]
 
-  /// Reads the secrets now: a build may replace the output directory during the run.
-  init(_ plan: DeploymentPlan, flake: FleetFlake, _ context: RunContext) throws(CommandFailure) {
+  init(_ plan: DeploymentPlan, flake: FleetFlake, _ context: RunContext) {
     self.plan = plan
     self.context = context
     for wave in plan.rollout.waves {
       for step in wave.nodes.compactMap({ plan.steps[$0] }) {
-        guard let secrets = step.sendsSecrets ? step.node.secrets.archive() : [] else {
-          throw CommandFailure(
-            status: .environment,
-            message: "tar cannot read the secrets of \(step.node.name) in the output directory",
-            help: "run `\(context.next.command("build"))`")
-        }
+        let delivery = SecretDelivery(step)
+        deliveries[step.node.name] = delivery
         let isWithoutMajority =
           wave.kind == .repair || !wave.interrupts.isEmpty
           || step.node.groups.contains { plan.order.sizes[$0.name.value] ?? .max < $0.voters.count }
         let order = UpdateOrder(
-          step: step, secrets: secrets, isWithoutMajority: isWithoutMajority, flake: flake, context: context)
+          step: step, secrets: delivery.archive, isWithoutMajority: isWithoutMajority, flake: flake,
+          context: context)
         switches[step.node.name] = NodeSwitch(
           step: step, updater: step.node.system.updater(for: order), context: context)
       }
@@ -40,6 +38,7 @@ struct DeploymentRun: Sendable {
     var report = await context.each(nodes, width: width) { node throws(ConnectionFailure) in
       try await switches[node.name]?.stage() ?? Report()
     }
+    if !report.hasErrors { report.merge(await keepSecrets(of: nodes)) }
     let waves = plan.rollout.waves
     for (index, wave) in waves.enumerated() where !report.hasErrors {
       if waves.count > 1 { context.talk.tell("step \(index + 1) of \(waves.count): \(wave.nodes.listed)") }
@@ -47,6 +46,18 @@ struct DeploymentRun: Sendable {
     }
     for (task, node) in plan.finalTasks where !report.hasErrors {
       report.merge(await context.run(task, on: node))
+    }
+    return report
+  }
+
+  /// Every value that the run replaces, on a node or in the store, has a copy on the nodes first.
+  private func keepSecrets(of nodes: [DeploymentNode]) async -> Report {
+    var report = await context.each(nodes) { node throws(ConnectionFailure) in
+      try await deliveries[node.name]?.announce(context) ?? Report()
+    }
+    guard !report.hasErrors else { return report }
+    do throws(SecretError) { try plan.storeRestoredSecrets() } catch {
+      report.add(Diagnostic(RolloutRules.secrets, error.message, at: nil, help: error.help))
     }
     return report
   }
@@ -64,7 +75,9 @@ struct DeploymentRun: Sendable {
     guard !report.hasErrors else { return report }
     // Nodes of one wave may wait for each other, so none waits for its turn.
     report = await context.each(nodes, width: 256) { node throws(ConnectionFailure) in
-      try await switches[node.name]?.run() ?? Report()
+      let report = try await switches[node.name]?.run() ?? Report()
+      if !report.hasErrors { await deliveries[node.name]?.settle(context) }
+      return report
     }
     let rebooting = steps.filter(\.mayReboot).map(\.node)
     // Nodes that were down together are voters now.

@@ -28,9 +28,10 @@ struct Supplies: Sendable {
     }
     do throws(HostError) {
       installer = try HostFile.read(path, limit: 64 << 20)
-      for file in try secrets.releaseFiles() where !file.isPrivate {
+      // release.pub first: a run that is killed after another signer's key must not lock the fleet's store out.
+      for file in try secrets.releaseFiles().reversed() where !file.isPrivate {
         if let bytes = try? secrets.read(file) {
-          keys.append(File(path: "/etc/imagegen/keys.d/" + file.name, bytes: bytes))
+          keys.append(File(path: "\(NodeTrust.directory)/\(file.name)", bytes: bytes))
         }
       }
     } catch {

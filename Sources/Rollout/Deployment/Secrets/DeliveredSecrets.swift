@@ -1,55 +1,81 @@
-internal import Digests
 internal import FleetModel
 internal import Host
 internal import NodeConnections
+internal import SecretStore
 
-/// The secrets and certificates of a node, as `build` wrote them to `extra-files`.
+/// The secrets and certificates of a node. They go from the store to the node through memory alone.
 struct DeliveredSecrets: Sendable {
+  /// In order of path.
+  private(set) var files: [DeliveredFile]
+  /// `nil` until the files are read.
+  private(set) var store: StoreContents?
+  /// `extra-files`, for what the build makes.
   private let directory: String
-  /// All files, by their paths on the node.
-  let paths: [String]
-  /// Certificates, those of CAs included.
-  private(set) var certificates: [String] = []
-  /// Certificates of CAs.
-  private(set) var authorities: [(name: Name, path: String)] = []
 
-  init(_ node: Node, directory: String) {
+  init(_ node: Node, declared: [Name: SecretDeclaration], directory: String) {
     self.directory = directory
-    let others =
+    let built =
       [node.clusterConfig?.path.description].compactMap(\.self) + node.target.nodeSystem.secrets(of: node)
-    paths = Set(node.deliveries.map(\.path.value.description) + others).sorted()
-    for delivery in node.deliveries {
-      let path = delivery.path.value.description
-      switch delivery.reference {
-      case .hostKey, .hostPublicKey, .clusterConfig, .secret, .certificateKey, .givenKey, .variables: break
-      case .certificate, .givenCertificate: certificates.append(path)
-      case .authorityCertificate(let name):
-        certificates.append(path)
-        authorities.append((name, path))
+    let all =
+      built.map { DeliveredFile(path: $0) }
+      + node.deliveries.map { DeliveredFile($0, of: node.name.value, declared: declared) }
+    var seen = Set<String>()
+    files = all.filter { seen.insert($0.path).inserted }.sorted { $0.path < $1.path }
+  }
+
+  var paths: [String] { files.map(\.path) }
+  /// Paths of certificates, those of CAs included.
+  var certificates: [String] { files.filter(\.isCertificate).map(\.path) }
+  /// The files of the store that they are made of.
+  var sources: [SecretFile] { files.flatMap { $0.source?.files ?? [] } }
+
+  func files(at paths: [String]) -> [DeliveredFile] {
+    let paths = Set(paths)
+    return files.filter { paths.contains($0.path) }
+  }
+
+  /// What the profiles call the secrets at these paths.
+  func names(of paths: [String]) -> [String] { files(at: paths).filter { $0.stored != nil }.names }
+
+  /// Takes what the store has; the result says why a file cannot be made of that.
+  mutating func read(_ store: StoreContents) -> SecretError? {
+    self.store = store
+    var failure: SecretError?
+    for (index, file) in files.enumerated() {
+      if let source = file.source {
+        guard source.files.allSatisfy({ store.values[$0] != nil }) else { continue }
+        do throws(SecretError) { files[index].bytes = try source.read(through: store.read) } catch {
+          failure = error
+        }
+      } else {
+        files[index].bytes = try? HostFile.read(directory + file.path, limit: SecretFolder.limit)
       }
+    }
+    return failure
+  }
+
+  /// Whether the node has a host key that is not the store's. Other tools may decrypt their secrets with it.
+  func keepsHostKey(on answer: NodeAnswer?) -> Bool {
+    files.contains { file in
+      file.role == .hostKey && file.stored?.isPrivate == true
+        && answer?.secrets[file.path].map { $0 != file.digest } == true
     }
   }
 
-  func bytes(of path: String) -> [UInt8]? { try? HostFile.read(directory + path, limit: 1 << 20) }
+  /// The files that a node should have of these.
+  func wanted(on answer: NodeAnswer?) -> [DeliveredFile] {
+    keepsHostKey(on: answer) ? files.filter { $0.role != .hostKey } : files
+  }
 
-  /// Files that `imagegen secrets` has not created yet.
-  var missing: [String] { paths.filter { (try? HostFile.status(directory + $0)) == nil } }
+  /// Files that neither the store nor the build has.
+  func missing(on answer: NodeAnswer?) -> [DeliveredFile] {
+    wanted(on: answer).filter { file in
+      file.source == nil ? file.bytes == nil : file.stored.flatMap { store?.missing.contains($0) } == true
+    }
+  }
 
   /// Files that the node lacks, or has with another content.
   func changed(on answer: NodeAnswer) -> [String] {
-    paths.filter { path in
-      bytes(of: path).map { SHA256.digest(of: $0).description != answer.secrets[path] } ?? false
-    }
-  }
-
-  /// The files as a tar archive; `nil` if they cannot be read.
-  func archive() -> [UInt8]? {
-    let files =
-      paths.isEmpty ? ["--files-from", "/dev/null"] : ["--directory", directory] + paths.map { "." + $0 }
-    guard
-      let tar = try? HostProgram.run(
-        ["tar", "--owner=0", "--group=0", "--hard-dereference", "-cf", "-"] + files), tar.status == 0
-    else { return nil }
-    return tar.output
+    wanted(on: answer).filter { $0.digest != nil && $0.digest != answer.secrets[$0.path] }.map(\.path)
   }
 }

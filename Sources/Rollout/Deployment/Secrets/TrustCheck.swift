@@ -4,47 +4,83 @@ internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 internal import SecretGeneration
+internal import SecretStore
 
 /// Nodes change one after the other, so those with the new CA files and those with the old ones have to trust each other.
 /// The first certificate of a CA file signs; all of them are trusted.
 struct TrustCheck {
+  private typealias Keys = [[UInt8]]
+
   let plan: DeploymentPlan
   let next: NextCommands
 
   var report: Report {
-    var built: [Name: [[UInt8]]] = [:]
+    var built: [Name: Keys] = [:]
     for step in plan.steps.values where step.sendsSecrets && step.answer != nil {
-      for (name, path) in step.node.secrets.authorities where built[name] == nil {
-        built[name] = step.node.secrets.bytes(of: path).map(Self.keys)
+      for file in step.node.secrets.files {
+        if case .authority(let name) = file.role, built[name] == nil {
+          built[name] = file.bytes.map(Self.keys)
+        }
       }
     }
     var report = Report()
     for node in plan.nodes {
-      // A node that is down loses nothing, and neither does one without peers.
+      // A node that is down loses nothing, and neither does one without peers, or one that changes with all of them.
+      let groups = node.groups.filter { $0.voters.count > 1 && !changesAtOnce($0) }.map(\.name.value)
       guard let answer = plan.survey?[node.name], plan.survey?.state(of: node).state == .ready,
-        node.groups.contains(where: { $0.voters.count > 1 })
+        !groups.isEmpty
       else { continue }
-      for (name, path) in node.secrets.authorities {
-        guard let new = built[name], let old = answer.certificates[path].map(Self.keys),
-          !new.prefix(1).allSatisfy(old.contains) || !old.prefix(1).allSatisfy(new.contains)
+      for file in node.secrets.files {
+        guard case .authority(let name) = file.role, let new = built[name],
+          let old = answer.certificates[file.path].map(Self.keys), !Self.agree(old, new)
         else { continue }
-        let step = new.prefix(1).allSatisfy(old.contains) ? "sign" : "trust"
         built[name] = nil
+        let atOnce =
+          "`\(next.withAllNodes.command("deploy"))"
+          + groups.filter { !plan.choices.together.contains($0) }.map { " --together \($0)" }.joined() + "`"
+        let help =
+          rotation(of: name, from: old, to: new, node.secrets.store?.folder).map {
+            "run \($0), and deploy each step of the rotation before the next"
+          }
+          ?? "get the store with the CA that the nodes use; if that is lost, run \(atOnce) to replace it with an interruption"
         report.merge(
           node.finding(
             RolloutRules.distrust,
             "and the updated nodes would not trust each other's certificates of CA \(name)",
-            help:
-              "run `\(next.command("secrets", "--rotate", name.description, "--step", step))`, and deploy each step "
-              + "of the rotation before the next; to replace the CA at once, stop the services on all nodes first"
-          ))
+            help: help))
       }
     }
     return report
   }
 
+  private func changesAtOnce(_ group: QuorumGroup) -> Bool {
+    plan.choices.together.contains(group.name.value)
+      && group.voters.allSatisfy { plan.steps[$0.value] != nil || plan.survey?[$0.value] == nil }
+  }
+
+  /// The commands for the furthest step of the store's rotation that a node can take; `nil` if none leads on from what it has.
+  private func rotation(of authority: Name, from running: Keys, to built: Keys, _ store: SecretFolder?)
+    -> String?
+  {
+    let keys = { (generation: String) in
+      (try? store?.read(SecretFile.authority(authority, generation: generation).certificate)).map(Self.keys)
+    }
+    guard let old = keys("old"), let new = keys("new") else { return nil }
+    let command = { (step: AuthorityRotation.Step) in
+      "`\(next.command("secrets", "--rotate", authority.description, "--step", step.rawValue))`"
+    }
+    if Self.agree(running, new + old) { return command(.sign) }
+    guard Self.agree(running, old + new) else { return nil }
+    // Straight after `retire`, `trust` would begin the next rotation.
+    return (built == new ? "\(command(.sign)), then " : "") + command(.trust)
+  }
+
+  private static func agree(_ one: Keys, _ other: Keys) -> Bool {
+    one.prefix(1).allSatisfy(other.contains) && other.prefix(1).allSatisfy(one.contains)
+  }
+
   /// What identifies the CAs of a file. A CA keeps its key when its certificate is renewed.
-  private static func keys(_ pem: [UInt8]) -> [[UInt8]] {
+  private static func keys(_ pem: [UInt8]) -> Keys {
     CertificateFacts.all(in: pem).map { $0.keyIdentifier ?? Array($0.fingerprint.description.utf8) }
   }
 }

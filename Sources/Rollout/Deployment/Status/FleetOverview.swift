@@ -18,10 +18,14 @@ public struct FleetOverview: Sendable {
   ///
   /// - Parameter now: Seconds since 1970.
   public init(_ deployment: FleetDeployment, _ survey: FleetSurvey, now: Int) {
-    let nodes = deployment.nodes.map {
-      NodeOverview($0, survey.answers[$0.name], next: deployment.next, now: now)
+    let store = StoreComparison(deployment, survey)
+    let nodes = store.nodes.map { node in
+      NodeOverview(
+        node, survey.answers[node.name],
+        secrets: { SecretOverview(node, $0, keys: store.keys, deployment, now: now) },
+        next: deployment.next)
     }
-    report = nodes.reduce(into: Report()) { $0.merge($1.report) }
+    report = nodes.reduce(into: store.report) { $0.merge($1.report) }
     rows = nodes.map(\.cells)
     text = "\(deployment.fleet.name.value): release \(deployment.fleet.release.version.value)\n"
     var groups: [JSONValue] = []

@@ -4,7 +4,6 @@ internal import Encodings
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
-internal import SecretGeneration
 
 /// One node in `status`: a row for people, an object for programs, and what needs attention.
 struct NodeOverview {
@@ -18,11 +17,10 @@ struct NodeOverview {
   private var health = ""
   private var notes: [String] = []
 
-  /// Certificates that expire sooner need attention.
-  private static let days = 30
-
-  /// - Parameter now: Seconds since 1970.
-  init(_ node: DeploymentNode, _ answer: FleetSurvey.Answer?, next: NextCommands, now: Int) {
+  init(
+    _ node: DeploymentNode, _ answer: FleetSurvey.Answer?, secrets: (NodeAnswer) -> SecretOverview,
+    next: NextCommands
+  ) {
     self.node = node
     self.next = next
     add("name", .string(node.name.description))
@@ -44,7 +42,10 @@ struct NodeOverview {
         return
       }
       describeHealth(status)
-      describeSecrets(answer, now: now)
+      let secrets = secrets(answer)
+      members += secrets.members
+      notes += secrets.notes
+      report.merge(secrets.report)
       if answer.needsReboot { add("rebootDue", .bool(true), note: "reboot due") }
     }
   }
@@ -98,29 +99,5 @@ struct NodeOverview {
           RolloutRules.unhealthy, "is not ready: \(unit)\(reason)",
           help: "run `journalctl -u \(unit)` on the node"))
     }
-  }
-
-  private mutating func describeSecrets(_ answer: NodeAnswer, now: Int) {
-    let changed = node.secrets.changed(on: answer)
-    if !changed.isEmpty {
-      add("changedSecrets", .strings(changed), note: "secrets to deploy: \(changed.count)")
-    }
-    let ends = answer.certificates.flatMap { path, pem in
-      CertificateFacts.all(in: pem).map { ($0.notAfter, path) }
-    }
-    guard let (end, path) = ends.min(by: <) else { return }
-    let days = (end - now) / 86_400
-    add("certificateDays", .integer(days), note: "certificates: \(days) days")
-    guard days < Self.days else { return }
-    let rotation = node.secrets.authorities.first { $0.path == path }.map {
-      next.command("secrets", "--rotate", $0.name.description, "--step", "trust")
-    }
-    report.merge(
-      node.finding(
-        RolloutRules.expiry,
-        "has a certificate that \(end < now ? "has expired" : "expires in \(days) days"): \(path)",
-        help:
-          "run `\(rotation ?? next.command("secrets"))`, then `\(next.command("deploy", "--secrets-only", "--yes"))`",
-        severity: end < now ? .error : nil))
   }
 }

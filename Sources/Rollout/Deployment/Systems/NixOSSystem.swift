@@ -14,7 +14,9 @@ struct NixOSSystem: NodeSystem {
   func stuckHelp(_ next: NextCommands) -> String { "reboot the node" }
 
   func secrets(of node: Node) -> [String] { node.access.consolePassword.map { [$0.path.description] } ?? [] }
-  func files(for node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies) -> [Supplies.File] { [] }
+  func files(for node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies) -> [Supplies.File] {
+    answer.hasKeys ? [] : supplies.keys
+  }
 
   func release(in directory: String) -> BuiltRelease? { nil }
   func release(of node: Name, in flake: FleetFlake) async throws(FleetFlake.Failure) -> BuiltRelease? {

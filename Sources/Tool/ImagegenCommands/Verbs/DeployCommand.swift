@@ -25,9 +25,11 @@ struct DeployCommand {
       if options.builds {
         let built = try await FleetBuild(part, registry: selection.registry, settings: BuildSettings(session))
           .run()
-        // Of the warnings, only those about certificates concern a rollout.
+        // Of the warnings, only those about certificates and lost secrets concern a rollout.
         for finding in built.report.diagnostics
-        where finding.severity == .error || finding.name.hasPrefix("certificate-") {
+        where finding.severity == .error || finding.name.hasPrefix("certificate-")
+          || finding.name == "last-copy"
+        {
           report.add(finding)
         }
         if report.hasErrors { break }
@@ -55,6 +57,7 @@ struct DeployCommand {
     async throws(CommandFailure) -> Report
   {
     let choices = try options.choices(for: deployment, nodes: nodes, jobs: session.jobs)
+    if options.secrets.recovers { return try await recover(choices, of: deployment) }
     let plan = try await deployment.plan(choices, resumes: options.resumes, isOffline: options.isOffline)
     let isPossible = !plan.report.hasErrors && !plan.isEmpty
     try show(plan.text, plan.value, isPossible: isPossible, of: deployment)
@@ -77,7 +80,7 @@ struct DeployCommand {
   private nonisolated(nonsending) mutating func remove(
     _ node: DeploymentNode, from deployment: FleetDeployment
   ) async throws(CommandFailure) -> Report {
-    let removal = await MemberRemoval(of: node, from: deployment)
+    let removal = try await MemberRemoval(of: node, from: deployment)
     var report = removal.report
     try show(removal.text, removal.value, isPossible: !report.hasErrors, of: deployment)
     guard options.isAnswered, !report.hasErrors else { return report }
@@ -86,6 +89,22 @@ struct DeployCommand {
       session.tell(
         "removed \(node.name); delete it from the profiles or replace its machine, then run `\(deployment.next.command("deploy"))`"
       )
+    }
+    return report
+  }
+
+  private nonisolated(nonsending) mutating func recover(
+    _ choices: DeploymentChoices, of deployment: FleetDeployment
+  )
+    async throws(CommandFailure) -> Report
+  {
+    let recovery = try await StoreRecovery(choices, of: deployment)
+    let isPossible = !recovery.report.hasErrors && !recovery.isEmpty
+    try show(recovery.text, recovery.value, isPossible: isPossible, of: deployment)
+    guard options.isAnswered, isPossible else { return recovery.report }
+    let report = try await recovery.carryOut(talk: session.rolloutTalk)
+    if !report.hasErrors {
+      session.tell("done; commit or back up the store, then run `\(deployment.next.command("deploy"))`")
     }
     return report
   }

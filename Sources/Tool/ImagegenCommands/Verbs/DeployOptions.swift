@@ -16,11 +16,14 @@ struct DeployOptions {
   /// The node that leaves its clusters.
   var removed: String? { arguments.value("remove") }
   /// Whether the results are written again first.
-  var builds: Bool { !["offline", "resume", "rollback", "remove"].contains(where: arguments.flag) }
+  var builds: Bool {
+    !["offline", "resume", "rollback", "remove"].contains(where: arguments.flag) && !secrets.recovers
+  }
+  var secrets: SecretOptions { SecretOptions(arguments: arguments) }
 
   /// What to type for the same plan.
   var words: [String] {
-    arguments.operands + arguments.words(of: "canary", "remove")
+    arguments.operands + arguments.words(of: "canary", "remove") + secrets.words
       + ["all", "secrets-only", "resume", "rollback", "yes"].filter(arguments.flag).map { "--" + $0 }
   }
 
@@ -50,7 +53,7 @@ struct DeployOptions {
           ? "--all cannot be combined with node names" : "deploy needs a node, a fleet or --all",
         help: "run `imagegen deploy FLEET`")
     }
-    for (option, others) in Self.conflicts where arguments.flag(option) {
+    for (option, others) in Self.conflicts + SecretOptions.conflicts where arguments.flag(option) {
       if let other = others.first(where: arguments.flag) {
         throw .usage("--\(option) cannot be combined with --\(other)", help: "remove one of them")
       }
@@ -91,7 +94,9 @@ struct DeployOptions {
 
   /// Names of nodes and groups are one fleet's: another would refuse them after the first has changed.
   func check(fleets: Int) throws(CommandFailure) {
-    let named = ["canary", "without", "interrupt", "together", "pin", "remove"].first(where: arguments.flag)
+    let named =
+      (["canary", "without", "interrupt", "together", "pin", "remove"] + SecretOptions.options.map(\.long))
+      .first(where: arguments.flag)
     guard fleets > 1, let named else { return }
     throw .usage("--\(named) cannot be used with several fleets", help: "deploy one fleet at a time")
   }
@@ -103,6 +108,8 @@ struct DeployOptions {
     var choices = DeploymentChoices()
     choices.goal =
       arguments.flag("rollback") ? .rollback : arguments.flag("secrets-only") ? .secrets : .release
+    choices.secrets = try secrets.choices(for: deployment.fleet)
+    if !choices.secrets.restored.isEmpty { choices.goal = .secrets }
     for word in arguments.values("without") { choices.without.insert(try deployment.node(word).name) }
     choices.nodes = Set(nodes).subtracting(choices.without)
     if let word = arguments.value("canary") { choices.canary = try deployment.node(word).name }

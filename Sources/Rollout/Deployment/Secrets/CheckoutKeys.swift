@@ -1,0 +1,109 @@
+internal import Diagnostics
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+internal import RolloutPlanning
+internal import SecretGeneration
+internal import SecretStore
+
+/// The release keys of a checkout, and whether nodes trust it. Only private keys count: every clone has the public ones.
+struct CheckoutKeys: Sendable {
+  /// Why a node does not trust a checkout.
+  enum Distrust: Hashable {
+    /// It trusts these keys only.
+    case otherKeys(Set<String>)
+    case revoked
+    /// A file of its keys cannot be read.
+    case fault(String)
+    /// It has no keys, and nothing shows that its secrets are from this store.
+    case otherSecrets
+  }
+
+  private let store: SecretFolder
+  /// Identifiers of the keys that can sign here.
+  private(set) var held: Set<String> = []
+  /// The `.pub` files, those of other signers too.
+  private(set) var published: [(name: String, key: ReleasePublicKey)] = []
+
+  init(_ store: SecretFolder) throws(SecretError) {
+    self.store = store
+    for file in try SecretError.onHost({ () throws(HostError) in try store.releaseFiles() }) {
+      let bytes = try store.read(file)
+      if !file.isPrivate {
+        if let key = ReleasePublicKey(line: bytes) { published.append((file.name, key)) }
+      } else if let signer = ReleaseSigner(store, key: file), signer.sign(Array("imagegen/held".utf8)) != nil
+      {
+        held.insert(signer.publicKey.identifier)
+      }
+    }
+  }
+
+  /// One key is enough, whatever the node's threshold: that is for releases, and no checkout has both signers' keys.
+  ///
+  /// - Parameter node: With its secrets read.
+  func distrust(of node: DeploymentNode, _ answer: NodeAnswer) -> Distrust? {
+    let trust = answer.trust
+    if let fault = trust.fault { return .fault(fault) }
+    if !held.isEmpty, held.isSubset(of: trust.revoked) { return .revoked }
+    guard trust.keys.isEmpty else {
+      return held.isDisjoint(with: trust.trusted) ? .otherKeys(trust.trusted) : nil
+    }
+    // The node is about to get the public keys.
+    if held.isEmpty, !published.isEmpty, answer.status?.release != nil { return .otherKeys([]) }
+    let found = node.secrets.files.filter { $0.stored?.isPrivate == true && answer.secrets[$0.path] != nil }
+    let isSame = { (file: DeliveredFile) in file.digest == answer.secrets[file.path] }
+    // Two stores may have been given the same value, and a machine that is taken over has its own host key.
+    let isProved = found.contains { isSame($0) && $0.declaration?.kind.isGiven != true }
+    return isProved || found.allSatisfy { isSame($0) || $0.role == .hostKey } ? nil : .otherSecrets
+  }
+
+  /// One finding for all nodes with the same reason. Another node's machine is reported as that.
+  func findings(
+    _ nodes: [DeploymentNode], _ survey: FleetSurvey, _ next: NextCommands, severity: Severity? = nil
+  ) -> Report {
+    var names: [Distrust: [Name]] = [:]
+    for node in nodes {
+      guard let answer = survey[node.name], !node.identityFindings(answer).hasErrors,
+        let distrust = distrust(of: node, answer)
+      else { continue }
+      names[distrust, default: []].append(node.name)
+    }
+    return names.sorted { $0.value[0] < $1.value[0] }.reduce(into: Report()) { report, group in
+      let (reason, help) = explain(group.key, next)
+      report.add(
+        Diagnostic(
+          SecretRules.untrusted, "this checkout is not trusted by \(group.value.abridged): \(reason)",
+          at: nil,
+          help: help, severity: severity, node: group.value[0].description))
+    }
+  }
+
+  private func explain(_ distrust: Distrust, _ next: NextCommands) -> (reason: String, help: String) {
+    let list = { (keys: Set<String>) in keys.sorted().joined(separator: ", ") }
+    let anew = "`\(next.command("deploy", "--start-anew"))`"
+    let get = "get the fleet's current store from git, from whoever deployed last or from a backup"
+    let lost =
+      "\(get); only if every copy is lost, run "
+      + (held.isEmpty
+        ? "`\(next.command("secrets", "--start-anew"))`, then \(anew)" : "\(anew) to see what that costs")
+    switch distrust {
+    case .otherKeys(let keys):
+      let own = held.isEmpty ? "no private release key" : "the release key \(list(held))"
+      return ("\(store.path) has \(own)" + (keys.isEmpty ? "" : ", and needs \(list(keys))"), lost)
+    case .revoked:
+      return (
+        "its release key \(list(held)) is revoked",
+        "\(get); if this is it, run `\(next.command("secrets", "--release-key", "next"))`, "
+          + "and copy release-next.pub to \(NodeTrust.directory) on each node"
+      )
+    case .fault(let fault):
+      return ("ND002: \(fault)", "correct the file on the node, then run `\(next.again)`")
+    case .otherSecrets: return ("the secrets there are not those of \(store.path)", lost)
+    }
+  }
+}
+
+extension [Name] {
+  /// `node01, node02, node03 and 9 more`.
+  var abridged: String { prefix(3).listed + (count > 3 ? " and \(count - 3) more" : "") }
+}

@@ -1,0 +1,141 @@
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+internal import SecretStore
+
+/// What speaks against the secrets of a plan.
+struct SecretCheck {
+  let plan: DeploymentPlan
+  let fleet: Fleet
+  let next: NextCommands
+
+  var report: Report {
+    var report = Report()
+    let deliveries = plan.deliveries
+    for node in plan.nodes where plan.choices.nodes.contains(node.name) { report.merge(missing(for: node)) }
+    for delivery in deliveries where delivery.step.action != .reboot {
+      if let answer = delivery.step.answer { report.merge(delivery.step.node.recordFindings(answer)) }
+      report.merge(unreadVariables(delivery))
+    }
+    let stale = deliveries.grouped { delivery in
+      delivery.files.filter { delivery.history?.hasLeft($0) == true && !delivery.isRestored($0) }
+    }
+    for (file, nodes) in stale { report.merge(staleValue(of: file, on: nodes)) }
+    report.merge(dataKeys(deliveries, besides: stale.map(\.file.name)))
+    report.merge(TrustCheck(plan: plan, next: next).report)
+    return report
+  }
+
+  private func recovery(of name: Name) -> String {
+    next.command("deploy", "--recover-secret", name.description)
+  }
+
+  private func missing(for node: DeploymentNode) -> Report {
+    let answer = plan.survey?[node.name]
+    let isNeeded = plan.steps[node.name]?.sendsSecrets == true
+    guard node.hasRelease, isNeeded || plan.choices.sendsSecrets else { return Report() }
+    let missing = node.secrets.missing(on: answer)
+    guard !missing.isEmpty else { return Report() }
+    let history = answer.flatMap(node.secretHistory)
+    let helps = Dictionary(grouping: missing) { file -> String in
+      let supply = file.supply(on: node.name, of: fleet, next)
+      let again = "then `\(next.again)`"
+      guard let (name, kind) = file.declaration else {
+        return file.source == nil && !node.profile.outputs.contains(.extraFiles)
+          ? "add extra-files to its outputs"
+          : "run `\(supply)`, \(again)"
+      }
+      guard file.key.flatMap({ history?.entries[$0] }) != nil else { return "run `\(supply)`, \(again)" }
+      return "update the store, or run `\(recovery(of: name))` to copy the value from the nodes"
+        + (kind.isGiven ? "; for another value, run `\(supply)`" : "")
+    }
+    return helps.sorted { $0.key < $1.key }.reduce(into: Report()) { report, group in
+      let what =
+        isNeeded
+        ? "needs secrets that do not exist" : "has secrets that are not in this store, and not compared"
+      report.merge(
+        node.finding(
+          RolloutRules.secrets, "\(what): \(PlanCheck.some(group.value.names))", help: group.key,
+          severity: isNeeded ? nil : .warning))
+    }
+  }
+
+  private func staleValue(of file: DeliveredFile, on nodes: [DeploymentNode]) -> Report {
+    guard let store = nodes.first?.secrets.store?.folder, let stored = file.stored else { return Report() }
+    var help = "update the store from git or from whoever deployed last"
+    var severity: Severity?
+    switch file.role {
+    case .declared(let name, _):
+      help +=
+        ", or run `\(recovery(of: name))` to copy the nodes' value; to return to the old one on purpose, run "
+        + "`\(next.command("deploy", "--restore-secret", name.description))`"
+    case .certificate(let request):
+      let files = stored.isPrivate ? [stored, .certificate(request, of: nodes[0].name)] : [stored]
+      help +=
+        "; or delete \(files.map(store.path(of:)).joined(separator: " and ")), and run `\(next.command("secrets"))` "
+        + "to issue a new certificate"
+    case .authority(let name) where store.isRotating(name):
+      (help, severity) = (help + ", unless you are returning to a step of the rotation", .warning)
+    case .authority(let name):
+      help +=
+        "; if that is lost, run `\(next.command("secrets", "--rotate", name.description, "--step", "trust"))`"
+    case .hostKey, .derived: break
+    }
+    let names = nodes.map(\.name)
+    return Report(
+      Diagnostic(
+        SecretRules.stale,
+        "\(store.path) has a value of \(file.name) that was already replaced on \(names.abridged)",
+        at: nil, help: help, severity: severity, node: names[0].description))
+  }
+
+  private func dataKeys(_ deliveries: [SecretDelivery], besides stale: [String]) -> Report {
+    var report = Report()
+    var unused = plan.choices.secrets.replacedKeys
+    for (file, nodes) in deliveries.grouped(\.replacedKeys) {
+      guard let name = file.declaration?.name, unused.remove(name) == nil, !stale.contains(file.name),
+        !plan.choices.secrets.restored.contains(name)
+      else { continue }
+      report.add(
+        Diagnostic(
+          SecretRules.dataKey,
+          "key \(name) would be replaced on \(nodes.map(\.name).abridged), where data may be encrypted with it",
+          at: nil,
+          help: "run `\(recovery(of: name))` to keep the nodes' key; if no data needs it any more, run "
+            + "`\(next.again) --replace-key \(name)`", node: nodes[0].name.description))
+    }
+    for name in unused.sorted() {
+      report.add(
+        Diagnostic(
+          SecretRules.dataKey,
+          "--replace-key \(name) has no effect: this plan replaces no key32 of that name", at: nil,
+          help: "remove the option", severity: .warning))
+    }
+    return report
+  }
+
+  /// A service's variables are in a file whose name changes with their declaration.
+  private func unreadVariables(_ delivery: SecretDelivery) -> Report {
+    let node = delivery.step.node
+    let sent = Set(delivery.files.map(\.path))
+    let unsent = Set(
+      node.secrets.files.filter { $0.role == .derived && $0.bytes != nil && !sent.contains($0.path) }
+        .flatMap { $0.source?.files ?? [] })
+    let names = delivery.files.filter { $0.stored.map(unsent.contains) == true && delivery.replaces($0) }
+      .names
+    guard !names.isEmpty else { return Report() }
+    return node.finding(
+      SecretRules.needsRelease,
+      "runs a release without the variables that the profile makes of \(PlanCheck.some(names))",
+      help:
+        "run `\(next.command("deploy"))` to deploy the release too, or put the profile's change aside first")
+  }
+}
+
+extension SecretFolder {
+  /// Whether `secrets --rotate` can take a CA to any of its steps.
+  fileprivate func isRotating(_ authority: Name) -> Bool {
+    (try? read(SecretFile.authority(authority, generation: "new").certificate)) != nil
+  }
+}

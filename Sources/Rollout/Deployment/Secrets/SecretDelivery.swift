@@ -1,0 +1,134 @@
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+internal import SecretStore
+
+/// What a step does to the secrets of its node.
+struct SecretDelivery: Sendable {
+  private enum Change: String, CaseIterable {
+    case adds, replaces, restores, drops
+  }
+
+  let step: DeploymentStep
+  /// What the node gets, changed or not.
+  let files: [DeliveredFile]
+  /// `nil` if the node was not asked, or its record cannot be read.
+  let history: SecretHistory?
+  private var node: DeploymentNode { step.node }
+
+  init(_ step: DeploymentStep) {
+    self.step = step
+    let changed = Set(step.secrets)
+    files = step.node.secrets.wanted(on: step.answer).filter {
+      step.sendsSecrets && (changed.contains($0.path) || step.answer?.secrets[$0.path] != nil)
+    }
+    history = step.answer.flatMap(step.node.secretHistory)
+  }
+
+  /// The files at their paths.
+  var archive: [UInt8] {
+    var archive = TarArchive()
+    for file in files {
+      if let bytes = file.bytes { archive.add(bytes, as: "." + file.path, mode: file.mode) }
+    }
+    return step.sendsSecrets ? archive.bytes : []
+  }
+
+  func isRestored(_ file: DeliveredFile) -> Bool {
+    file.stored.flatMap { node.secrets.store?.restored.contains($0) } == true
+  }
+
+  /// Whether the node has another value at the file's path, or last had another one of its secret.
+  func replaces(_ file: DeliveredFile) -> Bool {
+    guard let digest = file.digest else { return false }
+    let last = file.key.flatMap { history?.entries[$0]?.value }
+    return step.answer?.secrets[file.path] ?? digest != digest
+      || last != nil && last != history?.mark(digest: digest)
+  }
+
+  /// Replaced files with which a service may have encrypted its data.
+  var replacedKeys: [DeliveredFile] {
+    files.filter { file in
+      let before = [file.key, history?.files[file.path]?.key].compactMap(\.self)
+      guard let kind = file.declaration?.kind, replaces(file) else { return false }
+      return kind == .key32 || history?.dataKeys.isDisjoint(with: before) == false
+    }
+  }
+
+  // MARK: In the plan
+
+  private func names(_ change: Change) -> [String] {
+    // The secrets in a service's variables are named by their own files.
+    let own = files.filter { $0.stored != nil || $0.source == nil }
+    switch change {
+    case .adds: return own.filter { !replaces($0) && step.answer?.secrets[$0.path] == nil }.names
+    case .replaces: return own.filter { replaces($0) && !isRestored($0) }.names
+    case .restores: return own.filter { replaces($0) && isRestored($0) }.names
+    case .drops:
+      guard step.action == .install, let history else { return [] }
+      // The profiles no longer have a name for them.
+      let dropped = history.running.subtracting(node.secrets.files.compactMap(\.key) + node.secrets.paths)
+      return dropped.map { SecretFile($0)?.name ?? $0 }.sorted()
+    }
+  }
+
+  private var keepsHostKey: Bool { step.sendsSecrets && node.secrets.keepsHostKey(on: step.answer) }
+
+  /// For the node's line.
+  var cells: [String] {
+    Change.allCases.compactMap { change in
+      let names = names(change)
+      return names.isEmpty ? nil : "\(change.rawValue) \(names.joined(separator: ", "))"
+    } + (keepsHostKey ? ["keeps its own host key"] : [])
+  }
+
+  var value: JSONValue {
+    .object(
+      Change.allCases.map { JSONValue.Member($0.rawValue, .strings(names($0))) }
+        + [JSONValue.Member("keepsHostKey", .bool(keepsHostKey))])
+  }
+
+  // MARK: In the run
+
+  /// Has the node keep the values that it has, and note those that it is about to get.
+  func announce(_ context: RunContext) async throws(ConnectionFailure) -> Report {
+    guard step.action != .reboot, !node.secrets.files.isEmpty || history?.files.isEmpty == false else {
+      return Report()
+    }
+    let answer = try await context.shell.ask(node.host, node.question)
+    // Other secrets do not show in the name of a NixOS system, which the lease has compared.
+    guard answer.kept.record == step.answer?.kept.record, var history = node.secretHistory(answer) else {
+      return node.finding(
+        RolloutRules.held, "has got other secrets since the plan was made",
+        help: "run `\(context.next.again)`")
+    }
+    if step.sendsSecrets {
+      var next = step.action == .install ? [:] : history.files
+      for file in files {
+        next[file.path] = file.digest.map { .init(mark: history.mark(digest: $0), key: file.key) }
+        if file.declaration?.kind == .key32, let key = file.key { history.dataKeys.insert(key) }
+      }
+      history.announced = next == history.files ? [:] : next
+      if next.isEmpty { history.files = [:] }
+    }
+    return try await node.keep(history, answer, context)
+  }
+
+  /// Has the node note what has arrived, and delete the values of two generations ago. If this fails, the next rollout does it.
+  func settle(_ context: RunContext) async {
+    guard !step.secrets.isEmpty, let answer = try? await context.shell.ask(node.host, node.question),
+      let history = node.secretHistory(answer)
+    else { return }
+    _ = try? await node.keep(history, answer, context)
+  }
+}
+
+extension SecretHistory {
+  /// Whether a file of the store has a value that a rollout has replaced on the node.
+  func hasLeft(_ file: DeliveredFile) -> Bool {
+    guard let bytes = file.bytes, let key = file.key else { return false }
+    return hasLeft(bytes, of: key)
+  }
+}

@@ -1,0 +1,67 @@
+internal import Host
+internal import SecretStore
+
+/// What a command has read of a store. Each file is opened once, so a plan and its run see the same values.
+struct StoreContents: Sendable {
+  let folder: SecretFolder
+  private(set) var values: [SecretFile: [UInt8]] = [:]
+  private(set) var missing: Set<SecretFile> = []
+  /// Why the first file that is there could not be read.
+  private(set) var failure: SecretError?
+  /// Files whose values here are earlier ones, which the operator has asked to bring back.
+  private(set) var restored: Set<SecretFile> = []
+
+  /// - Parameter opens: Without it, only `missing` is known, and no key is needed.
+  init(_ files: Set<SecretFile>, of folder: SecretFolder, opens: Bool = true) {
+    self.folder = folder
+    guard opens else {
+      missing = files.filter { (try? folder.state(of: $0)) == .missing }
+      return
+    }
+    for file in files.sorted() {
+      do throws(SecretError) { values[file] = try folder.read(file) } catch {
+        if case .missing = error { missing.insert(file) } else { failure = failure ?? error }
+      }
+    }
+  }
+
+  func read(_ file: SecretFile) throws(SecretError) -> [UInt8] {
+    guard let value = values[file] else { throw .missing(file) }
+    return value
+  }
+
+  mutating func restore(_ earlier: [SecretFile: [UInt8]]) {
+    values.merge(earlier) { $1 }
+    missing.subtract(earlier.keys)
+    restored.formUnion(earlier.keys)
+  }
+}
+
+extension SecretFolder {
+  /// Writes values that come from the nodes.
+  ///
+  /// - Parameter isKept: Whether a node has the value that a file has now. If none has, it is set aside in the store.
+  func take(_ values: [SecretFile: [UInt8]], isKept: ([UInt8]) -> Bool) throws(SecretError) {
+    guard !values.isEmpty else { return }
+    let now = HostClock.secondsSince1970
+    try transaction { draft throws(SecretError) in
+      let old = StoreContents(Set(values.keys), of: draft)
+      if let failure = old.failure { throw failure }
+      for (file, value) in values.sorted(by: { $0.key < $1.key }) {
+        if let former = old.values[file], former != value, !isKept(former) {
+          guard let aside = file.aside("\(now)"), (try? draft.state(of: aside)) == .missing else {
+            throw .busy(folder: path)
+          }
+          try draft.copy(file, to: aside)
+        }
+        try draft.replace(file, with: value)
+      }
+      try draft.commit()
+    }
+  }
+}
+
+extension SecretFile {
+  /// Where a value is kept that was replaced at some time.
+  func aside(_ time: String) -> SecretFile? { SecretFile("\(folder)/replaced-\(time).\(name)") }
+}

@@ -1,0 +1,183 @@
+public import Diagnostics
+public import Encodings
+internal import FleetModel
+internal import NodeConnections
+internal import SecretGeneration
+internal import SecretStore
+
+/// The plan that copies secrets from the nodes into the store and, after the loss of a store, has the nodes trust the new
+/// one. No service restarts.
+public struct StoreRecovery: Sendable {
+  private let deployment: FleetDeployment
+  private let choices: DeploymentChoices
+  private let survey: FleetSurvey
+  private let keys: CheckoutKeys
+  /// What the chosen nodes have.
+  private let source: NodeValues
+  /// What the store gets, and the names of those secrets.
+  private var values = NodeValues.Values()
+  private var names: [Name] = []
+  /// Nodes that get the store's release keys.
+  private var converted: [DeploymentNode] = []
+  private var costs: [String] = []
+  /// What speaks against it.
+  public private(set) var report: Report
+
+  /// Asks the nodes, and plans.
+  public init(_ choices: DeploymentChoices, of deployment: FleetDeployment) async throws(CommandFailure) {
+    (self.deployment, self.choices) = (deployment, choices)
+    var nodes = deployment.nodes.filter { !choices.without.contains($0.name) }
+    if let failure = nodes.read(nodes.contents(of: deployment.secrets)) { throw failure.failure }
+    keys = try deployment.checkoutKeys()
+    report = PlanCheck.placeholders(of: nodes, in: deployment.fleet)
+    survey = report.hasErrors ? FleetSurvey() : await FleetSurvey(nodes, deployment.shell)
+    source = NodeValues(nodes.filter { choices.nodes.contains($0.name) }, survey, of: deployment)
+    report.merge(source.report)
+    guard !report.hasErrors else { return }
+    if choices.secrets.startsAnew { try await startAnew(nodes) } else { try await recover() }
+  }
+
+  private mutating func recover() async throws(CommandFailure) {
+    for name in choices.secrets.recovered.sorted() {
+      let found = try await source.current(source.files(of: name), option: "--recover-secret \(name)")
+      guard !found.isEmpty else {
+        throw CommandFailure(
+          status: .findings, message: "no node has a value of \(name)",
+          help: "take it from git's history or a backup")
+      }
+      take(found, as: name, try contents(of: [name]))
+    }
+  }
+
+  private mutating func startAnew(_ nodes: [DeploymentNode]) async throws(CommandFailure) {
+    var trusting: [DeploymentNode] = []
+    var refusing: [DeploymentNode] = []
+    for node in nodes {
+      guard let answer = survey[node.name] else { continue }
+      let isChosen = choices.nodes.contains(node.name)
+      switch keys.distrust(of: node, answer) {
+      case nil where !answer.trust.keys.isEmpty: trusting.append(node)
+      case nil: if isChosen, answer.status?.release != nil, !keys.held.isEmpty { converted.append(node) }
+      case .otherKeys where !keys.held.isEmpty, .otherSecrets where !keys.held.isEmpty:
+        if isChosen { converted.append(node) }
+      default: if isChosen { refusing.append(node) }
+      }
+    }
+    report.merge(keys.findings(refusing, survey, deployment.next))
+    guard !report.hasErrors, !converted.isEmpty else { return }
+    try await rescue(unlessOn: NodeValues(trusting, survey, of: deployment))
+    costs += trustCosts
+  }
+
+  /// - Parameter trusting: Nodes that have taken this store already. What they run stays, so a late node undoes nothing.
+  private mutating func rescue(unlessOn trusting: NodeValues) async throws(CommandFailure) {
+    let declared = deployment.fleet.secrets.sorted { $0.key < $1.key }
+    let store = try contents(of: declared.map(\.key))
+    let wanted = declared.flatMap { name, secret in
+      source.files(of: name).filter { file in
+        store.values[file].map { !secret.kind.value.isGiven && !trusting.runs($0, as: file) } ?? true
+      }
+    }
+    let found = try await source.current(wanted, option: "--start-anew")
+    let lost = Set(wanted).subtracting(found.keys)
+    for (name, _) in declared {
+      let files = source.files(of: name)
+      take(files.reduce(into: [:]) { $0[$1] = found[$1] }, as: name, store)
+      if !files.isEmpty, files.allSatisfy(lost.contains) {
+        costs.append("no node has \(name): its old value is lost, and a disk that it opened needs that value")
+      }
+    }
+  }
+
+  private func contents(of names: [Name]) throws(CommandFailure) -> StoreContents {
+    let store = StoreContents(Set(names.flatMap(source.files)), of: deployment.secrets)
+    if let failure = store.failure { throw failure.failure }
+    return store
+  }
+
+  private mutating func take(_ found: NodeValues.Values, as name: Name, _ store: StoreContents) {
+    let new = found.filter { store.values[$0.key] != $0.value }
+    guard !new.isEmpty else { return }
+    values.merge(new) { $1 }
+    names.append(name)
+    let replaced = new.keys.sorted().filter { store.values[$0] != nil }
+    if let file = replaced.first(where: { store.values[$0].map(source.keeps) == false })?.aside("TIME") {
+      costs.append("the value that the store has of \(name) is set aside as \(file)")
+    } else if !replaced.isEmpty {
+      costs.append("the value that the store has of \(name) remains only on the nodes, until its next change")
+    }
+  }
+
+  private func keepsThreshold(_ trust: NodeTrust) -> Bool {
+    trust.threshold <= Set(keys.published.map(\.key.identifier)).subtracting(trust.revoked).count
+  }
+
+  private var trustCosts: [String] {
+    let trusts = converted.compactMap { survey[$0.name]?.trust }
+    let old = Set(trusts.flatMap(\.trusted)).subtracting(keys.published.map(\.key.identifier)).sorted()
+    var costs = [
+      "checkouts and CI jobs with the old store can no longer deploy"
+        + (old.isEmpty ? "" : ", and bundles signed by \(old.joined(separator: ", ")) are refused")
+    ]
+    if !trusts.allSatisfy(keepsThreshold) {
+      costs.append("one signature is enough from now on: the store has too few keys for the nodes' threshold")
+    }
+    let changed = converted.flatMap { node in
+      node.secrets.files(at: survey[node.name].map(node.secrets.changed) ?? [])
+    }
+    for name in changed.filter({ if case .authority = $0.role { true } else { false } }).names {
+      costs.append(
+        "no node has the key of \(name): the next release replaces it and its certificates, which interrupts "
+          + "quorum groups, and clients need the new one")
+    }
+    return costs + ["whoever finds the old store knows the nodes' secrets, until you replace them"]
+  }
+
+  /// Whether there is nothing to do.
+  public var isEmpty: Bool { values.isEmpty && converted.isEmpty }
+
+  /// The plan for people, after the fleet's name.
+  public var text: String {
+    let isAnew = choices.secrets.startsAnew
+    guard !report.hasErrors else {
+      return isAnew ? "cannot start anew now\n" : "nothing can be recovered now\n"
+    }
+    guard !isEmpty else {
+      return "nothing to do: "
+        + (isAnew ? "the nodes trust this store\n" : "the store has what the nodes run\n")
+    }
+    var steps = names.isEmpty ? [] : ["copy \(names.listed) from the nodes to \(deployment.secrets.path)"]
+    if !converted.isEmpty {
+      let trusted = keys.published.map(\.key.identifier).joined(separator: ", ")
+      steps.append("have \(converted.map(\.name).listed) trust no release key but \(trusted)")
+    }
+    return (isAnew ? "starts anew; no service restarts\n" : "recovers secrets; no node changes\n")
+      + steps.enumerated().map { "\($0 + 1). \($1)\n" }.joined() + costs.map { "cost: \($0)\n" }.joined()
+  }
+
+  /// The plan for programs.
+  public var value: JSONValue {
+    .object([
+      "recovers": .strings(names.map(\.description)), "trusting": .strings(converted.map(\.name.description)),
+      "costs": .strings(costs),
+    ])
+  }
+
+  /// Writes the store first: once a node trusts it, a rollout could replace what was not rescued.
+  public func carryOut(talk: RolloutTalk) async throws(CommandFailure) -> Report {
+    do throws(SecretError) { try deployment.secrets.take(values, isKept: source.keeps) } catch {
+      throw error.failure
+    }
+    guard !converted.isEmpty else { return Report() }
+    let (context, supplies) = try deployment.begin(choices, talk: talk)
+    let archive = keys.published.reduce(into: TarArchive()) { $0.add($1.key.line, as: $1.name, mode: 0o644) }
+    return await Leases(changing: converted, among: converted, survey: survey, context).holding(supplies) {
+      await context.each(converted) { node throws(ConnectionFailure) in
+        context.tell(node, "gets the release keys")
+        let keeps = survey[node.name].map { keepsThreshold($0.trust) } ?? true
+        let outcome = try await context.shell.trust(only: archive, keepsThreshold: keeps, on: node.host)
+        return context.refusal(outcome, node, "cannot replace its release keys")
+      }
+    }
+  }
+}

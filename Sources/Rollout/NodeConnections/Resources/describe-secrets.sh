@@ -1,0 +1,14 @@
+#!/bin/sh
+# Prints whom the node trusts and what it keeps of its secrets, as lines of `KEY VALUE`, and changes nothing.
+# It comes before describe-node.sh, and leaves the arguments to that.
+(
+  for file in /etc/imagegen/keys.d/*.pub /etc/imagegen/keys.d/revoked /etc/imagegen/keys.d/threshold; do
+    [ ! -e "$file" ] || printf 'trust.%s %s\n' "$(printf %s "${file##*/}" | tr -c '!-~' '?')" "$(base64 -w 0 <"$file")"
+  done
+  history=/var/lib/imagegen/secrets-history
+  [ ! -e $history/record ] || echo "kept.record $(base64 -w 0 <$history/record)"
+  [ ! -d $history/values ] || (cd $history/values && echo kept.values *)
+  # The profiles may no longer name all files of the record and of the active release.
+  { sed -En 's/^(file|next) ([^ ]+) .*/\2/p' $history/record; sed 's|^|/|' /etc/imagegen/current/secrets; } | sort -u |
+    xargs -r -d '\n' sha256sum --zero | tr '\0' '\n' | sed -E 's/^([^ ]+)  (.*)/kept.file.\2 \1/'
+) 2>/dev/null

@@ -1,0 +1,46 @@
+public import Diagnostics
+
+/// What keeps a rollout from losing a secret.
+public enum SecretRules {
+  /// A checkout without a key that the nodes trust.
+  public static let untrusted = Rule(
+    "RO050", "untrusted-checkout",
+    finds: "A checkout without a private release key that the nodes trust.",
+    why: "Its store is not the fleet's: a rollout would replace every password and key on the nodes.",
+    example: "imagegen deploy shop --yes  # in a clone without secrets/shop",
+    instead:
+      "get the fleet's store; if every copy is lost, use `secrets --start-anew` and `deploy --start-anew`")
+
+  /// A value that a node has left.
+  public static let stale = Rule(
+    "RO051", "stale-secret",
+    finds: "A secret whose value a rollout has already replaced on the node.",
+    why: "An old copy of the store undoes a rotation, and a leaked password works again.",
+    example: "imagegen deploy shop --yes  # with last week's store",
+    instead: "git pull, or imagegen deploy shop --recover-secret admin")
+
+  /// Another value of a `key32`.
+  public static let dataKey = Rule(
+    "RO052", "data-key-replaced",
+    finds: "A secret of kind `key32` that has another value in the store than on the node.",
+    why: "The service cannot read the data that it has encrypted with the old key.",
+    example: "imagegen deploy shop --yes", instead: "imagegen deploy shop --yes --replace-key data-key")
+
+  /// A record that cannot be read.
+  public static let record = Rule(
+    "RO053", "unreadable-secret-history",
+    finds: "A node whose record of its secrets is damaged, or is of a later version of imagegen.",
+    why: "`deploy` cannot tell which values the node has left, or keep those that it replaces.",
+    example: "vi /var/lib/imagegen/secrets-history/record  # on the node",
+    instead: "mv /var/lib/imagegen/secrets-history /var/lib/imagegen/secrets-history.damaged")
+
+  /// Variables that the active release does not read.
+  public static let needsRelease = Rule(
+    "RO054", "secret-needs-release",
+    finds: "A changed secret in variables that the profile has changed too, deployed without a release.",
+    why: "The service goes on reading the variables of the active release, with the old value.",
+    example: "imagegen deploy shop --secrets-only", instead: "imagegen deploy shop")
+
+  /// All of them.
+  public static let all = [untrusted, stale, dataKey, record, needsRelease]
+}
