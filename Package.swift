@@ -261,7 +261,7 @@ let package = Package(
 
     // Rollout: releases on running nodes
     module("Rollout/RolloutPlanning", ["Diagnostics", "FleetModel"]),
-    module("Rollout/NodeConnections", ["Bundles", "Encodings", "Host"], resources: true),
+    module("Rollout/NodeConnections", ["Bundles", "Digests", "Encodings", "Host"], resources: true),
     module(
       "Rollout/Deployment",
       [

@@ -102,22 +102,27 @@ bool linux_child_has_ended(const struct linux_child *child) {
   return waitid(P_PID, (id_t)child->process, &information, WEXITED | WNOHANG | WNOWAIT) == 0 && information.si_pid != 0;
 }
 
-int linux_child_wait(const struct linux_child *child, int64_t milliseconds) {
-  struct pollfd waits[4] = {{.fd = child->input, .events = POLLOUT},
+int linux_child_wait(const struct linux_child *child, int source, int64_t milliseconds) {
+  struct pollfd waits[5] = {{.fd = source < 0 ? child->input : -1, .events = POLLOUT},
                             {.fd = child->output, .events = POLLIN},
                             {.fd = child->errors, .events = POLLIN},
-                            {.fd = child->exit, .events = POLLIN}};
+                            {.fd = child->exit, .events = POLLIN},
+                            {.fd = source, .events = POLLIN}};
   // Kernels before 5.3 have no descriptor of a process; there its end is looked for now and then.
   bool blind = child->exit < 0;
   int limit = milliseconds > 1000000 ? 1000000 : milliseconds < 0 ? 0 : (int)milliseconds;
-  int count = poll(waits, 4, blind && limit > SLICE ? SLICE : limit);
+  int count = poll(waits, 5, blind && limit > SLICE ? SLICE : limit);
   if (count < 0) return errno == EINTR ? 0 : -errno;
   int ready = 0;
-  for (int index = 0; index < 4; index++)
+  for (int index = 0; index < 5; index++)
     if (waits[index].revents) ready |= 1 << index;
   if (blind && linux_child_has_ended(child)) ready |= LINUX_EXIT;
   return ready;
 }
+
+const int32_t linux_EBADF = EBADF;
+
+int linux_seek(int descriptor, int64_t offset) { return lseek(descriptor, offset, SEEK_SET) < 0 ? -errno : 0; }
 
 void linux_child_signal(const struct linux_child *child, int signal) { kill(child->process, signal); }
 

@@ -46,11 +46,14 @@ public enum HostProgram {
   ///   - limit: How much it may write, output and errors together, in bytes.
   ///   - seconds: How long it may take.
   ///   - listener: Takes each line of its standard error as it arrives.
+  ///   - source: What it reads after `input`.
+  ///   - filter: Comes before `limit` and `listener`.
   /// - Throws: ENOENT when there is no such program, ETIMEDOUT and EFBIG when it was killed because
   ///   it took too long or wrote too much.
   public static func run(
     _ argv: [String], input: [UInt8] = [], environment: [String: String]? = nil, directory: String? = nil,
-    limit: Int = 64 << 20, seconds: Int = 600, listener: (@Sendable ([UInt8]) -> Void)? = nil
+    limit: Int = 64 << 20, seconds: Int = 600, listener: (@Sendable ([UInt8]) -> Void)? = nil,
+    source: Source? = nil, filter: (any Filter)? = nil
   ) throws(HostError) -> Result {
     guard let name = argv.first, let program = find(name) else {
       throw HostError(operation: "run", path: argv.first ?? "", errno: linux_ENOENT)
@@ -59,9 +62,12 @@ public enum HostProgram {
     guard (argv + (variables ?? [])).allSatisfy({ !$0.utf8.contains(0) }) else {
       throw HostError(operation: "run", path: name, errno: linux_EINVAL)
     }
+    let opened = try source?.open()
+    defer { if let opened { linux_close(opened.number) } }
     var run = ProgramRun(
       child: try start(program, argv, variables: variables, directory: directory), name: name, input: input,
-      limit: limit, deadline: linux_milliseconds() + 1000 * Int64(max(seconds, 0)), listener: listener)
+      limit: limit, deadline: linux_milliseconds() + 1000 * Int64(max(seconds, 0)), listener: listener,
+      source: opened, filter: filter)
     return try run.finish()
   }
 
@@ -125,99 +131,5 @@ public enum HostProgram {
   func free() {
     for index in unsafe pointers.indices { unsafe pointers[index]?.deallocate() }
     unsafe pointers.deallocate()
-  }
-}
-
-/// A program that is running, with what it has said so far.
-private struct ProgramRun {
-  var child: linux_child
-  let name: String
-  let input: [UInt8]
-  let limit: Int
-  let deadline: Int64
-  let listener: (@Sendable ([UInt8]) -> Void)?
-  /// How much of `errors` the listener has.
-  var heard = 0
-  var written = 0
-  var output: [UInt8] = []
-  var errors: [UInt8] = []
-
-  /// Feeds and reads the program until it ends; kills it when it breaks a limit.
-  mutating func finish() throws(HostError) -> HostProgram.Result {
-    var failure: HostError?
-    do throws(HostError) {
-      try converse()
-    } catch {
-      failure = error
-      unsafe linux_child_kill(&child)
-    }
-    let status = unsafe linux_child_reap(&child)
-    if let failure { throw failure }
-    return HostProgram.Result(
-      status: try HostError.check("run", name, status), output: output, errors: errors)
-  }
-
-  private mutating func converse() throws(HostError) {
-    while true {
-      if input.count == written { Self.close(&child.input) }
-      let left = deadline - linux_milliseconds()
-      let ready = unsafe try HostError.check("run", name, linux_child_wait(&child, max(left, 0)))
-      if ready & Int32(LINUX_INPUT.rawValue) != 0 { feed() }
-      if ready & Int32(LINUX_OUTPUT.rawValue) != 0 { _ = try readOutput() }
-      if ready & Int32(LINUX_ERRORS.rawValue) != 0 { _ = try readErrors() }
-      if ready & Int32(LINUX_EXIT.rawValue) != 0 {
-        // Reads what is in the pipes, not until their end: something that the program left running
-        // may hold them open for ever.
-        while try readOutput() {}
-        while try readErrors() {}
-        return
-      }
-      if ready == 0 && left <= 0 { throw HostError(operation: "run", path: name, errno: linux_ETIMEDOUT) }
-    }
-  }
-
-  private mutating func feed() {
-    let count = unsafe input.withUnsafeBytes { buffer in
-      let rest = unsafe UnsafeRawBufferPointer(rebasing: buffer[written...])
-      return unsafe linux_write_quiet(child.input, rest.baseAddress, rest.count)
-    }
-    if count >= 0 {
-      written += count
-    } else if count != -Int(linux_EAGAIN) {
-      // It does not read any more: nothing is wrong with that.
-      written = input.count
-    }
-  }
-
-  private mutating func readOutput() throws(HostError) -> Bool {
-    guard let piece = try read(child.output) else { return false }
-    if piece.isEmpty { Self.close(&child.output) }
-    output += piece
-    return !piece.isEmpty
-  }
-
-  private mutating func readErrors() throws(HostError) -> Bool {
-    guard let piece = try read(child.errors) else { return false }
-    if piece.isEmpty { Self.close(&child.errors) }
-    errors += piece
-    while let listener, let end = errors[heard...].firstIndex(of: 10) {
-      listener(Array(errors[heard..<end]))
-      heard = end + 1
-    }
-    return !piece.isEmpty
-  }
-
-  /// Reads a pipe once: nothing at its end, `nil` when there is nothing now or it is closed.
-  private func read(_ pipe: Int32) throws(HostError) -> [UInt8]? {
-    guard pipe >= 0 else { return nil }
-    let room = limit - output.count - errors.count
-    let piece = try HostDescriptor.readAvailable(pipe, min(65536, room + 1), path: name)
-    guard let piece, piece.count > room else { return piece }
-    throw HostError(operation: "keep the output of", path: name, errno: linux_EFBIG)
-  }
-
-  private static func close(_ pipe: inout Int32) {
-    if pipe >= 0 { linux_close(pipe) }
-    pipe = -1
   }
 }

@@ -5,7 +5,8 @@ extension HostProgram {
   /// processors, and a program on another machine may take minutes.
   public static func runAside(
     _ argv: [String], input: [UInt8] = [], environment: [String: String]? = nil, limit: Int = 64 << 20,
-    seconds: Int = 600, listener: (@Sendable ([UInt8]) -> Void)? = nil
+    seconds: Int = 600, listener: (@Sendable ([UInt8]) -> Void)? = nil,
+    source: Source? = nil, filter: (any Filter)? = nil
   ) async throws(HostError) -> Result {
     let outcome = await withCheckedContinuation {
       (continuation: CheckedContinuation<Swift.Result<Result, HostError>, Never>) in
@@ -15,7 +16,7 @@ extension HostProgram {
             returning: .success(
               try run(
                 argv, input: input, environment: environment, limit: limit, seconds: seconds,
-                listener: listener)))
+                listener: listener, source: source, filter: filter)))
         } catch {
           continuation.resume(returning: .failure(error))
         }

@@ -108,6 +108,11 @@ public struct Node: Sendable {
   /// All addresses of all links, in order.
   public var addresses: [LinkAddress] { links.flatMap(\.addresses) }
 
+  /// Where ssh connects to if the node's name does not resolve.
+  public var sshAddress: IPAddress? {
+    access.namesHost ? nil : addresses.map(\.address.value).first { !$0.isDocumentation }
+  }
+
   /// Whether it is a virtual machine: what the profile says, else the hardware report, else the names of its disks.
   public var isVirtual: Bool {
     machine.isVirtual?.value ?? hardware?.isVirtual ?? hasVirtioDisks
@@ -316,6 +321,12 @@ public struct Membership: Sendable {
 public struct Access: Sendable {
   /// The name or alias ssh connects to.
   public var sshHost: Sourced<String>
+  /// Whether the profile gives that name. Otherwise it is the node's own, which may not resolve.
+  public var namesHost = true
+  /// `nil` leaves it to the operator's ssh.
+  public var port: Sourced<PortNumber>?
+  /// Jump hosts, as ssh's ProxyJump takes them.
+  public var jump: Sourced<String>?
   /// The account that acts.
   public var user: Sourced<AccountName>
   /// Public keys that may log in, as in authorized_keys.
@@ -330,6 +341,12 @@ public struct Access: Sendable {
     self.sshHost = sshHost
     self.user = user
     self.authorizedKeys = authorizedKeys
+  }
+
+  /// Where sshd listens on a system that imagegen configures, unless that is 22 alone. Port 22 stays: `port` may be a
+  /// router's, which forwards to it.
+  public var listeningPorts: Sourced<[Int]>? {
+    port.flatMap { port in port.value.value == 22 ? nil : Sourced([22, Int(port.value.value)], port.origin) }
   }
 }
 

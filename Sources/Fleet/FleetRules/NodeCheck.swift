@@ -129,7 +129,7 @@ public enum NodeCheck {
   /// if it has not, the firewall for this port locks operators out.
   private static func systemPort(_ port: Port, _ node: Node) -> Report {
     let number = port.number.value.description
-    let isOfSSH = number == "22" && port.transport == .tcp
+    let isOfSSH = (number == "22" || port.number.value == node.access.port?.value) && port.transport == .tcp
     let isOfResolver = number == "53" && port.network == nil && !port.isLoopback
     guard node.target.isNixOS ? isOfSSH || isOfResolver : isOfSSH && node.hasFirewall.value else {
       return Report()

@@ -76,6 +76,9 @@ public struct DebianSystem: Sendable {
       ("layout", layout.text),
       ("authorized_keys", node.access.authorizedKeys.map { $0.value + "\n" }.joined()),
     ]
+    if let ports = node.access.listeningPorts?.value {
+      texts.append(("files/etc/ssh/sshd_config.d/imagegen-ports.conf", ports.map { "Port \($0)\n" }.joined()))
+    }
     texts += (files + SystemScripts.files).map { ("files" + $0, $1) }
     return texts.map { ArchiveMember($0, mode: $1.hasPrefix("#!") ? 0o755 : 0o644, .file(Array($1.utf8))) }
       + payload.keys.map {

@@ -28,7 +28,7 @@ public struct FleetInstallation: Sendable {
   public private(set) var report = Report()
   /// Whether a machine did not answer.
   public private(set) var isSilent = false
-  private var machines: [Name: WaitingMachine] = [:]
+  private var machines: [Name: (system: WaitingMachine.System, key: HostKey)] = [:]
   private let request: InstallRequest
   /// Has the installers' host keys, which are valid for one boot.
   private let directory: String
@@ -69,20 +69,27 @@ public struct FleetInstallation: Sendable {
     let name = node.name.value
     guard !node.machineDisks.isEmpty else { return Objection("has no disk in its profile", "add `disk`") }
     if let objection = cluster.objection(to: name, wasInstalled: false) { return objection }
-    guard let key = await shell.hostKey(of: node.installer), let fingerprint = HostKeyFingerprint(key) else {
+    let key: HostKey
+    let pin = request.pins["\(name)"]
+    do throws(ConnectionFailure) { key = try await shell.hostKey(of: node.installer, preferring: pin) } catch
+    {
       isSilent = true
       return Objection(
-        "does not answer at \(node.access.sshHost.value)", "let the machine boot from the network")
+        error.message,
+        error.isSilence
+          ? "let the machine boot from the network" : "check that `\(node.installer.login)` works")
     }
-    guard request.pins["\(name)"] == fingerprint.description else {
+    guard pin == key.fingerprint else {
       return Objection(
         "shows a host key that is not pinned for this installation",
-        "compare it with IMAGEGEN-HOSTKEY on the machine's console, then add --pin \(name)=\(fingerprint)")
+        "compare it with IMAGEGEN-HOSTKEY on the machine's console, then add --pin \(name)=\(key.fingerprint)"
+      )
     }
-    _ = try HostKeyPins.write(key, of: HostKeyPins.Host(node), in: SecretFolder(directory))
+    try HostKeyPins.write(key.text, of: HostKeyPins.Host(node), in: SecretFolder(directory))
+    try shell.readPins()
     do throws(ConnectionFailure) {
       let machine = try await WaitingMachine(node, shell)
-      machines[name] = machine
+      machines[name] = (machine.system, key)
       return machine.objection(to: node, wiped: request.wiped, hasKexec: request.kexec != nil)
         ?? cluster.objection(to: name, wasInstalled: machine.wasInstalled)
     } catch {
@@ -98,7 +105,8 @@ public struct FleetInstallation: Sendable {
     let runs = nodes.compactMap { node in
       machines[node.name.value].map { machine in
         NodeInstallation(
-          node: node, system: machine.system, request: request, shell: shell, directory: directory
+          node: node, system: machine.system, hostKey: machine.key, request: request, shell: shell,
+          directory: directory
         ) {
           tell("\(node.name.value): \($0)")
         }

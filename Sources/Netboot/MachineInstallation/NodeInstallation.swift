@@ -9,9 +9,11 @@ internal import SecretStore
 struct NodeInstallation: Sendable {
   let node: Node
   let system: WaitingMachine.System
+  /// The installer's, which the operator has checked.
+  let hostKey: HostKey
   let request: InstallRequest
   let shell: NodeShell
-  /// Has `known_hosts`.
+  /// For files of this run.
   let directory: String
   let tell: @Sendable (String) -> Void
 
@@ -30,9 +32,31 @@ struct NodeInstallation: Sendable {
       }
       try await send(bytes, to: DiskPlan.passphrasePath(of: secret))
     }
+    pin()
     tell(
       "has what it needs and installs Debian by itself; `imagegen publish --list --to DIR` shows how far it is"
     )
+  }
+
+  /// Pins the key that the installed system has: NixOS the store's, Debian its installer's.
+  private func pin() {
+    let (store, host) = (request.secrets.folder(of: node.fleet), HostKeyPins.Host(node))
+    do throws(SecretError) {
+      try store.locked(patience: 60) { () throws(SecretError) in
+        do throws(HostError) {
+          if !node.target.isNixOS {
+            try HostKeyPins.write(hostKey.text, of: host, in: store)
+          } else if node.deliveries.contains(where: { $0.reference == .hostKey }) {
+            try HostKeyPins.write(installed: host, in: store)
+          }
+        } catch {
+          throw .host(error)
+        }
+      }
+    } catch {
+      tell(
+        "its host key is not pinned: \(error.message); `imagegen deploy \(node.fleet)` shows how to pin it")
+    }
   }
 
   private func installNixOS() async throws(Objection) {
@@ -52,6 +76,7 @@ struct NodeInstallation: Sendable {
       try await run("cd /run/imagegen && tar -x -f carried")
     }
     try await nixosAnywhere(["disko", "install"])
+    pin()
     if system != .installer {
       // Another kernel may have another name for the disk. A report that is lost is repeated at the next network boot.
       try await run(
@@ -78,10 +103,14 @@ struct NodeInstallation: Sendable {
     words[index + 1] = phases.joined(separator: ",")
     if let kexec = request.kexec { words += ["--kexec", WorkingFolder().absolute(kexec)] }
     let seconds = phases.reduce(0) { $0 + (plan?["timeLimits"]?[$1]?.number ?? 3600) }
+    let options: [String]
+    do throws(ConnectionFailure) { options = try await shell.options(for: node.installer) } catch {
+      throw Objection(error.message, Self.retry)
+    }
     let result: HostProgram.Result
     do throws(HostError) {
       let start =
-        ["env", "--chdir", request.out] + (try checkingHostKeys()) + [
+        ["env", "--chdir", request.out] + (try checkingHostKeys(options)) + [
           "timeout", "--foreground", "\(seconds)",
         ]
       result = try await HostProgram.runAside(start + words, limit: 1 << 30, seconds: seconds + 60)
@@ -98,12 +127,11 @@ struct NodeInstallation: Sendable {
 
   /// Variables for nixos-anywhere. It turns host key checks off, and ssh takes the first value of an option: so it gets an
   /// ssh that has turned them on before.
-  private func checkingHostKeys() throws(HostError) -> [String] {
+  private func checkingHostKeys(_ options: [String]) throws(HostError) -> [String] {
     let programs = "\(directory)/\(node.name.value).bin"
     let script = """
       #!/bin/sh
-      PATH=${PATH#*"${0%/*}":} exec ssh -o StrictHostKeyChecking=yes -o "UserKnownHostsFile=\\"${0%/*}/../\(HostKeyPins.name)\\"" \\
-        -o GlobalKnownHostsFile=none -o "HostKeyAlias=$IMAGEGEN_HOST" -o BatchMode=yes "$@"
+      PATH=${PATH#*"${0%/*}":} exec ssh \(options.map(shellWord).joined(separator: " ")) "$@"
 
       """
     try HostFile.makeDirectories(programs, mode: 0o700)
@@ -113,8 +141,7 @@ struct NodeInstallation: Sendable {
       throw HostError(operation: "run programs in", path: programs, errno: 13)
     }
     return [
-      "PATH=\(programs):\(HostEnvironment.value("PATH") ?? "/usr/bin:/bin")",
-      "IMAGEGEN_HOST=\(node.access.sshHost.value)",
+      "PATH=\(programs):\(HostEnvironment.value("PATH") ?? "/usr/bin:/bin")"
     ]
   }
 

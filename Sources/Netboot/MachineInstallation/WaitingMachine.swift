@@ -1,3 +1,4 @@
+internal import Deployment
 internal import FleetModel
 internal import Host
 internal import NodeConnections
@@ -98,8 +99,11 @@ struct Objection: Error {
 }
 
 extension Node {
-  /// Installers have no account but root.
+  /// Installers have no account but root, and do not know the profile's port.
   var installer: RemoteHost {
-    RemoteHost(node: name.value.description, destination: access.sshHost.value, user: "root")
+    var host = RemoteHost(self)
+    host.user = "root"
+    host.triesStandardPort = true
+    return host
   }
 }

@@ -279,6 +279,11 @@ struct ConfigurationModule {
     settings.add("PermitRootLogin", to: .literal("prohibit-password"), origin)
     var set = NixSet()
     set.add("enable", to: .boolean(true), origin)
+    if let ports = node.access.listeningPorts {
+      // NixOS opens them in its firewall. A module of the user's may close 22.
+      let list = NixExpression.list(ports.value.map(NixExpression.integer))
+      set.add("ports", to: .apply(.reference("lib", "mkDefault"), [list]), ports.origin)
+    }
     set.add("settings", to: .set(settings), origin)
     if let key = node.deliveries.first(where: { $0.reference == .hostKey }) {
       var entry = NixSet()

@@ -81,6 +81,8 @@ private struct InstallPlan {
         "\(folder)/\(name)/disk-keys/\(secret)",
       ]
     }
+    if let port = node.access.port { words += ["--ssh-port", "\(port.value)"] }
+    if let jump = node.access.jump { words += ["--ssh-option", "ProxyJump=\(jump.value)"] }
     return words + ["--target-host", "root@\(node.access.sshHost.value)"]
   }
 

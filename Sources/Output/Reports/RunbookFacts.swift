@@ -60,8 +60,11 @@ struct RunbookFacts {
 }
 
 extension Node {
-  /// `root@magnus`, as ssh and scp take it.
-  var sshTarget: String { "\(access.user.value)@\(access.sshHost.value)" }
+  /// `-p 2200 root@magnus`, as ssh takes it.
+  var sshTarget: String {
+    let options: [String?] = [access.jump.map { "-J \($0.value) " }, access.port.map { "-p \($0.value) " }]
+    return options.compactMap(\.self).joined() + "\(access.user.value)@\(access.sshHost.value)"
+  }
 
   /// As commands take it.
   var operand: String { "\(fleet)/\(name.value)" }

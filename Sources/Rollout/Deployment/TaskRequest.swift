@@ -11,8 +11,14 @@ public enum TaskRequest: Sendable {
   /// A shell command, as root.
   case command(String)
 
-  /// Runs it; what it printed, unless the node could not be reached.
-  public func run(on node: DeploymentNode, of deployment: FleetDeployment) async throws(CommandFailure)
+  /// A command has no time limit to speak of: its operator ends it.
+  private static let commandSeconds = 365 * 86_400
+
+  /// Runs it with this program's standard input; no result if it did not reach its end.
+  ///
+  /// - Parameter showsOutput: Whether its output is passed on as it arrives, instead of being part of the result.
+  public func run(on node: DeploymentNode, of deployment: FleetDeployment, showsOutput: Bool)
+    async throws(CommandFailure)
     -> Checked<HostProgram.Result>
   {
     let task = try task(of: node)
@@ -20,14 +26,16 @@ public enum TaskRequest: Sendable {
     do throws(ConnectionFailure) {
       let identity = node.identityFindings(try await deployment.shell.ask(node.host))
       guard !identity.hasErrors else { return Checked(nil, identity) }
+      let shell = deployment.shell.attended(showsOutput ? .shown : .collected)
       if let task {
-        result = try await task.run(words, on: node.host, deployment.shell)
+        result = try await task.run(words, on: node.host, shell)
       } else {
         // ssh keeps 255 for its own failures.
-        result = try await deployment.shell.run(
-          "sh -c \"$1\" </dev/null\nexit $(($? == 255 ? 1 : $?))\n", words, on: node.host, seconds: 3600)
+        result = try await shell.run(
+          "sh -c \"$1\"\nexit $(($? == 255 ? 1 : $?))\n", words, on: node.host, seconds: Self.commandSeconds)
       }
     } catch {
+      if case .local(let cause) = error { throw .environment(cause) }
       return Checked(nil, node.finding(error, deployment.next))
     }
     guard result.status != 0 else { return Checked(result) }

@@ -2,7 +2,7 @@ internal import Host
 
 /// The steps of a rollout on a node that is updated with bundles.
 extension NodeShell {
-  /// In the account's own directory: sftp has no more rights than the account.
+  /// In the account's own directory, so that sudo does not log the copy.
   private static func cached(_ digest: String) -> String { ".cache/imagegen/\(digest).tar" }
 
   /// Copies a bundle to the node, and continues a copy that was cut off.
@@ -13,10 +13,12 @@ extension NodeShell {
       Resource.prepareCopy, [Self.cached(digest), "\(size)"], on: host, asRoot: false)
     let have =
       String(decoding: result.output, as: UTF8.self).split(separator: "\n").last.flatMap { Int($0) } ?? 0
-    if result.status == 0, have < size {
-      try await upload(bundle, to: Self.cached(digest), resumes: have > 0, on: host)
-    }
-    return Outcome(result)
+    guard result.status == 0, have < size else { return Outcome(result) }
+    // Not sftp, which may be turned off, and fails if the login shell prints anything. At an offset: an earlier copy may still
+    // be writing.
+    let script = "dd of=\(Self.cached(digest)) bs=64K seek=\(have) oflag=seek_bytes conv=notrunc status=none"
+    let call = ScriptCall(script: script, seconds: 3600, asRoot: false, source: .file(bundle, skipping: have))
+    return Outcome(try await perform(call, on: host))
   }
 
   /// Has the node check and write the release that was brought; nothing that runs changes.

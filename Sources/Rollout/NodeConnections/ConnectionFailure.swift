@@ -1,56 +1,74 @@
-/// Why a command did not run on a node.
+public import Host
+
+/// Why a command did not run on a node, or not to its end.
 public enum ConnectionFailure: Error, Hashable, Sendable {
+  /// How a node does not answer.
+  public enum Silence: Sendable {
+    /// Its name does not resolve.
+    case unknownName
+    /// Nothing listens, or a firewall rejects the connection.
+    case refused
+    /// The same of its jump host.
+    case jumpHostRefused
+    /// The connection ended before the login, as when sshd has too many.
+    case dropped
+    /// A jump host did not reach it, and does not say why.
+    case notForwarded
+    case other
+  }
+
   /// The node does not answer.
-  case silent(String)
-  /// The node has another host key than the pinned one; with their fingerprints.
-  case otherHostKey(shown: String?, pinned: String?)
+  case silent(String, Silence = .other)
+  /// The node has another host key than the pinned one; with the fingerprint that it shows.
+  case otherHostKey(shown: String?, pinned: HostKey?)
   /// No host key is pinned for the node.
   case noHostKey
+  /// The node has no host key of the types that ssh asked for.
+  case noHostKeyType(String)
   /// ssh could not log in.
   case noLogin(String)
-  /// sudo(8) wants a password.
+  /// A jump host is not trusted, or does not let the operator through.
+  case jumpHost(String, reason: String)
+  /// The login works, but its shell or sudo(8) does not start the command.
+  case noCommand(String)
+  /// sudo(8) wants a password, or does not know the account.
   case needsPassword
+  /// sudo(8) has `requiretty`.
+  case needsTerminal
   /// ssh could not be run here.
   case noProgram(String)
+  /// ssh does not accept the operator's configuration.
+  case configuration(String)
+  /// Reading or writing failed on the operator's machine.
+  case local(HostError)
+  /// The command wrote more than a result holds.
+  case tooMuchOutput
+  /// The operator has interrupted the command.
+  case interrupted
 
-  /// Reads what ssh said; `nil` if the command itself ended with this status.
-  init?(status: Int32, errors: [UInt8]) {
-    let text = String(decoding: errors, as: UTF8.self)
-    let lines = text.split(whereSeparator: \.isNewline).map(String.init)
-    if text.contains("sudo: a password is required") || text.contains("sudo: a terminal is required") {
-      self = .needsPassword
-      return
-    }
-    // ssh(1) ends with 255 for its own failures, and with the command's status otherwise.
-    guard status == 255 else { return nil }
-    if text.contains("REMOTE HOST IDENTIFICATION HAS CHANGED") || text.contains("differs from the key for") {
-      self = .otherHostKey(shown: Self.fingerprint(in: text), pinned: nil)
-    } else if text.contains("host key is known for") {
-      self = .noHostKey
-    } else if let line = lines.last(where: { $0.contains("Permission denied") }) {
-      self = .noLogin(line)
-    } else {
-      self = .silent(lines.last ?? "ssh ended with status 255")
-    }
-  }
-
-  static func fingerprint(in text: String) -> String? {
-    text.split { $0.isWhitespace || $0 == "." }.first { $0.hasPrefix("SHA256:") }.map(String.init)
-  }
+  var silence: Silence? { if case .silent(_, let cause) = self { cause } else { nil } }
 
   /// Whether nothing is known of the node, because it could not be asked.
-  public var isSilence: Bool { if case .silent = self { true } else { false } }
+  public var isSilence: Bool { silence != nil }
 
   /// What is wrong, without the node's name.
   public var message: String {
     switch self {
-    case .silent(let text): "does not answer: \(text)"
+    case .silent(let text, .unknownName): "has a name that does not resolve: \(text)"
+    case .silent(let text, _): "does not answer: \(text)"
     case .otherHostKey(let shown, let pinned):
-      "has the SSH host key \(shown ?? "of another machine"), not the pinned \(pinned ?? "one")"
+      "has the SSH host key \(shown ?? "of another machine"), not the pinned \(pinned?.fingerprint ?? "one")"
     case .noHostKey: "has no pinned SSH host key"
+    case .noHostKeyType(let text): "has no SSH host key of a supported type: \(text)"
     case .noLogin(let text): "refuses the login: \(text)"
+    case .jumpHost(let name, let reason): "cannot be reached through \(name): \(reason)"
+    case .noCommand(let text): "accepts the login, but does not run commands: \(text)"
     case .needsPassword: "asks for a sudo password"
-    case .noProgram(let text): text
+    case .needsTerminal: "allows sudo only at a terminal"
+    case .noProgram(let text), .configuration(let text): "cannot be asked: \(text)"
+    case .local(let error): "was cut off by an error on this machine: \(error.message)"
+    case .tooMuchOutput: "wrote more than \(ScriptOutput.limit >> 20) MiB of output"
+    case .interrupted: "stopped the command, as imagegen was interrupted"
     }
   }
 }

@@ -51,7 +51,7 @@ extension NodeShell {
     async throws(ConnectionFailure) -> Outcome
   {
     Outcome(
-      try await run(script, words, on: host, route: .fresh, seconds: wait.seconds + 60) { line in
+      try await run(script, words, on: host, seconds: wait.seconds + 60) { line in
         if let reason = LogLine(bytes: line).flatMap(WaitReason.init) { wait.listener(reason) }
       })
   }

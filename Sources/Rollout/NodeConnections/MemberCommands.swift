@@ -20,6 +20,6 @@ extension NodeShell {
     -> Outcome
   {
     try await command(
-      Resource.readmitMember, [Self.removalMarker] + units, on: host, route: .fresh)
+      Resource.readmitMember, [Self.removalMarker] + units, on: host)
   }
 }

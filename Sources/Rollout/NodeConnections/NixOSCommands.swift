@@ -6,21 +6,22 @@ extension NodeShell {
   public func copy(system: String, to host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
     // Nix accepts unsigned paths only from root and from trusted users.
     let program = host.needsSudo ? "?remote-program=sudo%20-n%20nix-store" : ""
+    let options = try await connections.connection(to: host, .shared).options
     return Outcome(
-      try await local(
+      try await LocalProgram.run(
         [
-          "env", "NIX_SSHOPTS=" + options(.fresh).joined(separator: " "), "nix",
+          "env", "NIX_SSHOPTS=" + options.joined(separator: " "), "nix",
           "--extra-experimental-features",
           "nix-command", "copy", "--substitute-on-destination", "--to",
           "ssh://\(host.user)@\(host.bracketed)\(program)", system,
         ], seconds: 4 * 3600))
   }
 
-  /// Calls a function of nixos-system.sh, over a connection of its own.
+  /// Calls a function of nixos-system.sh.
   public func nixos(_ words: [String], on host: RemoteHost, seconds: Int = 600)
     async throws(ConnectionFailure) -> Outcome
   {
-    try await command(Resource.nixosSystem, words, on: host, route: .fresh, seconds: seconds)
+    try await command(Resource.nixosSystem, words, on: host, seconds: seconds)
   }
 
   /// Calls such a function as a unit of the node; see `begin`.

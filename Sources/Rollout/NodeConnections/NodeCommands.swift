@@ -29,17 +29,17 @@ extension NodeShell {
   public func hold(_ run: String, seconds: Int, on host: RemoteHost) async throws(ConnectionFailure)
     -> Outcome
   {
-    try await installer(["hold", run, "--for", "\(seconds)"], on: host, route: .shared)
+    try await installer(["hold", run, "--for", "\(seconds)"], on: host)
   }
 
   /// Gives the lease back.
   public func release(_ run: String, on host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
-    try await installer(["hold", "--end", run], on: host, route: .shared)
+    try await installer(["hold", "--end", run], on: host)
   }
 
-  /// Runs the installer, by default over a connection of its own.
+  /// Runs the installer.
   public func installer(
-    _ words: [String], on host: RemoteHost, route: Route = .fresh, seconds: Int = 60
+    _ words: [String], on host: RemoteHost, route: Route = .shared, seconds: Int = 60
   ) async throws(ConnectionFailure) -> Outcome {
     try await command(
       Self.installerScript, words, on: host, route: route, seconds: seconds)
@@ -58,7 +58,7 @@ extension NodeShell {
     return try await command(
       Resource.beginSwitch,
       ["\(file.count)", Self.secretsDirectory, "\(secrets.count)", "\(ExitCode.busy.rawValue)", successes],
-      input: file + secrets, on: host, route: .fresh)
+      input: file + secrets, on: host)
   }
 
   /// Runs a task of a service.
@@ -77,6 +77,6 @@ extension NodeShell {
   public func reboot(_ host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
     try await command(
       "systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms \"$(command -v systemctl)\" reboot\n",
-      on: host, route: .fresh)
+      on: host)
   }
 }

@@ -68,15 +68,16 @@ class Operator(FaultCase):
         self.assertNotIn("heldBy", self.lab.state("node02"))
 
     def test_02_killed_while_copying(self):
-        slow = self.lab.program("sftp", 'exec timeout 3 /usr/bin/sftp -l 8000 -R 2 "$@"')
+        path = "/usr/local/bin/dd"
+        self.lab.on("node02", f"cat >{path}; chmod +x {path}", text='#!/bin/sh\nhead -c 1000000 | /bin/dd "$@"; sleep 5\n')
+        self.addCleanup(self.lab.on, "node02", f"rm {path}")
         run = self.lab.start(DEPLOY).until("node02: gets release")
-        eventually(lambda: self.lab.on("node02", "find .cache/imagegen -size +500k -size -15M"))
+        eventually(lambda: self.lab.on("node02", "find .cache/imagegen -size 1000000c"))
         run.kill()
-        self.lab.program("sftp", 'tee -a "$LAB/sftp" | /usr/bin/sftp "$@"')
-        self.addCleanup(slow.unlink)
+        self.lab.on("node02", f"cat >{path}", text='#!/bin/sh\necho "$*" >/run/copied; exec /bin/dd "$@"\n')
         self.assert_untouched()
         self.resume()
-        self.assertRegex((self.lab.directory / "sftp").read_text(), "reput .*node02")
+        self.assertIn("seek=1000000 ", self.lab.on("node02", "cat /run/copied"))
 
     def test_03_killed_while_staging(self):
         self.kill_in("tar")
@@ -250,10 +251,10 @@ class Node(FaultCase):
 
     def test_18_a_node_is_down(self):
         self.lab.hosts("cut", "node03")
-        counting = self.lab.program("ssh", 'echo "$*" >>"$LAB/ssh"; exec /usr/bin/ssh "$@"')
+        counting = self.lab.program("ssh", '[ "$1" = -G ] || echo "$*" >>"$LAB/ssh"; exec /usr/bin/ssh "$@"')
         said = self.refused("RO001]: node03", status=3)
         counting.unlink()
-        self.assertEqual((self.lab.directory / "ssh").read_text().count(etcd.THIRD), 1, "it is waited for once")
+        self.assertEqual((self.lab.directory / "ssh").read_text().count(f"-- {etcd.THIRD}"), 1, "it is waited for once")
         self.refused("RO005", "node03 is down", options="--without node03")
         self.lab.hosts("mend", "node03")
         self.lab.wait_until_well()

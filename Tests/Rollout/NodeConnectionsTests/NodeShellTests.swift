@@ -6,27 +6,46 @@ import Testing
 @testable import NodeConnections
 
 struct NodeShellTests {
-  private let host = RemoteHost(node: "node01", destination: "node01.my.example", user: "root")
-
-  @Test func `only the nodes' own blocks fix the known hosts, so jump hosts keep the operator's`() throws {
-    let text = NodeShell.configuration(hosts: [host], knownHosts: "/srv/a b/known_hosts", sockets: "/run/x")
-    #expect(text.contains("Host \"node01.my.example\"\n  UserKnownHostsFile \"/srv/a b/known_hosts\"\n"))
-    let folder = try HostFile.makeTemporaryDirectory(prefix: "ssh")
-    defer { try? HostFile.removeTree(folder) }
-    try HostFile.write(Array(text.utf8), to: folder + "/config", mode: 0o600)
-    // ssh(1) itself says what it makes of the file.
-    func settings(_ destination: String) throws -> [Substring] {
-      let result = try HostProgram.run(["ssh", "-G", "-F", folder + "/config", destination])
-      #expect(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")
-      return String(decoding: result.output, as: UTF8.self).split(separator: "\n")
+  @Test func `a node's settings do not reach a jump host of the same name`() async throws {
+    var host = RemoteHost(node: "node01", destination: "gate.my.example", user: "deployer")
+    (host.port, host.jump, host.aliases) = (2201, "gate.my.example", ["[gate.my.example]:2201"])
+    let files = try ClientFiles(hosts: [host], knownHosts: "/nonexistent/known_hosts")
+    defer { try? HostFile.removeTree(files.directory) }
+    // ssh(1) itself says what it makes of them.
+    func settings(_ options: [String]) throws -> [String] {
+      let result = try HostProgram.run(["ssh", "-G"] + options + ["gate.my.example"])
+      #expect(result.status == 0, "\(result.errors.textLines)")
+      return result.output.textLines
     }
-    let node = try settings("node01.my.example")
-    #expect(node.contains("stricthostkeychecking true"))
-    #expect(
-      node.contains("userknownhostsfile \"/srv/a b/known_hosts\"")
-        || node.contains("userknownhostsfile /srv/a b/known_hosts"))
-    #expect(node.contains("hostkeyalias node01.my.example"))
-    #expect(try !settings("jump.my.example").contains { $0.contains("/srv/a b/known_hosts") })
+    let own: Set = [
+      "user deployer", "port 2201", "hostkeyalias [gate.my.example]:2201", "userknownhostsfile \(files.pins)",
+    ]
+    let node = try settings(await Endpoint(host, files).options(.shared))
+    #expect(own.isSubset(of: node) && node.contains("stricthostkeychecking true"))
+    #expect(own.isDisjoint(with: try settings(["-F", files.path(.shared)])))
+  }
+
+  @Test(arguments: 1...40)
+  func `output begins after the mark, in whatever pieces it arrives`(size: Int) throws {
+    let script = "printf welcome\n" + ScriptOutput.announcement + "echo own\n"
+    let bytes = try HostProgram.run(["sh", "-c", script]).output
+    let output = ScriptOutput()
+    let kept = try stride(from: 0, to: bytes.count, by: size).flatMap {
+      try output.keep(Array(bytes[$0...].prefix(size)), of: .standardOutput)
+    }
+    #expect(kept == Array("own\n".utf8) && output.process != nil)
+  }
+
+  @Test(arguments: [(0, []), (1, [2, 5, 31]), (5, [31]), (6, [])] as [(Int, [Int])])
+  func `a refusal is waited out only where a rate limit may be its cause`(accepted: Int, seconds: [Int]) {
+    var pauses = Pauses(accepted: accepted, hasAnswered: false, hasPassedJumpHost: false)
+    let all = (0..<9).compactMap { _ in pauses.next(after: .refused) }
+    #expect(all == seconds.map { Duration.seconds($0) })
+  }
+
+  @Test(arguments: ["sudo: a password is required", "sudo-rs: interactive authentication is required"])
+  func `each sudo's demand for a password is understood`(line: String) {
+    #expect(ConnectionFailure(start: [line], status: 1) == .needsPassword)
   }
 
   @Test(arguments: [
@@ -40,13 +59,12 @@ struct NodeShellTests {
     ),
     (
       "ssh: connect to host node01 port 22: Connection refused",
-      .silent("ssh: connect to host node01 port 22: Connection refused")
+      .silent("ssh: connect to host node01 port 22: Connection refused", .refused)
     ),
     ("root@node01: Permission denied (publickey).", .noLogin("root@node01: Permission denied (publickey).")),
   ])
   func `a failed connection says why`(text: String, failure: ConnectionFailure) {
-    #expect(ConnectionFailure(status: 255, errors: Array(text.utf8)) == failure)
-    #expect(ConnectionFailure(status: 1, errors: Array(text.utf8)) == nil)
+    #expect(ConnectionFailure(login: Array(text.utf8).textLines) == failure)
   }
 
   @Test func `a word for the shell stays one word`() throws {

@@ -119,12 +119,15 @@ struct linux_child {
   int32_t output;
   int32_t errors;
 };
-enum linux_ready { LINUX_INPUT = 1, LINUX_OUTPUT = 2, LINUX_ERRORS = 4, LINUX_EXIT = 8 };
+enum linux_ready { LINUX_INPUT = 1, LINUX_OUTPUT = 2, LINUX_ERRORS = 4, LINUX_EXIT = 8, LINUX_SOURCE = 16 };
 
 int linux_spawn(struct linux_child *child, const char *program, char *_Nullable const *_Nullable arguments,
                 char *_Nullable const *_Nullable environment, const char *_Nullable folder);
 // Waits until something is ready, at most this long: a set of linux_ready, 0 when time is up.
-int linux_child_wait(const struct linux_child *child, int64_t milliseconds);
+// With a `source` of 0 or more, it waits for bytes there instead of for room in the child's input.
+int linux_child_wait(const struct linux_child *child, int source, int64_t milliseconds);
+extern const int32_t linux_EBADF;
+int linux_seek(int descriptor, int64_t offset);
 void linux_child_kill(const struct linux_child *child);
 // Waits for the end of the program: its exit status, or 128 and the signal that ended it.
 int linux_child_reap(struct linux_child *child);

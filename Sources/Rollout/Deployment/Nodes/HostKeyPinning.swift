@@ -8,28 +8,72 @@ extension FleetDeployment {
   /// `NODE=FINGERPRINT` for the nodes of a plan that have no pinned host key. Nothing but the handshake happens.
   public func unpinned(_ plan: DeploymentPlan) async -> [String] {
     let unknown = nodes.filter { plan.survey?.answers[$0.name] == .failure(.noHostKey) }
-    let keys = await FleetSurvey.each(unknown) { node in await shell.hostKey(of: node.host) }
-    return keys.compactMap { name, key in key.flatMap(HostKeyFingerprint.init).map { "\(name)=\($0)" } }
+    let keys = await FleetSurvey.each(unknown) { node in try? await shell.hostKey(of: node.host) }
+    return keys.compactMap { name, key in key.map { "\(name)=\($0.fingerprint)" } }
       .sorted()
   }
 
-  /// Pins the host key of a node, if it has this fingerprint.
-  public func pin(_ node: DeploymentNode, fingerprint: String) async throws(CommandFailure) {
-    guard let key = await shell.hostKey(of: node.host), let found = HostKeyFingerprint(key) else {
-      throw CommandFailure(
-        status: .environment, message: "\(node.name) does not answer, so its host key cannot be checked",
-        help: "check that ssh reaches \(node.host.destination)")
+  /// The command that pins the host keys that a plan lacks, and what the operator's own ssh knows of them.
+  public func pinOffer(_ plan: DeploymentPlan) async -> String? {
+    let unknown = nodes.filter { plan.survey?.answers[$0.name] == .failure(.noHostKey) }
+    let found = await FleetSurvey.each(unknown) { await OfferedKey(of: $0.host, shell) }
+    let offers = found.compactMapValues { $0 }.sorted { $0.key < $1.key }
+    guard !offers.isEmpty else { return nil }
+    let trusted = offers.filter(\.value.isTrusted).map(\.key)
+    let doubtful = offers.filter(\.value.isContradicted).map(\.key)
+    var lines = ["", "These host keys are not pinned."]
+    if !trusted.isEmpty {
+      lines.append("Your own known_hosts already has the same key for \(trusted.listed).")
     }
-    guard found.description == fingerprint else {
+    if !doubtful.isEmpty {
+      lines.append("Warning: your own known_hosts has a different key for \(doubtful.listed).")
+    }
+    lines.append(
+      trusted.count == offers.count
+        ? "To pin them, run:"
+        : "Compare \(trusted.isEmpty ? "them" : "the others") with the machines' consoles, then run:")
+    let pins = offers.map { "\($0.key)=\($0.value.shown.fingerprint)" }
+    lines.append(([next.again] + pins).joined(separator: " \\\n  --pin "))
+    return lines.joined(separator: "\n")
+  }
+
+  /// Pins the host key of a node that has this fingerprint.
+  public func pin(_ node: DeploymentNode, fingerprint: String) async throws(CommandFailure) {
+    let key: HostKey
+    do throws(ConnectionFailure) {
+      key = try await shell.hostKey(of: node.host, preferring: fingerprint)
+    } catch {
       throw CommandFailure(
-        status: .findings, message: "\(node.name) has the host key \(found), not \(fingerprint)",
+        status: .environment, message: "cannot check the host key: \(node.name) \(error.message)",
+        help: "check that `\(node.host.login)` reaches it")
+    }
+    guard key.fingerprint == fingerprint else {
+      throw CommandFailure(
+        status: .findings, message: "\(node.name) has the host key \(key.fingerprint), not \(fingerprint)",
         help: "compare the fingerprint with the machine's console before you pin it")
     }
     do throws(HostError) {
-      try HostFile.makeDirectories(secrets.path, mode: 0o700)
-      _ = try HostKeyPins.write(key, of: node.pins, in: secrets)
+      try HostKeyPins.write(key.text, of: node.pins, in: secrets)
+      try shell.readPins()
     } catch {
       throw .environment(error)
     }
   }
+}
+
+/// The key that a node shows, beside those that the operator's own ssh trusts for it.
+private struct OfferedKey {
+  let shown: HostKey
+  private let familiar: [HostKey]
+
+  init?(of host: RemoteHost, _ shell: NodeShell) async {
+    let familiar = await shell.familiarKeys(of: host)
+    let (all, known) = (HostKey.Kind.allCases, Set(familiar.map(\.kind)))
+    let kinds = all.filter { known.contains($0) } + all.filter { !known.contains($0) }
+    guard let shown = try? await shell.hostKey(of: host, kinds: kinds) else { return nil }
+    (self.shown, self.familiar) = (shown, familiar)
+  }
+
+  var isTrusted: Bool { familiar.contains(shown) }
+  var isContradicted: Bool { !familiar.isEmpty && !isTrusted }
 }

@@ -16,13 +16,10 @@ extension DeploymentNode {
   func finding(_ failure: ConnectionFailure, _ next: NextCommands, severity: Severity? = nil) -> Report {
     let (rule, help): (Rule, String) =
       switch failure {
-      case .silent:
+      case .silent(_, let cause):
         (
           RolloutRules.silentNode,
-          (unusedAddress.map {
-            "set `access: {ssh: \($0)}` if ssh does not know it as \(host.destination), or "
-          } ?? "")
-            + "repair it and run `\(next.again)`; deploy leaves it out with --without \(name)"
+          "\(remedy(for: cause)), then run `\(next.again)`; deploy leaves it out with --without \(name)"
         )
       case .noHostKey:
         (
@@ -35,7 +32,33 @@ extension DeploymentNode {
           "compare the key with the machine's console; if it was installed again, run "
             + "`\(next.command("deploy", "--pin", "\(name)=\(shown ?? "FINGERPRINT")"))`"
         )
-      case .noLogin: (RolloutRules.noAccess, "check that `ssh \(host.user)@\(host.destination)` works")
+      case .noHostKeyType: (RolloutRules.noAccess, "run `ssh-keygen -A` on the node, and restart sshd")
+      case .noLogin:
+        (RolloutRules.noAccess, "check that `\(host.login)` works without a prompt; `ssh-add` unlocks a key")
+      case .jumpHost:
+        (
+          RolloutRules.noAccess,
+          "check that `\(host.login)` passes the jump host without a prompt; its key belongs into your known_hosts or the fleet's"
+        )
+      case .noCommand:
+        (
+          RolloutRules.noAccess,
+          "give \(host.user) a login shell\(host.user == "root" ? "" : " and sudo") on the node, or set `access.user`"
+        )
+      case .needsTerminal:
+        (
+          RolloutRules.noAccess,
+          "add `Defaults:\(host.user) !requiretty` to /etc/sudoers.d/imagegen on the node"
+        )
+      case .configuration:
+        (RolloutRules.noAccess, "correct your ssh configuration, or `access` in the profile")
+      case .local: (RolloutRules.lost, "correct that, then run `\(next.again)`")
+      case .tooMuchOutput:
+        (
+          RolloutRules.task,
+          "write it to a file on the node; `imagegen run` has no limit with text as its format"
+        )
+      case .interrupted: (RolloutRules.task, "check what it has left unfinished")
       case .needsPassword:
         (
           RolloutRules.noAccess,
@@ -44,6 +67,18 @@ extension DeploymentNode {
       case .noProgram: (RolloutRules.noAccess, "install openssh-client")
       }
     return finding(rule, failure.message, help: help, severity: severity)
+  }
+
+  private func remedy(for silence: ConnectionFailure.Silence) -> String {
+    switch silence {
+    case .unknownName: "set `access.ssh` to a name that resolves, or to its address"
+    case .refused:
+      "check that sshd listens on that port (`access.port`), or wait 30 s if a firewall limits connections"
+    case .jumpHostRefused: "check the jump host and its port, or wait 30 s if its firewall limits connections"
+    case .dropped: "look in sshd's log why it closes connections (MaxStartups, PerSourcePenalties)"
+    case .notForwarded, .other:
+      "check that it is up, and that `access.ssh`, `access.port` and `access.jump` lead to it"
+    }
   }
 
   /// Does something on this node; a lost connection becomes a finding.

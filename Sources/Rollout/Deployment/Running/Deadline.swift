@@ -9,12 +9,13 @@ struct Deadline {
   /// What is left.
   var seconds: Int { max(0, (end - HostClock.milliseconds) / 1000) }
 
-  /// Asks until there is an answer; `nil` if time is up first.
+  /// Asks, less and less often, until there is an answer; `nil` if time is up first.
   func poll<Value>(_ body: () async -> Value?) async -> Value? {
+    let clock = Stopwatch()
     while true {
       if let value = await body() { return value }
       guard seconds > 0 else { return nil }
-      try? await Task.sleep(for: .seconds(1))
+      try? await Task.sleep(for: .seconds(min(1 + clock.seconds / 5, 7, seconds)))
     }
   }
 }

@@ -37,6 +37,7 @@ struct NodeSwitch: Sendable {
   func run() async throws(ConnectionFailure) -> Report {
     let held = try await context.hold(node)
     guard !held.hasErrors, step.action != .reboot else { return held }
+    await shell.prepareToReconnect(node.host, within: window)
     context.tell(node, "switches: \(step.change)")
     let clock = Stopwatch()
     // A switch that takes the network away may cut off the answer to its own start.
@@ -100,9 +101,9 @@ struct NodeSwitch: Sendable {
       try await health(seconds: deadline.seconds - 2 * Self.steadiness, waited: waited)
     }
     if let unready { return unready }
-    if let problem = await problem(until: deadline, updater.confirm) { return problem }
+    if let problem = await confirm(until: deadline) { return problem }
     // A release with the old secrets has the same name as with the new ones.
-    guard !step.secrets.isEmpty, let answer = try? await shell.ask(node.host, node.question, route: .fresh)
+    guard !step.secrets.isEmpty, let answer = try? await shell.ask(node.host, node.question)
     else { return nil }
     return step.secrets.first { answer.secrets[$0] == step.answer?.secrets[$0] }.map {
       SwitchProblem("\($0) was not replaced")
@@ -112,7 +113,7 @@ struct NodeSwitch: Sendable {
   /// A first release stays even if it is not ready: it may be waiting for other nodes, and there is nothing to return to.
   private func keepFirst(_ waited: Int) async -> SwitchProblem? {
     let deadline = Deadline(seconds: window)
-    if let problem = await problem(until: deadline, updater.confirm) { return problem }
+    if let problem = await confirm(until: deadline) { return problem }
     if step.answer?.isRemoved == true {
       _ = try? await shell.readmit(
         starting: node.clusterUnits + node.services.flatMap(\.units), on: node.host)
@@ -122,12 +123,35 @@ struct NodeSwitch: Sendable {
     }
   }
 
+  /// Only after a new login: the open connection outlives a stopped sshd, a closed firewall and a removed key.
+  private func confirm(until deadline: Deadline) async -> SwitchProblem? {
+    context.talk.update(node.name, reason: "a new connection", isNews: false)
+    let lockout = await problem(until: deadline) { () throws(ConnectionFailure) in
+      try await shell.reconnect(node.host)
+      return NodeShell.Outcome()
+    }
+    if let lockout { return lockout }
+    return await problem(until: deadline, updater.confirm)
+  }
+
   /// Repeats a command while the node cannot be reached or is busy; `nil` once it is done.
   private func problem(
     until deadline: Deadline, _ command: () async throws(ConnectionFailure) -> NodeShell.Outcome
   ) async -> SwitchProblem? {
-    let outcome = await deadline.poll { (try? await command()).flatMap { $0.isBusy ? nil : $0 } }
-    guard let outcome else { return SwitchProblem("it could not be reached within \(window) s") }
+    var obstacle = ""
+    let outcome = await deadline.poll { () -> NodeShell.Outcome? in
+      do throws(ConnectionFailure) {
+        let outcome = try await command()
+        if !outcome.isBusy { return outcome }
+        obstacle = "is busy"
+      } catch {
+        obstacle = error.message
+      }
+      return nil
+    }
+    guard let outcome else {
+      return SwitchProblem("it could not be reached within \(window) s, as it \(obstacle)")
+    }
     guard !outcome.isDone else { return nil }
     return outcome.hasOtherRelease
       ? SwitchProblem("it was not ready and reached within \(window) s") : SwitchProblem(outcome)
@@ -135,7 +159,7 @@ struct NodeSwitch: Sendable {
 
   /// Reboots the node if the operator has asked for that, and waits until it is ready again.
   func reboot() async throws(ConnectionFailure) -> Report {
-    let before = try await shell.ask(node.host, route: .fresh)
+    let before = try await shell.ask(node.host)
     guard context.choices.reboot == .always || before.needsReboot else { return Report() }
     context.tell(node, "reboots")
     let begun = try await shell.reboot(node.host)
@@ -149,7 +173,7 @@ struct NodeSwitch: Sendable {
   private func returns(from before: NodeAnswer) async throws(ConnectionFailure) -> Report {
     // The node is still healthy for a moment before it goes down.
     let booted = await Deadline(seconds: node.stopSeconds + Self.bootLimit).poll {
-      (try? await shell.ask(node.host, route: .fresh)).flatMap { $0.bootID == before.bootID ? nil : $0 }
+      (try? await shell.ask(node.host)).flatMap { $0.bootID == before.bootID ? nil : $0 }
     }
     let help = "look at its console, then run `\(context.next.command("status"))`"
     guard booted != nil else {

@@ -81,7 +81,7 @@ extension NodeSwitch {
   /// The node's answer once nothing is changing on it.
   private func settled() async -> NodeAnswer? {
     await Deadline(seconds: wayBack).poll {
-      (try? await shell.ask(node.host, node.question, route: .fresh)).flatMap { $0.isBusy ? nil : $0 }
+      (try? await shell.ask(node.host, node.question)).flatMap { $0.isBusy ? nil : $0 }
     }
   }
 }

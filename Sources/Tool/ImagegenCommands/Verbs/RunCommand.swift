@@ -20,18 +20,14 @@ enum RunCommand {
         session.arguments.words(of: "command") + operands.prefix(2) + (operands.count > 2 ? ["--"] : [])
         + operands.dropFirst(2)
       report = try await session.withNodes(of: part, words: words) { deployment throws(CommandFailure) in
-        let ran = try await request.run(on: deployment.node(name.description), of: deployment)
+        let ran = try await request.run(
+          on: deployment.node(name.description), of: deployment, showsOutput: session.format == .text)
         result = ran.value
         return ran.report
       }
     }
     var members: [JSONValue.Member] = []
-    if let result, session.format == .text {
-      do throws(HostError) { try HostStream.write(result.output, to: .standardOutput) } catch {
-        throw .environment(error)
-      }
-      Console.say(String(decoding: result.errors, as: UTF8.self))
-    } else if let result {
+    if let result, session.format != .text {
       members = [
         .init("status", .integer(Int(result.status))),
         .init("output", .string(String(decoding: result.output, as: UTF8.self))),

@@ -9,8 +9,17 @@ extension NodeSchema {
     [
       Field(
         "ssh", .scalar(Grammar.host), "Host name or SSH alias to connect to.",
-        default: .described("the host name with its domain"), effect: .command("deploy"),
+        default: .described("the host name with its domain, or the first address if that does not resolve"),
+        effect: .command("deploy"),
         example: "node01.my.example"),
+      Field(
+        "port", .scalar(Grammar.port),
+        "SSH port. On NixOS and on a Debian that installs itself, sshd listens there and on 22.",
+        default: .described("as in your ssh configuration"), effect: .command("deploy"), example: "2200"),
+      Field(
+        "jump", .scalar(jumpHosts), "Jump host to connect through, as for `ssh -J`; commas separate several.",
+        default: .described("as in your ssh configuration"), effect: .command("deploy"),
+        example: "operator@bastion.my.example:2200"),
       Field(
         "user", .scalar(Grammar.account), "User to log in as.", default: .value("root"),
         effect: .command("deploy"), example: "operator"),
@@ -32,6 +41,26 @@ extension NodeSchema {
           "\"$6$example$bkUYAcL9mhzNB6xw4MTZWgZAtIe5MCoytvHYwFlJzYe7Z.6Tk3YU6ENCd5eyDZQ50VwZ0DCGqfvxKYPJ0Hb2l/\""
       ),
     ])
+
+  private static let jumpHosts = ScalarType("a jump host as [USER@]HOST[:PORT]") { text in
+    text.split(separator: ",", omittingEmptySubsequences: false).allSatisfy(isJumpHost)
+  }
+
+  /// ssh puts the parts into a shell command, so each has to be a plain word that is not an option.
+  private static func isJumpHost(_ text: Substring) -> Bool {
+    func isWord(_ word: Substring) -> Bool {
+      !word.isEmpty && word.first != "-"
+        && word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) }
+    }
+    var parts = text.split(separator: "@", omittingEmptySubsequences: false)
+    guard var host = parts.popLast(), parts.allSatisfy(isWord) else { return false }
+    if host.last != "]", let colon = host.lastIndex(of: ":") {
+      guard Grammar.port.accepts(String(host[colon...].dropFirst())) else { return false }
+      host = host[..<colon]
+    }
+    guard host.first == "[", host.last == "]" else { return isWord(host) }
+    return IPAddress(String(host.dropFirst().dropLast())) != nil
+  }
 
   private static let publicKey = ScalarType(
     "an OpenSSH public key such as ssh-ed25519 AAAA… name", pattern: "^(ssh-|ecdsa-|sk-)", isUnique: true
@@ -57,9 +86,13 @@ extension NodeSchema {
 extension NodeSettings {
   var access: Access {
     let node = tree["access"]
-    return Access(
+    var access = Access(
       sshHost: node?.text("ssh") ?? Sourced(fullName, .standard("access.ssh")),
       user: node?.sourced("user", AccountName.init) ?? Sourced(.root, .standard("access.user")),
       authorizedKeys: node?.list("authorized-keys") { $0 } ?? [])
+    access.namesHost = node?.text("ssh") != nil
+    access.port = node?.sourced("port") { Grammar.decimal($0).flatMap { PortNumber($0) } }
+    access.jump = node?.text("jump")
+    return access
   }
 }

@@ -1,0 +1,47 @@
+public import Host
+
+/// Host keys that are not pinned yet. ssh itself asks for them, so that jump hosts and ports apply; it does not log in.
+extension NodeShell {
+  /// The first key that a node has of these kinds.
+  public func hostKey(of host: RemoteHost, kinds: [HostKey.Kind] = HostKey.Kind.allCases)
+    async throws(ConnectionFailure) -> HostKey
+  {
+    let file = "\(dialler.files.directory)/key-\(host.node)"
+    defer { try? HostFile.removeTree(file) }
+    let shown: @Sendable () -> HostKey? = {
+      (try? HostFile.read(file, limit: 1 << 16))?.textLines.first.flatMap(HostKey.init)
+    }
+    let options = [
+      "-oUserKnownHostsFile=\(file)", "-oStrictHostKeyChecking=accept-new", "-oPreferredAuthentications=none",
+      "-oHostKeyAlgorithms=" + kinds.flatMap(\.algorithms).joined(separator: ","),
+    ]
+    _ = try await dialler.dial(host, options) { shown() != nil }.get()
+    guard let key = shown() else { throw .noHostKey }
+    return key
+  }
+
+  /// The node's key with this fingerprint, or else its first one.
+  public func hostKey(of host: RemoteHost, preferring fingerprint: String?) async throws(ConnectionFailure)
+    -> HostKey
+  {
+    let first = try await hostKey(of: host)
+    var key = first
+    while let fingerprint, key.fingerprint != fingerprint {
+      let rest = Array(HostKey.Kind.allCases.drop { $0 != key.kind }.dropFirst())
+      guard !rest.isEmpty else { return first }
+      do throws(ConnectionFailure) { key = try await hostKey(of: host, kinds: rest) } catch {
+        if error.isSilence { throw error }
+        return first
+      }
+    }
+    return key
+  }
+
+  /// The keys that the operator's own known_hosts files have for a node.
+  public func familiarKeys(of host: RemoteHost) async -> [HostKey] {
+    await (try? Endpoint(host, dialler.files))?.familiarKeys() ?? []
+  }
+
+  /// Takes up pins that were written since this shell was made.
+  public func readPins() throws(HostError) { try dialler.files.readPins() }
+}

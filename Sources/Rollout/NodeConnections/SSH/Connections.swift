@@ -1,0 +1,63 @@
+internal import Host
+
+/// The open connection of each node, which all its commands share.
+actor Connections {
+  struct Connection {
+    let endpoint: Endpoint
+    let socket: String
+
+    /// Options with which ssh uses it.
+    var options: [String] { ["-oControlPath=\(socket)"] + endpoint.options(.shared) }
+  }
+
+  private let dialler: Dialler
+  private let nodes = Turnstile(width: 1)
+  private var endpoints: [RemoteHost: Endpoint] = [:]
+  private var current: [RemoteHost: Connection] = [:]
+  private var count = 0
+
+  init(_ dialler: Dialler) { self.dialler = dialler }
+
+  /// A fresh connection takes the place of the shared one, which stays if that fails.
+  nonisolated func connection(to host: RemoteHost, _ route: NodeShell.Route) async throws(ConnectionFailure)
+    -> Connection
+  {
+    if route == .shared, let open = await existing(host) { return open }
+    return try await nodes.pass(host.node) { await self.connect(host, route) }.get()
+  }
+
+  /// The next command connects again. Those that are running go on.
+  func forget(_ host: RemoteHost) { current[host] = nil }
+
+  nonisolated func close() async {
+    let directory = dialler.files.directory
+    for socket in (try? HostFile.list(directory)) ?? [] where socket.kind == .other {
+      _ = try? await LocalProgram.run(
+        ["ssh", "-F", "none", "-S", "\(directory)/\(socket.name)", "-O", "exit", "node"], seconds: 5)
+    }
+    try? HostFile.removeTree(directory)
+  }
+
+  private func existing(_ host: RemoteHost) -> Connection? {
+    current[host].flatMap { Self.exists($0.socket) ? $0 : nil }
+  }
+
+  /// ssh creates the socket after the login, and removes it when the connection ends.
+  private static func exists(_ socket: String) -> Bool { (try? HostFile.status(socket)) != nil }
+
+  private func connect(_ host: RemoteHost, _ route: NodeShell.Route) async -> Result<
+    Connection, ConnectionFailure
+  > {
+    if route == .shared, let open = existing(host) { return .success(open) }
+    count += 1
+    let socket = "\(dialler.files.directory)/\(count)"
+    let options = ["-f", "-N", "-oControlMaster=yes", "-oControlPath=\(socket)", "-oControlPersist=60"]
+    let attempt = await dialler.dial(host, options, known: endpoints[host]) { Self.exists(socket) }
+    let result = attempt.map { Connection(endpoint: $0, socket: socket) }
+    if case .success(let connection) = result {
+      current[host] = connection
+      endpoints[host] = connection.endpoint
+    }
+    return result
+  }
+}
