@@ -35,6 +35,7 @@ public struct FleetDeployment: Sendable {
   ///   - secrets: Where the secrets of all fleets are.
   public nonisolated(nonsending) static func with(
     _ context: FleetContext, out: String, secrets: SecretStores, jobs: Int, next: NextCommands,
+    talk: RolloutTalk,
     _ work: nonisolated(nonsending) (FleetDeployment) async throws(CommandFailure) -> Report
   ) async throws(CommandFailure) -> Report {
     let fleet = context.fleet
@@ -54,7 +55,9 @@ public struct FleetDeployment: Sendable {
     let nodes = loaded.compactMap(\.node)
     let shell: NodeShell
     do throws(HostError) {
-      shell = try NodeShell(hosts: nodes.map(\.host), knownHosts: "\(folder.path)/\(HostKeyPins.name)")
+      shell = try NodeShell(hosts: nodes.map(\.host), knownHosts: "\(folder.path)/\(HostKeyPins.name)") {
+        talk.tell($0)
+      }
     } catch {
       throw .environment(error)
     }

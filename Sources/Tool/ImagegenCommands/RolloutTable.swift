@@ -19,8 +19,8 @@ extension ToolTable {
     "run", summary: "run a task of a service, or a command, on a running node",
     discussion: """
       Services declare tasks for what only they can do, such as adding a user. Connects as deploy does, with the \
-      pinned host key, and prints the output when the task has ended. Exits with 1 if the task fails, and with 3 if \
-      the node does not answer.
+      pinned host key, and passes standard input and output on; Ctrl-C ends the task. Exits with 1 if the task \
+      fails, and with 3 if the node does not answer.
       """,
     usage: "NODE TASK [-- ARGUMENT...] | NODE --command SCRIPT",
     operands: [

@@ -32,7 +32,7 @@ extension Session {
   ) async throws(CommandFailure) -> Report {
     try await FleetDeployment.with(
       part.context, out: out, secrets: secrets, jobs: jobs,
-      next: nextCommands(part, words: words, decisions: decisions), work)
+      next: nextCommands(part, words: words, decisions: decisions), talk: rolloutTalk, work)
   }
 }
 

@@ -9,6 +9,7 @@ import signal
 from lab import LabCase, eventually, figure
 
 FIRST, SECOND = "10.77.0.11", "10.77.0.12"
+WITH_BASTION = {"node01": FIRST, "bastion": SECOND}
 STATUS = "imagegen status shop"
 
 
@@ -87,7 +88,7 @@ class RateLimit(SiteCase):
 
 
 class LimitedJumpHost(SiteCase):
-    nodes = {"node01": FIRST, "bastion": SECOND}
+    nodes = WITH_BASTION
 
     def test_commands_in_a_row_wait_for_its_ufw_limit(self):
         self.lab.run(f"ssh-keyscan {SECOND} >~/.ssh/known_hosts")
@@ -155,7 +156,7 @@ class Accounts(SiteCase):
 
 
 class Settings(SiteCase):
-    nodes = {"node01": FIRST, "bastion": SECOND}
+    nodes = WITH_BASTION
 
     def setUp(self):
         self.configure()
@@ -242,7 +243,7 @@ class Settings(SiteCase):
 class Installation(SiteCase):
     """A host poses as NixOS's installer, and a script that turns host key checks off as nixos-anywhere."""
 
-    nodes = Settings.nodes
+    nodes = WITH_BASTION
 
     def test_a_machines_own_key_stays_pinned_until_it_is_installed(self):
         lab = self.lab
@@ -271,7 +272,7 @@ class Installation(SiteCase):
 class Crowd(SiteCase):
     """Nodes behind a jump host with the default MaxStartups. They are addresses of one host, with one such sshd too."""
 
-    nodes = Settings.nodes
+    nodes = WITH_BASTION
     size, runs = int(os.environ.get("CROWD_NODES", "16")), int(os.environ.get("CROWD_RUNS", "1"))
 
     def ask_all(self, access, runs):

@@ -25,10 +25,6 @@ public struct DeploymentNode: Sendable {
   let identity: String
   /// What ssh may call it.
   let pins: HostKeyPins.Host
-  /// An address for `access.ssh`, if the profile leaves that at the node's name.
-  var unusedAddress: String? {
-    profile.access.sshHost.span == nil ? profile.addresses.first?.address.value.description : nil
-  }
   let system: any NodeSystem
   /// Whether `build` writes a bundle or a NixOS system for it.
   let hasRelease: Bool

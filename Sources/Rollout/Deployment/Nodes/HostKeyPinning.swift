@@ -5,14 +5,6 @@ internal import NodeConnections
 internal import SecretStore
 
 extension FleetDeployment {
-  /// `NODE=FINGERPRINT` for the nodes of a plan that have no pinned host key. Nothing but the handshake happens.
-  public func unpinned(_ plan: DeploymentPlan) async -> [String] {
-    let unknown = nodes.filter { plan.survey?.answers[$0.name] == .failure(.noHostKey) }
-    let keys = await FleetSurvey.each(unknown) { node in try? await shell.hostKey(of: node.host) }
-    return keys.compactMap { name, key in key.map { "\(name)=\($0.fingerprint)" } }
-      .sorted()
-  }
-
   /// The command that pins the host keys that a plan lacks, and what the operator's own ssh knows of them.
   public func pinOffer(_ plan: DeploymentPlan) async -> String? {
     let unknown = nodes.filter { plan.survey?.answers[$0.name] == .failure(.noHostKey) }

@@ -61,12 +61,7 @@ struct DeployCommand {
     let plan = try await deployment.plan(choices, resumes: options.resumes, isOffline: options.isOffline)
     let isPossible = !plan.report.hasErrors && !plan.isEmpty
     try show(plan.text, plan.value, isPossible: isPossible, of: deployment)
-    let keys = await deployment.unpinned(plan)
-    if !keys.isEmpty {
-      session.tell(
-        "\nThese host keys are not pinned. Compare them with the machines' consoles, then run:\n"
-          + ([deployment.next.again] + keys).joined(separator: " \\\n  --pin "))
-    }
+    if let offer = await deployment.pinOffer(plan) { session.tell(offer) }
     var report = plan.report
     if options.isAnswered, plan.isEmpty, !report.hasErrors { try deployment.close(plan) }
     guard options.isAnswered, isPossible else { return report }
