@@ -69,6 +69,7 @@ public struct FleetInstallation: Sendable {
     let name = node.name.value
     guard !node.machineDisks.isEmpty else { return Objection("has no disk in its profile", "add `disk`") }
     if let objection = cluster.objection(to: name, wasInstalled: false) { return objection }
+    do throws(Objection) { try InstallSecrets(node, request).check() } catch { return error }
     let key: HostKey
     let pin = request.pins["\(name)"]
     do throws(ConnectionFailure) { key = try await shell.hostKey(of: node.installer, preferring: pin) } catch

@@ -24,15 +24,15 @@ struct InstallSecrets {
 
   /// The command of `install.json`, with the secrets in a private directory, in memory where there is one. The command itself
   /// removes it, also if imagegen is killed meanwhile.
-  func lent(to command: [String]) throws(Objection) -> [String] {
-    guard store.isSealed else { return command }
+  func lent(_ command: [String], after start: [String]) throws(Objection) -> [String] {
+    guard store.isSealed else { return start + command }
     let (files, results) = (try files(), "\(node.fleet)/\(node.name.value)/")
     let directory: String
     do throws(HostError) { directory = try Self.directory(with: files, over: out + "/" + results) } catch {
       throw Objection(
         "is not installed: \(error.message)", "set XDG_RUNTIME_DIR to a private, writable directory")
     }
-    return ["sh", "-c", Resource.withSecrets, directory]
+    return ["sh", "-c", Resource.withSecrets, directory] + start
       + command.map { $0.hasPrefix(results) ? directory + "/" + $0.dropFirst(results.count) : $0 }
   }
 

@@ -26,10 +26,7 @@ struct NodeInstallation: Sendable {
 
   /// A Debian node does the rest by itself.
   private func sendPassphrases() async throws(Objection) {
-    for secret in (node.disk?.passphrases ?? []).map(\.secret.value) {
-      let bytes = try host { () throws(HostError) in
-        try HostFile.read("\(results)/disk-keys/\(secret)", limit: 1 << 20)
-      }
+    for (secret, bytes) in try InstallSecrets(node, request).passphrases() {
       try await send(bytes, to: DiskPlan.passphrasePath(of: secret))
     }
     pin()
@@ -107,13 +104,12 @@ struct NodeInstallation: Sendable {
     do throws(ConnectionFailure) { options = try await shell.options(for: node.installer) } catch {
       throw Objection(error.message, Self.retry)
     }
+    let variables = try host { () throws(HostError) in try checkingHostKeys(options) }
+    let start = ["env", "--chdir", request.out] + variables + ["timeout", "--foreground", "\(seconds)"]
+    let command = try InstallSecrets(node, request).lent(words, after: start)
     let result: HostProgram.Result
     do throws(HostError) {
-      let start =
-        ["env", "--chdir", request.out] + (try checkingHostKeys(options)) + [
-          "timeout", "--foreground", "\(seconds)",
-        ]
-      result = try await HostProgram.runAside(start + words, limit: 1 << 30, seconds: seconds + 60)
+      result = try await HostProgram.runAside(command, limit: 1 << 30, seconds: seconds + 60)
     } catch {
       throw Objection("is not installed: \(error.message)", Self.retry)
     }

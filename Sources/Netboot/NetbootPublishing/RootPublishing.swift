@@ -121,6 +121,7 @@ public struct Publication: Sendable {
     (report, registry) = (selected.report, selected.registry)
     guard !report.hasErrors else { return }
     (wholeFleets, fleets) = (selected.wholeFleets, selected.fleets)
+    if !request.isTrial { try unlock(request.secrets) }
     // Images take minutes, so they are made before the root is locked.
     let mayInstall =
       request.isArming || selected.nodes.contains { !$0.node.target.isNixOS && $0.node.disk != nil }
@@ -136,7 +137,7 @@ public struct Publication: Sendable {
     }
     var images = try await NodeImageSet(of: selected.nodes, options)
     report.merge(images.report)
-    notes = images.notes
+    notes += images.notes
     guard !report.hasErrors else { return }
     if !images.unreachable.hasErrors || request.isProxy ?? served.isProxy {
       let payloads = try await DebianPayloads(
@@ -153,6 +154,16 @@ public struct Publication: Sendable {
       }
     } catch {
       throw error.failure
+    }
+  }
+
+  /// Release keys sign the generation. A passphrase is asked for before the long work, and before the root is locked.
+  private mutating func unlock(_ secrets: SecretStores) throws(CommandFailure) {
+    for fleet in fleets {
+      do throws(SecretError) { try secrets.folder(of: fleet.name.value).unlock() } catch {
+        if secrets.keyring.isExplicit { throw error.failure }
+        notes.append("the generation is not signed for \(fleet.name.value): \(error.message)")
+      }
     }
   }
 

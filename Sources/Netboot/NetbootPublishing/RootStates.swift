@@ -114,6 +114,10 @@ public struct RootStates: Sendable {
     reports log: String, installed: ([String], Int) -> Void, failed: (CommandFailure) -> Void
   ) async throws(CommandFailure) -> Never {
     var tail = try LogTail(log)
+    // A later question for a passphrase would keep an installed machine armed until an operator answers it.
+    for fleet in Set((try? ServedRoot(path).plan.machines.map(\.fleet)) ?? []).sorted() {
+      try? secrets.folder(of: fleet).unlock()
+    }
     var pending = ""
     while true {
       do throws(CommandFailure) {

@@ -80,8 +80,10 @@ struct ManifestSignatures {
     if signatures.isEmpty, signing.signers.isEmpty, !signing.hasAbsentSigner {
       report.add(
         Diagnostic(
-          BundleRules.unsigned, "the bundles are not signed: the fleet has no release key", at: nil,
-          help: "run `imagegen secrets` and build again; nodes refuse unsigned bundles"))
+          BundleRules.unsigned, "the bundles are not signed: the store has no release key", at: nil,
+          help:
+            "run `imagegen secrets` for a new fleet, or restore its store, and build again; nodes refuse unsigned bundles"
+        ))
     }
     if signatures.count > BundleFormat.signatureLimit {
       report.add(

@@ -44,6 +44,8 @@ private struct InstallPlan {
     return .object([
       "version": .integer(1),
       "node": .string(node.name.value.description),
+      // Writes the secrets that `argv` names, also those of an encrypted store.
+      "prepare": .strings(["imagegen", "build", "\(node.fleet)/\(node.name.value)", "--extra-files"]),
       "argv": .strings(arguments(phases)),
       "phases": .strings(phases),
       "timeLimits": .object(Self.timeLimits.map { JSONValue.Member($0.phase, .integer($0.seconds)) }),

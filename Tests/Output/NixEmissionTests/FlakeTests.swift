@@ -211,7 +211,8 @@ import Testing
     let text = try #require(artifact.text).filter { !$0.isWhitespace }
     #expect(
       text == """
-        {"version":1,"node":"node01","argv":["nixos-anywhere","--flake","path:plasmacloud/flake#node01","--phases",\
+        {"version":1,"node":"node01","prepare":["imagegen","build","plasmacloud/node01","--extra-files"],\
+        "argv":["nixos-anywhere","--flake","path:plasmacloud/flake#node01","--phases",\
         "kexec,disko,install,reboot","--build-on","local","--extra-files","plasmacloud/node01/extra-files",\
         "--target-host","root@node01.plasma.local"],"phases":["kexec","disko","install","reboot"],\
         "timeLimits":{"kexec":900,"disko":900,"install":3600,"reboot":900},\

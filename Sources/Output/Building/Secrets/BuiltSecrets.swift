@@ -28,12 +28,19 @@ struct BuiltSecrets {
   let node: Name
   /// In order of path.
   private(set) var files: [File] = []
+  /// Disk passphrases and data keys: what they have encrypted needs them after they are replaced.
+  let guardingData: Set<ArtifactPath>
   private(set) var former: FormerSecrets
 
   init(_ node: Node, _ inputs: BuildInputs) throws(PublishingError) {
     self.node = node.name.value
     let references = NodeBuilding.secrets(of: node)
     let sources = references.compactMapValues { SecretSource($0, of: node.name.value) }
+    let keys = (node.disk?.passphrases ?? []).map(\.secret.value)
+    guardingData = Set(
+      references.compactMapValues(\.declared).filter {
+        keys.contains($0.value) || inputs.context.fleet.secrets[$0.value]?.kind.value == .key32
+      }.keys)
     former = FormerSecrets("\(inputs.former)/\(node.name.value)")
     former.complete(with: sources, inputs)
     for (path, reference) in references.sorted(by: { $0.key < $1.key }) {

@@ -22,6 +22,11 @@ struct LastCopies: Sendable {
   init(_ secrets: BuiltSecrets, next: ArtifactTree, _ inputs: BuildInputs) throws(HostError) {
     try self.init(of: "\(secrets.node)", secrets.former, next: next, inputs)
     for file in secrets.files where file.reference.isPrivate {
+      if case .written(let new) = file.state, secrets.guardingData.contains(file.path),
+        let old = try secrets.former.bytes(of: file.path), old != new
+      {
+        displaced["\(secrets.node)/\(file.path)"] = old
+      }
       if case .missing(_, kept: _?) = file.state { kept.append("\(secrets.node)/\(file.path)") }
     }
   }
