@@ -56,9 +56,6 @@ struct TextFleet {
     }
     findings = report.sorted
     for artifact in artifacts { outputs[artifact.path.description] = Self.text(of: artifact) }
-    for (path, secret) in model.map({ NodeBuilding.secrets(of: $0.node) }) ?? [:] {
-      outputs[path.description]? += "\(secret)"
-    }
     guard let node = model?.node, node.outputs.contains(.netboot) else { return }
     let system = DebianSystem.of(node)
     hasObstacle = !system.report.diagnostics.isEmpty
