@@ -35,7 +35,7 @@ public struct InstallerStatus: Hashable, Sendable {
       "active": active.map { .string($0.id) }, "node": active.map { .string($0.node) },
       "fleet": active?.fleet.map { .string($0) }, "version": active.map { .string($0.version) },
       "sequence": active.map { .integer($0.sequence) }, "builder": active?.builder.map { .string($0) },
-      "waived": active.map { _ in .strings(waived) },
+      "content": active?.content.map { .string($0) }, "waived": active.map { _ in .strings(waived) },
       "previous": previous.map { .string($0) }, "floor": .integer(floor),
       "interrupted": isInterrupted.map { .bool($0) }, "running": isRunning.map { .bool($0) },
       "idle": idle.isEmpty ? nil : .strings(idle), "staged": staged.map { .string($0) },
@@ -55,6 +55,7 @@ public struct InstallerStatus: Hashable, Sendable {
         id: $0, fleet: json["fleet"]?.text, node: json.text("node"), version: json.text("version"),
         sequence: json.number("sequence"), builder: json["builder"]?.text)
     }
+    active?.content = json["content"]?.text
     (waived, idle, floor) = (json.texts("waived"), json.texts("idle"), json.number("floor"))
     (previous, staged, bootID) = (json["previous"]?.text, json["staged"]?.text, json["bootId"]?.text)
     isInterrupted = json["interrupted"].map { $0 == .bool(true) }

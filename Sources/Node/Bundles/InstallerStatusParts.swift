@@ -11,6 +11,8 @@ extension InstallerStatus {
     public var sequence: Int
     /// The version of imagegen that built it.
     public var builder: String?
+    /// See `BundleManifest.content`.
+    public var content: String?
 
     public init(
       id: String, fleet: String?, node: String, version: String, sequence: Int, builder: String? = nil

@@ -49,6 +49,14 @@ struct Activation {
   func goBack(from new: InstalledRelease, to old: InstalledRelease?, changed: [String]) throws(Failure) {
     if let old { return try replace(new, by: old, changed: changed, idle: [], isWayBack: true) }
     try reload(without: new.manifest.units.flatMap { $0.startedNames }.sorted(), of: new)
+    // What is still enabled without the release is the host's own, which the release had set aside.
+    let own = new.enabled.keys.filter { path in
+      (lenient { () throws(NodeFailure) in try tree.link(path) } ?? nil) != nil
+    }.map { Places.name($0) }.sorted()
+    if !own.isEmpty {
+      manager.attempt(["reset-failed"] + own)
+      try manager.run(["start", "--no-block"] + own)
+    }
     settle()
   }
 

@@ -5,25 +5,59 @@ internal import InstallerCalls
 /// The ways back that an operator asks for, or that a release takes which nobody confirms.
 extension Session {
   func rollback() throws(Refusal) -> ExitCode {
+    if let name = options.target { return try rollback(to: name) }
     if try pending() != nil { return try revert() }
     if options.ifUnconfirmed { return .done }
-    let (old, new) = try asRefusal { () throws(NodeFailure) in
-      (try InstalledRelease.at(tree, Places.current), try InstalledRelease.at(tree, Places.previous))
+    let all = try releases()
+    let previous = try asRefusal { () throws(NodeFailure) in try InstalledRelease.at(tree, Places.previous) }
+    guard let old = all.first, let previous, old.id != previous.id else {
+      throw Refusal(.layout, "there is no previous release", help: all.count > 1 ? Self.listHelp : nil)
     }
-    guard let old, let new, old.id != new.id else {
-      throw Refusal(.layout, "there is no previous release")
-    }
-    if let first = try damage(to: new).first {
-      throw Refusal(.digest, first.what, subject: "/" + first.path)
-    }
-    let leaves = options.isForGood ? nil : old.id
+    // `previous` may be the active release with other secrets.
+    return try rollback(
+      to: all.count > 1 ? all[1] : previous, among: all, leaves: options.isForGood ? nil : old.id)
+  }
+
+  private static var listHelp: String {
+    "run `imagegen-install releases`, then `imagegen-install rollback --to RELEASE`"
+  }
+
+  /// Can be repeated: a node that runs the release stays there.
+  private func rollback(to name: String) throws(Refusal) -> ExitCode {
+    let all = try releases()
+    let found = all.first { $0.manifest.version == name || name.utf8.count >= 12 && $0.id.hasPrefix(name) }
+    guard let found else { throw Refusal(.layout, "this node keeps no release \(name)", help: Self.listHelp) }
+    if found === all[0] { return complete(found, .done) }
+    guard try pending() != nil else { return try rollback(to: found, among: all, leaves: nil) }
+    _ = try revert()
+    try guardConfirmation()
+    return try rollback(to: name)
+  }
+
+  /// Switches to a kept release, with the secrets that the node has now: the former ones may have leaked or expired.
+  private func rollback(to kept: InstalledRelease, among all: [InstalledRelease], leaves: String?)
+    throws(Refusal) -> ExitCode
+  {
+    try guardReturn(to: kept)
+    let old = all[0]
+    let replaced = try replacedSecrets(of: kept, among: all)
+    let earlier = Array(all.dropFirst(options.isForGood ? 1 : 0)).kept(beside: kept.manifest).map { $0.id }
+    // A set never changes, so other secrets or another list take a copy, made of hard links.
+    let isUsable = replaced.isEmpty && options.target == nil
+    let renewed: Copy? = isUsable ? nil : try copy(of: kept, with: replaced, earlier: earlier)
+    let new = renewed?.release ?? kept
+    let adopt = try inTheWay(of: new)
     var switching = Switching(tree)
     let wasSettled = activation.isSettled
-    do throws(NodeFailure) {
-      try switching.begin(old: old.id, new: new, stages: false, adopt: [], leaves: leaves)
-      try change(switching, from: old, to: new)
+    do throws(Refusal) {
+      try awaitConfirmation(of: new)
+      try asRefusal { () throws(NodeFailure) in
+        try switching.begin(old: old.id, new: new, stages: !isUsable, adopt: adopt, leaves: leaves)
+      }
+      if let renewed { try write(renewed, from: kept) }
+      try asRefusal { () throws(NodeFailure) in try change(switching, from: old, to: new) }
     } catch {
-      throw undone(switching, old, error.refusal, wasSettled)
+      throw undone(switching, old, error, wasSettled)
     }
     guard options.isForGood else { return try activate(switching, from: old, to: new, leaves: leaves) }
     let changed = activation.changed(from: old, to: new)

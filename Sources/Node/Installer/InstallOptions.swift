@@ -35,6 +35,8 @@ final class InstallOptions {
   var run: String?
   /// The beginning of a bundle, `-` for standard input.
   var manifest: String?
+  /// The release to go back to: its version, or the beginning of its digest.
+  var target: String?
   /// Back without looking at health.
   var isForGood = false
   /// Back when time is up, and only where nobody has confirmed the release.
@@ -61,7 +63,7 @@ final class InstallOptions {
         options.set(name)
       case "--root", "--keys", "--secrets", "--from", "--skip", "--allow-downgrade", "--timeout",
         "--leader-srv",
-        "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest":
+        "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest", "--to":
         guard let value = inline ?? rest.popFirst(), !value.isEmpty else {
           return .failure(UsageError("\(name) needs a value"))
         }
@@ -119,6 +121,7 @@ final class InstallOptions {
     case "--root": root = value
     case "--keys": keys = value
     case "--secrets", "--from": secrets = value
+    case "--to": target = value
     case "--manifest": manifest = value
     case "--leader-srv": leaderRecords = value
     case "--timeout":

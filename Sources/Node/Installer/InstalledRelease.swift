@@ -17,6 +17,9 @@ final class InstalledRelease {
   let enabled: [String: String]
   /// The units that a boot would start, in order of name.
   let units: [ReleaseUnit]
+  /// The releases that stay on the node while it is active, the one that ran last first. The list is part of its set, so
+  /// the switch commits it.
+  let earlier: [String]
 
   /// Reads a set; `nil` when there is none of this name.
   init?(_ tree: NodeTree, id: String) throws(NodeFailure) {
@@ -32,12 +35,17 @@ final class InstalledRelease {
     self.id = id
     secrets = try Self.lines(tree, folder + "/secrets")
     waived = try Self.lines(tree, folder + "/waived")
+    earlier = try Self.earlier(tree, than: id)
     var texts: [String: [UInt8]] = [:]
     for file in manifest.files where UnitText.isUnit(file.path) {
       texts[file.path] = try tree.read(Places.stored(file.path, in: id), limit: UnitText.limit) ?? []
     }
     enabled = UnitText.enabled(manifest, texts)
     units = ReleaseUnit.all(of: manifest, texts)
+  }
+
+  static func earlier(_ tree: NodeTree, than id: String) throws(NodeFailure) -> [String] {
+    try lines(tree, Places.set(id) + "/earlier")
   }
 
   private static func lines(_ tree: NodeTree, _ path: String) throws(NodeFailure) -> [String] {
@@ -48,15 +56,19 @@ final class InstalledRelease {
   /// Describes a release that is about to be.
   ///
   /// - Parameter texts: Its unit files, by path.
-  init(id: String, manifest: BundleManifest, secrets: [String], texts: [String: [UInt8]], waived: [String]) {
+  init(
+    id: String, manifest: BundleManifest, secrets: [String], texts: [String: [UInt8]], waived: [String],
+    earlier: [String]
+  ) {
+    self.earlier = earlier
     (self.id, self.manifest, self.secrets, self.waived) = (id, manifest, secrets, waived)
     enabled = UnitText.enabled(manifest, texts)
     units = ReleaseUnit.all(of: manifest, texts)
   }
 
   /// The same release with other secrets.
-  init(_ other: InstalledRelease, id: String, secrets: [String]) {
-    (self.id, self.secrets) = (id, secrets)
+  init(_ other: InstalledRelease, id: String, secrets: [String], earlier: [String]) {
+    (self.id, self.secrets, self.earlier) = (id, secrets, earlier)
     (manifest, waived, enabled, units) = (other.manifest, other.waived, other.enabled, other.units)
   }
 
@@ -101,6 +113,16 @@ final class InstalledRelease {
   static func name(_ tree: NodeTree, _ pointer: String) throws(NodeFailure) -> String? {
     guard let target = try tree.link(pointer), target.hasPrefix("sets/") else { return nil }
     return String(target.dropFirst(5))
+  }
+
+  /// `nil` also for a set whose manifest is damaged.
+  static func readable(_ tree: NodeTree, id: String) throws(NodeFailure) -> InstalledRelease? {
+    do throws(NodeFailure) {
+      return try InstalledRelease(tree, id: id)
+    } catch {
+      guard error.reason == .notUnderstood else { throw error }
+      return nil
+    }
   }
 
   static func at(_ tree: NodeTree, _ pointer: String) throws(NodeFailure) -> InstalledRelease? {

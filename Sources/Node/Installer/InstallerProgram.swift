@@ -37,7 +37,8 @@ public enum InstallerProgram {
       "install", "BUNDLE", 1, 1, "verify, check, install and start the release; roll back if a service fails"),
     Verb("confirm", "RELEASE", 1, 1, "keep the release that `install --confirm-within` installed"),
     Verb("secrets", "", 0, 0, "replace secrets of the active release with those in --from DIR"),
-    Verb("rollback", "", 0, 0, "return to the previous release"),
+    Verb("rollback", "", 0, 0, "return to the previous release, or --to another one; secrets stay"),
+    Verb("releases", "", 0, 0, "list the releases that this node keeps for a rollback"),
     Verb("hold", "RUN", 0, 1, "take or renew the lease of this node for --for TIME; --end RUN ends it"),
     Verb("status", "", 0, 0, "show the active release"),
     Verb("attest", "", 0, 0, "show what differs from the signed release"),
@@ -118,8 +119,15 @@ public enum InstallerProgram {
     if options.isForGood, !isRollback { return "--for-good is an option of rollback" }
     if options.ifUnconfirmed, !isRollback { return "--if-unconfirmed is an option of rollback" }
     if options.unlessConfirmed, !options.isForGood { return "--unless-confirmed needs --for-good" }
-    if options.confirmWithin != nil, !["install", "secrets"].contains(verb.name) {
-      return "--confirm-within is an option of install and secrets"
+    if options.target != nil, !isRollback { return "--to is an option of rollback" }
+    if options.target != nil, options.ifUnconfirmed || options.unlessConfirmed {
+      return "--to cannot be combined with --if-unconfirmed or --unless-confirmed"
+    }
+    if options.confirmWithin != nil, options.isForGood {
+      return "--for-good cannot be combined with --confirm-within"
+    }
+    if options.confirmWithin != nil, options.target == nil, !["install", "secrets"].contains(verb.name) {
+      return "--confirm-within is an option of install and secrets, and of rollback with --to"
     }
     if options.steady != nil, verb.name != "health" || count != 0 {
       return "--steady is an option of health without STEP"
@@ -154,7 +162,7 @@ public enum InstallerProgram {
     }
     let session = Session(tree: tree, options: options, console: console)
     let status = run(verb, session, console)
-    if !["verify", "check", "plan", "status", "attest", "hold", "gc"].contains(verb) {
+    if !["verify", "check", "plan", "status", "releases", "attest", "hold", "gc"].contains(verb) {
       LastRun.write(tree, verb, options, status, console.lastError, console.failedUnit)
     }
     return status
@@ -198,8 +206,9 @@ public enum InstallerProgram {
         "  --skip RULE            skip a check; can be any of "
           + NodeRule.waivable.joined(separator: " "),
         "  --allow-downgrade SEQ  install sequence SEQ although a higher one was active",
-        "  --confirm-within TIME  install, secrets: go back unless `confirm` follows within TIME, such as 90s or 5m",
+        "  --confirm-within TIME  install, secrets, rollback --to: go back unless `confirm` follows within TIME, such as 90s or 5m",
         "  --run RUN              act for the rollout that holds this node",
+        "  --to RELEASE           rollback: the version of a kept release, or at least 12 digits of its digest",
         "  --for-good             rollback: whatever its health; the release that it leaves is removed",
         "  --unless-confirmed     rollback: wait until the time to confirm is up, and stay if somebody has confirmed",
         "  --if-unconfirmed       rollback: do nothing unless the active release is unconfirmed",

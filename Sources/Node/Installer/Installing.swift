@@ -189,17 +189,18 @@ extension Session {
     return staged
   }
 
-  /// The digest; with a number behind it where that release is active or the one before, and so is not to be touched.
+  /// The digest; with a number behind it where that release is active or kept, and so is not to be touched.
   func freeName(_ digest: String, besides other: String? = nil) throws(Refusal) -> String {
     let taken = try asRefusal { () throws(NodeFailure) in
-      [
-        try InstalledRelease.name(tree, Places.current), try InstalledRelease.name(tree, Places.previous),
-        other,
-      ]
+      var names = [try InstalledRelease.name(tree, Places.previous), other].compactMap { $0 }
+      if let active = try InstalledRelease.name(tree, Places.current) {
+        names += [active] + (try InstalledRelease.earlier(tree, than: active))
+      }
+      return names
     }
     var name = digest
     var number = 2
-    while taken.contains(where: { $0 == name }) {
+    while taken.contains(name) {
       name = "\(digest).\(number)"
       number += 1
     }
@@ -218,12 +219,13 @@ extension Session {
       texts[file.path] = text
     }
     return InstalledRelease(
-      id: id, manifest: bundle.manifest, secrets: secrets, texts: texts, waived: waived)
+      id: id, manifest: bundle.manifest, secrets: secrets, texts: texts, waived: waived,
+      earlier: try releases().kept(beside: bundle.manifest).map { $0.id })
   }
 
   /// Foreign files where the release has links, once the rule about them was skipped. The host's /etc/hosts is always set
   /// aside: the rule has found that nothing in it is lost.
-  private func inTheWay(of new: InstalledRelease) throws(Refusal) -> Set<String> {
+  func inTheWay(of new: InstalledRelease) throws(Refusal) -> Set<String> {
     guard options.skipped.contains(.foreignFile) || options.skipped.contains(.edit) else {
       let isHosts = try asRefusal { () throws(NodeFailure) in
         guard new.links[HostsFile.path] != nil else { return false }
@@ -242,6 +244,10 @@ extension Session {
         guard isThere, let status = try tree.status(path) else { continue }
         let isOurs = try status.kind == .link ? tree.link(path) == target : false
         if !isOurs { found.insert(path) }
+      }
+      // A link that enables a foreign unit looks like the release's own, and has to return with that unit.
+      for (path, unit) in new.enabled where former[path] == nil && found.contains(String(unit.dropFirst())) {
+        if try tree.status(Places.parent(path)) != nil, try tree.status(path) != nil { found.insert(path) }
       }
       return found
     }

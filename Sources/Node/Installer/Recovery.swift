@@ -35,7 +35,10 @@ enum Recovery {
     let switching = Switching(tree)
     let active = try InstalledRelease.name(tree, Places.current)
     let old = oldName == "-" ? nil : try InstalledRelease(tree, id: oldName)
-    let new = active == newName ? try InstalledRelease(tree, id: newName) : try staged(tree, newName)
+    // Of a release that was not switched to, a loss of power may have left its names and nothing in them.
+    let new =
+      active == newName
+      ? try InstalledRelease(tree, id: newName) : try InstalledRelease.readable(tree, id: newName)
     if let new, active == newName {
       try switching.finish(from: old, to: new, leaves: leaves(records, old))
       return .new
@@ -67,17 +70,6 @@ enum Recovery {
       if case .leaves(let id) = record { return id == "-" ? nil : id }
     }
     return old?.id
-  }
-
-  /// A release that was not switched to. What a loss of power left of it may be its names and nothing in them: it was
-  /// not on the disk then, and so nothing led to it yet.
-  private static func staged(_ tree: NodeTree, _ id: String) throws(NodeFailure) -> InstalledRelease? {
-    do throws(NodeFailure) {
-      return try InstalledRelease(tree, id: id)
-    } catch {
-      guard error.reason == .notUnderstood else { throw error }
-      return nil
-    }
   }
 
   /// Goes back to the release from before. Whatever of the new one is there goes.

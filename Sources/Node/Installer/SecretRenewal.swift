@@ -30,16 +30,17 @@ extension Session {
     let (checked, _) = tell(inspection.findings)
     guard checked == .done || checked == .waived else { return checked }
 
-    let new = try copy(of: old, with: renewed, besides: nil)
     // Whoever goes back later is to have them as well: the former ones may have ended.
     let previous = try asRefusal { () throws(NodeFailure) in try InstalledRelease.at(tree, Places.previous) }
     let isShared = previous.map { release in release.secrets.contains { renewed[$0] != nil } } ?? false
     let former =
       isShared
       ? try previous.map { release throws(Refusal) in
-        try copy(of: release, with: renewed, besides: new.release.id)
+        try copy(of: release, with: renewed, earlier: release.earlier)
       } : nil
     let leaves = former?.release.id ?? previous?.id
+    let earlier = try releases().dropFirst().map { $0.id == previous?.id ? leaves ?? $0.id : $0.id }
+    let new = try copy(of: old, with: renewed, earlier: earlier, besides: leaves)
     let wasSettled = activation.isSettled
     var switching = Switching(tree)
     do throws(Refusal) {
@@ -70,11 +71,12 @@ extension Session {
     return status
   }
 
-  private typealias Copy = (release: InstalledRelease, secrets: [Staging.StagedSecret])
+  typealias Copy = (release: InstalledRelease, secrets: [Staging.StagedSecret])
 
   /// A release with other secrets, yet to be written.
-  private func copy(
-    of release: InstalledRelease, with renewed: [String: [UInt8]], besides other: String?
+  func copy(
+    of release: InstalledRelease, with renewed: [String: [UInt8]], earlier: [String],
+    besides other: String? = nil
   ) throws(Refusal) -> Copy {
     var secrets: [Staging.StagedSecret] = []
     for secret in release.manifest.secrets {
@@ -85,10 +87,12 @@ extension Session {
       if let bytes { secrets.append(Staging.StagedSecret(secret: secret, bytes: bytes)) }
     }
     let id = try freeName(String(release.id.prefix(64)), besides: other)
-    return (InstalledRelease(release, id: id, secrets: secrets.map { $0.secret.path }), secrets)
+    return (
+      InstalledRelease(release, id: id, secrets: secrets.map { $0.secret.path }, earlier: earlier), secrets
+    )
   }
 
-  private func write(_ copy: Copy, from release: InstalledRelease) throws(Refusal) {
+  func write(_ copy: Copy, from release: InstalledRelease) throws(Refusal) {
     try Staging(
       tree: tree, source: .installed(release.id), release: copy.release, secrets: copy.secrets,
       makeAccounts: { _ in }

@@ -55,11 +55,12 @@ struct Session {
         }
         let gone = try asRefusal { () throws(NodeFailure) in
           try tree.remove(Places.staged)
-          return try Switching(tree).collect()
+          return try Switching(tree).collect(keepsEarlier: false)
         }
         for path in gone { console.result("removed /\(path)") }
         return .done
       }
+    case "releases": return try listReleases()
     case "status": return try status()
     case "attest": return try attest()
     default: throw Refusal(.fault, "unknown verb \(verb)")
@@ -261,7 +262,7 @@ struct Session {
     var inspection = Inspection(tree, bundle, options, current: active, brought: brought, isStaged: isStaged)
     try inspection.run()
     if let active, active.manifest.sequence == bundle.manifest.sequence,
-      !active.id.hasPrefix(bundle.digest.description)
+      active.manifest.content != bundle.manifest.content
     {
       console.say(
         "WARN",

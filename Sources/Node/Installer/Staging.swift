@@ -104,8 +104,8 @@ struct Staging {
 
   /// What the set says of the release.
   private func describe() throws(Refusal) {
-    let lines = { (texts: [String]) in texts.sorted().flatMap { text -> [UInt8] in Array(text.utf8) + [10] } }
-    var texts: [(String, [UInt8])] = [("secrets", lines(release.secrets))]
+    let lines = { (texts: [String]) in texts.flatMap { text -> [UInt8] in Array(text.utf8) + [10] } }
+    var texts: [(String, [UInt8])] = [("secrets", lines(release.secrets.sorted()))]
     switch source {
     case .bundle(let bundle):
       texts += [("manifest.json", bundle.manifestBytes), ("manifest.sig", bundle.signatureBytes)]
@@ -119,7 +119,8 @@ struct Staging {
         texts.append((name, bytes))
       }
     }
-    if !release.waived.isEmpty { texts.append(("waived", lines(release.waived))) }
+    if !release.waived.isEmpty { texts.append(("waived", lines(release.waived.sorted()))) }
+    if !release.earlier.isEmpty { texts.append(("earlier", lines(release.earlier))) }
     try asRefusal { () throws(NodeFailure) in
       for (name, bytes) in texts {
         let path = setStage + "/" + name

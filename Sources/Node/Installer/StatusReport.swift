@@ -101,6 +101,7 @@ extension Session {
     status.active = InstallerStatus.Release(
       id: release.id, fleet: manifest.target.fleet, node: manifest.target.node, version: manifest.version,
       sequence: manifest.sequence, builder: manifest.toolVersion)
+    status.active?.content = manifest.content
     status.waived = release.waived
     status.certificates = certificates(of: release)
     status.groups = manifest.quorums.map {

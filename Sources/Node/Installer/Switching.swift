@@ -35,7 +35,7 @@ struct Switching {
       if isThere[parent] == nil { isThere[parent] = try Self.isThere(tree, path) }
       if isThere[parent] == true {
         let link = try walk.inFolder(of: path) { tree, name throws(NodeFailure) in try tree.link(name) }
-        if link == target { continue }
+        if link == target, !adopt.contains(path) { continue }
       }
       added.append((path, target))
     }
@@ -197,12 +197,15 @@ struct Switching {
       }
   }
 
-  /// Removes releases that no pointer names, and nothing else.
+  /// Removes releases that neither a pointer nor the active release names, and nothing else.
   @discardableResult
-  func collect() throws(NodeFailure) -> [String] {
+  func collect(keepsEarlier: Bool = true) throws(NodeFailure) -> [String] {
     var keep = Set<String>()
     for pointer in [Places.current, Places.previous, Places.staged] {
       if let id = try InstalledRelease.name(tree, pointer) { keep.insert(id) }
+    }
+    if keepsEarlier, let active = try InstalledRelease.name(tree, Places.current) {
+      keep.formUnion(try InstalledRelease.earlier(tree, than: active))
     }
     var gone: [String] = []
     for folder in [Places.sets, Places.releases] {

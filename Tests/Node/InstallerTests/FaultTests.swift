@@ -20,6 +20,8 @@ import Testing
     case withdrawal
     /// A release that waits to be confirmed, and what confirms it.
     case unconfirmed, confirm
+    /// Back to a release that is named, as a rollout asks for it.
+    case named
 
     /// Whether another release is active afterwards.
     var switches: Bool { self != .stage }
@@ -43,6 +45,7 @@ import Testing
       case .withdrawal: ([install[0], waiting], ["rollback", "--if-unconfirmed", "--no-start"])
       case .expiry:
         ([install[0], waiting], ["rollback", "--for-good", "--unless-confirmed", "--no-start"])
+      case .named: (install, ["rollback", "--to", "0.1.0", "--confirm-within", "2", "--no-start"])
       case .unconfirmed: ([install[0]], waiting)
       case .confirm: ([install[0], waiting], ["confirm", demo.digests[1], "--no-start"])
       }
@@ -66,6 +69,8 @@ import Testing
         Invariants(demo: demo, before: snapshot, old: two, new: one)
       case .secrets:
         Invariants(demo: demo, before: snapshot, old: two, new: (name: two.name + ".2", files: two.files))
+      case .named:
+        Invariants(demo: demo, before: snapshot, old: two, new: (name: one.name + ".2", files: one.files))
       default: Invariants(demo: demo, before: snapshot, old: one, new: two)
       }
     return (words, invariants)

@@ -105,7 +105,9 @@ struct Invariants {
     where path.contains(".stage") || path.hasSuffix(".new") || path == "etc/imagegen/log" {
       Issue.record("\(label()): \(path) is left")
     }
-    let named = Set(
+    let list = (try? HostFile.read(root + "/etc/imagegen/current/earlier", limit: 4096)) ?? []
+    let earlier = String(decoding: list, as: UTF8.self).split(separator: "\n")
+    let named = Set(earlier).union(
       ["current", "previous", "staged"].compactMap { after["etc/imagegen/\($0)"]?.split(separator: "/").last }
     )
     for folder in ["etc/imagegen/sets/", "var/lib/imagegen/releases/"] {

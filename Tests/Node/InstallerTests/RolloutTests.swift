@@ -373,7 +373,9 @@ import Testing
     ["hold", "a b", "--for", "1m"], ["hold", "x", "--end", "x"], ["check"],
     ["check", "x", "--manifest", "-"],
     ["secrets"], ["confirm"], ["install", "x", "--for-good"], ["rollback", "--unless-confirmed"],
-    ["stage", "x", "--confirm-within", "1m"], ["status", "--steady", "1s"],
+    ["stage", "x", "--confirm-within", "1m"], ["status", "--steady", "1s"], ["gc", "--to", "x"],
+    ["rollback", "--to", "x", "--if-unconfirmed"],
+    ["rollback", "--to", "x", "--for-good", "--confirm-within", "1m"],
   ]) func `a command line that makes no sense is refused`(words: [String]) {
     var said: [UInt8] = []
     #expect(InstallerProgram.run(words, calls: LabCalls()) { bytes, _ in said += bytes } == 2)

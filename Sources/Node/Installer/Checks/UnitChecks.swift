@@ -161,6 +161,8 @@ extension Inspection {
   private mutating func environmentFile(_ value: String, _ path: String) throws(NodeFailure) -> Set<String> {
     let isOptional = value.utf8.first == 45
     let name = String((isOptional ? value.dropFirst() : value[...]).dropFirst())
+    // The checks of secrets say whether it is there, and no command line may use its variables.
+    if manifest.secrets.contains(where: { $0.path == name }) { return [] }
     var text = texts[name]
     if text == nil, let found = try tree.resolved(name) { text = try tree.read(found, limit: 1 << 20) }
     guard let text else {
