@@ -9,7 +9,7 @@ import Testing
   private static let prints: [String: [String]] = [
     "init": [], "prove": [], "serve": [], "pin": [],
     // They ask nodes; scripts/rollout has some.
-    "status": [], "run": [],
+    "status": [], "history": [], "rollback": [], "run": [],
     "deploy": ["plasmacloud/node01 --offline", "plasmacloud/node01 --offline --format json"],
     "check": ["--format json", "--explain plasmacloud/node01", "--explain plasmacloud/node01 --format json"],
     "build": ["plasmacloud/node01 --format json"],

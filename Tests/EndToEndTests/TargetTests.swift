@@ -97,6 +97,9 @@ import Testing
     together without yes at-once \
     dry-run install kexec wipe
     """,
+    "rollback":
+      "NODE all at-once canary confirm-within fleet interrupt out pin reboot secrets skip together without yes",
+    "history": "NODE all fleet out secrets",
     "status": "FLEET out secrets", "run": "NODE TASK command out secrets",
     "serve": "address from interface localaddr out secrets segment", "schema": "out secrets",
     "completions": "SHELL out secrets", "man": "out secrets",

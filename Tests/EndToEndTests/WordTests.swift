@@ -10,7 +10,7 @@ import Testing
     "secrets",
     "prove",
     "publish",
-    "serve", "deploy", "status", "run",
+    "serve", "deploy", "rollback", "status", "history", "run",
     "schema",
     "completions", "man",
   ]

@@ -18,6 +18,9 @@ struct RunbookOperations {
     page.paragraph(
       "A node whose release fails goes back by itself. To take back the others, too (their data stays):")
     page.commands(["imagegen deploy \(fleet) --rollback --yes"])
+    page.paragraph(
+      "`imagegen history \(fleet)` shows the versions that `imagegen rollback \(fleet) VERSION` can return to."
+    )
     secrets(&page)
     growth(&page)
   }

@@ -22,8 +22,10 @@ public struct FleetDeployment: Sendable {
   /// Where rollouts are remembered: not in `out/FLEET`, which every build replaces.
   let records: String
   let runName: RunName
+  /// The directory of fleet.yaml.
+  let profiles: String
 
-  var removals: RemovalRecord { RemovalRecord(directory: records) }
+  var removals: RemovalRecord { RemovalRecord(directory: records, sequence: fleet.release.sequence.value) }
 
   /// In order of name.
   var groups: [QuorumGroup] { fleet.groups.values.sorted { $0.name.value < $1.name.value } }
@@ -65,7 +67,8 @@ public struct FleetDeployment: Sendable {
     let deployment = FleetDeployment(
       fleet: fleet, nodes: nodes, next: next, starting: loaded.compactMap(\.start), secrets: folder,
       shell: shell,
-      flake: FleetFlake(directory: results + "/flake"), records: records, runName: RunName(in: records))
+      flake: FleetFlake(directory: results + "/flake", release: fleet.release), records: records,
+      runName: RunName(in: records), profiles: context.profiles.folder)
     let result: Result<Report, CommandFailure>
     do throws(CommandFailure) { result = .success(try await work(deployment)) } catch {
       result = .failure(error)
@@ -90,10 +93,12 @@ public struct FleetDeployment: Sendable {
   public func carryOut(_ plan: DeploymentPlan, talk: RolloutTalk)
     async throws(CommandFailure) -> Report
   {
-    let (context, supplies) = try begin(plan.choices, talk: talk)
-    let run = DeploymentRun(plan, flake: flake, context)
     let planned = Set(plan.nodes.map(\.name))
     var record = RunRecord(plan, of: plan.nodes + nodes.filter { !planned.contains($0.name) })
+    let recorded = plan.checkout.newRun(continuing: plan.choices.goal == .release ? record.rollout : nil)
+    record.rollout = recorded.rollout
+    let (context, supplies) = try begin(plan.choices, talk: talk, recordedRun: recorded.id)
+    let run = DeploymentRun(plan, flake: flake, context)
     // New secrets and reboots do not hide which release can be taken back.
     let isRecorded = plan.steps.values.contains { $0.action == .install } || !plan.finalTasks.isEmpty
     if isRecorded { try write(record) }
@@ -104,7 +109,9 @@ public struct FleetDeployment: Sendable {
     let leases = Leases(
       changing: plan.steps.values.map(\.node), among: plan.nodes, survey: plan.survey ?? FleetSurvey(),
       context)
-    let report = await leases.holding(supplies) { await run.carryOut() }
+    let report = await leases.holding(supplies) {
+      await HistoryWriter(plan: plan, run: recorded, context: context).recording { await run.carryOut() }
+    }
     record.isComplete = !report.hasErrors
     if isRecorded, record.isComplete { try write(record) }
     if record.isComplete, plan.completes(fleet) { try removals.clear() }
@@ -119,17 +126,23 @@ public struct FleetDeployment: Sendable {
   }
 
   /// Prepares to change nodes. From here on, Ctrl-C ends the run between two steps.
-  func begin(_ choices: DeploymentChoices, talk: RolloutTalk) throws(CommandFailure)
+  func begin(_ choices: DeploymentChoices, talk: RolloutTalk, recordedRun: String? = nil)
+    throws(CommandFailure)
     -> (RunContext, Supplies)
   {
     let supplies = try Supplies(secrets)
     do throws(HostError) {
       try runName.claim()
+      try HostFolder(records).replace(".gitignore", with: Array("*\n".utf8), mode: 0o644)
       try HostInterruption.hold()
     } catch {
       throw .environment(error)
     }
-    return (RunContext(shell: shell, next: next, name: runName, choices: choices, talk: talk), supplies)
+    return (
+      RunContext(
+        shell: shell, next: next, name: runName, choices: choices, talk: talk, recordedRun: recordedRun),
+      supplies
+    )
   }
 
   private func write(_ record: RunRecord) throws(CommandFailure) {

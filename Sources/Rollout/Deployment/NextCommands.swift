@@ -10,7 +10,7 @@ public struct NextCommands: Sendable {
   /// - Parameters:
   ///   - words: The verb that runs now, and what it was asked for.
   ///   - places: Options that name directories.
-  ///   - decisions: Options that every `deploy` of this fleet needs again, such as waived rules.
+  ///   - decisions: Options that every rollout of this fleet needs again, such as waived rules.
   public init(fleet: String, words: [String], places: [String], decisions: [String] = []) {
     (self.fleet, self.words, self.places, self.decisions) = (fleet, words, places, decisions)
   }
@@ -35,7 +35,8 @@ public struct NextCommands: Sendable {
     let end = words.firstIndex(of: "--") ?? words.endIndex
     var words = words
     words.insert(
-      contentsOf: (words.first == "deploy" && !words.contains("--remove") ? decisions : []) + places, at: end)
+      contentsOf: (["deploy", "rollback"].contains(words[0]) && !words.contains("--remove") ? decisions : [])
+        + places, at: end)
     return (["imagegen"] + words).map(shellWord).joined(separator: " ")
   }
 }

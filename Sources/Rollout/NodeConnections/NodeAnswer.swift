@@ -18,7 +18,7 @@ public struct NodeAnswer: Hashable, Sendable {
   /// `FLEET/NODE`, if the machine was given to a node.
   public let identity: String?
   /// Whether the node trusts any release key.
-  public let hasKeys: Bool
+  public var hasKeys: Bool { !trust.keys.isEmpty || trust.fault != nil }
   /// Its release keys.
   public let trust: NodeTrust
   /// The history of its secrets.
@@ -33,14 +33,19 @@ public struct NodeAnswer: Hashable, Sendable {
   public let secrets: [String: String]
   /// The certificate files that exist, by path.
   public let certificates: [String: [UInt8]]
+  /// What rollouts have done to it.
+  public let history: NodeHistory
+  /// Units of its profile that are active although it has no release.
+  public let unmanagedUnits: [String]
 
   /// Reads the answer.
   init(_ output: [UInt8], to question: NodeQuestion = NodeQuestion()) {
-    var values: [String: String] = [:]
+    var lists: [String: [String]] = [:]
     for line in String(decoding: output, as: UTF8.self).split(separator: "\n") {
       guard let space = line.firstIndex(of: " ") else { continue }
-      values[String(line[..<space])] = String(line[line.index(after: space)...])
+      lists[String(line[..<space]), default: []].append(String(line[line.index(after: space)...]))
     }
+    let values = lists.compactMapValues(\.last)
     let json = { (key: String) in values[key].flatMap { try? JSONReader.parse(Array($0.utf8)) } }
     let files = { (kind: String, paths: [String]) in
       paths.enumerated().reduce(into: [String: String]()) { $0[$1.element] = values["\(kind).\($1.offset)"] }
@@ -49,16 +54,20 @@ public struct NodeAnswer: Hashable, Sendable {
     installer = values["installer"].map { String($0.prefix(64)) }
     installerVersion = values["installer.version"].flatMap { $0.isEmpty ? nil : DottedVersion($0) }
     status =
-      NodeStatus(nixos: values, lease: report?.lease)
+      NodeStatus(nixos: values, kept: lists["nixos.kept"] ?? [], lease: report?.lease)
       ?? report.map { NodeStatus($0, drift: json("attest").flatMap(DriftStatement.init)) }
     architecture = values["architecture"] ?? ""
     system = values["system"] ?? ""
     bootID = values["boot"] ?? ""
     identity =
       values["identity"] ?? report?.active.flatMap { active in active.fleet.map { "\($0)/\(active.node)" } }
-    hasKeys = values["key"] != nil
     (trust, kept) = (NodeTrust(values), KeptSecrets(values))
     isBusy = values["switch"] == "running" || report?.isRunning == true
+    history = NodeHistory(lists["history"] ?? [], status: status, isBusy: isBusy)
+    // A voter that serves none of its groups has to bootstrap or join, whatever else it runs.
+    let active = lists["unmanaged"] ?? []
+    unmanagedUnits =
+      question.votingUnits.isEmpty || question.votingUnits.contains(where: active.contains) ? active : []
     isRemoved = values["removed"] != nil
     let running = KernelRelease(values["kernel"]?[...] ?? "")
     let installed = (values["kernels"] ?? "").split(separator: " ").map(KernelRelease.init)
@@ -68,6 +77,12 @@ public struct NodeAnswer: Hashable, Sendable {
       Base64.decode(Array($0.utf8))
     }
   }
+
+  /// Whether it serves without a release: it was set up by hand, or by another tool.
+  public var isUnmanaged: Bool { !unmanagedUnits.isEmpty }
+
+  /// Whether it has a release, or serves without one.
+  public var isSetUp: Bool { status?.release != nil || isUnmanaged }
 
   /// `ID` in its os-release(5).
   public var systemID: String { String(system.prefix { $0 != " " }) }

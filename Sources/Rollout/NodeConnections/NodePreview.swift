@@ -41,7 +41,7 @@ extension NodeShell {
     }
     return NodePreview(
       try await run(
-        Resource.previewRelease,
+        Resource.borrowInstaller + Resource.previewRelease,
         ["\(question.installer.count)", keys.joined(separator: "\n")] + question.options,
         input: question.installer + question.head, on: host, seconds: 300))
   }

@@ -6,15 +6,17 @@ public struct NodeQuestion: Hashable, Sendable {
   public var secrets: [String] = []
   /// Public files whose contents are wanted.
   public var certificates: [String] = []
-  /// `SERVICE:UNIT` for each unit of a NixOS node. On other nodes the release names them.
+  /// `SERVICE:UNIT` for each unit of the profile, for nodes that have no bundle to name them.
   public var units: [String] = []
+  /// Those that vote in a quorum group.
+  public var votingUnits: [String] = []
 
   /// Asks for no files.
   public init() {}
 
   /// For describe-node.sh.
   var arguments: [String] {
-    [NodeShell.removalMarker] + secrets.flatMap { ["--secret", $0] }
+    [NodeShell.removalMarker, NodeShell.historyFile] + secrets.flatMap { ["--secret", $0] }
       + certificates.flatMap { ["--certificate", $0] }
       + units
   }

@@ -9,6 +9,11 @@ public struct NodeRefusal: Hashable, Sendable {
   /// What to do, for someone at the node's console.
   public let nodeHelp: String?
 
+  /// A rule that the rollout checks for the node.
+  public init(_ rule: NodeRule, _ message: String, help: String) {
+    (self.rule, text, nodeHelp) = (rule, "\(rule.rawValue): \(message)", help)
+  }
+
   init(_ line: LogLine) {
     (rule, nodeHelp) = (line.rule, line.help)
     text = [line.rule?.rawValue, line.subject, line.message].compactMap(\.self).joined(separator: ": ")

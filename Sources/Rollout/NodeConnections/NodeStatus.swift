@@ -4,7 +4,7 @@ public import Bundles
 ///
 /// Earlier versions of the installer say less; what they leave out is `nil` or empty.
 public struct NodeStatus: Hashable, Sendable {
-  /// The active release.
+  /// A release on a node.
   public struct Release: Hashable, Sendable {
     /// Its digest, which a number may follow; or the store path of a NixOS system.
     public let id: String
@@ -12,10 +12,12 @@ public struct NodeStatus: Hashable, Sendable {
     public let node: String?
     /// Its version, or the beginning of a system's hash.
     public let version: String
-    /// The sequence of a bundle.
+    /// `nil` for a NixOS system that no rollout has confirmed.
     public let sequence: Int?
     /// The version of imagegen that built a bundle.
     public var builder: String?
+    /// See `BundleManifest.content`.
+    public var content: String?
 
     /// The same for all installations of one build.
     public var digest: String { id.hasPrefix("/") ? id : String(id.prefix(64)) }
@@ -23,8 +25,10 @@ public struct NodeStatus: Hashable, Sendable {
 
   /// `nil` if no release is installed.
   public let release: Release?
-  /// The release that a rollback returns to.
-  public private(set) var previous: String?
+  /// The highest sequence that the node has run.
+  public let floor: Int
+  /// The other NixOS systems that it keeps, the one that ran last first.
+  public private(set) var keptSystems: [Release] = []
   /// Whether the node boots what it runs now.
   public private(set) var isBootDefault = true
   /// Services of the active release.
@@ -49,12 +53,14 @@ public struct NodeStatus: Hashable, Sendable {
   /// - Parameter drift: `nil` if no release is installed.
   init(_ status: InstallerStatus, drift: DriftStatement?) {
     release = status.active.map {
-      Release(id: $0.id, node: $0.node, version: $0.version, sequence: $0.sequence, builder: $0.builder)
+      Release(
+        id: $0.id, node: $0.node, version: $0.version, sequence: $0.sequence, builder: $0.builder,
+        content: $0.content)
     }
     // That unit only says how the cluster was when the node booted.
     idle = status.idle.filter { $0 != BundleManifest.Unit.clusterHealth }
     (services, listsServices) = (status.services ?? [], status.services != nil)
-    (previous, lease, lastRun) = (status.previous, status.lease, status.lastRun)
+    (floor, lease, lastRun) = (status.floor, status.lease, status.lastRun)
     differences = drift?.differences.map(\.path) ?? []
     isInterrupted = status.isInterrupted == true
     unconfirmed = status.unconfirmed?.seconds
@@ -62,10 +68,16 @@ public struct NodeStatus: Hashable, Sendable {
   }
 
   /// Reads the lines of a NixOS node; `nil` for other nodes. Its installer only knows the lease.
-  init?(nixos values: [String: String], lease: InstallerStatus.Lease?) {
+  init?(nixos values: [String: String], kept: [String], lease: InstallerStatus.Lease?) {
     guard let system = values["nixos"] else { return nil }
     self.lease = lease
-    release = Release(system: system)
+    let systems = kept.map { $0.split(separator: " ").map(String.init) }.filter { !$0.isEmpty }.map {
+      $0.count == 3 ? Release(system: $0[0], version: $0[1], sequence: Int($0[2])) : Release(system: $0[0])
+    }
+    let active = systems.first { $0.id == system } ?? Release(system: system)
+    release = active
+    keptSystems = systems.filter { $0 != active }
+    floor = values["nixos.floor"].flatMap { Int($0) } ?? 0
     isBootDefault = values["nixos.default"] == system
     unconfirmed = values["nixos.unconfirmed"].map { max(0, Int($0) ?? 0) }
     services = values.filter { $0.key.hasPrefix("unit.") }.sorted(by: <).map {
@@ -84,13 +96,5 @@ public struct NodeStatus: Hashable, Sendable {
     var names = services.filter { !$0.isReady }.map(\.unit)
     names += idle.filter { !names.contains($0) }
     return names
-  }
-}
-
-extension NodeStatus.Release {
-  /// The NixOS system at a store path.
-  public init(system path: String) {
-    self.init(
-      id: path, node: nil, version: String(path.split(separator: "/").last?.prefix(8) ?? ""), sequence: nil)
   }
 }

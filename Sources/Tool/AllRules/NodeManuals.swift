@@ -38,6 +38,7 @@ extension NodeRule {
         example: "sequence 4 is lower than 6, which was already active on this node",
         instead: """
           increase release.sequence in fleet.yaml, also to return to earlier profiles
+          imagegen rollback FLEET VERSION  # or return to a release that the nodes keep
           imagegen-install install BUNDLE --allow-downgrade 4  # or by hand, on the node
           """)
     case .digest:
@@ -337,9 +338,10 @@ extension NodeRule {
         "ND039", "same-sequence",
         finds: """
           A release with the sequence of the active one, but with another version, date, domain, voters or \
-          CAs.
+          CAs. `deploy` also refuses any other content if another checkout has deployed the active one.
           """,
-        why: "Nodes would disagree about their fleet, while their sequences say that they agree.",
+        why:
+          "One operator would undo the change of another, or nodes of one sequence would disagree about their fleet.",
         example: "a different build with sequence 6 is active on this node",
         instead: "increase release.sequence in fleet.yaml",
         skipWhen: "All nodes get this build, and the one with the same sequence was only a trial.")

@@ -5,7 +5,7 @@ extension ToolTable {
   static let status = CommandSpec(
     "status", summary: "show what the nodes of a fleet run, and what needs attention",
     discussion: """
-      Asks all nodes over SSH at the same time and changes nothing. Shows the release of each node, files that were \
+      Asks all nodes over SSH at the same time and changes nothing. Shows the release of each node, who deployed it, files that were \
       changed on it, services that are not ready, and certificates that end soon. Exits with 1 if something needs \
       attention, and with 3 if a node does not answer.
       """,
@@ -83,7 +83,7 @@ extension ToolTable {
       OptionSpec(
         "remove", .one("NODE"), help: "only remove this node from its clusters, to retire or replace it"),
       OptionSpec("resume", help: "continue the last rollout"),
-      OptionSpec("rollback", help: "take back what the last rollout changed"),
+      OptionSpec("rollback", help: "take back what the last rollout changed, whoever ran it"),
     ] + SecretOptions.options + InstallCommand.options,
     examples: [
       .init("imagegen deploy etcd", "show what an update of the fleet would do"),

@@ -6,7 +6,7 @@ from lab import HERE, NODES
 PROFILE = "/nix/var/nix/profiles/system"
 
 
-class Update(etcd.EtcdCase):
+class NixOSCase(etcd.EtcdCase):
     @classmethod
     def form(cls):
         """Leaves the hosts as an installation would. node03 is reached with sudo."""
@@ -36,6 +36,8 @@ class Update(etcd.EtcdCase):
         self.assertEqual([running for running, _ in pairs], [default for _, default in pairs])
         return [running for running, _ in pairs]
 
+
+class Update(NixOSCase):
     def goes_back(self, reason):
         before = self.systems()
         self.assertRegex(self.lab.deploy("--confirm-within 30", 1), f"node02 failed: .*{reason}")

@@ -64,6 +64,7 @@ class Deployed(etcd.EtcdCase):
         self.assertEqual(self.installers(), {"imagegen-install 0.1.0"})
 
     def test_2_its_last_rollout_is_taken_back(self):
+        self.assertEqual(self.lab.run("imagegen deploy etcd --rollback --out other").count("0.2.0 -> 0.1.0"), 3)
         self.lab.deploy("--rollback")
         self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)
         self.assertNotIn("imagegen-install 0.1.0", self.installers())

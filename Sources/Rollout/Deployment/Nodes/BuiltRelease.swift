@@ -1,22 +1,27 @@
 internal import BundleEmission
 internal import Bundles
 internal import Digests
+internal import FleetModel
 internal import Host
 internal import NodeConnections
 
 /// The release of a node as it was built: a bundle, or a NixOS system.
 public struct BuiltRelease: Sendable {
   /// What the node names it by: the digest of the bundle's manifest, or a store path.
-  public let digest: String
+  public var digest: String { identity.digest }
   /// Its name for people.
-  public let version: String
+  public var version: String { identity.version }
+  /// As the node will describe it.
+  let identity: NodeStatus.Release
   /// The file and its bytes; `nil` for a NixOS system.
   let bundle: (path: String, size: Int)?
   /// Whether anyone has signed the bundle; `nil` for a NixOS system.
   let isSigned: Bool?
 
-  init(system path: String) {
-    (digest, version, bundle, isSigned) = (path, NodeStatus.Release(system: path).version, nil, nil)
+  init(system path: String, of release: Release) {
+    identity = NodeStatus.Release(
+      system: path, version: release.version.value, sequence: release.sequence.value)
+    (bundle, isSigned) = (nil, nil)
   }
 
   /// Reads a node's directory in `out/FLEET`; `nil` if it has no bundle.
@@ -27,14 +32,16 @@ public struct BuiltRelease: Sendable {
     else { return nil }
     let start = BundleStart(head)
     guard let manifest = start.manifest, let digest = start.digest else { return nil }
-    self.digest = digest.description
-    version = manifest.version
+    identity = NodeStatus.Release(digest: digest.description, manifest)
     bundle = (folder + "/" + name, size)
     isSigned = start.signatures != nil
   }
 
   /// Whether it is what a node runs, whatever secrets it was installed with.
-  func isActive(in status: NodeStatus?) -> Bool { status?.release?.digest == digest }
+  func isActive(in status: NodeStatus?) -> Bool {
+    status?.release.map { ($0.digest, $0.version, $0.sequence) == (digest, version, identity.sequence) }
+      ?? false
+  }
 
   /// The beginning of the bundle, which a node can check before it has the rest.
   func head() throws(HostError) -> [UInt8]? {

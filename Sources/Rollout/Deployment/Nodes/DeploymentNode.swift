@@ -109,6 +109,7 @@ public struct DeploymentNode: Sendable {
     question.secrets = secrets.paths
     question.certificates = secrets.certificates
     question.units = services.flatMap { service in service.units.map { "\(service.name):\($0)" } }
+    question.votingUnits = groups.compactMap(service).flatMap(\.units)
     return question
   }
 }

@@ -8,6 +8,8 @@ struct FleetFlake: Sendable {
   struct Failure: Error { let message: String }
 
   let directory: String
+  /// What its systems are deployed as.
+  let release: Release
 
   /// How many systems Nix is asked for at the same time. Each evaluation takes about a gigabyte.
   static func width(jobs: Int) -> Int { min(jobs, 4) }

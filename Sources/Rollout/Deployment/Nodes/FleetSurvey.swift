@@ -35,6 +35,11 @@ public struct FleetSurvey: Sendable {
 
   /// The running release may have other names for the unit or the group, so both are tried.
   func service(of group: QuorumGroup, on node: DeploymentNode) -> Service {
+    if let active = self[node.name]?.unmanagedUnits,
+      node.service(of: group)?.units.contains(where: active.contains) == true
+    {
+      return .ready
+    }
     guard let answer = self[node.name], !answer.isRemoved, let status = answer.status, status.release != nil
     else { return .down }
     let units =
@@ -61,6 +66,12 @@ public struct FleetSurvey: Sendable {
   {
     let isStale = step != nil
     guard let answer = self[node.name] else { return RolloutNode(node.name, .silent, isStale: isStale) }
+    if answer.isUnmanaged {
+      let down = Set(node.groups.filter { !counts(node, in: $0) }.map(\.name.value))
+      let stopped = Set(node.services.map(\.name)).subtracting(
+        node.services(withUnits: answer.unmanagedUnits))
+      return RolloutNode(node.name, .ready, isStale: isStale, downIn: down, stopped: stopped)
+    }
     guard let status = answer.status, status.release != nil, !answer.isRemoved else {
       return RolloutNode(node.name, .bare, isStale: isStale, joins: node.joins)
     }
@@ -87,9 +98,19 @@ public struct FleetSurvey: Sendable {
     }
   }
 
-  /// Voters that have a release, or may have one because they did not answer.
+  /// Voters that are set up, or may be because they did not answer.
   func installedVoters(of group: QuorumGroup) -> Int {
-    group.voters.count { self[$0.value].map { $0.status?.release != nil } ?? true }
+    group.voters.count { self[$0.value]?.isSetUp ?? true }
+  }
+
+  /// Whether a node was to get its first release in one run with all other voters, and has never had one.
+  func isFounder(_ node: DeploymentNode) -> Bool {
+    guard let changes = self[node.name]?.history.changes, let first = changes.first,
+      changes.allSatisfy({ $0.from == nil && !$0.isConfirmed })
+    else { return false }
+    return node.groups.flatMap(\.voters).allSatisfy { voter in
+      self[voter.value]?.history.changes.first.map { $0.run == first.run && $0.from == nil } ?? false
+    }
   }
 
   /// Does something for each node, for `width` of them at a time.

@@ -9,8 +9,17 @@ public struct DeploymentChoices: Sendable {
     case release
     /// The release that they have, and the secrets that exist now.
     case secrets
-    /// The release that they had before the last rollout.
+    /// A release that they had before, and the secrets that they have.
     case rollback
+  }
+
+  /// Where a rollback leads.
+  public enum Destination: Hashable, Sendable {
+    /// To what the nodes of the last rollout ran before it.
+    case beforeLastRollout
+    /// To the release before the newest one that runs.
+    case previous
+    case version(String)
   }
 
   /// Which nodes reboot.
@@ -20,6 +29,10 @@ public struct DeploymentChoices: Sendable {
 
   /// What the nodes should have afterwards.
   public var goal = Goal.release
+  /// Where a rollback leads.
+  public var destination = Destination.beforeLastRollout
+  /// Whether only the nodes of the last rollout change, to the same releases.
+  public var resumes = false
   /// The nodes that may change.
   public var nodes: Set<Name> = []
   /// The node that changes first.

@@ -13,8 +13,9 @@ public struct DeploymentPlan: Sendable {
   let survey: FleetSurvey?
   /// Nodes that change, by name.
   let steps: [Name: DeploymentStep]
-  /// The last rollout.
+  /// This checkout's last rollout, unless another one has changed the nodes since.
   let earlier: RunRecord?
+  let checkout: Checkout
   /// What decided the order, and the order.
   let order: RolloutPlan.Choices
   let rollout: RolloutPlan
@@ -28,11 +29,13 @@ public struct DeploymentPlan: Sendable {
   init(
     _ nodes: [DeploymentNode], groups: [QuorumGroup], services: [Name: [Name]], steps: [Name: DeploymentStep],
     survey: FleetSurvey?,
-    earlier: RunRecord?, removed: [Name: [Name]], choices: DeploymentChoices, starts: () -> [[Name]]
+    earlier: RunRecord?, checkout: Checkout, removed: [Name: [Name]], choices: DeploymentChoices,
+    starts: () -> [[Name]]
   ) {
     (self.nodes, self.steps, self.survey, self.earlier, self.choices) = (
       nodes, steps, survey, earlier, choices
     )
+    self.checkout = checkout
     let states = nodes.map { node in
       survey?.state(of: node, step: steps[node.name], interrupted: choices.interrupted)
         ?? RolloutNode(node.name, .ready, isStale: steps[node.name] != nil)
@@ -42,6 +45,8 @@ public struct DeploymentPlan: Sendable {
     rollout = RolloutPlan(
       states, groups: groups, services: services, starts: isNew ? starts() : [], choices: order)
   }
+
+  var orderedSteps: [DeploymentStep] { nodes.compactMap { steps[$0.name] } }
 
   /// Chosen nodes that are as they should be, in order of name.
   var unchanged: [Name] { choices.nodes.filter { steps[$0] == nil }.sorted() }
@@ -55,7 +60,10 @@ public struct DeploymentPlan: Sendable {
       !choices.nodes.contains($0.name) && $0.release?.isActive(in: survey?[$0.name]?.status) != true
     }
     var seen = Set(behind.flatMap(\.tasks).map(\.name))
-    return nodes.filter { steps[$0.name]?.action == .install || owed.contains($0.name.description) }.flatMap {
+    return nodes.filter {
+      steps[$0.name]?.action == .install || owed.contains($0.name.description)
+        || survey?[$0.name]?.history.owesTasks == true
+    }.flatMap {
       node in
       node.tasks.filter { $0.declared.trigger == .afterRollout && seen.insert($0.name).inserted }.map {
         ($0, node)
@@ -63,9 +71,12 @@ public struct DeploymentPlan: Sendable {
     }
   }
 
-  /// Tasks that a node runs before it gets another release. A service that is down has nothing to save.
+  /// Tasks that a node runs before it gets another release. A service that is down has nothing to save, and a
+  /// node without a release lacks the programs.
   func tasks(before step: DeploymentStep) -> [NodeTask] {
-    guard step.action == .install, step.former?.digest != step.target else { return [] }
+    guard step.action == .install, step.former?.digest != step.target, step.answer?.isUnmanaged != true else {
+      return []
+    }
     return step.node.services.filter { service in
       guard let survey else { return true }
       if let group = step.node.groups.first(where: { $0.service.value == service.name }) {

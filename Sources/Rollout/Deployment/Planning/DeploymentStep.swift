@@ -11,7 +11,7 @@ struct DeploymentStep: Sendable {
     /// It keeps its release, and gets other secrets.
     case secrets
     /// It returns to this release.
-    case rollback(to: String)
+    case rollback(to: RollbackTarget)
     /// It only reboots.
     case reboot
   }
@@ -28,10 +28,10 @@ struct DeploymentStep: Sendable {
   let mayReboot: Bool
 
   /// `nil` for a node that is as it should be.
-  ///
-  /// - Parameter earlier: What the last rollout did to the node.
-  init?(_ node: DeploymentNode, _ answer: NodeAnswer?, earlier: RunRecord.Node?, _ choices: DeploymentChoices)
-  {
+  init?(
+    _ node: DeploymentNode, _ answer: NodeAnswer?, returningTo target: RollbackTarget?,
+    _ choices: DeploymentChoices
+  ) {
     let status = answer?.status
     var secrets = answer.map(node.secrets.changed) ?? []
     let action: Action?
@@ -49,8 +49,7 @@ struct DeploymentStep: Sendable {
       action = answer == nil || isDue ? .secrets : nil
     case .rollback:
       secrets = []
-      let isOurs = earlier.map { answer == nil || status?.release?.digest == $0.digest } ?? false
-      action = isOurs ? earlier?.former.map(Action.rollback) : nil
+      action = target.map(Action.rollback)
     }
     let reboots = choices.reboot == .always || choices.reboot == .needed && answer?.needsReboot == true
     guard let action = action ?? (reboots ? .reboot : nil) else { return nil }
@@ -62,41 +61,55 @@ struct DeploymentStep: Sendable {
   /// The release that the node has.
   var former: NodeStatus.Release? { answer?.status?.release }
 
-  /// The release that it has afterwards, as a digest or a store path.
-  var target: String {
+  /// The release that it has afterwards.
+  var next: NodeStatus.Release? {
     switch action {
-    case .install: node.release?.digest ?? ""
-    case .secrets, .reboot: former?.digest ?? ""
-    case .rollback(let release): release
+    case .install: node.release?.identity
+    case .secrets, .reboot: former
+    case .rollback(let target): target.release
     }
   }
+
+  /// The same as a digest or a store path.
+  var target: String { next?.digest ?? "" }
+
+  var rollback: RollbackTarget? { if case .rollback(let target) = action { target } else { nil } }
+
+  /// Whether it installs more than secrets or certificates under the release that the node has.
+  var bringsOtherRelease: Bool { action == .install && next?.isSame(as: former) == false }
+
+  /// Earlier installers do not tell other content from renewed certificates.
+  var isContentKnown: Bool { node.system.isWholeSystem || former?.content != nil || !files.isEmpty }
+
+  private var effect: ReleasePlan? { preview?.plan ?? rollback?.details?.plan }
 
   var sendsSecrets: Bool { action == .install || action == .secrets }
 
   /// Whether the node runs nothing that it could return to.
-  var isFirst: Bool { answer != nil && former == nil || answer?.isRemoved == true }
+  var isFirst: Bool { answer?.isSetUp == false || answer?.isRemoved == true }
 
   /// Units that are known to restart.
   var restarts: [String] {
-    isFirst ? [] : Set((preview?.plan?.restarts ?? []) + node.restarts(forSecrets: secrets)).sorted()
+    isFirst ? [] : Set((effect?.restarts ?? []) + node.restarts(forSecrets: secrets)).sorted()
   }
 
   /// Units that are reloaded, and go on running.
-  var reloads: [String] { isFirst ? [] : preview?.plan?.reloads ?? [] }
+  var reloads: [String] { isFirst ? [] : effect?.reloads ?? [] }
 
   /// Units that the node no longer has afterwards.
-  var stops: [String] { preview?.plan?.stops ?? [] }
+  var stops: [String] { effect?.stops ?? [] }
 
   /// Whether nothing but `restarts` restarts. A release that is unconfirmed or half installed may still go either way.
   var knowsRestarts: Bool {
-    guard let status = answer?.status, status.unconfirmed == nil, !status.isInterrupted, !isFirst, !mayReboot,
-      !node.system.isWholeSystem
+    guard let status = answer?.status, status.unconfirmed == nil, !status.isInterrupted, !isFirst, !mayReboot
     else { return false }
+    // A new version often leaves the system of a node as it is.
+    if node.system.isWholeSystem { return former?.digest == target && secrets.isEmpty }
     switch action {
-    case .install: return preview?.plan != nil
+    case .install, .rollback: return effect != nil
     // Who reads a secret is known of the release that this version has built, not of an earlier one.
     case .secrets: return node.release?.isActive(in: status) == true && former?.builder == ToolVersion.number
-    case .rollback, .reboot: return false
+    case .reboot: return false
     }
   }
 

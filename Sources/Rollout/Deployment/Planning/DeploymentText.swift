@@ -14,7 +14,10 @@ extension DeploymentPlan {
       case .release:
         return "nothing to do: the release that was built runs on \(Self.count(unchanged.count, "node"))\n"
       case .secrets: return "nothing to do: no running node has other secrets\n"
-      case .rollback: return "nothing to take back\n"
+      case .rollback where choices.destination == .beforeLastRollout:
+        return
+          "nothing to take back: no node runs an update of the last rollout; `imagegen rollback` goes further back\n"
+      case .rollback: return "nothing to take back: no node runs another release\n"
       }
     }
     var text = "\(Self.count(steps.count, "node")) in \(Self.count(waves.count, "step"))\n"
@@ -29,7 +32,7 @@ extension DeploymentPlan {
     }
     for (task, node) in finalTasks { text += "then: task \(task.name) on \(node.name)\n" }
     if !unchanged.isEmpty { text += "unchanged: \(unchanged.listed)\n" }
-    return text + secretCosts.map { "cost: \($0)\n" }.joined()
+    return text + notes.map { $0 + "\n" }.joined() + secretCosts.map { "cost: \($0)\n" }.joined()
   }
 
   /// What was done, once it was carried out.
@@ -37,7 +40,7 @@ extension DeploymentPlan {
     Self.count(steps.count, "node") + (choices.goal == .rollback ? " returned" : " updated")
   }
 
-  private static func count(_ number: Int, _ noun: String) -> String {
+  static func count(_ number: Int, _ noun: String) -> String {
     "\(number) \(noun)\(number == 1 ? "" : "s")"
   }
 
@@ -62,6 +65,9 @@ extension DeploymentPlan {
 
   private func line(_ step: DeploymentStep) -> String {
     var cells = [step.node.name.description, step.change]
+    if step.bringsOtherRelease, step.isContentKnown, step.former?.sequence == step.next?.sequence {
+      cells.append("other content, same sequence")
+    }
     for (verb, units) in [("restarts", step.restarts), ("reloads", step.reloads), ("stops", step.stops)]
     where !units.isEmpty { cells.append("\(verb) \(units.joined(separator: ", "))") }
     cells += tasks(before: step).map { "after task \($0.name)" }
@@ -95,13 +101,16 @@ extension DeploymentPlan {
       case .rollback: "rollback"
       case .reboot: "reboot"
       }
-    let version = step.action == .install ? step.node.release?.version : nil
+    let version = step.action == .install || step.rollback != nil ? step.next?.version : nil
     return .object([
       "name": .string(step.node.name.description), "action": .string(action),
       "from": step.former.map { .string($0.version) }, "to": version.map { .string($0) },
       "release": step.target.isEmpty ? nil : .string(step.target), "restarts": .strings(step.restarts),
       "reloads": .strings(step.reloads), "stops": .strings(step.stops),
-      "restartsKnown": .bool(step.knowsRestarts),
+      "restartsKnown": .bool(step.knowsRestarts), "files": .strings(step.files),
+      "deployed": step.answer?.history.activation?.json,
+      "stayingSecrets": step.rollback == nil ? nil : .strings(step.stayingSecrets),
+      "restoredSecrets": step.rollback == nil ? nil : .strings(step.restoredSecrets),
       "secrets": .strings(step.secrets), "tasks": .strings(tasks(before: step).map(\.name)),
       "secretChanges": step.answer != nil && step.sendsSecrets ? SecretDelivery(step).value : nil,
     ])
@@ -116,7 +125,7 @@ extension DeploymentStep {
     case .install:
       return "\(from)-> \(node.release?.version ?? node.system.unknownRelease)"
     case .secrets: return "\(from)with new secrets"
-    case .rollback: return "\(from)-> the release before"
+    case .rollback(let target): return "\(from)-> \(target.release.version)"
     case .reboot: return "reboots"
     }
   }

@@ -10,45 +10,48 @@ internal import RolloutPlanning
 extension FleetDeployment {
   /// Plans a rollout.
   ///
-  /// - Parameters:
-  ///   - resumes: Only the nodes of the last rollout change, to the same releases.
-  ///   - isOffline: Neither the nodes nor Nix are asked.
-  public func plan(_ choices: DeploymentChoices, resumes: Bool, isOffline: Bool) async throws(CommandFailure)
+  /// - Parameter isOffline: Neither the nodes nor Nix are asked.
+  public func plan(_ choices: DeploymentChoices, isOffline: Bool) async throws(CommandFailure)
     -> DeploymentPlan
   {
     var choices = choices
-    let earlier = try lastRollout(isNeeded: resumes || choices.goal == .rollback)
-    if resumes, earlier?.isTakenBack == true {
-      throw CommandFailure(
-        status: .findings, message: "the last rollout was taken back, or began to be",
-        help: "run `\(next.command("deploy", "--rollback", "--yes"))` to finish that, or "
-          + "`\(next.command("deploy", "--yes"))` to roll out again")
-    }
-    if resumes || choices.goal == .rollback { choices.nodes = choices.nodes.filter { earlier?[$0] != nil } }
+    let checkout = Checkout(directory: profiles)
+    let record = try lastRollout(isResumed: choices.resumes)
+    if choices.resumes { choices.nodes = choices.nodes.filter { record?[$0] != nil } }
     var nodes = nodes.filter { choices.nodes.contains($0.name) || !$0.groups.isEmpty }
+    // Any node may be the only one that knows the last rollout.
+    let asksAll =
+      choices.goal == .rollback && choices.destination == .beforeLastRollout
+      && !PlanCheck.placeholders(of: self.nodes, in: fleet).hasErrors
+    let asked =
+      asksAll ? self.nodes.filter { !choices.without.contains($0.name) || !$0.groups.isEmpty } : nodes
     // Nobody is contacted for a fleet whose addresses are still those of the example.
     let survey =
       isOffline || PlanCheck.placeholders(of: nodes, in: fleet).hasErrors
-      ? nil : await settledSurvey(of: nodes)
+      ? nil : await settledSurvey(of: asked)
+    let earlier = try stillValid(record, survey, checkout, isResumed: choices.resumes)
     var report = try await admit(&nodes, survey, choices)
     let isAdmitted = !report.hasErrors
+    var targets: [Name: RollbackTarget] = [:]
     if isAdmitted, let survey, choices.goal == .release {
       report.merge(await evaluate(&nodes, survey, width: FleetFlake.width(jobs: choices.jobs)))
+    } else if isAdmitted, let survey, choices.goal == .rollback {
+      targets = await rollbackTargets(choices, survey, earlier: earlier, &report)
     }
     var steps: [Name: DeploymentStep] = [:]
     for node in nodes where isAdmitted && choices.nodes.contains(node.name) {
-      if resumes, let built = node.release, built.digest != earlier?[node.name]?.digest {
+      if choices.resumes, let built = node.release, built.digest != earlier?[node.name]?.digest {
         throw CommandFailure(
           status: .findings, message: "\(node.name) was built again since that rollout",
           help: "run `\(next.command("deploy", "--yes"))` to roll out the new build")
       }
-      steps[node.name] = DeploymentStep(node, survey?[node.name], earlier: earlier?[node.name], choices)
+      steps[node.name] = DeploymentStep(node, survey?[node.name], returningTo: targets[node.name], choices)
     }
     for (name, preview) in await previews(of: steps, choices) { steps[name]?.preview = preview }
     let services = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.services.map(\.name) }
     var plan = DeploymentPlan(
       nodes, groups: groups, services: services, steps: steps, survey: survey, earlier: earlier,
-      removed: removals.groups,
+      checkout: checkout, removed: removals.groups(stillCountedIn: survey),
       choices: choices
     ) {
       BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)
@@ -58,13 +61,32 @@ extension FleetDeployment {
     return plan
   }
 
-  private func lastRollout(isNeeded: Bool) throws(CommandFailure) -> RunRecord? {
+  private func lastRollout(isResumed: Bool) throws(CommandFailure) -> RunRecord? {
     let record: RunRecord?
     do throws(HostError) { record = try RunRecord(in: records) } catch { throw .environment(error) }
-    guard isNeeded, record == nil else { return record }
+    if isResumed, record?.isTakenBack == true {
+      throw CommandFailure(
+        status: .findings, message: "the last rollout was taken back, or began to be",
+        help: "run `\(next.command("deploy", "--rollback", "--yes"))` to finish that, or "
+          + "`\(next.command("deploy", "--yes"))` to roll out again")
+    }
+    guard isResumed, record == nil else { return record }
     throw CommandFailure(
       status: .findings, message: "\(records) has no earlier rollout", help: "run `\(next.command("deploy"))`"
     )
+  }
+
+  /// The record, unless another checkout has changed its nodes since.
+  private func stillValid(_ record: RunRecord?, _ survey: FleetSurvey?, _ checkout: Checkout, isResumed: Bool)
+    throws(CommandFailure) -> RunRecord?
+  {
+    guard let survey, let later = record?.laterChange(in: survey, checkout) else { return record }
+    guard isResumed else { return nil }
+    throw CommandFailure(
+      status: .findings,
+      message:
+        "another checkout has changed the nodes since that rollout: \(later.to.version) was \(later.credit)",
+      help: "run `\(next.command("history"))`, then `\(next.command("deploy"))` for a new plan")
   }
 
   /// Asks the nodes, and waits for the switches that a killed run of this operator has left running.

@@ -20,6 +20,7 @@ struct PlanCheck {
         report.merge(material(of: step))
         report.merge(refusals(of: step))
         report.merge(membership(of: step))
+        report.merge(takeover(by: step))
       } else if plan.choices.nodes.contains(node.name),
         let broken = plan.survey?[node.name]?.status?.broken.first
       {
@@ -32,6 +33,7 @@ struct PlanCheck {
     // A node that cannot be asked for such a reason is not down: the majorities follow once it is mended.
     let causes = [RolloutRules.hostKey, RolloutRules.otherHostKey, RolloutRules.noAccess].map(\.code)
     if !report.diagnostics.contains(where: { causes.contains($0.code) }) { report.merge(majorities) }
+    report.merge(SequenceCheck(plan: plan, next: next).report)
     report.merge(newGroups)
     report.merge(lastNodes)
     report.merge(SecretCheck(plan: plan, fleet: fleet, next: next).report)
@@ -60,7 +62,8 @@ struct PlanCheck {
     case nil: return Report()
     case .failure(let failure):
       // A voter that is left out only counts as down.
-      return plan.steps[node.name] == nil && failure.isSilence ? Report() : node.finding(failure, next)
+      return !plan.choices.nodes.contains(node.name) && failure.isSilence
+        ? Report() : node.finding(failure, next)
     case .success(let answer):
       if let lease = answer.status?.lease, lease.run != run {
         return node.finding(
@@ -109,13 +112,6 @@ struct PlanCheck {
             : "copy what you need into the profile, then run `\(next.again) --skip \(NodeRule.edit.rawValue)` to replace them",
           severity: isWaived ? .warning : nil))
     }
-    if case .rollback(let release) = step.action, let status, node.system.hasLost(release, status) {
-      report.merge(
-        node.finding(
-          RolloutRules.refused, "no longer has the release that it ran before the rollout",
-          help: "restore the earlier profiles, increase release.sequence, and run `\(next.command("deploy"))`"
-        ))
-    }
     // The plan counts the voters itself, and knows which of them it repairs first. A bare machine gets its name later.
     let settled: [NodeRule?] = [.quorum, .edit] + (step.former == nil ? [.node] : [])
     for refusal in step.preview?.refusals ?? [] where !settled.contains(refusal.rule) {
@@ -125,16 +121,26 @@ struct PlanCheck {
     return report
   }
 
+  private func takeover(by step: DeploymentStep) -> Report {
+    guard let units = step.answer?.unmanagedUnits, !units.isEmpty else { return Report() }
+    let group = step.node.groups.map(\.name.value).first { !plan.choices.together.contains($0) }
+    return step.node.finding(
+      HistoryRules.unmanaged, "runs \(Self.some(units)) without a release, and counts as serving",
+      help: group.map { "add --together \($0) if the voters are not one cluster yet" })
+  }
+
   /// An empty machine in a running cluster has to join it, and needs another member to ask.
   private func membership(of step: DeploymentStep) -> Report {
     let node = step.node
     let isForming =
       plan.earlier?.isComplete == false && plan.earlier?.nodes.allSatisfy { $0.former == nil } == true
-    let isUnfinished = isForming && plan.earlier?[node.name] != nil && step.answer?.isRemoved == false
+    let isUnfinished =
+      (isForming && plan.earlier?[node.name] != nil || plan.survey?.isFounder(node) == true)
+      && step.answer?.isRemoved == false
     guard step.isFirst, step.action == .install else { return Report() }
     for group in node.groups where node.service(of: group)?.joinUnit != nil {
       let isRunning = group.voters.contains {
-        $0.value != node.name && plan.survey?[$0.value]?.status?.release != nil
+        $0.value != node.name && plan.survey?[$0.value]?.isSetUp == true
       }
       if isRunning, !node.joins, !isUnfinished {
         return node.finding(

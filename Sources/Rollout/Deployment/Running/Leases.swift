@@ -15,7 +15,7 @@ struct Leases: Sendable {
     let voters = Set(changing.flatMap(\.groups).flatMap(\.voters).map(\.value))
     nodes = all.filter { node in
       guard let answer = survey[node.name] else { return false }
-      return names.contains(node.name) || voters.contains(node.name) && answer.status?.release != nil
+      return names.contains(node.name) || voters.contains(node.name) && answer.isSetUp
     }
     self.survey = survey
     self.context = context

@@ -82,7 +82,7 @@ public final class RolloutTalk: Sendable {
   }
 
   /// Journals, probes and tasks may print anything, also what a terminal would obey.
-  private static func printable(_ text: String) -> String {
+  static func printable(_ text: String) -> String {
     String(
       String.UnicodeScalarView(
         text.unicodeScalars.map { $0.properties.generalCategory == .control ? " " : $0 }))

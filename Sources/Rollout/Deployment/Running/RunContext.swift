@@ -11,6 +11,8 @@ struct RunContext: Sendable {
   let name: RunName
   let choices: DeploymentChoices
   let talk: RolloutTalk
+  /// Names the run in the nodes' history.
+  var recordedRun: String?
 
   func tell(_ node: DeploymentNode, _ text: String) { talk.tell("\(node.name): \(text)") }
 

@@ -16,8 +16,8 @@ struct RunName: Sendable {
     let read = { (path: String) in
       (try? HostFile.read(path, limit: 4096)).map { String(decoding: $0, as: UTF8.self) }
     }
-    let who = "\(HostEnvironment.value("USER") ?? "root")@\(read("/proc/sys/kernel/hostname") ?? "operator")"
-    let owner = String(decoding: who.utf8.filter { $0 > 32 && $0 < 127 }.prefix(180), as: UTF8.self) + "/"
+    let owner =
+      String(decoding: Checkout.account.utf8.filter { $0 > 32 && $0 < 127 }.prefix(180), as: UTF8.self) + "/"
     inherited = ((try? HostFile.list(directory)) ?? []).map(\.name).first { name in
       name.hasPrefix("lease-") && read("\(directory)/\(name)")?.hasPrefix(owner) == true
         && (try? HostFile.status("/proc/\(name.dropFirst(6))")) == nil

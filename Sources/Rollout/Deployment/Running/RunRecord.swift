@@ -16,6 +16,8 @@ struct RunRecord: Sendable {
   }
 
   private var byName: [String: Node] = [:]
+  /// Its name in the nodes' history; `nil` in records of earlier versions.
+  var rollout: String?
   /// Whether all nodes have changed, and the tasks after them have run.
   var isComplete = false
   /// Whether a rollback of it has begun.
@@ -30,11 +32,35 @@ struct RunRecord: Sendable {
       if let entry = plan.earlier?[node.name], entry.digest == node.release?.digest {
         byName[entry.name] = entry
       }
-      if let step = plan.steps[node.name], step.action == .install, step.former?.digest != step.target {
+      if let step = plan.steps[node.name], step.action == .install,
+        step.former?.digest != step.target || step.bringsOtherRelease
+      {
         byName[node.name.description] = Node(
           name: node.name.description, digest: step.target, former: step.former?.digest)
       }
     }
+    if let earlier = plan.earlier, !earlier.byName.isEmpty,
+      earlier.nodes.allSatisfy({ byName[$0.name]?.digest == $0.digest })
+    {
+      // A NixOS system that comes again under another version begins a new one.
+      let isRenamed = plan.steps.values.contains { $0.bringsOtherRelease && $0.former?.digest == $0.target }
+      rollout = isRenamed ? nil : earlier.rollout
+    }
+  }
+
+  /// A release or rollback of another checkout that has outdated this record.
+  func laterChange(in survey: FleetSurvey, _ checkout: Checkout) -> NodeChange? {
+    survey.answers.keys.sorted().lazy.compactMap { name -> NodeChange? in
+      guard let entry = self[name], let changes = survey[name]?.history.changes,
+        let last = changes.last(where: \.changesRelease),
+        !checkout.hasMade(last),
+        last.run.rollout != rollout
+      else { return nil }
+      // A rollout that did not get its leases is in no history: what it found on the node came before it.
+      let isBefore =
+        !isComplete && !changes.contains { $0.run.rollout == rollout } && last.to.digest == entry.former
+      return isBefore ? nil : last
+    }.first
   }
 
   /// Reads the record; `nil` for none.
@@ -46,6 +72,7 @@ struct RunRecord: Sendable {
       guard let name = node["node"]?.text, let digest = node["release"]?.text else { continue }
       byName[name] = Node(name: name, digest: digest, former: node["former"]?.text)
     }
+    rollout = value["rollout"]?.text
     isComplete = value["complete"] != .bool(false)
     isTakenBack = value["takenBack"] == .bool(true)
   }
@@ -54,6 +81,7 @@ struct RunRecord: Sendable {
   func write(to directory: String) throws(HostError) {
     let value = JSONValue.object([
       "version": .integer(1), "complete": .bool(isComplete), "takenBack": isTakenBack ? .bool(true) : nil,
+      "rollout": rollout.map { .string($0) },
       "nodes": .array(
         nodes.map { node in
           .object([

@@ -35,6 +35,8 @@ struct NodeOverview {
       report = node.identityFindings(answer)
       add("reachable", .bool(true))
       add("system", .string(answer.system))
+      describe(answer.history)
+      if answer.isUnmanaged { describe(unmanaged: answer.unmanagedUnits) }
       guard let status = answer.status, let active = status.release else { return }
       describe(active, status)
       guard !answer.isRemoved else {
@@ -86,6 +88,18 @@ struct NodeOverview {
           RolloutRules.edited, "has files that differ from the signed release, such as \(first)",
           help: "run `imagegen-install attest` on the node to see them"))
     }
+  }
+
+  private mutating func describe(_ history: NodeHistory) {
+    if let change = history.activation { add("deployed", change.json, note: change.credit) }
+    guard let last = history.changes.last else { return }
+    let note = "\(last.action.rawValue) \(last.to.version) \(last.author): \(last.result.text)"
+    add("lastChange", last.json, note: last.result == .done ? nil : RolloutTalk.printable(note))
+  }
+
+  private mutating func describe(unmanaged units: [String]) {
+    health = "running"
+    add("unmanaged", .strings(units), note: "not installed by imagegen: \(units.joined(separator: ", "))")
   }
 
   private mutating func describeHealth(_ status: NodeStatus) {

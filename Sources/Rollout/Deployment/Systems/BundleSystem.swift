@@ -33,8 +33,11 @@ struct BundleSystem: NodeSystem {
       RolloutRules.secrets, "has no bundle in the output directory", help: "run `\(next.command("build"))`")
   }
 
-  func hasLost(_ release: String, _ status: NodeStatus) -> Bool {
-    status.unconfirmed == nil && status.previous?.hasPrefix(release) != true
+  func keptReleases(on node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies?, _ shell: NodeShell)
+    async -> [RollbackTarget]?
+  {
+    let installer = supplies.flatMap { $0.replacesInstaller(of: answer) ? $0.installer : nil }
+    return try? await shell.keptBundles(asking: installer ?? [], on: node.host)
   }
 
   /// The installer that would install the release is asked, not the one that the node has now: an earlier one refuses
@@ -57,5 +60,7 @@ struct BundleSystem: NodeSystem {
     return try? await shell.preview(question, on: step.node.host)
   }
 
-  func updater(for order: UpdateOrder) -> any NodeUpdater { BundleUpdater(order: order) }
+  func updater(for order: UpdateOrder) -> any NodeUpdater {
+    RecordingUpdater(order: order, updater: BundleUpdater(order: order))
+  }
 }

@@ -37,9 +37,13 @@ struct BundleUpdater: NodeUpdater {
         installer: ["secrets", "--from", NodeShell.secretsDirectory] + options, secrets: order.secrets,
         on: host)
     case .secrets, .reboot: return try await shell.begin(installer: ["recover"], on: host)
-    // By now the node may have left an unconfirmed release by itself, and must not go back a second time.
-    case .rollback where step.answer?.status?.unconfirmed != nil: return try await revert()
-    case .rollback: return try await shell.begin(installer: ["rollback", "--for-good"] + run, on: host)
+    case .rollback:
+      // A release under which nothing serves is not worth returning to.
+      let services = step.answer?.status?.services ?? []
+      let isDown = !services.isEmpty && !services.contains(where: \.isReady)
+      return try await shell.begin(
+        installer: ["rollback", "--to", step.target] + (isDown ? self.options + ["--for-good"] : options),
+        on: host)
     }
   }
 

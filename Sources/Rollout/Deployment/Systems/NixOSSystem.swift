@@ -20,18 +20,23 @@ struct NixOSSystem: NodeSystem {
 
   func release(in directory: String) -> BuiltRelease? { nil }
   func release(of node: Name, in flake: FleetFlake) async throws(FleetFlake.Failure) -> BuiltRelease? {
-    BuiltRelease(system: try await flake.evaluate(node))
+    BuiltRelease(system: try await flake.evaluate(node), of: flake.release)
   }
 
   /// Nix says what is wrong when it is asked for the release.
   func buildFindings(of node: DeploymentNode, _ next: NextCommands) -> Report { Report() }
-  /// Staging looks into the node's Nix store.
-  func hasLost(_ release: String, _ status: NodeStatus) -> Bool { false }
+  func keptReleases(on node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies?, _ shell: NodeShell)
+    -> [RollbackTarget]?
+  {
+    answer.status?.keptSystems.map { RollbackTarget($0) }
+  }
   func preview(
     of step: DeploymentStep, _ choices: DeploymentChoices, _ supplies: Supplies?, _ shell: NodeShell
   )
     -> NodePreview?
   { nil }
 
-  func updater(for order: UpdateOrder) -> any NodeUpdater { NixOSUpdater(order: order) }
+  func updater(for order: UpdateOrder) -> any NodeUpdater {
+    RecordingUpdater(order: order, updater: NixOSUpdater(order: order))
+  }
 }

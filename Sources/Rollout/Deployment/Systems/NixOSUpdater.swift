@@ -38,7 +38,9 @@ struct NixOSUpdater: NodeUpdater {
   }
 
   func confirm() async throws(ConnectionFailure) -> Outcome {
-    try await shell.nixos(["confirm", step.target, "\(Outcome.otherRelease.rawValue)"], on: host)
+    let label = step.next.flatMap { release in release.sequence.map { [release.version, "\($0)"] } } ?? []
+    return try await shell.nixos(
+      ["confirm", step.target, "\(Outcome.otherRelease.rawValue)"] + label, on: host)
   }
 
   func revert() async throws(ConnectionFailure) -> Outcome {

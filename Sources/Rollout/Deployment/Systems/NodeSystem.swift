@@ -31,8 +31,9 @@ protocol NodeSystem: Sendable {
   func release(of node: Name, in flake: FleetFlake) async throws(FleetFlake.Failure) -> BuiltRelease?
   /// Says if `build` has not left a release that the node would take.
   func buildFindings(of node: DeploymentNode, _ next: NextCommands) -> Report
-  /// Whether the node is known to have lost a release that it ran before.
-  func hasLost(_ release: String, _ status: NodeStatus) -> Bool
+  /// The releases that the node can return to, the one that ran last first; `nil` if it cannot tell.
+  func keptReleases(on node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies?, _ shell: NodeShell)
+    async -> [RollbackTarget]?
   /// What the node says of its next release; `nil` if it cannot tell.
   func preview(
     of step: DeploymentStep, _ choices: DeploymentChoices, _ supplies: Supplies?, _ shell: NodeShell

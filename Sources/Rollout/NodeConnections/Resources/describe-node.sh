@@ -1,5 +1,5 @@
 #!/bin/sh
-# describe-node REMOVAL-MARKER [--secret PATH | --certificate PATH]… [SERVICE:UNIT]…
+# describe-node REMOVAL-MARKER HISTORY [--secret PATH | --certificate PATH]… [SERVICE:UNIT]…
 # Prints lines of `KEY VALUE`, and changes nothing. Files are named by their number, as paths may contain spaces.
 # nixos-system.sh follows this script, and describes the units.
 file() { [ ! -f "$2" ] || echo "$1 $($3 <"$2")"; }
@@ -17,8 +17,8 @@ echo "architecture $(uname -m)"
 file boot /proc/sys/kernel/random/boot_id cat
 file identity /etc/imagegen/node cat
 file removed "$1" true
+[ ! -f "$2" ] || { sed 's/^/history /' "$2"; echo; }
 file reboot /run/reboot-required true
-for key in /etc/imagegen/keys.d/*.pub; do file key "$key" true; done
 
 kernel=$(uname -r)
 echo "kernel $kernel"
@@ -27,7 +27,7 @@ echo "kernels $(for image in /boot/vmlinuz-*; do [ ! -f "$image" ] || printf '%s
 header_has() { head -c 65536 "/boot/vmlinuz-$kernel" 2>/dev/null | grep -aqF -e "$1"; }
 if header_has "$kernel (" && ! header_has "$(uname -v)"; then echo 'reboot kernel'; fi
 
-shift
+shift 2
 secrets=0 certificates=0
 while :; do
   case ${1-} in
@@ -38,5 +38,10 @@ while :; do
   shift 2
 done
 
-[ -e /etc/NIXOS ] || exit 0
+if [ ! -e /etc/NIXOS ]; then
+  [ -L /etc/imagegen/current ] || for unit; do
+    ! systemctl is-active --quiet "${unit#*:}" || printf 'unmanaged %s\n' "${unit#*:}"
+  done
+  exit 0
+fi
 set -- describe "$@"

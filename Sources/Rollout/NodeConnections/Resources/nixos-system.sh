@@ -6,6 +6,10 @@
 # the previous one, so the state can be in /run.
 state=/run/imagegen-system
 profile=/nix/var/nix/profiles/system
+# `SYSTEM [VERSION SEQUENCE]` for the confirmed system and those before it, the latest first. Each has a garbage collector root.
+systems=/var/lib/imagegen/systems roots=/nix/var/nix/gcroots/imagegen-kept
+# The highest sequence that was ever confirmed.
+floor=/var/lib/imagegen/floor
 
 # say LEVEL STATE UNIT ANSWER: a line in the form of the installer's log.
 say() {
@@ -26,7 +30,15 @@ known() { [ "$(systemctl show --property=LoadState --value "${1#*:}")" != not-fo
 
 uptime_seconds() { cut -d . -f 1 /proc/uptime; }
 
+# Before the first confirmation, the generations up to the default one stand in for the list.
+kept_systems() {
+  cat $systems 2>/dev/null || printf '%s\n' "$profile"-*-link | sort -rV |
+    sed -n "/$(basename "$(readlink $profile)")\$/,\$p" | head -n 4 | xargs -r readlink -f
+}
+
 describe() {
+  echo "nixos.floor $(cat $floor 2>/dev/null)"
+  kept_systems | while read -r system label; do [ ! -e "$system" ] || echo "nixos.kept $system $label"; done
   echo "nixos $(readlink -f /run/current-system)"
   echo "nixos.default $(readlink -f $profile)"
   [ ! -e $state/previous ] || echo "nixos.unconfirmed $(($(cat $state/deadline) - $(uptime_seconds)))"
@@ -123,13 +135,34 @@ countdown() {
 
 make_default() { nix-env -p $profile --set "$1" && "$1/bin/switch-to-configuration" boot; } 9>&-
 
-# confirm SYSTEM STATUS: keeps it, and makes it the system that the node boots. Ends with STATUS if another one runs.
+replace() { cat >"$1.new" && sync "$1.new" && mv -f "$1.new" "$1"; }
+
+# remember EARLIER SYSTEM [VERSION SEQUENCE]: puts a system before the lines of the earlier ones, and raises the floor.
+remember() (
+  earlier=$1
+  shift
+  umask 022
+  mkdir -p ${systems%/*} $roots || exit
+  [ "${3-0}" -le "$(cat $floor 2>/dev/null || echo 0)" ] || echo "$3" | replace $floor || exit
+  { echo "$*"; echo "$earlier" | grep -vxF -e "$*" -e "$1" -e '' | head -n 3; } | replace $systems || exit
+  while read -r system _; do ln -sfn "$system" "$roots/${system##*/}" || exit; done <$systems
+  for root in "$roots"/*; do grep -qF "${root##*/}" $systems || rm -f "$root"; done
+)
+
+# confirm SYSTEM STATUS [VERSION SEQUENCE]: keeps it, and makes it the system that the node boots. Ends with STATUS if another
+# one runs.
 confirm() {
   lock || return
   [ "$(readlink -f /run/current-system)" = "$1" ] || { echo 'the node has left the new system' >&2; return "$2"; }
-  default=$(readlink -f $profile)
+  system=$1 default=$(readlink -f $profile) earlier=$(kept_systems)
+  shift 2
+  # An administrator may have switched by hand.
+  case $earlier in *"$default"*) ;; *) earlier=$(echo "$default" && echo "$earlier") ;; esac
   # A full /boot shows only now.
-  make_default "$1" || { make_default "$default" >/dev/null 2>&1; return 1; }
+  if ! { make_default "$system" && remember "$earlier" "$system" "$@"; }; then
+    make_default "$default" >/dev/null 2>&1
+    return 1
+  fi
   rm -rf $state/previous $state/backup /nix/var/nix/gcroots/imagegen
 }
 

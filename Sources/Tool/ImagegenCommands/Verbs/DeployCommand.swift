@@ -7,8 +7,9 @@ internal import Encodings
 internal import FleetModel
 internal import Host
 internal import Pipeline
+internal import Profiles
 
-/// `imagegen deploy`: releases on running nodes.
+/// `imagegen deploy` and `imagegen rollback`: releases on running nodes.
 struct DeployCommand {
   private let session: Session
   private let options: DeployOptions
@@ -17,8 +18,7 @@ struct DeployCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let options = try DeployOptions(session.arguments)
     var command = DeployCommand(session: session, options: options)
-    let selection = try FleetSelection(
-      profiles: session.profiles, operands: session.arguments.operands, takesFleets: true)
+    let selection = try options.nodes.select(in: session.profiles)
     try options.check(fleets: selection.parts.count)
     var report = selection.report.errors
     for part in selection.parts where !report.hasErrors {
@@ -34,7 +34,9 @@ struct DeployCommand {
         }
         if report.hasErrors { break }
       }
-      let found = try await session.withNodes(of: part, words: options.words, decisions: options.decisions) {
+      let found = try await session.withNodes(
+        of: part, words: options.words(for: part.context.fleet), decisions: options.decisions
+      ) {
         deployment throws(CommandFailure) in
         for pin in options.pins {
           try await deployment.pin(deployment.node(pin.node), fingerprint: pin.fingerprint)
@@ -58,7 +60,7 @@ struct DeployCommand {
   {
     let choices = try options.choices(for: deployment, nodes: nodes, jobs: session.jobs)
     if options.secrets.recovers { return try await recover(choices, of: deployment) }
-    let plan = try await deployment.plan(choices, resumes: options.resumes, isOffline: options.isOffline)
+    let plan = try await deployment.plan(choices, isOffline: options.isOffline)
     let isPossible = !plan.report.hasErrors && !plan.isEmpty
     try show(plan.text, plan.value, isPossible: isPossible, of: deployment)
     if let offer = await deployment.pinOffer(plan) { session.tell(offer) }

@@ -3,28 +3,33 @@ internal import Deployment
 internal import Diagnostics
 internal import FleetModel
 
-/// The arguments of `deploy`.
+/// The arguments of `deploy` and `rollback`.
 struct DeployOptions {
   private let arguments: ParsedArguments
+  let nodes: NodeOperands
+  /// The version to go back to.
+  private let version: String?
   private var confirmWithin: Int?
   private var atOnce: AtOnce?
   private(set) var pins: [(node: String, fingerprint: String)] = []
 
   var isAnswered: Bool { arguments.flag("yes") }
   var isOffline: Bool { arguments.flag("offline") }
-  var resumes: Bool { arguments.flag("resume") }
+  private var isRollback: Bool { arguments.verb == "rollback" || arguments.flag("rollback") }
   /// The node that leaves its clusters.
   var removed: String? { arguments.value("remove") }
   /// Whether the results are written again first.
   var builds: Bool {
-    !["offline", "resume", "rollback", "remove"].contains(where: arguments.flag) && !secrets.recovers
+    !isRollback && !["offline", "resume", "remove"].contains(where: arguments.flag) && !secrets.recovers
   }
   var secrets: SecretOptions { SecretOptions(arguments: arguments) }
 
-  /// What to type for the same plan.
-  var words: [String] {
-    arguments.operands + arguments.words(of: "canary", "remove") + secrets.words
-      + ["all", "secrets-only", "resume", "rollback", "yes"].filter(arguments.flag).map { "--" + $0 }
+  /// What to type for the same plan. It names the fleet, which `--yes` needs.
+  func words(for fleet: Fleet) -> [String] {
+    let operands =
+      (nodes.isImplied ? [fleet.name.value.description] : nodes.words) + [version].compactMap(\.self)
+    return operands + arguments.words(of: "canary", "remove") + secrets.words
+      + ["secrets-only", "resume", "rollback", "yes"].filter(arguments.flag).map { "--" + $0 }
   }
 
   /// Options that hold for the next rollout as well.
@@ -47,11 +52,14 @@ struct DeployOptions {
 
   init(_ arguments: ParsedArguments) throws(CommandFailure) {
     self.arguments = arguments
-    guard arguments.flag("all") == arguments.operands.isEmpty else {
+    // Names of nodes and fleets have no dots.
+    let hasVersion = arguments.verb == "rollback" && arguments.operands.last?.contains(".") == true
+    version = hasVersion ? arguments.operands.last : nil
+    nodes = try NodeOperands(Array(arguments.operands.dropLast(hasVersion ? 1 : 0)), arguments)
+    if nodes.isImplied, arguments.verb == "deploy" || isAnswered {
       throw .usage(
-        arguments.flag("all")
-          ? "--all cannot be combined with node names" : "deploy needs a node, a fleet or --all",
-        help: "run `imagegen deploy FLEET`")
+        "\(arguments.verb == "deploy" ? "deploy" : "rollback --yes") needs a node, a fleet or --all",
+        help: "run `imagegen \(arguments.verb) FLEET\(version.map { " " + $0 } ?? "")`")
     }
     for (option, others) in Self.conflicts + SecretOptions.conflicts where arguments.flag(option) {
       if let other = others.first(where: arguments.flag) {
@@ -107,9 +115,11 @@ struct DeployOptions {
   {
     var choices = DeploymentChoices()
     choices.goal =
-      arguments.flag("rollback") ? .rollback : arguments.flag("secrets-only") ? .secrets : .release
+      isRollback ? .rollback : arguments.flag("secrets-only") ? .secrets : .release
     choices.secrets = try secrets.choices(for: deployment.fleet)
     if !choices.secrets.restored.isEmpty { choices.goal = .secrets }
+    if arguments.verb == "rollback" { choices.destination = version.map { .version($0) } ?? .previous }
+    choices.resumes = arguments.flag("resume")
     for word in arguments.values("without") { choices.without.insert(try deployment.node(word).name) }
     choices.nodes = Set(nodes).subtracting(choices.without)
     if let word = arguments.value("canary") { choices.canary = try deployment.node(word).name }

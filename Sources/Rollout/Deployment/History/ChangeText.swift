@@ -1,0 +1,40 @@
+internal import Encodings
+internal import NodeConnections
+
+extension NodeChange.Commit {
+  /// As `git describe --always --dirty` would name it.
+  var text: String { id.prefix(12) + (isDirty ? "-dirty" : "") }
+}
+
+extension NodeChange {
+  var date: String { Timestamp(secondsSince1970: time).text }
+
+  /// `by ci@runner at 2026-01-05T10:00:00Z`.
+  var author: String { RolloutTalk.printable("by \(run.operatorName) at \(date)") }
+
+  /// `deployed by ci@runner at 2026-01-05T10:00:00Z, commit 3f2a9c81d07e`.
+  var credit: String {
+    (action == .rollback ? "restored " : "deployed ") + author
+      + RolloutTalk.printable(commit.map { ", commit \($0.text)" } ?? "")
+  }
+}
+
+extension NodeChange.Result {
+  var text: String {
+    switch self {
+    case .notStarted: "not started"
+    case .inProgress: "in progress"
+    case .done: "done"
+    case .failed: "failed"
+    case .wentBack: "went back by itself"
+    }
+  }
+}
+
+extension Sequence {
+  /// Elements with equal keys, in the order of their first ones.
+  func grouped<Key: Hashable>(by key: (Element) -> Key) -> [[Element]] {
+    Dictionary(grouping: enumerated()) { key($0.element) }.values.sorted { $0[0].offset < $1[0].offset }
+      .map { $0.map(\.element) }
+  }
+}

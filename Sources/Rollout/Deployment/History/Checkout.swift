@@ -1,0 +1,72 @@
+internal import Digests
+internal import Host
+internal import NodeConnections
+
+/// The copy of the profiles that a command runs in, and who runs it. Only the nodes' history gets this, never a build.
+struct Checkout: Sendable {
+  let operatorName: String
+  /// `nil` unless git tracks the fleet.
+  let commit: NodeChange.Commit?
+  private let path: String
+  /// Holds a random word: CI makes one clone after another at the same path.
+  private let tokenFile: String?
+
+  /// `USER@HOST`.
+  static var account: String {
+    "\(HostEnvironment.value("USER") ?? "root")@\(line(of: "/proc/sys/kernel/hostname") ?? "operator")"
+  }
+
+  /// - Parameter directory: That of fleet.yaml.
+  init(directory: String) {
+    let git = { (words: [String]) -> String? in
+      guard
+        let result = try? HostProgram.run(
+          ["git", "--no-optional-locks", "-C", directory] + words, seconds: 60),
+        result.status == 0
+      else { return nil }
+      return String(decoding: result.output.prefix { $0 != 10 }, as: UTF8.self)
+    }
+    path = WorkingFolder().absolute((try? HostFile.resolved(directory)) ?? directory)
+    let isTracked = git(["ls-files", "--error-unmatch", "fleet.yaml"]) != nil
+    tokenFile = isTracked ? git(["rev-parse", "--absolute-git-dir"]).map { $0 + "/imagegen-checkout" } : nil
+    commit = (isTracked ? git(["rev-parse", "--verify", "HEAD"]) : nil).map { id in
+      // New files count only in the fleet's directory: CI leaves its own beside it.
+      let scopes = [["--untracked-files=no"], ["--untracked-files=normal", "."]]
+      return NodeChange.Commit(
+        id: id, isDirty: scopes.contains { git(["status", "--porcelain"] + $0) != "" })
+    }
+    let given = ["IMAGEGEN_OPERATOR", "GITHUB_ACTOR", "GITLAB_USER_LOGIN"].map { HostEnvironment.value($0) }
+    let person = (given + [git(["config", "user.name"])]).compactMap(\.self).first { !$0.isEmpty }
+    operatorName = person.map { "\($0.prefix(100)) (\(Self.account))" } ?? Self.account
+  }
+
+  func hasMade(_ change: NodeChange) -> Bool {
+    change.run.checkout == cloneID || change.run.checkout == placeID
+  }
+
+  /// Names a new run of this checkout.
+  ///
+  /// - Parameter rollout: The rollout that it continues.
+  func newRun(continuing rollout: String?) -> NodeChange.Run {
+    let id = String(UInt64.random(in: 1 << 60 ... .max), radix: 16)
+    // A repository that cannot be written is known by its place.
+    if let tokenFile, cloneID == nil {
+      try? HostFile.write(Array((id + "\n").utf8), to: tokenFile, mode: 0o644)
+    }
+    return NodeChange.Run(
+      id: id, rollout: rollout ?? id, operatorName: operatorName, checkout: cloneID ?? placeID)
+  }
+
+  private var cloneID: String? { tokenFile.flatMap(Self.line).map(identifier) }
+  private var placeID: String { identifier((Self.line(of: "/etc/machine-id") ?? "") + Self.account) }
+
+  private func identifier(_ owner: String) -> String {
+    String(SHA256.digest(of: Array("\(owner)\0\(path)".utf8)).description.prefix(16))
+  }
+
+  private static func line(of file: String) -> String? {
+    (try? HostFile.read(file, limit: 4096))?.split(separator: 10).first.map {
+      String(decoding: $0, as: UTF8.self)
+    }
+  }
+}

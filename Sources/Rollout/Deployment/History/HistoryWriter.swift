@@ -1,0 +1,83 @@
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+internal import SecretStore
+
+/// Tells the nodes what a run does to them. A node that cannot write it down still changes: a full disk may be why.
+struct HistoryWriter: Sendable {
+  let plan: DeploymentPlan
+  let run: NodeChange.Run
+  let context: RunContext
+
+  /// Records the plan before the work, and its failures afterwards. The switches record themselves.
+  func recording(_ work: () async -> Report) async -> Report {
+    let (hasTasks, changing) = (!plan.finalTasks.isEmpty, plan.steps.values.map(\.node))
+    await record(on: changing) { node in
+      plan.steps[node.name].flatMap { change(of: $0, hasTasks: hasTasks) }.map(HistoryEvent.planned)
+    }
+    let report = await work()
+    // The other findings are about nodes that wait for their turn, or that cannot be reached.
+    let failures = [RolloutRules.failed, RolloutRules.refused, RolloutRules.task, RolloutRules.unhealthy].map(
+      \.code)
+    let causes = report.errors.diagnostics.filter { failures.contains($0.code) }
+    await record(on: changing) { node in
+      causes.first { $0.node == node.name.description }.map {
+        HistoryEvent.reached(.failed, run: run.id, reason: String($0.message.prefix(500)))
+      }
+    }
+    if hasTasks, !report.hasErrors {
+      let owing = plan.nodes.filter {
+        plan.steps[$0.name] != nil || plan.survey?[$0.name]?.history.owesTasks == true
+      }
+      await record(on: owing) { _ in .tasksDone }
+    }
+    return report
+  }
+
+  private func record(
+    on nodes: [DeploymentNode], _ event: @escaping @Sendable (DeploymentNode) -> HistoryEvent?
+  ) async {
+    _ = await FleetSurvey.each(nodes) { node in
+      if let event = event(node) { await context.record(event, on: node) }
+    }
+  }
+
+  private func change(of step: DeploymentStep, hasTasks: Bool) -> NodeChange? {
+    guard step.action != .reboot, let release = step.next, let answer = step.answer else { return nil }
+    let action: NodeChange.Action =
+      if step.rollback != nil {
+        .rollback
+      } else if step.bringsOtherRelease {
+        .deploy
+      } else {
+        step.secrets.isEmpty ? .repair : .secrets
+      }
+    var change = NodeChange(run, action, from: step.former, to: release)
+    // What was built before does not come from the commit that is checked out now.
+    let isBuiltNow = action != .rollback && !plan.choices.resumes
+    change.commit =
+      isBuiltNow
+      ? plan.checkout.commit
+      : answer.history.changes.last { $0.action == .deploy && $0.to.isSame(as: release) }?.commit
+    let delivery = SecretDelivery(step)
+    change.secrets = delivery.files.filter { $0.stored != nil && delivery.replaces($0) }.names
+    let declared = delivery.files.filter { $0.declaration != nil }
+    for file in delivery.files {
+      let sources = Set(file.source?.files ?? [])
+      let names = declared.filter { $0.stored.map { sources.contains($0) } == true }.names
+      if !names.isEmpty { change.secretFiles[file.path] = names }
+    }
+    change.owesTasks = hasTasks && step.action == .install
+    return change
+  }
+}
+
+extension RunContext {
+  func record(_ event: HistoryEvent, on node: DeploymentNode) async {
+    // The shared connection may not have survived the switch.
+    var outcome = try? await shell.record(event, on: node.host)
+    if outcome == nil { outcome = try? await shell.record(event, on: node.host) }
+    if outcome?.isDone != true { tell(node, "cannot add to its history: \(outcome?.message ?? "no answer")") }
+  }
+}

@@ -1,0 +1,54 @@
+internal import Bundles
+internal import FleetModel
+internal import NodeConnections
+
+extension DeploymentPlan {
+  /// Lines below the steps: where the releases come from, and what a rollback does to secrets.
+  var notes: [String] {
+    let steps = orderedSteps
+    var lines = Self.credits("now", steps.compactMap { $0.answer?.history.activation })
+    let files = Set(steps.filter { $0.former != nil }.flatMap(\.files)).sorted()
+    if !files.isEmpty { lines.append("files that change: " + PlanCheck.some(files)) }
+    if let commit = checkout.commit, !choices.resumes, survey != nil,
+      steps.contains(where: \.bringsOtherRelease)
+    {
+      lines.append("next: commit \(commit.text)")
+    }
+    guard choices.goal == .rollback else { return lines }
+    lines += Self.credits(
+      "next", steps.compactMap { $0.answer?.history.deployment(of: $0.rollback?.release) })
+    let names = { (paths: (DeploymentStep) -> [String]) in
+      Set(steps.flatMap { paths($0) }).sorted().joined(separator: ", ")
+    }
+    let (replaced, restored) = (names(\.stayingSecrets), names(\.restoredSecrets))
+    lines.append(
+      "data and secrets do not go back"
+        + (replaced.isEmpty ? "" : "; these keep their newer values: \(replaced)"))
+    if !restored.isEmpty {
+      lines.append("needed again, with the last values that the nodes had: \(restored)")
+    }
+    return lines
+  }
+
+  private static func credits(_ label: String, _ changes: [NodeChange]) -> [String] {
+    changes.grouped { [$0.run.id, $0.to.version] }.map { "\(label): \($0[0].to.version), \($0[0].credit)" }
+  }
+}
+
+extension DeploymentStep {
+  /// Paths that the release adds, changes or removes.
+  var files: [String] { preview?.plan.map { ($0.added + $0.changed + $0.removed).map { "/" + $0 } } ?? [] }
+
+  /// Names of the secrets that a rollback leaves as they are, although its release came with others.
+  var stayingSecrets: [String] {
+    guard let rollback else { return [] }
+    let recorded = answer?.history.secretsReplaced(since: rollback.release) ?? []
+    return Set(recorded + node.secrets.names(of: rollback.details?.replacedSecrets ?? [])).sorted()
+  }
+
+  /// Paths of the secrets that only the earlier release has.
+  var restoredSecrets: [String] {
+    guard let rollback else { return [] }
+    return rollback.details?.restoredSecrets ?? answer?.history.secretFiles(onlyOf: rollback.release) ?? []
+  }
+}

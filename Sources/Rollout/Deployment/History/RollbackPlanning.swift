@@ -1,0 +1,87 @@
+internal import Bundles
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+extension FleetDeployment {
+  /// The releases that nodes can return to. A node that cannot tell has no entry.
+  func keptReleases(on nodes: [DeploymentNode], _ survey: FleetSurvey) async -> [Name: [RollbackTarget]] {
+    let supplies = try? Supplies(secrets)
+    return await FleetSurvey.each(nodes) { node -> [RollbackTarget]? in
+      guard let answer = survey[node.name], answer.status?.release != nil,
+        !node.identityFindings(answer).hasErrors
+      else { return nil }
+      return await node.system.keptReleases(on: node, answer, supplies, shell)
+    }.compactMapValues(\.self)
+  }
+
+  /// The release that each of the chosen nodes returns to. Nodes that cannot are reported.
+  func rollbackTargets(
+    _ choices: DeploymentChoices, _ survey: FleetSurvey, earlier: RunRecord?, _ report: inout Report
+  ) async
+    -> [Name: RollbackTarget]
+  {
+    let chosen = nodes.filter { choices.nodes.contains($0.name) }
+    let kept = await keptReleases(on: chosen, survey)
+    let scope = RollbackScope(survey, kept: kept)
+    let (moves, wanted): ([RollbackScope.Move], String) =
+      switch choices.destination {
+      case .beforeLastRollout:
+        (scope.movesOfLastRollout(earlier), "the release that it ran before the rollout")
+      case .previous: (scope.movesToPrevious(among: choices.nodes), "a release before the active one")
+      case .version(let version): (scope.moves(toVersion: version), "release \(version)")
+      }
+    let moving = Set(moves.map(\.node))
+    var targets = moves.reduce(into: [Name: RollbackTarget]()) { $0[$1.node] = $1.target }
+    for node in chosen {
+      guard let answer = survey[node.name] else {
+        if choices.destination == .beforeLastRollout {
+          targets[node.name] = earlier?[node.name]?.former.map {
+            RollbackTarget(NodeStatus.Release(system: $0))
+          }
+        }
+        continue
+      }
+      guard moving.contains(node.name), !node.identityFindings(answer).hasErrors else { continue }
+      report.merge(obstacle(on: node, to: targets[node.name], wanted: wanted, kept: kept[node.name]))
+      if let target = targets[node.name] { report.merge(revival(on: node, by: target, answer.history)) }
+    }
+    return targets
+  }
+
+  private var redeployment: String {
+    "restore the earlier profiles, increase release.sequence, and run `\(next.command("deploy"))`"
+  }
+
+  private func revival(on node: DeploymentNode, by target: RollbackTarget, _ history: NodeHistory) -> Report {
+    history.secretFiles(onlyOf: target.release).reduce(into: Report()) { report, path in
+      let names = history.replacedSecrets(in: path).joined(separator: ", ")
+      guard !names.isEmpty else { return }
+      report.merge(
+        node.finding(
+          HistoryRules.revival,
+          "cannot return to \(target.release.version): its \(path) has a replaced value of \(names)",
+          help: redeployment))
+    }
+  }
+
+  private func obstacle(
+    on node: DeploymentNode, to target: RollbackTarget?, wanted: String, kept: [RollbackTarget]?
+  ) -> Report {
+    guard let kept else {
+      return node.finding(
+        HistoryRules.notKept, "cannot list the releases that it keeps",
+        help: "run `imagegen-install releases` on the node to see why")
+    }
+    guard let target else {
+      let versions = kept.map(\.release.version).joined(separator: ", ")
+      return node.finding(
+        HistoryRules.notKept, "does not keep \(wanted)" + (kept.isEmpty ? "" : ", only \(versions)"),
+        help: redeployment + "; or leave the node out with --without \(node.name)")
+    }
+    guard let problem = target.details?.problem else { return Report() }
+    return node.finding(
+      HistoryRules.notKept, "cannot return to \(target.release.version): \(problem)", help: redeployment)
+  }
+}

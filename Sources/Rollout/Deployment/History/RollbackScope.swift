@@ -1,0 +1,95 @@
+internal import FleetModel
+internal import NodeConnections
+
+/// Which nodes a rollback changes, and the release that each should return to.
+struct RollbackScope {
+  /// A node that runs a release.
+  private struct Node {
+    let name: Name
+    let active: NodeStatus.Release
+    let floor: Int
+    let history: NodeHistory
+    let kept: [RollbackTarget]
+
+    var lastDeployment: NodeChange? { history.changes.last { $0.action == .deploy } }
+
+    /// What it ran before the active release came; never a release that it has returned from.
+    var predecessor: RollbackTarget? {
+      if let origin = history.origin { return kept.first { $0.release.isSame(as: origin.from) } }
+      return kept.first {
+        $0.release.sequence ?? 0 <= active.sequence ?? .max && history.rollback(from: $0.release) == nil
+      }
+    }
+  }
+
+  /// A node, and its release unless it no longer has that.
+  typealias Move = (node: Name, target: RollbackTarget?)
+
+  private let nodes: [Node]
+
+  init(_ survey: FleetSurvey, kept: [Name: [RollbackTarget]]) {
+    nodes = survey.answers.keys.sorted().compactMap { name in
+      guard let answer = survey[name], !answer.isRemoved, let status = answer.status,
+        let active = status.release
+      else { return nil }
+      return Node(
+        name: name, active: active, floor: status.floor, history: answer.history, kept: kept[name] ?? [])
+    }
+  }
+
+  func moves(toVersion version: String) -> [Move] {
+    nodes.filter { $0.active.version != version }.map { node in
+      (node.name, node.kept.first { $0.release.version == version })
+    }
+  }
+
+  /// Only the nodes with the newest release go back, so a fleet that runs two ends up with one.
+  func movesToPrevious(among names: Set<Name>) -> [Move] {
+    let chosen = nodes.filter { names.contains($0.name) }
+    // An unconfirmed NixOS system has its sequence only in the history.
+    let sequence = { (node: Node) in node.active.sequence ?? node.history.origin?.to.sequence ?? 0 }
+    let highest = chosen.map(sequence).max()
+    var newest = chosen.filter { sequence($0) == highest }
+    let amendments = newest.compactMap(\.history.origin).filter { $0.from?.sequence == $0.to.sequence }
+    if let latest = amendments.max(by: { $0.time < $1.time }) {
+      newest.removeAll { $0.history.origin?.sharesRollout(with: latest) != true }
+    }
+    return newest.map { ($0.name, $0.predecessor) }
+  }
+
+  /// The nodes that still run what the last rollout brought. So a second attempt goes no further back.
+  ///
+  /// - Parameter record: This checkout's last rollout, unless another checkout has changed the nodes since.
+  func movesOfLastRollout(_ record: RunRecord?) -> [Move] {
+    let latest = nodes.compactMap(\.lastDeployment).max {
+      ($0.to.sequence ?? 0, $0.time) < ($1.to.sequence ?? 0, $1.time)
+    }
+    if let record, isOnlyWitness(record) {
+      return nodes.compactMap { node -> Move? in
+        guard let entry = record[node.name], entry.digest == node.active.digest, let former = entry.former
+        else { return nil }
+        return (node.name, node.kept.first { $0.release.digest == former } ?? node.predecessor)
+      }
+    }
+    let floor = nodes.map(\.floor).max() ?? 0
+    guard let latest, latest.to.sequence ?? 0 >= floor else {
+      // The newest release was installed by hand, or by a version without a history.
+      return nodes.filter { $0.active.sequence ?? 0 == floor && $0.history.activation?.action != .rollback }
+        .map { ($0.name, $0.predecessor) }
+    }
+    return nodes.filter { node in
+      guard let change = node.lastDeployment, change.from != nil else { return false }
+      return change.sharesRollout(with: latest) && change.to.isSame(as: node.active)
+    }.map { ($0.name, $0.predecessor) }
+  }
+
+  /// Whether no node knows the rollout, as it came from an earlier version or did not get its leases, and none has run
+  /// anything else since.
+  private func isOnlyWitness(_ record: RunRecord) -> Bool {
+    nodes.allSatisfy { node in
+      !node.history.changes.contains { $0.run.rollout == record.rollout }
+        && record[node.name].map { $0.digest == node.active.digest || $0.former == node.active.digest }
+          ?? true
+    }
+  }
+}

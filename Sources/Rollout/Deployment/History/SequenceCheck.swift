@@ -1,0 +1,66 @@
+internal import Bundles
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// Holds the releases of a plan against what the nodes ran, and who brought that.
+struct SequenceCheck {
+  let plan: DeploymentPlan
+  let next: NextCommands
+
+  var report: Report {
+    var (report, warned) = (Report(), Set<Code>())
+    for step in plan.orderedSteps where step.action == .install {
+      // A warning is about the release, so one node stands for all.
+      for finding in findings(of: step).diagnostics
+      where finding.severity == .error || warned.insert(finding.code).inserted {
+        report.add(finding)
+      }
+    }
+    return report
+  }
+
+  private func findings(of step: DeploymentStep) -> Report {
+    guard let answer = step.answer, let status = answer.status, let release = step.next,
+      let sequence = release.sequence,
+      step.bringsOtherRelease, !step.node.identityFindings(answer).hasErrors
+    else { return Report() }
+    let origin = answer.history.origin
+    let credit = origin.map { "; \($0.to.version) was \($0.credit)" } ?? ""
+    if sequence < status.floor {
+      return refusal(
+        .floor,
+        "sequence \(sequence) is lower than \(status.floor), which was already active on this node\(credit)",
+        step)
+    }
+    guard step.former?.sequence == sequence, step.isContentKnown else {
+      guard let rollback = answer.history.rollback(from: release) else { return Report() }
+      return step.node.finding(
+        HistoryRules.takenBack, "gets \(release.version) again, which was taken back \(rollback.author)",
+        help: "fix or revert the change in the profiles first, unless the release was not at fault")
+    }
+    if let origin, isForeign(origin), !plan.choices.skipped.contains(NodeRule.otherSet.rawValue) {
+      return refusal(
+        .otherSet, "another checkout has deployed other content with sequence \(sequence)\(credit)", step)
+    }
+    return step.node.finding(
+      HistoryRules.sameSequence, "gets other content under the same sequence \(sequence)",
+      help: "increase release.version and release.sequence in fleet.yaml for every change")
+  }
+
+  /// Two checkouts of one commit have the same profiles, even if their versions of imagegen build them differently.
+  private func isForeign(_ change: NodeChange) -> Bool {
+    !plan.checkout.hasMade(change)
+      && (change.commit?.isDirty != false || change.commit != plan.checkout.commit)
+  }
+
+  /// In the installer's form, unless that has said it.
+  private func refusal(_ rule: NodeRule, _ message: String, _ step: DeploymentStep) -> Report {
+    guard step.preview?.refusals.contains(where: { $0.rule == rule }) != true else { return Report() }
+    let refusal = NodeRefusal(
+      rule, message, help: "merge that change and increase release.sequence in fleet.yaml")
+    return step.node.finding(
+      RolloutRules.refused, "refuses the release: \(refusal.text)", help: refusal.help(next))
+  }
+}

@@ -1,0 +1,28 @@
+internal import CommandLineKit
+internal import Deployment
+internal import DiagnosticRendering
+internal import Diagnostics
+internal import Encodings
+internal import Pipeline
+
+/// `imagegen history`: what the nodes remember.
+enum HistoryCommand {
+  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+    let operands = try NodeOperands(session.arguments.operands, session.arguments)
+    let selection = try operands.select(in: session.profiles)
+    var report = selection.report.errors
+    var nodes: [JSONValue] = []
+    for part in selection.parts where !selection.report.hasErrors {
+      let found = try await session.withNodes(of: part, words: operands.words) {
+        deployment throws(CommandFailure) in
+        let history = await FleetHistory(of: part.nodes, in: deployment)
+        if session.format == .text { try Console.print(history.text + TextTable.text(history.rows)) }
+        nodes += history.values
+        return history.report
+      }
+      report.merge(found)
+    }
+    try session.show(report, sources: selection.registry, members: [.init("nodes", .array(nodes))])
+    return report.rolloutStatus
+  }
+}
