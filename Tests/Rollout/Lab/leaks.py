@@ -26,9 +26,9 @@ class LeakWatch:
                         self.lines.add(line.read())
 
     def secrets(self):
-        """Of each private file, the line that has the secret."""
+        """Of each private file, the line that has the secret; of a raw key, its longest."""
         files = [path for path in self.lab.project.glob("secrets/*/*/*") if path.suffix not in (".crt", ".pub")]
-        return [next(line for line in path.read_text().splitlines() if "-----" not in line) for path in files]
+        return [os.fsdecode(max((line for line in path.read_bytes().splitlines() if b"-----" not in line), key=len)) for path in files]
 
     def places(self):
         self.stopped.set()
@@ -42,4 +42,4 @@ class LeakWatch:
             texts.append((f"journal of {node}", self.lab.on(node, "journalctl --output=cat").encode()))
             readable = "find /etc/imagegen /var/lib/imagegen /opt /run /tmp /root -type f -perm -004 -size -1024k -exec cat {} +"
             texts.append((f"file on {node}", self.lab.on(node, readable, check=False).encode()))
-        return sorted({place for place, text in texts if any(secret.encode() in text for secret in secrets)})
+        return sorted({place for place, text in texts if any(os.fsencode(secret) in text for secret in secrets)})
