@@ -131,6 +131,9 @@ let package = Package(
     module(
       "Fleet/SecretGeneration",
       ["Bundles", "COpenSSL", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SecretStore"]),
+    module(
+      "Fleet/SecretKeeping",
+      ["Diagnostics", "Encodings", "FleetModel", "Host", "SecretGeneration", "SecretStore"]),
     .target(
       name: "COpenSSL", path: "Sources/Fleet/COpenSSL", linkerSettings: [.linkedLibrary("crypto")]),
 
@@ -287,9 +290,8 @@ let package = Package(
       "Tool/ImagegenCommands",
       [
         "AllRules", "BringUp", "Building", "CommandLineKit", "Deployment", "DiagnosticRendering",
-        "Diagnostics", "Encodings", "FleetModel", "Host", "NetbootLab",
-        "NetbootPublishing", "Pipeline",
-        "Profiles", "SecretGeneration", "SecretStore", "UnitInspection",
+        "Diagnostics", "Encodings", "FleetModel", "Host", "NetbootLab", "NetbootPublishing", "Pipeline",
+        "Profiles", "SecretGeneration", "SecretKeeping", "SecretStore", "UnitInspection",
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",

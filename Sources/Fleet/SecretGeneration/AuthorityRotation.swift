@@ -38,24 +38,22 @@ public struct AuthorityRotation {
   }
 
   /// Writes the CA's files as a step has them. The certificates that it signs are due for renewal afterwards.
-  ///
-  /// - Parameter patience: How long to wait for another run, in seconds.
-  public func advance(to step: Step, patience: Int) throws(HostError) -> Report {
-    let outcome = Result { () throws(MintingFailure) in
-      try MintingFailure.store { () throws(SecretError) in
-        try folder.locked(patience: patience) { Result { () throws(MintingFailure) in try write(step) } }
-      }.get()
-    }
-    switch outcome {
-    case .success(let report): return report
-    case .failure(let failure):
-      return refusal(try failure.reason(), help: "run `imagegen secrets \(fleet)`, and fix what it reports")
+  public func advance(to step: Step) throws(HostError) -> Report {
+    do throws(MintingFailure) { return try write(step) } catch {
+      return refusal(try error.reason(), help: "run `imagegen secrets \(fleet)`, and fix what it reports")
     }
   }
 
   private func write(_ step: Step) throws(MintingFailure) -> Report {
     if step == .trust {
       if try exists(new.certificate), try read(new.certificate) == read(active.certificate) { try archive() }
+      if authority.isOffline, try !exists(new.certificate) {
+        return refusal(
+          "its key is offline, so imagegen does not create its successor",
+          help:
+            "save the certificate of the new CA as \(folder.path)/\(new.certificate), then run the command again"
+        )
+      }
       if try !exists(new.certificate), try isForeign() {
         return refusal(
           "its key is encrypted or another CA issued it, so imagegen does not create its successor",
@@ -94,7 +92,8 @@ public struct AuthorityRotation {
         authority, fleet: fleet, named: name, as: new)
     }
     let text = try read(new.certificate)
-    guard try exists(new.key), (try? CertificateFacts(pem: text))?.isAuthority == true else {
+    guard try exists(new.key) || authority.isOffline, (try? CertificateFacts(pem: text))?.isAuthority == true
+    else {
       throw .selfCheck("\(new.certificate) must be a CA certificate, and \(new.key) its private key")
     }
   }
@@ -131,9 +130,8 @@ public struct AuthorityRotation {
   }
 
   private func copy(_ file: SecretFile, to other: SecretFile) throws(MintingFailure) {
-    var bytes = try read(file)
-    defer { wipe(&bytes) }
-    try MintingFailure.store { () throws(SecretError) in try folder.replace(other, with: bytes) }
+    guard !(authority.isOffline && file.isPrivate) else { return }
+    try MintingFailure.store { () throws(SecretError) in try folder.copy(file, to: other) }
   }
 
   private func refusal(_ reason: String, help: String) -> Report {

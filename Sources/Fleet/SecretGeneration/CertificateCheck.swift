@@ -27,13 +27,12 @@ struct CertificateFinding {
 enum CertificateCheck {
   private static let day = 86_400
 
-  /// What is wrong with a node's certificate and key.
+  /// What is wrong with a node's certificate in itself.
   static func findings(
-    _ certificate: borrowing X509Certificate, key: borrowing PrivateKey, request: CertificateRequest,
+    _ certificate: borrowing X509Certificate, request: CertificateRequest,
     root: borrowing X509Certificate, authority: Authority, rootIsStrict: Bool, now: Int
   ) throws(OpenSSLError) -> [CertificateFinding] {
-    var findings = pairFindings(certificate, key: key, kind: authority.key.value)
-    findings += timeFindings(try certificate.times(), now: now)
+    var findings = timeFindings(try certificate.times(), now: now)
     findings += identityFindings(certificate, request)
     findings += usageFindings(certificate, request)
     // A moment at which both are valid: dates have findings of their own.
@@ -132,7 +131,8 @@ enum CertificateCheck {
       .refusal(under: root, at: times.notAfter - 1, strict: isStrict)
   }
 
-  private static func pairFindings(
+  /// What is wrong between a certificate and its key.
+  static func pairFindings(
     _ certificate: borrowing X509Certificate, key: borrowing PrivateKey, kind: Authority.Key
   ) -> [CertificateFinding] {
     guard certificate.certifies(key), key.isConsistent else {

@@ -9,6 +9,7 @@ extension MintingRequest.Renewal {
     root: borrowing X509Certificate,
     isRotated: Bool
   ) throws(OpenSSLError) -> Bool {
+    if self == .withNewKeys { return true }
     guard self != .none, !findings.contains(where: { $0.rule == CertificateRules.keyMismatch }) else {
       return false
     }

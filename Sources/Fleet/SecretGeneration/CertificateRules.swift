@@ -47,7 +47,7 @@ extension CertificateRules {
 extension CertificateRules {
   static let storeRules = [flawedFile, unreadableMaterial, missingMaterial, storeBusy, mintingFailed]
 
-  static let flawedFile = Rule(
+  public static let flawedFile = Rule(
     "CE010", "exposed-secret",
     finds: """
       A file or directory in secrets/FLEET that other users can access, that is a link or not a regular \
@@ -73,7 +73,7 @@ extension CertificateRules {
     example: "imagegen secrets demo --check   # before any secret exists",
     instead: "imagegen secrets demo")
 
-  static let storeBusy = Rule(
+  public static let storeBusy = Rule(
     "CE013", "store-busy",
     finds: "Another `imagegen secrets` run on the same directory.",
     why: "Two runs could each create a CA, and half of the nodes would not trust the other half.",

@@ -3,19 +3,18 @@ internal import FleetModel
 internal import Host
 internal import SecretStore
 
-/// Makes what a plan lacks, authority by authority. Whoever calls it holds the folder's lock.
+/// Makes what a plan lacks, authority by authority.
 struct Minter {
   private let folder: SecretFolder
   private let maker: SecretMaker
   private let passphrases: Passphrases
-  private(set) var report: Report
+  private(set) var report = Report()
   private(set) var made: [MintingPlan.Item] = []
 
-  init(_ folder: SecretFolder, now: Int, _ passphrases: Passphrases, report: Report) {
+  init(_ folder: SecretFolder, now: Int, _ passphrases: Passphrases) {
     self.folder = folder
     self.passphrases = passphrases
     maker = SecretMaker(folder, now: now, passphrases)
-    self.report = report
   }
 
   mutating func mint(_ plan: MintingPlan) throws(HostError) {
@@ -26,10 +25,10 @@ struct Minter {
     for authority in plan.request.authorities {
       let name = authority.name.value
       guard let own = plan.items.first(where: { $0.subject == .authority(name) }) else { continue }
-      try mint(own, authority, groups[name] ?? [], fleet: plan.request.fleet)
+      try mint(own, authority, groups[name] ?? [], for: plan.request)
     }
-    let kinds = Dictionary(plan.request.secrets.map { ($0.name.value, $0.kind.value) }) { first, _ in first }
-    let maker = maker
+    let declared = Dictionary(plan.request.secrets.map { ($0.name.value, $0) }) { first, _ in first }
+    let (maker, folder) = (maker, folder)
     for item in plan.items where item.isMintable {
       try attempt(item) { () throws(MintingFailure) in
         switch item.subject {
@@ -38,9 +37,10 @@ struct Minter {
         case .releaseKey:
           guard let key = item.files.first else { return false }
           try maker.makeReleaseKey(key)
-        case .secret(let name, _):
-          guard let kind = kinds[name], let file = item.files.first else { return false }
-          try maker.makeSecret(kind, as: file)
+        case .secret(let name, let node):
+          guard let declaration = declared[name] else { return false }
+          let secret = DeclaredSecret(declaration, of: node, in: plan.request.fleet)
+          try MintingFailure.store { () throws(SecretError) in try secret.regenerate(in: folder) }
         }
         return true
       }
@@ -48,7 +48,7 @@ struct Minter {
   }
 
   private mutating func mint(
-    _ own: MintingPlan.Item, _ authority: Authority, _ leaves: [MintingPlan.Item], fleet: Name
+    _ own: MintingPlan.Item, _ authority: Authority, _ leaves: [MintingPlan.Item], for request: MintingRequest
   ) throws(HostError) {
     guard own.isMintable || own.state == .present else { return }
     if own.isMintable {
@@ -56,21 +56,33 @@ struct Minter {
       try attempt(own) { () throws(MintingFailure) in
         let name = authority.name.value
         try maker.makeAuthority(
-          authority, fleet: fleet, named: name.description,
+          authority, fleet: request.fleet, named: name.description,
           as: (.authorityKey(name), .authorityCertificate(name)))
         return true
       }
       if made.count == count { return }
     }
-    if !leaves.isEmpty { try mint(leaves, of: authority) }
+    if !leaves.isEmpty { try mint(leaves, of: authority, keepsKeys: request.renewal != .withNewKeys) }
   }
 
-  private mutating func mint(_ leaves: [MintingPlan.Item], of authority: Authority) throws(HostError) {
+  private mutating func mint(_ leaves: [MintingPlan.Item], of authority: Authority, keepsKeys: Bool)
+    throws(HostError)
+  {
     let name = authority.name.value
-    // Both were there, or were made, a moment ago; what the plan found wrong is said already.
-    guard var text = try bytes(of: .authorityKey(name)),
-      let rootText = try bytes(of: .authorityCertificate(name))
-    else { return }
+    let failure = "cannot create \(leaves.count) certificate\(leaves.count == 1 ? "" : "s")"
+    var text: [UInt8]
+    let rootText: [UInt8]
+    do throws(SecretError) {
+      (text, rootText) = (try folder.read(.authorityKey(name)), try folder.read(.authorityCertificate(name)))
+    } catch {
+      if case .host(let error) = error { throw error }
+      let isOffline = authority.isOffline && error == .missing(.authorityKey(name))
+      return report.add(
+        Diagnostic(
+          CertificateRules.mintingFailed,
+          "\(failure): \(isOffline ? "the key of CA \(name) is offline" : error.message)",
+          at: authority.name.span, help: isOffline ? "bring it with --ca-key \(name)=FILE" : error.help))
+    }
     defer { wipe(&text) }
     guard let root = try? X509Certificate(pem: rootText), let times = try? root.lifetime() else { return }
     let key: PrivateKey
@@ -80,10 +92,8 @@ struct Minter {
       report.add(
         Diagnostic(
           CertificateRules.mintingFailed,
-          """
-          cannot create \(leaves.count) certificate\(leaves.count == 1 ? "" : "s"): \
-          \(SecretFile.authorityKey(name)) \(error.message)
-          """, at: authority.name.span, help: KeyLock.help))
+          "\(failure): \(SecretFile.authorityKey(name)) \(error.message)", at: authority.name.span,
+          help: KeyLock.help))
       return
     }
     let isStrict = (try? CertificateCheck.refusal(ofSignaturesBy: root, key, isStrict: true)) == nil
@@ -95,7 +105,7 @@ struct Minter {
       do throws(MintingFailure) {
         try maker.makeCertificate(
           request, of: node, kind: kind, validity: validity, root: root, rootKey: key,
-          rootIsStrict: isStrict, renews: item.state == .due)
+          rootIsStrict: isStrict, renews: item.state == .due, keepsKey: keepsKeys)
         failure = nil
       } catch {
         failure = error
@@ -121,15 +131,6 @@ struct Minter {
     }
     let start = max(maker.start, times.notBefore)
     return start...max(start, min(wish, times.notAfter))
-  }
-
-  private func bytes(of file: SecretFile) throws(HostError) -> [UInt8]? {
-    do throws(SecretError) {
-      return try folder.read(file)
-    } catch {
-      if case .host(let error) = error { throw error }
-      return nil
-    }
   }
 
   /// Makes one piece; `make` says whether there was one to make.

@@ -1,4 +1,6 @@
 public import FleetModel
+public import Host
+public import SecretStore
 
 /// The secret material that a fleet needs.
 public struct MintingRequest: Sendable {
@@ -19,7 +21,7 @@ public struct MintingRequest: Sendable {
   /// Which existing certificates are issued again.
   public var renewal = Renewal.none
 
-  /// Which existing certificates are issued again. They keep their keys.
+  /// Which existing certificates are issued again.
   public enum Renewal: Sendable {
     /// None: what is wrong with them is reported.
     case none
@@ -27,6 +29,8 @@ public struct MintingRequest: Sendable {
     case due
     /// All of them, with the names and usages that the profiles have now.
     case all
+    /// The same, and each gets a new key.
+    case withNewKeys
   }
 
   /// Lists what a fleet needs.
@@ -39,6 +43,18 @@ public struct MintingRequest: Sendable {
     self.secrets = secrets
     self.nodes = nodes
     self.hasReleaseKey = hasReleaseKey
+  }
+
+  /// The certificates of nodes, and of the clients that a store has.
+  public func certificates(in store: SecretFolder) throws(HostError) -> [(
+    authority: Name, files: SecretFile.Pair
+  )] {
+    let clients = try ClientCertificate.all([], in: store)
+    return (nodes + [clients].compactMap(\.self)).flatMap { owner in
+      owner.certificates.map(\.value).map {
+        ($0.authority, (.certificateKey($0, of: owner.node.value), .certificate($0, of: owner.node.value)))
+      }
+    }
   }
 
   /// Takes everything the fleet declares, and what the nodes need.

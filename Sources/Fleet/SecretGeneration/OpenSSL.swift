@@ -103,7 +103,7 @@ private func filled(_ capacity: Int, _ body: (UnsafeMutablePointer<UInt8>, Int) 
 
   /// PKCS#8 PEM. Whoever is done with the bytes wipes them.
   func pem() throws(OpenSSLError) -> [UInt8] {
-    guard let bytes = unsafe filled(4096, { unsafe pki_key_write(handle, $0, $1) }) else {
+    guard let bytes = unsafe filled(1 << 14, { unsafe pki_key_write(handle, $0, $1) }) else {
       throw OpenSSLError("write the key")
     }
     return bytes

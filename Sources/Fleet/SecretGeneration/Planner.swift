@@ -32,13 +32,17 @@ struct Planner {
     for authority in request.authorities { try lookAt(authority) }
     for node in nodes where node.hasHostKey { try lookAtHostKey(of: node) }
     for secret in request.secrets where secret.scope.value == .fleet {
-      try lookAt(secret, .shared(secret.name.value), node: nil, span: secret.name.span)
+      items.append(
+        try DeclaredSecret(secret, of: nil, in: request.fleet).item(
+          in: &store, at: secret.name.span, now: now))
     }
     let own = Dictionary(request.secrets.map { ($0.name.value, $0) }) { first, _ in first }
     for node in nodes {
       for name in node.secrets {
         guard let secret = own[name.value] else { continue }
-        try lookAt(secret, .own(name.value, of: node.node.value), node: node.node.value, span: name.span)
+        items.append(
+          try DeclaredSecret(secret, of: node.node.value, in: request.fleet).item(
+            in: &store, at: name.span, now: now))
       }
     }
     if request.hasReleaseKey {
@@ -76,6 +80,12 @@ struct Planner {
     let index = items.count
     var state = MintingPlan.Item.State.unusable
     switch pair {
+    case .missing where authority.isOffline:
+      store.add(
+        CertificateRules.authorityKeyMissing, "the offline CA \(name) has no certificate", subject,
+        help: "save it as \(store.folder.path)/\(certificate), or create the CA with --ca-key \(name)=FILE")
+    case .publicOnly where authority.isOffline, .both where store.isLocked(key):
+      state = try stateOfAuthority(withoutKey: authority, subject)
     case .missing: state = try stateOfAbsent(authority)
     case .privateOnly: state = try stateOfKey(key, authority, subject)
     case .publicOnly:
@@ -156,6 +166,23 @@ struct Planner {
     }
   }
 
+  private mutating func stateOfAuthority(
+    withoutKey authority: Authority, _ subject: Subject
+  ) throws(HostError) -> MintingPlan.Item.State {
+    let name = authority.name.value
+    let file = SecretFile.authorityCertificate(name)
+    guard let text = try store.bytes(of: file, subject) else { return .unusable }
+    lenientAuthorities.insert(name)
+    do throws(OpenSSLError) {
+      let findings = try CertificateCheck.findings(X509Certificate(pem: text), now: now)
+      store.add(findings, of: file, key: .authorityKey(name), subject)
+      return findings.contains { $0.rule.severity == .error } ? .mismatched : .present
+    } catch {
+      store.addUnreadable(file, error.message, subject)
+      return .unusable
+    }
+  }
+
   private static func findings(
     _ certificate: borrowing X509Certificate, _ key: borrowing PrivateKey, _ authority: Authority, now: Int
   ) throws(KeyLock) -> [CertificateFinding] {
@@ -215,7 +242,9 @@ struct Planner {
   ) throws(HostError) -> MintingPlan.Item.State {
     if let state = try stateOfFiles(request, node, authority, subject) { return state }
     let (keyFile, file) = files(of: request, node)
-    guard var keyText = try store.bytes(of: keyFile, subject), let text = try store.bytes(of: file, subject)
+    let isLocked = store.isLocked(keyFile)
+    guard var keyText = try isLocked ? [] : store.bytes(of: keyFile, subject),
+      let text = try store.bytes(of: file, subject)
     else {
       return .unusable
     }
@@ -223,14 +252,16 @@ struct Planner {
     let isStrict = !lenientAuthorities.contains(authority.name.value)
     let successor = SecretFile.authority(authority.name.value, generation: "new").certificate
     let isRotated = try store.folder.state(of: successor) != .missing
-    var culprit = keyFile
+    var culprit = file
     do throws(OpenSSLError) {
-      let key = try PrivateKey(pem: keyText)
-      culprit = file
       let certificate = try X509Certificate(pem: text)
-      let findings = try CertificateCheck.findings(
-        certificate, key: key, request: request, root: root, authority: authority, rootIsStrict: isStrict,
-        now: now)
+      var findings = try CertificateCheck.findings(
+        certificate, request: request, root: root, authority: authority, rootIsStrict: isStrict, now: now)
+      if !isLocked {
+        culprit = keyFile
+        let key = try PrivateKey(pem: keyText)
+        findings = CertificateCheck.pairFindings(certificate, key: key, kind: authority.key.value) + findings
+      }
       if try self.request.renewal.includes(certificate, findings, root: root, isRotated: isRotated) {
         return .due
       }
@@ -293,7 +324,7 @@ struct Planner {
     do throws(OpenSSLError) { return try PrivateKey(pem: text) } catch { throw .damaged(error.message) }
   }
 
-  // MARK: Host keys, secrets, release key
+  // MARK: Host keys, release key
 
   private mutating func lookAtHostKey(of node: NodeSecrets) throws(HostError) {
     let name = node.node.value
@@ -327,8 +358,9 @@ struct Planner {
     case .publicOnly:
       store.add(
         CertificateRules.halfPair, "\(half) exists, but \(key) is missing", subject,
-        help: store.removal(of: [half]))
+        help: store.removal(of: [key == .releaseKey ? key : half]))
       return .mismatched
+    case .both where store.isLocked(key): return .present
     case .privateOnly, .both: break
     }
     guard var text = try store.bytes(of: key, subject) else { return .unusable }
@@ -344,22 +376,5 @@ struct Planner {
       CertificateRules.keyMismatch, "\(half) is not the public key of \(key)", subject,
       help: store.removal(of: [half]))
     return .mismatched
-  }
-
-  private mutating func lookAt(
-    _ secret: SecretDeclaration, _ file: SecretFile, node: Name?, span: Span?
-  ) throws(HostError) {
-    let subject = Subject(span: span, node: node)
-    let look = try store.size(of: file, subject)
-    var state = look.isFlawed ? MintingPlan.Item.State.unusable : look.size == nil ? .missing : .present
-    if let size = look.size, !SecretValue.sizes(of: secret.kind.value).contains(size) {
-      store.add(
-        CertificateRules.unreadableMaterial,
-        "\(file) has \(size) bytes, the wrong size for a secret of kind \(secret.kind.value.rawValue)",
-        subject,
-        help: store.removal(of: [file]))
-      state = .mismatched
-    }
-    add(.secret(secret.name.value, node: node), state, [file], span)
   }
 }

@@ -1,6 +1,7 @@
 internal import Bundles
 internal import Digests
 internal import Encodings
+public import SecretStore
 
 /// The public half of the key that signs bundles, as `keys/release.pub` and a node's key folder hold
 /// it: one line `ed25519 KEYID BASE64`, the key identifier being the first 16 hexadecimal digits of
@@ -19,6 +20,13 @@ public struct ReleasePublicKey: Hashable, Sendable {
   public init?(line: [UInt8]) {
     guard let key = try? BundleKey(file: line) else { return nil }
     bytes = key.bytes
+  }
+
+  /// The public half of a store's key; `nil` if neither half can be read.
+  public init?(of key: SecretFile, in store: SecretFolder) {
+    let stated = (try? store.read(key.publicHalf)).flatMap { ReleasePublicKey(line: $0) }
+    guard let half = stated ?? (try? ReleasePublicKey(ofPrivateKey: store.read(key))) else { return nil }
+    self = half
   }
 
   /// Why a node would not read a file; `nil` if it would.

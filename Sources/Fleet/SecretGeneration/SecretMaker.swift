@@ -94,9 +94,17 @@ struct SecretMaker {
   /// elsewhere may be one that strict programs refuse: then the new certificate's check is lenient too.
   func makeCertificate(
     _ request: CertificateRequest, of node: Name, kind: Authority.Key, validity: ClosedRange<Int>,
-    root: borrowing X509Certificate, rootKey: borrowing PrivateKey, rootIsStrict: Bool, renews: Bool
+    root: borrowing X509Certificate, rootKey: borrowing PrivateKey, rootIsStrict: Bool, renews: Bool,
+    keepsKey: Bool
   ) throws(MintingFailure) {
-    let key = try takeOrMakeKey(.certificateKey(request, of: node), kind)
+    let (keyFile, file) = (
+      SecretFile.certificateKey(request, of: node), SecretFile.certificate(request, of: node)
+    )
+    // The certificate first: a key alone is what the next run goes on with.
+    for old in keepsKey ? [] : [file, keyFile] {
+      try MintingFailure.store { () throws(SecretError) in try folder.remove(old) }
+    }
+    let key = try takeOrMakeKey(keyFile, kind)
     let contents = X509Certificate.Contents(
       organization: nil, commonName: Self.commonName(of: request, node), isAuthority: false,
       usages: request.usages, names: request.names, addresses: request.addresses, validity: validity,
@@ -110,7 +118,6 @@ struct SecretMaker {
     {
       throw .selfCheck("the new certificate failed its check: \(reason)")
     }
-    let file = SecretFile.certificate(request, of: node)
     guard renews else { return try add(text, file) }
     try MintingFailure.store { () throws(SecretError) in try folder.replace(file, with: text) }
   }
@@ -138,13 +145,6 @@ struct SecretMaker {
     let key = try takeOrMakeKey(file, .ed25519)
     let half = try MintingFailure.openSSL { () throws(OpenSSLError) in try ReleasePublicKey(of: key) }
     try add(half.line, file.publicHalf)
-  }
-
-  /// Makes a declared secret.
-  func makeSecret(_ kind: SecretDeclaration.Kind, as file: SecretFile) throws(MintingFailure) {
-    guard var value = try SecretValue.generate(kind) else { throw .store(.missing(file)) }
-    defer { wipe(&value) }
-    try add(value, file)
   }
 
   private func takeOrMakeKey(_ file: SecretFile, _ kind: Authority.Key) throws(MintingFailure) -> PrivateKey {

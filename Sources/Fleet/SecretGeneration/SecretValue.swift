@@ -1,12 +1,13 @@
 internal import Encodings
 internal import FleetModel
+internal import Host
 internal import SecretStore
 
 /// Values of declared secrets.
 enum SecretValue {
   /// A new value; `nil` for a kind that only an operator can supply. Whoever is done with the value wipes it.
-  static func generate(_ kind: SecretDeclaration.Kind) throws(MintingFailure) -> [UInt8]? {
-    var random = try MintingFailure.random(kind == .password ? 24 : 32)
+  static func generate(_ kind: SecretDeclaration.Kind) throws(HostError) -> [UInt8]? {
+    var random = try HostRandom.bytes(kind == .password ? 24 : 32)
     defer { wipe(&random) }
     let digits = Array("0123456789abcdef".utf8)
     return switch kind {

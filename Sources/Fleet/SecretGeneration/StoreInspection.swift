@@ -52,7 +52,10 @@ struct StoreInspection {
         restore it from a backup if it is damaged
         """
     }
-    let paths = files.map { "\(folder.path)/\($0)" }.joined(separator: " and ")
+    if files.contains(.releaseKey) {
+      return "restore \(folder.path(of: .releaseKey)) from a backup: the nodes trust no other key"
+    }
+    let paths = files.map(folder.path(of:)).joined(separator: " and ")
     return "to create it again, delete \(paths) and run `imagegen secrets`"
   }
 
@@ -84,6 +87,11 @@ struct StoreInspection {
     }
   }
 
+  /// Whether a file is sealed and the caller has no key. It is then taken for right.
+  func isLocked(_ file: SecretFile) -> Bool {
+    (try? folder.unlock()) == nil && (try? folder.stamp(of: file)) != nil
+  }
+
   /// The bytes of a file; `nil`, with a finding, when they cannot be had.
   mutating func bytes(of file: SecretFile, _ subject: Subject) throws(HostError) -> [UInt8]? {
     do throws(SecretError) {
@@ -92,7 +100,7 @@ struct StoreInspection {
       switch error {
       case .host(let error): throw error
       case .flawed(_, let flaw): addFlaw(flaw, of: file, subject)
-      case .missing, .taken, .busy, .foreign, .locked, .refused:
+      default:
         add(CertificateRules.unreadableMaterial, error.message, subject, help: error.help)
       }
       return nil

@@ -78,6 +78,8 @@ public enum SecretError: Error, Hashable, Sendable {
   case locked(CommandFailure)
   /// The store cannot do this as it is.
   case refused(String, help: String)
+  /// This machine's clock cannot date certificates.
+  case wrongClock(year: Int)
   /// The host refused.
   case host(HostError)
 
@@ -91,6 +93,7 @@ public enum SecretError: Error, Hashable, Sendable {
     case .foreign(let work): work.message
     case .locked(let failure): failure.message
     case .refused(let message, _): message
+    case .wrongClock(let year): "the clock of this machine is wrong: it is in the year \(year)"
     case .host(let error): error.message
     }
   }
@@ -104,6 +107,7 @@ public enum SecretError: Error, Hashable, Sendable {
     case .foreign(let work): work.help
     case .locked(let failure): failure.help
     case .refused(_, let help): help
+    case .wrongClock: "set the clock, then run the command again: certificates are valid from now on"
     case .host: nil
     }
   }
@@ -111,7 +115,7 @@ public enum SecretError: Error, Hashable, Sendable {
   /// The same as a command's failure.
   public var failure: CommandFailure {
     switch self {
-    case .host(let error): .environment(error)
+    case .host, .wrongClock: CommandFailure(status: .environment, message: message, help: help)
     case .locked(let failure): failure
     default: CommandFailure(status: .findings, message: message, help: help)
     }

@@ -40,8 +40,10 @@ public struct SecretFolder: Sendable {
   /// The folder as the user gave it, with the fleet's name.
   public var path: String { directory.path }
 
-  /// Whether it is encrypted.
-  public var isSealed: Bool { (try? directory.status(StoreKey.file)) != nil }
+  /// Whether it is encrypted. A store that has lost its `store.pub` must not go on in plain text.
+  public var isSealed: Bool {
+    [StoreKey.file, SecretFile.releaseKey.sealedPath].contains { (try? directory.status($0)) != nil }
+  }
 
   /// What a look at a file shows. Needs no key.
   public func state(of file: SecretFile) throws(HostError) -> State {

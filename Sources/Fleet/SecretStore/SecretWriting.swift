@@ -1,4 +1,4 @@
-internal import Host
+public import Host
 
 /// Changes of a store. Whoever makes them holds its lock.
 extension SecretFolder {
@@ -22,6 +22,18 @@ extension SecretFolder {
     guard (try? read(other)) != bytes else { return }
     guard case .sealed(let sealed)? = try? stored(file) else { return try write(bytes, as: other) }
     try write(bytes, as: other, origin: sealed.label?.origin)
+  }
+
+  /// Copies a value that is about to be replaced to `replaced-TIME.NAME`, and returns that file.
+  public func setAside(_ file: SecretFile) throws(SecretError) -> SecretFile {
+    var time = HostClock.secondsSince1970
+    while true {
+      let kept = SecretFile(folder: file.folder, name: "replaced-\(time).\(file.name)")
+      time += 1
+      if case .present? = try? state(of: kept) { continue }
+      try copy(file, to: kept)
+      return kept
+    }
   }
 
   /// Removes a file.
@@ -54,6 +66,14 @@ extension SecretFolder {
     var draft = self
     draft.directory.begin()
     return draft
+  }
+
+  /// Lets a draft read a private file that is never written.
+  public func lend(_ bytes: [UInt8], as file: SecretFile) { directory.lend(bytes, as: file.path) }
+
+  /// Differs after any change of a file, so a draft can be made without the lock.
+  public var revision: [FileStatus] {
+    (((try? directory.list()) ?? []) + [StoreKey.file]).compactMap { try? HostFile.status(path + "/" + $0) }
   }
 
   /// Whether `commit` would write anything.

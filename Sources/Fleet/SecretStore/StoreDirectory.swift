@@ -9,16 +9,21 @@ struct StoreDirectory: Sendable {
     let mode: UInt16
   }
 
-  /// What becomes of a file; `nil` removes it.
-  private typealias Change = (name: String, content: Content?)
+  private struct Change {
+    let name: String
+    /// `nil` removes the file.
+    let content: Content?
+    /// Whether all earlier changes must survive a power cut if this one does.
+    var isBarrier = false
+  }
 
   private final class Transaction: Sendable {
     let changes = Mutex<(ordered: [Change], latest: [String: Content?])>(([], [:]))
   }
 
   /// Where files are written before they get their names.
-  static let staging = ".new"
-  /// An identity of many nodes, or the largest secret in armour.
+  private static let staging = ".new"
+  /// The host keys of many nodes, or the largest secret in armour.
   private static let limit = 16 << 20
 
   let path: String
@@ -26,7 +31,6 @@ struct StoreDirectory: Sendable {
 
   init(_ path: String) { self.path = path }
 
-  var isInTransaction: Bool { transaction != nil }
   var hasChanges: Bool { transaction?.changes.withLock { !$0.ordered.isEmpty } ?? false }
 
   mutating func begin() { transaction = Transaction() }
@@ -62,12 +66,19 @@ struct StoreDirectory: Sendable {
     return names.sorted()
   }
 
-  func write(_ bytes: [UInt8], as name: String, mode: UInt16 = 0o644) throws(HostError) {
-    try apply((name, Content(bytes: bytes, mode: mode)))
+  func write(_ bytes: [UInt8], as name: String, mode: UInt16 = 0o644, isBarrier: Bool = false)
+    throws(HostError)
+  {
+    try apply(Change(name: name, content: Content(bytes: bytes, mode: mode), isBarrier: isBarrier))
+  }
+
+  /// Lets the reads of a transaction see a private file that is never written.
+  func lend(_ bytes: [UInt8], as name: String) {
+    transaction?.changes.withLock { $0.latest[name] = Content(bytes: bytes, mode: 0o600) }
   }
 
   func remove(_ name: String) throws(HostError) {
-    if try status(name) != nil { try apply((name, nil)) }
+    if try status(name) != nil { try apply(Change(name: name, content: nil)) }
   }
 
   /// Writes what has changed so far, and returns when that is on the disk.
@@ -117,6 +128,7 @@ struct StoreDirectory: Sendable {
     if isLarge { try root.syncFileSystem() }
     for (index, change) in changes.enumerated() {
       let target = path + "/" + change.name
+      if change.isBarrier { try root.syncFileSystem() }
       if change.content == nil {
         try HostFile.removeTree(target)
       } else {

@@ -17,6 +17,13 @@ enum Console {
     }
   }
 
+  /// Asks whoever sits at the terminal; without one, the answer is no.
+  static func agrees(_ question: String) -> Bool {
+    guard HostQuestion.isPossible else { return false }
+    say(question + " [y/N] ")
+    return ["y", "yes"].contains(HostQuestion.answer()?.lowercased())
+  }
+
   /// Writes talk; where stderr is closed nobody wants to hear it.
   static func say(_ text: String) { try? HostStream.write(Array(text.utf8), to: .standardError) }
 }

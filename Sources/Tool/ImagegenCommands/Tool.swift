@@ -50,6 +50,7 @@ public enum Tool {
     case "simulate": return try SimulateCommand.run(session)
     case "bringup": return try await BringUpCommand.run(session)
     case "secrets": return try SecretsCommand.run(session)
+    case "operators": return try OperatorsCommand.run(session)
     case "publish": return try await PublishCommand.run(session)
     case "prove": return try await ProveCommand.run(session)
     case "serve": return try await ServeCommand.run(session)

@@ -11,9 +11,8 @@ enum ToolTable {
     name: "imagegen", version: version,
     summary: "turns YAML profiles into everything a node needs to boot and run",
     commands: [
-      initialize, check, build, diff, list, pin, lint, explain, graph, simulate, bringUp, secrets, prove,
-      publish, serve, deploy, rollback, status, history, run,
-      schema, completions, man,
+      initialize, check, build, diff, list, pin, lint, explain, graph, simulate, bringUp, secrets, operators,
+      prove, publish, serve, deploy, status, history, rollback, run, schema, completions, man,
     ],
     common: Session.options,
     exitStatus: [

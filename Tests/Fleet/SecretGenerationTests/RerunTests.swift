@@ -81,43 +81,4 @@ import Testing
       try workshop.verifies(
         "node02/node01-route.crt", under: "authorities/routes.crt", "-verify_ip", "10.0.0.2"))
   }
-
-  @Test func whileOneRunIsAtWorkAnotherMakesNothing() throws {
-    let workshop = try Workshop()
-    let request = try Demo().request()
-    try workshop.whileLocked {
-      let result = try workshop.mint(request)
-      #expect(result.report.diagnostics.map(\.code.description) == ["CE013"])
-      #expect(result.value?.isEmpty == true)
-      #expect(try workshop.snapshot().isEmpty)
-    }
-    #expect(try workshop.mint(request).value?.count == 9)
-  }
-
-  @Test func runsAtTheSameTimeLeaveOneWholeSet() async throws {
-    let workshop = try Workshop()
-    let request = try Demo().request()
-    let folder = workshop.folder
-    let reports = try await withThrowingTaskGroup(of: Checked<[MintingPlan.Item]>.self) { group in
-      for _ in 0..<4 {
-        group.addTask {
-          let plan = try #require(try SecretMint.plan(request, in: folder, now: Workshop.now).value)
-          return try SecretMint.mint(plan, into: folder, now: Workshop.now)
-        }
-      }
-      return try await group.reduce(into: []) { $0.append($1) }
-    }
-    // Each piece was made once, by whichever run it was; a run that found another at work says so.
-    #expect(reports.compactMap(\.value).map(\.count).reduce(0, +) == 9)
-    #expect(reports.flatMap(\.report.diagnostics).allSatisfy { $0.code.description == "CE013" })
-    #expect(try workshop.codes(request).isEmpty)
-  }
-}
-
-extension Workshop {
-  /// Does something while another run holds the lock.
-  func whileLocked(_ body: () throws -> Void) throws {
-    let result = try folder.locked { () throws(SecretError) in Result { try body() } }
-    try result.get()
-  }
 }

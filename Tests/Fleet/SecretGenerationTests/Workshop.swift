@@ -42,8 +42,9 @@ struct Workshop: ~Copyable {
   /// Mints, and holds that no finding gives anything away.
   @discardableResult
   func mint(_ request: MintingRequest, now: Int = now) throws -> Checked<[MintingPlan.Item]> {
-    let plan = try #require(try SecretMint.plan(request, in: folder, now: now).value)
-    let result = try SecretMint.mint(plan, into: folder, now: now)
+    let plan = try SecretMint.plan(request, in: folder, now: now)
+    var result = try SecretMint.mint(#require(plan.value), into: folder, now: now)
+    result.report.merge(plan.report)
     try expectSilence(result.report)
     return result
   }

@@ -20,6 +20,11 @@ public struct Operator: Sendable {
   var publicFile: String { "\(Operators.folder)/\(name).pub" }
   var keysFile: String { "\(Operators.folder)/\(name).age" }
 
+  func isGranted(under keys: Keyring.Keys) -> Bool {
+    guard let grant, let key = keys[grant.key] else { return false }
+    return code(under: key) == grant.code
+  }
+
   func hasWholeKeys(in directory: StoreDirectory) throws(HostError) -> Bool {
     try shortDigest(of: directory.read(keysFile)?.bytes ?? []) == grant?.checksum
   }

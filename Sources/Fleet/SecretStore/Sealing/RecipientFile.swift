@@ -27,8 +27,10 @@ struct RecipientFile {
     Array(comments.first { $0.starts(with: ["#", word]) }?.dropFirst(2) ?? [])
   }
 
-  func write(_ name: String, to directory: StoreDirectory) throws(SecretError) {
+  func write(_ name: String, to directory: StoreDirectory, isBarrier: Bool = false) throws(SecretError) {
     let text = ([[key]] + comments).map { $0.joined(separator: " ") + "\n" }.joined()
-    try SecretError.onHost { () throws(HostError) in try directory.write(Array(text.utf8), as: name) }
+    try SecretError.onHost { () throws(HostError) in
+      try directory.write(Array(text.utf8), as: name, isBarrier: isBarrier)
+    }
   }
 }

@@ -33,8 +33,9 @@ struct StoreKey {
     self.init(recipient, after: text.note("after").map { KeyID($0) })
   }
 
+  /// Operators have the key on the disk before anything is sealed for it.
   func write(to directory: StoreDirectory) throws(SecretError) {
     try RecipientFile(recipient.description, note: "after", history.dropLast().map(\.description))
-      .write(Self.file, to: directory)
+      .write(Self.file, to: directory, isBarrier: true)
   }
 }

@@ -5,7 +5,7 @@ public enum StoreRules {
   /// All of them, in order of code.
   public static let all = [
     otherStore, lostSecret, missingValue, notOpened, damagedStore, earlierKey, operatorWithoutKey, plainFile,
-    knownToFormerOperator, notInGit,
+    knownToFormerOperator, notInGit, storedOfflineKey,
   ]
 
   public static let otherStore = Rule(
@@ -82,4 +82,11 @@ public enum StoreRules {
     why: "With that machine or that key, the fleet loses all its secrets.",
     example: "imagegen operators add laptop ~/.ssh/id_ed25519.pub   # and no second one",
     instead: "imagegen operators add recovery recovery.pub")
+
+  public static let storedOfflineKey = Rule(
+    "CE060", "offline-key-in-store", .warning,
+    finds: "The key of a CA with `offline: true` in the store.",
+    why: "Whoever can read the store can issue certificates.",
+    example: "authorities: {cluster: {offline: true}}   # and authorities/cluster.key exists",
+    instead: "imagegen secrets shop --ca-key /media/safe/cluster.key")
 }

@@ -11,7 +11,7 @@ struct CertificateOptions {
 
   init(_ arguments: ParsedArguments, fleet: Fleet) throws(CommandFailure) {
     if let one = ["check", "release-key"].first(where: arguments.flag),
-      let other = ["renew", "client", "rotate"].first(where: arguments.flag)
+      let other = ["renew", "new-keys", "client", "rotate"].first(where: arguments.flag)
     {
       throw .usage("--\(one) cannot be combined with --\(other)", help: "remove one of them")
     }
@@ -21,7 +21,9 @@ struct CertificateOptions {
     if arguments.flag("ca"), !arguments.flag("client") {
       throw .usage("--ca needs --client", help: "add --client NAME")
     }
-    renewal = arguments.flag("check") ? .none : arguments.flag("renew") ? .all : .due
+    renewal =
+      arguments.flag("check")
+      ? .none : arguments.flag("new-keys") ? .withNewKeys : arguments.flag("renew") ? .all : .due
     for word in arguments.values("client") {
       guard let name = Name(word) else {
         throw .usage("--client needs a name of lower-case letters, digits and hyphens, not \(word)")
@@ -31,6 +33,25 @@ struct CertificateOptions {
     }
     if let step = arguments.value("step").flatMap(AuthorityRotation.Step.init) {
       rotation = (try Self.authority(arguments.value("rotate"), of: fleet), step)
+    }
+  }
+
+  /// The values of `--ca-key [CA=]FILE`.
+  static func offlineKeys(_ arguments: ParsedArguments, of fleet: Fleet) throws(CommandFailure)
+    -> [(authority: Authority, path: String)]
+  {
+    if arguments.flag("release-key") { try arguments.refuse(["ca-key"], in: "--release-key") }
+    let offline = fleet.authorities.values.filter(\.isOffline)
+    return try arguments.values("ca-key").map { word throws(CommandFailure) in
+      let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
+      let name = parts.count == 2 ? Name(parts[0]) : nil
+      let meant = offline.filter { $0.name.value == name ?? $0.name.value }
+      guard meant.count == 1 else {
+        throw .usage(
+          "--ca-key needs one offline CA, and \(fleet.name.value) has \(meant.count)\(name.map { " named \($0)" } ?? "")",
+          help: "write --ca-key CA=FILE for a CA that has `offline: true` in fleet.yaml")
+      }
+      return (meant[0], name == nil ? word : parts[1])
     }
   }
 

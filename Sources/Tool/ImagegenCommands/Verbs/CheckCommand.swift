@@ -5,6 +5,7 @@ internal import FleetModel
 internal import Encodings
 internal import Pipeline
 internal import Profiles
+internal import SecretStore
 
 /// `imagegen check`.
 enum CheckCommand {
@@ -16,6 +17,7 @@ enum CheckCommand {
     var count = 0
     for part in selection.parts {
       report.merge(FleetChecking.report(on: part.nodes, in: part.context))
+      report.merge(session.secrets.folder(of: part.context.fleet.name.value).findings(of: part.context.fleet))
       count += part.nodes.count
     }
     try session.show(

@@ -1,0 +1,88 @@
+internal import Diagnostics
+public import FleetModel
+internal import Host
+public import SecretStore
+
+/// One value of a secret that the profiles declare: the fleet's, or one node's.
+public struct DeclaredSecret: Sendable {
+  public let declaration: SecretDeclaration
+  public let node: Name?
+  private let fleet: Name
+
+  public init(_ declaration: SecretDeclaration, of node: Name?, in fleet: Name) {
+    (self.declaration, self.node, self.fleet) = (declaration, node, fleet)
+  }
+
+  public var name: Name { declaration.name.value }
+  public var kind: SecretDeclaration.Kind { declaration.kind.value }
+
+  /// Its private file.
+  public var file: SecretFile {
+    kind == .givenCertificate ? pair.key : node.map { .own(name, of: $0) } ?? .shared(name)
+  }
+
+  /// All its files, the private one first.
+  public var files: [SecretFile] { kind == .givenCertificate ? [pair.key, pair.certificate] : [file] }
+
+  var pair: SecretFile.Pair { SecretFile.givenCertificate(name, of: node) }
+
+  /// What gives it a new value.
+  public var command: String {
+    "imagegen secrets \(kind.isGiven ? "set" : "replace") \(fleet)/\(name)"
+      + (node.map { " --node \($0)" } ?? "")
+      + (kind == .givenCertificate ? " --from CERTIFICATE --from KEY" : "")
+  }
+
+  /// Why a value cannot be of this kind; `nil` if it can.
+  public func fault(ofSize size: Int) -> String? {
+    SecretValue.sizes(of: kind).contains(size)
+      ? nil : "has \(size) bytes, the wrong size for a secret of kind \(kind.rawValue)"
+  }
+
+  /// Writes a generated value in place of the one that the store has.
+  public func regenerate(in store: SecretFolder) throws(SecretError) {
+    guard var value = try SecretError.onHost({ () throws(HostError) in try SecretValue.generate(kind) })
+    else {
+      throw .refused(
+        "\(name) is of kind \(kind.rawValue), so imagegen cannot generate it", help: "run `\(command)`")
+    }
+    defer { wipe(&value) }
+    try store.replace(file, with: value)
+  }
+
+  /// How it stands in a store.
+  func item(in store: inout StoreInspection, at span: Span?, now: Int) throws(HostError) -> MintingPlan.Item {
+    let state = try state(in: &store, StoreInspection.Subject(span: span, node: node), now: now)
+    return MintingPlan.Item(subject: .secret(name, node: node), state: state, files: files, span: span)
+  }
+
+  private func state(in store: inout StoreInspection, _ subject: StoreInspection.Subject, now: Int)
+    throws(HostError) -> MintingPlan.Item.State
+  {
+    for file in files {
+      let look = try store.size(of: file, subject)
+      if look.isFlawed { return .unusable }
+      guard let size = look.size else {
+        guard kind.isGiven else { return .missing }
+        store.add(
+          StoreRules.missingValue, "secret \(name) has no value\(node.map { " for \($0)" } ?? "")", subject,
+          help: "run `\(command)`")
+        return .unusable
+      }
+      if let fault = fault(ofSize: size) {
+        store.add(
+          CertificateRules.unreadableMaterial, "\(file) \(fault)", subject,
+          help: "restore it, or its kind in fleet.yaml; for another value, run `\(command)`")
+        return .mismatched
+      }
+    }
+    let isLocked = store.isLocked(file)
+    guard var value = try isLocked ? [] : store.bytes(of: file, subject) else { return .unusable }
+    defer { wipe(&value) }
+    guard kind == .givenCertificate else { return .present }
+    guard let chain = try store.bytes(of: pair.certificate, subject) else { return .unusable }
+    let findings = GivenCertificate.findings(chain: chain, key: isLocked ? nil : value, for: self, now: now)
+    store.add(findings, of: pair.certificate, key: pair.key, subject)
+    return findings.contains { $0.rule.severity == .error } ? .mismatched : .present
+  }
+}

@@ -1,0 +1,50 @@
+internal import Diagnostics
+public import FleetModel
+public import SecretGeneration
+internal import SecretStore
+
+/// What the profiles of a fleet ask of its store.
+public struct FleetSecrets: Sendable {
+  public let fleet: Fleet
+  /// The directory of its `fleet.yaml`.
+  let profiles: String
+  private var nodes: [NodeSecrets] = []
+  /// Nodes that get their host key from the store.
+  private(set) var hosts: [HostKeyPins.Host] = []
+  /// The lines of `access.authorized-keys`, each with one of its places.
+  private(set) var logins: [String: Span?] = [:]
+  private var diskPassphrases = Set<Name>()
+
+  public init(_ fleet: Fleet, profiles: String) { (self.fleet, self.profiles) = (fleet, profiles) }
+
+  public mutating func add(_ node: Node) {
+    nodes.append(NodeSecrets(node))
+    if node.deliveries.contains(where: { $0.reference == .hostKey }) { hosts.append(HostKeyPins.Host(node)) }
+    for key in node.access.authorizedKeys { logins[key.value] = .some(key.span) }
+    diskPassphrases.formUnion((node.disk?.passphrases ?? []).map(\.secret.value))
+  }
+
+  var name: Name { fleet.name.value }
+
+  public var request: MintingRequest { MintingRequest(fleet: fleet, nodes: nodes, hasReleaseKey: true) }
+
+  /// Each value of each declared secret: the fleet's first.
+  public var declared: [DeclaredSecret] {
+    let shared = fleet.secrets.sorted { $0.key < $1.key }.map(\.value).filter { $0.scope.value == .fleet }
+    return shared.map { DeclaredSecret($0, of: nil, in: name) }
+      + nodes.flatMap { node in
+        node.secrets.compactMap { fleet.secrets[$0.value] }.map {
+          DeclaredSecret($0, of: node.node.value, in: name)
+        }
+      }
+  }
+
+  /// What another value of a secret may cost; `nil` if no data depends on it.
+  public func risk(ofReplacing secret: DeclaredSecret) -> String? {
+    if diskPassphrases.contains(secret.name) {
+      return "\(secret.name) is the passphrase of disks, and a new value does not open those that exist"
+    }
+    return secret.kind == .key32
+      ? "\(secret.name) is a key32: a new value cannot read the data that it has encrypted" : nil
+  }
+}

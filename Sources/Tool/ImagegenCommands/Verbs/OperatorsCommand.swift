@@ -1,0 +1,93 @@
+internal import CommandLineKit
+internal import Deployment
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+internal import Host
+internal import SecretKeeping
+internal import SecretStore
+
+/// `imagegen operators`: who can open a fleet's store.
+struct OperatorsCommand {
+  private let fleet: StoreSession
+
+  private var store: SecretFolder { fleet.store }
+  private var change: StoreChange { StoreChange(store, for: fleet.secrets) }
+
+  static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
+    let words = session.arguments.operands
+    guard ["add": 3, "remove": 2, "list": 1, "key": 1][words[0]] == words.count else {
+      throw .usage(
+        "operators takes \(ToolTable.operators.usage ?? "")", help: "see `imagegen operators --help`")
+    }
+    guard
+      let fleet = try StoreSession(session, fleet: session.arguments.value("fleet"), naming: "--fleet FLEET")
+    else {
+      return .findings
+    }
+    let command = OperatorsCommand(fleet: fleet)
+    switch words[0] {
+    case "add": return try command.add(name(words[1]), keyFile: words[2])
+    case "remove": return try command.remove(name(words[1]))
+    case "key": return try command.key()
+    default:
+      if !fleet.store.isSealed {
+        session.tell("\(fleet.store.path) is not encrypted, so it has no operators")
+      }
+      return try command.list()
+    }
+  }
+
+  private static func name(_ word: String) throws(CommandFailure) -> Name {
+    guard let name = Name(word) else {
+      throw .usage("an operator needs a name of lower-case letters, digits and hyphens, not \(word)")
+    }
+    return name
+  }
+
+  private func add(_ name: Name, keyFile path: String) throws(CommandFailure) -> ExitStatus {
+    let bytes: [UInt8]
+    do throws(HostError) {
+      bytes =
+        try path == "-"
+        ? HostStream.readStandardInput(limit: 1 << 16) : HostFile.readStream(path, limit: 1 << 16)
+    } catch {
+      throw CommandFailure(
+        status: .environment, message: error.message, help: "name a file that has the public key")
+    }
+    let next =
+      store.isSealed ? "" : "; `\(fleet.next.command("build"))` takes the plain secrets out of the results"
+    return try fleet.finish(next: "\(name) is an operator: commit \(store.path)\(next)") {
+      () throws(SecretError) in
+      try change.add(operator: name, key: OperatorKey(bytes, of: path))
+    }
+  }
+
+  private func remove(_ name: Name) throws(CommandFailure) -> ExitStatus {
+    let next = """
+      \(name) is no longer an operator, but can read the old values in git's history. Commit \(store.path), and end
+      their access to the repository and to the nodes' ssh; `\(fleet.next.command("secrets", "--check"))` lists what remains.
+      """
+    return try fleet.finish(next: next) { () throws(SecretError) in try change.remove(operator: name) }
+  }
+
+  private func key() throws(CommandFailure) -> ExitStatus {
+    guard store.isSealed else {
+      throw CommandFailure(
+        status: .findings, message: "\(store.path) is not encrypted, so it has no key",
+        help: "run `imagegen operators add NAME PUBLIC-KEY-FILE` first")
+    }
+    let key = try fleet.attempt(store.currentKey)
+    return try fleet.answer(Array(key.utf8) + [10], json: .init("key", .string(key)))
+  }
+
+  private func list() throws(CommandFailure) -> ExitStatus {
+    let operators = try fleet.attempt { () throws(SecretError) in try Operators(of: store) }.current
+    let values = operators.map {
+      JSONValue.object(["name": .string("\($0.name)"), "key": .string("\($0.key)")])
+    }
+    return try fleet.answer(
+      Array(TextTable.text(operators.map { ["\($0.name)", $0.key.fingerprint] }).utf8),
+      json: .init("operators", .array(values)))
+  }
+}

@@ -1,0 +1,153 @@
+internal import CommandLineKit
+internal import Deployment
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+internal import Host
+internal import SecretGeneration
+internal import SecretKeeping
+internal import SecretStore
+
+/// `imagegen secrets set`, `show` and `replace`.
+struct SecretValueCommand {
+  private enum Action: String {
+    case set, show, replace
+
+    var options: [String] {
+      switch self {
+      case .set: ["node", "from", "yes", "ca-key", "passphrase-file"]
+      case .show: ["node"]
+      case .replace: ["node", "yes"]
+      }
+    }
+  }
+
+  private let arguments: ParsedArguments
+  private let fleet: StoreSession
+  /// What follows the fleet's name.
+  private let name: String
+
+  static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
+    let arguments = session.arguments
+    guard let action = Action(rawValue: arguments.operands[0]) else {
+      throw .usage(
+        "secrets takes one fleet, or set, show or replace and a name", help: "see `imagegen secrets --help`")
+    }
+    // No message repeats what may be a value.
+    guard arguments.operands.count == 2, !arguments.operands[1].contains("=") else {
+      throw .usage(
+        "secrets \(action) takes one name: NAME or FLEET/NAME",
+        help:
+          "a value comes from the terminal, standard input or --from FILE, as others can read a command line")
+    }
+    try arguments.allow(action.options, of: ToolTable.secrets, in: "secrets \(action)")
+    let words = arguments.operands[1].split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+      .map(String.init)
+    guard let fleet = try StoreSession(session, fleet: words.dropLast().first, naming: "FLEET/NAME") else {
+      return .findings
+    }
+    let command = SecretValueCommand(arguments: arguments, fleet: fleet, name: words[words.count - 1])
+    return switch action {
+    case .set: try command.set()
+    case .show: try command.show()
+    case .replace: try command.replace()
+    }
+  }
+
+  private func set() throws(CommandFailure) -> ExitStatus {
+    let (secret, completion) = (try single(), try fleet.completion())
+    let isNew = (try? fleet.store.state(of: secret.file)) == .missing
+    if !isNew { try confirm(secret) }
+    let value = try value(for: secret)
+    return try fleet.finish(next: isNew ? nil : delivery) { () throws(SecretError) in
+      try completion.set(secret, to: value)
+    }
+  }
+
+  private func replace() throws(CommandFailure) -> ExitStatus {
+    let (values, completion) = (try values(), try fleet.completion())
+    try confirm(values[0])
+    return try fleet.finish(next: delivery) { () throws(SecretError) in try completion.replace(values) }
+  }
+
+  private func show() throws(CommandFailure) -> ExitStatus {
+    let files = if let file = SecretFile(name) { [file] } else { Array(try single().files.reversed()) }
+    var bytes: [UInt8] = []
+    for file in files { bytes += try fleet.attempt { () throws(SecretError) in try fleet.store.read(file) } }
+    let member = JSONValue.Member("base64", .string(String(decoding: Base64.standard(bytes), as: UTF8.self)))
+    guard HostTerminal.isTerminal(.standardOutput) else { return try fleet.answer(bytes, json: member) }
+    guard String(validating: bytes, as: UTF8.self) != nil,
+      bytes.allSatisfy({ $0 >= 32 || [9, 10, 13].contains($0) })
+    else {
+      throw .usage("\(name) is not text", help: "redirect it to a file, or pipe it into base64")
+    }
+    return try fleet.answer(bytes.last == 10 ? bytes : bytes + [10], json: member)
+  }
+
+  private var delivery: String {
+    "\(fleet.store.isSealed ? "commit \(fleet.store.path), and " : "")run `\(fleet.next.command("deploy", "--secrets-only"))`"
+  }
+
+  private func confirm(_ secret: DeclaredSecret) throws(CommandFailure) {
+    if let risk = fleet.secrets.risk(ofReplacing: secret) { try fleet.confirm(risk, "Replace it?") }
+  }
+
+  private func value(for secret: DeclaredSecret) throws(CommandFailure) -> SuppliedValue {
+    let (paths, limit) = (arguments.values("from"), SecretFolder.limit)
+    guard paths.count < 2 || secret.kind == .givenCertificate else {
+      throw .usage("only a given-certificate takes several files", help: "use --from once")
+    }
+    guard !paths.isEmpty || !HostTerminal.isTerminal(0) else { return .line(try typedValue(for: secret)) }
+    do throws(HostError) {
+      guard !paths.isEmpty else { return .line(try HostStream.readStandardInput(limit: limit)) }
+      return .files(
+        try paths.map { path throws(HostError) in
+          try path == "-"
+            ? HostStream.readStandardInput(limit: limit) : HostFile.readStream(path, limit: limit)
+        })
+    } catch {
+      guard error.isLackOfSpace else { throw .environment(error) }
+      throw CommandFailure(
+        status: .findings, message: "\(error.path) \(SecretFlaw.tooLarge.message), the limit of a secret",
+        help: nil)
+    }
+  }
+
+  private func typedValue(for secret: DeclaredSecret) throws(CommandFailure) -> [UInt8] {
+    let unfit = CommandFailure.usage(
+      "a terminal takes one line of text, of at most 1,000 bytes", help: "use --from FILE, or a pipe")
+    guard secret.kind != .givenCertificate, secret.kind != .key32 else { throw unfit }
+    Console.say("Value of \(secret.name) (one line): ")
+    let line = HostQuestion.hiddenAnswer() ?? []
+    Console.say("\n")
+    guard line.count <= 1000, !line.starts(with: "-----BEGIN ".utf8) else { throw unfit }
+    return line
+  }
+
+  /// The values that the name and --node mean: at least one.
+  private func values() throws(CommandFailure) -> [DeclaredSecret] {
+    let declared = fleet.secrets.fleet.secrets.keys.map(\.description).sorted()
+    guard declared.contains(name) else {
+      throw CommandFailure(
+        status: .findings, message: "\(fleet.secrets.fleet.name.value) declares no secret \(name)",
+        help: Suggestion.nearest(to: name, in: declared).map { "did you mean \($0)?" }
+          ?? "add `secrets: {NAME: {kind: given}}` to fleet.yaml")
+    }
+    let node = arguments.value("node")
+    let all = fleet.secrets.declared.filter { $0.name.description == name }
+    let meant = all.filter { node == nil || $0.node?.description == node }
+    guard meant.isEmpty else { return meant }
+    if let only = all.first, only.node == nil {
+      throw .usage("all nodes share \(name)", help: "remove --node")
+    }
+    throw CommandFailure(
+      status: .findings, message: "no node\(node.map { " named \($0)" } ?? "") uses \(name)",
+      help: "name it under credentials in a service of the node")
+  }
+
+  private func single() throws(CommandFailure) -> DeclaredSecret {
+    let values = try values()
+    guard values.count == 1 else { throw .usage("each node has its own \(name)", help: "add --node NODE") }
+    return values[0]
+  }
+}
