@@ -75,9 +75,19 @@ extension Fleet {
     guard let secret = reference.declared.flatMap({ secrets[$0] }), secret.kind.value.isGiven else {
       return "imagegen secrets \(name.value)"
     }
-    return "imagegen secrets set \(name.value)/\(secret.name.value)"
-      + (secret.scope.value == .node ? " --node \(node)" : "")
-      + (secret.kind.value == .givenCertificate ? " --from CERTIFICATE --from KEY" : "")
+    return secret.command(in: name.value, on: node)
+  }
+}
+
+extension SecretDeclaration {
+  /// The command that gives it a new value.
+  ///
+  /// - Parameter node: `nil` for any node.
+  public func command(in fleet: Name, on node: Name?) -> String {
+    let node = scope.value == .fleet ? nil : node?.description ?? (kind.value.isGiven ? "NODE" : nil)
+    return "imagegen secrets \(kind.value.isGiven ? "set" : "replace") \(fleet)/\(name.value)"
+      + (node.map { " --node \($0)" } ?? "")
+      + (kind.value == .givenCertificate ? " --from CERTIFICATE --from KEY" : "")
   }
 }
 

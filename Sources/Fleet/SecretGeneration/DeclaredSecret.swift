@@ -27,11 +27,7 @@ public struct DeclaredSecret: Sendable {
   var pair: SecretFile.Pair { SecretFile.givenCertificate(name, of: node) }
 
   /// What gives it a new value.
-  public var command: String {
-    "imagegen secrets \(kind.isGiven ? "set" : "replace") \(fleet)/\(name)"
-      + (node.map { " --node \($0)" } ?? "")
-      + (kind == .givenCertificate ? " --from CERTIFICATE --from KEY" : "")
-  }
+  public var command: String { declaration.command(in: fleet, on: node) }
 
   /// Why a value cannot be of this kind; `nil` if it can.
   public func fault(ofSize size: Int) -> String? {

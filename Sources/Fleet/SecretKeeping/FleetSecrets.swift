@@ -13,6 +13,8 @@ public struct FleetSecrets: Sendable {
   private(set) var hosts: [HostKeyPins.Host] = []
   /// The lines of `access.authorized-keys`, each with one of its places.
   private(set) var logins: [String: Span?] = [:]
+  /// For each secret whose value is in a variable, one such variable.
+  private(set) var variables: [Name: VariableName] = [:]
   private var diskPassphrases = Set<Name>()
 
   public init(_ fleet: Fleet, profiles: String) { (self.fleet, self.profiles) = (fleet, profiles) }
@@ -21,6 +23,9 @@ public struct FleetSecrets: Sendable {
     nodes.append(NodeSecrets(node))
     if node.deliveries.contains(where: { $0.reference == .hostKey }) { hosts.append(HostKeyPins.Host(node)) }
     for key in node.access.authorizedKeys { logins[key.value] = .some(key.span) }
+    for case .variables(let all) in node.deliveries.map(\.reference) {
+      for variable in all { variables[variable.secret] = variable.name }
+    }
     diskPassphrases.formUnion((node.disk?.passphrases ?? []).map(\.secret.value))
   }
 

@@ -63,10 +63,10 @@ struct SharingAdvice {
     var all: [(subject: String, files: [SecretFile], help: String)] = []
     for (name, values) in Dictionary(grouping: secrets.declared, by: \.name).sorted(by: { $0.key < $1.key }) {
       let secret = values[0]
-      let command = DeclaredSecret(secret.declaration, of: nil, in: fleet).command
+      let command = secret.declaration.command(in: fleet, on: nil)
       let help =
         secret.kind.isGiven
-        ? "get a new one from its issuer, run `\(command)\(secret.node == nil ? "" : " --node NODE")`, deploy, and revoke the old one"
+        ? "get a new one from its issuer, run `\(command)`, deploy, and revoke the old one"
         : "run `\(command)`, and deploy"
       let risk = secrets.risk(ofReplacing: secret).map { "; but \($0)" } ?? ""
       all.append(("secret \(name)", values.map(\.file), help + risk))

@@ -91,6 +91,11 @@ extension StoreCompletion {
         as: secret, in: draft, now: now)
     } else {
       let bytes = try value.bytes(for: secret)
+      if let variable = secrets.variables[secret.name], let flaw = SecretVariable.flaw(of: bytes) {
+        throw .refused(
+          "the value for \(secret.name) \(flaw), so it cannot be in the variable \(variable)",
+          help: "give the program the path of the file with {secret: …}, or store the value in base64")
+      }
       if (try? draft.read(secret.file)) != bytes { outcome.notes = try keep(secret, in: draft) }
       try draft.replace(secret.file, with: bytes)
     }
