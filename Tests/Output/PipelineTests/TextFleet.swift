@@ -56,6 +56,10 @@ struct TextFleet {
     }
     findings = report.sorted
     for artifact in artifacts { outputs[artifact.path.description] = Self.text(of: artifact) }
+    if let node = model?.node {
+      let secrets = NodeBuilding.secrets(of: node)
+      for (path, secret) in secrets { outputs[path.description]? += "\(secret)" }
+    }
     guard let node = model?.node, node.outputs.contains(.netboot) else { return }
     let system = DebianSystem.of(node)
     hasObstacle = !system.report.diagnostics.isEmpty
