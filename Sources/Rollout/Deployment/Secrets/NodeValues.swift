@@ -1,6 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
+internal import SecretGeneration
 internal import SecretStore
 
 /// The values of declared secrets that nodes run or keep.
@@ -53,12 +54,9 @@ struct NodeValues: Sendable {
 
   private func files(of name: Name, on node: Name) -> [SecretFile] {
     guard let secret = deployment.fleet.secrets[name] else { return [] }
-    let scope = secret.scope.value
-    guard secret.kind.value == .givenCertificate else {
-      return [scope == .node ? .own(name, of: node) : .shared(name)]
-    }
-    let pair = SecretFile.givenCertificate(name, of: scope == .node ? node : nil)
-    return [pair.key, pair.certificate]
+    return DeclaredSecret(
+      secret, of: secret.scope.value == .node ? node : nil, in: deployment.fleet.name.value
+    ).files
   }
 
   /// What the nodes run, or ran last. Where a rollout has reached only some of them, that is its value.

@@ -43,25 +43,16 @@ extension SecretFolder {
   /// - Parameter isKept: Whether a node has the value that a file has now. If none has, it is set aside in the store.
   func take(_ values: [SecretFile: [UInt8]], isKept: ([UInt8]) -> Bool) throws(SecretError) {
     guard !values.isEmpty else { return }
-    let now = HostClock.secondsSince1970
     try transaction { draft throws(SecretError) in
       let old = StoreContents(Set(values.keys), of: draft)
       if let failure = old.failure { throw failure }
       for (file, value) in values.sorted(by: { $0.key < $1.key }) {
         if let former = old.values[file], former != value, !isKept(former) {
-          guard let aside = file.aside("\(now)"), (try? draft.state(of: aside)) == .missing else {
-            throw .busy(folder: path)
-          }
-          try draft.copy(file, to: aside)
+          _ = try draft.setAside(file)
         }
         try draft.replace(file, with: value)
       }
       try draft.commit()
     }
   }
-}
-
-extension SecretFile {
-  /// Where a value is kept that was replaced at some time.
-  func aside(_ time: String) -> SecretFile? { SecretFile("\(folder)/replaced-\(time).\(name)") }
 }

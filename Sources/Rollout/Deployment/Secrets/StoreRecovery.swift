@@ -27,7 +27,7 @@ public struct StoreRecovery: Sendable {
   public init(_ choices: DeploymentChoices, of deployment: FleetDeployment) async throws(CommandFailure) {
     (self.deployment, self.choices) = (deployment, choices)
     var nodes = deployment.nodes.filter { !choices.without.contains($0.name) }
-    if let failure = nodes.read(nodes.contents(of: deployment.secrets)) { throw failure.failure }
+    nodes.read(nodes.contents(of: deployment.secrets))
     keys = try deployment.checkoutKeys()
     report = PlanCheck.placeholders(of: nodes, in: deployment.fleet)
     survey = report.hasErrors ? FleetSurvey() : await FleetSurvey(nodes, deployment.shell)
@@ -101,8 +101,9 @@ public struct StoreRecovery: Sendable {
     values.merge(new) { $1 }
     names.append(name)
     let replaced = new.keys.sorted().filter { store.values[$0] != nil }
-    if let file = replaced.first(where: { store.values[$0].map(source.keeps) == false })?.aside("TIME") {
-      costs.append("the value that the store has of \(name) is set aside as \(file)")
+    if let file = replaced.first(where: { store.values[$0].map(source.keeps) == false }) {
+      costs.append(
+        "the value that the store has of \(name) is set aside as \(file.folder)/replaced-TIME.\(file.name)")
     } else if !replaced.isEmpty {
       costs.append("the value that the store has of \(name) remains only on the nodes, until its next change")
     }
