@@ -1,0 +1,2 @@
+node: node01
+addresses: {lan: 10.77.0.11}

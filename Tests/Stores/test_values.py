@@ -1,0 +1,124 @@
+"""`secrets set`, `show` and `replace`, given certificates, and offline CAs."""
+
+from checkout import TOKEN, StoreCase
+
+
+class Values(StoreCase):
+    def test_a_pipe_loses_one_line_end_and_a_file_none(self):
+        self.assertEqual(self.one.show("shop/token"), TOKEN)
+        for option, given, kept in [("", b"a\r\n", b"a"), ("", b" a\n\n", b" a\n"), ("--from <(cat)", b"a\0\n", b"a\0\n")]:
+            self.one.run(f"imagegen secrets set token {option}", text=given)
+            self.assertEqual(self.one.show("token"), kept)
+
+    def test_a_terminal_does_not_show_what_is_typed(self):
+        self.assertNotIn("typed", self.one.at_terminal("imagegen secrets set token", "Value of token", "typed"))
+        self.assertEqual(self.one.show("token"), b"typed")
+
+    def test_bad_input_changes_nothing(self):
+        for line, cause, status in [
+                ("false | imagegen secrets set token", "is empty", 1), ("echo | imagegen secrets set token", "is empty", 1),
+                ("imagegen secrets set token --from /dev/zero", "larger than 1 MiB", 1),
+                ("imagegen secrets set token --from missing", "missing", 3),
+                ("echo x | imagegen secrets set data-key --yes", "wrong size", 1),
+                ("echo x | imagegen secrets set tokn", "did you mean token", 1),
+                ("imagegen secrets replace token", "secrets set shop/token", 1),
+                ("imagegen secrets show token --node node01", "all nodes share", 2),
+                ("imagegen secrets show token --renew", "no effect", 2), ("imagegen secrets set", "no fleet named set", 1)]:
+            self.one.refuses(line, cause, status)
+        for words in ["token hunter2", "token=hunter2"]:
+            self.assertNotIn("hunter2", self.one.refuses(f"imagegen secrets set {words}", "command line", 2))
+
+    def test_a_value_that_no_variable_can_hold_is_refused(self):
+        self.one.edit("credentials:", "environment: {TOKEN: {secret-value: token}}\ncredentials:", "services/app.yaml")
+        self.one.refuses("imagegen secrets set token", "NUL", text=b"a\0b")
+
+    def test_setting_the_same_value_changes_no_sealed_file(self):
+        self.seal()
+        self.one.run("for s in token admin data-key; do imagegen secrets show $s | imagegen secrets set $s --yes; done")
+        self.assertEqual(self.one.run("git status --short"), "")
+
+    def test_values_are_set_one_after_another(self):
+        self.one.declare("a: {kind: given}\n  b: {kind: given}\n  c: {kind: hex32}")
+        self.assertIn("secrets set shop/b", self.one.run("echo a | imagegen secrets set a"))
+        self.assertEqual(len(self.one.show("c")), 65)
+        self.one.run("echo b | imagegen secrets set b; imagegen secrets --check")
+
+    def test_each_node_has_its_own_value(self):
+        self.one.edit("kind: given", "kind: given, per: node")
+        self.one.run("cd profiles/shop/nodes; sed 's/01/02/; s/11/12/' node01.yaml > node02.yaml")
+        self.one.refuses("echo x | imagegen secrets set token", "--node", 2)
+        self.one.run("for n in node01 node02; do echo $n | imagegen secrets set token --node $n; done")
+        self.assertEqual(self.one.show("token --node node01") + self.one.show("token --node node02"), b"node01node02")
+
+    def test_a_data_key_is_replaced_after_a_question_and_kept(self):
+        self.one.refuses("imagegen secrets replace data-key", "--yes")
+        self.one.refuses("head -c 32 /dev/urandom | imagegen secrets set data-key", "--yes")
+        self.one.at_terminal("imagegen secrets replace data-key", "[y/N]", "y")
+        second = self.one.show("data-key")
+        self.one.run("imagegen secrets replace shop/data-key --yes")
+        kept = [value for name, value in sorted(self.one.private().items()) if name.startswith("keys/replaced-")]
+        self.assertEqual(kept, [self.values["keys/data-key"], second])
+
+
+class GivenCertificates(StoreCase):
+    def setUp(self):
+        super().setUp()
+        self.one.declare("site: {kind: given-certificate, names: [shop.example.org]}")
+
+    def issue(self, file, name, time="now"):
+        self.one.run(f"""faketime '{time}' openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=shop.example.org \
+            -addext 'subjectAltName=DNS:{name}' -keyout ~/{file}.key -out ~/{file}.crt 2>/dev/null""")
+
+    def test_a_wrong_key_name_or_date_is_refused(self):
+        self.issue("good", "shop.example.org")
+        self.issue("other", "*.shop.example.org")
+        self.issue("old", "shop.example.org", "100 days ago")
+        for files, cause in [("good.crt other.key", "CE020"), ("other.*", "does not cover shop.example.org"),
+                             ("old.*", "CE034"), ("good.crt", "0 private keys"), ("good.key", "no certificate")]:
+            self.one.refuses(f"(cd; cat {files}) | imagegen secrets set site", cause)
+
+    def test_the_key_never_gets_into_the_public_file(self):
+        self.issue("good", "*.example.org")
+        self.issue("chain", "ca.example.org")
+        self.one.run(r"(cd; cat chain.crt good.key good.crt) | sed 's/$/\r/' | imagegen secrets set site")
+        self.one.run("cat ~/good.crt ~/chain.crt | cmp - secrets/shop/keys/given.site.crt")
+        self.assertRegex(self.one.run("imagegen secrets --check"), r"given.site.crt is valid until 2\d{3}-")
+
+    def test_expired_certificates_are_replaced_one_after_another(self):
+        self.one.declare("mail: {kind: given-certificate}")
+        self.issue("now", "shop.example.org")
+        self.issue("later", "shop.example.org", "+99 days")
+        self.one.run("for s in site mail; do imagegen secrets set $s --from ~/now.crt --from ~/now.key; done")
+        later = "faketime '+100 days' imagegen secrets"
+        self.one.refuses(f"{later} --check", "CE034")
+        self.one.run(f"for s in site mail; do cat ~/later.* | {later} set $s; done; {later} --check")
+
+
+class OfflineAuthority(StoreCase):
+    VERIFY = "openssl verify -CAfile secrets/shop/authorities/cluster.crt secrets/shop/node01/*.crt"
+
+    def setUp(self):
+        super().setUp()
+        self.one.edit("days: 3650", "days: 3650, offline: true")
+        self.one.run("""openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=next \
+            -addext keyUsage=critical,keyCertSign -keyout ~/next.key -out ~/next.crt 2>/dev/null""")
+
+    def test_the_key_is_only_needed_to_sign(self):
+        self.seal()
+        self.assertIn("CE060", self.one.run("imagegen secrets"))
+        self.one.run("mv secrets/shop/authorities/cluster.key ~; imagegen secrets; imagegen secrets --check")
+        self.one.refuses("imagegen secrets --renew", "--ca-key")
+        self.one.refuses("imagegen secrets --renew --ca-key ~/next.key", "is not that of")
+        self.assertIn("1 renewed", self.one.run(f"imagegen secrets --renew --ca-key ~/cluster.key; {self.VERIFY}"))
+        self.assertEqual(self.one.run("ls secrets/shop/authorities"), "cluster.crt\n")
+
+    def test_it_is_created_and_rotated_outside_the_store(self):
+        self.one.run("rm -r secrets/shop/{authorities,node01}")
+        self.one.refuses("imagegen secrets", "--ca-key")
+        self.one.run(f"imagegen secrets --ca-key ~/first.key; {self.VERIFY}; [ $(stat -c %a ~/first.key) = 600 ]")
+        rotate = "imagegen secrets --rotate cluster --step"
+        self.one.refuses(f"{rotate} trust", "cluster.new.crt")
+        self.one.run(f"install -m 644 ~/next.crt secrets/shop/authorities/cluster.new.crt; {rotate} trust")
+        self.one.refuses(f"{rotate} sign", "--ca-key")
+        self.one.run(f"{rotate} sign --ca-key ~/next.key; {rotate} retire; {self.VERIFY}")
+        self.assertNotIn(".key", self.one.run("ls secrets/shop/authorities"))
