@@ -291,7 +291,7 @@ let package = Package(
       [
         "AllRules", "BringUp", "Building", "CommandLineKit", "Deployment", "DiagnosticRendering",
         "Diagnostics", "Encodings", "FleetModel", "Host", "NetbootLab", "NetbootPublishing", "Pipeline",
-        "Profiles", "SecretGeneration", "SecretKeeping", "SecretStore", "UnitInspection",
+        "Profiles", "SecretKeeping", "SecretStore", "UnitInspection",
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",

@@ -8,19 +8,6 @@ public import SecretStore
 /// Both CAs keep files of their own, `CA.old.*` and `CA.new.*`, and each step derives `CA.key` and `CA.crt` from them. So
 /// an interrupted step can be repeated, and a step that came too early can be undone.
 public struct AuthorityRotation {
-  /// How far the rotation goes.
-  public enum Step: String, CaseIterable, Sendable {
-    /// Nodes trust both CAs; the old one signs.
-    case trust
-    /// Nodes trust both CAs; the new one signs.
-    case sign
-    /// Nodes trust only the new CA.
-    case retire
-
-    /// The step after this one.
-    public var next: Step? { Self.allCases.drop { $0 != self }.dropFirst().first }
-  }
-
   private let authority: Authority
   private let fleet: Name
   private let folder: SecretFolder
@@ -38,13 +25,13 @@ public struct AuthorityRotation {
   }
 
   /// Writes the CA's files as a step has them. The certificates that it signs are due for renewal afterwards.
-  public func advance(to step: Step) throws(HostError) -> Report {
+  public func advance(to step: RotationStep) throws(HostError) -> Report {
     do throws(MintingFailure) { return try write(step) } catch {
       return refusal(try error.reason(), help: "run `imagegen secrets \(fleet)`, and fix what it reports")
     }
   }
 
-  private func write(_ step: Step) throws(MintingFailure) -> Report {
+  private func write(_ step: RotationStep) throws(MintingFailure) -> Report {
     if step == .trust {
       if try exists(new.certificate), try read(new.certificate) == read(active.certificate) { try archive() }
       if authority.isOffline, try !exists(new.certificate) {

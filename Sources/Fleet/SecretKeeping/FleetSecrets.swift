@@ -1,7 +1,7 @@
 internal import Diagnostics
 public import FleetModel
-public import SecretGeneration
-internal import SecretStore
+internal import SecretGeneration
+public import SecretStore
 
 /// What the profiles of a fleet ask of its store.
 public struct FleetSecrets: Sendable {
@@ -31,7 +31,7 @@ public struct FleetSecrets: Sendable {
 
   var name: Name { fleet.name.value }
 
-  public var request: MintingRequest { MintingRequest(fleet: fleet, nodes: nodes, hasReleaseKey: true) }
+  var request: MintingRequest { MintingRequest(fleet: fleet, nodes: nodes, hasReleaseKey: true) }
 
   /// Each value of each declared secret: the fleet's first.
   public var declared: [DeclaredSecret] {

@@ -6,9 +6,13 @@ public import SecretStore
 
 /// What a command did to a store, or why it did nothing.
 public struct StoreOutcome: Sendable {
-  public var report = Report()
+  public var report: Report
   /// For people.
-  public var notes: [String] = []
+  public var notes: [String]
+  /// Whether a check has found something to create.
+  public var isIncomplete = false
+
+  public init(report: Report = Report(), notes: [String] = []) { (self.report, self.notes) = (report, notes) }
 }
 
 /// The way of every command into a store: is it the fleet's, then the change in a draft, then all of it or nothing.

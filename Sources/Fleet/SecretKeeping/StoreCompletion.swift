@@ -2,27 +2,40 @@ internal import Diagnostics
 internal import Encodings
 public import FleetModel
 internal import Host
-public import SecretGeneration
+internal import SecretGeneration
 public import SecretStore
 
 /// Gives a store what its fleet needs: mends merges, creates what is missing, renews what is due.
 public struct StoreCompletion {
   var change: StoreChange
-  public var request: MintingRequest
-  public var rotation: (authority: Authority, step: AuthorityRotation.Step)?
+  private(set) var request: MintingRequest
+  private var rotation: (authority: Authority, step: RotationStep)?
   let passphrases: Passphrases
   let now = HostClock.secondsSince1970
 
   var store: SecretFolder { change.store }
   var secrets: FleetSecrets { change.secrets }
 
+  /// - Parameters:
+  ///   - passphraseFiles: Their contents.
+  ///   - ask: Asks a person for the passphrase of a file.
   public init(
-    _ store: SecretFolder, for secrets: FleetSecrets, passphrases: Passphrases, offlineKeys: [OfflineKey]
-  ) {
+    _ store: SecretFolder, for secrets: FleetSecrets, offlineKeys: [(authority: Authority, path: String)],
+    passphraseFiles: [[UInt8]], ask: @escaping @Sendable (String) -> [UInt8]?
+  ) throws(SecretError) {
     change = StoreChange(store, for: secrets)
-    change.offlineKeys = offlineKeys
     request = secrets.request
-    self.passphrases = passphrases
+    passphrases = Passphrases(passphraseFiles.map(Passphrases.text(ofFile:)), ask: ask)
+    for (authority, path) in offlineKeys {
+      change.offlineKeys.append(try OfflineKey(of: authority, at: path, for: store))
+    }
+  }
+
+  /// Without this, no certificate is renewed.
+  public mutating func choose(_ choices: CertificateChoices) {
+    request.renewal = choices.renewal
+    request.clients = choices.clients.map { ClientCertificate($0.name, authority: $0.authority) }
+    rotation = choices.rotation
   }
 
   /// Asks only for a further release key, which a signer may keep in a store of their own.
@@ -41,13 +54,15 @@ public struct StoreCompletion {
       guard !outcome.report.hasErrors else { return outcome }
       let plan = try plan(draft, &outcome)
       outcome.report.merge(plan?.lacks ?? Report())
+      outcome.isIncomplete = plan?.mintable.isEmpty == false
       outcome.report.merge(try SharingAdvice(store: store, secrets: secrets).report())
       for secret in secrets.declared where secret.kind == .givenCertificate {
-        guard let facts = try? CertificateFacts(pem: draft.read(secret.files[1])) else { continue }
+        guard let facts = try? CertificateFacts(pem: draft.read(secret.pair.certificate)) else { continue }
         outcome.notes.append(
-          "\(secret.files[1]) is valid until \(CalendarDate(daysSince1970: facts.notAfter / 86_400).text)")
+          "\(secret.pair.certificate) is valid until \(CalendarDate(daysSince1970: facts.notAfter / 86_400).text)"
+        )
       }
-      if plan?.mintable.isEmpty == true, !outcome.report.hasErrors { outcome.notes.append(nothingMissing) }
+      if !outcome.isIncomplete, !outcome.report.hasErrors { outcome.notes.append(nothingMissing) }
       return outcome
     }.outcome
   }

@@ -1,6 +1,6 @@
 internal import Diagnostics
 internal import FleetModel
-public import SecretGeneration
+internal import SecretGeneration
 public import SecretStore
 
 /// What an operator supplies for a secret.

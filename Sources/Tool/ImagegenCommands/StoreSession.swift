@@ -7,7 +7,6 @@ internal import FleetModel
 internal import Host
 internal import Pipeline
 internal import Profiles
-internal import SecretGeneration
 internal import SecretKeeping
 internal import SecretStore
 
@@ -55,11 +54,21 @@ struct StoreSession {
 
   /// What completes the store, with the CA keys and passphrases of the command line.
   func completion() throws(CommandFailure) -> StoreCompletion {
-    let keys = try CertificateOptions.offlineKeys(session.arguments, of: secrets.fleet).map {
-      key throws(CommandFailure) in
-      try attempt { () throws(SecretError) in try OfflineKey(of: key.authority, at: key.path, for: store) }
+    let keys = try CertificateChoices.offlineKeys(session.arguments, of: secrets.fleet)
+    var files: [[UInt8]] = []
+    for path in session.arguments.values("passphrase-file") {
+      do throws(HostError) { files.append(try Self.input(path, limit: 4096)) } catch {
+        throw .environment(error)
+      }
     }
-    return StoreCompletion(store, for: secrets, passphrases: try passphrases(), offlineKeys: keys)
+    return try attempt { () throws(SecretError) in
+      try StoreCompletion(store, for: secrets, offlineKeys: keys, passphraseFiles: files) { file in
+        guard HostQuestion.isPossible else { return nil }
+        Console.say("Passphrase of \(file): ")
+        defer { Console.say("\n") }
+        return HostQuestion.hiddenAnswer()
+      }
+    }
   }
 
   /// Runs a step of the store.
@@ -76,23 +85,19 @@ struct StoreSession {
   func finish(next: String?, _ work: () throws(SecretError) -> StoreOutcome) throws(CommandFailure)
     -> ExitStatus
   {
-    var report = report
-    var notes: [String] = []
-    do throws(SecretError) {
-      let outcome = try work()
-      report.merge(outcome.report)
-      notes = outcome.notes
-    } catch {
+    var outcome = StoreOutcome()
+    do throws(SecretError) { outcome = try work() } catch {
       switch error {
-      case .flawed, .busy, .foreign: report.add(error.finding(in: store))
+      case .flawed, .busy, .foreign: outcome.report.add(error.finding(in: store))
       default: throw error.failure
       }
     }
-    if !report.hasErrors { notes.forEach(session.tell) }
+    var report = report
+    report.merge(outcome.report)
+    if !report.hasErrors { outcome.notes.forEach(session.tell) }
     try session.show(report, sources: registry)
-    for note in report.hasErrors ? notes : [next].compactMap(\.self) { session.tell(note) }
-    let isLacking = report.diagnostics.contains { $0.code == CertificateRules.missingMaterial.code }
-    return report.hasErrors || isLacking ? .findings : .done
+    for note in report.hasErrors ? outcome.notes : [next].compactMap(\.self) { session.tell(note) }
+    return report.hasErrors || outcome.isIncomplete ? .findings : .done
   }
 
   /// Prints the answer of a command that only reads.
@@ -113,23 +118,8 @@ struct StoreSession {
       status: .findings, message: "nothing was changed", help: "add --yes if you accept this")
   }
 
-  /// Passphrases of CA keys: from files, or from whoever sits at the terminal.
-  private func passphrases() throws(CommandFailure) -> Passphrases {
-    var given: [[UInt8]] = []
-    for path in session.arguments.values("passphrase-file") {
-      do throws(HostError) {
-        let bytes =
-          try path == "-" ? HostStream.readStandardInput(limit: 4096) : HostFile.read(path, limit: 4096)
-        given.append(Passphrases.text(ofFile: bytes))
-      } catch {
-        throw .environment(error)
-      }
-    }
-    return Passphrases(given) { file in
-      guard HostQuestion.isPossible else { return nil }
-      Console.say("Passphrase of \(file): ")
-      defer { Console.say("\n") }
-      return HostQuestion.hiddenAnswer()
-    }
+  /// A file or a pipe of the command line; `-` is standard input.
+  static func input(_ path: String, limit: Int) throws(HostError) -> [UInt8] {
+    try path == "-" ? HostStream.readStandardInput(limit: limit) : HostFile.readStream(path, limit: limit)
   }
 }

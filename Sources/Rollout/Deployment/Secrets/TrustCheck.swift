@@ -66,7 +66,7 @@ struct TrustCheck {
       (try? store?.read(SecretFile.authority(authority, generation: generation).certificate)).map(Self.keys)
     }
     guard let old = keys("old"), let new = keys("new") else { return nil }
-    let command = { (step: AuthorityRotation.Step) in
+    let command = { (step: RotationStep) in
       "`\(next.command("secrets", "--rotate", authority.description, "--step", step.rawValue))`"
     }
     if Self.agree(running, new + old) { return command(.sign) }

@@ -1,15 +1,13 @@
 internal import CommandLineKit
 internal import Diagnostics
 internal import FleetModel
-internal import SecretGeneration
+internal import SecretKeeping
+internal import SecretStore
 
 /// The options of `secrets` that concern certificates.
-struct CertificateOptions {
-  let renewal: MintingRequest.Renewal
-  private(set) var clients: [ClientCertificate] = []
-  private(set) var rotation: (authority: Authority, step: AuthorityRotation.Step)?
-
+extension CertificateChoices {
   init(_ arguments: ParsedArguments, fleet: Fleet) throws(CommandFailure) {
+    self.init()
     if let one = ["check", "release-key"].first(where: arguments.flag),
       let other = ["renew", "new-keys", "client", "rotate"].first(where: arguments.flag)
     {
@@ -21,17 +19,15 @@ struct CertificateOptions {
     if arguments.flag("ca"), !arguments.flag("client") {
       throw .usage("--ca needs --client", help: "add --client NAME")
     }
-    renewal =
-      arguments.flag("check")
-      ? .none : arguments.flag("new-keys") ? .withNewKeys : arguments.flag("renew") ? .all : .due
+    (renewsAll, replacesKeys) = (arguments.flag("renew"), arguments.flag("new-keys"))
     for word in arguments.values("client") {
       guard let name = Name(word) else {
         throw .usage("--client needs a name of lower-case letters, digits and hyphens, not \(word)")
       }
       clients.append(
-        ClientCertificate(name, authority: try Self.authority(arguments.value("ca"), of: fleet).name.value))
+        (name, try Self.authority(arguments.value("ca"), of: fleet).name.value))
     }
-    if let step = arguments.value("step").flatMap(AuthorityRotation.Step.init) {
+    if let step = arguments.value("step").flatMap(RotationStep.init) {
       rotation = (try Self.authority(arguments.value("rotate"), of: fleet), step)
     }
   }

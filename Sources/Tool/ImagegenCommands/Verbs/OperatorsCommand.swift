@@ -48,9 +48,7 @@ struct OperatorsCommand {
   private func add(_ name: Name, keyFile path: String) throws(CommandFailure) -> ExitStatus {
     let bytes: [UInt8]
     do throws(HostError) {
-      bytes =
-        try path == "-"
-        ? HostStream.readStandardInput(limit: 1 << 16) : HostFile.readStream(path, limit: 1 << 16)
+      bytes = try StoreSession.input(path, limit: 1 << 16)
     } catch {
       throw CommandFailure(
         status: .environment, message: error.message, help: "name a file that has the public key")

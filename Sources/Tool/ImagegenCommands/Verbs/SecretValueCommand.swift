@@ -4,7 +4,6 @@ internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import Host
-internal import SecretGeneration
 internal import SecretKeeping
 internal import SecretStore
 
@@ -100,11 +99,7 @@ struct SecretValueCommand {
     guard !paths.isEmpty || !HostTerminal.isTerminal(0) else { return .line(try typedValue(for: secret)) }
     do throws(HostError) {
       guard !paths.isEmpty else { return .line(try HostStream.readStandardInput(limit: limit)) }
-      return .files(
-        try paths.map { path throws(HostError) in
-          try path == "-"
-            ? HostStream.readStandardInput(limit: limit) : HostFile.readStream(path, limit: limit)
-        })
+      return .files(try paths.map { path throws(HostError) in try StoreSession.input(path, limit: limit) })
     } catch {
       guard error.isLackOfSpace else { throw .environment(error) }
       throw CommandFailure(

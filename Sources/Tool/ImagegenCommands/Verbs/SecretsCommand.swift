@@ -2,7 +2,6 @@ internal import CommandLineKit
 internal import Deployment
 internal import Diagnostics
 internal import FleetModel
-internal import SecretGeneration
 internal import SecretKeeping
 internal import SecretStore
 
@@ -23,10 +22,9 @@ enum SecretsCommand {
       let fleet = try StoreSession(
         session, fleet: arguments.operands.first, naming: "`imagegen secrets FLEET`")
     else { return .findings }
-    let options = try CertificateOptions(arguments, fleet: fleet.secrets.fleet)
+    let options = try CertificateChoices(arguments, fleet: fleet.secrets.fleet)
     var completion = try fleet.completion()
-    (completion.request.renewal, completion.request.clients) = (options.renewal, options.clients)
-    completion.rotation = options.rotation
+    if !arguments.flag("check") { completion.choose(options) }
     if let word = arguments.value("release-key") {
       guard let name = Name(word) else {
         throw .usage("--release-key needs a name of lower-case letters, digits and hyphens, not \(word)")

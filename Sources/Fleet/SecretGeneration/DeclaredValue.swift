@@ -1,34 +1,10 @@
 internal import Diagnostics
-public import FleetModel
+internal import FleetModel
 internal import Host
 public import SecretStore
 
-/// One value of a secret that the profiles declare: the fleet's, or one node's.
-public struct DeclaredSecret: Sendable {
-  public let declaration: SecretDeclaration
-  public let node: Name?
-  private let fleet: Name
-
-  public init(_ declaration: SecretDeclaration, of node: Name?, in fleet: Name) {
-    (self.declaration, self.node, self.fleet) = (declaration, node, fleet)
-  }
-
-  public var name: Name { declaration.name.value }
-  public var kind: SecretDeclaration.Kind { declaration.kind.value }
-
-  /// Its private file.
-  public var file: SecretFile {
-    kind == .givenCertificate ? pair.key : node.map { .own(name, of: $0) } ?? .shared(name)
-  }
-
-  /// All its files, the private one first.
-  public var files: [SecretFile] { kind == .givenCertificate ? [pair.key, pair.certificate] : [file] }
-
-  var pair: SecretFile.Pair { SecretFile.givenCertificate(name, of: node) }
-
-  /// What gives it a new value.
-  public var command: String { declaration.command(in: fleet, on: node) }
-
+/// Generating and checking the value of a declared secret.
+extension DeclaredSecret {
   /// Why a value cannot be of this kind; `nil` if it can.
   public func fault(ofSize size: Int) -> String? {
     SecretValue.sizes(of: kind).contains(size)
