@@ -137,6 +137,12 @@ struct ConfirmationUnit {
     return nil
   }
 
+  /// Removes what a run has left that was cut off in `write`. Where that fails, the next `write` does it.
+  static func removeUnfinished(from tree: NodeTree) {
+    let fresh = path + Switching.nextSuffix
+    _ = lenient { () throws(NodeFailure) in if try tree.status(fresh) != nil { try tree.remove(fresh) } }
+  }
+
   /// Writes the unit where it differs, and has it on the disk.
   static func write(to tree: NodeTree, program: String) throws(NodeFailure) {
     let bytes = Array(text(program: program).utf8)

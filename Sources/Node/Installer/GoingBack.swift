@@ -162,7 +162,13 @@ extension Session {
     let old = try asRefusal { () throws(NodeFailure) in try Recovery.former(tree) }
     let changed = activation.changed(back: new, to: old)
     if !options.noStart { activation.announce(from: new, to: old) }
-    try asRefusal { () throws(NodeFailure) in try Switching(tree).goBack(to: old?.id) }
+    try asRefusal { () throws(NodeFailure) in
+      do throws(NodeFailure) { try Switching(tree).goBack(to: old?.id) } catch {
+        // Once the pointer has moved, the services have to follow it.
+        guard try InstalledRelease.name(tree, Places.current) == old?.id else { throw error }
+        try tree.sync(Places.state)
+      }
+    }
     // Before its services start: foreign files that the release has replaced come back.
     let problem = lenient { () throws(NodeFailure) in try Recovery.run(tree) }
     return start(old, after: new, changed) { () throws(NodeFailure) in

@@ -21,6 +21,7 @@ enum Recovery {
     let log = TransactionLog(tree)
     guard let records = try log.records() else {
       try Confirmation.forget(tree)
+      ConfirmationUnit.removeUnfinished(from: tree)
       return .nothing
     }
     if try Confirmation.pending(tree) != nil { return .unconfirmed }
