@@ -68,11 +68,11 @@ class Checkouts(LabCase):
 
 class Shop(Checkouts):
     example = HERE / "team"
+    fleet = "shop"
 
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.lab.fleet, cls.lab.profiles = "shop", cls.lab.profiles.rename(cls.lab.profiles.with_name("shop"))
         for node in NODES.keys() - cls.nodes.keys():
             (cls.lab.profiles / f"nodes/{node}.yaml").unlink()
         cls.lab.pin()

@@ -12,11 +12,7 @@ COMMIT = "git init -q; git add -A; git -c user.name=laptop -c user.email=laptop@
 
 class TeamCase(LabCase):
     example = HERE / "team"
-
-    @classmethod
-    def setUpClass(cls):
-        super().setUpClass()
-        cls.lab.fleet, cls.lab.profiles = "shop", cls.lab.profiles.rename(cls.lab.profiles.with_name("shop"))
+    fleet = "shop"
 
     def other(self, line, status=None):
         return self.lab.run(f"cd ../other; {line}", status)

@@ -73,8 +73,8 @@ class Command:
 class Lab:
     """Moves this process into the hosts' network, which nothing else can reach."""
 
-    def __init__(self, example, nodes, cleanup):
-        self.fleet, self.nodes, self.sequence = example.name, {}, 1
+    def __init__(self, example, nodes, cleanup, fleet=None):
+        self.fleet, self.nodes, self.sequence = fleet or example.name, {}, 1
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="rollout.", dir="/tmp"))
         cleanup(subprocess.run, ["rm", "-rf", "--one-file-system", self.directory])
         self.project = self.directory / "project"
@@ -214,10 +214,11 @@ class LabCase(unittest.TestCase):
     """The tests of a class share their hosts."""
 
     example, nodes = "profiles/examples/clusters/etcd", NODES
+    fleet = None  # Default: the name of the example's directory.
 
     @classmethod
     def setUpClass(cls):
         # unittest skips its cleanups when it is interrupted, and the hosts would keep running.
         atexit.register(cls.doClassCleanups)
         signal.signal(signal.SIGTERM, signal.default_int_handler)
-        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup)
+        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet)

@@ -17,12 +17,12 @@ class SiteCase(LabCase):
     """An operator whose ~/.ssh and /etc/ssh/ssh_config are files of the lab."""
 
     example, nodes = "Tests/Rollout/Lab/team", {"node01": FIRST}
+    fleet = "shop"
 
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
         lab = cls.lab
-        lab.fleet, lab.profiles = "shop", lab.profiles.rename(lab.profiles.with_name("shop"))
         lab.run('rm profiles/shop/nodes/*; mkdir -p "$LAB/home/.ssh"; echo "root:x:0:0::$LAB/home:/bin/sh" >"$LAB/passwd"')
         mounts = 'mount --bind "$LAB/passwd" /etc/passwd; mount --bind "$LAB/ssh_config" /etc/ssh/ssh_config; exec "$0" "$@"'
         program = shlex.quote(lab.environment["IMAGEGEN"])
