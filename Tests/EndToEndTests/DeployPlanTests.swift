@@ -22,9 +22,16 @@ import Testing
         "bin/ssh",
         """
         #!/bin/sh
-        while [ $# -gt 0 ] && [ "$1" != -- ]; do shift; done
+        case " $* " in *' -G '*) exec /usr/bin/ssh "$@" ;; esac
+        while [ $# -gt 0 ] && [ "$1" != -- ]; do
+          case $1 in -oControlPath=/*) socket=${1#*=} ;; esac
+          shift
+        done
         [ ! -e "answers/$2.error" ] || { cat "answers/$2.error" >&2; exit 255; }
-        if grep -aq 'echo "architecture'; then cat "answers/$2"; fi
+        # Without a command, this is the login of a shared connection.
+        [ $# -gt 2 ] || exec touch "$socket"
+        read -r brace && read -r announcement && eval "$announcement"
+        case $(tr -d '\\0') in *'echo "architecture'*) cat "answers/$2" ;; esac
         """)
       try place.require("secrets", "etcd")
     }

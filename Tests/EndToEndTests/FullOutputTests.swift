@@ -27,6 +27,7 @@ import Testing
     ],
     "bringup": ["plasmacloud", "plasmacloud --format json", "plasmacloud --runbook"],
     "secrets": ["--check plasmacloud --format json"],
+    "operators": ["list --fleet plasmacloud --format json"],
     "publish": ["--list --to pxe"],
     "schema": [""], "completions": ["bash"], "man": [""],
   ]

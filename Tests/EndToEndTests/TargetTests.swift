@@ -70,10 +70,10 @@ import Testing
 
   /// Options that write nothing, or say more about what another one writes.
   private static let others: [String: String] = [
-    "": "color format help jobs profiles quiet version",
+    "": "color format help identity jobs profiles quiet version",
     "init": "nixos out secrets", "list": "NODE out secrets", "pin": "FLEET input out secrets",
     "check": "NODE explain out secrets",
-    "build": "NODE all secrets signatures",
+    "build": "NODE all extra-files secrets signatures",
     "diff": "NODE against fail-on out secrets signatures",
     "lint": """
     PATH baseline closed diff fail-on ignore node out root secrets security select systemd-version user
@@ -85,7 +85,11 @@ import Testing
     secrets serial stop systemd-version target user uuid
     """,
     "bringup": "FLEET only out runbook secrets",
-    "secrets": "FLEET ca check client out passphrase-file renew rotate step",
+    // --ca-key creates only a file that is missing.
+    "secrets":
+      "NAME ca ca-key check client from new-keys node out passphrase-file renew rotate start-anew step yes",
+    // It writes to the store as `secrets` does.
+    "operators": "ACTION NAME fleet out secrets",
     "prove": "NODE accel firmware grub installer ipxe kernel modules out secrets server timeout",
     "publish": """
     NODE again all arm dhcp dry-run grub installer ipxe kernel modules out require-proof secrets server sign-cert \
@@ -94,7 +98,7 @@ import Testing
     // It writes results as `build` does.
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
-    together without yes at-once \
+    together without yes at-once recover-secret replace-key restore-secret start-anew \
     dry-run install kexec wipe
     """,
     "rollback":

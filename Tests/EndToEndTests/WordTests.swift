@@ -8,7 +8,7 @@ import Testing
   private static let verbs = [
     "init", "check", "build", "diff", "list", "pin", "lint", "explain", "graph", "simulate", "bringup",
     "secrets",
-    "prove",
+    "operators", "prove",
     "publish",
     "serve", "deploy", "rollback", "status", "history", "run",
     "schema",

@@ -34,10 +34,11 @@ class OneStore(StoreCase):
         self.two.run("rm profiles/shop/secret-store.id")
         self.two.refuses("imagegen secrets shop", "CE040")
 
-    def test_examples_have_any_number_of_stores_but_their_copies_have_one(self):
+    def test_examples_have_any_number_of_stores_but_a_copy_that_can_be_deployed_has_one(self):
         shutil.copytree(HERE.parents[1] / "profiles", self.two.path / "profiles")
-        self.two.run("imagegen secrets unibus; imagegen secrets unibus --secrets other")
-        self.two.run("cp -r profiles/unibus own; imagegen secrets --profiles own")
+        self.two.run("imagegen secrets plasmacloud; imagegen secrets plasmacloud --secrets other")
+        self.two.run("cp -r profiles/unibus own; imagegen secrets --profiles own; imagegen secrets --profiles own --secrets other")
+        self.two.run("sed -i s/203.0.113.10/10.0.0.10/ own/nodes/magnus.yaml")
         self.two.refuses("imagegen secrets --profiles own --secrets other", "CE050")
 
     def test_a_copied_fleet_with_another_name_gets_its_own_store(self):

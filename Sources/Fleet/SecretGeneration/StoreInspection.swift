@@ -123,6 +123,7 @@ struct StoreInspection {
     }
     add(
       CertificateRules.flawedFile, "\(file) \(flaw.message)", subject,
-      help: flaw.help(for: file, at: folder.path(of: file)))
+      help: flaw == .empty && !folder.isSealed
+        ? removal(of: [file]) : flaw.help(for: file, at: folder.path(of: file)))
   }
 }

@@ -15,6 +15,8 @@ public struct FleetSecrets: Sendable {
   private(set) var logins: [String: Span?] = [:]
   /// For each secret whose value is in a variable, one such variable.
   private(set) var variables: [Name: VariableName] = [:]
+  /// Whether a voter has an address that is reserved for documentation. `deploy` then refuses every node.
+  private(set) var hasPlaceholderVoter = false
   private var diskPassphrases = Set<Name>()
 
   public init(_ fleet: Fleet, profiles: String) { (self.fleet, self.profiles) = (fleet, profiles) }
@@ -25,6 +27,11 @@ public struct FleetSecrets: Sendable {
     for key in node.access.authorizedKeys { logins[key.value] = .some(key.span) }
     for case .variables(let all) in node.deliveries.map(\.reference) {
       for variable in all { variables[variable.secret] = variable.name }
+    }
+    if node.memberships.contains(where: \.votes),
+      node.addresses.contains(where: \.address.value.isDocumentation)
+    {
+      hasPlaceholderVoter = true
     }
     diskPassphrases.formUnion((node.disk?.passphrases ?? []).map(\.secret.value))
   }

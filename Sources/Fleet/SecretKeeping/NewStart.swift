@@ -32,7 +32,7 @@ public struct NewStart {
     let (files, certificates) = try SecretError.onHost { () throws(HostError) in
       (try completion.store.files(), try completion.request.certificates(in: completion.store))
     }
-    let identity = try StoreIdentity(of: secrets)
+    let identity = try StoreIdentity(of: secrets, for: store)
     let isOther = identity.findings(ofOther: store).hasErrors
     count(kept: abandoned == nil ? Set(files) : [], certificates, isOther: isOther)
     orphans = Set(orphans).intersection(files).sorted()

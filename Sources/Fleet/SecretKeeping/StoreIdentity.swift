@@ -11,7 +11,7 @@ struct StoreIdentity {
   private static let examples = ".example-fleets"
 
   private let secrets: FleetSecrets
-  private let isExample: Bool
+  private var isExample: Bool
   /// Identifiers of the release keys that the store has had.
   private var keys = Set<String>()
   private var files = Set<SecretFile>()
@@ -27,7 +27,7 @@ struct StoreIdentity {
     isExample = KeyText.lines(list).contains { "\(parent)/\($0[0])" == folder }
   }
 
-  init(of secrets: FleetSecrets) throws(SecretError) {
+  init(of secrets: FleetSecrets, for store: SecretFolder) throws(SecretError) {
     self.init(new: secrets)
     let bytes: [UInt8]
     do throws(HostError) { bytes = try HostFile.read(path, limit: 64 << 20) } catch {
@@ -49,7 +49,10 @@ struct StoreIdentity {
       throw .refused("\(path) is damaged", help: "restore it from git's history")
     }
     // Another name: the directory was copied to begin another fleet.
-    if fleets[0] == secrets.name.description { (self.keys, self.files) = (Set(keys), Set(files)) }
+    guard fleets[0] == secrets.name.description else { return }
+    // An example that was copied, or is of an earlier version, may be tried with other stores until it can be deployed.
+    isExample = isExample || secrets.hasPlaceholderVoter && Self.keys(of: store).isDisjoint(with: keys)
+    if !isExample { (self.keys, self.files) = (Set(keys), Set(files)) }
   }
 
   /// Says if a store is not the fleet's.
@@ -99,7 +102,7 @@ struct StoreIdentity {
 
   /// The files of a store that an identity lists.
   func files(in store: SecretFolder) throws(SecretError) -> Set<SecretFile> {
-    Set(try tracked(in: store, thatExist: true).map(\.file))
+    isExample ? [] : Set(try tracked(in: store, thatExist: true).map(\.file))
   }
 
   /// Adds what a store has now. Returns whether the file has changed.

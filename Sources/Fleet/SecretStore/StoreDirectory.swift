@@ -38,7 +38,10 @@ struct StoreDirectory: Sendable {
   /// `nil` if there is no such file. A link is not followed.
   func status(_ name: String) throws(HostError) -> (kind: FileKind, mode: UInt16, size: Int)? {
     if let pending = pending(name) { return pending.map { (.file, $0.mode, $0.bytes.count) } }
-    return try HostFile.status(path + "/" + name).map { ($0.kind, $0.mode, $0.size) }
+    if let status = try HostFile.status(path + "/" + name) { return (status.kind, status.mode, status.size) }
+    // A store that is not a directory must not pass for an empty one.
+    do throws(HostError) { _ = try HostFolder(path) } catch { if !error.isAbsence { throw error } }
+    return nil
   }
 
   /// `nil` if there is no such file. The mode is that of the file that was read.
@@ -121,10 +124,12 @@ struct StoreDirectory: Sendable {
       try writer.write(content.bytes)
       if !isLarge { try writer.sync() }
     }
-    let folders = Set(changes.compactMap { $0.name.split(separator: "/").dropLast().first }).map {
-      "\(path)/\($0)"
+    let folders = Set(changes.compactMap { $0.name.split(separator: "/").dropLast().first }).map(String.init)
+    for folder in folders {
+      try HostFile.makeDirectories("\(path)/\(folder)", mode: 0o700)
+      // Refuses a link, which could lead anywhere.
+      _ = try root.open(folder)
     }
-    for folder in folders { try HostFile.makeDirectories(folder, mode: 0o700) }
     if isLarge { try root.syncFileSystem() }
     for (index, change) in changes.enumerated() {
       let target = path + "/" + change.name
@@ -136,6 +141,7 @@ struct StoreDirectory: Sendable {
       }
     }
     guard !isLarge else { return try root.syncFileSystem() }
-    for folder in folders + [path] { try HostFolder(folder).sync() }
+    for folder in folders { try root.open(folder).sync() }
+    try root.sync()
   }
 }

@@ -42,8 +42,8 @@ import Testing
   @Test func `the help for a password in plain text leads to a valid profile`() throws {
     let help = try #require(
       try TextFleet(service: "environment: {DB_PASSWORD: hunter2}").findings.first?.help)
-    let line = try #require(help.split(separator: "`").last).replacing("NAME", with: "password")
-    #expect(try TextFleet(service: "environment: {\(line)}").codes == [])
+    let value = try #require(help.firstMatch(of: /write (.*) here/)).1.replacing("NAME", with: "password")
+    #expect(try TextFleet(service: "environment: {DB_PASSWORD: \(value)}").codes == [])
   }
 
   // MARK: References inside a text

@@ -84,11 +84,11 @@ struct NodeAnswerTests {
         attest {"predicate":{"differences":[{"path":"/etc/a","what":"content differs"}]}}
         architecture x86_64
         system debian 12
-        key /etc/imagegen/keys.d/release.pub
+        trust.release.pub ZWQyNTUxOSAxY2Q1OWRiNTRkODY3MzU4IE1SdklWVEt2SUkvTXhGSEpEcFdaN1hrZ1pyVkZMSHNqSkNTRXFXUGl4NFk9Cg==
 
         """.utf8))
     let status = try #require(answer.status)
-    #expect(answer.installer == "00ff" && answer.hasKeys && answer.system == "debian 12")
+    #expect(answer.installer == "00ff" && answer.trust.trusted.count == 1 && answer.system == "debian 12")
     #expect(status.release?.version == "0.2.0")
     #expect(status.broken == ["a.service"])
     #expect(status.differences == ["/etc/a"])

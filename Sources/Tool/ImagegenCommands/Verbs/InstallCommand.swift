@@ -40,10 +40,7 @@ enum InstallCommand {
       "The installation wipes these disks:\n" + TextTable.text([["NODE", "DISK", "SERIAL", "SIZE"]] + rows))
     if !session.arguments.flag("dry-run") {
       if session.arguments.flag("yes") { return true }
-      if HostQuestion.isPossible {
-        Console.say("Wipe them? [y/N] ")
-        if ["y", "yes"].contains(HostQuestion.answer()?.lowercased()) { return true }
-      }
+      if Console.agrees("Wipe them?") { return true }
     }
     session.tell("nothing was changed; use --yes to install")
     return false

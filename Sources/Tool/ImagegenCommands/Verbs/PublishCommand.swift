@@ -74,8 +74,8 @@ enum PublishCommand {
     request.confirm = { machines in
       Console.say(table(machines))
       guard asks else { return true }
-      Console.say("Wipe \(machines.count == 1 ? "this machine" : "these \(machines.count) machines")? [y/N] ")
-      return ["y", "yes"].contains(HostQuestion.answer()?.lowercased())
+      return Console.agrees(
+        "Wipe \(machines.count == 1 ? "this machine" : "these \(machines.count) machines")?")
     }
     let published = try await Publication(request)
     for note in published.notes { session.tell("  note: \(note)") }
