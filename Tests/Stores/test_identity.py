@@ -9,8 +9,8 @@ class OneStore(StoreCase):
     def test_a_fresh_clone_gets_no_second_store(self):
         two = self.clone(self.two)
         for words in ["secrets", "secrets shop --check", "secrets set token", "secrets replace admin",
-                      "secrets shop --client app", "operators add two $KEYS/two.pub"]:
-            two.refuses(f"imagegen {words}", "CE050", text=b"value")
+                      "secrets shop --client app", "deploy shop", "operators add two $KEYS/two.pub"]:
+            two.refuses(f"unshare --map-root-user --net imagegen {words}", "CE050", text=b"value")
 
     def test_a_store_that_was_made_elsewhere_is_refused(self):
         self.clone(self.two).run("rm profiles/shop/secret-store.id; echo x | imagegen secrets set token; git checkout -q .")

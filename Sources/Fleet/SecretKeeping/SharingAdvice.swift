@@ -95,7 +95,7 @@ struct SharingAdvice {
       ),
       (
         "the key that signs releases", [.releaseKey],
-        "replace it as docs/signing.md says: begin with `imagegen secrets \(fleet) --release-key next`"
+        "follow all steps of \"Replacing a key\" in docs/signing.md"
       ),
     ]
   }

@@ -1,8 +1,8 @@
-internal import Diagnostics
+public import Diagnostics
 internal import FleetModel
 internal import Host
 internal import SecretGeneration
-internal import SecretStore
+public import SecretStore
 
 /// `secret-store.id` beside `fleet.yaml`. It is committed, so every checkout knows that the fleet has a store, which one
 /// that is, and which of its files must not be generated a second time.
@@ -144,5 +144,13 @@ struct StoreIdentity {
   private static func keys(of store: SecretFolder) -> Set<String> {
     let files = ((try? store.releaseFiles()) ?? []).filter(\.isPrivate)
     return Set(files.compactMap { ReleasePublicKey(of: $0, in: store)?.identifier })
+  }
+}
+
+extension FleetSecrets {
+  /// Says if the fleet has a store, and this checkout has nothing of it.
+  public func findings(ofAbsent store: SecretFolder) -> Report {
+    guard (try? store.files())?.isEmpty == true else { return Report() }
+    return (try? StoreIdentity(of: self, for: store))?.findings(ofOther: store) ?? Report()
   }
 }

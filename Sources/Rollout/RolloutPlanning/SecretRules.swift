@@ -41,6 +41,14 @@ public enum SecretRules {
     why: "The service goes on reading the variables of the active release, with the old value.",
     example: "imagegen deploy shop --secrets-only", instead: "imagegen deploy shop")
 
+  /// A key that only the node has.
+  public static let unknownKey = Rule(
+    "RO055", "unknown-release-key", .warning,
+    finds: "A node that trusts a release key which is not in the store.",
+    why: "Whoever has that key can still sign releases for the node, such as an operator who has left.",
+    example: "release.key is replaced in the store, and the old release.pub stays in keys.d",
+    instead: "imagegen run node01 -c 'grep -l KEY-ID /etc/imagegen/keys.d/*.pub | xargs rm'")
+
   /// All of them.
-  public static let all = [untrusted, stale, dataKey, record, needsRelease]
+  public static let all = [untrusted, stale, dataKey, record, needsRelease, unknownKey]
 }

@@ -7,6 +7,11 @@ from lab import HERE, LabCase
 PLANTED = b"planted-7f3a \"to'ken\" $HOME %n \\ \nsecond line"
 SECRETS = "sha256sum /etc/imagegen/secrets/data-key /etc/imagegen/secrets/admin"
 PUSH = "git add -A; git commit -qm change; git push -q origin HEAD"
+NEW_RELEASE_KEY = """imagegen secrets --release-key next; cd secrets/shop/keys
+    for node in node0{1,2,3}; do
+      imagegen run $node -c 'read -r type id key && echo "$type $id $key" > /etc/imagegen/keys.d/$id.pub' < release-next.pub
+    done
+    rm release.*; mv release-next.key release.key; mv release-next.pub release.pub; cd ~/fleet; imagegen secrets"""
 
 
 class Team(LabCase):
@@ -57,7 +62,10 @@ class Team(LabCase):
         history = re.findall(r"(deploy|rollback) +(\S+) +[0-9a-f]{12} +(\w+) .* done", self.by("two", "imagegen history"))
         self.assertEqual(history, [("rollback", "0.1.0", "one"), ("deploy", "0.3.0", "ci"), ("deploy", "0.2.0", "two"),
                                    ("deploy", "0.1.0", "one")])
-        self.by("two", f"imagegen operators remove one; {self.release(4)}; imagegen status shop")
+        said = self.by("two", f"imagegen operators remove one; {NEW_RELEASE_KEY}; imagegen status shop")
+        for _ in lab.nodes:
+            said = self.by("two", re.search("(?s)RO055.*?`(.*?)`", said)[1] + "; imagegen status shop")
+        self.assertNotIn("RO055", said + self.by("two", self.release(4)))
         self.assertIn("before an operator was removed", self.by("ci", job, 1))
         self.assertEqual((lab.versions(), lab.on("node01", SECRETS)), (["0.4.0"] * 3, secrets))
 

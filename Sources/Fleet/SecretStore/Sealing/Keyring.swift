@@ -83,7 +83,8 @@ public final class Keyring: Sendable {
       throw Self.locked(
         "\(directory.path) is encrypted, and "
           + (sources.isEmpty
-            ? "there is no identity to open it with" : "no operator has the identity \(tried)"),
+            ? "there is no identity in ~/.ssh or ~/.config/age/keys.txt, and $\(Self.keyVariable) is empty"
+            : "no operator has the identity \(tried)"),
         help:
           "name your private key with --identity FILE, or set $\(Self.keyVariable); for access, send your public key "
           + "to an operator (\(names)), who runs `imagegen operators add`")

@@ -75,9 +75,9 @@ extension FleetDeployment {
         help: "run `imagegen-install releases` on the node to see why")
     }
     guard let target else {
-      let versions = kept.map(\.release.version).joined(separator: ", ")
+      let versions = kept.filter { $0.details?.problem == nil }.map(\.release.version).joined(separator: ", ")
       return node.finding(
-        HistoryRules.notKept, "does not keep \(wanted)" + (kept.isEmpty ? "" : ", only \(versions)"),
+        HistoryRules.notKept, "does not keep \(wanted)" + (versions.isEmpty ? "" : ", only \(versions)"),
         help: redeployment + "; or leave the node out with --without \(node.name)")
     }
     guard let problem = target.details?.problem else { return Report() }

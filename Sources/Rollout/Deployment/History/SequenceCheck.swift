@@ -59,7 +59,7 @@ struct SequenceCheck {
   private func refusal(_ rule: NodeRule, _ message: String, _ step: DeploymentStep) -> Report {
     guard step.preview?.refusals.contains(where: { $0.rule == rule }) != true else { return Report() }
     let refusal = NodeRefusal(
-      rule, message, help: "merge that change and increase release.sequence in fleet.yaml")
+      rule, message, help: "merge that change if you lack it, and increase release.sequence in fleet.yaml")
     return step.node.finding(
       RolloutRules.refused, "refuses the release: \(refusal.text)", help: refusal.help(next))
   }

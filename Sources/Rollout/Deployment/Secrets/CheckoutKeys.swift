@@ -62,14 +62,22 @@ struct CheckoutKeys: Sendable {
     _ nodes: [DeploymentNode], _ survey: FleetSurvey, _ next: NextCommands, severity: Severity? = nil
   ) -> Report {
     var names: [Distrust: [Name]] = [:]
+    var surplus: [String: [DeploymentNode]] = [:]
+    var isTrustedElsewhere = false
     for node in nodes {
-      guard let answer = survey[node.name], !node.identityFindings(answer).hasErrors,
-        let distrust = distrust(of: node, answer)
-      else { continue }
-      names[distrust, default: []].append(node.name)
+      guard let answer = survey[node.name], !node.identityFindings(answer).hasErrors else { continue }
+      if let distrust = distrust(of: node, answer) {
+        names[distrust, default: []].append(node.name)
+      } else if !answer.trust.keys.isEmpty {
+        isTrustedElsewhere = true
+        for key in answer.trust.trusted.subtracting(published.map(\.key.identifier)) {
+          surplus[key, default: []].append(node)
+        }
+      }
     }
-    return names.sorted { $0.value[0] < $1.value[0] }.reduce(into: Report()) { report, group in
-      let (reason, help) = explain(group.key, next)
+    return names.sorted { $0.value[0] < $1.value[0] }.reduce(into: unknownKeys(surplus, next)) {
+      report, group in
+      let (reason, help) = explain(group.key, isTrustedElsewhere: isTrustedElsewhere, next)
       report.add(
         Diagnostic(
           SecretRules.untrusted, "this checkout is not trusted by \(group.value.abridged): \(reason)",
@@ -78,7 +86,24 @@ struct CheckoutKeys: Sendable {
     }
   }
 
-  private func explain(_ distrust: Distrust, _ next: NextCommands) -> (reason: String, help: String) {
+  private func unknownKeys(_ nodes: [String: [DeploymentNode]], _ next: NextCommands) -> Report {
+    nodes.sorted { $0.key < $1.key }.reduce(into: Report()) { report, entry in
+      let (key, nodes) = entry
+      let removal =
+        "imagegen run \(nodes[0].identity) -c 'grep -l \(key) \(NodeTrust.directory)/*.pub | xargs rm'"
+      report.add(
+        Diagnostic(
+          SecretRules.unknownKey,
+          "the release key \(key) is trusted by \(nodes.map(\.name).abridged), but is not in \(store.path)",
+          at: nil,
+          help: "if another operator or signer uses it, get its .pub; if it was replaced, run "
+            + "`\(next.placed(removal))`, likewise for each node", node: nodes[0].name.description))
+    }
+  }
+
+  private func explain(_ distrust: Distrust, isTrustedElsewhere: Bool, _ next: NextCommands) -> (
+    reason: String, help: String
+  ) {
     let list = { (keys: Set<String>) in keys.sorted().joined(separator: ", ") }
     let anew = "`\(next.command("deploy", "--start-anew"))`"
     let get = "get the fleet's current store from git, from whoever deployed last or from a backup"
@@ -89,7 +114,11 @@ struct CheckoutKeys: Sendable {
     switch distrust {
     case .otherKeys(let keys):
       let own = held.isEmpty ? "no private release key" : "the release key \(list(held))"
-      return ("\(store.path) has \(own)" + (keys.isEmpty ? "" : ", and needs \(list(keys))"), lost)
+      let missed = "; if a node has missed a new release key, copy that to it as docs/signing.md says"
+      return (
+        "\(store.path) has \(own)" + (keys.isEmpty ? "" : ", and needs \(list(keys))"),
+        lost + (isTrustedElsewhere ? missed : "")
+      )
     case .revoked:
       return (
         "its release key \(list(held)) is revoked",

@@ -8,6 +8,8 @@ internal import FleetModel
 internal import Host
 internal import Pipeline
 internal import Profiles
+internal import SecretKeeping
+internal import SecretStore
 
 /// `imagegen deploy` and `imagegen rollback`: releases on running nodes.
 struct DeployCommand {
@@ -23,6 +25,9 @@ struct DeployCommand {
     var report = selection.report.errors
     for part in selection.parts where !report.hasErrors {
       if options.builds {
+        let secrets = FleetSecrets(part.context.fleet, profiles: part.context.profiles.folder)
+        report.merge(secrets.findings(ofAbsent: session.secrets.folder(of: part.context.fleet.name.value)))
+        if report.hasErrors { break }
         let built = try await FleetBuild(part, registry: selection.registry, settings: BuildSettings(session))
           .run()
         // Of the warnings, only those about certificates and lost secrets concern a rollout.

@@ -51,7 +51,8 @@ struct OperatorsCommand {
       bytes = try StoreSession.input(path, limit: 1 << 16)
     } catch {
       throw CommandFailure(
-        status: .environment, message: error.message, help: "name a file that has the public key")
+        status: .environment, message: error.message,
+        help: "name a file that has the public key, or pipe the key into the command and name -")
     }
     let next =
       store.isSealed ? "" : "; `\(fleet.next.command("build"))` takes the plain secrets out of the results"
