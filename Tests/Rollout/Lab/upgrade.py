@@ -25,6 +25,8 @@ class Former(etcd.EtcdCase):
     def form(cls):
         installer = programs("f6bdaba", "imagegen-install") / "imagegen-install"
         cls.lab.pin()
+        # That installer reads only the manifests of its own version.
+        cls.lab.run(f"rm -r out; {programs('79f002d6', 'imagegen')}/imagegen build --all")
         for node in NODES:
             cls.lab.run(f"""root=/proc/$(cat $LAB/{node}.pid)/root
                 cp -a out/etcd/{node}/{{bundle,extra-files}} $root/root; cp "{installer}" $root/usr/local/bin
