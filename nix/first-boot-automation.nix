@@ -82,8 +82,12 @@ in
 
     systemd.services = lib.mkMerge [
       steps
-      # A unit's PATH does not have the system's packages.
-      (lib.mapAttrs (_: _: { path = [ pkgs.curl ]; }) steps)
+      (lib.mapAttrs (_: _: {
+        # A unit's PATH does not have the system's packages.
+        path = [ pkgs.curl ];
+        # Every update of nixpkgs changes that PATH, and a switch waits for the units that it restarts.
+        restartIfChanged = false;
+      }) steps)
     ];
   };
 }

@@ -123,6 +123,9 @@ public struct Node: Sendable {
     disk.map { [$0.first] + $0.others } ?? ownDisks?.machineDisks ?? []
   }
 
+  /// Whether the profile says how to partition the machine. Without that, imagegen cannot install it.
+  public var hasDiskLayout: Bool { disk != nil || ownDisks != nil }
+
   /// Which firmware it has to boot with; `nil` where no profile says it.
   public var firmware: DiskRequest.Firmware? { disk?.firmware.value ?? ownDisks?.firmware.value }
 

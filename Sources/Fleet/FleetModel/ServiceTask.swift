@@ -1,3 +1,5 @@
+public import Diagnostics
+
 /// A script for what only a service itself can do on a running node: a backup, a new user, the removal of a member.
 public struct ServiceTask: Sendable {
   /// When it runs, besides on request.
@@ -18,6 +20,8 @@ public struct ServiceTask: Sendable {
   public var name: Name
   /// A POSIX shell script.
   public var script: String
+  /// Where the profile has the script.
+  public var span: Span?
   /// When it runs.
   public var trigger = Trigger.manual
   /// What it does, in one line.

@@ -12,6 +12,7 @@ public enum NixRules {
     .pinOfOtherBranch, .ownFileSystem, .optionTwice, .systemDoesNotFit,
     .noDiskoDevices, .noRootFileSystem, .secretInMemory, .stateInMemory, .unknownOwnDisks,
     .programOutsideStore,
+    .taskWithoutProgram,
   ]
 }
 
@@ -64,10 +65,10 @@ extension Rule {
   static let programWithoutSource = Rule(
     "NX006", "program-without-nix-source", .warning,
     finds: "A program on a NixOS node without a flake attribute.",
-    why: "Nothing installs a file at its path, so the unit fails with status 203/EXEC.",
+    why: "The unit looks for it in /run/current-system/sw/bin, and fails with status 203/EXEC.",
     example: "program: {server: {path: /opt/x/server}}",
     instead: "program: {server: {nix: self#server, payload: server, sha256: …}}",
-    ignoreWhen: "Something else installs the file.")
+    ignoreWhen: "`packages` or a module of your own installs it.")
 
   static let badPackageName = Rule(
     "NX007", "bad-package-name",
@@ -235,7 +236,7 @@ extension Rule {
 
   static let programOutsideStore = Rule(
     "NX035", "program-outside-nix-store", .warning,
-    finds: "A command or health check of a NixOS node whose program is in /bin, /sbin or /usr.",
+    finds: "A command, task or health check of a NixOS node whose program is in /bin, /sbin or /usr.",
     why:
       "NixOS has only /bin/sh and /usr/bin/env there, so the command fails unless a module of your own adds the file.",
     example: "health: {live: {command: [/usr/bin/curl, localhost]}}",

@@ -1,47 +1,86 @@
 internal import Diagnostics
 internal import FleetModel
+internal import NodeUnits
 internal import SystemdUnits
 
-/// Commands that name a program where other distributions have it. NixOS has only /bin/sh and /usr/bin/env there.
-enum ProgramPathCheck {
+/// Commands and tasks that name a program where only other distributions have it.
+struct ProgramPathCheck {
+  private let node: Node
+  /// What the generated system has. A program without a package has a finding of its own, NX006.
+  private var provided: Set<String> = []
+  private var report = Report()
+
   static func report(on node: Node, units: [UnitFile]) -> Report {
-    var report = Report()
-    func check(_ path: String, at span: Span?) {
-      guard isAbsent(path), !node.services.contains(where: { provides($0, path) }) else { return }
-      let name = path.split(separator: "/").last ?? ""
-      report.add(
-        Diagnostic(
-          .programOutsideStore, "NixOS has no \(path)", at: span ?? node.name.span,
-          help: "write \(Programs.profilePath(String(name))), and add its package to `packages`",
-          node: node.name.value.description))
-    }
+    var check = ProgramPathCheck(node)
     for section in units.lazy.flatMap(\.sections) {
       for directive in section.directives where isCommand(directive.key) {
         for command in ExecCommand.parse(directive.value).commands {
-          check(command.program, at: directive.origin.span)
+          check.examine(command.program, at: directive.origin.span)
         }
       }
     }
     for service in node.services {
       for case .command(let words)? in [service.health.live?.kind, service.health.ready?.kind] {
-        if let program = words.first { check(program.value, at: program.span) }
+        if let program = words.first { check.examine(program.value, at: program.span) }
       }
+      for task in service.tasks { check.examine(task, of: service) }
     }
-    return report
+    return check.report
+  }
+
+  private init(_ node: Node) {
+    self.node = node
+    for service in node.services {
+      let programs = service.programs.flatMap { $0.nix == nil ? $0.paths : $0.linksOnNixOS.map(\.path) }
+      provided.formUnion((service.files.map(\.path.value) + programs).map(\.description))
+    }
+  }
+
+  private mutating func examine(_ path: String, at span: Span?) {
+    guard Program.isAbsentOnNixOS(path), !provided.contains(path) else { return }
+    let name = path.split(separator: "/").last ?? ""
+    report.add(
+      Diagnostic(
+        .programOutsideStore, "NixOS has no \(path)", at: span ?? node.name.span,
+        help: "write \(Program.profilePath(String(name))), and add its package to `packages`",
+        node: node.name.value.description))
+  }
+
+  /// Only paths that the script spells out.
+  private mutating func examine(_ task: ServiceTask, of service: Service) {
+    let lines = task.script.split(separator: "\n").filter { !$0.drop(while: \.isWhitespace).hasPrefix("#") }
+    let words = lines.flatMap { $0.split(whereSeparator: " \t\"'`;&|<>()".contains) }.map(String.init)
+    let directory = service.workingDirectory?.value.description ?? ""
+    let paths = Set(words.map { $0.hasPrefix("./") ? directory + $0.dropFirst() : $0 })
+    for path in paths.subtracting(provided).sorted() {
+      guard let target = TargetPath(path) else { continue }
+      guard let program = service.programs.first(where: { $0.paths.contains(target) }) else {
+        if ["bin", "sbin"].contains(target.parent?.lastComponent) { examine(path, at: task.span) }
+        continue
+      }
+      guard !program.isPartOfNixOS else { continue }
+      report.add(
+        Diagnostic(
+          .taskWithoutProgram, "task \(task.name) uses \(path), which NixOS does not have",
+          at: task.span ?? service.name.span,
+          help: target == program.path.value
+            ? "give the task a variable with the value {program: \(program.name.value)}, and run that"
+            : "package the payload with `nix: \"self#NAME\"`, and keep its `path` in /opt",
+          node: node.name.value.description))
+    }
   }
 
   private static func isCommand(_ key: String) -> Bool {
     key.utf8.starts(with: "Exec".utf8) && key != "ExecPaths" && key != "ExecSearchPath"
   }
+}
 
-  private static func isAbsent(_ path: String) -> Bool {
-    ["/bin/", "/sbin/", "/usr/"].contains { path.utf8.starts(with: $0.utf8) } && path != "/bin/sh"
-      && path != "/usr/bin/env"
-  }
-
-  /// A program without a package has a finding of its own, NX006.
-  private static func provides(_ service: Service, _ path: String) -> Bool {
-    service.files.contains { $0.path.value.description == path }
-      || service.programs.contains { $0.nix == nil && $0.path.value.description == path }
-  }
+extension Rule {
+  static let taskWithoutProgram = Rule(
+    "NX050", "task-without-program", .warning,
+    finds: "A task that names a file of its service's program at a path where NixOS gets no link to it.",
+    why: "The task fails, and a before-update task then stops every rollout.",
+    example: "tasks: {backup: {script: /usr/bin/store backup}}",
+    instead: "tasks: {backup: {script: '\"$STORE\" backup', environment: {STORE: {program: server}}}}",
+    ignoreWhen: "The script uses the path only on other systems.")
 }

@@ -1,6 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 internal import NodeUnits
+internal import SystemdUnits
 
 /// Where NixOS has the services' programs: `packages.SERVICE.PROGRAM`, a package of an input.
 struct Programs {
@@ -10,7 +11,9 @@ struct Programs {
   private var services: [(name: String, packages: NixSet)] = []
   private var byPath: [TargetPath: Package] = [:]
   private var seen = Set<Program.FlakeAttribute>()
-  private(set) var references = PathReferences()
+  private var places: [(unit: String, path: String, place: [NixStringPart])] = []
+  /// Lines of tmpfiles.d(5) that link programs to where tasks and configuration files expect them.
+  private(set) var links: [Sourced<NixExpression>] = []
   /// Each package once, for the profile of the system: plain units and people find programs there.
   private(set) var profile: [Sourced<NixExpression>] = []
   private(set) var usesSelf = false
@@ -34,6 +37,7 @@ struct Programs {
     let serviceName = service.name.value.description
     let name = program.name.value.description
     guard let nix = program.nix else {
+      guard !program.isPartOfNixOS else { return }
       report.add(
         Diagnostic(
           .programWithoutSource, "\(program.path.value) is not installed on NixOS", at: program.name.span,
@@ -51,20 +55,36 @@ struct Programs {
     if services.last?.name != serviceName { services.append((serviceName, NixSet())) }
     services[services.count - 1].packages.add(name, to: package(nix.value), nix.origin)
     let package = NixExpression.reference("packages", serviceName, name)
+    for link in program.linksOnNixOS where byPath[link.path] == nil {
+      links.append(Sourced(Self.line(link, into: package), nix.origin))
+    }
     for path in program.paths where byPath[path] == nil {
       byPath[path] = (nix.value, Sourced(package, nix.origin))
     }
     if seen.insert(nix.value).inserted { profile.append(Sourced(package, nix.origin)) }
     let place = [NixStringPart.interpolation(package), .literal("/bin/" + program.executable.value)]
-    references.add(program.path.value.description, place)
-    references.add(Self.profilePath(program.executable.value), place)
+    for path in [program.path.value.description, program.commandOnNixOS] {
+      places.append((service.unitFileName, path, place))
+    }
+  }
+
+  /// The target is the rest of the line: it has escapes and specifiers, but no quotes.
+  private static func line(_ link: Program.Link, into package: NixExpression) -> NixExpression {
+    let path = UnitQuoting.listWord(link.path.description) ?? link.path.description
+    let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "%": "%%", " ": "\\x20"]
+    let name = link.name.unicodeScalars.map { escapes[$0] ?? String($0) }.joined()
+    return .string([.literal("L+ \(path) - - - - "), .interpolation(package), .literal("/bin/" + name)])
+  }
+
+  /// A unit's own programs come first: another service may have an executable of the same name.
+  func references(in unit: UnitFile) -> PathReferences {
+    var references = PathReferences()
+    for entry in places.filter({ $0.unit == unit.name }) + places { references.add(entry.path, entry.place) }
+    return references
   }
 
   /// The package that has what other systems have at this path.
   func package(at path: TargetPath) -> Package? { byPath[path] }
-
-  /// Where the running system has a program, whichever generation it is.
-  static func profilePath(_ executable: String) -> String { "/run/current-system/sw/bin/" + executable }
 
   /// As the `nix` command looks attributes up: `packages` first, then `legacyPackages`, which is where
   /// nixpkgs has them.

@@ -37,7 +37,7 @@ struct ServicesModule {
         ["services", "first-boot-automation"], to: .set(firstBoot(steps, &report)),
         node.firstBoot.isEnabled.origin, startsGroup: true)
     }
-    addFiles(to: &module)
+    addFiles(to: &module, programs)
     if let first = programs.profile.first {
       module.add(
         ["environment", "systemPackages"], to: .list(programs.profile.map(\.value)), first.origin,
@@ -67,13 +67,13 @@ struct ServicesModule {
   /// The on-node executable, as units for other systems and for NixOS name it.
   private var executables: [String] {
     let path = node.firstBoot.executable.value
-    return [path.description, Programs.profilePath(path.lastComponent)]
+    return [path.description, Program.profilePath(path.lastComponent)]
   }
 
   private mutating func addUnits(to module: inout NixSet, _ programs: Programs, _ report: inout Report) {
     var kinds: [String: NixSet] = [:]
     for unit in units.sorted(by: { $0.name < $1.name }) where !isFirstBoot(unit) {
-      guard let options = UnitOptions(unit, references: programs.references, where: \.namesNode)
+      guard let options = UnitOptions(unit, references: programs.references(in: unit), where: \.namesNode)
       else {
         report.add(
           Diagnostic(
@@ -186,7 +186,7 @@ struct ServicesModule {
 
   /// Files below /etc are NixOS's own; others are links to such, since nothing else on NixOS writes a
   /// file with a mode and an owner outside of /etc.
-  private func addFiles(to module: inout NixSet) {
+  private func addFiles(to module: inout NixSet, _ programs: Programs) {
     var etc = NixSet()
     var links = NixSet()
     for file in files.values.sorted(by: { $0.path.value < $1.path.value }) {
@@ -207,7 +207,8 @@ struct ServicesModule {
     module.add("environment", "etc", set: etc, startsGroup: true)
     var tmpfiles = NixSet()
     tmpfiles.add("settings", "imagegen", set: links)
-    tmpfiles.add("rules", list: rules)
+    let lines = rules.map { $0.map(NixExpression.literal) } + programs.links
+    if let first = lines.first { tmpfiles.add("rules", to: .list(lines.map(\.value)), first.origin) }
     module.add("systemd", "tmpfiles", set: tmpfiles, startsGroup: true)
   }
 

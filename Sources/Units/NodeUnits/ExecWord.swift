@@ -20,8 +20,8 @@ public enum ProgramPaths: Hashable, Sendable {
 public struct ExecWord: Hashable, Sendable {
   /// What the word is.
   public enum Content: Hashable, Sendable {
-    /// A program: its file name, and its path on a host without NixOS.
-    case program(executable: String, path: TargetPath)
+    /// A program: its file name, its path on a host without NixOS, and the one on NixOS (default: in the system's profile).
+    case program(executable: String, path: TargetPath, onNixOS: String? = nil)
     /// One argument, verbatim.
     case text(String)
     /// The value of a variable, one argument.
@@ -56,10 +56,10 @@ public struct ExecWord: Hashable, Sendable {
       let rest = UnitQuoting.execWord("/" + name)
       let variable = "${CREDENTIALS_DIRECTORY}"
       return rest.hasPrefix("\"") ? "\"" + variable + rest.dropFirst() : variable + rest
-    case .program(let executable, let path):
+    case .program(let executable, let path, let onNixOS):
       switch paths {
       case .native: return quote(path.description)
-      case .nixosCurrentSystem: return quote("/run/current-system/sw/bin/" + executable)
+      case .nixosCurrentSystem: return quote(onNixOS ?? Program.profilePath(executable))
       case .placeholder(let prefix): return prefix + executable
       }
     }

@@ -50,7 +50,9 @@ public enum NodeUnits {
           return ExecWord(.text(name.description), origin)
         }
         return ExecWord(
-          .program(executable: program.executable.value, path: program.path.value), origin)
+          .program(
+            executable: program.executable.value, path: program.path.value, onNixOS: program.commandOnNixOS),
+          origin)
       }
     }
   }

@@ -170,7 +170,7 @@ struct Evaluation {
       guard let program else {
         return unknown(leading, "program", word, service.programs.map(\.name.value.description))
       }
-      return text(program.path.value.description)
+      return text(isNixOS ? program.pathOnNixOS : program.path.value.description)
     case "file":
       if word == "environment", let file = service.environmentFile {
         return text(file.path.value.description)

@@ -356,6 +356,8 @@ public struct NodeResolution {
   }
 
   private func addHostKey(to node: inout Node) {
+    // A machine that imagegen does not install has a key already.
+    guard node.hasDiskLayout else { return }
     // A root directory in memory has no /etc/ssh after the next start.
     let places = ["/etc/ssh", "/var/lib/ssh", "/persist/ssh", "/nix/ssh"].compactMap(TargetPath.init)
     let folder = places.first { !(node.disk?.isInMemory($0) ?? false) } ?? places.first

@@ -12,22 +12,6 @@ extension ServiceResolution {
     return evaluation.entry.addresses.first { $0.network == network }?.address.value
   }
 
-  /// A word of a health check or a task: outside of a unit, nothing knows where Nix keeps a program.
-  mutating func textOutsideUnit(_ word: YAMLNode) -> Sourced<String>? {
-    let program = evaluation.service.programs.first {
-      $0.name.value.description == word["program"]?.scalarText
-    }
-    guard let program, program.nix != nil, evaluation.isNixOS else { return evaluation.text(word) }
-    evaluation.add(
-      Diagnostic(
-        ProfileRules.unknownReference, "{program: \(program.name.value)} has no fixed path on NixOS",
-        at: word.span,
-        help:
-          "write /run/current-system/sw/bin/\(program.executable.value), and add its package to packages")
-    )
-    return nil
-  }
-
   /// The text of a key that takes references, which are held against its grammar once they are replaced.
   mutating func value(_ key: String, of node: YAMLNode, as grammar: ScalarType) -> Sourced<String>? {
     guard let value = node[key], let text = evaluation.text(value) else { return nil }

@@ -63,7 +63,7 @@ public struct DeploymentNode: Sendable {
         name: service.name.value, units: service.startedUnits,
         joinUnit: service.join != nil && node.firstBoot.isEnabled.value ? service.joinUnit : nil,
         memberFiles: (service.state.map(\.path.value) + markers).map { "/var/lib/" + $0 },
-        tasks: service.tasks.map { NodeTask($0, of: service) })
+        tasks: service.tasks.map { NodeTask($0, of: service, on: node.target) })
     }
     secrets = DeliveredSecrets(node, declared: declared, directory: "\(results)/\(name)/extra-files")
     startSeconds = (node.services.map(\.start.timeout.value.milliseconds).max() ?? 0) / 1000

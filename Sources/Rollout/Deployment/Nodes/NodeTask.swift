@@ -12,7 +12,7 @@ struct NodeTask: Sendable {
   /// As run-task.sh takes them.
   private let variables: [String]
 
-  init(_ task: ServiceTask, of service: Service) {
+  init(_ task: ServiceTask, of service: Service, on target: Target) {
     name = "\(service.name.value).\(task.name)"
     declared = task
     directory = service.workingDirectory?.value.description ?? "/"
@@ -23,7 +23,18 @@ struct NodeTask: Sendable {
     let inherited = service.environment + (service.environmentFile?.entries ?? [])
     let plain = inherited.filter { !own.contains($0.name.value) } + task.environment
     // Secrets first: reading them takes programs that a PATH of the task's own may lack.
-    variables = secret.flatMap(Self.words) + plain.map { "\($0.name.value)=\($0.value.value)" }
+    variables =
+      (target.isNixOS ? Self.preparation(of: service) : []) + secret.flatMap(Self.words)
+      + plain.map { "\($0.name.value)=\($0.value.value)" }
+  }
+
+  /// A task runs on the system that the node has now. One that an earlier version generated has no links to programs, and
+  /// its before-update task would prevent the update that brings them.
+  private static func preparation(of service: Service) -> [String] {
+    let links = service.programs.flatMap(\.linksOnNixOS)
+    // Tasks that were written for Debian count on its directory for backups.
+    return ["--directory", "/var/backups"]
+      + links.flatMap { ["--link", Program.profilePath($0.name), $0.path.description] }
   }
 
   /// The node reads the secret from its own file. So a task needs no key, and before an update it has the secret that the

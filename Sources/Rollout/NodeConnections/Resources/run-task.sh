@@ -1,12 +1,21 @@
 #!/bin/sh
-# run-task NAME SCRIPT DIRECTORY USER SECONDS [VARIABLE]… -- [ARGUMENT]…: runs a task of a service. USER may be empty.
+# run-task NAME SCRIPT DIRECTORY USER SECONDS [PLACE]… [VARIABLE]… -- [ARGUMENT]…: runs a task of a service. USER may be empty.
+# A PLACE is `--directory PATH` or `--link TARGET PATH`, and is made if it is missing.
 # A VARIABLE is NAME=VALUE, or `--secret COUNT NAME FILE line|exact PART…` with COUNT parts: +TEXT, or the encoding in which the
 # secret follows (none, url). Only builtins get a secret as an argument, so it is in no command line.
 # The task may have variables of any name, and a PATH of its own: so these have a prefix, and programs are looked up first.
-imagegen_name=$1 imagegen_script=$2 imagegen_user=$4 imagegen_seconds=$5
-cd "$3" && imagegen_group=$(id -g "${imagegen_user:-root}") || exit
+imagegen_name=$1 imagegen_script=$2 imagegen_directory=$3 imagegen_user=$4 imagegen_seconds=$5
+imagegen_group=$(id -g "${imagegen_user:-root}") || exit
 imagegen_timeout=$(command -v timeout) imagegen_setpriv=$(command -v setpriv)
 shift 5
+while :; do
+  case $1 in
+    --directory) (umask 022 && mkdir -p "$2"); shift 2 ;;
+    --link) [ -e "$3" ] || [ ! -e "$2" ] || (umask 022 && mkdir -p "${3%/*}/" && ln -sfn "$2" "$3"); shift 3 ;;
+    *) break ;;
+  esac
+done
+cd "$imagegen_directory" || exit
 
 percent_encoded() {
   for byte in $(od -An -v -tx1 | tr a-f A-F); do

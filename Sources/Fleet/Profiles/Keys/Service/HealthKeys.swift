@@ -78,7 +78,7 @@ extension ServiceResolution {
           port: port, name: value("name", of: node, as: Grammar.domain)?.value ?? "",
           answer: value("answer", of: node, as: Grammar.address).flatMap { IPAddress($0.value) })
       } else if let command = node["command"] {
-        .command(command.elements.compactMap { textOutsideUnit($0) })
+        .command(command.elements.compactMap { evaluation.text($0) })
       } else {
         nil
       }

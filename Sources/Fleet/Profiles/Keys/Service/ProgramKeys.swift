@@ -20,7 +20,8 @@ extension ServiceSchema {
         "SHA-256 digest of that file. For a directory, `check` prints the digest of all its files.",
         example: "22b91f68c498f379df16f4440cf583d81d9898744e206c70a7c72366a1ef2613"),
       Field(
-        "path", .scalar(Grammar.path), "Path on hosts without NixOS.",
+        "path", .scalar(Grammar.path),
+        "Path on the node. NixOS has a link there, except in its own directories.",
         default: .described("`/opt/SERVICE/EXECUTABLE`"), example: "/usr/bin/store"),
       Field(
         "executable", .scalar(Grammar.executable),

@@ -39,6 +39,7 @@ extension ServiceResolution {
       guard let script = node.text("script") else { return nil }
       evaluation.checkTypedReferences(in: node["script"] ?? node)
       var task = ServiceTask(name: name.value, script: script.value)
+      task.span = script.span
       if let trigger = node.sourced("when", ServiceTask.Trigger.init(rawValue:)) {
         task.trigger = trigger.value
       }
@@ -49,7 +50,7 @@ extension ServiceResolution {
       task.secretVariables = secretVariables(variables.filter(\.isSecretValue))
       task.environment = variables.filter { !$0.isSecretValue }.compactMap { entry in
         evaluation.checkSecretPath(entry.value, named: entry.key, .variable)
-        guard let name = VariableName(entry.key), let value = textOutsideUnit(entry.value) else { return nil }
+        guard let name = VariableName(entry.key), let value = evaluation.text(entry.value) else { return nil }
         return EnvironmentEntry(name: Sourced(name, entry.origin), value: value)
       }
       return task

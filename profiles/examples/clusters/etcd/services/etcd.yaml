@@ -1,8 +1,8 @@
 service: etcd
 description: etcd key-value store
 program:
-  server: {payload: payloads/etcd, sha256: 0000000000000000000000000000000000000000000000000000000000000000}
-  client: {payload: payloads/etcdctl, sha256: 0000000000000000000000000000000000000000000000000000000000000000}
+  server: {nix: "self#etcd", payload: payloads/etcd, sha256: 0000000000000000000000000000000000000000000000000000000000000000}
+  client: {nix: "self#etcdctl", payload: payloads/etcdctl, sha256: 0000000000000000000000000000000000000000000000000000000000000000}
 command: [{program: server}, --config-file, {file: config}]
 start: {type: notify, notifies: ready, estimate: 5s, timeout: 120s, restart: always}
 ports:
