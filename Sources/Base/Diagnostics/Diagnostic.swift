@@ -68,6 +68,8 @@ public struct Diagnostic: Error, Hashable, Sendable {
   public var isPath = false
   /// What to do.
   public var help: String?
+  /// What another program said about it, line by line.
+  public var quotation: [String] = []
   /// A change that mends it.
   public var fix: Fix?
   /// The systemd unit concerned.

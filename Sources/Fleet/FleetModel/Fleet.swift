@@ -13,6 +13,8 @@ public struct Fleet: Sendable {
   public var formed: Sourced<Bool>
   /// Version, anti-rollback number and date of what is built.
   public var release: Release
+  /// Whether the nodes are configurations of the user's flake. imagegen then generates nothing.
+  public var hasOwnFlake = false
   /// The most nodes of one service that restart together; `nil` where the profile leaves it to the rollout.
   public var atOnce: Sourced<AtOnce>?
   /// By name.
@@ -73,6 +75,11 @@ public struct Release: Sendable {
   public var epoch: Sourced<Int>
   /// How its bundles hold payloads.
   public var compression = Sourced(Compression.none, .standard("release.compression"))
+
+  /// That of a fleet with its own flake, whose systems are known by their store paths.
+  public static let unnumbered = Release(
+    version: Sourced("0.0.0", .standard("flake")), sequence: Sourced(0, .standard("flake")),
+    epoch: Sourced(0, .standard("flake")))
 
   /// Makes a release.
   public init(version: Sourced<String>, sequence: Sourced<Int>, epoch: Sourced<Int>) {
@@ -424,6 +431,8 @@ public struct ServiceFacts: Sendable {
   public var dependencies: [Sourced<Name>]
   /// What must be the same on all members, as it is where no node overrides anything.
   public var posture: [PostureFact]
+  /// Whether the system brings its unit, and so decides how a node becomes a member.
+  public var hasExistingUnit = false
 
   /// Makes facts.
   public init(name: Sourced<Name>, dependencies: [Sourced<Name>], posture: [PostureFact]) {

@@ -20,6 +20,9 @@ public struct Node: Sendable {
   public var mode: Sourced<ClusterMode>
   /// The operating system it gets or has.
   public var target: Target
+  /// Its name in `nixosConfigurations` of the user's flake, which then decides all that `target` says but NixOS; `nil` where
+  /// imagegen generates the node.
+  public var ownConfiguration: Sourced<String>?
   /// What is written for it.
   public var outputs: Set<Output>
   /// In the order written.
@@ -104,6 +107,12 @@ public struct Node: Sendable {
   public var hasFirewall: Sourced<Bool> {
     firewall ?? Sourced(target.isNixOS, .standard(target.isNixOS ? "nixos.firewall" : "node.firewall"))
   }
+
+  /// The services whose units imagegen writes.
+  public var generatedServices: [Service] { services.filter { $0.existingUnit == nil } }
+
+  /// The units of the others.
+  public var existingUnits: [String] { services.compactMap(\.existingUnit?.value) }
 
   /// All addresses of all links, in order.
   public var addresses: [LinkAddress] { links.flatMap(\.addresses) }

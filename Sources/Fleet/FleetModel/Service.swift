@@ -7,6 +7,8 @@ public struct Service: Sendable {
   public var name: Sourced<Name>
   /// The unit's name without `.service`; the service's own unless the profile says otherwise.
   public var unitName: Sourced<String>
+  /// A unit that the node's system brings, with its suffix. imagegen watches it, and generates nothing for it.
+  public var existingUnit: Sourced<String>?
   /// One line for people.
   public var description: Sourced<String>
   /// URIs for `Documentation=`.
@@ -91,7 +93,7 @@ public struct Service: Sendable {
   }
 
   /// The unit that others order themselves after.
-  public var unit: String { unitName.value + ".service" }
+  public var unit: String { existingUnit?.value ?? unitName.value + ".service" }
 
   /// The oneshot that makes the node a member, where the service has a join step.
   public var joinUnit: String { Self.joinUnit(of: name.value) }

@@ -27,7 +27,7 @@ public enum FleetCheck {
     report.merge(nodes.report)
     // Everything else in a copied file is a copy too.
     let copies = nodes.later
-    for (index, entry) in fleet.roster.enumerated() where !copies.contains(index) {
+    for (index, entry) in fleet.roster.enumerated() where !copies.contains(index) && !fleet.hasOwnFlake {
       report.merge(reserved(entry))
     }
     report.merge(

@@ -8,6 +8,7 @@ public enum NodeCheck {
     var report = requirements(of: node)
     report.merge(ports(of: node))
     report.merge(directories(of: node))
+    guard node.ownConfiguration == nil else { return report }
     report.merge(LinkCheck.report(on: node))
     report.merge(ReachCheck.report(on: node))
     return report
@@ -55,7 +56,9 @@ public enum NodeCheck {
     of other: Service, _ dependency: Dependency, _ node: Node
   ) -> Report {
     let kind = other.start.kind
-    guard ![StartPolicy.Kind.notify, .forking].contains(kind.value) else { return Report() }
+    guard other.existingUnit == nil, ![StartPolicy.Kind.notify, .forking].contains(kind.value) else {
+      return Report()
+    }
     return Report(
       Diagnostic(
         FleetRules.neverReady,
@@ -118,7 +121,7 @@ public enum NodeCheck {
               at: place, related: clash.port.number.span.map { [Label("first used", at: $0)] } ?? [],
               help: "change one of the two ports", node: node.name.value.description))
         }
-        report.merge(systemPort(port, node))
+        if service.existingUnit == nil { report.merge(systemPort(port, node)) }
         owners[key, default: []].append((service.name.value, port))
       }
     }

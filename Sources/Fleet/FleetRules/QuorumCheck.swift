@@ -92,7 +92,7 @@ struct QuorumCheck {
             related: label("the node", entry.name.span),
             help: "add a role that runs it, or remove the node from voters"))
       }
-      if !fleet.formed.value, entry.mode.value == .join {
+      if !fleet.formed.value, entry.mode.value == .join, followsMode(group) {
         report.add(
           Diagnostic(
             FleetRules.joiningPeer,
@@ -104,6 +104,10 @@ struct QuorumCheck {
       }
     }
     return report
+  }
+
+  private func followsMode(_ group: QuorumGroup) -> Bool {
+    fleet.services[group.service.value]?.hasExistingUnit != true
   }
 
   private func leader(of group: QuorumGroup) -> Report {
@@ -133,7 +137,9 @@ struct QuorumCheck {
     let isKnown = voters.allSatisfy { entries[$0] != nil || incomplete.contains($0) }
     for entry in fleet.roster where !incomplete.contains(entry.name.value) {
       let runs = entry.services.contains(group.service.value)
-      if runs, isKnown, !voters.contains(entry.name.value), fleet.mode(of: entry).value == .bootstrap {
+      if runs, isKnown, followsMode(group), !voters.contains(entry.name.value),
+        fleet.mode(of: entry).value == .bootstrap
+      {
         report.add(
           Diagnostic(
             FleetRules.peersDisagree,

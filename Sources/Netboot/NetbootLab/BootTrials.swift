@@ -100,7 +100,8 @@ public struct BootTrials: Sendable {
       }
     }
     let selection = try FleetSelection(
-      profiles: request.published.profiles, operands: request.published.nodes)
+      profiles: request.published.profiles, operands: request.published.nodes
+    ).having(.bootFiles)
     for part in selection.parts {
       for name in part.nodes {
         guard let node = FleetLoading.node(name, in: part.context).value?.node else {

@@ -32,7 +32,8 @@ public struct ArmedInstallation {
     _ nodes: [String], profiles: String, settings: BuildSettings, confirm: ([[String]]) -> Bool,
     tell: @escaping @Sendable (String) -> Void
   ) async throws(CommandFailure) -> Outcome {
-    let selection = try FleetSelection(profiles: profiles, operands: nodes, takesFleets: true)
+    let selection = try FleetSelection(profiles: profiles, operands: nodes, takesFleets: true).having(
+      .installation)
     var outcome = Outcome(report: selection.report.errors, registry: selection.registry)
     guard let part = selection.parts.first, !outcome.report.hasErrors else { return outcome }
     guard selection.parts.count == 1 else {

@@ -36,7 +36,8 @@ extension PublishedNodes {
     _ operands: [String], _ profiles: String, _ jobs: Int, isNarrow: Bool
   ) async throws(CommandFailure) -> Self {
     let selection = try FleetSelection(
-      profiles: profiles, operands: operands, isNarrow: isNarrow, takesFleets: true)
+      profiles: profiles, operands: operands, isNarrow: isNarrow, takesFleets: true
+    ).having(.bootFiles)
     var report = selection.report
     var nodes: [PlacedNode] = []
     for part in selection.parts where !selection.report.hasErrors {

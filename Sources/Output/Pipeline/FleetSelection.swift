@@ -15,7 +15,9 @@ public struct FleetSelection {
     public let isByName: Bool
   }
 
-  public private(set) var parts: [Part] = []
+  public internal(set) var parts: [Part] = []
+  /// Whether no fleet or node was named.
+  private(set) var isEverything = false
   public private(set) var registry = SourceRegistry()
   public private(set) var report = Report()
 
@@ -30,6 +32,7 @@ public struct FleetSelection {
     profiles: String, operands: [String], registry: SourceRegistry = SourceRegistry(),
     isNarrow: Bool = false, takesFleets: Bool = false
   ) throws(CommandFailure) {
+    isEverything = operands.isEmpty
     var registry = registry
     defer { self.registry = registry }
     var wanted: [(fleet: String?, node: Name, word: String)] = []

@@ -49,6 +49,10 @@ public enum NodeBuilding {
     var report = resolved.report
     guard let resolvedNode = resolved.value, !report.hasErrors else { return Checked(nil, report) }
     let node = resolvedNode.node
+    guard node.ownConfiguration == nil else {
+      report.merge(SystemNames.unitNames(of: node))
+      return Checked(nil, report)
+    }
     let plan = node.disk.map(DiskPlanner.plan)
     if let plan { report.merge(plan.report) }
     report.merge(SystemMounts.report(on: node))
@@ -62,7 +66,8 @@ public enum NodeBuilding {
       environment.lint.report(on: shape, of: node) {
         var settings = LintSettings()
         settings.refusesIgnoredLines = true
-        return UnitLint.run(UnitGraph(UnitSet(generated: unitFiles)), asked: nil, settings)
+        return UnitLint.run(
+          UnitSet(generated: unitFiles), asked: nil, settings, stock: .standard.including(node.existingUnits))
       })
     let identity = InputIdentity.node(
       resolvedNode.inputDigest, fleet: inputs, toolVersion: environment.toolVersion)

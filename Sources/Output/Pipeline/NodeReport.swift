@@ -80,6 +80,8 @@ enum NodeReport {
     options.showsStock = draft.units.count <= fewUnits
     options.showsFullOrder = false
     // A ring is an error of the linter's: there is no report then.
-    return GraphView(UnitGraph(UnitSet(generated: draft.units)), options, cycles: [])
+    return GraphView(
+      UnitGraph(UnitSet(generated: draft.units), stock: .standard.including(draft.node.existingUnits)),
+      options, cycles: [])
   }
 }

@@ -57,22 +57,27 @@ enum SystemNames {
 
   /// A unit in /etc/systemd/system takes the place of the one that systemd ships; two services cannot be
   /// one unit.
-  private static func unitNames(of node: Node) -> Report {
+  static func unitNames(of node: Node) -> Report {
     var report = Report()
     let services = node.target.isNixOS ? nixosServices : debianServices
     var owners: [String: (name: Name, span: Span?)] = [:]
     for service in node.services {
       let unit = service.unitFileName
-      let isStock = UnitName(unit).map(StockKnowledge.standard.has) == true || services.contains(unit)
-      let owner = owners.updateValue((service.name.value, service.unitName.span), forKey: unit)
+      let isStock =
+        service.existingUnit == nil
+        && (UnitName(unit).map(StockKnowledge.standard.has) == true || services.contains(unit))
+      let place = (service.existingUnit ?? service.unitName).span
+      let owner = owners.updateValue((service.name.value, place), forKey: unit)
       guard isStock || owner != nil else { continue }
       report.add(
         Diagnostic(
           PipelineRules.unitNameTaken,
           owner.map { "\(unit) is already the unit of \($0.name)" } ?? "\(unit) is a system unit",
-          at: service.unitName.span ?? service.name.span,
+          at: place ?? service.name.span,
           related: owner?.span.map { [Label("the other one is here", at: $0)] } ?? [],
-          help: "set a different unit-name for \(service.name.value)", node: node.name.value.description))
+          help:
+            "set a different \(service.existingUnit == nil ? "unit-name" : "existing-unit") for \(service.name.value)",
+          node: node.name.value.description))
     }
     return report
   }

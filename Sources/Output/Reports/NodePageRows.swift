@@ -82,7 +82,9 @@ struct NodePageRows {
     node.services.map { service in
       [
         .code(service.name.value.description), .code(service.startedUnit),
-        .words("\(service.start.kind.value.rawValue), about \(service.start.estimate.value)"),
+        .words(
+          "\(service.existingUnit == nil ? service.start.kind.value.rawValue : "existing unit"), about \(service.start.estimate.value)"
+        ),
         .words(
           service.dependencies.map {
             "\($0.strength.rawValue) \($0.service.value) \($0.point.rawValue)"

@@ -29,7 +29,8 @@ struct JSONRenderer {
     for label in finding.related { related.append(json(of: label, &sources)) }
     return .object([
       "code": .string(finding.code.description), "name": .string(finding.name),
-      "severity": .string(finding.severity.rawValue), "message": .string(finding.message),
+      "severity": .string(finding.severity.rawValue),
+      "message": .string(([finding.message] + finding.quotation).joined(separator: "\n")),
       "file": place.map { .string($0.file) }, "line": place?.range.map { .integer($0.line) },
       "column": place?.range.map { .integer($0.column) }, "unit": finding.unit.map { .string($0) },
       "node": finding.node.map { .string($0) }, "help": finding.help.map { .string($0) },

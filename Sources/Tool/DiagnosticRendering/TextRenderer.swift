@@ -38,6 +38,7 @@ struct TextRenderer {
       let finding = group.first
       lines.append(headline(of: finding, &sources))
       lines += excerpt(of: finding, &sources)
+      lines += finding.quotation.map { "  \(palette.faint("|")) \(HarmlessText.of($0))" }
       if let unit = unitNote(of: finding, &sources) { lines.append("  \(palette.bold("note:")) \(unit)") }
       for label in finding.related {
         lines.append("  \(palette.bold("note:")) \(note(of: label, &sources))")

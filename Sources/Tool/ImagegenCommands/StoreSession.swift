@@ -26,8 +26,8 @@ struct StoreSession {
   ///   - naming: How the command names a fleet.
   init?(_ session: Session, fleet: String?, naming: String) throws(CommandFailure) {
     let selection =
-      if let fleet { try FleetSelection(profiles: session.profiles, fleet: fleet) } else {
-        try FleetSelection(profiles: session.profiles, operands: [])
+      if let fleet { try FleetSelection(profiles: session.profiles, fleet: fleet).having(.secrets) } else {
+        try FleetSelection(profiles: session.profiles, operands: []).having(.secrets)
       }
     guard selection.parts.count < 2 else {
       let names = selection.parts.map(\.context.fleet.name.value.description).joined(separator: ", ")

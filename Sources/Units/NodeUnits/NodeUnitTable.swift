@@ -38,7 +38,7 @@ private struct UnitRows {
     (self.node, self.units, inputs) = (node, units, ServiceInputs(node))
     services = Dictionary(zip(node.services.map(\.unitFileName), 0...)) { first, _ in first }
     for unit in units { files[unit.name] = unit.name }
-    for service in node.services {
+    for service in node.generatedServices {
       for name in service.startedUnits { files[name] = service.unitFileName }
     }
     for unit in units {

@@ -11,7 +11,7 @@ public enum NodeUnits {
   public static func units(for node: Node, paths: ProgramPaths? = nil) -> Checked<[UnitFile]> {
     let plan = NodePlan(node, paths: paths ?? ProgramPaths(for: node.target))
     var report = Report()
-    var units = node.services.map { ServiceUnit(plan, $0).make(&report) }
+    var units = node.generatedServices.map { ServiceUnit(plan, $0).make(&report) }
     if plan.hasFirstBoot {
       let steps = FirstBootUnits(plan)
       for service in node.services {
@@ -60,7 +60,7 @@ public enum NodeUnits {
 
 extension Service {
   /// The file that holds the unit: `chainfire.service`, or the template `worker@.service`.
-  public var unitFileName: String { unitName.value + (instances.isEmpty ? ".service" : "@.service") }
+  public var unitFileName: String { instances.isEmpty ? unit : unitName.value + "@.service" }
 
   /// What is started: the unit, or the template's instances.
   public var startedUnits: [String] {

@@ -31,6 +31,13 @@ public struct StockKnowledge: Sendable {
     return knowledge
   }
 
+  /// The same on a system that is known to bring these units as well.
+  public func including(_ units: [String]) -> StockKnowledge {
+    guard !units.isEmpty else { return self }
+    let names = units.filter { facts[$0] == nil && aliases[$0] == nil }
+    return StockKnowledge(table: ([source] + names).joined(separator: "\n"), manager)
+  }
+
   /// The same for a directory: outside an installation, files beside the units may start them, or become units.
   public func forDirectory(_ origin: Origin) -> StockKnowledge {
     var knowledge = amongOthers
@@ -70,9 +77,11 @@ public struct StockKnowledge: Sendable {
   public let names: [String]
   /// Those of targets.
   let targets: [UnitName]
+  private let source: String
 
   private init(table: String, _ manager: Manager) {
     self.manager = manager
+    source = table
     var reader = StockTableReader()
     reader.read(table)
     facts = reader.facts

@@ -100,7 +100,7 @@ public struct UnitSelection: Sendable {
     }
     registry = selection.registry
     report.merge(selection.report)
-    for part in selection.parts {
+    for part in try selection.having(.units).parts {
       for name in part.nodes {
         let resolved = FleetLoading.node(name, in: part.context)
         report.merge(resolved.report)
@@ -108,7 +108,9 @@ public struct UnitSelection: Sendable {
         let units = NodeUnits.units(for: node)
         report.merge(units.report)
         hosts.append(
-          HostUnits(title: "\(node.fleet)/\(node.name.value)", generated: units.value ?? [], node: node))
+          HostUnits(
+            title: "\(node.fleet)/\(node.name.value)", generated: units.value ?? [], node: node,
+            stock: .standard.including(node.existingUnits)))
       }
     }
   }

@@ -17,7 +17,11 @@ struct Completeness {
     for field in schema.fields {
       if let entry = entries.first(where: { $0.key == field.key }) {
         visit(entry.value, as: field.type, key: field.key)
-      } else if field.isRequired, !Self.isMisspelt(field, entries, schema.fields) {
+      } else if field.isRequired {
+        let ways = [field] + [field.alternative.flatMap(schema.field)].compactMap(\.self)
+        if ways.contains(where: { node[$0.key] != nil || Self.isMisspelt($0, entries, schema.fields) }) {
+          continue
+        }
         report.add(.missingKey(field, of: schema, at: node.span))
       }
     }

@@ -75,8 +75,9 @@ public struct ProfileLoader {
       loadFolders(used.folder)
     }
     var composition = Composition()
-    let fleet = composition.merge(base.map { layer($0) }, layer(tree), as: FleetSchema.document)
+    var fleet = composition.merge(base.map { layer($0) }, layer(tree), as: FleetSchema.document)
     report.merge(composition.report)
+    if fleet["flake"] != nil { fleet = OwnFlakeKeys.keep(OwnFlakeKeys.fleet, of: fleet, &report) }
     if isWhole {
       let missing = Completeness.report(on: fleet, as: FleetSchema.document)
       report.merge(missing)

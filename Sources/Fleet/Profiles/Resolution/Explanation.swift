@@ -22,7 +22,7 @@ public enum Explanation {
       let node = ComposedNode.compose(tree, in: context.profiles, &bases).value
     else { return [] }
     var lines: [Line] = []
-    for key in ["fleet", "release"] {
+    for key in ["fleet", "flake", "release"] {
       if let part = context.profiles.fleet[key] { collect(part, path: key, into: &lines) }
     }
     collect(node.tree, path: "", into: &lines)

@@ -10,7 +10,7 @@ public struct FleetContext: Sendable {
   public let profiles: ProfileSet
   /// Services as declared, without any node's overrides.
   let templates: [Name: ServiceTemplate]
-  /// Their units' names, without a suffix.
+  /// Their units' names.
   let unitNames: [Name: String]
   /// Those whose certificates have to say `localhost`.
   let secureOnLoopback: Set<Name>
@@ -40,7 +40,7 @@ public struct FleetContext: Sendable {
     self.fleet = fleet
     self.profiles = profiles
     self.templates = templates
-    unitNames = templates.mapValues(\.fixed.unitName.value)
+    unitNames = templates.mapValues(\.fixed.unit)
     secureOnLoopback = Set(templates.filter(\.value.isSecureOnLoopback).keys)
     self.ports = ports
     self.places = places

@@ -55,6 +55,9 @@ public struct FleetResolution {
         name: template.fixed.name, dependencies: template.fixed.dependencies.map(\.service),
         posture: facts.posture)
     }
+    for (name, template) in templates {
+      fleet.services[name]?.hasExistingUnit = template.fixed.existingUnit != nil
+    }
     context = FleetContext(
       fleet: fleet, profiles: profiles, templates: templates, ports: ports, broken: broken)
     fleet.roster.reserveCapacity(profiles.nodes.count)
@@ -157,12 +160,19 @@ public struct FleetResolution {
     report.merge(composition.report)
     guard let node = composition.value else { return nil }
     if !node.isWhole || composition.report.hasErrors { incomplete.insert(file.name) }
+    // The voters of an existing unit have no join step: they start together.
+    let founds = context.fleet.groups.values.contains { group in
+      context.fleet.services[group.service.value]?.hasExistingUnit == true
+        && group.voters.contains { $0.value == node.name.value }
+    }
     var entry = NodeEntry(
       name: node.name,
-      mode: node.tree.sourced("mode", ClusterMode.init(rawValue:), default: .join, named: "node.mode"))
+      mode: node.tree.sourced(
+        "mode", ClusterMode.init(rawValue:), default: founds ? .bootstrap : .join, named: "node.mode"))
     entry.hostName = node.tree.sourced("hostname", DomainName.init)
     entry.hostID = node.tree.text("host-id")
-    entry.hasFirewall = node.tree["firewall"]?.scalarText.flatMap(Grammar.truth) ?? node.isNixOS
+    entry.hasFirewall =
+      node.tree["firewall"]?.scalarText.flatMap(Grammar.truth) ?? (node.isNixOS && !context.fleet.hasOwnFlake)
     if let netboot = node.tree["netboot"] {
       let uuid = netboot.sourced("uuid", SystemUUID.init)
       entry.machineNumbers =
@@ -204,7 +214,14 @@ public struct FleetResolution {
     let overridden = addDifferences(of: node, to: &entry, context)
     let settings = NodeSettings(
       tree: node.tree, entry: entry, fleet: context.fleet, fullName: context.fleet.fullName(of: entry))
-    effects.add(node, settings: settings, declared: context.templates, overridden: overridden)
+    if context.fleet.hasOwnFlake {
+      let services = entry.services.compactMap { overridden[$0] ?? context.templates[$0]?.tree }
+      for tree in services where tree["existing-unit"] != nil {
+        OwnFlakeKeys.keep(OwnFlakeKeys.service, of: tree, &report)
+      }
+    } else {
+      effects.add(node, settings: settings, declared: context.templates, overridden: overridden)
+    }
     checkDisk(of: node)
     checkBinding(of: entry, context)
     return entry

@@ -63,6 +63,7 @@ struct ComposedNode: Sendable {
       tree = composition.merge(
         tree, YAMLNode(content: .mapping([change]), span: tree.span), as: NodeSchema.node)
     }
+    if profiles.ownFlake != nil { tree = OwnFlakeKeys.keep(OwnFlakeKeys.node, of: tree, &report) }
     var isWhole = base.isWhole
     // What is taken away may be in a list of a role that cannot be read.
     if isWhole, !report.hasErrors { report.merge(composition.report) }

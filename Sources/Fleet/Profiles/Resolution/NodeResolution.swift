@@ -75,6 +75,11 @@ public struct NodeResolution {
     node.roles = composed.roles
     node.clusterRole = settings.clusterRole(of: composed.roles)
     node.outputs = settings.outputs(isNixOS: composed.isNixOS)
+    if context.fleet.hasOwnFlake {
+      node.ownConfiguration = tree.text("configuration") ?? entry.name.map(\.description)
+      node.outputs = [.nixos]
+      node.firstBoot.isEnabled = Sourced(false, .standard("flake"))
+    }
     node.links = links()
     node.disk = settings.disk
     node.ownDisks = settings.ownDisks
@@ -181,6 +186,8 @@ public struct NodeResolution {
     // Where nothing is overridden, the fleet pass has reported what the template is wrong in.
     if composed.changes(name.value) { report.merge(checked.report) }
     let parameters = ParameterResolution.resolve(template, settings: tree)
+    let unfit = ExistingUnit.report(on: template.fixed, of: node)
+    guard !unfit.hasErrors else { return report.merge(unfit) }
     checkPrograms(template.fixed.programs, on: node.target)
     var resolution = ServiceResolution(
       template: template, secretsDirectory: secretsDirectory,

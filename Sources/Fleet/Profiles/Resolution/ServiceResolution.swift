@@ -52,7 +52,7 @@ struct ServiceResolution {
       dependency.unit =
         dependency.point == .joined
         ? Service.joinUnit(of: other)
-        : (evaluation.context.unitNames[other] ?? other.description) + ".service"
+        : evaluation.context.unitNames[other] ?? "\(other).service"
       return dependency
     }
   }

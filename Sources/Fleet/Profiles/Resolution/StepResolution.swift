@@ -26,6 +26,14 @@ extension ServiceResolution {
 
   /// The node's own name stands for its address in a network, where a port for the node alone does not listen.
   func ownHost(forPort name: String?) -> String {
+    if evaluation.service.existingUnit != nil {
+      if let address = address(ofPort: name) { return address.bracketed }
+      // NixOS's modules listen on the loopback interface until they are told otherwise.
+      let scopes = evaluation.service.ports.first { $0.name.value.description == name }?.scopes ?? []
+      if evaluation.context.fleet.hasOwnFlake || scopes.allSatisfy({ $0.value == .local }) {
+        return "localhost"
+      }
+    }
     let isLoopback = evaluation.service.ports.contains { $0.name.value.description == name && $0.isLoopback }
     return isLoopback ? "localhost" : evaluation.context.fleet.fullName(of: evaluation.entry)
   }

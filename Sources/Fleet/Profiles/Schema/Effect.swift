@@ -10,6 +10,8 @@ enum Effect: Sendable {
   case nixos(instead: String)
   /// The same, for a key beside which a profile may have another one for other systems.
   case nixosAlternative
+  /// In a fleet with `flake`.
+  case ownFlake
   /// On NixOS; elsewhere only in a Debian that installs itself, and perhaps in the boot image.
   case installation(isInBootImage: Bool, instead: String)
   /// On NixOS; elsewhere in a file that is read at boot.
@@ -63,6 +65,7 @@ enum Effect: Sendable {
     switch self {
     case .outputs(let outputs): "Only with the output \(Self.words(outputs, quote: "`"))."
     case .nixos, .nixosAlternative: "Only on NixOS."
+    case .ownFlake: "Only with `flake`."
     case .installation(let isInBootImage, _):
       "On NixOS. Elsewhere only \(isInBootImage ? "in the boot image and " : "")when an armed Debian installs "
         + "itself; `deploy` does not apply it."
@@ -139,6 +142,7 @@ enum Effect: Sendable {
     case .btrfs:
       return siblings["format"]?.scalarText == "btrfs"
         ? nil : Lack(reason: "it only works with btrfs", help: "remove it, or set `format: btrfs`")
+    case .ownFlake: return Lack(reason: "the fleet has no `flake`", help: "remove it")
     case .fact, .command: return nil
     }
   }

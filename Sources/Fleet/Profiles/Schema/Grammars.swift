@@ -145,13 +145,18 @@ enum Grammar {
   static let serviceUnit = ScalarType(
     "a unit name without its suffix, such as membershipd-cluster", pattern: "^[A-Za-z0-9:_][A-Za-z0-9:_.-]*$"
   ) { text in
-    let types = [
+    unitName.accepts(text) && !text.contains("@") && text.utf8.first != 45 && text.utf8.first != 46
+      && !hasUnitSuffix(text)
+  }
+
+  static func hasUnitSuffix(_ text: String) -> Bool {
+    [
       "service", "socket", "target", "timer", "mount", "automount", "path", "slice", "scope", "device",
       "swap",
     ]
-    return unitName.accepts(text) && !text.contains("@") && text.utf8.first != 45 && text.utf8.first != 46
-      && !types.contains { text.hasSuffix("." + $0) }
+    .contains { text.hasSuffix("." + $0) }
   }
+
   static let digest = ScalarType(
     "a SHA-256 digest: 64 hexadecimal digits", pattern: "^[0-9A-Fa-f]{64}$"
   ) { sha256($0) != nil }

@@ -86,11 +86,18 @@ private struct SchemaDefinitions {
             field.key + "-", described(type, "Removes entries from \(field.key).", allowsNull: false)))
       }
     }
-    let required = object.fields.filter { $0.isRequired && (!isComposed || isDocument) }.map(\.key)
+    let needed = object.fields.filter { $0.isRequired && (!isComposed || isDocument) }
+    let required = needed.filter { $0.alternative == nil }.map(\.key)
+    let choices = needed.compactMap { field in
+      field.alternative.map { other in
+        anyOf([field.key, other].map { .object(["required": .strings([$0])]) })
+      }
+    }
     return .object([
       "type": .string("object"),
       "properties": .object(properties),
       "required": required.isEmpty ? nil : .strings(required),
+      "allOf": choices.isEmpty ? nil : .array(choices),
       "additionalProperties": .bool(false),
     ])
   }

@@ -79,6 +79,8 @@ struct Field: Sendable {
   let type: SchemaType
   /// Whether it must be there once everything is composed.
   let isRequired: Bool
+  /// A key of the same mapping beside which it is not required.
+  let alternative: String?
   /// Whether `key+` and `key-` have something to add to.
   let isAdded: Bool
   /// What it sets, in a sentence or two.
@@ -107,12 +109,14 @@ struct Field: Sendable {
   }
 
   init(
-    _ key: String, _ type: SchemaType, required: Bool = false, added: Bool = true, _ summary: String,
+    _ key: String, _ type: SchemaType, required: Bool = false, unless alternative: String? = nil,
+    added: Bool = true, _ summary: String,
     default standard: Default? = nil, effect: Effect? = nil, example: String
   ) {
     self.key = key
     self.type = type
     isRequired = required
+    self.alternative = alternative
     isAdded = added
     self.summary = summary
     self.standard = standard

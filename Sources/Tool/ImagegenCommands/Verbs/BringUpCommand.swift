@@ -11,7 +11,8 @@ internal import Profiles
 enum BringUpCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let selection = try FleetSelection(
-      profiles: session.profiles, fleet: session.arguments.operands.first ?? "")
+      profiles: session.profiles, fleet: session.arguments.operands.first ?? ""
+    ).having(.startOrder)
     var report = selection.report
     guard let part = selection.parts.first, !report.hasErrors else {
       try session.show(report, sources: selection.registry)

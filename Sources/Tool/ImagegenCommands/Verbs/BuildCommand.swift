@@ -17,6 +17,13 @@ enum BuildCommand {
     var built = 0
     if !report.hasErrors {
       for part in selection.parts {
+        guard !part.context.fleet.hasOwnFlake else {
+          report.merge(FleetChecking.report(on: part.nodes, in: part.context))
+          session.tell(
+            "\(part.context.fleet.name.value) has its own flake: nothing to generate; `imagegen deploy` has Nix build its systems"
+          )
+          continue
+        }
         let outcome = try await build(part, selection, session, settings)
         report.merge(outcome.report)
         if outcome.report.hasErrors { continue }

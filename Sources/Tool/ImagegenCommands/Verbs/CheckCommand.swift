@@ -17,7 +17,10 @@ enum CheckCommand {
     var count = 0
     for part in selection.parts {
       report.merge(FleetChecking.report(on: part.nodes, in: part.context))
-      report.merge(session.secrets.folder(of: part.context.fleet.name.value).findings(of: part.context.fleet))
+      if !part.context.fleet.hasOwnFlake {
+        report.merge(
+          session.secrets.folder(of: part.context.fleet.name.value).findings(of: part.context.fleet))
+      }
       count += part.nodes.count
     }
     try session.show(

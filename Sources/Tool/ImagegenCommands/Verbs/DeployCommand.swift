@@ -20,11 +20,16 @@ struct DeployCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let options = try DeployOptions(session.arguments)
     var command = DeployCommand(session: session, options: options)
-    let selection = try options.nodes.select(in: session.profiles)
+    var selection = try options.nodes.select(in: session.profiles)
+    if options.removed != nil { selection = try selection.having(.members) }
+    if options.secrets.isAboutSecrets { selection = try selection.having(.secrets) }
     try options.check(fleets: selection.parts.count)
     var report = selection.report.errors
     for part in selection.parts where !report.hasErrors {
-      if options.builds {
+      if options.builds, part.context.fleet.hasOwnFlake {
+        report.merge(FleetChecking.report(on: part.nodes, in: part.context).errors)
+        if report.hasErrors { break }
+      } else if options.builds {
         let secrets = FleetSecrets(part.context.fleet, profiles: part.context.profiles.folder)
         report.merge(secrets.findings(ofAbsent: session.secrets.folder(of: part.context.fleet.name.value)))
         if report.hasErrors { break }

@@ -10,6 +10,7 @@ enum DiffCommand {
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let options = DiffOptions(session)
     let selection = try FleetSelection(profiles: session.profiles, operands: options.nodes, takesFleets: true)
+      .having(.files)
     var report = selection.report
     var changes: [NodeChanges] = []
     if !report.hasErrors {

@@ -11,7 +11,8 @@ internal import Profiles
 enum PinCommand {
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let selection = try FleetSelection(
-      profiles: session.profiles, fleet: session.arguments.operands.first ?? "")
+      profiles: session.profiles, fleet: session.arguments.operands.first ?? ""
+    ).having(.inputs)
     guard let part = selection.parts.first, !selection.report.hasErrors else {
       try session.show(selection.report, sources: selection.registry)
       return .findings

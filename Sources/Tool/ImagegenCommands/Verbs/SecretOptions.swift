@@ -35,6 +35,8 @@ struct SecretOptions {
   /// Whether secrets go from the nodes to the store, in place of a rollout.
   var recovers: Bool { arguments.flag("start-anew") || arguments.flag("recover-secret") }
 
+  var isAboutSecrets: Bool { arguments.flag("secrets-only") || !words.isEmpty }
+
   /// What to type for the same plan.
   var words: [String] {
     arguments.words(of: "replace-key", "restore-secret", "recover-secret")

@@ -12,24 +12,31 @@ struct FleetDecoder {
   }
 
   mutating func decode() -> Fleet? {
-    guard let identity = tree["fleet"], let release = tree["release"],
-      let name = identity.sourced("name", Name.init), let version = release.text("version"),
-      let sequence = release.integer("sequence"),
-      let epoch = release.sourced("epoch", { ReleaseDay($0)?.epoch })
+    let hasOwnFlake = tree["flake"] != nil
+    guard let identity = tree["fleet"], let name = identity.sourced("name", Name.init),
+      let release = hasOwnFlake ? .unnumbered : tree["release"].flatMap(Self.release)
     else { return nil }
-    var fleet = Fleet(name: name, release: Release(version: version, sequence: sequence, epoch: epoch))
-    if let compression = release.sourced("compression", Release.Compression.init(rawValue:)) {
-      fleet.release.compression = compression
-    }
+    var fleet = Fleet(name: name, release: release)
+    fleet.hasOwnFlake = hasOwnFlake
     fleet.atOnce = tree["rollout"]?.sourced("at-once", AtOnce.init)
     fleet.domain = identity.sourced("domain", DomainName.init)
-    fleet.formed = identity.boolean("formed", default: false, named: "fleet.formed")
+    fleet.formed = identity.boolean("formed", default: hasOwnFlake, named: "fleet.formed")
     for (name, node) in tree.named("networks") { fleet.networks[name.value] = network(name, node) }
     for (name, node) in tree.named("authorities") { fleet.authorities[name.value] = authority(name, node) }
     for (name, node) in tree.named("secrets") { fleet.secrets[name.value] = secret(name, node) }
     for (name, node) in tree.named("groups") { fleet.groups[name.value] = group(name, node) }
     for (name, node) in tree.named("inputs") { fleet.inputs[name.value] = input(name, node) }
     return fleet
+  }
+
+  private static func release(_ node: YAMLNode) -> Release? {
+    guard let version = node.text("version"), let sequence = node.integer("sequence"),
+      let epoch = node.sourced("epoch", { ReleaseDay($0)?.epoch })
+    else { return nil }
+    var release = Release(version: version, sequence: sequence, epoch: epoch)
+    release.compression =
+      node.sourced("compression", Release.Compression.init(rawValue:)) ?? release.compression
+    return release
   }
 
   private func network(_ name: Sourced<Name>, _ node: YAMLNode) -> Network {

@@ -13,7 +13,12 @@ enum FleetSchema {
         "Relative path to another fleet. Its services, roles, nodes and settings are loaded first.",
         example: "../plasmacloud"),
       Field(
-        "release", .object(release), required: true, "Version, sequence and date of the release.",
+        "flake", .scalar(directory),
+        "Directory of your own flake, relative to this file. The nodes are its `nixosConfigurations`, and imagegen generates nothing for them.",
+        effect: .command("deploy"), example: "../.."),
+      Field(
+        "release", .object(release), required: true, unless: "flake",
+        "Version, sequence and date of the release. A fleet with `flake` has none.",
         example: "{version: 0.1.0, sequence: 1, epoch: 2025-12-12}"),
       Field(
         "rollout", .object(rollout), "How `imagegen deploy` changes running nodes.",
@@ -42,6 +47,10 @@ enum FleetSchema {
         "defaults", .object(ObjectSchema("a node", NodeSchema.settings)), "Default settings for every node.",
         example: "{access: {user: root}, machine: {memory: 4GiB}}"),
     ])
+
+  private static let directory = ScalarType("the path of a directory, such as ../..") {
+    !$0.isEmpty && Grammar.text.accepts($0)
+  }
 
   static let identity = ObjectSchema(
     "a fleet's identity",

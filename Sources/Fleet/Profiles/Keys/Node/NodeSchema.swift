@@ -37,6 +37,10 @@ enum NodeSchema {
       "hostname", .scalar(Grammar.hostLabel), "Host name, if it differs from the node name.",
       default: .described("the node name"), example: "web01"),
     Field(
+      "configuration", .scalar(configuration),
+      "Name in `nixosConfigurations`, if it differs from the node name.",
+      default: .described("the node name"), effect: .ownFlake, example: "Web_01"),
+    Field(
       "mac", .scalar(Grammar.mac), "MAC address, for a node with one network interface.",
       effect: .interfaces(isFact: true), example: "\"52:54:00:00:01:01\""),
     Field(
@@ -213,6 +217,11 @@ enum NodeSchema {
         effect: .installation(isInBootImage: true, instead: "set them in the node's boot loader"),
         example: "[console=ttyS0]"),
     ])
+
+  /// Nix has no way to write a quotation mark in the attribute path of a flake.
+  private static let configuration = ScalarType("an attribute name without quotation marks") {
+    !$0.isEmpty && !$0.contains("\"") && Grammar.text.accepts($0)
+  }
 
   private static let sysctlKey = ScalarType(
     "a sysctl key such as net.core.somaxconn", pattern: "^[a-z0-9_]+(\\.[A-Za-z0-9_-]+)+$"

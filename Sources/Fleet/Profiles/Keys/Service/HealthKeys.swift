@@ -8,11 +8,21 @@ extension ServiceSchema {
     Field("quorum", .scalar(Grammar.name), "Group whose majority it waits for.", example: "store")
   ]
 
+  private static func probeHost(_ grammar: ScalarType) -> Field {
+    Field(
+      "host", .value(grammar),
+      "Address that the node asks, if the service does not listen at the default. An HTTP probe also takes a name.",
+      default: .described("the node itself"), example: "127.0.0.2")
+  }
+
   static let probes =
     [
       ObjectSchema(
         "a TCP probe",
-        [Field("tcp", .scalar(Grammar.name), required: true, "Name of the port.", example: "api")]
+        [
+          Field("tcp", .scalar(Grammar.name), required: true, "Name of the port.", example: "api"),
+          probeHost(Grammar.address),
+        ]
           + probeCommon)
     ]
     + ["http", "https"].map { scheme in
@@ -32,6 +42,7 @@ extension ServiceSchema {
           Field(
             "status", statuses, "Statuses that mean the service is healthy.", default: .value("[200]"),
             example: "[200, 204]"),
+          probeHost(Grammar.host),
         ] + probeCommon)
     } + [
       ObjectSchema(
@@ -41,6 +52,7 @@ extension ServiceSchema {
           Field(
             "name", .value(Grammar.domain), required: true, "Name to query.", example: "health.my.example"),
           Field("answer", .value(Grammar.address), "Address to expect.", example: "192.168.100.11"),
+          probeHost(Grammar.address),
         ] + probeCommon),
       ObjectSchema(
         "a command probe",
@@ -88,7 +100,11 @@ extension ServiceResolution {
     let statuses = node.list("status", Grammar.decimal)
     if statuses.map(\.value) != [200] { probe.statuses = statuses }
     probe.headers = headers(ofProbe: node)
-    probe.address = address(ofPort: (node.text("tcp") ?? node.text("dns"))?.value)
+    if let port = node.text("tcp") ?? node.text("dns") {
+      probe.address =
+        value("host", of: node, as: Grammar.address).flatMap { IPAddress($0.value) }
+        ?? address(ofPort: port.value)
+    }
     return probe
   }
 
@@ -132,8 +148,9 @@ extension ServiceResolution {
 
   private mutating func http(_ node: YAMLNode, port: Sourced<PortNumber>, isSecure: Bool) -> Health.Probe.Kind
   {
-    let host = ownHost(forPort: node.text(isSecure ? "https" : "http")?.value)
-    if isSecure { checkGivenCertificates(cover: host, at: node.span) }
+    let given = value("host", of: node, as: Grammar.host).map { IPAddress($0.value)?.bracketed ?? $0.value }
+    let host = given ?? ownHost(forPort: node.text(isSecure ? "https" : "http")?.value)
+    if isSecure, given == nil { checkGivenCertificates(cover: host, at: node.span) }
     let path = value("path", of: node, as: Grammar.urlPath)?.value ?? "/"
     let url = "\(isSecure ? "https" : "http")://\(host):\(port.value)\(path)"
     var fields: [(key: String, value: String)] = []

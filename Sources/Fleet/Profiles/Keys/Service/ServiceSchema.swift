@@ -30,10 +30,16 @@ enum ServiceSchema {
       "parameters", .map(key: Grammar.name, value: .object(parameter)),
       "Values that the fleet, a role or a node can set.", example: "{replicas: {type: integer, default: 3}}"),
     Field(
-      "program", .map(key: Grammar.name, value: .object(program)), required: true, "Executables, by name.",
+      "existing-unit", .scalar(ExistingUnit.grammar),
+      "Unit of a NixOS module, in place of `program` and `command`. imagegen watches it and generates no unit.",
+      example: "etcd.service"),
+    Field(
+      "program", .map(key: Grammar.name, value: .object(program)), required: true, unless: "existing-unit",
+      "Executables, by name. Not with `existing-unit`.",
       example: "{server: {path: /usr/bin/store}}"),
     Field(
-      "command", .list(word, minimum: 1), required: true, "Command line, one argument per item.",
+      "command", .list(word, minimum: 1), required: true, unless: "existing-unit",
+      "Command line, one argument per item. Not with `existing-unit`.",
       example: "[{program: server}, --config, {file: config}]"),
     Field(
       "start", .object(start), "How the service starts and restarts.",

@@ -55,6 +55,7 @@ struct ServiceDecoder {
         ?? .dynamic(.standard("service.user")),
       sandbox: sandbox())
     service.documentation = tree.list("documentation") { $0 }
+    service.existingUnit = tree.sourced("existing-unit", ExistingUnit.name)
     service.programs = programs(of: name.value)
     service.runtimeDirectory = tree.text("runtime-directory")
     service.workingDirectory = tree.sourced("working-directory", TargetPath.init)
@@ -66,7 +67,8 @@ struct ServiceDecoder {
     service.dependencies = dependencies()
     service.rawDirectives = rawDirectives()
     service.instances = tree.list("instances") { $0 }
-    report.merge(ServiceCheck.report(on: tree))
+    let excluded = ExistingUnit.report(on: tree)
+    report.merge(excluded.hasErrors ? excluded : ServiceCheck.report(on: tree))
     return ServiceTemplate(
       fixed: service, tree: tree, parameters: parameters(), credentials: tree.named("credentials"),
       folder: folder)
