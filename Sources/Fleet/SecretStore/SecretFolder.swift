@@ -45,6 +45,12 @@ public struct SecretFolder: Sendable {
     [StoreKey.file, SecretFile.releaseKey.sealedPath].contains { (try? directory.status($0)) != nil }
   }
 
+  /// Whether this is a store, and a file of that name in it is a secret that is not encrypted.
+  public func hasPlainSecret(_ file: SecretFile) -> Bool {
+    file.isPrivate && SecretFile(stored: file.path) == file && file.folder != Operators.folder
+      && (try? releaseFiles())?.isEmpty == false
+  }
+
   /// What a look at a file shows. Needs no key.
   public func state(of file: SecretFile) throws(HostError) -> State {
     switch try stored(file) {

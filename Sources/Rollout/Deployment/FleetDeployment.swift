@@ -64,10 +64,15 @@ public struct FleetDeployment: Sendable {
       throw .environment(error)
     }
     let records = "\(out)/.deploy/\(fleet.name.value)"
+    let own = context.profiles.ownFlake.map { flake in
+      FleetFlake.Origin.own(
+        OwnFlake(flake.value, secrets: secrets.path, out: out),
+        configurations: nodes.reduce(into: [:]) { $0[$1.name] = $1.profile.ownConfiguration?.value })
+    }
     let deployment = FleetDeployment(
       fleet: fleet, nodes: nodes, next: next, starting: loaded.compactMap(\.start), secrets: folder,
       shell: shell,
-      flake: FleetFlake(directory: results + "/flake", release: fleet.release), records: records,
+      flake: FleetFlake(own ?? .generated(directory: results + "/flake", fleet.release)), records: records,
       runName: RunName(in: records), profiles: context.profiles.folder)
     let result: Result<Report, CommandFailure>
     do throws(CommandFailure) { result = .success(try await work(deployment)) } catch {
@@ -130,7 +135,7 @@ public struct FleetDeployment: Sendable {
     throws(CommandFailure)
     -> (RunContext, Supplies)
   {
-    let supplies = try Supplies(secrets)
+    let supplies = try Supplies(secrets, withInstaller: nodes.contains { $0.system.needsInstaller })
     do throws(HostError) {
       try runName.claim()
       try HostFolder(records).replace(".gitignore", with: Array("*\n".utf8), mode: 0o644)

@@ -11,6 +11,8 @@ public struct NodeAnswer: Hashable, Sendable {
   public let status: NodeStatus?
   /// As `uname -m` says it.
   public let architecture: String
+  /// As it is configured, or else as the kernel has it.
+  public let hostName: String?
   /// `debian 12`.
   public let system: String
   /// Changes with every boot.
@@ -57,6 +59,7 @@ public struct NodeAnswer: Hashable, Sendable {
       NodeStatus(nixos: values, kept: lists["nixos.kept"] ?? [], lease: report?.lease)
       ?? report.map { NodeStatus($0, drift: json("attest").flatMap(DriftStatement.init)) }
     architecture = values["architecture"] ?? ""
+    hostName = values["hostname"]
     system = values["system"] ?? ""
     bootID = values["boot"] ?? ""
     identity =

@@ -29,7 +29,9 @@ extension ToolTable {
     usage: "[NODE...] [VERSION]",
     operands: [
       OperandSpec(
-        "NODE", .any, help: "node name, or a fleet's for all its nodes; then a version such as 0.2.0")
+        "NODE", .any,
+        help:
+          "node name, or a fleet's for all its nodes; then a version such as 0.2.0, or with `flake` a commit")
     ],
     options: [fleetOption] + deploy.options.filter { rollbackOptions.contains($0.long) },
     examples: [

@@ -3,6 +3,9 @@ internal import FleetModel
 /// The starter fleet: three nodes with one small clustered service, commented. It passes `check` and
 /// `build` as it is; a test holds it to that.
 enum Starter {
+  static let editorLine = "# yaml-language-server: $schema=imagegen.schema.json\n"
+  static let nestedEditorLine = "# yaml-language-server: $schema=../imagegen.schema.json\n"
+
   static func isName(_ text: String) -> Bool { Name(text) != nil }
 
   /// FLEETNAME and NUMBER stand for the fleet's name and a node's number.
@@ -18,15 +21,13 @@ enum Starter {
 
   static func files(fleet: String, isNixOS: Bool = false) -> [(path: String, text: String)] {
     let texts = isNixOS ? NixOSStarter.texts : texts
-    let editor = "# yaml-language-server: $schema=imagegen.schema.json\n"
-    let nested = "# yaml-language-server: $schema=../imagegen.schema.json\n"
     let nodes = (1...3).map { number in
-      ("nodes/node0\(number).yaml", nested + texts.node.replacing("NUMBER", with: "\(number)"))
+      ("nodes/node0\(number).yaml", nestedEditorLine + texts.node.replacing("NUMBER", with: "\(number)"))
     }
     return [
-      ("fleet.yaml", editor + texts.fleet.replacing("FLEETNAME", with: fleet)),
-      ("services/\(texts.service.name).yaml", nested + texts.service.text),
-      ("roles/server.yaml", nested + texts.role),
+      ("fleet.yaml", editorLine + texts.fleet.replacing("FLEETNAME", with: fleet)),
+      ("services/\(texts.service.name).yaml", nestedEditorLine + texts.service.text),
+      ("roles/server.yaml", nestedEditorLine + texts.role),
     ] + nodes
   }
 

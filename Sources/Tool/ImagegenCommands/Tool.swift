@@ -38,6 +38,7 @@ public enum Tool {
   ) async throws(CommandFailure) -> ExitStatus {
     let session = try Session(arguments)
     switch arguments.verb {
+    case "init" where arguments.flag("flake"): return try await InitCommand.runForFlake(session)
     case "init": return try InitCommand.run(session)
     case "list": return try ListCommand.run(session)
     case "pin": return try PinCommand.run(session)

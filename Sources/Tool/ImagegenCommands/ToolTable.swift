@@ -56,11 +56,17 @@ enum ToolTable {
     options: [
       OptionSpec(
         "nixos",
-        help: "write NixOS machines with disk layouts, which need your SSH key; default: Debian hosts")
+        help: "write NixOS machines with disk layouts, which need your SSH key; default: Debian hosts"),
+      OptionSpec(
+        "flake", .one("PATH"),
+        help:
+          "write a node for each of this flake's nixosConfigurations; to profiles/machines if DIR is left out or is a repository"
+      ),
     ],
     examples: [
       .init("imagegen init profiles/mycluster", "create a fleet called mycluster"),
       .init("imagegen init --nixos profiles/mycluster", "create one whose machines run NixOS"),
+      .init("imagegen init profiles/prod --flake .", "list the machines of your own flake, to deploy them"),
     ])
 
   private static let list = CommandSpec(

@@ -4,6 +4,11 @@ internal import NodeConnections
 extension NodeChange.Commit {
   /// As `git describe --always --dirty` would name it.
   var text: String { id.prefix(12) + (isDirty ? "-dirty" : "") }
+
+  /// Whether a word is that name, with any number of digits.
+  func isNamed(_ word: String) -> Bool {
+    word.hasSuffix("-dirty") == isDirty && id.hasPrefix(word.prefix { $0 != "-" })
+  }
 }
 
 extension NodeChange {

@@ -7,6 +7,7 @@ struct Checkout: Sendable {
   let operatorName: String
   /// `nil` unless git tracks the fleet.
   let commit: NodeChange.Commit?
+  let git: Git
   private let path: String
   /// Holds a random word: CI makes one clone after another at the same path.
   private let tokenFile: String?
@@ -16,27 +17,25 @@ struct Checkout: Sendable {
     "\(HostEnvironment.value("USER") ?? "root")@\(line(of: "/proc/sys/kernel/hostname") ?? "operator")"
   }
 
-  /// - Parameter directory: That of fleet.yaml.
-  init(directory: String) {
-    let git = { (words: [String]) -> String? in
-      guard
-        let result = try? HostProgram.run(
-          ["git", "--no-optional-locks", "-C", directory] + words, seconds: 60),
-        result.status == 0
-      else { return nil }
-      return String(decoding: result.output.prefix { $0 != 10 }, as: UTF8.self)
-    }
+  /// - Parameters:
+  ///   - directory: That of fleet.yaml.
+  ///   - flake: That of the user's flake, whose commit then counts.
+  init(directory: String, flake: String?) {
+    let git = Git(directory: flake ?? directory)
+    self.git = git
     path = WorkingFolder().absolute((try? HostFile.resolved(directory)) ?? directory)
-    let isTracked = git(["ls-files", "--error-unmatch", "fleet.yaml"]) != nil
-    tokenFile = isTracked ? git(["rev-parse", "--absolute-git-dir"]).map { $0 + "/imagegen-checkout" } : nil
-    commit = (isTracked ? git(["rev-parse", "--verify", "HEAD"]) : nil).map { id in
-      // New files count only in the fleet's directory: CI leaves its own beside it.
-      let scopes = [["--untracked-files=no"], ["--untracked-files=normal", "."]]
+    let isTracked = git.tracks(flake == nil ? "fleet.yaml" : "flake.nix")
+    tokenFile =
+      isTracked ? git.line("rev-parse", "--absolute-git-dir").map { $0 + "/imagegen-checkout" } : nil
+    commit = (isTracked ? git.line("rev-parse", "--verify", "HEAD") : nil).map { id in
+      // New files count only in the fleet's directory: CI leaves its own beside it, and Nix does not see them.
+      let hasNewFiles =
+        flake == nil && git.line("status", "--porcelain", "--untracked-files=normal", ".") != ""
       return NodeChange.Commit(
-        id: id, isDirty: scopes.contains { git(["status", "--porcelain"] + $0) != "" })
+        id: id, isDirty: hasNewFiles || git.line("status", "--porcelain", "--untracked-files=no") != "")
     }
     let given = ["IMAGEGEN_OPERATOR", "GITHUB_ACTOR", "GITLAB_USER_LOGIN"].map { HostEnvironment.value($0) }
-    let person = (given + [git(["config", "user.name"])]).compactMap(\.self).first { !$0.isEmpty }
+    let person = (given + [git.line("config", "user.name")]).compactMap(\.self).first { !$0.isEmpty }
     operatorName = person.map { "\($0.prefix(100)) (\(Self.account))" } ?? Self.account
   }
 

@@ -24,7 +24,7 @@ extension FleetDeployment {
   {
     let chosen = nodes.filter { choices.nodes.contains($0.name) }
     let kept = await keptReleases(on: chosen, survey)
-    let scope = RollbackScope(survey, kept: kept)
+    let scope = RollbackScope(survey, kept: kept, isNumbered: !fleet.hasOwnFlake)
     let (moves, wanted): ([RollbackScope.Move], String) =
       switch choices.destination {
       case .beforeLastRollout:
@@ -51,7 +51,9 @@ extension FleetDeployment {
   }
 
   private var redeployment: String {
-    "restore the earlier profiles, increase release.sequence, and run `\(next.command("deploy"))`"
+    fleet.hasOwnFlake
+      ? "revert the change in the flake, and run `\(next.command("deploy"))`"
+      : "restore the earlier profiles, increase release.sequence, and run `\(next.command("deploy"))`"
   }
 
   private func revival(on node: DeploymentNode, by target: RollbackTarget, _ history: NodeHistory) -> Report {

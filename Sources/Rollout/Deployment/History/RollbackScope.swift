@@ -26,20 +26,42 @@ struct RollbackScope {
   typealias Move = (node: Name, target: RollbackTarget?)
 
   private let nodes: [Node]
+  /// Whether sequences order the releases. Otherwise only the history does, whatever sequences the nodes once had.
+  private let isNumbered: Bool
 
-  init(_ survey: FleetSurvey, kept: [Name: [RollbackTarget]]) {
+  init(_ survey: FleetSurvey, kept: [Name: [RollbackTarget]], isNumbered: Bool) {
+    self.isNumbered = isNumbered
     nodes = survey.answers.keys.sorted().compactMap { name in
       guard let answer = survey[name], !answer.isRemoved, let status = answer.status,
         let active = status.release
       else { return nil }
       return Node(
-        name: name, active: active, floor: status.floor, history: answer.history, kept: kept[name] ?? [])
+        name: name, active: active, floor: isNumbered ? status.floor : 0, history: answer.history,
+        kept: kept[name] ?? [])
     }
   }
 
   func moves(toVersion version: String) -> [Move] {
-    nodes.filter { $0.active.version != version }.map { node in
+    if !isNumbered, let moves = moves(toRolloutOf: version) { return moves }
+    return nodes.filter { $0.active.version != version }.map { node in
       (node.name, node.kept.first { $0.release.version == version })
+    }
+  }
+
+  /// A commit or a system's hash stands for the rollout that brought it. A node that this left alone returns to what it
+  /// ran then.
+  private func moves(toRolloutOf word: String) -> [Move]? {
+    let done = { (node: Node) in node.history.changes.filter { $0.isConfirmed && $0.changesRelease } }
+    let isMeant = { (change: NodeChange) in
+      change.action == .deploy && (change.to.version == word || change.commit?.isNamed(word) == true)
+    }
+    guard let rollout = nodes.flatMap(done).filter(isMeant).max(by: { $0.time < $1.time }) else { return nil }
+    return nodes.compactMap { node -> Move? in
+      let own = done(node).last { isMeant($0) || $0.run.rollout == rollout.run.rollout }
+      guard let wanted = own?.to ?? done(node).first(where: { $0.time > rollout.time })?.from,
+        !wanted.isSame(as: node.active)
+      else { return nil }
+      return (node.name, node.kept.first { $0.release.isSame(as: wanted) })
     }
   }
 
@@ -49,8 +71,10 @@ struct RollbackScope {
     // An unconfirmed NixOS system has its sequence only in the history.
     let sequence = { (node: Node) in node.active.sequence ?? node.history.origin?.to.sequence ?? 0 }
     let highest = chosen.map(sequence).max()
-    var newest = chosen.filter { sequence($0) == highest }
-    let amendments = newest.compactMap(\.history.origin).filter { $0.from?.sequence == $0.to.sequence }
+    var newest = chosen.filter { !isNumbered || sequence($0) == highest }
+    let amendments = newest.compactMap(\.history.origin).filter {
+      !isNumbered || $0.from?.sequence == $0.to.sequence
+    }
     if let latest = amendments.max(by: { $0.time < $1.time }) {
       newest.removeAll { $0.history.origin?.sharesRollout(with: latest) != true }
     }
@@ -62,7 +86,7 @@ struct RollbackScope {
   /// - Parameter record: This checkout's last rollout, unless another checkout has changed the nodes since.
   func movesOfLastRollout(_ record: RunRecord?) -> [Move] {
     let latest = nodes.compactMap(\.lastDeployment).max {
-      ($0.to.sequence ?? 0, $0.time) < ($1.to.sequence ?? 0, $1.time)
+      isNumbered ? ($0.to.sequence ?? 0, $0.time) < ($1.to.sequence ?? 0, $1.time) : $0.time < $1.time
     }
     if let record, isOnlyWitness(record) {
       return nodes.compactMap { node -> Move? in

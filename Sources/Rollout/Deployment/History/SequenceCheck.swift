@@ -23,22 +23,23 @@ struct SequenceCheck {
 
   private func findings(of step: DeploymentStep) -> Report {
     guard let answer = step.answer, let status = answer.status, let release = step.next,
-      let sequence = release.sequence,
       step.bringsOtherRelease, !step.node.identityFindings(answer).hasErrors
     else { return Report() }
     let origin = answer.history.origin
     let credit = origin.map { "; \($0.to.version) was \($0.credit)" } ?? ""
-    if sequence < status.floor {
+    if let sequence = release.sequence, sequence < status.floor {
       return refusal(
         .floor,
         "sequence \(sequence) is lower than \(status.floor), which was already active on this node\(credit)",
         step)
     }
-    guard step.former?.sequence == sequence, step.isContentKnown else {
+    guard let sequence = release.sequence, step.former?.sequence == sequence, step.isContentKnown else {
       guard let rollback = answer.history.rollback(from: release) else { return Report() }
       return step.node.finding(
         HistoryRules.takenBack, "gets \(release.version) again, which was taken back \(rollback.author)",
-        help: "fix or revert the change in the profiles first, unless the release was not at fault")
+        help:
+          "fix or revert the change in the \(release.sequence == nil ? "flake" : "profiles") first, unless the release was not at fault"
+      )
     }
     if let origin, isForeign(origin), !plan.choices.skipped.contains(NodeRule.otherSet.rawValue) {
       return refusal(

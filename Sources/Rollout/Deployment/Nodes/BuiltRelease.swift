@@ -17,10 +17,13 @@ public struct BuiltRelease: Sendable {
   let bundle: (path: String, size: Int)?
   /// Whether anyone has signed the bundle; `nil` for a NixOS system.
   let isSigned: Bool?
+  /// Known for a system of the user's flake, of which the profile says nothing.
+  var machine: FleetFlake.Machine?
 
-  init(system path: String, of release: Release) {
+  /// - Parameter release: `nil` for a system that is known by its store path alone.
+  init(system path: String, of release: Release?) {
     identity = NodeStatus.Release(
-      system: path, version: release.version.value, sequence: release.sequence.value)
+      system: path, version: release?.version.value, sequence: release?.sequence.value)
     (bundle, isSigned) = (nil, nil)
   }
 
@@ -39,7 +42,10 @@ public struct BuiltRelease: Sendable {
 
   /// Whether it is what a node runs, whatever secrets it was installed with.
   func isActive(in status: NodeStatus?) -> Bool {
-    status?.release.map { ($0.digest, $0.version, $0.sequence) == (digest, version, identity.sequence) }
+    guard identity.sequence != nil else { return status?.release?.digest == digest }
+    return status?.release.map {
+      ($0.digest, $0.version, $0.sequence) == (digest, version, identity.sequence)
+    }
       ?? false
   }
 

@@ -28,8 +28,8 @@ public struct DeploymentNode: Sendable {
   let system: any NodeSystem
   /// Whether `build` writes a bundle or a NixOS system for it.
   let hasRelease: Bool
-  /// As `uname -m` says it.
-  let architecture: String
+  /// As `uname -m` says it; `nil` where only the user's flake knows.
+  let architecture: String?
   /// Whether it joins a cluster that exists.
   let joins: Bool
   /// The groups that it votes in.
@@ -49,9 +49,9 @@ public struct DeploymentNode: Sendable {
     host = RemoteHost(node)
     identity = "\(node.fleet)/\(name)"
     pins = HostKeyPins.Host(node)
-    architecture = node.target.architecture.value.rawValue
+    architecture = node.ownConfiguration == nil ? node.target.architecture.value.rawValue : nil
     profile = node
-    system = node.target.nodeSystem
+    system = node.nodeSystem
     hasRelease = node.outputs.contains(system.output)
     joins = node.mode.value == .join
     groups = node.memberships.filter(\.votes).map(\.group)
@@ -101,7 +101,7 @@ public struct DeploymentNode: Sendable {
 
   /// `nil` for a unit that is not a service's own.
   func sandbox(of unit: String) -> ServiceSandbox? {
-    profile.services.first { $0.startedUnits.contains(unit) }.map { ServiceSandbox($0) }
+    profile.generatedServices.first { $0.startedUnits.contains(unit) }.map { ServiceSandbox($0) }
   }
 
   var question: NodeQuestion {

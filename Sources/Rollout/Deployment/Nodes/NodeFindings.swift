@@ -90,7 +90,7 @@ extension DeploymentNode {
   func identityFindings(_ answer: NodeAnswer) -> Report {
     let owner = answer.identity ?? answer.status?.release?.node
     let machine: String? =
-      if answer.architecture != architecture {
+      if let architecture, answer.architecture != architecture {
         "has the architecture \(answer.architecture), not \(architecture)"
       } else if let owner, owner != identity, owner != name.description {
         "belongs to \(owner)"

@@ -65,7 +65,9 @@ extension DeploymentPlan {
 
   private func line(_ step: DeploymentStep) -> String {
     var cells = [step.node.name.description, step.change]
-    if step.bringsOtherRelease, step.isContentKnown, step.former?.sequence == step.next?.sequence {
+    if step.bringsOtherRelease, step.isContentKnown, let sequence = step.next?.sequence,
+      step.former?.sequence == sequence
+    {
       cells.append("other content, same sequence")
     }
     for (verb, units) in [("restarts", step.restarts), ("reloads", step.reloads), ("stops", step.stops)]

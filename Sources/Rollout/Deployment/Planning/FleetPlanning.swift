@@ -15,7 +15,7 @@ extension FleetDeployment {
     -> DeploymentPlan
   {
     var choices = choices
-    let checkout = Checkout(directory: profiles)
+    let checkout = Checkout(directory: profiles, flake: flake.ownDirectory)
     let record = try lastRollout(isResumed: choices.resumes)
     if choices.resumes { choices.nodes = choices.nodes.filter { record?[$0] != nil } }
     var nodes = nodes.filter { choices.nodes.contains($0.name) || !$0.groups.isEmpty }
@@ -47,6 +47,8 @@ extension FleetDeployment {
       }
       steps[node.name] = DeploymentStep(node, survey?[node.name], returningTo: targets[node.name], choices)
     }
+    report.merge(
+      OwnFlakeCheck(checkout: checkout, skipped: choices.skipped, next: next).report(on: steps.values))
     for (name, preview) in await previews(of: steps, choices) { steps[name]?.preview = preview }
     let services = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.services.map(\.name) }
     var plan = DeploymentPlan(
@@ -114,19 +116,16 @@ extension FleetDeployment {
         return .failure(error)
       }
     }
-    var report = Report()
+    var failures: [Name: FlakeFailure] = [:]
     for index in nodes.indices {
       switch systems[nodes[index].name] {
       case nil: break
       case .success(let release): nodes[index].release = release
       case .failure(let failure):
-        report.merge(
-          nodes[index].finding(
-            RolloutRules.unsupported, "has no system to deploy: \(failure.message)",
-            help: "fix the cause, then run `\(next.again)`"))
+        failures[nodes[index].name] = failure
       }
     }
-    return report
+    return FlakeFailure.report(failures, next)
   }
 
   /// What the nodes say of the releases that they would get. Another node's machine is not asked.

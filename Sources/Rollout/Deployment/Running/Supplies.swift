@@ -20,14 +20,9 @@ struct Supplies: Sendable {
   private let digest: String
   private(set) var keys: [File] = []
 
-  init(_ secrets: SecretFolder) throws(CommandFailure) {
-    guard let path = try? HostLibraries.installerPath(), (try? HostLibraries.of(path))?.isEmpty == true else {
-      throw CommandFailure(
-        status: .environment, message: "the static imagegen-install is not next to imagegen",
-        help: "run `scripts/build`, or install imagegen from its package")
-    }
+  init(_ secrets: SecretFolder, withInstaller: Bool = true) throws(CommandFailure) {
+    installer = withInstaller ? try Self.readInstaller() : []
     do throws(HostError) {
-      installer = try HostFile.read(path, limit: 64 << 20)
       // release.pub first: a run that is killed after another signer's key must not lock the fleet's store out.
       for file in try secrets.releaseFiles().reversed() where !file.isPrivate {
         if let bytes = try? secrets.read(file) {
@@ -40,6 +35,17 @@ struct Supplies: Sendable {
     digest = SHA256.digest(of: installer).description
   }
 
+  private static func readInstaller() throws(CommandFailure) -> [UInt8] {
+    guard let path = try? HostLibraries.installerPath(), (try? HostLibraries.of(path))?.isEmpty == true else {
+      throw CommandFailure(
+        status: .environment, message: "the static imagegen-install is not next to imagegen",
+        help: "run `scripts/build`, or install imagegen from its package")
+    }
+    do throws(HostError) { return try HostFile.read(path, limit: 64 << 20) } catch {
+      throw .environment(error)
+    }
+  }
+
   /// A newer installer stays: it reads what earlier versions build, and this one may not read what it has installed.
   func replacesInstaller(of answer: NodeAnswer) -> Bool {
     answer.installer != digest && answer.installerVersion.map { $0 <= Self.version } ?? true
@@ -50,7 +56,7 @@ struct Supplies: Sendable {
     async throws(ConnectionFailure) -> Report
   {
     var outcome = NodeShell.Outcome()
-    if replacesInstaller(of: answer) {
+    if node.system.needsInstaller, replacesInstaller(of: answer) {
       context.tell(node, "gets imagegen-install")
       outcome = try await context.shell.install(installer, digest: digest, on: node.host)
     }

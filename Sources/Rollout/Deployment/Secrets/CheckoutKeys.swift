@@ -64,7 +64,7 @@ struct CheckoutKeys: Sendable {
     var names: [Distrust: [Name]] = [:]
     var surplus: [String: [DeploymentNode]] = [:]
     var isTrustedElsewhere = false
-    for node in nodes {
+    for node in nodes where node.profile.ownConfiguration == nil {
       guard let answer = survey[node.name], !node.identityFindings(answer).hasErrors else { continue }
       if let distrust = distrust(of: node, answer) {
         names[distrust, default: []].append(node.name)

@@ -15,7 +15,7 @@ struct DeliveredSecrets: Sendable {
   init(_ node: Node, declared: [Name: SecretDeclaration], directory: String) {
     self.directory = directory
     let built =
-      [node.clusterConfig?.path.description].compactMap(\.self) + node.target.nodeSystem.secrets(of: node)
+      [node.clusterConfig?.path.description].compactMap(\.self) + node.nodeSystem.secrets(of: node)
     let all =
       built.map { DeliveredFile(path: $0) }
       + node.deliveries.map { DeliveredFile($0, of: node.name.value, declared: declared) }

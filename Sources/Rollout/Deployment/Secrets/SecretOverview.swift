@@ -17,7 +17,7 @@ struct StoreComparison {
   init(_ deployment: FleetDeployment, _ survey: FleetSurvey) {
     nodes = deployment.nodes
     let failure = nodes.read(deployment.nodes.contents(of: deployment.secrets))
-    keys = try? CheckoutKeys(deployment.secrets)
+    keys = deployment.fleet.hasOwnFlake ? nil : try? CheckoutKeys(deployment.secrets)
     report = keys?.findings(nodes, survey, deployment.next, severity: .warning) ?? Report()
     guard let failure else { return }
     let isLocked = if case .locked = failure { true } else { false }

@@ -27,7 +27,10 @@ public struct FleetOverview: Sendable {
     }
     report = nodes.reduce(into: store.report) { $0.merge($1.report) }
     rows = nodes.map(\.cells)
-    text = "\(deployment.fleet.name.value): release \(deployment.fleet.release.version.value)\n"
+    let source =
+      deployment.flake.ownDirectory.map { "flake \($0)" }
+      ?? "release \(deployment.fleet.release.version.value)"
+    text = "\(deployment.fleet.name.value): \(source)\n"
     var groups: [JSONValue] = []
     for group in deployment.groups {
       let voters = Set(group.voters.map(\.value))

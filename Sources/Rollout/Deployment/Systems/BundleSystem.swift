@@ -8,6 +8,7 @@ struct BundleSystem: NodeSystem {
   let output = Output.bundle
   let unknownRelease = "no bundle"
   let isWholeSystem = false
+  let needsInstaller = true
   func stagingWidth(jobs: Int) -> Int { 16 }
 
   /// The installer compares distribution and version itself.

@@ -4,23 +4,28 @@ internal import NodeConnections
 
 /// NixOS: a release is a whole system, which Nix builds from the fleet's flake.
 struct NixOSSystem: NodeSystem {
+  /// Otherwise the flake is the user's, and the node gets nothing but its system.
+  let isGenerated: Bool
+  var needsInstaller: Bool { isGenerated }
   let output = Output.nixos
   let unknownRelease = "the flake's system"
   let isWholeSystem = true
   func stagingWidth(jobs: Int) -> Int { FleetFlake.width(jobs: jobs) }
 
   func runs(on answer: NodeAnswer) -> Bool { answer.systemID == KnownSystem.nixos.id }
-  let wrongMachineHelp = "check access: {ssh: …} and the node's addresses; deploy --install installs NixOS"
+  var wrongMachineHelp: String {
+    "check access: {ssh: …} and the node's addresses; \(isGenerated ? "deploy --install" : "nixos-anywhere") installs NixOS"
+  }
   func stuckHelp(_ next: NextCommands) -> String { "reboot the node" }
 
   func secrets(of node: Node) -> [String] { node.access.consolePassword.map { [$0.path.description] } ?? [] }
   func files(for node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies) -> [Supplies.File] {
-    answer.hasKeys ? [] : supplies.keys
+    answer.hasKeys || !isGenerated ? [] : supplies.keys
   }
 
   func release(in directory: String) -> BuiltRelease? { nil }
   func release(of node: Name, in flake: FleetFlake) async throws(FleetFlake.Failure) -> BuiltRelease? {
-    BuiltRelease(system: try await flake.evaluate(node), of: flake.release)
+    try await flake.evaluate(node)
   }
 
   /// Nix says what is wrong when it is asked for the release.

@@ -17,7 +17,7 @@ struct NixOSUpdater: NodeUpdater {
           return Outcome(status: 1, message: "the flake was built again during the rollout")
         }
       } catch {
-        return Outcome(status: 1, message: error.message)
+        return Outcome(status: 1, message: ([error.message] + error.lines).joined(separator: " "))
       }
       let copied = try await shell.copy(system: step.target, to: host)
       guard copied.isDone else { return copied }

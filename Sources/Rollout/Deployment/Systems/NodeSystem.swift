@@ -10,6 +10,8 @@ protocol NodeSystem: Sendable {
   var unknownRelease: String { get }
   /// Whether a release may bring another kernel, and change any unit of the machine.
   var isWholeSystem: Bool { get }
+  /// Whether a rollout runs imagegen-install on the node.
+  var needsInstaller: Bool { get }
   /// How many nodes can get their release at the same time.
   func stagingWidth(jobs: Int) -> Int
 
@@ -44,7 +46,9 @@ protocol NodeSystem: Sendable {
   func updater(for order: UpdateOrder) -> any NodeUpdater
 }
 
-extension Target {
-  /// How a node with this target takes releases.
-  var nodeSystem: any NodeSystem { known == .nixos ? NixOSSystem() : BundleSystem() }
+extension Node {
+  /// How it takes releases.
+  var nodeSystem: any NodeSystem {
+    target.isNixOS ? NixOSSystem(isGenerated: ownConfiguration == nil) : BundleSystem()
+  }
 }

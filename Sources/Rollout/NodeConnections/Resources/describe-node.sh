@@ -12,6 +12,7 @@ if program=$(command -v imagegen-install); then
   printf 'attest %s\n' "$(imagegen-install attest --json 2>/dev/null)"
 fi
 echo "architecture $(uname -m)"
+echo "hostname $(grep -m 1 '^[^#]' /etc/hostname 2>/dev/null || uname -n)"
 # shellcheck source=/dev/null
 (. /etc/os-release && echo "system $ID $VERSION_ID")
 file boot /proc/sys/kernel/random/boot_id cat

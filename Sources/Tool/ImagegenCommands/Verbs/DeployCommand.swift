@@ -18,7 +18,9 @@ struct DeployCommand {
   private var plans: [JSONValue] = []
 
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
-    let options = try DeployOptions(session.arguments)
+    let options = try DeployOptions(session.arguments) {
+      (try? FleetSelection(profiles: session.profiles, operands: [$0], takesFleets: true)) != nil
+    }
     var command = DeployCommand(session: session, options: options)
     var selection = try options.nodes.select(in: session.profiles)
     if options.removed != nil { selection = try selection.having(.members) }

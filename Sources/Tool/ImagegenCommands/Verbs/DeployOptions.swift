@@ -50,10 +50,20 @@ struct DeployOptions {
     ),
   ]
 
-  init(_ arguments: ParsedArguments) throws(CommandFailure) {
+  /// Whether a word has the form of a commit, or of the beginning of a store path's hash.
+  private static func isHash(_ word: String) -> Bool {
+    let commit = word.hasSuffix("-dirty") ? word.dropLast(6) : word[...]
+    return commit.count >= 7 && commit.allSatisfy(\.isHexDigit)
+      || word.count == 8 && word.allSatisfy { "0123456789abcdfghijklmnpqrsvwxyz".contains($0) }
+  }
+
+  /// - Parameter isKnown: Whether a word names a node or a fleet.
+  init(_ arguments: ParsedArguments, isKnown: (String) -> Bool = { _ in true }) throws(CommandFailure) {
     self.arguments = arguments
     // Names of nodes and fleets have no dots.
-    let hasVersion = arguments.verb == "rollback" && arguments.operands.last?.contains(".") == true
+    let last = arguments.operands.last ?? ""
+    let hasVersion =
+      arguments.verb == "rollback" && (last.contains(".") || Self.isHash(last) && !isKnown(last))
     version = hasVersion ? arguments.operands.last : nil
     nodes = try NodeOperands(Array(arguments.operands.dropLast(hasVersion ? 1 : 0)), arguments)
     if nodes.isImplied, arguments.verb == "deploy" || isAnswered {

@@ -1,0 +1,45 @@
+internal import Diagnostics
+internal import FleetModel
+internal import RolloutPlanning
+
+/// Why a flake yields no system.
+struct FlakeFailure: Error, Hashable {
+  var rule = RolloutRules.unsupported
+  let message: String
+  var remedy = "fix the cause"
+  /// What Nix said.
+  var lines: [String] = []
+
+  /// Nix has no exit status for this.
+  var isAboutLock: Bool { lines.contains { $0.contains("--no-update-lock-file") } }
+
+  /// - Parameter again: The command that has failed.
+  func finding(_ subject: String, again: String, node: Name? = nil) -> Report {
+    var finding = Diagnostic(
+      rule, "\(subject): \(message)", at: nil, help: "\(remedy), then run `\(again)`", node: node?.description
+    )
+    finding.quotation = lines
+    return Report(finding)
+  }
+
+  /// One finding for all nodes with the same failure.
+  static func report(_ failures: [Name: FlakeFailure], _ next: NextCommands) -> Report {
+    failures.sorted { $0.key < $1.key }.grouped(by: \.value).reduce(into: Report()) { report, same in
+      let subject = "\(same.map(\.key).abridged) \(same.count == 1 ? "has" : "have") no system to deploy"
+      report.merge(same[0].value.finding(subject, again: next.again, node: same[0].key))
+    }
+  }
+}
+
+extension FlakeFailure {
+  private static let longest = 100
+
+  /// Takes Nix's message from its first error on. A trace ends with the cause.
+  init(of verb: String, saying errors: [UInt8]) {
+    let all = String(decoding: errors, as: UTF8.self).split(whereSeparator: \.isNewline).map(String.init)
+    let lines = all[(all.firstIndex { $0.hasPrefix("error:") } ?? 0)...]
+    self.init(
+      message: "nix \(verb) failed",
+      lines: (lines.count > Self.longest ? ["…"] : []) + lines.suffix(Self.longest))
+  }
+}

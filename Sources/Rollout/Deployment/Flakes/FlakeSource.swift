@@ -1,0 +1,57 @@
+internal import Encodings
+internal import Host
+
+/// A flake as Nix on the operator's machine is asked for it. Remote builders and caches are those of nix.conf.
+struct FlakeSource: Sendable {
+  /// Where Nix runs.
+  let directory: String
+  /// By default the whole directory, whose path may not be valid in a URL.
+  var reference = "path:."
+  /// Whether Nix may resolve inputs that the lock lacks. It never writes the lock.
+  var mayResolve = false
+
+  /// The result of a Nix function for an output of the flake.
+  func evaluate(_ attribute: [String], applying function: String) async throws(FlakeFailure) -> JSONValue? {
+    let path = attribute.map { Self.escaped($0.contains(".") ? "\"\($0)\"" : $0) }.joined(separator: ".")
+    let lock = mayResolve ? "--no-write-lock-file" : "--no-update-lock-file"
+    return try await nix("eval", [lock, "\(reference)#\(path)", "--apply", function])
+  }
+
+  /// Builds a derivation; the store path of its result.
+  func build(_ derivation: String) async throws(FlakeFailure) -> String? {
+    // Since Nix 2.15 the bare path means the file itself, and earlier versions do not know the suffix.
+    for suffix in ["", "^out"] {
+      let results = try await nix("build", ["--no-link", derivation + suffix])
+      if let path = results?.elements?.first?["outputs"]?["out"]?.text { return path }
+    }
+    return nil
+  }
+
+  /// Text as a part of a URL.
+  static func escaped(_ text: String) -> String {
+    text.utf8.map { byte in
+      let character = Character(Unicode.Scalar(byte))
+      let isPlain = byte < 128 && (character.isLetter || character.isNumber || "-._/".contains(character))
+      return isPlain ? String(character) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+    }.joined()
+  }
+
+  private func nix(_ verb: String, _ words: [String]) async throws(FlakeFailure) -> JSONValue? {
+    guard HostProgram.find("nix") != nil else {
+      throw FlakeFailure(message: "nix is not installed here", remedy: "install Nix")
+    }
+    let result: HostProgram.Result
+    do throws(HostError) {
+      result = try await HostProgram.runAside(
+        [
+          "env", "--chdir", directory, "nix", "--extra-experimental-features", "nix-command flakes", verb,
+          "--json", "--no-warn-dirty",
+        ] + words,
+        seconds: 24 * 3600)
+    } catch {
+      throw FlakeFailure(message: "nix \(verb) did not finish: \(error.message)")
+    }
+    guard result.status == 0 else { throw FlakeFailure(of: verb, saying: result.errors) }
+    return try? JSONReader.parse(result.output)
+  }
+}

@@ -1,0 +1,137 @@
+public import Diagnostics
+internal import Encodings
+internal import Host
+internal import RolloutPlanning
+internal import SecretStore
+
+/// The user's flake, and what Nix may copy of its directory into the store.
+public struct OwnFlake: Sendable {
+  /// Absolute, without links.
+  public let directory: String
+  private let secrets: String
+  private let out: String
+
+  /// - Parameters:
+  ///   - secrets: Where the secrets of all fleets are.
+  ///   - out: Where their results are.
+  public init(_ directory: String, secrets: String, out: String) {
+    (self.directory, self.secrets, self.out) = (Self.real(directory), Self.real(secrets), Self.real(out))
+  }
+
+  /// The names of its `nixosConfigurations`.
+  ///
+  /// - Parameter again: The command that asks.
+  public func configurations(again: String) async -> Checked<[String]> {
+    do throws(FlakeFailure) {
+      let names = try await evaluate(["nixosConfigurations"], applying: "builtins.attrNames")?.elements ?? []
+      guard !names.isEmpty else {
+        throw FlakeFailure(message: "its nixosConfigurations are empty", remedy: "add one")
+      }
+      return Checked(names.compactMap(\.text))
+    } catch {
+      return Checked(nil, error.finding("cannot list the machines of \(shown("flake.nix"))", again: again))
+    }
+  }
+
+  /// The relative path to it from a directory, which need not exist.
+  public func path(from start: String) -> String {
+    let (from, to) = (Self.real(start).split(separator: "/"), directory.split(separator: "/"))
+    let common = zip(from, to).prefix { $0 == $1 }.count
+    let parts = Array(repeating: "..", count: from.count - common) + to.dropFirst(common).map(String.init)
+    return parts.isEmpty ? "." : parts.joined(separator: "/")
+  }
+
+  func evaluate(_ attribute: [String], applying function: String) async throws(FlakeFailure) -> JSONValue? {
+    let source = try source()
+    do throws(FlakeFailure) { return try await source.evaluate(attribute, applying: function) } catch {
+      var failure = error
+      let unseen = Git(directory: directory).files("--others", "--exclude-standard", "*.nix") ?? []
+      if failure.isAboutLock {
+        failure.remedy = "run `nix flake lock` and `git add flake.lock` in \(directory)"
+      } else if !failure.lines.isEmpty, !unseen.isEmpty {
+        failure.remedy += " (Nix does not see \(PlanCheck.some(unseen)) before `git add`)"
+      }
+      throw failure
+    }
+  }
+
+  private func source() throws(FlakeFailure) -> FlakeSource {
+    guard Self.exists(directory + "/flake.nix") else {
+      throw FlakeFailure(
+        message: "\(shown("flake.nix")) does not exist", remedy: "name the directory of your flake")
+    }
+    guard let root = WorkingFolder.nearest(from: directory, containing: [".git"]) else {
+      return try wholeDirectory()
+    }
+    let git = Git(directory: root)
+    guard let tracked = git.files() else {
+      throw FlakeFailure(
+        message: "git cannot read the repository \(root)", remedy: "make `git status` work there")
+    }
+    guard Git(directory: directory).tracks("flake.nix") else {
+      throw FlakeFailure(
+        message: "git does not track \(shown("flake.nix")), so Nix does not see it",
+        remedy: "`git add` the flake's files")
+    }
+    let exposed = tracked.filter { isPrivate(WorkingFolder(root).absolute($0)) }
+    guard exposed.isEmpty else {
+      throw FlakeFailure(
+        rule: OwnFlakeRules.exposure,
+        message: "git tracks \(PlanCheck.some(exposed)), which Nix would copy into its store",
+        remedy: "take plain secrets and results out of git with `git rm --cached`")
+    }
+    let below = WorkingFolder.relative(directory, to: root) ?? ""
+    let query =
+      (below.isEmpty ? [] : ["dir=" + FlakeSource.escaped(below)]) + (git.isShallow ? ["shallow=1"] : [])
+    return FlakeSource(
+      directory: directory,
+      reference: "git+file://" + FlakeSource.escaped(root)
+        + (query.isEmpty ? "" : "?" + query.joined(separator: "&")))
+  }
+
+  /// Without git, nothing says which files belong to the flake.
+  private func wholeDirectory() throws(FlakeFailure) -> FlakeSource {
+    let ours = [secrets, out].first { WorkingFolder.relative($0, to: directory) != nil }
+    guard let found = ours ?? Self.search(directory, for: [".git", "secrets"]) else {
+      return FlakeSource(directory: directory)
+    }
+    throw FlakeFailure(
+      rule: OwnFlakeRules.exposure,
+      message: "the flake is not in git, so Nix would copy \(WorkingFolder().shown(found)) into its store",
+      remedy: "run `git init` in \(directory), and `git add` the flake's files")
+  }
+
+  /// Whether a file is a plain secret or a result of any fleet. The same directories may hold files of sops or agenix.
+  private func isPrivate(_ path: String) -> Bool {
+    let parts = { (top: String) in
+      WorkingFolder.relative(path, to: top)?.split(separator: "/", maxSplits: 1).map(String.init) ?? []
+    }
+    if let fleet = parts(out).first, fleet == ".deploy" || Self.exists("\(out)/\(fleet)/fleet.json") {
+      return true
+    }
+    let stored = parts(secrets)
+    guard stored.count == 2, let file = SecretFile(stored[1]) else { return false }
+    return SecretFolder("\(secrets)/\(stored[0])").hasPlainSecret(file)
+  }
+
+  private func shown(_ file: String) -> String { WorkingFolder().shown(directory + "/" + file) }
+
+  private static func exists(_ path: String) -> Bool { (try? HostFile.status(path)) != nil }
+
+  private static func search(_ directory: String, for names: Set<String>) -> String? {
+    for entry in (try? HostFile.list(directory)) ?? [] {
+      let path = directory + "/" + entry.name
+      if names.contains(entry.name) { return path }
+      if entry.kind == .directory, let found = search(path, for: names) { return found }
+    }
+    return nil
+  }
+
+  /// Nix refuses a repository that it reaches through a link.
+  private static func real(_ path: String) -> String {
+    guard let result = try? HostProgram.run(["realpath", "--canonicalize-missing", "--", path]),
+      result.status == 0
+    else { return WorkingFolder().absolute(path) }
+    return String(decoding: result.output.dropLast(), as: UTF8.self)
+  }
+}
