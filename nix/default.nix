@@ -1,8 +1,11 @@
 # What every node of the fleet has beside its own files.
 {
   imports = [
+    ./deploy-access.nix
     ./disk-guard.nix
     ./disk-unlock.nix
+    ./disk-wait.nix
+    ./existing-units.nix
     ./first-boot-automation.nix
   ];
 }

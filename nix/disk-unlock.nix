@@ -31,7 +31,7 @@ let
     "tg3"
     "virtio_net"
   ]
-  ++ lib.optionals config.nixpkgs.hostPlatform.isx86 [
+  ++ lib.optionals pkgs.stdenv.hostPlatform.isx86 [
     "hv_netvsc"
     "vmxnet3"
     "xen_netfront"

@@ -67,7 +67,10 @@ public struct FleetInstallation: Sendable {
 
   private mutating func examine(_ node: Node, _ cluster: ClusterGuard) async throws(HostError) -> Objection? {
     let name = node.name.value
-    guard !node.machineDisks.isEmpty else { return Objection("has no disk in its profile", "add `disk`") }
+    guard !node.machineDisks.isEmpty else {
+      return Objection(
+        "has no disk in its profile", "add `disk`, or update the running machine without --install")
+    }
     if let objection = cluster.objection(to: name, wasInstalled: false) { return objection }
     do throws(Objection) { try InstallSecrets(node, request).check() } catch { return error }
     let key: HostKey

@@ -29,14 +29,6 @@ struct ConfigurationModule {
       module.add(["system", "stateVersion"], to: .literal(version), node.target.system.origin)
     }
     module.add("boot", set: boot, startsGroup: true)
-    if let thin = plan?.volumeGroups.lazy.flatMap(\.volumes).compactMap(\.thinPool).first {
-      // The initrd checks thin pools before it opens them, with programs that it does not have otherwise.
-      module.add(
-        ["services", "lvm", "boot", "thin", "enable"], to: .boolean(true), thin.origin, startsGroup: true)
-    }
-    for path in earlyMounts {
-      module.add(["fileSystems", path, "neededForBoot"], to: .boolean(true), .standard("nixos.early-mounts"))
-    }
     module.add(["services", "openssh"], to: .set(ssh), .standard("nixos.ssh"), startsGroup: true)
     addUsers(to: &module)
     if !node.packages.isEmpty {
@@ -46,44 +38,30 @@ struct ConfigurationModule {
       module.add(
         ["environment", "systemPackages"], to: .list(packages), node.packages[0].origin, startsGroup: true)
     }
-    module.add(["time", "timeZone"], to: .literal("UTC"), .standard("nixos.time-zone"), startsGroup: true)
+    module.add(
+      ["time", "timeZone"], to: .literal("UTC").asStrongDefault, .standard("nixos.time-zone"),
+      startsGroup: true)
     addUpkeep(to: &module)
     let arguments = ["lib"] + (node.packages.isEmpty ? [] : ["pkgs"])
     return .function(.attributes(arguments, isOpen: true), .set(module))
   }
 
-  /// What the initrd has to mount: activation reads the console's password, and only the initrd asks over ssh for the
-  /// passphrase of a pool.
-  private var earlyMounts: [String] {
-    guard let plan else { return [] }
-    let paths = plan.mounts.map(\.mountPoint)
-    let password = node.access.consolePassword?.path.description ?? ""
-    let locked = plan.pools.filter { pool in ([pool.root] + pool.datasets).contains { $0.passphrase != nil } }
-    return paths.filter { $0 != "/" }.filter { path in
-      password.hasPrefix(path + "/")
-        || node.disk?.unlocking?.way(.ssh) != nil
-          && locked.contains { pool in ([pool.root] + pool.datasets).contains { $0.mountPoint?.value == path }
-          }
-    }
-  }
-
   /// What fills a disk or goes bad unseen. A module of the user's may say otherwise.
   private func addUpkeep(to module: inout NixSet) {
     let origin = Origin.standard("nixos.upkeep")
-    let standard = { (value: NixExpression) in NixExpression.apply(.reference("lib", "mkDefault"), [value]) }
     var collection = NixSet()
-    collection.add("automatic", to: standard(.boolean(true)), origin)
-    collection.add("dates", to: standard(.literal("weekly")), origin)
-    collection.add("options", to: standard(.literal("--delete-older-than 30d")), origin)
+    collection.add("automatic", to: .boolean(true).asDefault, origin)
+    collection.add("dates", to: .literal("weekly").asDefault, origin)
+    collection.add("options", to: .literal("--delete-older-than 30d").asDefault, origin)
     // Not on all members of a cluster at once.
-    collection.add("randomizedDelaySec", to: standard(.literal("6h")), origin)
+    collection.add("randomizedDelaySec", to: .literal("6h").asDefault, origin)
     module.add(["nix", "gc"], to: .set(collection), origin, startsGroup: true)
     guard let plan else { return }
     if !plan.pools.isEmpty {
-      module.add(["services", "zfs", "autoScrub", "enable"], to: standard(.boolean(true)), origin)
+      module.add(["services", "zfs", "autoScrub", "enable"], to: .boolean(true).asDefault, origin)
     }
     if plan.mounts.contains(where: { $0.format == "btrfs" }) {
-      module.add(["services", "btrfs", "autoScrub", "enable"], to: standard(.boolean(true)), origin)
+      module.add(["services", "btrfs", "autoScrub", "enable"], to: .boolean(true).asDefault, origin)
     }
   }
 
@@ -108,7 +86,6 @@ struct ConfigurationModule {
     var set = NixSet()
     if let plan {
       set.add("loader", set: loader(plan))
-      addStorage(plan, to: &set)
     } else if let own = node.ownDisks {
       set.add("loader", set: loader(own))
     }
@@ -147,14 +124,16 @@ struct ConfigurationModule {
       return loader
     case .systemdBoot(let mountPoint):
       options.add("enable", to: .boolean(true), firmware.origin)
-      options.add("configurationLimit", to: .integer(plan.generations.value), plan.generations.origin)
+      options.add(
+        "configurationLimit", to: .integer(plan.generations.value).asStrongDefault, plan.generations.origin)
       options.add("editor", to: .boolean(false), .standard("nixos.loader-editor"))
       loader.add("systemd-boot", set: options)
       loader.add("efi", "canTouchEfiVariables", flag: true, .standard("nixos.efi-variables"))
       addPlace(mountPoint, to: &loader)
     case .grub(let mountPoints):
       options.add("enable", to: .boolean(true), firmware.origin)
-      options.add("configurationLimit", to: .integer(plan.generations.value), plan.generations.origin)
+      options.add(
+        "configurationLimit", to: .integer(plan.generations.value).asStrongDefault, plan.generations.origin)
       // disko adds the devices of the BIOS boot partitions.
       let devices = plan.disks.filter { $0.partitions.contains { $0.type == .biosBoot } }.map(\.device)
       if mountPoints.count > 1 {
@@ -188,11 +167,12 @@ struct ConfigurationModule {
     }
     if firmware.value.hasUEFI, let place = ["/boot/efi", "/efi"].first(where: { own.mentions("\"\($0)\"") }) {
       loader.add(
-        ["efi", "efiSysMountPoint"], to: .apply(.reference("lib", "mkDefault"), [.literal(place)]),
+        ["efi", "efiSysMountPoint"], to: .literal(place).asDefault,
         own.file.origin)
     }
     options.add("enable", to: .boolean(true), firmware.origin)
-    options.add("configurationLimit", to: .integer(own.generations.value), own.generations.origin)
+    options.add(
+      "configurationLimit", to: .integer(own.generations.value).asStrongDefault, own.generations.origin)
     if firmware.value == .uefi {
       options.add("editor", to: .boolean(false), .standard("nixos.loader-editor"))
       loader.add("systemd-boot", set: options)
@@ -238,51 +218,18 @@ struct ConfigurationModule {
     options.add("mirroredBoots", to: .list(boots), origin)
   }
 
-  private func addStorage(_ plan: DiskPlan, to set: inout NixSet) {
-    if let array = plan.arrays.first {
-      // mdadm's monitor does not start without somebody to tell.
-      set.add(["swraid", "mdadmConf"], to: .literal("MAILADDR root\n"), array.redundancy.origin)
-    }
-    if let pool = plan.pools.first {
-      // The pool is this machine's by its hostId: one that another machine has is not taken from it.
-      set.add("zfs", "forceImportRoot", flag: false, pool.name.origin)
-      if let folder = poolFolder(plan) {
-        set.add(["zfs", "devNodes"], to: .literal(folder.value), folder.origin)
-      }
-    }
-  }
-
-  /// Where the pool's devices are looked for, if that is not where NixOS looks: disks without a serial number have no
-  /// link in /dev/disk/by-id.
-  private func poolFolder(_ plan: DiskPlan) -> Sourced<String>? {
-    let devices = plan.disks.filter { disk in
-      (disk.partitions.map(\.content) + [disk.content]).contains {
-        if case .poolMember = $0 { true } else { false }
-      }
-    }.map(\.device)
-    let folders = Set(devices.map { Self.folder(of: $0.value) })
-    guard let first = devices.first(where: { Self.folder(of: $0.value) != "/dev/disk/by-id" }) else {
-      return nil
-    }
-    return Sourced(folders.count == 1 ? Self.folder(of: first.value) : "/dev/disk/by-partuuid", first.origin)
-  }
-
-  private static func folder(of device: TargetPath) -> String {
-    "/" + device.description.split(separator: "/").dropLast().joined(separator: "/")
-  }
-
   private var ssh: NixSet {
     let origin = Origin.standard("nixos.ssh")
     var settings = NixSet()
     settings.add("PasswordAuthentication", to: .boolean(false), origin)
     settings.add("KbdInteractiveAuthentication", to: .boolean(false), origin)
-    settings.add("PermitRootLogin", to: .literal("prohibit-password"), origin)
+    settings.add("PermitRootLogin", to: .literal("prohibit-password").asStrongDefault, origin)
     var set = NixSet()
     set.add("enable", to: .boolean(true), origin)
     if let ports = node.access.listeningPorts {
       // NixOS opens them in its firewall. A module of the user's may close 22.
       let list = NixExpression.list(ports.value.map(NixExpression.integer))
-      set.add("ports", to: .apply(.reference("lib", "mkDefault"), [list]), ports.origin)
+      set.add("ports", to: list.asDefault, ports.origin)
     }
     set.add("settings", to: .set(settings), origin)
     if let key = node.deliveries.first(where: { $0.reference == .hostKey }) {
@@ -297,7 +244,6 @@ struct ConfigurationModule {
   /// Root has the keys as well when another account acts: nixos-anywhere and recovery log in as root.
   private func addUsers(to module: inout NixSet) {
     var accounts = NixSet()
-    var groups = NixSet()
     let keys = node.access.authorizedKeys
     var root = NixSet()
     root.add("openssh", "authorizedKeys", "keys", list: keys)
@@ -313,26 +259,16 @@ struct ConfigurationModule {
       account.add("openssh", "authorizedKeys", "keys", list: keys)
       accounts.add(operatorName.description, set: account)
     }
-    for account in node.accounts where account.name.value != .root {
-      let name = account.name.map(\.description)
-      // The units name this group, also where the user exists with another: NixOS refuses to define that user twice.
-      groups.add(name.value, to: .set(NixSet()), name.origin)
-      guard account.name.value != operatorName, name.value != "nobody" else { continue }
-      var set = NixSet()
-      set.add("isSystemUser", to: .boolean(true), name.origin)
-      set.add("group", name)
-      if let home = account.home { set.add("home", to: .literal(home.description), name.origin) }
-      accounts.add(name.value, set: set)
-    }
     var users = NixSet()
-    users.add("mutableUsers", to: .boolean(false), .standard("nixos.users"))
+    users.add("mutableUsers", to: .boolean(false).asStrongDefault, .standard("nixos.users"))
     users.add("users", set: accounts)
-    users.add("groups", set: groups)
     module.add("users", set: users, startsGroup: true)
     if operatorName != .root {
       // Accounts have no passwords to ask for.
       module.add(
         ["security", "sudo", "wheelNeedsPassword"], to: .boolean(false), node.access.user.origin)
+    } else {
+      module.add("imagegen", "deploysAsRoot", flag: true, node.access.user.origin)
     }
   }
 }

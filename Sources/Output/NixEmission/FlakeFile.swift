@@ -1,7 +1,7 @@
 internal import Diagnostics
 internal import FleetModel
 
-/// `flake.nix`: one system for each node of fleet.json, the netboot installer, packages of payloads, and all of them
+/// `flake.nix`: modules and a system for each node of fleet.json, the netboot installer, packages of payloads, and all of them
 /// as checks and as jobs of Hydra.
 struct FlakeFile {
   /// The system that nodes boot over the network to be installed.
@@ -17,6 +17,29 @@ struct FlakeFile {
     self.fleet = fleet
     self.inputs = inputs
     self.recipe = recipe
+  }
+
+  /// Names of nodes that the flake uses for something else.
+  static func checkNames(_ roster: [NodeEntry], _ report: inout Report) {
+    let names = Set(roster.map(\.name.value.description))
+    for entry in roster {
+      let name = entry.name.value.description
+      if name == installer {
+        report.add(
+          Diagnostic(
+            .reservedNodeName, "\(name) is reserved for the installer's system", at: entry.name.span,
+            help: "rename the node", node: name))
+      }
+      for part in ["disks", "network", "services"] where name.hasSuffix("-" + part) {
+        let other = String(name.dropLast(part.utf8.count + 1))
+        guard names.contains(other) else { continue }
+        report.add(
+          Diagnostic(
+            .reservedNodeName, "nixosModules.\(name) is this whole node, not the \(part) of \(other)",
+            at: entry.name.span, help: "rename the node if another flake imports that part", severity: .note,
+            node: name))
+      }
+    }
   }
 
   private var hasPackages: Bool { recipe != nil }
@@ -61,6 +84,7 @@ struct FlakeFile {
     let nodes = NixExpression.apply(
       .reference("builtins", "mapAttrs"), [.name("node"), .reference("fleet", "nodes")])
     result.add("nixosConfigurations", to: .update(nodes, .set(installers)), origin)
+    result.add("nixosModules", to: modules, origin, startsGroup: true)
     if hasPackages {
       result.add(
         "packages",
@@ -139,9 +163,14 @@ struct FlakeFile {
         system(
           arguments: arguments,
           modules: [
-            .reference("disko", "nixosModules", "disko"), Self.path("./modules"),
-            .path([.literal("./nodes/"), .interpolation(.name("name")), .literal("/configuration.nix")]),
+            .select(.reference("self", "nixosModules"), [.interpolation(.name("name"))], fallback: nil)
           ])))
+  }
+
+  private var modules: NixExpression {
+    var arguments = NixSet()
+    arguments.inherit("fleet", "inputs", origin: origin)
+    return .apply(.name("import"), [Self.path("./modules/node-modules.nix"), .set(arguments)])
   }
 
   private var installer: NixExpression {

@@ -17,20 +17,24 @@ struct HardwareModule {
 
   var expression: NixExpression {
     var boot = NixSet()
-    // A report names the drivers that this machine needs.
-    if node.hardware == nil {
+    // A report names the drivers that this machine needs, and so does the configuration of one that runs already.
+    if node.hardware == nil, node.hasDiskLayout {
       let drivers = hasGuestDisks ? DiskDrivers.guest : DiskDrivers.server(node.target.architecture.value)
       boot.add(
         ["initrd", "availableKernelModules"], to: .literals(drivers), .standard("nixos.initrd-modules"))
     }
     boot.add("initrd", "kernelModules", list: DiskDrivers.wanted(by: node))
     // The launch script shows the serial line. Passphrases are asked for at the last console: a server's screen.
-    if node.outputs.contains(.vm), !node.kernelArguments.contains(where: { $0.value.hasPrefix("console=") }) {
+    if node.hasDiskLayout, node.outputs.contains(.vm),
+      !node.kernelArguments.contains(where: { $0.value.hasPrefix("console=") })
+    {
       let line = isGuest && node.target.architecture.value == .aarch64 ? "ttyAMA0" : "ttyS0"
       boot.add(
         "kernelParams", to: .literals(["console=\(line),115200"] + (isGuest ? [] : ["console=tty0"])),
         .standard("nixos.serial-console"))
     }
+    let storage = plan.map { StorageOptions(node: node, plan: $0) }
+    storage?.add(toBoot: &boot)
     var module = NixSet()
     if isGuest {
       let profile = NixExpression.string([
@@ -40,14 +44,18 @@ struct HardwareModule {
     }
     module.add("boot", set: boot, startsGroup: true)
     module.add("hardware", set: hardware)
+    storage?.add(to: &module)
     if let plan { module.add("imagegen", set: guarding(plan), startsGroup: true) }
     if let own = node.ownDisks { module.add("imagegen", set: guarding(own), startsGroup: true) }
-    return isGuest ? .function(.attributes(["modulesPath"], isOpen: true), .set(module)) : .set(module)
+    let arguments = (storage?.usesLib == true ? ["lib"] : []) + (isGuest ? ["modulesPath"] : [])
+    return arguments.isEmpty ? .set(module) : .function(.attributes(arguments, isOpen: true), .set(module))
   }
 
   private var hardware: NixSet {
     var set = NixSet()
-    if !isGuest { set.add("enableRedistributableFirmware", flag: true, .standard("nixos.firmware")) }
+    if !isGuest, node.hasDiskLayout {
+      set.add("enableRedistributableFirmware", flag: true, .standard("nixos.firmware"))
+    }
     guard let report = node.hardware else { return set }
     var facter = NixSet()
     facter.add("reportPath", to: .path([.literal("./" + Self.reportName)]), report.path.origin)

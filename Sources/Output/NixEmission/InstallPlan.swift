@@ -5,13 +5,13 @@ public import FleetModel
 internal import Encodings
 
 extension NixEmission {
-  /// `install.json`, relative to the node's folder; no file for a node that does not run NixOS.
+  /// `install.json`, relative to the node's folder; no file for a node without NixOS or without a disk layout.
   ///
   /// Its `argv` is run without a shell in the folder above the fleet's, whose paths it has. Host keys
   /// are not checked by nixos-anywhere, and `--chown` cuts long paths: modes and owners are those of
   /// `extra-files`.
   public static func installPlan(for node: Node) -> Checked<[Artifact]> {
-    guard node.target.isNixOS else { return Checked([]) }
+    guard node.target.isNixOS, node.hasDiskLayout else { return Checked([]) }
     let file = bytes(InstallPlan(node: node).json.pretty, at: "install.json", .install, node.name.origin)
     return Checked([file].compactMap { $0 })
   }

@@ -16,7 +16,7 @@ struct NetworkModule {
     var module = NixSet()
     module.add("networking", set: networking(&report))
     module.add(["systemd", "network"], to: .set(network), node.name.origin, startsGroup: true)
-    return isInHosts ? .function(.attributes(["lib"], isOpen: true), .set(module)) : .set(module)
+    return .function(.attributes(["lib"], isOpen: true), .set(module))
   }
 
   /// Reports what `expression` does.
@@ -34,7 +34,7 @@ struct NetworkModule {
     }
     set.add("hostId", node.hostID)
     set.add("useNetworkd", to: .boolean(true), .standard("nixos.networkd"))
-    set.add("useDHCP", to: .boolean(false), .standard("nixos.networkd"))
+    set.add("useDHCP", to: .boolean(false).asStrongDefault, .standard("nixos.networkd"))
     set.add("nftables", "enable", flag: true, .standard("nixos.firewall"))
     set.add("firewall", set: Firewall(node).options(&report), startsGroup: true)
     set.add("hosts", set: hosts, startsGroup: true)

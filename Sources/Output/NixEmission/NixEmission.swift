@@ -80,13 +80,7 @@ public enum NixEmission {
   ) -> Checked<[Artifact]> {
     guard !nodes.isEmpty else { return Checked([]) }
     var report = Report()
-    for entry in fleet.roster where entry.name.value.description == FlakeFile.installer {
-      report.add(
-        Diagnostic(
-          .reservedNodeName, "\(entry.name.value) is reserved for the installer's system",
-          at: entry.name.span,
-          help: "rename the node", node: entry.name.value.description))
-    }
+    FlakeFile.checkNames(fleet.roster, &report)
     let inputs = FlakeInputs(fleet, nodes: nodes, &report)
     let packages = FlakePackages(nodes, program: program, &report)
     if case .absent = program, !nodes.onNodePrograms.isEmpty {
@@ -135,12 +129,6 @@ public enum NixEmission {
           .noAuthorizedKey, "\(name.value) has no ssh key that may log in", at: name.span,
           help: "add an operator's public key to `authorized-keys` under `access`",
           node: name.value.description))
-    }
-    if node.disk == nil, node.ownDisks == nil, plan == nil {
-      report.add(
-        Diagnostic(
-          .noDisk, "\(name.value) runs NixOS but has no disk layout", at: name.span,
-          help: "add a `disk`; `disk: FILE` names a disko file of your own", node: name.value.description))
     }
     report.merge(HardwareCheck.report(on: node))
     report.merge(InstallCheck.report(on: node))

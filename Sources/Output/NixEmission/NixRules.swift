@@ -12,7 +12,7 @@ public enum NixRules {
     .pinOfOtherBranch, .ownFileSystem, .optionTwice, .systemDoesNotFit,
     .noDiskoDevices, .noRootFileSystem, .secretInMemory, .stateInMemory, .unknownOwnDisks,
     .programOutsideStore,
-    .taskWithoutProgram,
+    .taskWithoutProgram, .noBootLoader,
   ]
 }
 
@@ -35,7 +35,7 @@ extension Rule {
 
   static let noDisk = Rule(
     "NX003", "nixos-without-disk",
-    finds: "A NixOS node without a disk layout.",
+    finds: "A NixOS node with neither a disk layout nor a module of your own that sets its file systems.",
     why: "Without one, disko has no disk to partition and NixOS has no root file system.",
     example: "target: {nixos: \"25.11\"}",
     instead: """
@@ -96,8 +96,8 @@ extension Rule {
 
   static let reservedNodeName = Rule(
     "NX010", "reserved-flake-name",
-    finds: "A node named netboot-installer.",
-    why: "The flake already has a system of that name: the installer that boots over PXE.",
+    finds: "A node named netboot-installer, or like a module of another node: NODE-disks.",
+    why: "The flake already has an output of that name, such as the installer that boots over PXE.",
     example: "node: netboot-installer", instead: "node: installer01")
 
   static let longInterfaceName = Rule(
@@ -227,11 +227,12 @@ extension Rule {
     ignoreWhen: "The Nix store is on another disk.")
   static let optionTwice = Rule(
     "NX026", "option-set-twice",
-    finds: "A Nix module of your own that sets an option to another value than the generated configuration.",
+    finds:
+      "A Nix module of your own that sets an option to another value than the generated configuration needs.",
     why:
-      "NixOS stops with `conflicting definition values`, so the node can be neither installed nor updated.",
-    example: "services.openssh.settings.PermitRootLogin = \"yes\";  # in nix/web.nix",
-    instead: "services.openssh.settings.PermitRootLogin = lib.mkForce \"yes\";",
+      "NixOS stops with `conflicting definition values` or an assertion, so the node can be neither installed nor updated.",
+    example: "services.openssh.settings.PasswordAuthentication = true;  # in nix/web.nix",
+    instead: "services.openssh.settings.PasswordAuthentication = lib.mkForce true;",
     ignoreWhen: "The line is inside a condition that does not apply to this node.")
 
   static let programOutsideStore = Rule(

@@ -27,6 +27,7 @@ enum OwnDiskCheck {
           help: "mount a file system of `disk` at /, or set `fileSystems.\"/\"` in a module of your own",
           node: name))
     }
+    if !node.hasDiskLayout { report.merge(withoutLayout(node)) }
     if let disk = node.disk, !disk.inMemory.isEmpty { report.merge(memory(of: node, disk)) }
     return report
   }
@@ -72,16 +73,49 @@ enum OwnDiskCheck {
     return report
   }
 
+  /// A machine that runs already has its file systems and its boot loader in modules of the user's.
+  private static func withoutLayout(_ node: Node) -> Report {
+    let name = node.name.value.description
+    guard mentions(["fileSystems", "disko"] + elsewhere, on: node) else {
+      return Report(
+        Diagnostic(
+          .noDisk, "\(name) runs NixOS but has no disk layout", at: node.name.span,
+          help: "add a `disk`; for a machine that runs already, add its hardware-configuration.nix to `nix`",
+          node: name))
+    }
+    guard !mentions(["loader"] + elsewhere, on: node) else { return Report() }
+    return Report(
+      Diagnostic(
+        .noBootLoader, "nothing sets the boot loader of \(name)", at: node.name.span,
+        help: "copy the `boot.loader` lines of the machine's configuration.nix to a module of your own",
+        node: name))
+  }
+
+  /// Signs of a container, or of modules that imagegen cannot read: of flake inputs, and NixOS's own for clouds and images.
+  private static let elsewhere = [
+    "isContainer", "inputs", "fetch", "virtualisation/", "sd-card/", "netboot/",
+  ]
+
   /// Modules can import others: only those that are certainly silent about it count as such.
-  private static func setsRoot(_ node: Node) -> Bool {
+  private static func setsRoot(_ node: Node) -> Bool { mentions(["fileSystems", "imports"], on: node) }
+
+  private static func mentions(_ words: [String], on node: Node) -> Bool {
     node.ownModules.flatMap(\.files).contains { file in
       let text = String(decoding: file.bytes, as: UTF8.self)
-      return text.contains("fileSystems") || text.contains("imports")
+      return words.contains { text.contains($0) }
     }
   }
 }
 
 extension Rule {
+  static let noBootLoader = Rule(
+    "NX051", "no-boot-loader", .warning,
+    finds: "A NixOS node without a disk layout whose own modules do not set a boot loader.",
+    why: "NixOS refuses to build such a system. hardware-configuration.nix does not name the loader.",
+    example: "nix: hardware-configuration.nix",
+    instead: "nix: [hardware-configuration.nix, loader.nix]  # boot.loader.systemd-boot.enable = true;",
+    ignoreWhen: "Another flake imports the node's modules, and sets the loader.")
+
   static let noDiskoDevices = Rule(
     "NX030", "no-disko-devices",
     finds: "A disko file that does not mention disko.",

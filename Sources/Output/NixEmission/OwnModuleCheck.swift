@@ -60,7 +60,9 @@ enum OwnModuleCheck {
         let text = String(decoding: file.bytes, as: UTF8.self)
         let settings = NixSettings(file.bytes).all
         for setting in settings {
-          guard let (message, help) = conflict(setting, among: settings, generated) else { continue }
+          guard
+            let (message, help) = lockout(setting, on: node) ?? conflict(setting, among: settings, generated)
+          else { continue }
           report.add(
             Diagnostic(
               .optionTwice, "\(file.path.drop { $0 != "/" }.dropFirst()) sets \(message)",
@@ -71,6 +73,20 @@ enum OwnModuleCheck {
       }
     }
     return report
+  }
+
+  /// modules/deploy-access.nix finds the same in modules that imagegen cannot read.
+  private static func lockout(_ setting: NixSettings.Setting, on node: Node) -> (
+    message: String, help: String
+  )? {
+    guard node.access.user.value == .root,
+      setting.option == ["services", "openssh", "settings", "PermitRootLogin"],
+      ["\"no\"", "\"forced-commands-only\""].contains(setting.value)
+    else { return nil }
+    return (
+      "PermitRootLogin to \(setting.value), which would lock out `deploy`: it logs in as root",
+      "deploy with another `access.user` first"
+    )
   }
 
   private static func conflict(

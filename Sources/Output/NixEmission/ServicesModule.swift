@@ -4,7 +4,7 @@ internal import FleetModel
 internal import NodeUnits
 internal import SystemdUnits
 
-/// `services.nix`: commands, credentials and configuration files of the node's services. It imports the rest of each unit.
+/// `services.nix`: commands, accounts, credentials and configuration files of the node's services. It imports the rest of each unit.
 struct ServicesModule {
   private let node: Node
   private let units: [UnitFile]
@@ -37,6 +37,7 @@ struct ServicesModule {
         ["services", "first-boot-automation"], to: .set(firstBoot(steps, &report)),
         node.firstBoot.isEnabled.origin, startsGroup: true)
     }
+    module.add("users", set: users, startsGroup: true)
     addFiles(to: &module, programs)
     if let first = programs.profile.first {
       module.add(
@@ -180,6 +181,26 @@ struct ServicesModule {
     if programs.usesSelf || hasSteps { arguments.append("self") }
     let body = local.isEmpty ? NixExpression.set(module) : .local(local, .set(module))
     return arguments.isEmpty ? body : .function(.attributes(arguments, isOpen: true), body)
+  }
+
+  private var users: NixSet {
+    var accounts = NixSet()
+    var groups = NixSet()
+    for account in node.accounts where account.name.value != .root {
+      let name = account.name.map(\.description)
+      // The units name this group, also where the user exists with another: NixOS refuses to define that user twice.
+      groups.add(name.value, to: .set(NixSet()), name.origin)
+      guard account.name.value != node.access.user.value, name.value != "nobody" else { continue }
+      var set = NixSet()
+      set.add("isSystemUser", to: .boolean(true), name.origin)
+      set.add("group", name)
+      if let home = account.home { set.add("home", to: .literal(home.description), name.origin) }
+      accounts.add(name.value, set: set)
+    }
+    var users = NixSet()
+    users.add("users", set: accounts)
+    users.add("groups", set: groups)
+    return users
   }
 
   // MARK: Files

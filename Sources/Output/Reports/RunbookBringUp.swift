@@ -15,9 +15,9 @@ struct RunbookBringUp {
     givenSecrets(&page)
     page.commands(["imagegen secrets \(fleet)", "imagegen bringup \(fleet)    # show the order of the start"])
     order(&page)
-    if facts.nodes.contains(where: \.target.isNixOS) { install(&page) }
+    if facts.nodes.contains(where: Self.getsNixOS) { install(&page) }
     installDebian(&page)
-    if facts.nodes.contains(where: { !$0.target.isNixOS }) {
+    if facts.nodes.contains(where: { !Self.getsNixOS($0) }) {
       page.paragraph(
         """
         For new hosts, `deploy` first prints their SSH host keys and the command that pins them. Compare the keys \
@@ -44,6 +44,8 @@ struct RunbookBringUp {
     page.list(Set(commands).sorted().map { "`\($0)`" })
   }
 
+  private static func getsNixOS(_ node: Node) -> Bool { node.target.isNixOS && node.hasDiskLayout }
+
   private func install(_ page: inout Markdown) {
     page.paragraph(
       """
@@ -52,8 +54,8 @@ struct RunbookBringUp {
       `imagegen serve` is a boot server and `out/\(fleet)/NODE/vm/launch` a machine.
       """)
     let nodes =
-      facts.nodes.allSatisfy(\.target.isNixOS) && facts.joining.isEmpty
-      ? fleet.description : facts.founders.filter(\.target.isNixOS).map(\.operand).joined(separator: " ")
+      facts.nodes.allSatisfy(Self.getsNixOS) && facts.joining.isEmpty
+      ? fleet.description : facts.founders.filter(Self.getsNixOS).map(\.operand).joined(separator: " ")
     guard !nodes.isEmpty else { return }
     page.commands([
       "imagegen publish \(nodes) --arm --to /srv/pxe",

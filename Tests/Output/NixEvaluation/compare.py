@@ -35,7 +35,7 @@ def normalised(text):
         if line.startswith("["):
             section = line.strip("[]")
             continue
-        if OWN.match(line) or line.startswith("X-Restart-Triggers="):
+        if OWN.match(line) or line.startswith(("X-Restart-Triggers=", "X-RestartIfChanged=")):
             continue
         key, value = line.split("=", 1)
         value = STORE.sub(PROFILE, value)
@@ -57,6 +57,7 @@ def test():
         ("a program's path", f"[Service]\nExecStart=/nix/store/{'a' * 32}-x-1.0/bin/x --y\n",
          "[Service]\nExecStart=/run/current-system/sw/bin/x --y\n"),
         ("what NixOS restarts a unit for", "[Unit]\nX-Restart-Triggers=/nix/store/x\n", "[Unit]\n"),
+        ("whether NixOS restarts it", "[Service]\nX-RestartIfChanged=false\n", "[Service]\n"),
         ("a blank at the end", "[Service]\nExecStart=/bin/x \n", "[Service]\nExecStart=/bin/x\n"),
         ("comments and empty lines", "# x\n\n[Service]\n\nType=exec\n", "[Service]\nType=exec\n"),
     ]
@@ -258,6 +259,8 @@ def first_boot(evaluated, folder, say):
         is_step = re.search(r"^ExecStart=\S*/imagegen-install ", unit["text"], re.MULTILINE)
         if is_step and not re.search(r'^Environment="PATH=[^"]*-curl[^/"]*/bin[:"]', unit["text"], re.MULTILINE):
             say(f"{name} has no curl in its PATH")
+        if name in os.listdir(units) and bool(is_step) != ("X-RestartIfChanged=false" in unit["text"]):
+            say(f"a switch {'restarts' if is_step else 'does not restart'} {name}")
     if evaluated["etc"].get("imagegen/first-boot.json") != open(f"{folder}/files/etc/imagegen/first-boot.json").read():
         say("NixOS has another first-boot.json")
 

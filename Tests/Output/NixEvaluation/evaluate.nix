@@ -13,54 +13,22 @@
   modules ? null,
 }:
 let
-  lib = import (nixpkgs + "/lib");
-  packages = import ./packages.nix {
-    inherit lib;
-    # nixpkgs has had the formatter of flakes since 25.05; its modules do not speak of it.
-    words = builtins.fromJSON (builtins.readFile words) ++ [ "nixfmt-tree" ];
-    folder = nixpkgs;
-  };
+  flakeOfNixpkgs = import ./nixpkgs.nix { inherit nixpkgs words; };
+  inherit (flakeOfNixpkgs) lib;
+  packages = flakeOfNixpkgs.legacyPackages.x86_64-linux;
   plain = builtins.unsafeDiscardStringContext;
   diskoModule = {
     _file = "disko";
     imports = [ (disko + "/module.nix") ];
   };
-  system =
-    arguments:
-    import (nixpkgs + "/nixos/lib/eval-config.nix") (
-      {
-        inherit lib;
-        system = null;
-      }
-      // arguments
-      // {
-        modules = arguments.modules ++ [
-          (
-            { config, ... }:
-            {
-              _file = "packages";
-              nixpkgs.pkgs = lib.mkForce (packages {
-                inherit (config.nixpkgs.hostPlatform) system;
-              });
-              # The manual is made of every module's text.
-              documentation.enable = lib.mkForce false;
-            }
-          )
-        ];
-      }
-    );
 
   inputs = {
     self = outputs // {
       outPath = flake;
       inherit inputs;
     };
-    nixpkgs = {
+    nixpkgs = flakeOfNixpkgs // {
       outPath = nixpkgs;
-      lib = lib // {
-        nixosSystem = system;
-      };
-      legacyPackages = lib.genAttrs lib.systems.flakeExposed (name: packages { system = name; });
     };
     disko = {
       outPath = disko;
@@ -83,7 +51,7 @@ let
         packages = lib.genAttrs lib.systems.flakeExposed (
           _:
           lib.genAttrs (builtins.fromJSON (builtins.readFile words)) (
-            one: packages { }.${one} or (packages { }).hello
+            one: packages.${one} or packages.hello
           )
         );
       });
@@ -93,7 +61,7 @@ let
     if flake != null then
       outputs.nixosConfigurations.${node}
     else
-      system { modules = modules { inherit lib diskoModule; }; };
+      lib.nixosSystem { modules = modules { inherit lib diskoModule; }; };
   inherit (evaluated) config;
 
   scripts = [

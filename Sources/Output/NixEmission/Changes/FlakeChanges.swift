@@ -88,7 +88,9 @@ extension NixEmission {
   /// The modules of `ModuleTexts`. Two of them are only used before a node is installed.
   private static func module(_ name: String) -> ChangeMeaning? {
     switch name {
-    case "default.nix": ChangeMeaning(.restart, "restarts the services it configures")
+    case "default.nix", "node-modules.nix": ChangeMeaning(.restart, "restarts the services it configures")
+    case "deploy-access.nix", "existing-units.nix": NixOptions.checks
+    case "disk-wait.nix": ChangeMeaning(.content, "encrypted nodes wait differently at the next boot")
     case "disk-guard.nix", "disk-plan.nix":
       ChangeMeaning(.content, "changes the disk check of the next installation")
     case "disk-unlock.nix":

@@ -47,7 +47,9 @@ struct ModuleChange {
     let shared = SharedServices.imports(of: Array(text.utf8)).flatMap {
       files.bytes(of: $0.description) ?? []
     }
-    return NixOutline(text + String(decoding: shared, as: UTF8.self))
+    // Earlier versions wrote these values without a priority.
+    let plain = text.replacing("= lib.mkOverride \(NixExpression.strongPriority) ", with: "= ")
+    return NixOutline(plain + String(decoding: shared, as: UTF8.self))
   }
 
   var meaning: ChangeMeaning {

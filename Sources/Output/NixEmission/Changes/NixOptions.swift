@@ -27,6 +27,8 @@ struct NixOptions {
     return nil
   }
 
+  static let checks = ChangeMeaning(.content, "changes what Nix checks of the system")
+
   /// Options by how they begin; the first that fits counts. A test finds every option in it that this module writes.
   private static let table: [(prefix: String, meaning: ChangeMeaning)] = [
     ("boot.loader", ChangeMeaning(.content, "rewrites the boot entries")),
@@ -50,6 +52,7 @@ struct NixOptions {
         """)
     ),
     ("imagegen.unlock", ChangeMeaning(.reboot, "disks are unlocked in another way at the next boot")),
+    ("imagegen.deploysAsRoot", checks), ("imagegen.existingUnits", checks),
     ("imagegen", ChangeMeaning(.content, "changes the disk check of the next installation")),
     ("networking.firewall", ChangeMeaning(.port, "reconfigures the firewall")),
     ("networking.hosts", ChangeMeaning(.content, "rewrites /etc/hosts")),

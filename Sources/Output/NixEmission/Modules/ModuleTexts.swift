@@ -11,10 +11,14 @@ public enum ModuleTexts {
   /// In order of name.
   public static let all: [ModuleText] = [
     ModuleText(name: "default.nix", text: Resource.default),
+    ModuleText(name: "deploy-access.nix", text: Resource.deployAccess),
     ModuleText(name: "disk-guard.nix", text: Resource.diskGuard),
     ModuleText(name: "disk-plan.nix", text: Resource.diskPlan),
     ModuleText(name: "disk-unlock.nix", text: Resource.diskUnlock),
+    ModuleText(name: "disk-wait.nix", text: Resource.diskWait),
+    ModuleText(name: "existing-units.nix", text: Resource.existingUnits),
     ModuleText(name: "first-boot-automation.nix", text: Resource.firstBootAutomation),
     ModuleText(name: "netboot-base.nix", text: Resource.netbootBase),
+    ModuleText(name: "node-modules.nix", text: Resource.nodeModules),
   ]
 }

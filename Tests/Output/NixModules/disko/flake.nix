@@ -1,0 +1,1 @@
+{ outputs = _: { nixosModules.disko = ./module.nix; }; }

@@ -1,0 +1,3 @@
+service: shell
+program: {sh: {path: /bin/sh}}
+command: [{program: sh}, -c, sleep infinity]

@@ -1,0 +1,28 @@
+# The functions that the generated modules call.
+with builtins;
+rec {
+  inherit attrNames;
+  mkIf = condition: content: { mark = { inherit condition; }; inherit content; };
+  mkOverride = priority: content: { mark = { inherit priority; }; inherit content; };
+  mkBefore = content: { mark.isFirst = true; inherit content; };
+  mkMerge = merged: { inherit merged; };
+  mkDefault = mkOverride 1000;
+  mkForce = mkOverride 50;
+  mkOption = declared: { inherit declared; };
+  mkEnableOption = _: mkOption { default = false; };
+  types = genAttrs [ "anything" "attrs" "bool" "int" "package" "port" "str" ] (_: { }) // {
+    nullOr = type: type;
+    submodule = module: { inherit module; };
+    attrsOf = each: { inherit each; };
+    listOf = each: { inherit each; };
+  };
+
+  genAttrs = names: value: listToAttrs (map (name: { inherit name; value = value name; }) names);
+  mapAttrs = builtins.mapAttrs;
+  mapAttrsToList = change: set: attrValues (mapAttrs change set);
+  filterAttrs = keeps: set: removeAttrs set (filter (name: !keeps name set.${name}) (attrNames set));
+  hasPrefix = start: text: substring 0 (stringLength start) text == start;
+  optional = condition: one: if condition then [ one ] else [ ];
+  intersectLists = others: filter (one: elem one others);
+  subtractLists = others: filter (one: !elem one others);
+}

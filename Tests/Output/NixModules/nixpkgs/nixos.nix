@@ -1,0 +1,28 @@
+# Defaults of the options that the generated modules and the tests read.
+{ lib, ... }:
+let
+  defaults = builtins.mapAttrs (_: default: lib.mkOption { inherit default; });
+  several = default: inner: lib.mkOption {
+    inherit default;
+    type = lib.types.attrsOf (lib.types.submodule { options = defaults inner; });
+  };
+in
+{
+  options = defaults { assertions = [ ]; } // {
+    fileSystems = several { } { options = [ "defaults" ]; };
+    swapDevices = several [ ] { options = [ "defaults" ]; };
+    boot = defaults { kernelParams = [ ]; resumeDevice = ""; } // {
+      initrd.luks.devices = several { } { crypttabExtraOpts = [ ]; keyFile = null; };
+      initrd.systemd = defaults { enable = false; services = { }; };
+    };
+    networking = defaults { hostName = "nixos"; useNetworkd = false; } // {
+      firewall = defaults { allowedTCPPorts = [ ]; };
+      nftables = defaults { enable = false; };
+    };
+    services.openssh = defaults { enable = false; settings = { }; };
+    system = defaults { checks = [ ]; };
+    systemd.services = several { } { requires = [ ]; restartIfChanged = true; };
+    systemd.tmpfiles = defaults { rules = [ ]; };
+    users = defaults { mutableUsers = true; users = { }; };
+  };
+}

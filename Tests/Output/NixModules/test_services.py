@@ -1,0 +1,58 @@
+"""Where units and tasks find their programs."""
+
+import unittest
+
+from flakes import HAS_NIXOS, HERE, FleetCase
+
+SYSTEM = "system [ root web-services ]"
+builds = unittest.skipIf(HAS_NIXOS, "the packages beside NixOS's own modules cannot be built")
+
+
+class Programs(FleetCase):
+    def test_each_unit_runs_its_own_program(self) -> None:
+        names = ("other", "store", "shell")
+        other, store, shell = self.ask(SYSTEM, *(f"systemd.services.{name}.serviceConfig.ExecStart" for name in names))
+        self.assertIn("-other/bin/server", other)
+        self.assertIn("-store/bin/server", store)
+        self.assertRegex(shell, "^/bin/sh ")
+        self.assertNotRegex(self.imagegen("check"), "NX006|NX035|NX050")
+
+    @builds
+    def test_systemd_links_a_program_and_its_companions_into_the_working_directory(self) -> None:
+        self.nix("build", "fleet.packages.x86_64-linux.store")
+        [rules] = self.ask(SYSTEM, "systemd.tmpfiles.rules")
+        (self.work / "links.conf").write_text("".join(f"{rule}\n" for rule in rules if "/opt/" in rule))
+        self.call("systemd-tmpfiles", "--create", f"--root={self.work}", self.work / "links.conf")
+        self.assertEqual(self.call("sh", "-ec", "cd opt/store; ./server; cat share/100%a.sql").stdout, "store\nschema\n")
+
+    def test_a_task_makes_the_links_that_the_running_system_lacks_and_replaces_none(self) -> None:
+        script = HERE.parents[2] / "Sources/Rollout/NodeConnections/Resources/run-task.sh"
+        for name in ("store", "other"):
+            result = self.call("sh", script, "backup", "./server | tee ../../backups/file", "opt/store", "", "60", "--directory",
+                               "backups", "--link", HERE / f"fleet/payloads/{name}/server", "opt/store/server", "--")
+            self.assertEqual(result.stdout, "store\n")
+
+    def test_a_task_with_a_path_that_nixos_lacks_gets_a_finding(self) -> None:
+        self.edit("services/store.yaml", "executable:", "path: /usr/bin/server, executable:")
+        self.edit("services/store.yaml", "./server backup", "/usr/bin/server backup | /bin/gzip")
+        said = self.imagegen("check")
+        self.assertIn("[NX050]: task backup uses /usr/bin/server", said)
+        self.assertIn("[NX035]: NixOS has no /bin/gzip", said)
+
+    def test_a_reference_to_a_program_leads_to_it(self) -> None:
+        self.edit("services/other.yaml", "command:", "health: {live: {command: [{program: server}]}}\ncommand:")
+        steps = self.out / "web/files/etc/imagegen/first-boot.json"
+        self.imagegen("build web")
+        self.assertIn("/opt/other/server", steps.read_text())
+        self.edit("services/other.yaml", "payload:", "path: /usr/bin/server, payload:")
+        self.imagegen("build web")
+        self.assertIn("/run/current-system/sw/bin/server", steps.read_text())
+
+
+class Units(FleetCase):
+    def test_a_first_boot_step_has_curl_and_no_switch_restarts_it(self) -> None:
+        step = "systemd.services.cluster-health-check"
+        path, *restarts = self.ask(SYSTEM, f"toString {step}.path", f"{step}.restartIfChanged",
+                                   "systemd.services.store.restartIfChanged")
+        self.assertIn("curl", path)
+        self.assertEqual(restarts, [False, True])

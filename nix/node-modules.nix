@@ -1,0 +1,78 @@
+# The NixOS modules of a fleet's nodes, for its own systems and for those of other flakes. They need
+# no special arguments, and a system that imports several of them gets each file once.
+{ fleet, inputs }:
+let
+  disko = {
+    key = "imagegen-disko";
+    imports = [ inputs.disko.nixosModules.disko ];
+  };
+
+  modulesOf =
+    name: node:
+    let
+      directory = ../nodes + "/${name}";
+      prefix = "${toString directory}/";
+      isOfNode =
+        module:
+        builtins.isPath module
+        && builtins.substring 0 (builtins.stringLength prefix) (toString module) == prefix;
+      special = {
+        inherit fleet inputs node;
+        inherit (inputs) self;
+      };
+
+      # `_module.args` would not do: `imports` cannot use it, and another flake's `self` would win.
+      withArguments =
+        file: given:
+        let
+          written = import file;
+          lookUp = argument: _: given.config._module.args.${argument};
+          others = builtins.mapAttrs lookUp (builtins.functionArgs written);
+          module = if builtins.isFunction written then written (others // given // special) else written;
+          imports = map (one: if isOfNode one then withArguments one else one) (module.imports or [ ]);
+          # What NixOS gives a module that is imported by its path.
+          identity = {
+            key = toString file;
+            _file = toString file;
+          };
+        in
+        if module ? __functor then { imports = [ file ]; } else identity // module // { inherit imports; };
+      load = file: withArguments (directory + "/${file}");
+    in
+    {
+      hasDisks = builtins.pathExists (directory + "/disko.nix");
+      whole.imports = [
+        disko
+        ./default.nix
+        (load "configuration.nix")
+      ];
+      disks.imports = [
+        disko
+        ./disk-guard.nix
+        ./disk-unlock.nix
+        ./disk-wait.nix
+        (load "disko.nix")
+        (load "hardware.nix")
+      ];
+      network.imports = [ (load "network.nix") ];
+      services.imports = [
+        ./existing-units.nix
+        ./first-boot-automation.nix
+        (load "services.nix")
+      ];
+    };
+
+  nodes = builtins.mapAttrs modulesOf fleet.nodes;
+  parts = [
+    "network"
+    "services"
+  ];
+  partsOf =
+    name:
+    map (part: {
+      name = "${name}-${part}";
+      value = nodes.${name}.${part};
+    }) (if nodes.${name}.hasDisks then [ "disks" ] ++ parts else parts);
+in
+builtins.listToAttrs (builtins.concatMap partsOf (builtins.attrNames nodes))
+// builtins.mapAttrs (_: node: node.whole) nodes
