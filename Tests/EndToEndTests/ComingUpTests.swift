@@ -152,7 +152,7 @@ import Testing
         secrets-directory: /persist/secrets
         access: {password-hash: "$6$example$\(String(repeating: "a", count: 86))"}
         """)
-    let built = try lab.build(Self.configuration, "flake/nodes/a/disko.nix")
+    let built = try lab.build("flake/nodes/a/hardware.nix", "flake/nodes/a/disko.nix")
     #expect(built.files.contains("\"mode=755\""), "\(built)")
     #expect(built.files.contains("fileSystems.\"/persist\".neededForBoot = true;"))
   }

@@ -41,7 +41,7 @@ struct ConfigurationModule {
     module.add(
       ["time", "timeZone"], to: .literal("UTC").asStrongDefault, .standard("nixos.time-zone"),
       startsGroup: true)
-    addUpkeep(to: &module)
+    if node.hasDiskLayout { addUpkeep(to: &module) }
     let arguments = ["lib"] + (node.packages.isEmpty ? [] : ["pkgs"])
     return .function(.attributes(arguments, isOpen: true), .set(module))
   }
@@ -260,7 +260,10 @@ struct ConfigurationModule {
       accounts.add(operatorName.description, set: account)
     }
     var users = NixSet()
-    users.add("mutableUsers", to: .boolean(false).asStrongDefault, .standard("nixos.users"))
+    // A machine that runs already would lose the accounts and passwords that were set by hand.
+    if node.hasDiskLayout || node.access.consolePassword != nil {
+      users.add("mutableUsers", to: .boolean(false).asStrongDefault, .standard("nixos.users"))
+    }
     users.add("users", set: accounts)
     module.add("users", set: users, startsGroup: true)
     if operatorName != .root {

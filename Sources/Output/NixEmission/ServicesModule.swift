@@ -37,6 +37,7 @@ struct ServicesModule {
         ["services", "first-boot-automation"], to: .set(firstBoot(steps, &report)),
         node.firstBoot.isEnabled.origin, startsGroup: true)
     }
+    module.add("imagegen", "existingUnits", list: node.services.compactMap(\.existingUnit))
     module.add("users", set: users, startsGroup: true)
     addFiles(to: &module, programs)
     if let first = programs.profile.first {

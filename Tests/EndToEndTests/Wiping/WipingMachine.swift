@@ -14,7 +14,7 @@ struct WipingMachine {
     init(_ results: String, node: String) throws {
       let expression = """
         let
-          inherit (import \(results)/flake/nodes/\(node)/hardware.nix { modulesPath = ""; }) imagegen;
+          inherit (import \(results)/flake/nodes/\(node)/hardware.nix { lib = { }; modulesPath = ""; }) imagegen;
           guarded = import \(Repository.root)/Tests/Output/NixEvaluation/disk-guard-scripts.nix {
             module = \(results)/flake/modules/disk-guard.nix;
             inherit imagegen;

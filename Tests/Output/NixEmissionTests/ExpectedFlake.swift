@@ -39,11 +39,7 @@ enum ExpectedFlake {
                   self
                   ;
               };
-              modules = [
-                disko.nixosModules.disko
-                ./modules
-                ./nodes/${name}/configuration.nix
-              ];
+              modules = [ self.nixosModules.${name} ];
             };
 
           installer =
@@ -76,6 +72,8 @@ enum ExpectedFlake {
           nixosConfigurations = builtins.mapAttrs node fleet.nodes // {
             netboot-installer = installer (builtins.head fleet.systems);
           };
+
+          nixosModules = import ./modules/node-modules.nix { inherit fleet inputs; };
 
           packages = builtins.mapAttrs packagesOf fleet.packages;
 

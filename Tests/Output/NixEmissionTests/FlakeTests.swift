@@ -72,12 +72,7 @@ import Testing
     try write(files, to: tool)
     let sources = files.map(\.path.description).filter { $0.hasSuffix(".nix") }
     #expect(
-      sources == [
-        "flake/modules/default.nix", "flake/modules/disk-guard.nix", "flake/modules/disk-plan.nix",
-        "flake/modules/disk-unlock.nix",
-        "flake/modules/first-boot-automation.nix", "flake/modules/netboot-base.nix",
-        "flake/flake.nix",
-      ])
+      sources == ModuleTexts.all.map { "flake/modules/" + $0.name } + ["flake/flake.nix"])
     try tool.parse(sources.map { tool.folder + "/" + $0 })
     try tool.remove()
   }
@@ -138,23 +133,25 @@ import Testing
       self = flake.outputs { inherit nixpkgs disko self; };
     in
     self // {
+      nixosModules = builtins.filter (name: name < "node02") (builtins.attrNames self.nixosModules);
       nixosConfigurations =
         builtins.mapAttrs (_: one: { inherit (one) modules arguments; }) self.nixosConfigurations;
     }
     """
 
   private let expected = """
-    {"checks":{"x86_64-linux":{"node01":"toplevel of 3 modules","node02":"toplevel of 3 modules",
-    "node03":"toplevel of 3 modules"}},"formatter":{"x86_64-linux":"FORMATTER"},
-    "hydraJobs":{"checks":{"x86_64-linux":{"node01":"toplevel of 3 modules",
-    "node02":"toplevel of 3 modules","node03":"toplevel of 3 modules"}},
+    {"checks":{"x86_64-linux":{"node01":"toplevel of 1 modules","node02":"toplevel of 1 modules",
+    "node03":"toplevel of 1 modules"}},"formatter":{"x86_64-linux":"FORMATTER"},
+    "hydraJobs":{"checks":{"x86_64-linux":{"node01":"toplevel of 1 modules",
+    "node02":"toplevel of 1 modules","node03":"toplevel of 1 modules"}},
     "installer":{"kernel":"kernel of 2 modules","netbootIpxeScript":"netbootIpxeScript of 2 modules",
     "netbootRamdisk":"netbootRamdisk of 2 modules"},
     "packages":{"x86_64-linux":{"chainfire-server":"chainfire-server"}}},"nixosConfigurations":{
     "netboot-installer":{"arguments":[],"modules":2},
-    "node01":{"arguments":["fleet","inputs","node","self"],"modules":3},
-    "node02":{"arguments":["fleet","inputs","node","self"],"modules":3},
-    "node03":{"arguments":["fleet","inputs","node","self"],"modules":3}},
+    "node01":{"arguments":["fleet","inputs","node","self"],"modules":1},
+    "node02":{"arguments":["fleet","inputs","node","self"],"modules":1},
+    "node03":{"arguments":["fleet","inputs","node","self"],"modules":1}},
+    "nixosModules":["node01","node01-network","node01-services"],
     "packages":{"x86_64-linux":{"chainfire-server":"chainfire-server"}}}
     """
 

@@ -115,7 +115,9 @@ import Testing
     "restartTriggers":["STORE-2","STORE-3","0640 flaredb","STORE-f"],
     "serviceConfig":{"EnvironmentFile":"/opt/flaredb/cluster.env","ExecStart":"STORE-f/bin/flaredb-server"},
     "wantedBy":["multi-user.target"],"wants":["network-online.target"]}},
-    "tmpfiles":{"settings":{"imagegen":{"/opt/flaredb/cluster.env":{"L+":{"argument":"/etc/imagegen/opt/flaredb/cluster.env"}}}}}}}
+    "tmpfiles":{"rules":["L+ /opt/plasmacloud/bin/chainfire-server - - - - STORE-c/bin/chainfire-server",
+    "L+ /opt/plasmacloud/bin/flaredb-server - - - - STORE-f/bin/flaredb-server"],
+    "settings":{"imagegen":{"/opt/flaredb/cluster.env":{"L+":{"argument":"/etc/imagegen/opt/flaredb/cluster.env"}}}}}}}
     """#
 
   @Test func `Units that name the profile of the running system come from the store as well`() throws {
@@ -163,7 +165,8 @@ import Testing
   @Test func `The network and the firewall follow the model`() throws {
     let tool = try NixTool()
     try tool.write(Array(text("network.nix", in: files()).utf8), to: "network.nix")
-    let json = try tool.json(of: Array("import ./network.nix { lib.mkForce = x: [ \"forced\" x ]; }".utf8))
+    let json = try tool.json(
+      of: Array("import ./network.nix { lib.mkForce = x: [ \"forced\" x ]; lib.mkOverride = _: x: x; }".utf8))
     #expect(json == network.filter { !$0.isNewline })
     try tool.remove()
   }
@@ -208,7 +211,8 @@ import Testing
         addresses: [LinkAddress(network: wide, address: Fixture.address("203.0.113.5"))], mtu: nil),
     ]
     let tool = try NixTool()
-    let json = try tool.json(of: Array(text("network.nix", in: files(node, units: [])).utf8))
+    let module = try text("network.nix", in: files(node, units: []))
+    let json = try tool.json(of: Array("(\(module)) { lib.mkOverride = _: x: x; }".utf8))
     #expect(json.contains(bonds.filter { !$0.isNewline }))
     try tool.remove()
   }
@@ -282,7 +286,7 @@ import Testing
             name: Fixture.name("root"), size: written(.shared, "root.size"),
             format: written("zfs", "root.format"), mountPoint: written("/", "root.mount"))
         ])
-    }.configuration
+    }.hardware
     #expect(text.contains("devNodes") == (folder != nil))
     if let folder { #expect(text.contains("devNodes = \"\(folder)\";")) }
   }
@@ -334,7 +338,7 @@ import Testing
     var node = Fixture.node()
     node.access.user = try Sourced(#require(AccountName("admin")), node.name.origin)
     node.accounts = [try Account(name: Sourced(#require(AccountName(name)), node.name.origin), home: nil)]
-    let configuration = try text("configuration.nix", in: files(node))
-    #expect(configuration.contains("\(name) = { };") && !configuration.contains("isSystemUser"))
+    let services = try text("services.nix", in: files(node))
+    #expect(services.contains("\(name) = { };") && !services.contains("isSystemUser"))
   }
 }

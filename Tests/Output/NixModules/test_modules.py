@@ -69,13 +69,13 @@ class Options(FleetCase):
 
 
 class RunningMachine(FleetCase):
-    def test_it_keeps_its_file_systems_console_and_host_key(self) -> None:
+    def test_it_keeps_its_file_systems_accounts_console_and_host_key(self) -> None:
         self.imagegen("secrets parts")
         device, arguments, has_disks, *taste = self.ask(
             "fleet.nixosConfigurations.running.config", 'fileSystems."/".device', "toString boot.kernelParams",
             "fleet.nixosModules ? running-disks", *TASTE[:4])
         self.assertEqual([device, has_disks], ["/dev/disk/by-label/nixos", False])
-        self.assertEqual(taste, ["UTC", False, False, "prohibit-password"])
+        self.assertEqual(taste, ["UTC", True, False, "prohibit-password"])
         self.assertNotIn("console=", arguments)
         for name in ("install.json", "extra-files/etc/ssh"):
             self.assertEqual([(self.out / node / name).exists() for node in ("web", "running")], [True, False])

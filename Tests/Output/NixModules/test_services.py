@@ -56,3 +56,12 @@ class Units(FleetCase):
                                    "systemd.services.store.restartIfChanged")
         self.assertIn("curl", path)
         self.assertEqual(restarts, [False, True])
+
+    @builds
+    def test_a_system_without_an_existing_unit_does_not_build(self) -> None:
+        for script, status in (("touch queue@first.service", 0), ("touch queue@.service", 0), ("touch queue.service", 1),
+                               ("touch queue@.service; ln -s /dev/null queue@first.service", 1)):
+            units = f'nixpkgs.legacyPackages.x86_64-linux.runCommand "units" {{ }} "mkdir $out; cd $out; {script}"'
+            config = f'system [ web-services {{ environment.etc."systemd/system".source = {units}; }} ]'
+            result = self.nix("build", f"builtins.head ({config}).system.checks", status)
+            self.assertEqual("the system has no queue@first.service" in result.stderr, bool(status))

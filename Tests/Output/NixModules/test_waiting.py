@@ -7,15 +7,17 @@ from pathlib import Path
 from flakes import FleetCase
 
 SYSTEMD_INITRD = "{ boot.initrd.systemd.enable = true; }"
+# Generators ignore devices and swap where they see signs of a container, so the test's directory is their root.
+MACHINE = """mkdir -p usr proc sys; touch proc/swaps; ln -sfn usr/lib lib; ln -sfn usr/lib64 lib64
+    mount --rbind /usr usr; exec unshare --root=. "$0" "$1" "$1" "$1"
+"""
 
 
 class LatePassphrase(FleetCase):
     def generate(self, generator: str, **variables: str) -> Path:
         units = Path(tempfile.mkdtemp(dir=self.work))
-        # In a container, generators ignore devices and swap. They also look for fsck, and for a writable /sys.
-        script = "mount -t tmpfs none /run; mount -t tmpfs none /sys; mkdir /run/systemd; : >/run/systemd/container"
-        self.call("unshare", "--map-root-user", "--mount", "sh", "-ec", f'{script}; exec "$0" "$1" "$1" "$1"',
-                  f"/lib/systemd/system-generators/systemd-{generator}-generator", units, **variables)
+        self.call("unshare", "--map-root-user", "--mount", "sh", "-ec", MACHINE,
+                  f"/lib/systemd/system-generators/systemd-{generator}-generator", f"/{units.name}", **variables)
         return units
 
     def limits(self, node: str, module: str = "") -> dict[str, dict[str, str]]:
@@ -29,11 +31,11 @@ class LatePassphrase(FleetCase):
         fstab.write_text("".join(f"{device} {path} {kind} {','.join(options + ['x-initrd.mount'] * (path == '/'))}\n"
                                  for device, path, kind, options in mounts + swaps))
         stages = {
-            "initrd": self.generate("fstab", SYSTEMD_IN_INITRD="1", SYSTEMD_PROC_CMDLINE="", SYSTEMD_FSTAB="/dev/null",
-                                    SYSTEMD_SYSROOT_FSTAB=str(fstab)),
+            "initrd": self.generate("fstab", SYSTEMD_IN_INITRD="1", SYSTEMD_PROC_CMDLINE="", SYSTEMD_FSTAB="/none",
+                                    SYSTEMD_SYSROOT_FSTAB="/fstab"),
             "resume": self.generate("hibernate-resume", SYSTEMD_IN_INITRD="1",
                                     SYSTEMD_PROC_CMDLINE=arguments.removesuffix(" resume=")),
-            "system": self.generate("fstab", SYSTEMD_PROC_CMDLINE="", SYSTEMD_FSTAB=str(fstab)),
+            "system": self.generate("fstab", SYSTEMD_PROC_CMDLINE="", SYSTEMD_FSTAB="/fstab"),
         }
         return {stage: {file.parent.name.removesuffix(".device.d"): limit for file in units.glob("*.device.d/*")
                         for limit in re.findall("JobRunningTimeoutSec=(.*)", file.read_text())}
@@ -64,7 +66,7 @@ class LatePassphrase(FleetCase):
                              "lib.mapAttrsToList (name: one: [ name one.device one.crypttabExtraOpts ]) boot.initrd.luks.devices")
         crypttab = self.work / "crypttab"
         crypttab.write_text("".join(f"{name} {device} - {','.join(options)}\n" for name, device, options in devices))
-        return self.generate("cryptsetup", SYSTEMD_IN_INITRD="1", SYSTEMD_PROC_CMDLINE="", SYSTEMD_CRYPTTAB=str(crypttab))
+        return self.generate("cryptsetup", SYSTEMD_IN_INITRD="1", SYSTEMD_PROC_CMDLINE="", SYSTEMD_CRYPTTAB="/crypttab")
 
     def test_a_pool_is_imported_after_its_device_is_unlocked(self) -> None:
         [unit] = self.unlocking("zfs").glob("*.service")

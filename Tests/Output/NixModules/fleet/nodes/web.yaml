@@ -6,5 +6,5 @@ disk:
   device: /dev/disk/by-id/ata-web
   size: 60GiB
   volumes: {root: rest}
-services: [other, shell, store]
+services: [other, queue, shell, store]
 nix: [nix/arguments.nix, nix/taste.nix]

@@ -1,5 +1,6 @@
 { lib, ... }:
 {
-  services.openssh.settings.PermitRootLogin = "yes";
+  services.openssh.settings.PasswordAuthentication = true;
+  services.openssh.settings.PermitRootLogin = "no";
   time.timeZone = lib.mkForce "Europe/Berlin";
 }
