@@ -26,7 +26,7 @@ in
       assertion =
         !closes config.services.openssh.settings
         || !builtins.any closes options.services.openssh.settings.definitions;
-      message = "services.openssh.settings.PermitRootLogin would lock out `imagegen deploy`, which logs in as root; deploy with another `access.user` first";
+      message = "services.openssh.settings.PermitRootLogin would lock out `imagegen deploy`, which logs in as root; first deploy a user with sudo and make it `access.user`";
     }
   ];
 }

@@ -85,7 +85,7 @@ enum OwnModuleCheck {
     else { return nil }
     return (
       "PermitRootLogin to \(setting.value), which would lock out `deploy`: it logs in as root",
-      "deploy with another `access.user` first"
+      "first deploy a user with sudo and make it `access.user`"
     )
   }
 
