@@ -4,6 +4,7 @@ import json
 import re
 
 import nixos
+import nixos_hosts
 from lab import HERE, NODES, LabCase, eventually
 
 PASSWORD = "sha256sum /etc/imagegen/secrets/admin"
@@ -201,7 +202,7 @@ class NixOS(nixos.NixOSCase):
         self.assertRegex(lab.run("imagegen status etcd"), f"node01 +{version} +ready +deployed by")
         self.assertIn("ND003", lab.run("cd ../other; imagegen deploy etcd --yes", 1))
         self.assertIn("ND039", lab.run("cd ../other; cp ../project/profiles/etcd/fleet.yaml profiles/etcd; imagegen deploy etcd --yes", 1))
-        lab.on("node01", f"nix-env -p {nixos.PROFILE} --delete-generations old && nix-store --gc")
+        lab.on("node01", f"nix-env -p {nixos_hosts.PROFILE} --delete-generations old && nix-store --gc")
         self.assertIn(f"{version} -> 0.1.0", lab.run("cd ../other; rm -r out; imagegen rollback etcd 0.1.0 --yes"))
         self.assertEqual(self.systems(), first)
         lab.edit("fleet.yaml", "sequence: 3", "sequence: 2")

@@ -73,6 +73,9 @@ class Command:
 class Lab:
     """Moves this process into the hosts' network, which nothing else can reach."""
 
+    # A pattern in a service, and what a release makes of it.
+    restarting = r"\ndescription: .*", "\ndescription: release {}"
+
     def __init__(self, example, nodes, cleanup, fleet=None):
         self.fleet, self.nodes, self.sequence = fleet or example.name, {}, 1
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="rollout.", dir="/tmp"))
@@ -184,7 +187,7 @@ class Lab:
     def release(self, service=None):
         """The version of a new release, which restarts the service."""
         version = self.next_version()
-        self.edit(f"services/{service or self.fleet}.yaml", r"\ndescription: .*", f"\ndescription: release {self.sequence}")
+        self.edit(f"services/{service or self.fleet}.yaml", self.restarting[0], self.restarting[1].format(self.sequence))
         return version
 
     def pin(self, *nodes):

@@ -4,8 +4,8 @@ import base64
 import json
 import urllib.parse
 
-from lab import HERE, NODES, LabCase, eventually
-from nixos import PROFILE
+import nixos_hosts
+from lab import NODES, LabCase, eventually
 
 NODE = "node01"
 # The mark survives every quoting and encoding, so a search for it finds the value in any form.
@@ -130,10 +130,7 @@ class Debian(ValuesCase):
 
 
 class NixOS(ValuesCase):
-    """With the stand-ins of nixos.py, and one for nixos-anywhere that copies the files it is given."""
-
-    # The one unit that the stand-in for switch-to-configuration knows.
-    unit = "etcd"
+    """With the stand-ins of nixos_hosts.py, and one for nixos-anywhere that copies the files it is given."""
 
     def install(self):
         lab = self.lab
@@ -146,13 +143,8 @@ class NixOS(ValuesCase):
         self.assertEqual((lab.directory / "passphrase").read_text(), self.password + "\n")
         lab.run(f"""[ ! -e "$(dirname "$(cat $LAB/lent)")" ]; imagegen build bare --extra-files --out $LAB/plain
             list() {{ cd $1 && find . -printf '%p %m %s\\n' | sort; }}
-            diff <(list $LAB/extra-files) <(list $LAB/plain/bare/{NODE}/extra-files)
-            root=/proc/$(cat $LAB/{NODE}.pid)/root
-            cp -r out/bare/{NODE}/{{units,files}} "{HERE}/switch-to-configuration" $root/srv""")
-        lab.on(NODE, f"""set -e; touch /etc/NIXOS; echo 'ID=nixos' >/etc/os-release; useradd --system app
-            mkdir -p /etc/nix /srv/bin; printf 'substituters =\\nbuild-users-group =\\n' >/etc/nix/nix.conf
-            mv /srv/switch-to-configuration /srv/bin
-            nix-env -p {PROFILE} --set $(nix-store --add /srv); systemd-run --wait --pipe {PROFILE}/bin/switch-to-configuration test""")
+            diff <(list $LAB/extra-files) <(list $LAB/plain/bare/{NODE}/extra-files)""")
+        nixos_hosts.install(lab, "out/bare/flake")
         eventually(lambda: "TOKEN" in self.environment())
 
     def test_a_value_arrives_by_installation_and_update_and_is_in_no_store_path(self):
@@ -162,7 +154,7 @@ class NixOS(ValuesCase):
                     "access": {"authorized-keys": [(lab.directory / "operator.pub").read_text().strip()]},
                     "disk": {"layout": "lvm", "device": "/dev/disk/by-id/virtio-one", "serial": "one", "size": "100GiB",
                              "firmware": firmware, "volumes": {"root": "rest"}, "encryption": {"secret": "db"}}})
-        lab.program("nix", f'exec "{HERE}/nix" "$@"')
+        nixos_hosts.provide_nix(lab)
         self.install()
         self.assert_arrived()
         lab.deploy()

@@ -1,0 +1,108 @@
+# A few options of NixOS, and the files that nixos/modules/system/activation/top-level.nix (`systemBuilder`) gives a system.
+# A module is a set, a function or a file. Sets merge, lists add up, and otherwise the last one wins.
+{
+  modules,
+  system ? "x86_64-linux",
+  specialArgs ? { },
+}:
+with builtins;
+let
+  each = set: function: attrValues (mapAttrs function set);
+  lines = list: concatStringsSep "" (map (line: line + "\n") list);
+  merge =
+    a: b:
+    if isAttrs a && isAttrs b then
+      a // mapAttrs (name: value: if a ? ${name} then merge a.${name} value else value) b
+    else if isList a then
+      a ++ b
+    else
+      b;
+  load =
+    module:
+    if isPath module then
+      load (import module)
+    else if isFunction module then
+      load (module (specialArgs // { inherit config; }))
+    else
+      foldl' merge { } (map load (module.imports or [ ]) ++ [ (removeAttrs module [ "imports" ]) ]);
+
+  config = foldl' merge {
+    boot.kernelParams = [ ];
+    environment = { etc = { }; systemPackages = [ ]; };
+    networking.hostName = "nixos";
+    systemd = { services = { }; units = { }; };
+    system = {
+      activationScripts = { };
+      build = { inherit toplevel; };
+      nixos.release = "26.05";
+      switch.inhibitors.dbus-implementation = "dbus";
+    };
+  } (map load modules);
+
+  section = name: set: lines ([ "[${name}]" ] ++ each set (key: value: "${key}=${if isBool value then toJSON value else toString value}"));
+  service = name: options: {
+    name = "${name}.service";
+    value = {
+      wantedBy = options.wantedBy or [ ];
+      text =
+        section "Unit" {
+          Description = options.description or name;
+          After = options.after or [ ];
+          Requires = options.requires or [ ];
+          Conflicts = options.conflicts or [ ];
+          X-Restart-Triggers = hashString "sha256" (toString (options.restartTriggers or [ ]));
+        }
+        + section "Service" (
+          {
+            X-RestartIfChanged = options.restartIfChanged or true;
+            X-ReloadIfChanged = options.reloadIfChanged or false;
+          }
+          // (if options ? script then { ExecStart = "/bin/sh -e ${toFile name options.script}"; } else { })
+          // options.serviceConfig or { }
+        );
+    };
+  };
+  units = config.systemd.units // listToAttrs (each config.systemd.services service);
+
+  put = path: source: "mkdir -p $out/${dirOf path}; cp ${source} $out/${path}";
+  write = path: text: put path (toFile "text" text);
+  toplevel = derivation {
+    name = "nixos-system-${config.networking.hostName}";
+    system = "x86_64-linux";
+    builder = "/bin/busybox";
+    PATH = "/build";
+    args = [ "sh" "-ec" script ];
+  };
+  script = lines (
+    [
+      "/bin/busybox --install -s /build; mkdir -p $out/sw/bin $out/etc/systemd/system"
+      (put "bin/switch-to-configuration" ./switch-to-configuration)
+      (put "activate" ./activate)
+      (put "install-grub" ./install-grub)
+      (write "activation-scripts" (lines (attrValues config.system.activationScripts)))
+      (write "init-interface-version" "systemd 2")
+      (write "kernel-params" (toString config.boot.kernelParams))
+      (write "nixos-version" "${config.system.nixos.release}.20260101.0000000")
+      (write "switch-inhibitors" (toJSON config.system.switch.inhibitors))
+      (write "system" system)
+      "for part in kernel initrd kernel-modules; do ln -s ${toFile "linux" (config.boot.kernelPackages or "6.12")} $out/$part; done"
+    ]
+    ++ map (programs: "ln -sf ${programs}/* $out/sw/bin") config.environment.systemPackages
+    ++ each config.environment.etc (path: file: write "etc/${path}" file.text)
+    ++ concatLists (
+      each units (
+        name: unit:
+        [
+          (write "etc/systemd/system/${name}" unit.text)
+          # nixos/lib/systemd-lib.nix, `stage2ServiceConfig`: a service does not see the system's programs.
+          (write "etc/systemd/system/${name}.d/path.conf" "[Service]\nEnvironment=PATH=/run/unit-path\n")
+        ]
+        ++ map (target: "cd $out/etc/systemd/system; mkdir -p ${target}.wants; ln -s ../${name} ${target}.wants") unit.wantedBy
+      )
+    )
+  );
+in
+{
+  inherit config;
+  pkgs.stdenv.hostPlatform = { inherit system; };
+}
