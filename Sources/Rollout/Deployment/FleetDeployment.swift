@@ -103,7 +103,7 @@ public struct FleetDeployment: Sendable {
     let recorded = plan.checkout.newRun(continuing: plan.choices.goal == .release ? record.rollout : nil)
     record.rollout = recorded.rollout
     let (context, supplies) = try begin(plan.choices, talk: talk, recordedRun: recorded.id)
-    let run = DeploymentRun(plan, flake: flake, context)
+    let run = DeploymentRun(plan, context)
     // New secrets and reboots do not hide which release can be taken back.
     let isRecorded = plan.steps.values.contains { $0.action == .install } || !plan.finalTasks.isEmpty
     if isRecorded { try write(record) }

@@ -18,9 +18,9 @@ public struct NextCommands: Sendable {
   /// The command that runs now.
   public var again: String { line(words) }
 
-  /// The same without `--without`.
-  var withAllNodes: NextCommands {
-    let dropped = Set(decisions.indices.filter { decisions[$0] == "--without" }.flatMap { [$0, $0 + 1] })
+  /// The same without a decision, such as `--without`.
+  func dropping(_ option: String) -> NextCommands {
+    let dropped = Set(decisions.indices.filter { decisions[$0] == option }.flatMap { [$0, $0 + 1] })
     let kept = decisions.indices.filter { !dropped.contains($0) }.map { decisions[$0] }
     return NextCommands(fleet: fleet, words: words, places: places, decisions: kept)
   }

@@ -39,12 +39,13 @@ extension NodeShell {
 
   /// Waits for the services of a NixOS system.
   ///
-  /// - Parameter units: `SERVICE:UNIT`.
-  public func health(_ wait: HealthWait, ofNixOS units: [String], on host: RemoteHost)
+  /// - Parameter isNew: Whether the system goes with today's profile, and so must have its existing units.
+  public func health(_ wait: HealthWait, ofNixOS question: NodeQuestion, isNew: Bool, on host: RemoteHost)
     async throws(ConnectionFailure) -> Outcome
   {
     try await health(
-      wait, Resource.nixosSystem, ["steady", "\(wait.seconds)", "\(wait.steady)"] + units, on: host)
+      wait, Self.nixosScript(checks: question.checks),
+      ["steady", "\(wait.seconds)", "\(wait.steady)", isNew ? "new" : "earlier"] + question.units, on: host)
   }
 
   private func health(_ wait: HealthWait, _ script: String, _ words: [String], on host: RemoteHost)

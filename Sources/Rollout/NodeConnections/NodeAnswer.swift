@@ -39,15 +39,13 @@ public struct NodeAnswer: Hashable, Sendable {
   public let history: NodeHistory
   /// Units of its profile that are active although it has no release.
   public let unmanagedUnits: [String]
+  /// Any units of the machine that have failed, or wait for a restart.
+  public let failingUnits: [String]
 
   /// Reads the answer.
   init(_ output: [UInt8], to question: NodeQuestion = NodeQuestion()) {
-    var lists: [String: [String]] = [:]
-    for line in String(decoding: output, as: UTF8.self).split(separator: "\n") {
-      guard let space = line.firstIndex(of: " ") else { continue }
-      lists[String(line[..<space]), default: []].append(String(line[line.index(after: space)...]))
-    }
-    let values = lists.compactMapValues(\.last)
+    let lines = AnswerLines(output)
+    let (lists, values) = (lines.lists, lines.values)
     let json = { (key: String) in values[key].flatMap { try? JSONReader.parse(Array($0.utf8)) } }
     let files = { (kind: String, paths: [String]) in
       paths.enumerated().reduce(into: [String: String]()) { $0[$1.element] = values["\(kind).\($1.offset)"] }
@@ -71,6 +69,7 @@ public struct NodeAnswer: Hashable, Sendable {
     let active = lists["unmanaged"] ?? []
     unmanagedUnits =
       question.votingUnits.isEmpty || question.votingUnits.contains(where: active.contains) ? active : []
+    failingUnits = UnitStates(lists["units"] ?? []).failing
     isRemoved = values["removed"] != nil
     let running = KernelRelease(values["kernel"]?[...] ?? "")
     let installed = (values["kernels"] ?? "").split(separator: " ").map(KernelRelease.init)

@@ -25,16 +25,16 @@ extension NodeShell {
       Resource.addFile, [path, "\(bytes.count)"], input: bytes, on: host)
   }
 
-  /// Takes or renews the node's lease.
-  public func hold(_ run: String, seconds: Int, on host: RemoteHost) async throws(ConnectionFailure)
-    -> Outcome
+  /// Takes or renews the node's lease; without `seconds`, gives it back.
+  public func hold(_ run: String, seconds: Int?, hasInstaller: Bool, on host: RemoteHost)
+    async throws(ConnectionFailure) -> Outcome
   {
-    try await installer(["hold", run, "--for", "\(seconds)"], on: host)
-  }
-
-  /// Gives the lease back.
-  public func release(_ run: String, on host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
-    try await installer(["hold", "--end", run], on: host)
+    guard hasInstaller else {
+      return try await nixos(
+        ["hold", run, "\(ExitCode.busy.rawValue)"] + (seconds.map { ["\($0)"] } ?? []), on: host, seconds: 60)
+    }
+    return try await installer(
+      seconds.map { ["hold", run, "--for", "\($0)"] } ?? ["hold", "--end", run], on: host)
   }
 
   /// Runs the installer.

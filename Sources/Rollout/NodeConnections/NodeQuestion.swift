@@ -10,6 +10,8 @@ public struct NodeQuestion: Hashable, Sendable {
   public var units: [String] = []
   /// Those that vote in a quorum group.
   public var votingUnits: [String] = []
+  /// The probes of each service with an existing unit.
+  public var checks: [String: [ScriptProbe]] = [:]
 
   /// Asks for no files.
   public init() {}
@@ -27,10 +29,10 @@ extension NodeShell {
   public func ask(
     _ host: RemoteHost, _ question: NodeQuestion = NodeQuestion(), route: Route = .shared, seconds: Int = 120
   ) async throws(ConnectionFailure) -> NodeAnswer {
-    let result = try await run(
-      Resource.describeSecrets + Resource.describeNode + Resource.nixosSystem, question.arguments, on: host,
-      route: route,
-      seconds: seconds)
+    let script =
+      Resource.unitStates + Resource.describeSecrets + Resource.describeNode
+      + Self.nixosScript(checks: question.checks)
+    let result = try await run(script, question.arguments, on: host, route: route, seconds: seconds)
     let answer = NodeAnswer(result.output, to: question)
     // Without sudo or a shell there is no answer, which is not that of a bare machine.
     guard !answer.architecture.isEmpty else { throw .noLogin(Outcome(result).message) }

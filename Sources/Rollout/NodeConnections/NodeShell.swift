@@ -92,6 +92,9 @@ public struct NodeShell: Sendable {
     }
   }
 
+  /// Ends a script of functions: its arguments are the call.
+  static let callingArguments = "\"$@\"\n"
+
   /// The command that makes words the arguments of a script.
   static func setting(_ arguments: [String]) -> String {
     (["set", "--"] + arguments.map(shellWord)).joined(separator: " ")

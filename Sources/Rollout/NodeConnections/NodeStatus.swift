@@ -31,6 +31,12 @@ public struct NodeStatus: Hashable, Sendable {
   public private(set) var keptSystems: [Release] = []
   /// Whether the node boots what it runs now.
   public private(set) var isBootDefault = true
+  /// Whether it has booted a NixOS system that is not confirmed yet.
+  public private(set) var isOnTrial = false
+  /// The system of its last trial boot, if that came up.
+  public private(set) var triedSystem: String?
+  /// Existing units that run, and fail a check which no rollout may ever have seen them pass.
+  public private(set) var doubted: [String] = []
   /// Services of the active release.
   public private(set) var services: [InstallerStatus.Service] = []
   /// Whether `services` has all of them. Earlier installers list only what does not run.
@@ -67,10 +73,16 @@ public struct NodeStatus: Hashable, Sendable {
     groups = Dictionary(status.groups.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
   }
 
-  /// Reads the lines of a NixOS node; `nil` for other nodes. Its installer only knows the lease.
+  /// Reads the lines of a NixOS node; `nil` for other nodes.
+  ///
+  /// - Parameter lease: By its installer, if it has one.
   init?(nixos values: [String: String], kept: [String], lease: InstallerStatus.Lease?) {
     guard let system = values["nixos"] else { return nil }
-    self.lease = lease
+    let holder = values["nixos.lease"]?.split(separator: " ").map(String.init) ?? []
+    self.lease =
+      lease
+      ?? (holder.count == 3
+        ? InstallerStatus.Lease(run: holder[0], since: holder[1], seconds: Int(holder[2]) ?? 0) : nil)
     let systems = kept.map { $0.split(separator: " ").map(String.init) }.filter { !$0.isEmpty }.map {
       $0.count == 3 ? Release(system: $0[0], version: $0[1], sequence: Int($0[2])) : Release(system: $0[0])
     }
@@ -80,9 +92,14 @@ public struct NodeStatus: Hashable, Sendable {
     floor = values["nixos.floor"].flatMap { Int($0) } ?? 0
     isBootDefault = values["nixos.default"] == system
     unconfirmed = values["nixos.unconfirmed"].map { max(0, Int($0) ?? 0) }
-    services = values.filter { $0.key.hasPrefix("unit.") }.sorted(by: <).map {
-      InstallerStatus.Service(
-        unit: String($0.key.dropFirst(5)), isLive: $0.value == "0", isReady: $0.value == "0")
+    (isOnTrial, triedSystem) = (values["nixos.trial"] != nil, values["nixos.tried"])
+    for (key, value) in values.filter({ $0.key.hasPrefix("unit.") }).sorted(by: <) {
+      // The status of `ready` in nixos-health.sh, and what it printed.
+      let (unit, isReady) = (String(key.dropFirst(5)), value.first == "0")
+      services.append(
+        InstallerStatus.Service(
+          unit: unit, isLive: isReady, isReady: isReady, reason: isReady ? nil : String(value.dropFirst(2))))
+      if value.first == "2" { doubted.append(unit) }
     }
   }
 
@@ -97,4 +114,7 @@ public struct NodeStatus: Hashable, Sendable {
     names += idle.filter { !names.contains($0) }
     return names
   }
+
+  /// Those of them that a rollout cannot interrupt any further.
+  public var down: [String] { broken.filter { !doubted.contains($0) } }
 }

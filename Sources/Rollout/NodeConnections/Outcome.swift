@@ -13,6 +13,8 @@ extension NodeShell {
     public private(set) var refusals: [NodeRefusal] = []
     /// The units that it gave up on.
     public private(set) var units: [String] = []
+    /// Whether the profile's health checks have passed all the same.
+    public private(set) var isAboutOtherUnits = false
 
     /// The status of `confirm` on a node that runs another release by now.
     public static let otherRelease = ExitCode.layout
@@ -23,6 +25,12 @@ extension NodeShell {
     public init(status: Int32 = 0, message: String = "") {
       self.status = status
       self.message = message
+    }
+
+    /// Describes a wait that found these units broken.
+    public init(givingUpOn units: [String], message: String) {
+      self.init(status: 1, message: message)
+      (self.units, isAboutOtherUnits) = (units, true)
     }
 
     /// Reads the log of the installer, or what another program said.

@@ -30,7 +30,7 @@ public enum RuleCatalogue {
     + NodeUnitRules.all + DiskRules.all + NetbootRules.all + BundleRules.all + CertificateRules.all
     + NixRules.all + NodeFileRules.all + PipelineRules.all + UnitLintRules.all
     + LintRunRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all + RolloutRules.all
-    + StoreRules.all + SecretRules.all + HistoryRules.all + OwnFlakeRules.all
+    + StoreRules.all + SecretRules.all + HistoryRules.all + ActivationRules.all + OwnFlakeRules.all
 
   /// The rule of a code, in any case, or of a name.
   public static func rule(_ word: String) -> Rule? {

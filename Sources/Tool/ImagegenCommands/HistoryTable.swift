@@ -41,6 +41,6 @@ extension ToolTable {
 
   private static let rollbackOptions = [
     "all", "yes", "canary", "at-once", "without", "interrupt", "together", "skip", "pin", "reboot",
-    "confirm-within",
+    "confirm-within", "allow-failed",
   ]
 }

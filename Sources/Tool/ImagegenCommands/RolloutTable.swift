@@ -71,10 +71,14 @@ extension ToolTable {
         help: "trust this SSH host key, after you have compared the fingerprint"),
       OptionSpec("offline", help: "plan without asking the nodes, from what was built last"),
       OptionSpec(
+        "allow-failed", .many("UNIT"), help: "keep a release under which this unit fails or keeps restarting"),
+      OptionSpec(
         "secrets-only", help: "keep the releases, and send the secrets and certificates that exist now"),
       OptionSpec(
         "reboot", .choice(["never", "needed", "always"]), standard: "never",
-        help: "reboot the nodes, in the same order; needed: those with a new kernel or /run/reboot-required"),
+        help:
+          "reboot the nodes, in the same order; needed: those with a new kernel, /run/reboot-required or an inhibited switch"
+      ),
       OptionSpec(
         "confirm-within", .one("TIME"),
         help:

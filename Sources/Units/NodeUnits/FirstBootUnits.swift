@@ -184,7 +184,10 @@ struct FirstBootUnits {
       ] + words.map { ExecWord(.text($0), executable.origin) }
     var lines = UnitLines()
     lines.add("Type", "oneshot", .standard("first-boot.type"))
-    if !isRepeated { lines.add("RemainAfterExit", "yes", .standard("first-boot.type")) }
+    // Every switch of NixOS starts the inactive units of multi-user.target, and waits for them.
+    if !isRepeated || plan.node.target.isNixOS {
+      lines.add("RemainAfterExit", "yes", .standard("first-boot.type"))
+    }
     lines.add("ExecStart", ExecWord.line(command, paths: plan.paths), executable.origin)
     lines.add("User", "root", .standard("first-boot.account"))
     lines.addWord("StateDirectory", stateDirectory.name, stateDirectory.origin)

@@ -120,6 +120,30 @@ class Steps(ShopCase):
         self.assertEqual({page(address) for address in SERVERS.values()}, {"body { color: green }\n"})
 
 
+class Neighbours(ShopCase):
+    """A unit of the host's own, which cannot live with the next release."""
+
+    nodes = FIRST
+
+    def test_a_release_that_breaks_another_unit_goes_back_unless_that_is_waived(self):
+        lab = self.lab
+        for node in SERVERS.keys() - FIRST.keys():
+            (lab.profiles / f"nodes/{node}.yaml").unlink()
+        lab.pin()
+        lab.deploy()
+        self.release("services/web.yaml", "FAULT: none", "FAULT: harmless")
+        for restart, trouble in {"no": "has failed", "always": "keeps restarting"}.items():
+            lab.on("web1", "cat >/etc/systemd/system/proxy.service; systemctl daemon-reload; systemctl restart proxy", text=f"""[Service]
+                Restart={restart}
+                ExecStart=sh -c 'while sleep 3; do ! systemctl cat web | grep -q harmless || exit 1; done'""")
+            said = lab.deploy(status=1)
+            self.assertIn(f"web1 failed: proxy.service {trouble}; release 0.1.0 is active", said)
+            eventually(lambda: lab.on("web1", "systemctl is-active proxy", check=False) == "active")
+        self.assertIn("which the profile names", lab.deploy("--allow-failed web", 2))
+        lab.deploy("--allow-failed proxy")
+        self.assertEqual(lab.versions(), ["0.2.0"])
+
+
 class Causes(ShopCase):
     """What `deploy` says of one server. The tests follow each other."""
 

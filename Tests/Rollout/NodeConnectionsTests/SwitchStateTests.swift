@@ -49,7 +49,7 @@ struct SwitchStateTests {
   @Test func `the script for NixOS logs as the installer does`() throws {
     let reason = #"body is not "a\b""#
     let result = try HostProgram.run([
-      "sh", "-c", Resource.nixosSystem, "sh", "say", "INFO", "waiting for", "a.service", reason,
+      "sh", "-c", NodeShell.nixosScript(), "sh", "say", "INFO", "waiting for", "a.service", reason,
     ])
     let found = LogLine(bytes: result.errors).flatMap(WaitReason.init)
     #expect(found?.unit == "a.service" && found?.text == reason)

@@ -110,6 +110,12 @@ public struct DeploymentNode: Sendable {
     question.certificates = secrets.certificates
     question.units = services.flatMap { service in service.units.map { "\(service.name):\($0)" } }
     question.votingUnits = groups.compactMap(service).flatMap(\.units)
+    for service in profile.services where service.existingUnit != nil {
+      question.checks[service.name.value.description] = [service.health.live, service.health.ready].compactMap
+      {
+        $0.map { ScriptProbe($0) }
+      }
+    }
     return question
   }
 }

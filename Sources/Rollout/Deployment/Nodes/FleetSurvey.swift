@@ -31,6 +31,8 @@ public struct FleetSurvey: Sendable {
     case ready, down
     /// The node runs something, but nothing that is known to be the group's service.
     case absent
+    /// Its unit runs, and fails a check that may be wrong.
+    case doubtful
   }
 
   /// The running release may have other names for the unit or the group, so both are tried.
@@ -44,7 +46,8 @@ public struct FleetSurvey: Sendable {
     else { return .down }
     let units =
       status.groups[group.name.value.description]?.unit.map { [$0] } ?? node.service(of: group)?.units ?? []
-    if status.broken.contains(where: units.contains) { return .down }
+    if status.down.contains(where: units.contains) { return .down }
+    if status.doubted.contains(where: units.contains) { return .doubtful }
     return status.services.contains { units.contains($0.unit) } || !status.listsServices ? .ready : .absent
   }
 
@@ -61,7 +64,7 @@ public struct FleetSurvey: Sendable {
   }
 
   /// A node as the order of a rollout sees it. Each group asks its own service: a failed exporter does not make a voter
-  /// free to restart. Nor does a service that cannot be found: it is not counted, and its node changes alone.
+  /// free to restart. Nor does a service that is absent or doubtful: it is not counted, and its node changes alone.
   func state(of node: DeploymentNode, step: DeploymentStep? = nil, interrupted: Set<Name> = []) -> RolloutNode
   {
     let isStale = step != nil
@@ -76,14 +79,15 @@ public struct FleetSurvey: Sendable {
       return RolloutNode(node.name, .bare, isStale: isStale, joins: node.joins)
     }
     let uncounted = node.groups.filter { !counts(node, in: $0) }
-    let down = Set(uncounted.filter { service(of: $0, on: node) != .absent }.map(\.name.value))
+    let down = Set(
+      uncounted.filter { ![.absent, .doubtful].contains(service(of: $0, on: node)) }.map(\.name.value))
     let isDown =
       node.groups.isEmpty
-      ? !status.broken.isEmpty && !status.services.contains(where: \.isReady)
+      ? !status.broken.isEmpty && status.doubted.isEmpty && !status.services.contains(where: \.isReady)
       : !down.isEmpty && node.groups.allSatisfy { down.union(interrupted).contains($0.name.value) }
     return RolloutNode(
       node.name, isDown ? .unready : .ready, isStale: isStale, joins: node.joins,
-      downIn: Set(uncounted.map(\.name.value)), stopped: node.services(withUnits: status.broken),
+      downIn: Set(uncounted.map(\.name.value)), stopped: node.services(withUnits: status.down),
       restarts: step?.restartingServices)
   }
 

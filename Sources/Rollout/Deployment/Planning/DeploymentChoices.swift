@@ -51,6 +51,8 @@ public struct DeploymentChoices: Sendable {
   public var secrets = SecretChoices()
   /// Rules of the nodes that are waived.
   public var skipped: [String] = []
+  /// Units that may fail under the new release.
+  public var allowedFailures: Set<String> = []
   /// Which nodes reboot.
   public var reboot = Reboot.never
   /// Seconds after its switch in which a node must be ready and reached; `nil` for what its services may need.

@@ -80,10 +80,10 @@ public struct DeploymentPlan: Sendable {
     return step.node.services.filter { service in
       guard let survey else { return true }
       if let group = step.node.groups.first(where: { $0.service.value == service.name }) {
-        return survey.isReady(step.node, in: group)
+        return [.ready, .doubtful].contains(survey.service(of: group, on: step.node))
       }
       guard !step.isFirst, let status = step.answer?.status else { return false }
-      return !status.broken.contains(where: service.units.contains)
+      return !status.down.contains(where: service.units.contains)
         && (status.services.isEmpty || status.services.contains { service.units.contains($0.unit) })
     }.flatMap(\.tasks).filter { $0.declared.trigger == .beforeUpdate }
   }

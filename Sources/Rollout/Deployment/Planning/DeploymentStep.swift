@@ -24,8 +24,9 @@ struct DeploymentStep: Sendable {
   let secrets: [String]
   /// What the node said of the release.
   var preview: NodePreview?
-  /// Whether the node reboots after its switch, or will if its new system needs that.
-  let mayReboot: Bool
+  /// What a NixOS node said of its next system.
+  var system: SystemPreview?
+  private let reboot: DeploymentChoices.Reboot
 
   /// `nil` for a node that is as it should be.
   init?(
@@ -53,9 +54,25 @@ struct DeploymentStep: Sendable {
     }
     let reboots = choices.reboot == .always || choices.reboot == .needed && answer?.needsReboot == true
     guard let action = action ?? (reboots ? .reboot : nil) else { return nil }
-    let mayGetKernel = node.system.isWholeSystem && action != .secrets
-    mayReboot = reboots || choices.reboot == .needed && (answer == nil || mayGetKernel)
+    reboot = choices.reboot
     (self.node, self.action, self.answer, self.secrets) = (node, action, answer, secrets)
+  }
+
+  /// Whether a node that has answered gets another NixOS system.
+  var changesSystem: Bool {
+    node.system.isWholeSystem && former != nil && next != nil && former?.digest != target
+  }
+
+  /// Whether the node boots its next system instead of switching to it.
+  var isTrialBoot: Bool {
+    guard let system else { return false }
+    return reboot == .always || reboot == .needed && !(system.inhibitors + system.bootChanges).isEmpty
+  }
+
+  /// Whether the node reboots after its confirmation, or will if it then needs to.
+  var mayReboot: Bool {
+    let mayNeed = answer?.needsReboot != false || changesSystem && system == nil
+    return !isTrialBoot && (reboot == .always || reboot == .needed && mayNeed)
   }
 
   /// The release that the node has.
@@ -83,6 +100,8 @@ struct DeploymentStep: Sendable {
 
   private var effect: ReleasePlan? { preview?.plan ?? rollback?.details?.plan }
 
+  var activation: SystemPreview.Activation? { isTrialBoot ? nil : system?.activation }
+
   var sendsSecrets: Bool { action == .install || action == .secrets }
 
   /// Whether the node runs nothing that it could return to.
@@ -90,20 +109,23 @@ struct DeploymentStep: Sendable {
 
   /// Units that are known to restart.
   var restarts: [String] {
-    isFirst ? [] : Set((effect?.restarts ?? []) + node.restarts(forSecrets: secrets)).sorted()
+    isFirst
+      ? []
+      : Set((effect?.restarts ?? activation?.restarts ?? []) + node.restarts(forSecrets: secrets)).sorted()
   }
 
   /// Units that are reloaded, and go on running.
-  var reloads: [String] { isFirst ? [] : effect?.reloads ?? [] }
+  var reloads: [String] { isFirst ? [] : effect?.reloads ?? activation?.reloads ?? [] }
 
   /// Units that the node no longer has afterwards.
-  var stops: [String] { effect?.stops ?? [] }
+  var stops: [String] { effect?.stops ?? activation?.stops ?? [] }
 
   /// Whether nothing but `restarts` restarts. A release that is unconfirmed or half installed may still go either way.
   var knowsRestarts: Bool {
     guard let status = answer?.status, status.unconfirmed == nil, !status.isInterrupted, !isFirst, !mayReboot
     else { return false }
-    // A new version often leaves the system of a node as it is.
+    // A new version often leaves the system of a node as it is. A dry run does not tell what stops with a unit,
+    // or what an activation script or a new network does to the others.
     if node.system.isWholeSystem { return former?.digest == target && secrets.isEmpty }
     switch action {
     case .install, .rollback: return effect != nil

@@ -25,7 +25,7 @@ extension DeploymentPlan {
       text += "\(index + 1). \(title(of: wave))\n"
       for step in wave.nodes.compactMap({ steps[$0] }) { text += "     \(line(step))\n" }
     }
-    let unknown = steps.values.count { !$0.knowsRestarts && !$0.isFirst && !$0.mayReboot }
+    let unknown = steps.values.count { !$0.knowsRestarts && !$0.isFirst && !$0.mayReboot && $0.system == nil }
     if unknown > 0 {
       text +=
         "restarts are not known for \(Self.count(unknown, "node")): all services count as restarting there\n"
@@ -70,12 +70,18 @@ extension DeploymentPlan {
     {
       cells.append("other content, same sequence")
     }
-    for (verb, units) in [("restarts", step.restarts), ("reloads", step.reloads), ("stops", step.stops)]
-    where !units.isEmpty { cells.append("\(verb) \(units.joined(separator: ", "))") }
+    let lists = [
+      ("restarts", step.restarts), ("reloads", step.reloads), ("stops", step.stops),
+      ("does not restart", step.activation?.skips ?? []),
+    ]
+    for (verb, units) in lists where !units.isEmpty {
+      cells.append("\(verb) \(units.joined(separator: ", "))")
+    }
     cells += tasks(before: step).map { "after task \($0.name)" }
     if step.mayReboot, step.action != .reboot {
       cells.append(choices.reboot == .always ? "reboots" : "reboots if needed")
     }
+    cells += step.bootCells
     return (cells + SecretDelivery(step).cells).joined(separator: "  ")
   }
 
@@ -110,6 +116,7 @@ extension DeploymentPlan {
       "release": step.target.isEmpty ? nil : .string(step.target), "restarts": .strings(step.restarts),
       "reloads": .strings(step.reloads), "stops": .strings(step.stops),
       "restartsKnown": .bool(step.knowsRestarts), "files": .strings(step.files),
+      "boot": step.bootValue,
       "deployed": step.answer?.history.activation?.json,
       "stayingSecrets": step.rollback == nil ? nil : .strings(step.stayingSecrets),
       "restoredSecrets": step.rollback == nil ? nil : .strings(step.restoredSecrets),

@@ -11,7 +11,8 @@ extension FleetDeployment {
   /// Plans a rollout.
   ///
   /// - Parameter isOffline: Neither the nodes nor Nix are asked.
-  public func plan(_ choices: DeploymentChoices, isOffline: Bool) async throws(CommandFailure)
+  public func plan(_ choices: DeploymentChoices, isOffline: Bool, talk: RolloutTalk)
+    async throws(CommandFailure)
     -> DeploymentPlan
   {
     var choices = choices
@@ -51,16 +52,23 @@ extension FleetDeployment {
       OwnFlakeCheck(checkout: checkout, skipped: choices.skipped, next: next).report(on: steps.values))
     for (name, preview) in await previews(of: steps, choices) { steps[name]?.preview = preview }
     let services = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.services.map(\.name) }
-    var plan = DeploymentPlan(
-      nodes, groups: groups, services: services, steps: steps, survey: survey, earlier: earlier,
-      checkout: checkout, removed: removals.groups(stillCountedIn: survey),
-      choices: choices
-    ) {
-      BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)
+    func assembled() -> DeploymentPlan {
+      var plan = DeploymentPlan(
+        nodes, groups: groups, services: services, steps: steps, survey: survey, earlier: earlier,
+        checkout: checkout, removed: removals.groups(stillCountedIn: survey), choices: choices
+      ) {
+        BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)
+      }
+      let check = PlanCheck(plan: plan, fleet: fleet, next: next, run: runName.text)
+      plan.report = report
+      if isAdmitted { plan.report.merge(check.report) }
+      return plan
     }
-    if isAdmitted { report.merge(PlanCheck(plan: plan, fleet: fleet, next: next, run: runName.text).report) }
-    plan.report = report
-    return plan
+    // Nothing is built or copied for a plan that is refused anyway.
+    let plan = assembled()
+    guard !plan.report.hasErrors, steps.values.contains(where: \.changesSystem) else { return plan }
+    report.merge(await previewSystems(of: &steps, choices, talk: talk))
+    return assembled()
   }
 
   private func lastRollout(isResumed: Bool) throws(CommandFailure) -> RunRecord? {

@@ -34,6 +34,7 @@ struct PlanCheck {
     let causes = [RolloutRules.hostKey, RolloutRules.otherHostKey, RolloutRules.noAccess].map(\.code)
     if !report.diagnostics.contains(where: { causes.contains($0.code) }) { report.merge(majorities) }
     report.merge(SequenceCheck(plan: plan, next: next).report)
+    report.merge(ActivationCheck(plan: plan, next: next).report)
     report.merge(newGroups)
     report.merge(lastNodes)
     report.merge(SecretCheck(plan: plan, fleet: fleet, next: next).report)
@@ -201,7 +202,7 @@ struct PlanCheck {
         if refusal.kind == .start {
           (
             "\(need) to start, and \(down) \(verb) missing",
-            "run `\(next.withAllNodes.command("deploy"))` to start them together"
+            "run `\(next.dropping("--without").command("deploy"))` to start them together"
           )
         } else if refusal.kind == .grow, !down.isEmpty {
           (

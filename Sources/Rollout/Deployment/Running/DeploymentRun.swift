@@ -13,7 +13,7 @@ struct DeploymentRun: Sendable {
   private var switches: [Name: NodeSwitch] = [:]
   private var deliveries: [Name: SecretDelivery] = [:]
 
-  init(_ plan: DeploymentPlan, flake: FleetFlake, _ context: RunContext) {
+  init(_ plan: DeploymentPlan, _ context: RunContext) {
     self.plan = plan
     self.context = context
     for wave in plan.rollout.waves {
@@ -24,18 +24,17 @@ struct DeploymentRun: Sendable {
           wave.kind == .repair || !wave.interrupts.isEmpty
           || step.node.groups.contains { plan.order.sizes[$0.name.value] ?? .max < $0.voters.count }
         let order = UpdateOrder(
-          step: step, secrets: delivery.archive, isWithoutMajority: isWithoutMajority, flake: flake,
-          context: context)
+          step: step, secrets: delivery.archive, isWithoutMajority: isWithoutMajority, context: context)
         switches[step.node.name] = NodeSwitch(
-          step: step, updater: step.node.system.updater(for: order), context: context)
+          step: step, updater: step.node.system.updater(for: order), watch: UnitWatch(step, context),
+          context: context)
       }
     }
   }
 
   func carryOut() async -> Report {
     let nodes = plan.nodes.filter { switches[$0.name] != nil }
-    let width = nodes.map { $0.system.stagingWidth(jobs: plan.choices.jobs) }.min() ?? 1
-    var report = await context.each(nodes, width: width) { node throws(ConnectionFailure) in
+    var report = await context.each(nodes, width: 16) { node throws(ConnectionFailure) in
       try await switches[node.name]?.stage() ?? Report()
     }
     if !report.hasErrors { report.merge(await keepSecrets(of: nodes)) }

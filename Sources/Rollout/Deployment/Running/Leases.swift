@@ -37,7 +37,7 @@ struct Leases: Sendable {
       await renewal.value
     }
     let released = await FleetSurvey.each(nodes) {
-      (try? await context.shell.release(context.name.text, on: $0.host)) != nil
+      (try? await context.lease($0, seconds: nil)) != nil
     }
     if released.values.allSatisfy(\.self) { context.name.forget() }
     return report
@@ -70,6 +70,12 @@ extension RunContext {
 
   /// Takes or renews the lease of a node.
   func hold(_ node: DeploymentNode) async throws(ConnectionFailure) -> Report {
-    refusal(try await shell.hold(name.text, seconds: leaseSeconds, on: node.host), node, "is not free")
+    refusal(try await lease(node, seconds: leaseSeconds), node, "is not free")
+  }
+
+  fileprivate func lease(_ node: DeploymentNode, seconds: Int?) async throws(ConnectionFailure)
+    -> NodeShell.Outcome
+  {
+    try await shell.hold(name.text, seconds: seconds, hasInstaller: node.system.needsInstaller, on: node.host)
   }
 }

@@ -1,7 +1,6 @@
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
-internal import RolloutPlanning
 
 /// Takes one node to its next release.
 ///
@@ -10,16 +9,18 @@ internal import RolloutPlanning
 struct NodeSwitch: Sendable {
   let step: DeploymentStep
   let updater: any NodeUpdater
+  let watch: UnitWatch
   let context: RunContext
 
   var node: DeploymentNode { step.node }
   var shell: NodeShell { context.shell }
-  private var window: Int { context.choices.confirmation(of: node) }
+  var window: Int { context.choices.confirmation(of: node) }
   /// Seconds in which a node that nobody confirms is back.
-  var wayBack: Int { window + 60 + node.stopSeconds }
+  var wayBack: Int {
+    window + 60 + node.stopSeconds
+      + (step.isTrialBoot || step.answer?.status?.isOnTrial == true ? Self.bootLimit : 0)
+  }
 
-  /// Seconds for a server's firmware and boot.
-  private static let bootLimit = 900
   /// Seconds for which services that have restarted must stay ready.
   private static let steadiness = 5
 
@@ -31,6 +32,7 @@ struct NodeSwitch: Sendable {
       for _ in 0..<2 { if let outcome = try? await updater.stage(), !outcome.isBusy { return outcome } }
       return try await updater.stage()
     }
+    if outcome.isDone { try await watch.begin() }
     return context.refusal(outcome, node, "cannot take the release")
   }
 
@@ -38,16 +40,24 @@ struct NodeSwitch: Sendable {
     let held = try await context.hold(node)
     guard !held.hasErrors, step.action != .reboot else { return held }
     await shell.prepareToReconnect(node.host, within: window)
-    context.tell(node, "switches: \(step.change)")
+    context.tell(node, "\(step.isTrialBoot ? "reboots" : "switches"): \(step.change)")
     let clock = Stopwatch()
+    let boot = step.isTrialBoot ? try await shell.ask(node.host).bootID : nil
     // A switch that takes the network away may cut off the answer to its own start.
     if let begun = try? await updater.begin(confirmWithin: window), !begun.isDone {
       return context.refusal(begun, node, "cannot start the update")
     }
     return await context.talk.waiting(node.name, for: "the switch") {
-      guard let (state, waited) = await end() else { return lost }
-      if let outcome = state.outcome, !outcome.isSwitched {
-        return await failure(SwitchProblem(outcome, failedSwitch: state))
+      var waited = 0
+      if let boot {
+        let report = await trialBoot(after: boot)
+        guard !report.hasErrors else { return report }
+      } else {
+        guard let (state, seconds) = await end() else { return lost }
+        if let outcome = state.outcome, !outcome.isSwitched {
+          return await failure(SwitchProblem(outcome, failedSwitch: state))
+        }
+        waited = seconds
       }
       if let problem = await (step.isFirst ? keepFirst(waited) : keep(waited)) {
         return await failure(problem)
@@ -83,14 +93,19 @@ struct NodeSwitch: Sendable {
     context.talk.update(node.name, reason: "\(reason.unit): \(reason.text)")
   }
 
+  /// Waits for the profile's services, then for the other units.
+  ///
   /// - Parameter waited: Seconds that the switch has used of the time that the operator has granted.
-  private func health(seconds: Int, waited: Int = 0) async throws(ConnectionFailure) -> NodeShell.Outcome {
+  func health(seconds: Int, waited: Int = 0) async throws(ConnectionFailure) -> NodeShell.Outcome {
     let left = context.choices.confirmWithin.map { max($0 - waited, Self.steadiness) } ?? seconds
     context.talk.update(node.name, reason: "its services to stay ready", isNews: false)
-    return try await updater.health(
+    let deadline = Deadline(seconds: seconds + Self.steadiness)
+    let services = try await updater.health(
       HealthWait(
         seconds: max(1, min(seconds, left)), steady: step.restartingServices == [] ? 0 : Self.steadiness,
         listener: show))
+    guard services.isDone else { return services }
+    return try await watch.wait(until: deadline, steadiness: Self.steadiness)
   }
 
   /// Health, then the confirmation; what went wrong.
@@ -155,37 +170,5 @@ struct NodeSwitch: Sendable {
     guard !outcome.isDone else { return nil }
     return outcome.hasOtherRelease
       ? SwitchProblem("it was not ready and reached within \(window) s") : SwitchProblem(outcome)
-  }
-
-  /// Reboots the node if the operator has asked for that, and waits until it is ready again.
-  func reboot() async throws(ConnectionFailure) -> Report {
-    let before = try await shell.ask(node.host)
-    guard context.choices.reboot == .always || before.needsReboot else { return Report() }
-    context.tell(node, "reboots")
-    let begun = try await shell.reboot(node.host)
-    guard begun.isDone else { return context.refusal(begun, node, "cannot reboot") }
-    await shell.disconnect(node.host)
-    return try await context.talk.waiting(node.name, for: "the reboot") { () throws(ConnectionFailure) in
-      try await returns(from: before)
-    }
-  }
-
-  private func returns(from before: NodeAnswer) async throws(ConnectionFailure) -> Report {
-    // The node is still healthy for a moment before it goes down.
-    let booted = await Deadline(seconds: node.stopSeconds + Self.bootLimit).poll {
-      (try? await shell.ask(node.host)).flatMap { $0.bootID == before.bootID ? nil : $0 }
-    }
-    let help = "look at its console, then run `\(context.next.command("status"))`"
-    guard booted != nil else {
-      return node.finding(RolloutRules.lost, "has not returned from its reboot", help: help)
-    }
-    var report = try await context.hold(node)
-    let health = try await health(seconds: window)
-    if !health.isDone {
-      _ = await showJournal(of: health.units, until: nil)
-      report.merge(
-        node.finding(RolloutRules.unhealthy, "is not ready after its reboot: \(health.message)", help: help))
-    }
-    return report
   }
 }

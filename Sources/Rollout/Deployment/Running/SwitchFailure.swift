@@ -1,5 +1,6 @@
 internal import Bundles
 internal import Diagnostics
+internal import Encodings
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -51,6 +52,7 @@ extension NodeSwitch {
         RolloutRules.lost, "could not go back: \(reason); \(active)",
         help: node.system.stuckHelp(context.next))
     }
+    if !step.isFirst { await watch.revive() }
     let again = "then run `\(context.next.again)`"
     let help =
       suspect.map { "\($0.cause); \($0.remedy), \(again)" }
@@ -58,7 +60,16 @@ extension NodeSwitch {
     let back =
       step.isFirst || context.choices.goal != .release
       ? "" : "; or take back the other nodes with `\(context.next.command("deploy", "--rollback", "--yes"))`"
-    return node.finding(RolloutRules.failed, "failed: \(reason); \(active)", help: help + back)
+    return node.finding(
+      RolloutRules.failed, "failed: \(reason); \(active)", help: help + waiver(for: problem) + back)
+  }
+
+  private func waiver(for problem: SwitchProblem) -> String {
+    guard let outcome = problem.outcome, outcome.isAboutOtherUnits,
+      node.services(withUnits: outcome.units).isEmpty
+    else { return "" }
+    let options = outcome.units.map { " --allow-failed " + shellWord($0) }.joined()
+    return "; or accept the failure with `\(context.next.again)\(options)`"
   }
 
   /// Shows the end of what units have logged under the new release, and says if that points to a sandbox.

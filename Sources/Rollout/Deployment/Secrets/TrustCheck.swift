@@ -36,7 +36,7 @@ struct TrustCheck {
         else { continue }
         built[name] = nil
         let atOnce =
-          "`\(next.withAllNodes.command("deploy"))"
+          "`\(next.dropping("--without").command("deploy"))"
           + groups.filter { !plan.choices.together.contains($0) }.map { " --together \($0)" }.joined() + "`"
         let help =
           rotation(of: name, from: old, to: new, node.secrets.store?.folder).map {

@@ -44,6 +44,7 @@ struct NodeOverview {
         return
       }
       describeHealth(status)
+      describe(failing: answer.failingUnits.filter { !status.broken.contains($0) })
       let secrets = secrets(answer)
       members += secrets.members
       notes += secrets.notes
@@ -73,6 +74,12 @@ struct NodeOverview {
     }
     if let lease = status.lease { add("heldBy", .string(lease.run), note: "held by \(lease.run)") }
     if !status.isBootDefault { add("bootDefault", .bool(false), note: "boots another system") }
+    if !status.isBootDefault, status.unconfirmed == nil {
+      report.merge(
+        node.finding(
+          ActivationRules.otherSystem, "runs another system than its boot default",
+          help: "check its boot loader unless an operator did this, then run `\(next.command("deploy"))`"))
+    }
     if status.isInterrupted {
       add("interrupted", .bool(true), note: "interrupted")
       report.merge(
@@ -102,10 +109,27 @@ struct NodeOverview {
     add("unmanaged", .strings(units), note: "not installed by imagegen: \(units.joined(separator: ", "))")
   }
 
+  private mutating func describe(failing units: [String]) {
+    guard let first = units.first else { return }
+    add("failingUnits", .strings(units), note: "failing: \(PlanCheck.some(units))")
+    report.merge(
+      node.finding(
+        ActivationRules.failingUnit, "has failing units: \(PlanCheck.some(units))",
+        help: "run `journalctl -u \(shellWord(first))` on the node"))
+  }
+
   private mutating func describeHealth(_ status: NodeStatus) {
-    health = status.broken.isEmpty ? "ready" : "not ready"
-    add("ready", .bool(status.broken.isEmpty))
-    if !status.broken.isEmpty { add("notReady", .strings(status.broken)) }
+    let missing = node.profile.existingUnits.filter { unit in !status.services.contains { $0.unit == unit } }
+    let unready = status.broken + missing
+    health = unready.isEmpty ? "ready" : "not ready"
+    add("ready", .bool(unready.isEmpty))
+    if !unready.isEmpty { add("notReady", .strings(unready)) }
+    for unit in missing {
+      report.merge(
+        node.finding(
+          ActivationRules.missingUnit, "runs a system without \(unit)",
+          help: "correct `existing-unit`, or run `\(next.command("deploy"))` if the next system has it"))
+    }
     for unit in status.broken {
       let reason = status.services.first { $0.unit == unit }?.reason.map { " (\($0))" } ?? ""
       report.merge(

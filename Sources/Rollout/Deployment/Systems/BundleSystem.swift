@@ -9,7 +9,6 @@ struct BundleSystem: NodeSystem {
   let unknownRelease = "no bundle"
   let isWholeSystem = false
   let needsInstaller = true
-  func stagingWidth(jobs: Int) -> Int { 16 }
 
   /// The installer compares distribution and version itself.
   func runs(on answer: NodeAnswer) -> Bool { answer.systemID != KnownSystem.nixos.id }

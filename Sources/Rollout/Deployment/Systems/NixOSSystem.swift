@@ -10,7 +10,6 @@ struct NixOSSystem: NodeSystem {
   let output = Output.nixos
   let unknownRelease = "the flake's system"
   let isWholeSystem = true
-  func stagingWidth(jobs: Int) -> Int { FleetFlake.width(jobs: jobs) }
 
   func runs(on answer: NodeAnswer) -> Bool { answer.systemID == KnownSystem.nixos.id }
   var wrongMachineHelp: String {

@@ -1,8 +1,7 @@
 internal import Bundles
-internal import FleetModel
 internal import NodeConnections
 
-/// Builds a system here, copies it, activates it for this boot, and makes it the default when it is confirmed.
+/// Activates or boots the system that the plan has brought to the node, and makes it the default when it is confirmed.
 struct NixOSUpdater: NodeUpdater {
   let order: UpdateOrder
 
@@ -11,30 +10,22 @@ struct NixOSUpdater: NodeUpdater {
   private var host: RemoteHost { step.node.host }
 
   func stage() async throws(ConnectionFailure) -> Outcome {
-    if step.action == .install {
-      do throws(FleetFlake.Failure) {
-        guard try await order.flake.build(step.node.name) == step.target else {
-          return Outcome(status: 1, message: "the flake was built again during the rollout")
-        }
-      } catch {
-        return Outcome(status: 1, message: ([error.message] + error.lines).joined(separator: " "))
-      }
-      let copied = try await shell.copy(system: step.target, to: host)
-      guard copied.isDone else { return copied }
-    }
-    return try await shell.nixos(["keep", step.target], on: host)
+    try await shell.nixos(["keep", step.target], on: host)
   }
 
   func begin(confirmWithin seconds: Int) async throws(ConnectionFailure) -> Outcome {
-    let words = [
-      "switch", step.target, "\(seconds)", "\(step.node.activationSeconds)", NodeShell.secretsDirectory,
-    ]
+    let patience = order.context.choices.confirmWithin == nil ? "patient" : "strict"
+    let call =
+      step.isTrialBoot
+      ? ["try_boot", step.target, "\(seconds)", step.system?.bootsOnce == true ? "once" : "default"]
+      : ["switch", step.target, "\(seconds)", patience, "\(step.node.activationSeconds)"]
     return try await shell.begin(
-      nixos: words + step.node.restarts(forSecrets: step.secrets), secrets: order.secrets, on: host)
+      nixos: call + [NodeShell.secretsDirectory] + step.node.restarts(forSecrets: step.secrets),
+      secrets: order.secrets, on: host)
   }
 
   func health(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
-    try await shell.health(wait, ofNixOS: step.node.question.units, on: host)
+    try await shell.health(wait, ofNixOS: step.node.question, isNew: step.action == .install, on: host)
   }
 
   func confirm() async throws(ConnectionFailure) -> Outcome {

@@ -12,8 +12,6 @@ protocol NodeSystem: Sendable {
   var isWholeSystem: Bool { get }
   /// Whether a rollout runs imagegen-install on the node.
   var needsInstaller: Bool { get }
-  /// How many nodes can get their release at the same time.
-  func stagingWidth(jobs: Int) -> Int
 
   /// Whether a machine runs this kind of system.
   func runs(on answer: NodeAnswer) -> Bool

@@ -22,6 +22,5 @@ struct UpdateOrder: Sendable {
   let secrets: [UInt8]
   /// Whether the plan has accepted that a group has no majority meanwhile.
   let isWithoutMajority: Bool
-  let flake: FleetFlake
   let context: RunContext
 }

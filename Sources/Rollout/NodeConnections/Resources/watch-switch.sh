@@ -2,6 +2,8 @@
 # watch-switch: waits up to five seconds for the end of the switch. Prints its last lines as entries of the journal, then its
 # state, whether a unit of the node is stopping, and its exit status.
 show() { systemctl show --property="$1" --value imagegen-deploy.service; }
+# A NixOS activation gets more time while the operator reaches the node.
+touch /run/imagegen-deploy/watched 2>/dev/null
 for pause in 0.1 0.1 0.2 0.2 0.4 0.5 0.5 0.5 0.5 0.5 0.5 0.5 0.5; do
   [ "$(show SubState)" = running ] || break
   sleep $pause

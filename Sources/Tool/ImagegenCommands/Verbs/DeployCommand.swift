@@ -72,7 +72,7 @@ struct DeployCommand {
   {
     let choices = try options.choices(for: deployment, nodes: nodes, jobs: session.jobs)
     if options.secrets.recovers { return try await recover(choices, of: deployment) }
-    let plan = try await deployment.plan(choices, isOffline: options.isOffline)
+    let plan = try await deployment.plan(choices, isOffline: options.isOffline, talk: session.rolloutTalk)
     let isPossible = !plan.report.hasErrors && !plan.isEmpty
     try show(plan.text, plan.value, isPossible: isPossible, of: deployment)
     if let offer = await deployment.pinOffer(plan) { session.tell(offer) }

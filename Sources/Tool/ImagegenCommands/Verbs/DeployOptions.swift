@@ -34,7 +34,8 @@ struct DeployOptions {
 
   /// Options that hold for the next rollout as well.
   var decisions: [String] {
-    arguments.words(of: "without", "interrupt", "together", "at-once", "skip", "reboot", "confirm-within")
+    arguments.words(
+      of: "without", "interrupt", "together", "at-once", "skip", "allow-failed", "reboot", "confirm-within")
   }
 
   /// Options, and those that have no effect beside them.
@@ -45,7 +46,7 @@ struct DeployOptions {
       "remove",
       [
         "all", "resume", "rollback", "secrets-only", "canary", "without", "interrupt", "together", "skip",
-        "reboot", "confirm-within", "at-once",
+        "reboot", "confirm-within", "at-once", "allow-failed",
       ]
     ),
   ]
@@ -146,6 +147,9 @@ struct DeployOptions {
     choices.atOnce = atOnce ?? deployment.fleet.atOnce?.value
     choices.jobs = jobs
     choices.skipped = arguments.values("skip")
+    for word in arguments.values("allow-failed") {
+      choices.allowedFailures.insert(try deployment.waivableUnit(word))
+    }
     choices.reboot = arguments.value("reboot").flatMap(DeploymentChoices.Reboot.init) ?? .never
     choices.confirmWithin = confirmWithin
     return choices

@@ -2,6 +2,17 @@ internal import Host
 
 /// The steps of a rollout on a NixOS node.
 extension NodeShell {
+  /// The nixos-*.sh as one script.
+  ///
+  /// - Parameter checks: See `NodeQuestion.checks`.
+  static func nixosScript(checks: [String: [ScriptProbe]] = [:]) -> String {
+    [
+      Resource.nixosSystem, Resource.nixosLease, Resource.nixosHealth, Resource.nixosActivation,
+      Resource.nixosSwitch, Resource.nixosBootLoader, Resource.nixosTrial, ScriptProbe.functions(checks),
+      callingArguments,
+    ].joined()
+  }
+
   /// Copies a system and everything it needs into the node's Nix store.
   public func copy(system: String, to host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
     // Nix accepts unsigned paths only from root and from trusted users.
@@ -17,17 +28,17 @@ extension NodeShell {
         ], seconds: 4 * 3600))
   }
 
-  /// Calls a function of nixos-system.sh.
+  /// Calls a function of the script.
   public func nixos(_ words: [String], on host: RemoteHost, seconds: Int = 600)
     async throws(ConnectionFailure) -> Outcome
   {
-    try await command(Resource.nixosSystem, words, on: host, seconds: seconds)
+    try await command(Self.nixosScript(), words, on: host, seconds: seconds)
   }
 
   /// Calls such a function as a unit of the node; see `begin`.
   public func begin(nixos words: [String], secrets: [UInt8] = [], on host: RemoteHost)
     async throws(ConnectionFailure) -> Outcome
   {
-    try await begin(Resource.nixosSystem, words, secrets: secrets, on: host)
+    try await begin(Self.nixosScript(), words, secrets: secrets, on: host)
   }
 }

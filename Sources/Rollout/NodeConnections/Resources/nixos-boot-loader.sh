@@ -1,0 +1,70 @@
+#!/bin/sh
+# Having systemd-boot or GRUB start a system once. Entries are found by their `init=`: their names differ between releases.
+
+has_systemd_boot() {
+  set -- /sys/firmware/efi/efivars/LoaderInfo-4a67b082-0a4c-41cf-b6c7-440b29bb8c4f
+  [ -e "$1" ] && [ -w "${1%/*}" ] && tr -d '\0' <"$1" | grep -aq systemd-boot
+}
+
+systemd_boot_entry() {
+  bootctl --no-pager --json=pretty list | awk -F '"' -v init="init=$1/init" '
+    $2 == "id" { id = $4 }
+    $2 == "options" && index($4, init) { print id; exit }'
+}
+
+# With mirrored disks each has its own, and the firmware may start any.
+grub_directories() {
+  for directory in /boot*/grub /boot/*/grub /efi*/grub; do
+    ! grep -qs 'next_entry' "$directory/grub.cfg" || echo "$directory"
+  done
+}
+
+# grub_entry DIRECTORY SYSTEM: `SUBMENU>TITLE`.
+grub_entry() {
+  awk -F '"' -v init="init=$2/init" '
+    /^submenu / { menus[++depth] = $2 ">" }
+    /^menuentry / { menus[++depth] = $2 }
+    /^}/ && depth { depth-- }
+    index($0, init) { for (level = 1; level <= depth; level++) printf "%s", menus[level]; exit }' "$1/grub.cfg"
+}
+
+# GRUB has to forget the entry when it boots it, and cannot write to RAID, LVM, LUKS, btrfs or ZFS. A menu without the default
+# system is left over from another boot loader.
+has_writing_grub() {
+  [ -n "$(grub_directories)" ] && grub_directories | while read -r directory; do
+    [ -n "$(grub_entry "$directory" "$(readlink -f /nix/var/nix/profiles/system)")" ] &&
+      lsblk --raw --noheadings --output MAJ:MIN,TYPE,FSTYPE 2>/dev/null |
+      grep -Eqx "$(stat -c %Hd:%Ld "$directory") (part|disk) (vfat|ext[234]|xfs)" || exit
+  done
+}
+
+# set_next_entry DIRECTORY ENTRY. A NixOS that boots by UEFI has no grub-editenv; the file is 1,024 bytes, filled with `#`.
+set_next_entry() {
+  {
+    printf '# GRUB Environment Block\nnext_entry=%s\n' "$2"
+    grep -sv -e '^#' -e '^next_entry=' "$1/grubenv"
+    printf '%1024s' '' | tr ' ' '#'
+  } 2>/dev/null | head -c 1024 | replace "$1/grubenv"
+}
+
+can_boot_once() { has_systemd_boot || has_writing_grub; }
+
+is_entry() { [ -n "$1" ] || { echo 'the boot menu lacks the new system; configurationLimit must be 2 or more' >&2; return 1; }; }
+
+# boot_once SYSTEM
+boot_once() {
+  if has_systemd_boot; then
+    entry=$(systemd_boot_entry "$1") && is_entry "$entry" && bootctl set-oneshot "$entry"
+  else
+    grub_directories | while read -r directory; do
+      entry=$(grub_entry "$directory" "$1") && is_entry "$entry" && set_next_entry "$directory" "$entry" || exit
+    done
+  fi
+}
+
+cancel_boot_once() {
+  ! has_systemd_boot || bootctl set-oneshot '' 2>/dev/null
+  grub_directories | while read -r directory; do
+    ! grep -qs '^next_entry=.' "$directory/grubenv" || set_next_entry "$directory" ''
+  done
+}

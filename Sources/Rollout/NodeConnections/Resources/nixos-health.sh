@@ -1,0 +1,95 @@
+#!/bin/sh
+# Whether the services of a NixOS node are ready.
+#
+# A generated system has the checks of its services. Those of existing units come with the command: `is_existing SERVICE` and
+# `check SERVICE`, which calls the probes below. A probe prints why it fails.
+
+# probe_tcp ADDRESS PORT
+probe_tcp() { timeout 2 bash -c ': <"/dev/tcp/$0/$1"' "$1" "$2" 2>/dev/null || { echo "$1 takes no connection on port $2"; return 1; }; }
+
+# probe_dns ADDRESS PORT NAME [ANSWER]
+probe_dns() {
+  command -v host >/dev/null || { echo 'host is not installed'; return 1; }
+  found=$(host -W 2 -t A -p "$2" "${3%.}." "$1" 2>&1 | sed -n 's/.* has address //p')
+  [ -n "$found" ] || { echo "port $2 has no address for $3"; return 1; }
+  [ $# = 3 ] || echo "$found" | grep -qxF "$4" || { echo "$3 is not $4"; return 1; }
+}
+
+probe_command() {
+  timeout --kill-after=1 30 "$@" >/dev/null 2>&1 </dev/null && return
+  set -- "$1" $?
+  case $2 in 124) echo "$1 did not end within 30 s" ;; 126 | 127) echo "cannot run $1" ;; *) echo "$1 ended with $2" ;; esac
+  return 1
+}
+
+# probe_http PATH STATUSES CURL-CONFIGURATION: leaves the answer for `has_body` and `has_field`.
+probe_http() {
+  asked="GET $1"
+  body=$(printf %s "$3" | curl -q --silent --show-error --globoff --noproxy '*' --max-time 5 --max-filesize 1M \
+    --write-out ' %{http_code}' --config - 2>&1) || { printf '%s: %s\n' "$asked" "${body#*) }"; return 1; }
+  code=${body##* } body=${body% *}
+  case " $2 " in *" $code "*) ;; *) echo "$asked: $code"; return 1 ;; esac
+}
+
+trimmed() { printf %s "$1" | sed -z 's/^[[:space:]]*//; s/[[:space:]]*$//'; }
+has_body() { [ "$(trimmed "$body")" = "$(trimmed "$1")" ] || { echo "$asked: $code, but the body is not $1"; return 1; }; }
+
+# has_field KEY VALUE. Nix is the one reader of JSON that every NixOS has.
+has_field() {
+  file=$(mktemp -p /dev/shm) && printf %s "$body" >"$file" || return
+  found=$(nix-instantiate --store dummy:// --option restrict-eval false --option pure-eval false --eval --json \
+    --argstr file "$file" --argstr key "$1" --argstr wanted "$2" --expr '{ file, key, wanted }: with builtins;
+      let value = (fromJSON (readFile file)).${key} or null; text = if isString value then value else toJSON value; in
+      if value == null then "${key} is missing" else if text == wanted then true else "${key} is ${substring 0 80 text}, not ${wanted}"
+    ' 2>/dev/null) || found='the body is not JSON'
+  rm -f "$file"
+  [ "$found" = true ] || { printf '%s\n' "$asked: $code, but $found" | tr -d '"'; return 1; }
+}
+
+is_loaded() { [ "$(systemctl show --property=LoadState --value -- "$1")" != not-found ]; }
+
+# ready SERVICE:UNIT: prints why it is not. Status 2: an existing unit runs, and fails the check of the profile.
+ready() {
+  is_loaded "${1#*:}" || { echo 'the system has no such unit'; return 1; }
+  activity=$(systemctl is-active -- "${1#*:}") || { echo "the unit is $activity"; return 1; }
+  if is_existing "${1%%:*}"; then
+    answer=$(check "${1%%:*}") || { printf '%s\n' "$answer" | head -n 1; return 2; }
+    return
+  fi
+  answer=$(imagegen-install health "${1%%:*}" --timeout 0 2>&1)
+  # 3: the running system has no health check for the service.
+  case $? in 0 | 3 | 127) ;; *) printf '%s\n' "${answer#"${1%%:*}": }" | head -n 1; return 1 ;; esac
+}
+
+describe_units() {
+  for unit; do
+    if is_loaded "${unit#*:}"; then reason=$(ready "$unit"); printf 'unit.%s %s %s\n' "${unit#*:}" $? "$reason"; fi &
+  done
+  wait
+}
+
+# steady LIMIT SECONDS new|earlier SERVICE:UNIT…: waits up to LIMIT seconds until all are ready for SECONDS without a break.
+# An earlier system may lack services of the profile.
+steady() {
+  end=$(($(uptime_seconds) + $1)) seconds=$2 age=$3 since='' breaks=0 told=''
+  shift 3
+  while :; do
+    failed=
+    for unit; do
+      is_loaded "${unit#*:}" || { [ "$age" = new ] && is_existing "${unit%%:*}"; } || continue
+      reason=$(ready "$unit") || { failed=${unit#*:} && break; }
+    done
+    now=$(uptime_seconds)
+    if [ -z "$failed" ]; then
+      [ $((now - ${since:=$now})) -lt "$seconds" ] || return 0
+    else
+      [ -z "$since" ] || breaks=$((breaks + 1))
+      since=
+      [ $breaks -lt 3 ] || { say ERROR 'not steady:' "$failed" "$reason"; return 1; }
+      [ "$now" -lt $end ] || { say ERROR 'not ready:' "$failed" "$reason"; return 1; }
+      [ "$told" = "$failed $reason" ] || say INFO 'waiting for' "$failed" "$reason"
+      told="$failed $reason"
+    fi
+    sleep 1
+  done
+}

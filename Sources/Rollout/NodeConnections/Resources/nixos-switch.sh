@@ -1,0 +1,90 @@
+#!/bin/sh
+# Switching, confirming and going back.
+#
+# A new system is activated with `test` and becomes the boot default only when it is confirmed. Until then a reboot returns to
+# the previous one, so the state can be in /run.
+: "${state:?}" "${profile:?}"
+
+is_unconfirmed() { [ -e "$state/previous" ] || has_trial; }
+grant() { echo $(($(uptime_seconds) + $1)) | replace "$state/deadline"; }
+seconds_left() { echo $(($(cat "$state/deadline" 2>/dev/null || echo 0) - $(uptime_seconds))); }
+
+# place DIRECTORY [BACKUP]: puts its files at their paths. A file that is replaced keeps its owner.
+place() {
+  (cd "$1" && find . -type f) | while IFS= read -r path; do
+    path=${path#.}
+    ! cmp -s "$1$path" "$path" || continue
+    (umask 022 && mkdir -p "${path%/*}/") && cp -p "$1$path" "$path.imagegen-new" || exit
+    if [ -e "$path" ]; then
+      chown --reference="$path" "$path.imagegen-new" || exit
+      [ -z "${2-}" ] || { mkdir -p "$2${path%/*}" && cp -p "$path" "$2$path"; } || exit
+    fi
+    sync "$path.imagegen-new" && mv -f "$path.imagegen-new" "$path" || exit
+  done
+}
+
+# restart_readers FILE: units that read a secret which has changed.
+restart_readers() { xargs -r -d '\n' systemctl try-restart --no-block -- <"$1" 9>&-; }
+
+undo() {
+  ! has_trial || { leave_trial; return; }
+  [ -e "$state/previous" ] || return 0
+  place "$state/backup"
+  reactivate "$(cat "$state/previous")" || { echo 'the previous system cannot be activated' >&2; return 1; }
+  restart_readers "$state/readers"
+  rm -rf "$state/previous" "$state/backup"
+}
+
+revert() { lock && undo; }
+
+# switch SYSTEM SECONDS PATIENCE LIMIT SECRETS UNIT…: see `activate` for the times. The units read a secret that changes.
+switch() {
+  system=$1 seconds=$2 patience=$3 limit=$4 secrets=$5
+  shift 5
+  lock && echo "$limit" >"$state/limit" || return
+  ! is_on_trial || { continue_trial "$system" "$seconds" "$secrets" "$@"; return; }
+  ! has_trial || leave_trial || return
+  [ -e "$state/previous" ] || { rm -rf "$state/backup" "$state/readers" && mkdir "$state/backup"; } || return
+  for unit; do printf '%s\n' "$unit"; done >>"$state/readers"
+  grant "$seconds"
+  [ -e "$state/previous" ] || running_system >"$state/previous"
+  replace "$state/script" <"$0" && start_countdown "$state/script" || { rm "$state/previous"; return 1; }
+  if ! { place "$secrets" "$state/backup" && activate "$system" "$seconds" "$patience"; }; then
+    undo && echo 'the new system cannot be activated' >&2
+    return 1
+  fi
+  restart_readers "$state/readers"
+  grant "$seconds"
+}
+
+start_countdown() {
+  systemd-run --quiet --collect --description='Return to the previous system unless the active one is confirmed' \
+    --property=DefaultDependencies=no --property=IgnoreOnIsolate=yes /bin/sh "$1" countdown 9>&-
+}
+
+countdown() {
+  while lock && is_unconfirmed && ! is_rebooting; do
+    [ "$(seconds_left)" -gt 0 ] || { undo; return; }
+    flock -u 9
+    sleep 1
+  done
+}
+
+# confirm SYSTEM STATUS [VERSION SEQUENCE]: keeps it, and makes it the system that the node boots. Ends with STATUS if another
+# one runs.
+confirm() {
+  lock || return
+  if [ "$(running_system)" != "$1" ] || is_rebooting; then echo 'the node has left the new system' >&2; return "$2"; fi
+  ! has_trial || drop_trial_generations || return
+  system=$1 default=$(readlink -f "$profile") earlier=$(kept_systems)
+  shift 2
+  # An administrator may have switched by hand.
+  case $earlier in *"$default"*) ;; *) earlier=$(echo "$default" && echo "$earlier") ;; esac
+  # A full /boot shows only now.
+  if ! { make_default "$system" && remember "$earlier" "$system" "$@"; }; then
+    restore_default "$default" 2>/dev/null
+    return 1
+  fi
+  ! has_trial || end_trial
+  rm -rf "$state/previous" "$state/backup" /nix/var/nix/gcroots/imagegen
+}
