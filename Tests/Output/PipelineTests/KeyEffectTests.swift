@@ -18,7 +18,8 @@ import Testing
 
   /// They say what a file is or which files are read, and ask nothing of a node.
   private static let structure: Set = [
-    "fleet", "fleet.schema", "fleet.imagegen", "uses", "defaults", "node", "role", "roles", "service",
+    "fleet", "fleet.schema", "fleet.imagegen", "uses", "flake", "defaults", "node", "role", "roles",
+    "service",
   ]
 
   /// The fleet has one valid value for each, so another one can only show that it is read.

@@ -25,9 +25,12 @@ class Etcd:
         context.load_cert_chain(*(self.secrets / f"keys/client.witness.clients.{part}" for part in ("crt", "key")))
         self.context = context
 
+    def connect(self, address, seconds):
+        return http.client.HTTPSConnection(address, 2379, timeout=seconds, context=self.context)
+
     def call(self, address, path, seconds=1, **fields):
         body = json.dumps({name: base64.b64encode(value.encode()).decode() for name, value in fields.items()})
-        with contextlib.closing(http.client.HTTPSConnection(address, 2379, timeout=seconds, context=self.context)) as server:
+        with contextlib.closing(self.connect(address, seconds)) as server:
             server.request("POST", "/v3/" + path, body)
             answer = server.getresponse()
             if answer.status != 200:
@@ -43,6 +46,16 @@ class Etcd:
 
     def members(self, address):
         return sorted(member.get("name", "") for member in self.call(address, "cluster/member/list", 30)["members"])
+
+
+class PlainEtcd(Etcd):
+    """The same without TLS."""
+
+    def __init__(self):
+        self.prefix = f"/{time.time_ns()}/"
+
+    def connect(self, address, seconds):
+        return http.client.HTTPConnection(address, 2379, timeout=seconds)
 
 
 class JetStream:

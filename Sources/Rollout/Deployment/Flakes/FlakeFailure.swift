@@ -34,10 +34,10 @@ struct FlakeFailure: Error, Hashable {
 extension FlakeFailure {
   private static let longest = 100
 
-  /// Takes Nix's message from its first error on. A trace ends with the cause.
+  /// Keeps the end of a long message: a trace ends with the cause.
   init(of verb: String, saying errors: [UInt8]) {
     let all = String(decoding: errors, as: UTF8.self).split(whereSeparator: \.isNewline).map(String.init)
-    let lines = all[(all.firstIndex { $0.hasPrefix("error:") } ?? 0)...]
+    let lines = all.filter { !$0.hasPrefix("warning:") }
     self.init(
       message: "nix \(verb) failed",
       lines: (lines.count > Self.longest ? ["…"] : []) + lines.suffix(Self.longest))

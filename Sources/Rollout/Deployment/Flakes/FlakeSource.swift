@@ -27,6 +27,15 @@ struct FlakeSource: Sendable {
     return nil
   }
 
+  /// The working tree of the repository that Nix runs in. Old versions take an escaped path for a remote repository, and
+  /// would use its branch master; new ones deprecate a relative path.
+  static func reference(toRepository root: String) -> String {
+    guard escaped(root) != root else { return "git+file://" + root }
+    let said = String(decoding: (try? HostProgram.run(["nix", "--version"]))?.output ?? [], as: UTF8.self)
+    let version = said.split { !$0.isNumber }.compactMap { Int($0) }
+    return version.lexicographicallyPrecedes([2, 19]) ? "git+file:." : "git+file://" + escaped(root)
+  }
+
   /// Text as a part of a URL.
   static func escaped(_ text: String) -> String {
     text.utf8.map { byte in

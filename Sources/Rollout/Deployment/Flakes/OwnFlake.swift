@@ -84,8 +84,8 @@ public struct OwnFlake: Sendable {
     let query =
       (below.isEmpty ? [] : ["dir=" + FlakeSource.escaped(below)]) + (git.isShallow ? ["shallow=1"] : [])
     return FlakeSource(
-      directory: directory,
-      reference: "git+file://" + FlakeSource.escaped(root)
+      directory: root,
+      reference: FlakeSource.reference(toRepository: root)
         + (query.isEmpty ? "" : "?" + query.joined(separator: "&")))
   }
 
@@ -97,7 +97,8 @@ public struct OwnFlake: Sendable {
     }
     throw FlakeFailure(
       rule: OwnFlakeRules.exposure,
-      message: "the flake is not in git, so Nix would copy \(WorkingFolder().shown(found)) into its store",
+      message:
+        "the flake is not in git, so Nix would copy all of its directory, with \(found), into its store",
       remedy: "run `git init` in \(directory), and `git add` the flake's files")
   }
 

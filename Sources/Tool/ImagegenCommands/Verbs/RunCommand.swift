@@ -43,7 +43,9 @@ enum RunCommand {
     case (let task?, nil): .task(task, arguments: Array(arguments.operands.dropFirst(2)))
     case (nil, let script?): .command(script)
     default:
-      throw .usage("run needs either a task or --command", help: "see the fleet's RUNBOOK.md for its tasks")
+      throw .usage(
+        "run needs either a task or --command",
+        help: "see `tasks` of the node's services, or the fleet's RUNBOOK.md")
     }
   }
 }

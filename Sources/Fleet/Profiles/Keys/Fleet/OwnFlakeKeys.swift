@@ -45,7 +45,7 @@ extension ProfileSet {
     }
     return Report(
       Diagnostic(
-        OwnSystemRules.noFlake, "\(WorkingFolder().shown(flake.value + "/flake.nix")) does not exist",
+        OwnSystemRules.noFlake, "\(fleet["flake"]?.scalarText ?? "") is not a directory with a flake.nix",
         at: flake.span,
         help: "set `flake` to the directory of your flake.nix, relative to this file"))
   }

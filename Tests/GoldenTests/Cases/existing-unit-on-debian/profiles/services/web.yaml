@@ -1,0 +1,2 @@
+service: web
+existing-unit: nginx

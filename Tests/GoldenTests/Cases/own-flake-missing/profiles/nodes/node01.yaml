@@ -1,0 +1,2 @@
+node: node01
+services: [store]

@@ -1,0 +1,2 @@
+service: store
+existing-unit: etcd.service

@@ -1,0 +1,2 @@
+fleet: {schema: 1, name: lab}
+flake: .

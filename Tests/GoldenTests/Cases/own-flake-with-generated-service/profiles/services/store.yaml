@@ -1,0 +1,3 @@
+service: store
+program: {main: {path: /bin/etcd}}
+command: [{program: main}]

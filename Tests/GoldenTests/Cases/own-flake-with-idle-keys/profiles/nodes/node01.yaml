@@ -1,0 +1,5 @@
+node: node01
+services: [store]
+target: {architecture: aarch64}
+outputs+: [vm]
+override: {store: {start: {estimate: 5s}}}
