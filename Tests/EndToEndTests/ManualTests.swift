@@ -198,6 +198,8 @@ import Testing
           try HostFile.makeDirectories(place.folder + "/" + folder, mode: 0o755)
           try HostFile.write(Array((text + "\n").utf8), to: place.folder + "/" + path, mode: 0o644)
         }
+        // What a reader has before the fleet, if that names a `flake`.
+        try HostFile.write(Array("{ outputs = _: { }; }".utf8), to: place.folder + "/flake.nix", mode: 0o644)
         let fleet = files[0].text.split(separator: "/")[1]
         let outcome = try place.run("build", "--all", "--profiles", "profiles/\(fleet)")
         #expect(outcome.status == 0, "\(page.path): \(outcome.errors)")

@@ -12,7 +12,7 @@ import Testing
       fleet: {schema: 1, name: own}
       release: {version: 1.0.0, sequence: 1, epoch: 2025-12-12}
       networks: {lan: {cidr: 10.1.0.0/24}}
-      groups: {store: {service: store, voters: [node01]}}
+      groups: {store: {service: store, voters: [node01, node02, node03]}}
       """,
       "own/services/store.yaml": """
       service: store
@@ -26,6 +26,8 @@ import Testing
       command: [{program: main}]
       requires: [store.ready]
       """,
+      "own/nodes/node02.yaml": "{node: node02, services: [store], addresses: {lan: 10.1.0.12}}",
+      "own/nodes/node03.yaml": "{node: node03, services: [store], addresses: {lan: 10.1.0.13}}",
       "own/nodes/node01.yaml": """
       node: node01
       services: [store, app]

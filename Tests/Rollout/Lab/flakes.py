@@ -156,6 +156,22 @@ class Operators(FlakeCase):
         status = json.loads(self.lab.run("imagegen status prod --format json", 1))
         self.assertEqual([node["ready"] for node in status["nodes"]], [False, True, False])
 
+    def test_each_kind_of_probe_tells_ready_from_not_ready(self) -> None:
+        http = "http: client, path: /health"
+        for probe, right, wrong in [
+            ("tcp: %s", "client", "closed"),
+            (http + ", json: {health: %s}", "true", "false"),
+            (http + """, body: '{"health":"%s"}'""", "true", "false"),
+            ("http: client, path: /none, status: [%s]", "404", "200"),
+            ("http: client, path: /version, headers: {Host: %s}", "etcd.example", "'not a host'"),
+            ("""command: [/usr/bin/test, "it's $(id)", %s, "it's $(id)"]""", "'='", "'!='"),
+        ]:
+            for value, status in ((right, 0), (wrong, 1)):
+                with self.subTest(probe % value):
+                    self.lab.edit("services/etcd.yaml", r"(?s)2379.*",
+                                  "2379}, closed: {tcp: 2399}}\nhealth: {ready: {" + probe % value + "}}\n")
+                    self.assertEqual(self.lab.run("imagegen status prod", status).count("is not ready: etcd"), 3 * status)
+
     def test_a_task_runs_before_the_update(self) -> None:
         self.lab.edit("services/etcd.yaml", r"\Z", "tasks: {note: {script: readlink /run/current-system >/run/seen, when: before-update}}\n")
         before = self.systems()
@@ -209,6 +225,11 @@ class Refusals(FlakeCase):
         self.refused("a machine named node03, but its configuration is for node01")
         self.lab.run("imagegen deploy prod --skip ND005; git reset -q --hard; sed -i s/x86_64/aarch64/ flake.nix")
         self.refused("architecture x86_64, but its configuration is for aarch64-linux")
+
+    def test_a_wrong_probe_does_not_free_all_voters_to_restart(self) -> None:
+        self.commit()
+        self.lab.edit("services/etcd.yaml", "/health", "/helth")
+        self.refused("GET /helth: 404")
 
     def test_an_existing_unit_is_misspelt(self) -> None:
         self.commit()

@@ -17,14 +17,13 @@ struct FlakeSource: Sendable {
     return try await nix("eval", [lock, "\(reference)#\(path)", "--apply", function])
   }
 
-  /// Builds a derivation; the store path of its result.
-  func build(_ derivation: String) async throws(FlakeFailure) -> String? {
+  func build(_ derivation: String) async throws(FlakeFailure) {
     // Since Nix 2.15 the bare path means the file itself, and earlier versions do not know the suffix.
     for suffix in ["", "^out"] {
       let results = try await nix("build", ["--no-link", derivation + suffix])
-      if let path = results?.elements?.first?["outputs"]?["out"]?.text { return path }
+      if results?.elements?.first?["outputs"]?["out"] != nil { return }
     }
-    return nil
+    throw FlakeFailure(message: "nix build names no result of \(derivation)")
   }
 
   /// The working tree of the repository that Nix runs in. Old versions take an escaped path for a remote repository, and

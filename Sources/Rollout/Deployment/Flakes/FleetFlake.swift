@@ -54,10 +54,10 @@ actor FleetFlake {
     return release
   }
 
-  /// Builds the system that was evaluated for a node; its store path.
-  func build(_ node: Name) async throws(Failure) -> String? {
-    guard let derivation = derivations[node] else { return nil }
-    return try await FlakeSource(directory: ".").build(derivation)
+  /// Builds the system that was evaluated for a node.
+  func build(_ node: Name) async throws(Failure) {
+    guard let derivation = derivations[node] else { return }
+    try await FlakeSource(directory: ".").build(derivation)
   }
 
   private func facts(of node: Name) async throws(Failure) -> JSONValue? {

@@ -31,7 +31,10 @@ extension DeploymentPlan {
   }
 
   private static func credits(_ label: String, _ changes: [NodeChange]) -> [String] {
-    changes.grouped { [$0.run.id, $0.to.version] }.map { "\(label): \($0[0].to.version), \($0[0].credit)" }
+    // Without a sequence, each node's system has a name of its own.
+    changes.grouped { [$0.run.id, $0.to.sequence == nil ? $0.commit?.id : $0.to.version] }.map { same in
+      "\(label): \(PlanCheck.some(Set(same.map(\.to.version)).sorted())), \(same[0].credit)"
+    }
   }
 }
 

@@ -18,7 +18,7 @@ enum FleetSchema {
         effect: .command("deploy"), example: "../.."),
       Field(
         "release", .object(release), required: true, unless: "flake",
-        "Version, sequence and date of the release. A fleet with `flake` has none.",
+        "Version, sequence and date of the release, unless the fleet has `flake`.",
         example: "{version: 0.1.0, sequence: 1, epoch: 2025-12-12}"),
       Field(
         "rollout", .object(rollout), "How `imagegen deploy` changes running nodes.",

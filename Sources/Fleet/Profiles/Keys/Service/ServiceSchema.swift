@@ -35,11 +35,11 @@ enum ServiceSchema {
       example: "etcd.service"),
     Field(
       "program", .map(key: Grammar.name, value: .object(program)), required: true, unless: "existing-unit",
-      "Executables, by name. Not with `existing-unit`.",
+      "Executables, by name, unless the service has `existing-unit`.",
       example: "{server: {path: /usr/bin/store}}"),
     Field(
       "command", .list(word, minimum: 1), required: true, unless: "existing-unit",
-      "Command line, one argument per item. Not with `existing-unit`.",
+      "Command line, one argument per item, unless the service has `existing-unit`.",
       example: "[{program: server}, --config, {file: config}]"),
     Field(
       "start", .object(start), "How the service starts and restarts.",
