@@ -10,9 +10,8 @@ struct UnitStatesTests {
         + units.flatMap { [""] + "Id=\($0)".split(separator: ",").map(String.init) })
   }
 
-  private let (recent, earlier) = (
-    "ExecMainStartTimestamp=Sun 2026-03-01 10:00:04 UTC", "ExecMainStartTimestamp=Wed 2026-02-25 23:00:00 UTC"
-  )
+  private let recent = "ExecMainStartTimestamp=Sun 2026-03-01 10:00:04 UTC"
+  private let earlier = "ExecMainStartTimestamp=Wed 2026-02-25 23:00:00 UTC"
 
   @Test func `a unit is restarting until it has run for a while`() {
     let now = states(
