@@ -172,6 +172,15 @@ class Operators(FlakeCase):
                                   "2379}, closed: {tcp: 2399}}\nhealth: {ready: {" + probe % value + "}}\n")
                     self.assertEqual(self.lab.run("imagegen status prod", status).count("is not ready: etcd"), 3 * status)
 
+    def test_a_wrong_probe_does_not_free_all_voters_to_restart(self) -> None:
+        before, started = self.systems(), self.invocations()
+        self.commit()
+        with self.majority():
+            self.lab.edit("services/etcd.yaml", "/health", "/helth")
+            self.assertRegex(self.lab.deploy("--confirm-within 30", 1), "RO020.*/helth: 404")
+            self.lab.run("git reset -q --hard")
+        self.assertEqual((self.systems(), self.restarted(started)), (before, 1))
+
     def test_a_task_runs_before_the_update(self) -> None:
         self.lab.edit("services/etcd.yaml", r"\Z", "tasks: {note: {script: readlink /run/current-system >/run/seen, when: before-update}}\n")
         before = self.systems()
@@ -225,11 +234,6 @@ class Refusals(FlakeCase):
         self.refused("a machine named node03, but its configuration is for node01")
         self.lab.run("imagegen deploy prod --skip ND005; git reset -q --hard; sed -i s/x86_64/aarch64/ flake.nix")
         self.refused("architecture x86_64, but its configuration is for aarch64-linux")
-
-    def test_a_wrong_probe_does_not_free_all_voters_to_restart(self) -> None:
-        self.commit()
-        self.lab.edit("services/etcd.yaml", "/health", "/helth")
-        self.refused("GET /helth: 404")
 
     def test_an_existing_unit_is_misspelt(self) -> None:
         self.commit()
