@@ -225,7 +225,7 @@ class Refusals(FlakeCase):
         self.commit()
         for script in ("""sed -i '/inputs.nixpkgs/{p;s/inputs.nixpkgs/inputs.more/}' flake.nix""", "git rm -q flake.lock"):
             self.lab.run("git reset -q --hard; " + script)
-            said = self.refused(r"\| error: .*requires lock file changes(.*\n)+  help: run `nix flake lock`")
+            said = self.refused(r"\| +error: .*requires lock file changes(.*\n)+  help: run `nix flake lock`")
             self.assertEqual(said.count("RO011"), 1)
 
     def test_the_system_is_for_another_machine(self) -> None:
