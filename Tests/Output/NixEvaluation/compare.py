@@ -23,6 +23,8 @@ LISTS = {"After", "Before", "BindsTo", "Conflicts", "PartOf", "Requires", "Requi
 OWN = re.compile(r'^Environment="(LOCALE_ARCHIVE|PATH|TZDIR)=/nix/store/[^"]*"$')
 STORE = re.compile(r"/nix/store/[a-z0-9]{32}-[A-Za-z0-9+._?=-]+/bin/")
 PROFILE = "/run/current-system/sw/bin/"
+# Mount options that depend on the initrd, not on the plan. Tests/Output/NixModules checks the second.
+OF_THE_INITRD = {"x-initrd.mount", "x-systemd.device-timeout=infinity"}
 
 
 def normalised(text):
@@ -110,7 +112,7 @@ def fstab(evaluated, storage, say):
         if not line or line.startswith("#"):
             continue
         source, target, kind, options, *rest = (word.replace("\\040", " ") for word in line.split())
-        options = [word for word in options.split(",") if word != "x-initrd.mount"]
+        options = [word for word in options.split(",") if word not in OF_THE_INITRD]
         theirs.add((source, target, kind, ",".join(options), rest[1] if len(rest) > 1 else "0"))
     ours = {
         (line["source"], line["target"], line["format"], ",".join(line["options"]), str(line["pass"]))

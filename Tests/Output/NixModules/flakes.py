@@ -46,7 +46,7 @@ class FleetCase(unittest.TestCase):
             text = text.replace(f"@{name}@", os.environ.get(f"{name.upper()}_FLAKE", str(HERE / name)))
         flake = Path(tempfile.mkdtemp(dir=self.work))
         (flake / "flake.nix").write_text(text)
-        (flake / "question.nix").write_text(f"given: with given; {question}")
+        (flake / "question.nix").write_text(f"{{ lib, ... }}@given: with given; {question}")
         settings = ["experimental-features = nix-command flakes", "substituters =", "build-users-group =", "sandbox = false"]
         return self.call("nix", verb, "--json", f"path:{flake}#answer", status=status, HOME=str(self.work),
                          NIX_CONFIG="\n".join(settings), NIX_REMOTE="local", NIX_STORE_DIR=f"{self.work}/store",

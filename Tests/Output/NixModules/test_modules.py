@@ -32,7 +32,7 @@ class ForeignFlake(FleetCase):
 
     def test_a_node_is_the_same_in_both_flakes_however_often_it_is_imported(self) -> None:
         options = ("users.motd", "systemd.services.store.serviceConfig", 'fileSystems."/boot".options',
-                   "builtins.sort builtins.lessThan systemd.tmpfiles.rules")
+                   "imagegen.existingUnits")
         own = self.ask("fleet.nixosConfigurations.web.config", *options)
         self.assertEqual(own[0], "parts 10.20.0.11 true")
         self.assertEqual(self.ask("system [ web ]", *options), own)
@@ -54,6 +54,12 @@ class ForeignFlake(FleetCase):
 class Options(FleetCase):
     def test_an_own_module_sets_them_without_force(self) -> None:
         self.assertEqual(self.ask("system [ web ]", *TASTE), ["Europe/Berlin", True, True, "yes", 2])
+
+    def test_sshd_and_the_initrd_listen_on_the_ports_of_the_profile(self) -> None:
+        self.edit("nodes/lvm.yaml", "disk:\n", "access: {port: 2200}\ndisk:\n  unlock: {ways: [ssh]}\n")
+        ports, early, drivers = self.ask("system [ lvm ]", "services.openssh.ports", "boot.initrd.network.ssh.port",
+                                         "boot.initrd.availableKernelModules")
+        self.assertEqual([2200 in ports, early, "vmxnet3" in drivers], [True, 2222, True])
 
     def test_check_refuses_to_lock_deploy_out(self) -> None:
         self.edit("nix/taste.nix", '"yes"', '"no"')

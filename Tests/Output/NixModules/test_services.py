@@ -28,8 +28,9 @@ class Programs(FleetCase):
     def test_a_task_makes_the_links_that_the_running_system_lacks_and_replaces_none(self) -> None:
         script = HERE.parents[2] / "Sources/Rollout/NodeConnections/Resources/run-task.sh"
         for name in ("store", "other"):
-            result = self.call("sh", script, "backup", "./server | tee ../../backups/file", "opt/store", "", "60", "--directory",
-                               "backups", "--link", HERE / f"fleet/payloads/{name}/server", "opt/store/server", "--")
+            result = self.call("sh", script, "backup", "./server | tee ../../backups/file", "opt/store", "", "60",
+                               "--directory", "backups",
+                               "--link", HERE / f"fleet/payloads/{name}/server", "opt/store/server", "--")
             self.assertEqual(result.stdout, "store\n")
 
     def test_a_task_with_a_path_that_nixos_lacks_gets_a_finding(self) -> None:

@@ -62,8 +62,9 @@ class LatePassphrase(FleetCase):
         self.assertEqual(self.limits("web"), {"initrd": {}, "resume": {}, "system": {}})
 
     def unlocking(self, modules: str) -> Path:
-        [devices] = self.ask(f"system [ {modules} {SYSTEMD_INITRD} ]",
-                             "lib.mapAttrsToList (name: one: [ name one.device one.crypttabExtraOpts ]) boot.initrd.luks.devices")
+        [devices] = self.ask(
+            f"system [ {modules} {SYSTEMD_INITRD} ]",
+            "lib.mapAttrsToList (name: one: [ name one.device one.crypttabExtraOpts ]) boot.initrd.luks.devices")
         crypttab = self.work / "crypttab"
         crypttab.write_text("".join(f"{name} {device} - {','.join(options)}\n" for name, device, options in devices))
         return self.generate("cryptsetup", SYSTEMD_IN_INITRD="1", SYSTEMD_PROC_CMDLINE="", SYSTEMD_CRYPTTAB="/crypttab")

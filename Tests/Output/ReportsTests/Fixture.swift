@@ -51,6 +51,10 @@ struct Fixture {
         executable: said(.root), clusterHealth: said(true), clusterHealthTimeout: said(.seconds(300))),
       machine: Machine(memory: said(ByteCount(bytes: 1 << 30)), processors: said(1)))
     node.services = [service]
+    if node.target.isNixOS {
+      node.ownDisks = OwnDisks(
+        file: said("disks.nix"), firmware: said(.uefi), generations: said(5), disks: [])
+    }
     node.memberships = [Membership(group: group, votes: entry.mode.value == .bootstrap, initialPeers: [])]
     let authority = try #require(Name("clients"))
     node.deliveries = [

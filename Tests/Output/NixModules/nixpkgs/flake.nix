@@ -6,6 +6,7 @@
       lib = import ./lib.nix;
       pkgs = {
         curl = "/nix/store/curl";
+        stdenv.hostPlatform.isx86 = true;
         runCommand =
           name: variables: text:
           derivation (

@@ -23,6 +23,7 @@ rec {
   filterAttrs = keeps: set: removeAttrs set (filter (name: !keeps name set.${name}) (attrNames set));
   hasPrefix = start: text: substring 0 (stringLength start) text == start;
   optional = condition: one: if condition then [ one ] else [ ];
+  optionals = condition: list: if condition then list else [ ];
   intersectLists = others: filter (one: elem one others);
   subtractLists = others: filter (one: !elem one others);
 }

@@ -5,6 +5,7 @@ command: [{program: server}, --password-file, {secret: admin}]
 user: store
 ports: {api: {tcp: 7000, from: [clients]}}
 credentials: {admin: {secret: admin}}
+environment: {ADMIN: {secret-value: admin}}
 health: {live: {tcp: api}}
 working-directory: /opt/store
 tasks:
