@@ -143,53 +143,55 @@ let
   ) (removeAttrs scripts harmless);
 in
 {
-  options.imagegen.disks = lib.mkOption {
-    default = { };
-    description = "What the disks must be before disko wipes them, by disko's names of them.";
-    type = lib.types.attrsOf (
-      lib.types.submodule {
-        options = {
-          device = lib.mkOption {
-            type = lib.types.str;
-            description = "The device, by a link that stands for one disk.";
+  options.imagegen = {
+    disks = lib.mkOption {
+      default = { };
+      description = "What the disks must be before disko wipes them, by disko's names of them.";
+      type = lib.types.attrsOf (
+        lib.types.submodule {
+          options = {
+            device = lib.mkOption {
+              type = lib.types.str;
+              description = "The device, by a link that stands for one disk.";
+            };
+            serial = lib.mkOption {
+              type = lib.types.nullOr lib.types.str;
+              default = null;
+              description = "The serial number it must have; any without.";
+            };
+            bytes = lib.mkOption {
+              type = lib.types.int;
+              default = 0;
+              description = "The capacity the layout was planned for; any without.";
+            };
           };
-          serial = lib.mkOption {
-            type = lib.types.nullOr lib.types.str;
-            default = null;
-            description = "The serial number it must have; any without.";
-          };
-          bytes = lib.mkOption {
-            type = lib.types.int;
-            default = 0;
-            description = "The capacity the layout was planned for; any without.";
-          };
-        };
-      }
-    );
-  };
-  options.imagegen.diskPlan = lib.mkOption {
-    type = lib.types.attrs;
-    readOnly = true;
-    default = plan // {
-      mounts = lib.mapAttrs (_: one: { inherit (one) device fsType options; }) config.fileSystems;
+        }
+      );
     };
-    defaultText = "what disko evaluates";
-    description = "What disko creates on the disks, and what is mounted.";
-  };
-  options.imagegen.armedDevices = lib.mkOption {
-    type = lib.types.nullOr (lib.types.listOf lib.types.str);
-    default = null;
-    description = "The disks that `imagegen publish --arm` shows, if it has them from the text of a disko file.";
-  };
-  options.imagegen.diskOwner = lib.mkOption {
-    type = lib.types.nullOr lib.types.str;
-    default = null;
-    description = "FLEET/NODE: disks that another node was installed on are refused.";
-  };
-  options.imagegen.diskFirmware = lib.mkOption {
-    type = lib.types.nullOr lib.types.str;
-    default = null;
-    description = "The firmware that the layout boots with: uefi or bios.";
+    diskPlan = lib.mkOption {
+      type = lib.types.attrs;
+      readOnly = true;
+      default = plan // {
+        mounts = lib.mapAttrs (_: one: { inherit (one) device fsType options; }) config.fileSystems;
+      };
+      defaultText = "what disko evaluates";
+      description = "What disko creates on the disks, and what is mounted.";
+    };
+    armedDevices = lib.mkOption {
+      type = lib.types.nullOr (lib.types.listOf lib.types.str);
+      default = null;
+      description = "The disks that `imagegen publish --arm` shows, if it has them from the text of a disko file.";
+    };
+    diskOwner = lib.mkOption {
+      type = lib.types.nullOr lib.types.str;
+      default = null;
+      description = "FLEET/NODE: disks that another node was installed on are refused.";
+    };
+    diskFirmware = lib.mkOption {
+      type = lib.types.nullOr lib.types.str;
+      default = null;
+      description = "The firmware that the layout boots with: uefi or bios.";
+    };
   };
 
   config = lib.mkIf (cfg != { }) {

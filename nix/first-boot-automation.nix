@@ -86,7 +86,7 @@ in
         # A unit's PATH does not have the system's packages.
         path = [ pkgs.curl ];
         # Every update of nixpkgs changes that PATH, and a switch waits for the units that it restarts.
-        restartIfChanged = false;
+        restartIfChanged = lib.mkDefault false;
       }) steps)
     ];
   };

@@ -103,7 +103,7 @@ struct FlakeFile {
         [.interpolation(.name("system")), .literal("nixfmt-tree")], fallback: nil))
     result.add("formatter", to: .apply(.name("forSystems"), [formatter]), origin, startsGroup: true)
     return .function(
-      .attributes(["self", "nixpkgs", "disko"], isOpen: true, as: "inputs"), .local(local, .set(result)))
+      .attributes(["self", "nixpkgs"], isOpen: true, as: "inputs"), .local(local, .set(result)))
   }
 
   /// `nix flake check` and Hydra build what an installation needs of a node.

@@ -17,12 +17,7 @@ enum ExpectedFlake {
       };
 
       outputs =
-        {
-          self,
-          nixpkgs,
-          disko,
-          ...
-        }@inputs:
+        { self, nixpkgs, ... }@inputs:
         let
           fleet = builtins.fromJSON (builtins.readFile ./fleet.json);
           inherit (nixpkgs) lib;
