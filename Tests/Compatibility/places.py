@@ -47,7 +47,8 @@ class Programs:
         # The installer changes owners, which takes root, if only of a namespace.
         if os.getuid() != 0 and "imagegen-install" in line:
             words = ["unshare", "--user", "--map-root-user", *words]
-        environment = {"PATH": ":".join([*self.path, os.environ["PATH"]]), "LC_ALL": "C.UTF-8", "TERM": "dumb"}
+        environment = {"PATH": ":".join([*self.path, os.environ["PATH"]]), "LC_ALL": "C.UTF-8", "TERM": "dumb",
+                       "IMAGEGEN_TODAY": "2026-06-01"}
         result = subprocess.run(words, cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True,
                                 timeout=patience, check=False)
         return result.returncode, result.stdout.decode(errors="replace"), result.stderr.decode(errors="replace")

@@ -71,7 +71,7 @@ import Testing
   /// Options that write nothing, or say more about what another one writes.
   private static let others: [String: String] = [
     "": "color format help identity jobs profiles quiet version",
-    "init": "nixos flake out secrets", "list": "NODE out secrets", "pin": "FLEET input out secrets",
+    "init": "nixos flake out secrets", "list": "NODE out secrets", "pin": "FLEET input missing out secrets",
     "check": "NODE explain out secrets",
     "build": "NODE all extra-files secrets signatures",
     "diff": "NODE against fail-on out secrets signatures",

@@ -49,6 +49,8 @@ struct Workplace {
 
   func run(_ words: [String], environment: [String: String] = [:]) throws -> Outcome {
     var variables = ["PATH": HostEnvironment.value("PATH") ?? "", "LC_ALL": "C.UTF-8", "TERM": "dumb"]
+    // While NixOS 25.11, which the example fleets follow, was supported.
+    variables["IMAGEGEN_TODAY"] = "2026-06-01"
     variables.merge(environment) { $1 }
     return Outcome(try HostProgram.run([program] + words, environment: variables, directory: folder))
   }

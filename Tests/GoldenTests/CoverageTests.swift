@@ -34,6 +34,8 @@ import YAMLSources
     "NX001": "YAML refuses NUL: PR004",
     "NX012": "services become units of type service, which NixOS takes",
     "NX020": "a build looks for the program on its host, and check does not: see FlakeTests of NixEmission",
+    "NX044": "the command line says where secrets are: see Tests/Inputs",
+    "NX045": "it depends on the date: see Tests/Inputs",
     "NB006": "publish reads the image, and check does not: see PublishImageTests",
     "NB007": "publish reads the image, and check does not: see PublishImageTests",
     "NB008": "publish makes the image, and check does not: see PublishImageTests",

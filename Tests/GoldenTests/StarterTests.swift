@@ -4,7 +4,7 @@ import Testing
 
 @testable import ImagegenCommands
 
-/// What `imagegen init` writes passes `imagegen check` without a word.
+/// What `imagegen init` writes passes `imagegen check` without a warning.
 @Suite struct StarterTests {
   @Test(arguments: ["starter", "a", "fleet-of-" + String(repeating: "x", count: 54)])
   func starterFleetPasses(_ name: String) throws {
@@ -16,7 +16,9 @@ import Testing
     #expect(try Self.codes(machines) == ["FL040"])
     let key =
       "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4 operator@example"
-    #expect(try Self.codes(machines.map { ($0, $1.replacing("<YOUR_SSH_PUBLIC_KEY>", with: key)) }) == [])
+    // Only Nix can lock their inputs.
+    #expect(
+      try Self.codes(machines.map { ($0, $1.replacing("<YOUR_SSH_PUBLIC_KEY>", with: key)) }) == ["NX004"])
   }
 
   /// The codes of what `check` finds in a fleet.

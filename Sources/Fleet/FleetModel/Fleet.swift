@@ -27,6 +27,8 @@ public struct Fleet: Sendable {
   public var groups: [Name: QuorumGroup]
   /// Flake inputs, by name.
   public var inputs: [Name: FlakeInput]
+  /// What `imagegen pin` has written for them.
+  public var lock: LockFile?
   /// In order of name.
   public var roster: [NodeEntry]
   /// Services any node runs, by name; as declared, for what does not differ between nodes.
@@ -256,52 +258,6 @@ public struct QuorumGroup: Sendable {
 
   /// How many voters must be up: more than half.
   public var majority: Int { voters.count / 2 + 1 }
-}
-
-/// An input of the fleet's flake, pinned or not.
-public struct FlakeInput: Sendable {
-  /// A revision and the digest of its content, as `flake.lock` holds them.
-  public struct Pin: Hashable, Sendable {
-    /// Forty hexadecimal digits.
-    public var revision: String
-    /// `sha256-` and base64: of the tree's NAR.
-    public var narHash: String
-    /// Seconds since 1970.
-    public var lastModified: Int
-
-    /// Makes a pin.
-    public init(revision: String, narHash: String, lastModified: Int) {
-      self.revision = revision
-      self.narHash = narHash
-      self.lastModified = lastModified
-    }
-  }
-
-  /// The input's name in `flake.nix`.
-  public var name: Sourced<Name>
-  /// The owner on GitHub.
-  public var owner: Sourced<String>
-  /// The repository on GitHub.
-  public var repository: Sourced<String>
-  /// The branch or tag it follows.
-  public var reference: Sourced<String>?
-  /// What it stands at; `nil` when nix resolves it anew each time.
-  public var pin: Sourced<Pin>?
-  /// Names of inputs of its own, by whose place in this fleet they follow.
-  public var follows: [Sourced<Name>]
-
-  /// Makes an input.
-  public init(
-    name: Sourced<Name>, owner: Sourced<String>, repository: Sourced<String>,
-    reference: Sourced<String>?, pin: Sourced<Pin>?, follows: [Sourced<Name>]
-  ) {
-    self.name = name
-    self.owner = owner
-    self.repository = repository
-    self.reference = reference
-    self.pin = pin
-    self.follows = follows
-  }
 }
 
 /// What the whole fleet needs to know of one node. Kept small: there is one for each.

@@ -29,7 +29,7 @@ public struct KnownSystem: Hashable, Sendable {
   public let version: String?
   /// `Debian 12`.
   public let title: String
-  /// The version of systemd that it ships.
+  /// The version of systemd that it ships; for NixOS, what is assumed where nixpkgs follows no release.
   public let systemdVersion: Int
   /// `nil` for NixOS.
   public let apt: Apt?

@@ -59,6 +59,7 @@ public struct FleetDifference {
       nodes.append((try changes(products), use))
     }
     try sources.frames.check()
+    if gathering.hasFlake { report.merge(NixEmission.report(onLockOf: part.context.fleet).errors) }
     guard !report.hasErrors else { return Checked(nil, report) }
     let shared = try sharedChanges(&gathering)
     return Checked(

@@ -98,9 +98,7 @@ public enum NixEmission {
     files += [file(flake.expression, at: "flake/flake.nix", fleet.name.origin, &report)].compactMap { $0 }
     let data = FleetData(fleet, nodes: nodes, packages: packages).bytes
     files += [bytes(data, at: "flake/fleet.json", .configuration, fleet.name.origin)].compactMap { $0 }
-    if let lock = inputs.lock?.pretty {
-      files += [bytes(lock, at: "flake/flake.lock", .configuration, fleet.name.origin)].compactMap { $0 }
-    }
+    files += inputs.files
     files += packages.artifacts
     return Checked(report.hasErrors ? nil : files, report)
   }

@@ -12,6 +12,7 @@ public enum NixRules {
     .pinOfOtherBranch, .ownFileSystem, .optionTwice, .systemDoesNotFit,
     .noDiskoDevices, .noRootFileSystem, .secretInMemory, .stateInMemory, .unknownOwnDisks,
     .programOutsideStore,
+    .shallowLock, .outdatedLock, .damagedLock, .idleFollows, .privateInput, .unsupportedRelease,
     .taskWithoutProgram, .noBootLoader,
   ]
 }
@@ -45,15 +46,12 @@ extension Rule {
 
   static let unpinnedInput = Rule(
     "NX004", "unpinned-input", .note,
-    finds: "A flake input without revision and hash.",
-    why: """
-      nixos-anywhere resolves the input again in every run, so two nodes installed on different days get \
-      different systems.
-      """,
-    example: "inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11}}",
-    instead:
-      "inputs: {nixpkgs: {github: NixOS/nixpkgs, ref: nixos-25.11, rev: …, nar-hash: …, last-modified: …}}",
-    ignoreWhen: "You want the newest revision at every installation.")
+    finds: "A flake input that neither flake.lock nor fleet.yaml pins.",
+    why:
+      "Nix would resolve the input again in every run, so `imagegen deploy` neither installs nor updates a node.",
+    example: "inputs: {nixpkgs: {url: \"github:NixOS/nixpkgs/nixos-26.11\"}}",
+    instead: "the same, with the flake.lock that `imagegen pin FLEET` writes",
+    ignoreWhen: "You only import the generated modules into a flake of your own.")
 
   static let unknownInput = Rule(
     "NX005", "unknown-input",

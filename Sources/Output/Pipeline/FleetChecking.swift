@@ -1,12 +1,18 @@
 public import Diagnostics
 internal import Digests
+public import Encodings
 public import FleetModel
+internal import Host
+internal import NixEmission
 public import Profiles
 
 /// Everything that can be said of a fleet without writing it.
 public enum FleetChecking {
   /// All findings about some nodes, and about the fleet's own files when these are all nodes it has.
-  public static func report(on nodes: [Name], in context: FleetContext) -> Report {
+  ///
+  /// - Parameter today: `nil` leaves out what depends on the date.
+  public static func report(on nodes: [Name], in context: FleetContext, today: CalendarDate? = nil) -> Report
+  {
     var report = context.profiles.ownFlakeReport
     var gathering = FleetGathering(context.fleet)
     for name in nodes {
@@ -19,7 +25,22 @@ public enum FleetChecking {
       !context.fleet.hasOwnFlake
     {
       report.merge(gathering.flake(for: context.fleet).report)
+    } else if gathering.hasFlake, !report.hasErrors {
+      report.merge(NixEmission.report(onLockOf: context.fleet).errors)
     }
+    if let today, gathering.hasFlake { report.merge(ReleaseSupport(on: today).report(on: context.fleet)) }
     return report
+  }
+
+  /// `$IMAGEGEN_TODAY`, or the date in UTC.
+  public static func today() throws(CommandFailure) -> CalendarDate {
+    guard let text = HostEnvironment.value("IMAGEGEN_TODAY"), !text.isEmpty else {
+      return CalendarDate(daysSince1970: HostClock.secondsSince1970 / 86_400)
+    }
+    guard let day = ReleaseDay(text) else {
+      throw .usage(
+        "IMAGEGEN_TODAY is \(text), which is not a date", help: "write it as YYYY-MM-DD, or unset it")
+    }
+    return CalendarDate(daysSince1970: day.epoch / 86_400)
   }
 }

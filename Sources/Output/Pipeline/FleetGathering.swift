@@ -33,6 +33,9 @@ public struct FleetGathering: Sendable {
   /// Whether a node that is not built must be resolved all the same: the flake and the runbook name it.
   public func needs(_ name: Name, hasFlakeFolder: Bool) -> Bool { hasFlakeFolder || wanted.contains(name) }
 
+  /// Whether a node is in the generated flake.
+  public var hasFlake: Bool { !nix.isEmpty }
+
   /// `flake/…`, relative to the fleet's folder. `program`: what first-boot steps run on nodes.
   public func flake(for fleet: Fleet, program: OnNodeProgram = .notAsked) -> Checked<[Artifact]> {
     NixEmission.fleetFiles(for: fleet, nodes: nix, program: program)
@@ -54,7 +57,7 @@ public struct FleetGathering: Sendable {
   ) -> Checked<[Artifact]> {
     let origin = fleet.name.origin
     let page = FleetPage.html(
-      for: fleet, nodes: exemplars, built: entries, hasFlake: !nix.isEmpty,
+      for: fleet, nodes: exemplars, built: entries, hasFlake: hasFlake,
       findings: findings.diagnostics.map { PageFinding($0, place: place) })
     let files: [(String, ArtifactKind, [UInt8])] = [
       ("RUNBOOK.md", .runbook, runbook(for: fleet)),

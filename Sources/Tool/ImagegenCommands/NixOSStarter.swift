@@ -1,3 +1,5 @@
+internal import FleetModel
+
 /// The starter fleet of machines that imagegen installs: NixOS on disks that it partitions, with a service from nixpkgs.
 enum NixOSStarter {
   static let texts = Starter.Texts(
@@ -18,26 +20,16 @@ enum NixOSStarter {
     groups:
       etcd: {service: etcd, voters: [node01, node02, node03]}
 
-    # What the machines are built from. A pinned commit gives the same system each time.
+    # What the machines are built from. `imagegen pin` writes the commits to flake.lock.
     inputs:
-      nixpkgs:
-        github: NixOS/nixpkgs
-        ref: nixos-25.11
-        rev: 687f05a9184cad4eaf905c48b63649e3a86f5433
-        nar-hash: sha256-vZJZjLo513IeI8hjzHFc6TDezUd4uCE2Eq4SNO3DNNg=
-        last-modified: 1779102034
-      disko:
-        github: nix-community/disko
-        ref: latest
-        rev: de5708739256238fb912c62f03988815db89ec9a
-        nar-hash: sha256-CNzzBsRhq7gg4BMBuTDObiWDH/rFYHEuDRVOwCcwXw4=
-        last-modified: 1768920986
-        follows: [nixpkgs]
+      nixpkgs: {url: "github:NixOS/nixpkgs/nixos-\(NixOSRelease.newest)"}
+      disko: {url: "github:nix-community/disko/latest", follows: [nixpkgs]}
 
     # Default settings for every node. Roles and nodes can override them.
     defaults:
       mode: bootstrap
-      target: {nixos: "25.11"}
+      # The state version: the release of the installation. It stays when nixpkgs moves on.
+      target: {nixos: "\(NixOSRelease.newest)"}
       # The content of ~/.ssh/id_ed25519.pub, for example. Without a key nobody could log in.
       access: {authorized-keys: [<YOUR_SSH_PUBLIC_KEY>]}
 

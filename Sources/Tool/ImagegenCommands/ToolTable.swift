@@ -268,16 +268,20 @@ enum ToolTable {
     ])
 
   private static let pin = CommandSpec(
-    "pin", summary: "move a fleet's flake inputs to the latest commits of their branches",
+    "pin", summary: "lock a fleet's flake inputs at the latest commits of their branches",
     discussion: """
-      Nix finds the commits, so it must be installed and reach GitHub. The command changes rev, nar-hash and \
-      last-modified in fleet.yaml and nothing else. Run it whenever you change `ref`.
+      Runs `nix flake lock`, so Nix must be installed and reach the inputs. The lock is flake.lock beside fleet.yaml: \
+      commit it. Inputs with `github` also get their rev, nar-hash and last-modified in fleet.yaml.
       """,
     operands: [OperandSpec("FLEET", .one, help: "the fleet")],
-    options: [OptionSpec("input", .many("NAME"), help: "only this input; may be repeated")],
+    options: [
+      OptionSpec("input", .many("NAME"), help: "move only this input; may be repeated"),
+      OptionSpec("missing", help: "lock only new and changed inputs; move no other"),
+    ],
     examples: [
       .init("imagegen pin plasmacloud", "update nixpkgs, disko and all other inputs"),
       .init("imagegen pin plasmacloud --input nixpkgs", "update nixpkgs alone"),
+      .init("imagegen pin plasmacloud --missing", "lock an input that you have added"),
     ])
 
   private static let schema = CommandSpec(

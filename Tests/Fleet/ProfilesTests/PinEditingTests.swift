@@ -10,10 +10,10 @@ import Testing
 
   private func edit(_ text: String, _ names: String...) throws -> String? {
     let origin = Origin.standard("test")
-    let inputs = try names.map { name in
+    let inputs = try names.compactMap { name in
       FlakeInput(
-        name: Sourced(try #require(Name(name)), origin), owner: Sourced("NixOS", origin),
-        repository: Sourced(name, origin), reference: Sourced("main", origin), pin: Sourced(pin, origin),
+        name: Sourced(try #require(Name(name)), origin), github: Sourced("NixOS/" + name, origin),
+        branch: Sourced("main", origin), pin: Sourced(pin, origin),
         follows: [])
     }
     return PinEditing(Array(text.utf8))?.setting(inputs).map { String(decoding: $0, as: UTF8.self) }
@@ -52,6 +52,10 @@ import Testing
     (
       "inputs:\n  one:\n    github: x/y\n    rev:\n",
       "inputs:\n  one:\n    github: x/y\n    rev: bbb\n    nar-hash: sha256-b+/=\n    last-modified: 2\n"
+    ),
+    (
+      "inputs:\r\n  one:\r\n    github: x/y\r\n",
+      "inputs:\r\n  one:\r\n    github: x/y\r\n    rev: bbb\r\n    nar-hash: sha256-b+/=\r\n    last-modified: 2\r\n"
     ),
   ]) func `missing pins are added in the form that is there`(text: String, wanted: String) throws {
     #expect(try edit(text, "one") == wanted)

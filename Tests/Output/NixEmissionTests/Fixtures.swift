@@ -275,20 +275,19 @@ enum Fixture {
     }
     let inputs = [
       FlakeInput(
-        name: name("nixpkgs"), owner: written("NixOS", "owner"), repository: written("nixpkgs", "repo"),
-        reference: written("nixos-25.11", "ref"),
+        name: name("nixpkgs"), github: written("NixOS/nixpkgs", "owner"),
+        branch: written("nixos-25.11", "ref"),
         pin: written(pin("6", String(repeating: "Z", count: 43)), "pin"), follows: []),
       FlakeInput(
-        name: name("disko"), owner: written("nix-community", "owner"), repository: written("disko", "repo"),
-        reference: nil,
+        name: name("disko"), github: written("nix-community/disko", "owner"),
+        branch: nil,
         pin: written(pin("d", String(repeating: "A", count: 43)), "pin"), follows: [name("nixpkgs")]),
       FlakeInput(
-        name: name("plasmacloud"), owner: written("example", "owner"),
-        repository: written("plasmacloud", "repo"),
-        reference: nil, pin: written(pin("e", String(repeating: "B", count: 42) + "A"), "pin"),
+        name: name("plasmacloud"), github: written("example/plasmacloud", "owner"),
+        branch: nil, pin: written(pin("e", String(repeating: "B", count: 42) + "A"), "pin"),
         follows: [name("nixpkgs")]),
     ]
-    for input in inputs { fleet.inputs[input.name.value] = input }
+    for case let input? in inputs { fleet.inputs[input.name.value] = input }
     return fleet
   }
 }

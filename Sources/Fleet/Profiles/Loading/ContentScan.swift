@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import FleetModel
 internal import YAMLSources
 
 /// What is wrong with a text wherever it stands in a profile: placeholders and secrets.
@@ -13,6 +14,8 @@ enum ContentScan {
     var report = Report()
     /// Whether the node that is visited is among the variables of a service or a task.
     var inVariables = false
+    /// Whether it is among the inputs of the fleet's flake.
+    var inInputs = false
 
     /// - Parameter inContent: whether it is what a program reads, where a key is just a text.
     mutating func visit(
@@ -27,6 +30,14 @@ enum ContentScan {
               help: "replace it with the real value; nothing is built while a placeholder remains"))
         } else if isName {
           return
+        } else if inInputs, ContentScan.hasCredentials(text) || ContentScan.hasToken(text) {
+          report.add(
+            Diagnostic(
+              ContentRules.secretInProfile, "\(key) contains credentials, which would be in the Nix store",
+              at: node.span,
+              help:
+                "remove them; use git+ssh, git's credential helper, or `access-tokens` or `netrc-file` in nix.conf"
+            ))
         } else if ContentScan.isPrivateKey(text) || ContentScan.hasCredentials(text)
           || (ContentScan.looksLikeValue(text) && SecretName(key).isSecret)
         {
@@ -48,6 +59,7 @@ enum ContentScan {
         for entry in entries {
           let isName = inContent ? isReference && entry.key != "as" : ContentScan.isReferenceKey(entry.key)
           let isContent = inContent || ["toml", "json", "env", "environment", "entries"].contains(entry.key)
+          if key.isEmpty { inInputs = entry.key == "inputs" }
           if !inContent { inVariables = ["environment", "entries"].contains(entry.key) }
           visit(entry.value, key: entry.key, isCommand: isCommand, inContent: isContent, isName: isName)
         }
@@ -140,6 +152,16 @@ enum ContentScan {
   private static func looksLikeValue(_ text: String) -> Bool {
     !text.isEmpty && !text.hasPrefix("/") && !text.hasPrefix("$") && !text.hasPrefix("./")
       && !["true", "false", "none", "enforce", "off", "on"].contains(text) && Int(text) == nil
+  }
+
+  /// A flake reference with `https://TOKEN@host` or `?private_token=…`.
+  private static func hasToken(_ text: String) -> Bool {
+    guard let source = FlakeSource(url: text) else { return false }
+    let parts = (source["url"] ?? "").split(separator: "/")
+    if parts.count > 1, parts[0].hasPrefix("http"), parts[1].contains("@") { return true }
+    return source.attributes.keys.contains { key in
+      SecretName(key).isSecret || ["token", "sig", "signature"].contains { key.lowercased().hasSuffix($0) }
+    }
   }
 
   /// `scheme://user:password@host`.

@@ -66,8 +66,8 @@ public struct PinEditing {
   }
 
   private static func flow(_ input: FlakeInput) -> String {
-    var entries = [("github", "\(input.owner.value)/\(input.repository.value)")]
-    if let reference = input.reference { entries.append(("ref", reference.value)) }
+    var entries = input.github.map { [("github", $0)] } ?? []
+    if let branch = input.branch { entries.append(("ref", branch.value)) }
     if let pin = input.pin?.value { entries += Self.entries(of: pin) }
     if !input.follows.isEmpty {
       entries.append(("follows", "[" + input.follows.map(\.value.description).joined(separator: ", ") + "]"))
@@ -86,8 +86,9 @@ public struct PinEditing {
     let line = bytes[..<first].lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
     let indent = String(repeating: " ", count: first - line)
     var end = place.upperBound
-    while end < bytes.count, bytes[end] != UInt8(ascii: "\n") { end += 1 }
-    return Edit(range: end..<end, text: entries.map { "\n\(indent)\($0.0): \($0.1)" }.joined())
+    while end < bytes.count, !"\r\n".utf8.contains(bytes[end]) { end += 1 }
+    let newline = bytes.contains(UInt8(ascii: "\r")) ? "\r\n" : "\n"
+    return Edit(range: end..<end, text: entries.map { "\(newline)\(indent)\($0.0): \($0.1)" }.joined())
   }
 
   private static func range(of span: Span) -> Range<Int> { Int(span.start)..<Int(span.end) }

@@ -52,10 +52,19 @@ public struct ProfileLoader {
         ProfileRules.missingFleet, "the fleet has no nodes", at: fleet.span,
         help: "add \(own.shown("nodes/NAME.yaml"))")
     }
-    return ProfileSet(
+    // A fleet that takes all inputs from the one that it uses takes their lock too.
+    let base = document.tree?["inputs"] == nil ? folders.dropFirst().first : nil
+    let lock = own.lock(&registry) ?? base?.lock(&registry)
+    if let lock, case .bytes(let bytes) = lock.content {
+      digests.append(
+        ProfileSet.InputDigest(path: lock.path, digest: SHA256.digest(of: bytes), source: lock.source))
+    }
+    var set = ProfileSet(
       folders: folders, nodes: nodes.values.sorted { $0.name < $1.name }, fleet: fleet, defaults: defaults,
       isWhole: isWhole,
       services: services, roles: roles, digests: digests)
+    set.lock = lock
+    return set
   }
 
   /// The fleet, put over the one it uses. Without one there is still what `key+` adds to and null

@@ -46,6 +46,7 @@ public struct ProfileSet: Sendable {
   let defaults: [YAMLNode]
   var services: [Name: ServiceDocument]
   var roles: [Name: RoleDocument]
+  var lock: LockFile?
   /// Whether `fleet.yaml` is what it should be.
   let isWhole: Bool
   /// What was read but for nodes, in order.

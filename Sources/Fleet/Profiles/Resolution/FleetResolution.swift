@@ -40,6 +40,8 @@ public struct FleetResolution {
       for file in profiles.nodes { report.merge(ProfileDocument.read(file).report) }
       return nil
     }
+    fleet.lock = profiles.lock
+    report.merge(InputDirectory.read(&fleet.inputs, of: profiles))
     var context = FleetContext(fleet: fleet, profiles: profiles, templates: templates)
     var ports: [Name: [Name: Port]] = [:]
     for name in profiles.services.keys.sorted() {

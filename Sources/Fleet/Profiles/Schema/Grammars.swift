@@ -298,11 +298,11 @@ enum Grammar {
 }
 
 /// The day of a release, as `2025-12-12`, from 1980 to 2199.
-struct ReleaseDay {
+public struct ReleaseDay {
   /// Seconds from 1970-01-01T00:00:00Z to its midnight.
-  let epoch: Int
+  public let epoch: Int
 
-  init?(_ text: String) {
+  public init?(_ text: String) {
     let parts = text.split(separator: "-", omittingEmptySubsequences: false)
     guard parts.count == 3, parts.map(\.utf8.count) == [4, 2, 2],
       text.utf8.allSatisfy({ (48...57).contains($0) || $0 == 45 }),

@@ -211,6 +211,6 @@ public enum ProfileRules {
     finds:
       "A NixOS module of your own that has a syntax error, or refers to `<nixpkgs>` or another search path.",
     why: "Nix stops when it evaluates the fleet's flake, so no node can be installed or updated.",
-    example: "imports = [ <nixpkgs/nixos/modules/profiles/hardened.nix> ];  # in nix/web.nix",
-    instead: "imports = [ \"${modulesPath}/profiles/hardened.nix\" ];")
+    example: "imports = [ <nixpkgs/nixos/modules/profiles/minimal.nix> ];  # in nix/web.nix",
+    instead: "imports = [ \"${modulesPath}/profiles/minimal.nix\" ];")
 }

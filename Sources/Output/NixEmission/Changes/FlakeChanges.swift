@@ -1,5 +1,4 @@
 public import Artifacts
-internal import Encodings
 public import FleetModel
 internal import NodeUnits
 
@@ -56,8 +55,13 @@ extension NixEmission {
       let rest = outputs(change)
       return { use in .all(inputs.map(use.meaning(ofInput:)) + rest) ?? Self.samePackages }
     case "flake.lock":
-      let inputs = InputSources(change.next).differences(from: InputSources(change.former))
-      return { use in .all(inputs.map(use.meaning(ofInput:))) ?? Self.samePackages }
+      let (former, next) = (InputSources(change.former), InputSources(change.next))
+      let inputs = next.differences(from: former)
+      let moves = inputs.map { next.words(on: $0, since: former) }
+      return { use in
+        let meanings = inputs.map(use.meaning(ofInput:))
+        return .all(zip(meanings, moves).map { ChangeMeaning($0.kind, $1) } + meanings) ?? Self.samePackages
+      }
     case "fleet.json":
       return { _ in ChangeMeaning(.content, "only your own Nix modules read it") }
     case let path?:
@@ -65,6 +69,7 @@ extension NixEmission {
       if parts.count == 2, parts[0] == "modules" {
         return module(parts[1]).map { meaning in { _ in meaning } }
       }
+      if parts.count >= 3, parts[0] == "inputs" { return { $0.meaning(ofInput: parts[1]) } }
       if parts.count >= 4, parts[0] == "payloads" { return { $0.meaning(ofPackage: parts[2]) } }
       return nil
     case nil: return nil
@@ -74,7 +79,7 @@ extension NixEmission {
   private static var samePackages: ChangeMeaning {
     ChangeMeaning(
       .content,
-      "the locked revisions stay the same, and so do all packages, until `rev` in fleet.yaml changes as well")
+      "the locked revisions stay the same, and so do all packages, until `imagegen pin` moves them")
   }
 
   /// What differs in flake.nix beside its inputs.
@@ -99,36 +104,5 @@ extension NixEmission {
     case "netboot-base.nix": ChangeMeaning(.content, "the installer changes")
     default: nil
     }
-  }
-}
-
-/// Where a flake's inputs come from, as Nix resolves them.
-private struct InputSources {
-  private var sources: [String: [String]] = [:]
-
-  init(_ files: ComparedFiles) {
-    let text = String(decoding: files.bytes(of: "flake/flake.nix") ?? [], as: UTF8.self)
-    let lock = files.bytes(of: "flake/flake.lock").flatMap { try? JSONReader.parse($0) }
-    for (path, lines) in NixOutline(text).values where path.count > 2 && path[0] == "inputs" {
-      var source = lines.joined(separator: " ")
-      // Nix ignores the lock of an input whose URL is no longer the one that was locked.
-      if path[2...] == ["url"], let node = lock?["nodes"]?[path[1]], Self.url(node["original"]) == source {
-        source = node["locked"].map { String(decoding: $0.compact, as: UTF8.self) } ?? source
-      }
-      sources[path[1], default: []].append(path[2...].joined(separator: ".") + source)
-    }
-    for name in sources.keys { sources[name]?.sort() }
-  }
-
-  /// As flake.nix has it, quotes and semicolon included.
-  private static func url(_ original: JSONValue?) -> String? {
-    guard let owner = original?["owner"]?.text, let repository = original?["repo"]?.text else { return nil }
-    let reference = original?["ref"]?.text.map { "/" + $0 } ?? ""
-    return "\"github:\(owner)/\(repository)\(reference)\";"
-  }
-
-  /// Names of inputs that are not the same, in order.
-  func differences(from former: InputSources) -> [String] {
-    Set(sources.keys).union(former.sources.keys).filter { sources[$0] != former.sources[$0] }.sorted()
   }
 }

@@ -1,3 +1,4 @@
+internal import Building
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
@@ -16,7 +17,9 @@ enum CheckCommand {
     var report = selection.report
     var count = 0
     for part in selection.parts {
-      report.merge(FleetChecking.report(on: part.nodes, in: part.context))
+      report.merge(FleetChecking.report(on: part.nodes, in: part.context, today: try FleetChecking.today()))
+      report.merge(
+        PrivateInputs.report(on: part.context.fleet, keeping: [session.secrets.path, session.out]))
       if !part.context.fleet.hasOwnFlake {
         report.merge(
           session.secrets.folder(of: part.context.fleet.name.value).findings(of: part.context.fleet))

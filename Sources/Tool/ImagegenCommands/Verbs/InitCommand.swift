@@ -15,6 +15,7 @@ enum InitCommand {
     do throws(HostError) { try ignore(session) } catch { throw .environment(error) }
     if session.arguments.flag("nixos") {
       session.tell("next, put your SSH public key into \(folder)/fleet.yaml: nobody else can log in")
+      session.tell("next, run `imagegen pin \(name) --profiles \(folder)` to lock nixpkgs and disko")
     }
     session.tell(
       "next, run `imagegen check --profiles \(folder)` and `imagegen build --all --profiles \(folder)`")

@@ -6,47 +6,45 @@ internal import Encodings
 internal import FleetModel
 internal import Pipeline
 internal import Profiles
+internal import SecretStore
 
 /// `imagegen pin`.
 enum PinCommand {
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
+    let names = session.arguments.values("input")
+    let isCompletion = session.arguments.flag("missing")
+    guard names.isEmpty || !isCompletion else {
+      throw .usage(
+        "--missing has no effect with --input, which also locks what is missing", help: "remove --missing")
+    }
     let selection = try FleetSelection(
       profiles: session.profiles, fleet: session.arguments.operands.first ?? ""
     ).having(.inputs)
-    guard let part = selection.parts.first, !selection.report.hasErrors else {
-      try session.show(selection.report, sources: selection.registry)
+    let refuse = { (report: Report) throws(CommandFailure) -> ExitStatus in
+      try session.show(report, sources: selection.registry)
       return .findings
     }
-    let pinning = try InputPinning(part.context, names: session.arguments.values("input"))
-    let changes = try pinning.run()
+    guard let context = selection.parts.first?.context, !selection.report.hasErrors else {
+      return try refuse(selection.report)
+    }
+    let exposed = PrivateInputs.report(on: context.fleet, keeping: [session.secrets.path, session.out])
+    guard !exposed.hasErrors else { return try refuse(exposed) }
+    let pinned = try InputPinning(context, moving: names.isEmpty && !isCompletion ? nil : names).run()
+    guard let outcome = pinned.value else { return try refuse(pinned.report) }
     if session.format == .json {
       try session.show(
-        Report(), sources: selection.registry, members: [JSONValue.Member("pins", .array(changes.map(json)))])
+        Report(), sources: selection.registry,
+        members: [
+          .init("pins", .array(outcome.changes.map(\.json))), .init("written", .strings(outcome.written)),
+        ])
     } else {
-      for change in changes { try Console.print(text(of: change)) }
-      let path = part.context.profiles.folder + "/fleet.yaml"
-      session.tell(changes.isEmpty ? "all inputs in \(path) are up to date" : "updated \(path)")
+      for change in outcome.changes { try Console.print(change.text + "\n") }
+      for path in outcome.written { session.tell("updated \(path)") }
+      if outcome.written.isEmpty {
+        session.tell(
+          "all inputs in \(context.profiles.folder)/fleet.yaml are \(isCompletion ? "locked" : "up to date")")
+      }
     }
     return .done
-  }
-
-  private static func text(of change: InputPinning.Change) -> String {
-    let former = change.former.map { "\(words(of: $0)) -> " } ?? ""
-    let next = change.input.pin.map { words(of: $0.value) } ?? ""
-    return "\(change.input.name.value): \(former)\(next)\n"
-  }
-
-  private static func words(of pin: FlakeInput.Pin) -> String {
-    "\(pin.revision.prefix(12)) (\(CalendarDate(daysSince1970: pin.lastModified / 86_400).text))"
-  }
-
-  private static func json(of change: InputPinning.Change) -> JSONValue {
-    let pin = change.input.pin?.value
-    return .object([
-      "input": .string(change.input.name.value.description),
-      "former": change.former.map { .string($0.revision) },
-      "rev": pin.map { .string($0.revision) }, "nar-hash": pin.map { .string($0.narHash) },
-      "last-modified": pin.map { .integer($0.lastModified) },
-    ])
   }
 }

@@ -102,31 +102,8 @@ struct FleetDecoder {
   }
 
   private mutating func input(_ name: Sourced<Name>, _ node: YAMLNode) -> FlakeInput? {
-    guard let repository = node.text("github") else { return nil }
-    let parts = repository.value.split(separator: "/").map(String.init)
-    guard parts.count == 2 else { return nil }
-    let keys = ["rev", "nar-hash", "last-modified"]
-    let missing = keys.filter { node[$0] == nil }
-    if !missing.isEmpty, missing.count < keys.count {
-      report.add(
-        Diagnostic(
-          ProfileRules.exclusiveKeys,
-          "input \(name.value) is only partly pinned: \(missing.joined(separator: ", ")) missing",
-          at: node.span,
-          help: "copy all of \(keys.joined(separator: ", ")) from flake.lock, or remove them all")
-      )
-    }
-    var pin: Sourced<FlakeInput.Pin>?
-    if let revision = node.text("rev"), let hash = node.text("nar-hash"),
-      let modified = node.integer("last-modified")
-    {
-      pin = Sourced(
-        FlakeInput.Pin(revision: revision.value, narHash: hash.value, lastModified: modified.value),
-        revision.origin)
-    }
-    return FlakeInput(
-      name: name, owner: Sourced(parts[0], repository.origin),
-      repository: Sourced(parts[1], repository.origin),
-      reference: node.text("ref"), pin: pin, follows: node.list("follows", Name.init))
+    var decoder = InputDecoder(name: name, node: node)
+    defer { report.merge(decoder.report) }
+    return decoder.decode()
   }
 }

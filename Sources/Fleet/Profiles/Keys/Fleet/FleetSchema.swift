@@ -192,27 +192,6 @@ enum FleetSchema {
         "Node that joining members ask.", default: .described("the first voter"), example: "node02"),
     ])
 
-  static let input = ObjectSchema(
-    "a flake input",
-    [
-      Field("github", .scalar(repository), required: true, "Owner and repository.", example: "NixOS/nixpkgs"),
-      Field(
-        "ref", .scalar(branch), "Branch or tag to follow.",
-        default: .described("the repository's default branch"), example: "nixos-25.11"),
-      Field(
-        "rev", .scalar(Grammar.revision), "Pinned commit.",
-        example: "687f05a9184cad4eaf905c48b63649e3a86f5433"),
-      Field(
-        "nar-hash", .scalar(Grammar.narHash), "NAR hash of that commit's tree.",
-        example: "sha256-vZJZjLo513IeI8hjzHFc6TDezUd4uCE2Eq4SNO3DNNg="),
-      Field(
-        "last-modified", .scalar(Grammar.integer(0...99_999_999_999, "seconds since 1970")),
-        "Time of that commit, in seconds since 1970.", example: "1779102034"),
-      Field(
-        "follows", .list(.scalar(Grammar.name), minimum: 0),
-        "Its inputs that follow this fleet's input of the same name.", example: "[nixpkgs]"),
-    ])
-
   static let clusterConfig = ObjectSchema(
     "a cluster configuration",
     [
@@ -233,21 +212,4 @@ enum FleetSchema {
         "webhook", .scalar(Grammar.webAddress), "URL to which nodes report their health after each boot.",
         example: "https://deploy.my.example/nodes"),
     ])
-
-  private static let branch = ScalarType(
-    "a branch or tag such as nixos-25.11", pattern: "^[A-Za-z0-9_][A-Za-z0-9_./-]*$"
-  ) { text in
-    text.utf8.count <= 200 && text.utf8.first != 45
-      && text.split(separator: "/", omittingEmptySubsequences: false).allSatisfy {
-        Grammar.fileName.accepts(String($0)) && !$0.contains("+") && !$0.hasPrefix(".")
-      }
-  }
-
-  private static let repository = ScalarType(
-    "an owner and a repository such as NixOS/nixpkgs", pattern: "^[A-Za-z0-9-]+/[A-Za-z0-9._-]+$"
-  ) { text in
-    let parts = text.split(separator: "/", omittingEmptySubsequences: false)
-    return parts.count == 2 && parts.allSatisfy { Grammar.fileName.accepts(String($0)) && !$0.contains("+") }
-      && parts[0].utf8.allSatisfy { $0 != 46 && $0 != 95 }
-  }
 }

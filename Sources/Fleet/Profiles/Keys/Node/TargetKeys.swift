@@ -8,7 +8,8 @@ extension NodeSchema {
     "a target",
     [
       Field(
-        "nixos", .scalar(release), "system.stateVersion of a NixOS node.",
+        "nixos", .scalar(release),
+        "system.stateVersion of a NixOS node: the release that it was installed with. `inputs.nixpkgs` chooses the release that it runs.",
         default: .described("`25.11`, without `distribution`"), example: "\"25.11\""),
       Field(
         "distribution", .scalar(Grammar.fileName), "ID of the distribution in os-release.", example: "debian"),
@@ -22,7 +23,9 @@ extension NodeSchema {
             Target.oldestSystemdVersion...999, "a systemd version from \(Target.oldestSystemdVersion)")),
         "systemd version that the units target. A node with an older one refuses the bundle.",
         default: .described(
-          KnownSystem.all.map { "\($0.systemdVersion) on \($0.title), " }.joined() + "else \(otherSystemd)"),
+          "that of the NixOS release that nixpkgs follows, or "
+            + KnownSystem.all.map { "\($0.systemdVersion) on \($0.title), " }.joined()
+            + "else \(otherSystemd)"),
         example: "254"),
       Field(
         "architecture", .scalar(Grammar.choice(Architecture.self)), "Processor architecture.",
@@ -51,11 +54,14 @@ extension NodeSettings {
         node?.text("nixos")?.map { .nixos(stateVersion: $0) }
           ?? Sourced(.nixos(stateVersion: "25.11"), .standard("target.nixos"))
       }
+    let known = KnownSystem.of(system.value)
+    let release = known == .nixos ? fleet.nixosRelease : nil
     return Target(
       system: system,
       systemdVersion: node?.integer("systemd")
         ?? Sourced(
-          KnownSystem.of(system.value)?.systemdVersion ?? NodeSchema.otherSystemd, .standard("target.systemd")
+          release?.systemdVersion ?? known?.systemdVersion ?? NodeSchema.otherSystemd,
+          .standard("target.systemd")
         ),
       architecture: node?.sourced("architecture", Architecture.init(rawValue:))
         ?? Sourced(.x86_64, .standard("target.architecture")))
