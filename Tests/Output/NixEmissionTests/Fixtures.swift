@@ -3,6 +3,7 @@ import Diagnostics
 import Digests
 import DiskPlanning
 import FleetModel
+import NixEmission
 import SystemdUnits
 
 /// A value from a profile line of its own: the line is the hash of what is written there, so that a
@@ -288,6 +289,9 @@ enum Fixture {
         follows: [name("nixpkgs")]),
     ]
     for case let input? in inputs { fleet.inputs[input.name.value] = input }
+    fleet.lock = LockFile(
+      path: "flake.lock", source: SourceID(index: 0),
+      content: .bytes(FlakeLock(pinsOf: fleet.flakeInputs).bytes))
     return fleet
   }
 }

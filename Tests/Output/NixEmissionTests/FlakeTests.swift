@@ -162,6 +162,7 @@ import Testing
 
   @Test func `Inputs are defaulted, unpinned ones are said and have no lock`() throws {
     var fleet = Fixture.fleet
+    fleet.lock = nil
     fleet.inputs = fleet.inputs.filter { $0.key.description == "plasmacloud" }
     fleet.inputs[Fixture.name("plasmacloud").value]?.pin = nil
     let checked = NixEmission.fleetFiles(for: fleet, nodes: nodes())
@@ -182,10 +183,10 @@ import Testing
     }
     #expect(codes { _, _ in } == [])
     #expect(codes { _, node in node.name = Fixture.name("netboot-installer") } == ["NX010"])
-    #expect(codes { fleet, _ in fleet.inputs[Fixture.name("plasmacloud").value] = nil } == ["NX005"])
+    #expect(codes { fleet, _ in fleet.inputs[Fixture.name("plasmacloud").value] = nil }.sorted() == ["NX005", "NX041"])
     #expect(
-      codes { fleet, _ in fleet.inputs[Fixture.name("disko").value]?.follows = [Fixture.name("other")] } == [
-        "NX005"
+      codes { fleet, _ in fleet.inputs[Fixture.name("disko").value]?.follows = [Fixture.name("other")] }.sorted() == [
+        "NX005", "NX041"
       ])
     #expect(codes { _, node in node.services[0].programs[0].nix?.value.attribute = "a b" } == ["NX007"])
     #expect(codes { _, node in node.services[0].programs[0].executable.value = "../x" } == ["NX007"])

@@ -49,8 +49,11 @@ extension FlakeInput {
   /// Adds it to the `inputs` of a flake.
   func declare(in inputs: inout NixSet, atPin: Bool = false) {
     var options = NixSet()
+    // Nix before 2.26 resolves a relative path only in a URL.
+    let url = sourceInFlake.relativePath.map { Sourced("path:" + $0, self.url.origin) } ?? self.url
     // Versions of Nix read these differently in a URL, and then refuse each other's locks.
-    let isAmbiguous = source.kind == .path || source.kind == .repository && source["dir"] != nil
+    let isAmbiguous =
+      source.kind == .path ? source.relativePath == nil : source.kind == .repository && source["dir"] != nil
     if let spelled = atPin ? pinnedAttributes : isAmbiguous ? attributes : nil {
       for member in spelled.members ?? [] {
         options.add(member.key, to: Self.expression(member.value), url.origin)
