@@ -37,3 +37,10 @@ class Releases(ProjectCase):
         self.assertNotIn("[NX", self.user.run("imagegen check"))
         self.user.run("""imagegen build shop; grep 'systemd 261' out/shop/node01/report/index.html
             grep -r 'stateVersion = .*"25.11"' out/shop/flake/nodes/node01""")
+
+    def test_the_lock_of_an_own_flake_names_its_release(self) -> None:
+        self.write(self.user.path / "flake.nix", """{ inputs.nixpkgs.url = "github:NixOS/nixpkgs/nixos-26.11";
+            outputs = _: { nixosConfigurations.one = { }; }; }""")
+        self.user.run("git add flake.nix; nix --extra-experimental-features nix-command flake lock; imagegen init --flake .")
+        self.assertNotIn("[NX", self.user.run("imagegen check machines"))
+        self.assertIn("nixos-27.05 in your flake.nix", self.user.run("IMAGEGEN_TODAY=2027-07-01 imagegen check machines"))

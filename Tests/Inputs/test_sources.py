@@ -45,13 +45,14 @@ class Sources(ProjectCase):
         self.assertEqual(self.evaluate('builtins.readFile "${app}/a/b"'), "changed")
 
     def test_secrets_and_history_are_refused_before_nix_runs(self) -> None:
-        self.user.run("imagegen secrets shop; imagegen build shop; ln -s $PWD $KEYS/link")
+        self.user.run("imagegen secrets shop; imagegen build shop; ln -s $PWD $KEYS/link; git add --force secrets")
         for url, cause in [
-            (f"path:{self.root}/outer", "outer/.git to the Nix store"),
-            (f"path:{self.root}/link/secrets/shop", "files of secrets"),
-            (f"{self.user.path}", "files of secrets"),
-            ("../../secrets", "files of secrets"),
-            ("path:../../out/shop/node01", "files of out"),
+            (f"path:{self.root}/outer", "outer/.git in the Nix store"),
+            (f"path:{self.root}/link/secrets/shop", "expose secrets"),
+            (f"{self.user.path}", "expose secrets"),
+            ("../../secrets", "expose secrets"),
+            ("path:../../out/shop/node01", "expose out"),
+            (f"git+file://{self.user.path}", "git rm --cached"),
             ("../..", "contains the fleet itself"),
             ("./absent", "No such file"),
             ("git+https://me:hush@example.invalid/a", "FL041"),

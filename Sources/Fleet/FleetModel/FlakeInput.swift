@@ -35,7 +35,7 @@ public struct FlakeInput: Sendable {
   /// Its flake reference, with `ref` and `dir`.
   public var url: Sourced<String>
   /// The parts of that reference.
-  public var source: FlakeSource
+  public var source: FlakeReference
   /// `OWNER/REPOSITORY` of an input that fleet.yaml declares with `github`. Only such an input has a pin there.
   public var github: String?
   /// The branch or tag, where it has a key of its own.
@@ -49,7 +49,7 @@ public struct FlakeInput: Sendable {
   /// Of an input with a relative path.
   public var copy: Copy?
 
-  public init(name: Sourced<Name>, url: Sourced<String>, source: FlakeSource, follows: [Sourced<Name>]) {
+  public init(name: Sourced<Name>, url: Sourced<String>, source: FlakeReference, follows: [Sourced<Name>]) {
     (self.name, self.url, self.source, self.follows) = (name, url, source, follows)
   }
 
@@ -59,7 +59,7 @@ public struct FlakeInput: Sendable {
     follows: [Sourced<Name>]
   ) {
     let url = github.map { repository in "github:" + repository + (branch.map { "/" + $0.value } ?? "") }
-    guard let source = FlakeSource(url: url.value) else { return nil }
+    guard let source = FlakeReference(url: url.value) else { return nil }
     self.init(name: name, url: url, source: source, follows: follows)
     (self.github, self.branch, self.pin) = (github.value, branch, pin)
   }

@@ -16,7 +16,7 @@ public struct NixOSRelease: Hashable, Comparable, Sendable, CustomStringConverti
   }
 
   /// The release of a branch, a tag or a channel's archive: `nixos-25.11-small`, `release-25.11`, `25.11`. `nil` for others.
-  public init?(of source: FlakeSource) {
+  public init?(of source: FlakeReference) {
     guard let path = source["ref"] ?? (source.kind == .download ? source["url"] : nil) else { return nil }
     let releases = path.split(separator: "/").compactMap { part -> NixOSRelease? in
       let words = part.split(separator: "-")

@@ -60,6 +60,15 @@ public struct FleetInstallation: Sendable {
     }
   }
 
+  /// Lets Nix evaluate the systems, before a disk is claimed.
+  public mutating func evaluate(_ fleet: Fleet) async {
+    let systems = nodes.filter(\.target.isNixOS).map(\.name.value)
+    guard !systems.isEmpty else { return }
+    let flake = GeneratedFlake(fleet, out: request.out)
+    if let warning = flake.warning { report.add(warning) }
+    report.merge(await flake.report(onInstalling: systems))
+  }
+
   public func close() async {
     await shell.close()
     try? HostFile.removeTree(directory)

@@ -62,6 +62,11 @@ public struct ArmedInstallation {
           status: .environment, message: "nixos-anywhere is not installed",
           help: "run this in `nix shell nixpkgs#nixos-anywhere`")
       }
+      await installation.evaluate(part.context.fleet)
+    }
+    if !installation.report.hasErrors {
+      // The report is shown only after the installation.
+      for warning in installation.report.diagnostics { tell(warning.message) }
       outcome.isCarriedOut = confirm(outcome.disks)
     }
     if outcome.isCarriedOut { await installation.carryOut(tell: tell) }

@@ -218,7 +218,7 @@ public struct FleetBuild {
     _ gathering: FleetGathering, _ job: NodeJob, _ shared: inout SharedFiles
   ) throws(PublishingError) -> Report {
     let fleet = part.context.fleet
-    let exposed = PrivateInputs.report(on: fleet, keeping: [settings.secrets.path, settings.out])
+    let exposed = PrivateInputs.report(on: fleet, secrets: settings.secrets.path, out: settings.out)
     guard !exposed.hasErrors else { return exposed }
     let program: OnNodeProgram
     do throws(HostError) { program = try .installed() } catch { throw .host(error) }

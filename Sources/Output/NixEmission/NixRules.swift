@@ -48,10 +48,10 @@ extension Rule {
     "NX004", "unpinned-input", .note,
     finds: "A flake input that neither flake.lock nor fleet.yaml pins.",
     why:
-      "Nix would resolve the input again in every run, so `imagegen deploy` neither installs nor updates a node.",
+      "Nix resolves the input again in every run, so two nodes installed on different days get different systems.",
     example: "inputs: {nixpkgs: {url: \"github:NixOS/nixpkgs/nixos-26.11\"}}",
     instead: "the same, with the flake.lock that `imagegen pin FLEET` writes",
-    ignoreWhen: "You only import the generated modules into a flake of your own.")
+    ignoreWhen: "You want the newest revision at every installation.")
 
   static let unknownInput = Rule(
     "NX005", "unknown-input",

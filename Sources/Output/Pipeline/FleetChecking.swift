@@ -20,15 +20,19 @@ public enum FleetChecking {
       report.merge(built.report)
       if let node = built.value?.node { gathering.add(node) }
     }
-    // The flake of a part of the nodes would be found to lack the others.
-    if nodes.count == context.profiles.nodes.count, !report.hasErrors, context.incomplete.isEmpty,
-      !context.fleet.hasOwnFlake
-    {
-      report.merge(gathering.flake(for: context.fleet).report)
+    let support = today.map(ReleaseSupport.init)
+    if let flake = context.profiles.ownFlake {
+      if let support, let lock = try? HostFile.read(flake.value + "/flake.lock", limit: LockFile.limit) {
+        report.merge(support.report(onOwnLock: lock, at: flake.span))
+      }
     } else if gathering.hasFlake, !report.hasErrors {
-      report.merge(NixEmission.report(onLockOf: context.fleet).errors)
+      // The flake of a part of the nodes would be found to lack the others.
+      let isWhole = nodes.count == context.profiles.nodes.count && context.incomplete.isEmpty
+      report.merge(
+        isWhole
+          ? gathering.flake(for: context.fleet).report : NixEmission.report(onLockOf: context.fleet).errors)
+      if let support { report.merge(support.report(on: context.fleet)) }
     }
-    if let today, gathering.hasFlake { report.merge(ReleaseSupport(on: today).report(on: context.fleet)) }
     return report
   }
 

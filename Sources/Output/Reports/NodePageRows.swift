@@ -10,7 +10,7 @@ struct NodePageRows {
     let target = node.target
     let system =
       switch target.system.value {
-      case .nixos(let version): "NixOS \(version)"
+      case .nixos(let version): "NixOS with state version \(version)"
       case .distribution(let id, let version): "\(id) \(version)"
       }
     let addresses =

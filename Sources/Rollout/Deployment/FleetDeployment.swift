@@ -72,7 +72,7 @@ public struct FleetDeployment: Sendable {
     let deployment = FleetDeployment(
       fleet: fleet, nodes: nodes, next: next, starting: loaded.compactMap(\.start), secrets: folder,
       shell: shell,
-      flake: FleetFlake(own ?? .generated(directory: results + "/flake", fleet.release)), records: records,
+      flake: FleetFlake(own ?? .generated(GeneratedFlake(fleet, out: out), fleet.release)), records: records,
       runName: RunName(in: records), profiles: context.profiles.folder)
     let result: Result<Report, CommandFailure>
     do throws(CommandFailure) { result = .success(try await work(deployment)) } catch {

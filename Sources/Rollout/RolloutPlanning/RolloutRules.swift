@@ -183,11 +183,20 @@ public enum RolloutRules {
     why: "The fleet runs two releases, or a node's services may not run.",
     example: "Ctrl-C during imagegen deploy etcd --yes", instead: "imagegen deploy etcd --resume --yes")
 
+  /// Inputs of a generated flake that Nix resolves anew.
+  public static let floatingInputs = Rule(
+    "RO079", "floating-inputs", .warning,
+    finds: "An update or an installation of NixOS nodes whose flake has inputs that are not pinned.",
+    why: "Every run may bring other packages, and no commit records which ones a node has.",
+    example: "imagegen deploy etcd --yes",
+    instead: "imagegen pin etcd --missing && imagegen deploy etcd --yes")
+
   /// All of them, in order of code.
   public static let all = [
     silentNode, hostKey, otherHostKey, noAccess, majority, wrongNode, secrets, held, edited, refused,
     unsupported,
     documentationAddress, secondCluster, distrust, noRemoval, lastNode, failed, lost, unhealthy, expiry, task,
     interrupted,
+    floatingInputs,
   ]
 }

@@ -183,11 +183,15 @@ import Testing
     }
     #expect(codes { _, _ in } == [])
     #expect(codes { _, node in node.name = Fixture.name("netboot-installer") } == ["NX010"])
-    #expect(codes { fleet, _ in fleet.inputs[Fixture.name("plasmacloud").value] = nil }.sorted() == ["NX005", "NX041"])
     #expect(
-      codes { fleet, _ in fleet.inputs[Fixture.name("disko").value]?.follows = [Fixture.name("other")] }.sorted() == [
-        "NX005", "NX041"
+      codes { fleet, _ in fleet.inputs[Fixture.name("plasmacloud").value] = nil }.sorted() == [
+        "NX005", "NX041",
       ])
+    #expect(
+      codes { fleet, _ in fleet.inputs[Fixture.name("disko").value]?.follows = [Fixture.name("other")] }
+        .sorted() == [
+          "NX005", "NX041",
+        ])
     #expect(codes { _, node in node.services[0].programs[0].nix?.value.attribute = "a b" } == ["NX007"])
     #expect(codes { _, node in node.services[0].programs[0].executable.value = "../x" } == ["NX007"])
     #expect(

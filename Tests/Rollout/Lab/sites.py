@@ -254,7 +254,7 @@ class Installation(SiteCase):
         self.sshd("node01", f"1i AllowUsers *@{SECOND}")
         lab.on("node01", """rm /etc/os-release; printf 'ID=nixos\nVARIANT_ID=installer\n' >/etc/os-release
             echo 'echo one' >/usr/local/bin/lsblk; chmod +x /usr/local/bin/lsblk""")
-        lab.program("nix", "exit 1")
+        lab.program("nix", "echo error: no such option >&2; exit 1")
         lab.program("nixos-anywhere", """case $* in *disko*) tar -C shop/node01/extra-files -c etc/ssh |
             ssh -o StrictHostKeyChecking=no -p 2200 root@node01 tar -C / -x ;; esac""")
         own = lab.fingerprint("node01")
@@ -263,7 +263,11 @@ class Installation(SiteCase):
         lab.run(f"imagegen deploy shop --pin node01={own}", None)
         lab.run("imagegen secrets shop")
         self.answers()
-        lab.run(f"$IMAGEGEN deploy node01 --install --yes --wipe one --pin node01={own}")
+        install = f"$IMAGEGEN deploy node01 --install --yes --wipe one --pin node01={own} 2>&1"
+        self.assertRegex(lab.run(install, 1), "node01 has no system to install.*\n.*error: no such option")
+        self.assertEqual(lab.fingerprint("node01"), own)
+        lab.program("nix", "echo []")
+        self.assertRegex(lab.run(install), "(?s)not pinned: disko.*wipes these disks.*imagegen pin shop --missing")
         self.assertNotEqual(lab.fingerprint("node01"), own)
         self.assertEqual(re.findall(r"SHA256:\S+", lab.run("ssh-keygen -lf secrets/shop/known_hosts")), [lab.fingerprint("node01")])
         self.answers()

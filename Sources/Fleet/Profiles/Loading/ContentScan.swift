@@ -156,7 +156,7 @@ enum ContentScan {
 
   /// A flake reference with `https://TOKEN@host` or `?private_token=…`.
   private static func hasToken(_ text: String) -> Bool {
-    guard let source = FlakeSource(url: text) else { return false }
+    guard let source = FlakeReference(url: text) else { return false }
     let parts = (source["url"] ?? "").split(separator: "/")
     if parts.count > 1, parts[0].hasPrefix("http"), parts[1].contains("@") { return true }
     return source.attributes.keys.contains { key in

@@ -15,7 +15,7 @@ struct InputSources {
       // Nix ignores the lock of an input whose URL is no longer the one that was locked.
       let literal =
         values[["inputs", name, "type"]] == nil ? values[["inputs", name, "url"]]?.joined() : nil
-      let source = literal.flatMap { FlakeSource(url: String($0.dropFirst().dropLast(2))) }
+      let source = literal.flatMap { FlakeReference(url: String($0.dropFirst().dropLast(2))) }
       if let entry = lock?[name], source?.isSame(as: entry.original) ?? true {
         (entries[name], sources[name]) = (entry, lock?.content(of: name))
       } else {

@@ -20,12 +20,12 @@ public struct FlakeLock: Sendable {
     }
 
     /// What flake.nix asked for.
-    var original: FlakeSource {
+    var original: FlakeReference {
       var attributes: [String: String] = [:]
       for member in node["original"]?.members ?? [] {
         attributes[member.key] = member.value == .bool(true) ? "1" : member.value.text
       }
-      return FlakeSource(attributes)
+      return FlakeReference(attributes)
     }
 
     /// `687f05a9184c (2026-05-18)`, or the start of the hash where there is no commit.

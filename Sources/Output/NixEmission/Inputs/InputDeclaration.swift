@@ -22,16 +22,16 @@ extension FlakeInput {
     }
   }
 
-  var sourceInFlake: FlakeSource {
+  var sourceInFlake: FlakeReference {
     guard source.relativePath != nil else { return source }
-    return FlakeSource([
+    return FlakeReference([
       "type": "path", "path": "./inputs/\(name.value)" + (source["dir"].map { "/" + $0 } ?? ""),
     ])
   }
 
   var attributes: JSONValue {
     let members = sourceInFlake.attributes.map { key, value in
-      JSONValue.Member(key, FlakeSource.flags.contains(key) ? .bool(value == "1") : .string(value))
+      JSONValue.Member(key, FlakeReference.flags.contains(key) ? .bool(value == "1") : .string(value))
     }
     return JSONValue.object(members).sorted
   }

@@ -71,7 +71,7 @@ struct LockCheck {
     for input in fleet.flakeInputs where !input.isLockedByPin {
       let (rule, text): (Rule, String) =
         input.pin == nil
-        ? (.unpinnedInput, "is not pinned, which `imagegen deploy` requires")
+        ? (.unpinnedInput, "is not pinned, so each evaluation may use a different revision")
         : (.shallowLock, "is pinned without a flake.lock, so Nix fails if it has inputs of its own")
       report.add(Diagnostic(rule, "input \(input.name.value) \(text)", at: input.name.span, help: completion))
     }

@@ -30,6 +30,16 @@ public struct ReleaseSupport {
         + "do not change `target.nixos`, the state version")
   }
 
+  /// About the input nixpkgs in the lock of the user's flake. Nix reports a lock that is damaged.
+  public func report(onOwnLock bytes: [UInt8], at span: Span?) -> Report {
+    guard let nixpkgs = (try? FlakeLock(bytes))?["nixpkgs"], let release = NixOSRelease(of: nixpkgs.original)
+    else { return Report() }
+    return report(
+      on: release, at: span,
+      help: "let nixpkgs follow nixos-\(current) in your flake.nix, run `nix flake lock`, then deploy with "
+        + "`--reboot needed`; do not change `system.stateVersion`")
+  }
+
   private func report(on release: NixOSRelease, at span: Span?, help: String) -> Report {
     // Updates end with the seventh month after the release.
     let (year, month) = (2000 + release.year + (release.month + 6) / 12, (release.month + 6) % 12 + 1)

@@ -1,6 +1,6 @@
+internal import Diagnostics
 internal import Encodings
 internal import FleetModel
-internal import Host
 
 /// The flake with the systems of a fleet's NixOS nodes.
 actor FleetFlake {
@@ -8,7 +8,7 @@ actor FleetFlake {
 
   enum Origin: Sendable {
     /// `build` wrote it, and its systems are deployed as this release.
-    case generated(directory: String, Release)
+    case generated(GeneratedFlake, Release)
     /// With the names that nodes have in it.
     case own(OwnFlake, configurations: [Name: String])
   }
@@ -29,6 +29,10 @@ actor FleetFlake {
   /// The directory of the user's flake.
   nonisolated var ownDirectory: String? {
     if case .own(let flake, _) = origin { flake.directory } else { nil }
+  }
+
+  nonisolated var warning: Diagnostic? {
+    if case .generated(let flake, _) = origin { flake.warning } else { nil }
   }
 
   /// How many systems Nix is asked for at the same time. Each evaluation takes about a gigabyte.
@@ -65,17 +69,7 @@ actor FleetFlake {
     case .own(let flake, let names):
       return try await flake.evaluate(
         ["nixosConfigurations", names[node] ?? node.description], applying: Self.facts)
-    case .generated(let directory, _):
-      // A fleet may leave its inputs unpinned.
-      let source = FlakeSource(
-        directory: directory, mayResolve: (try? HostFile.status(directory + "/flake.lock")) == nil)
-      do throws(Failure) {
-        return try await source.evaluate(["nixosConfigurations", node.description], applying: Self.facts)
-      } catch {
-        var failure = error
-        if failure.isAboutLock { failure.remedy = "lock the fleet's inputs with `imagegen pin`" }
-        throw failure
-      }
+    case .generated(let flake, _): return try await flake.evaluate(node, applying: Self.facts)
     }
   }
 }

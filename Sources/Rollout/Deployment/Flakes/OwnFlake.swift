@@ -8,14 +8,15 @@ internal import SecretStore
 public struct OwnFlake: Sendable {
   /// Absolute, without links.
   public let directory: String
-  private let secrets: String
-  private let out: String
+  private let privateFiles: PrivateFiles
 
   /// - Parameters:
   ///   - secrets: Where the secrets of all fleets are.
   ///   - out: Where their results are.
   public init(_ directory: String, secrets: String, out: String) {
-    (self.directory, self.secrets, self.out) = (Self.real(directory), Self.real(secrets), Self.real(out))
+    // Nix refuses a repository that it reaches through a link.
+    self.directory = PrivateFiles.real(directory)
+    privateFiles = PrivateFiles(secrets: secrets, out: out)
   }
 
   /// The names of its `nixosConfigurations`.
@@ -35,7 +36,7 @@ public struct OwnFlake: Sendable {
 
   /// The relative path to it from a directory, which need not exist.
   public func path(from start: String) -> String {
-    let (from, to) = (Self.real(start).split(separator: "/"), directory.split(separator: "/"))
+    let (from, to) = (PrivateFiles.real(start).split(separator: "/"), directory.split(separator: "/"))
     let common = zip(from, to).prefix { $0 == $1 }.count
     let parts = Array(repeating: "..", count: from.count - common) + to.dropFirst(common).map(String.init)
     return parts.isEmpty ? "." : parts.joined(separator: "/")
@@ -73,7 +74,7 @@ public struct OwnFlake: Sendable {
         message: "git does not track \(shown("flake.nix")), so Nix does not see it",
         remedy: "`git add` the flake's files")
     }
-    let exposed = tracked.filter { isPrivate(WorkingFolder(root).absolute($0)) }
+    let exposed = tracked.filter { privateFiles.contains(WorkingFolder(root).absolute($0)) }
     guard exposed.isEmpty else {
       throw FlakeFailure(
         rule: OwnFlakeRules.exposure,
@@ -91,8 +92,8 @@ public struct OwnFlake: Sendable {
 
   /// Without git, nothing says which files belong to the flake.
   private func wholeDirectory() throws(FlakeFailure) -> FlakeSource {
-    let ours = [secrets, out].first { WorkingFolder.relative($0, to: directory) != nil }
-    guard let found = ours ?? Self.search(directory, for: [".git", "secrets"]) else {
+    let ours = privateFiles.directories.first { WorkingFolder.relative($0, to: directory) != nil }
+    guard let found = ours ?? PrivateFiles.search(directory, for: [".git", "secrets"]) else {
       return FlakeSource(directory: directory)
     }
     throw FlakeFailure(
@@ -102,37 +103,7 @@ public struct OwnFlake: Sendable {
       remedy: "run `git init` in \(directory), and `git add` the flake's files")
   }
 
-  /// Whether a file is a plain secret or a result of any fleet. The same directories may hold files of sops or agenix.
-  private func isPrivate(_ path: String) -> Bool {
-    let parts = { (top: String) in
-      WorkingFolder.relative(path, to: top)?.split(separator: "/", maxSplits: 1).map(String.init) ?? []
-    }
-    if let fleet = parts(out).first, fleet == ".deploy" || Self.exists("\(out)/\(fleet)/fleet.json") {
-      return true
-    }
-    let stored = parts(secrets)
-    guard stored.count == 2, let file = SecretFile(stored[1]) else { return false }
-    return SecretFolder("\(secrets)/\(stored[0])").hasPlainSecret(file)
-  }
-
   private func shown(_ file: String) -> String { WorkingFolder().shown(directory + "/" + file) }
 
   private static func exists(_ path: String) -> Bool { (try? HostFile.status(path)) != nil }
-
-  private static func search(_ directory: String, for names: Set<String>) -> String? {
-    for entry in (try? HostFile.list(directory)) ?? [] {
-      let path = directory + "/" + entry.name
-      if names.contains(entry.name) { return path }
-      if entry.kind == .directory, let found = search(path, for: names) { return found }
-    }
-    return nil
-  }
-
-  /// Nix refuses a repository that it reaches through a link.
-  private static func real(_ path: String) -> String {
-    guard let result = try? HostProgram.run(["realpath", "--canonicalize-missing", "--", path]),
-      result.status == 0
-    else { return WorkingFolder().absolute(path) }
-    return String(decoding: result.output.dropLast(), as: UTF8.self)
-  }
 }

@@ -133,7 +133,9 @@ extension FleetDeployment {
         failures[nodes[index].name] = failure
       }
     }
-    return FlakeFailure.report(failures, next)
+    var report = FlakeFailure.report(failures, next)
+    if asked.contains(where: \.profile.target.isNixOS), let warning = flake.warning { report.add(warning) }
+    return report
   }
 
   /// What the nodes say of the releases that they would get. Another node's machine is not asked.

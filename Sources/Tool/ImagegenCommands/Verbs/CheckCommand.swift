@@ -19,7 +19,7 @@ enum CheckCommand {
     for part in selection.parts {
       report.merge(FleetChecking.report(on: part.nodes, in: part.context, today: try FleetChecking.today()))
       report.merge(
-        PrivateInputs.report(on: part.context.fleet, keeping: [session.secrets.path, session.out]))
+        PrivateInputs.report(on: part.context.fleet, secrets: session.secrets.path, out: session.out))
       if !part.context.fleet.hasOwnFlake {
         report.merge(
           session.secrets.folder(of: part.context.fleet.name.value).findings(of: part.context.fleet))

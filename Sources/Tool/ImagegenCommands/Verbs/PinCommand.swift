@@ -27,7 +27,7 @@ enum PinCommand {
     guard let context = selection.parts.first?.context, !selection.report.hasErrors else {
       return try refuse(selection.report)
     }
-    let exposed = PrivateInputs.report(on: context.fleet, keeping: [session.secrets.path, session.out])
+    let exposed = PrivateInputs.report(on: context.fleet, secrets: session.secrets.path, out: session.out)
     guard !exposed.hasErrors else { return try refuse(exposed) }
     let pinned = try InputPinning(context, moving: names.isEmpty && !isCompletion ? nil : names).run()
     guard let outcome = pinned.value else { return try refuse(pinned.report) }

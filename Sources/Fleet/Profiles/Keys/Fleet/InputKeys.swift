@@ -38,7 +38,7 @@ extension FleetSchema {
   private static let reference = ScalarType(
     "a flake reference such as github:OWNER/NAME, git+ssh://git@HOST/PATH, git+file:///PATH or ./DIRECTORY",
     pattern: "^[^ #]+$"
-  ) { FlakeSource(url: $0) != nil }
+  ) { FlakeReference(url: $0) != nil }
 
   private static let subdirectory = ScalarType(
     "a relative path such as nix/server", pattern: "^[A-Za-z0-9_.][A-Za-z0-9_./-]*$"
@@ -91,7 +91,7 @@ struct InputDecoder {
       refuse("github", "input \(name.value) has both github and url")
       return nil
     }
-    guard let url = node.text("url"), let source = FlakeSource(url: url.value) else { return nil }
+    guard let url = node.text("url"), let source = FlakeReference(url: url.value) else { return nil }
     var input = FlakeInput(name: name, url: url, source: source, follows: node.list("follows", Name.init))
     for key in Self.pinKeys.dropFirst() {
       refuse(key, "\(key) only works with github; flake.lock has it for a url")
@@ -142,7 +142,7 @@ struct InputDecoder {
       return refuse(key, "the url of \(name.value) already has a \(key)")
     }
     input.url.value += "\(input.url.value.contains("?") ? "&" : "?")\(key)=\(value)"
-    input.source = FlakeSource(input.source.attributes.merging([key: value]) { $1 })
+    input.source = FlakeReference(input.source.attributes.merging([key: value]) { $1 })
   }
 
   private mutating func refuse(_ key: String, _ message: String) {

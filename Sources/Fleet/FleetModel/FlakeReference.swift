@@ -1,5 +1,5 @@
 /// Where a flake input comes from, in the attributes that Nix has for it: `type`, `owner`, `url`, `ref`, `dir`.
-public struct FlakeSource: Hashable, Sendable {
+public struct FlakeReference: Hashable, Sendable {
   public enum Kind: Hashable, Sendable {
     /// GitHub, GitLab or SourceHut, through its API.
     case forge
@@ -53,8 +53,15 @@ public struct FlakeSource: Hashable, Sendable {
     kind == .path && self["path"]?.hasPrefix("/") == false ? self["path"] : nil
   }
 
+  /// The path of another directory or of a repository on this machine.
+  public var absolutePath: String? {
+    if kind == .path { return relativePath == nil ? self["path"] : nil }
+    guard kind == .repository, let url = self["url"], url.hasPrefix("file://") else { return nil }
+    return Self.decoded(url.dropFirst("file://".count))
+  }
+
   /// Whether both select the same content. Versions of Nix differ in which other attributes they keep in a lock.
-  public func isSame(as other: FlakeSource) -> Bool { kind == other.kind && selection == other.selection }
+  public func isSame(as other: FlakeReference) -> Bool { kind == other.kind && selection == other.selection }
 
   private var selection: [String: String] {
     let keys = ["type", "owner", "repo", "host", "id", "path", "url", "ref", "rev", "dir", "submodules"]
