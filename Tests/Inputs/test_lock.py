@@ -13,7 +13,8 @@ class Lock(ProjectCase):
 
     def test_an_input_with_inputs_evaluates_and_build_needs_no_nix(self) -> None:
         self.assertEqual(self.evaluate("outer.answer"), "found")
-        self.user.run("rm -r out; env PATH= $(which imagegen) build shop; cmp profiles/shop/flake.lock out/*/flake/*.lock")
+        self.user.run("""rm -r out; mkdir ~/bin; ln -s /bin/false ~/bin/nix; PATH=~/bin:$PATH imagegen build shop
+            cmp profiles/shop/flake.lock out/shop/flake/flake.lock""")
         self.user.refuses("imagegen pin shop", "up to date", 0)
 
     def test_only_what_is_named_moves_and_diff_says_so(self) -> None:
