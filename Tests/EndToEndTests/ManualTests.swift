@@ -164,7 +164,10 @@ import Testing
       try Workplace.with { place in
         try place.mint()
         let tools = place.program.split(separator: "/").dropLast().map { "/\($0)" }.joined()
-        let variables = ["PATH": tools + ":" + (HostEnvironment.value("PATH") ?? ""), "LC_ALL": "C.UTF-8"]
+        let variables = [
+          "PATH": tools + ":" + (HostEnvironment.value("PATH") ?? ""), "LC_ALL": "C.UTF-8",
+          "IMAGEGEN_TODAY": Workplace.today,
+        ]
         for line in ("\n" + blocks.map(\.text).joined(separator: "\n")).split(separator: "\n$ ") {
           let lines = line.split(separator: "\n").map(String.init)
           let result = try HostProgram.run(

@@ -5,6 +5,9 @@ import Testing
 
 /// A folder with a copy of the project's fleets, and the built program at work on them.
 struct Workplace {
+  /// While NixOS 25.11, which the example fleets follow, was supported.
+  static let today = "2026-06-01"
+
   let folder: String
   let program: String
 
@@ -49,8 +52,7 @@ struct Workplace {
 
   func run(_ words: [String], environment: [String: String] = [:]) throws -> Outcome {
     var variables = ["PATH": HostEnvironment.value("PATH") ?? "", "LC_ALL": "C.UTF-8", "TERM": "dumb"]
-    // While NixOS 25.11, which the example fleets follow, was supported.
-    variables["IMAGEGEN_TODAY"] = "2026-06-01"
+    variables["IMAGEGEN_TODAY"] = Self.today
     variables.merge(environment) { $1 }
     return Outcome(try HostProgram.run([program] + words, environment: variables, directory: folder))
   }

@@ -50,7 +50,7 @@ class ProjectCase(unittest.TestCase):
 
     def declare(self, name: str, keys: str | None) -> None:
         """Adds, replaces or removes an input."""
-        text = re.sub(rf"(?m)^  {name}: .*\n", "", self.profile.read_text())
+        text = re.sub(rf"(?m)^  {name}:.*\n(    .*\n)*", "", self.profile.read_text())
         self.profile.write_text(text.replace("\ninputs:\n", f"\ninputs:\n  {name}: {{{keys}}}\n") if keys else text)
 
     def revisions(self) -> dict[str, str]:

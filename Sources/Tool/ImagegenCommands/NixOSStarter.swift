@@ -20,10 +20,21 @@ enum NixOSStarter {
     groups:
       etcd: {service: etcd, voters: [node01, node02, node03]}
 
-    # What the machines are built from. `imagegen pin` writes the commits to flake.lock.
+    # What the machines are built from. `imagegen pin FLEETNAME` writes the commits to flake.lock,
+    # so that each build gives the same system. Run it again to get updates.
     inputs:
-      nixpkgs: {url: "github:NixOS/nixpkgs/nixos-\(NixOSRelease.newest)"}
-      disko: {url: "github:nix-community/disko/latest", follows: [nixpkgs]}
+      # A release gets updates for seven months; `imagegen check` warns after that.
+      nixpkgs:
+        url: github:NixOS/nixpkgs
+        ref: nixos-\(NixOSRelease.newest)
+      disko:
+        url: github:nix-community/disko
+        ref: latest
+        follows: [nixpkgs]
+      # After adding a flake, run `imagegen pin FLEETNAME --missing`. Your modules get it as inputs.NAME.
+      # agenix:
+      #   url: github:ryantm/agenix
+      #   follows: [nixpkgs]
 
     # Default settings for every node. Roles and nodes can override them.
     defaults:

@@ -271,7 +271,7 @@ enum ToolTable {
     "pin", summary: "lock a fleet's flake inputs at the latest commits of their branches",
     discussion: """
       Runs `nix flake lock`, so Nix must be installed and reach the inputs. The lock is flake.lock beside fleet.yaml: \
-      commit it. Inputs with `github` also get their rev, nar-hash and last-modified in fleet.yaml.
+      keep it in git. Inputs with `github` also get their rev, nar-hash and last-modified in fleet.yaml.
       """,
     operands: [OperandSpec("FLEET", .one, help: "the fleet")],
     options: [

@@ -56,6 +56,7 @@ import Testing
     authorities: {cluster: {}}
     secrets: {admin: {kind: password}}
     groups: {store: {service: store, voters: [node01]}}
+    inputs: {nixpkgs: {github: NixOS/nixpkgs}}
     cluster-config: {primary: store, groups: [store]}
     """,
     "base/roles/all.yaml": """

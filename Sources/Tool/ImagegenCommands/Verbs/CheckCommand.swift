@@ -15,9 +15,11 @@ enum CheckCommand {
     let selection = try FleetSelection(
       profiles: session.profiles, operands: session.arguments.operands, takesFleets: true)
     var report = selection.report
+    // The end of support can wait until the profiles load.
+    let today = report.hasErrors ? nil : try FleetChecking.today()
     var count = 0
     for part in selection.parts {
-      report.merge(FleetChecking.report(on: part.nodes, in: part.context, today: try FleetChecking.today()))
+      report.merge(FleetChecking.report(on: part.nodes, in: part.context, today: today))
       report.merge(
         PrivateInputs.report(on: part.context.fleet, secrets: session.secrets.path, out: session.out))
       if !part.context.fleet.hasOwnFlake {

@@ -41,7 +41,7 @@ extension FleetSchema {
   ) { FlakeReference(url: $0) != nil }
 
   private static let subdirectory = ScalarType(
-    "a relative path such as nix/server", pattern: "^[A-Za-z0-9_.][A-Za-z0-9_./-]*$"
+    "a relative path such as nix/server", pattern: Grammar.sibling.pattern
   ) {
     Grammar.relativePath.accepts($0) && Grammar.sibling.accepts($0)
   }
