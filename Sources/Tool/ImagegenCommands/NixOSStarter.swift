@@ -31,10 +31,9 @@ enum NixOSStarter {
         url: github:nix-community/disko
         ref: latest
         follows: [nixpkgs]
-      # After adding a flake, run `imagegen pin FLEETNAME --missing`. Your modules get it as inputs.NAME.
-      # agenix:
-      #   url: github:ryantm/agenix
-      #   follows: [nixpkgs]
+      # After adding a flake, run `imagegen pin FLEETNAME --missing`.
+      # Your modules get it as inputs.NAME, and programs as `nix: "NAME#PACKAGE"`.
+      # agenix: {url: "github:ryantm/agenix", follows: [nixpkgs]}
 
     # Default settings for every node. Roles and nodes can override them.
     defaults:
