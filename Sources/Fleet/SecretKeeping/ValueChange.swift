@@ -31,7 +31,10 @@ public enum SuppliedValue {
       ?? (secret.kind == .hex32 && !isHex ? "is not hexadecimal" : nil)
     {
       throw .refused(
-        "the value for \(secret.name) \(fault)", help: "declare it with `kind: given` to store any value")
+        "the value for \(secret.name) \(fault)",
+        help: secret.kind == .key32
+          ? "supply the key's 32 bytes themselves, without an encoding or a line end"
+          : "declare it with `kind: given` to store any value")
     }
     return bytes
   }

@@ -70,6 +70,9 @@ struct SecretValueCommand {
   }
 
   private func show() throws(CommandFailure) -> ExitStatus {
+    guard SecretFile(name) == nil || !arguments.flag("node") else {
+      throw .usage("\(name) names one file of the store", help: "remove --node")
+    }
     let files = if let file = SecretFile(name) { [file] } else { Array(try single().files.reversed()) }
     var bytes: [UInt8] = []
     for file in files { bytes += try fleet.attempt { () throws(SecretError) in try fleet.store.read(file) } }
