@@ -80,7 +80,10 @@ extension NodeSwitch {
 
   private func answer(within seconds: Int, _ isWanted: (NodeAnswer) -> Bool) async -> NodeAnswer? {
     await Deadline(seconds: seconds).poll {
-      (try? await shell.ask(node.host)).flatMap { isWanted($0) ? $0 : nil }
+      guard let answer = try? await shell.ask(node.host) else { return nil }
+      // The shutdown may cut an answer short.
+      let isWhole = node.system.isWholeSystem ? answer.status?.release != nil : !answer.bootID.isEmpty
+      return isWhole && isWanted(answer) ? answer : nil
     }
   }
 }

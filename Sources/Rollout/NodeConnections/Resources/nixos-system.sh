@@ -38,13 +38,13 @@ boot_changes() {
 
 # describe SERVICE:UNIT…: lines for `NodeStatus`.
 describe() {
+  describe_trial
   echo "nixos.floor $(cat $floor 2>/dev/null)"
   kept_systems | while read -r system label; do [ ! -e "$system" ] || echo "nixos.kept $system $label"; done
   echo "nixos $(running_system)"
   echo "nixos.default $(readlink -f $profile)"
   ! is_unconfirmed || echo "nixos.unconfirmed $(seconds_left)"
   boot_changes /run/current-system
-  describe_trial
   describe_lease
   describe_units "$@"
 }
