@@ -1,7 +1,9 @@
 """What NixOS's activation does to units that no profile names, and updates that need a reboot."""
 
 import json
+import os
 import re
+import signal
 
 import nixos
 import nixos_hosts
@@ -180,7 +182,7 @@ class Reboots(ModuleCase):
         for is_reset in (True, False):
             self.lab.start("imagegen deploy bare --yes --reboot needed").until(f"{FIRST}: has booted").kill()
             if is_reset:
-                self.lab.on(FIRST, "systemctl reboot --force", check=False)
+                os.kill(self.lab.process(FIRST), signal.SIGKILL)
                 eventually(lambda: len(self.boots()) == 2)
                 eventually(lambda: not re.search("unconfirmed|unknown", self.lab.run("imagegen status bare", None)))
                 self.assertEqual(self.systems(), old)

@@ -130,9 +130,16 @@ class Lab:
         self.hosts("off", node)
         self.hosts("boot", node)
 
+    def process(self, node):
+        return int((self.directory / f"{node}.pid").read_text())
+
+    def is_up(self, node):
+        """Without entering the host: its shutdown stops all processes for a moment, and nsenter would stay stopped."""
+        return pathlib.Path(f"/proc/{self.process(node)}").exists()
+
     def boot_when_down(self, node):
         """A host that reboots ends, as a container does."""
-        eventually(lambda: not self.on(node, "echo up", check=False))
+        eventually(lambda: not self.is_up(node))
         self.power_cycle(node)
 
     def fingerprint(self, node):

@@ -55,7 +55,7 @@ def firmware(lab):
 
     def watch(node):
         while not ended.wait(0.5):
-            if not lab.on(node, "echo up", check=False):
+            if not lab.is_up(node):
                 lab.hosts("off", node)
                 lab.hosts("boot", node, check=False)
 
