@@ -96,9 +96,10 @@ extension NodeShell {
     try await units(["all_units", "\(Self.calmAfter)"], on: host)
   }
 
-  /// Starts services again that were running before the rollout, and that a release which is gone has made fail.
-  public func revive(_ units: [String], on host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
-    try await command(Resource.unitStates + Self.callingArguments, ["revive"] + units, on: host)
+  /// Forgets a failed switch, and starts those of the units again that were running before the rollout.
+  public func tidyUp(reviving units: [String], on host: RemoteHost) async throws(ConnectionFailure) -> Outcome
+  {
+    try await command(Resource.unitStates + Self.callingArguments, ["tidy_up"] + units, on: host)
   }
 
   private func units(_ words: [String], on host: RemoteHost) async throws(ConnectionFailure) -> UnitStates {

@@ -87,6 +87,16 @@ class Units(ModuleCase):
         self.assertIn(f"{FIRST} failed: web.service has failed", self.lab.deploy("--resume", 1))
         self.assertEqual(self.systems(), before)
 
+    def test_a_unit_that_fails_after_its_confirmation_fails_the_rollout(self):
+        before = self.systems()
+        self.write(service("web", 'script = "until rm /run/end 2>/dev/null; do sleep 0.1; done; exit 1";'))
+        run = self.lab.start("imagegen deploy bare --yes").until(f"{FIRST}: all services ready")
+        self.lab.on(FIRST, "touch /run/end")
+        said = run.end(1)
+        self.assertIn(f"{FIRST} has failed since its update: web.service has failed", said)
+        self.lab.follow(said, "--rollback")
+        self.assertEqual(self.systems(), before)
+
     def test_the_plan_lists_what_the_activation_would_do_and_changes_nothing(self):
         def units(mark):
             return [service(name, f'{WELL} {options} restartTriggers = [ "{mark}" ];') for name, options in {
@@ -95,8 +105,8 @@ class Units(ModuleCase):
         self.write(*units("a"), service("old"))
         self.lab.deploy()
         before = self.systems()
-        self.write(*units("b"))
-        self.assertIn("restarts web.service  reloads proxy.service  stops old.service  does not restart guest.service",
+        self.write(*units("b"), service("new"))
+        self.assertIn("restarts web.service  reloads proxy.service  stops old.service  does not restart guest.service  adds new.service",
                       self.lab.run("imagegen deploy bare"))
         self.assertEqual(self.systems(), before)
 
@@ -107,7 +117,7 @@ class Hangs(ModuleCase):
     def test_a_node_goes_back_while_its_activation_waits_for_a_unit(self):
         self.write(service("web", WELL + 'after = [ "migrate.service" ];'), self.hanging)
         self.goes_back("the activation has not ended: migrate.service", "--confirm-within 15")
-        self.assertEqual(self.lab.on(FIRST, "systemctl list-jobs --no-legend"), "")
+        self.assertEqual(self.lab.on(FIRST, "systemctl list-jobs --no-legend; systemctl --failed --no-legend"), "")
 
     def test_a_node_goes_back_while_its_activation_script_hangs_and_the_operator_is_gone(self):
         before, version = self.systems(), self.lab.on(FIRST, "cat /etc/version")

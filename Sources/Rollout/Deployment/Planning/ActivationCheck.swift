@@ -50,7 +50,8 @@ struct ActivationCheck {
     guard let survey = plan.survey, let status = survey[node.name]?.status,
       let service = status.services.first(where: { status.doubted.contains($0.unit) })
     else { return Report() }
-    let message = "runs \(service.unit), which fails its health check: \(service.reason ?? "")"
+    let message =
+      "runs \(service.unit), which fails its health check before the update: \(service.reason ?? "")"
     for group in node.groups
     where survey.service(of: group, on: node) == .doubtful
       && !plan.choices.interrupted.contains(group.name.value)
@@ -69,7 +70,7 @@ struct ActivationCheck {
     }
     return node.finding(
       RolloutRules.unhealthy, message,
-      help: "check `health` of the service: the node goes back unless its new system passes",
+      help: "correct `health` of the service, unless it is meant for the new system",
       severity: .warning)
   }
 }

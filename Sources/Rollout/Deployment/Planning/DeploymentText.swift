@@ -72,7 +72,7 @@ extension DeploymentPlan {
     }
     let lists = [
       ("restarts", step.restarts), ("reloads", step.reloads), ("stops", step.stops),
-      ("does not restart", step.activation?.skips ?? []),
+      ("does not restart", step.activation?.skips ?? []), ("adds", step.system?.addedUnits ?? []),
     ]
     for (verb, units) in lists where !units.isEmpty {
       cells.append("\(verb) \(units.joined(separator: ", "))")
@@ -116,7 +116,7 @@ extension DeploymentPlan {
       "release": step.target.isEmpty ? nil : .string(step.target), "restarts": .strings(step.restarts),
       "reloads": .strings(step.reloads), "stops": .strings(step.stops),
       "restartsKnown": .bool(step.knowsRestarts), "files": .strings(step.files),
-      "boot": step.bootValue,
+      "adds": step.system.map { .strings($0.addedUnits) }, "boot": step.bootValue,
       "deployed": step.answer?.history.activation?.json,
       "stayingSecrets": step.rollback == nil ? nil : .strings(step.stayingSecrets),
       "restoredSecrets": step.rollback == nil ? nil : .strings(step.restoredSecrets),

@@ -41,8 +41,9 @@ struct DeploymentRun: Sendable {
     let waves = plan.rollout.waves
     for (index, wave) in waves.enumerated() where !report.hasErrors {
       if waves.count > 1 { context.talk.tell("step \(index + 1) of \(waves.count): \(wave.nodes.listed)") }
-      report.merge(await change(wave))
+      report.merge(await change(wave, after: waves[..<index]))
     }
+    if !report.hasErrors { report.merge(await relapses(in: waves.dropLast())) }
     for (task, node) in plan.finalTasks where !report.hasErrors {
       report.merge(await context.run(task, on: node))
     }
@@ -61,7 +62,14 @@ struct DeploymentRun: Sendable {
     return report
   }
 
-  private func change(_ wave: RolloutPlan.Wave) async -> Report {
+  /// A release may fail only after its confirmation. Nothing of the kind holds up a rollback.
+  private func relapses(in waves: ArraySlice<RolloutPlan.Wave>) async -> Report {
+    guard plan.choices.goal != .rollback, !HostInterruption.isWanted else { return Report() }
+    let done = waves.flatMap(\.nodes).compactMap { plan.steps[$0] }.filter { !$0.isFirst }
+    return Report(await FleetSurvey.each(done.map(\.node)) { await switches[$0.name]?.relapse() ?? Report() })
+  }
+
+  private func change(_ wave: RolloutPlan.Wave, after earlier: ArraySlice<RolloutPlan.Wave>) async -> Report {
     let steps = wave.nodes.compactMap { plan.steps[$0] }
     let nodes = steps.map(\.node)
     var report = Report()
@@ -70,7 +78,9 @@ struct DeploymentRun: Sendable {
         report.merge(await context.run(task, on: step.node))
       }
     }
-    if !report.hasErrors { report = await gate(nodes) }
+    guard !report.hasErrors else { return report }
+    report = await relapses(in: earlier)
+    report.merge(await gate(nodes, waits: !report.hasErrors))
     guard !report.hasErrors else { return report }
     // Nodes of one wave may wait for each other, so none waits for its turn.
     report = await context.each(nodes, width: 256) { node throws(ConnectionFailure) in
@@ -108,14 +118,14 @@ struct DeploymentRun: Sendable {
   }
 
   /// Waits until the nodes' groups can spare them: what the plan found may have changed since.
-  private func gate(_ nodes: [DeploymentNode]) async -> Report {
+  private func gate(_ nodes: [DeploymentNode], waits: Bool = true) async -> Report {
     guard let first = nodes.first else { return Report() }
     let groups = nodes.flatMap { plan.steps[$0.name]?.restartingGroups ?? [] }
     let voters = Set(groups.flatMap(\.voters).map(\.value))
     // The plan does without the voters that were silent, and each question would wait for them again.
     let asked = plan.nodes.filter { voters.contains($0.name) && plan.survey?[$0.name] != nil }
     var refusal: RolloutPlan.Refusal?
-    let deadline = Deadline(seconds: context.choices.confirmation(of: first) / 2)
+    let deadline = Deadline(seconds: waits ? context.choices.confirmation(of: first) / 2 : 0)
     _ = await context.talk.waiting(first.name, for: "the other voters") {
       await deadline.poll { () -> Bool? in
         refusal = await self.refusal(toSpare: nodes, in: groups, asking: asked)

@@ -22,7 +22,7 @@ struct NodeSwitch: Sendable {
   }
 
   /// Seconds for which services that have restarted must stay ready.
-  private static let steadiness = 5
+  static let steadiness = 5
 
   /// Brings the release. A copy that was cut off goes on where it was.
   func stage() async throws(ConnectionFailure) -> Report {
@@ -96,13 +96,15 @@ struct NodeSwitch: Sendable {
   /// Waits for the profile's services, then for the other units.
   ///
   /// - Parameter waited: Seconds that the switch has used of the time that the operator has granted.
-  func health(seconds: Int, waited: Int = 0) async throws(ConnectionFailure) -> NodeShell.Outcome {
+  func health(seconds: Int, waited: Int = 0, steady: Int = NodeSwitch.steadiness)
+    async throws(ConnectionFailure) -> NodeShell.Outcome
+  {
     let left = context.choices.confirmWithin.map { max($0 - waited, Self.steadiness) } ?? seconds
     context.talk.update(node.name, reason: "its services to stay ready", isNews: false)
     let deadline = Deadline(seconds: seconds + Self.steadiness)
     let services = try await updater.health(
       HealthWait(
-        seconds: max(1, min(seconds, left)), steady: step.restartingServices == [] ? 0 : Self.steadiness,
+        seconds: max(1, min(seconds, left)), steady: step.restartingServices == [] ? 0 : steady,
         listener: show))
     guard services.isDone else { return services }
     return try await watch.wait(until: deadline, steadiness: Self.steadiness)

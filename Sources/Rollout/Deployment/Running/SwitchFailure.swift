@@ -52,20 +52,41 @@ extension NodeSwitch {
         RolloutRules.lost, "could not go back: \(reason); \(active)",
         help: node.system.stuckHelp(context.next))
     }
-    if !step.isFirst { await watch.revive() }
+    await watch.tidyUp()
     let again = "then run `\(context.next.again)`"
     let help =
       suspect.map { "\($0.cause); \($0.remedy), \(again)" }
-      ?? problem.outcome?.refusals.first?.help(context.next) ?? "fix the cause, \(again)"
+      ?? problem.outcome?.refusals.first?.help(context.next) ?? "\(remedy(for: units)), \(again)"
     let back =
       step.isFirst || context.choices.goal != .release
       ? "" : "; or take back the other nodes with `\(context.next.command("deploy", "--rollback", "--yes"))`"
     return node.finding(
-      RolloutRules.failed, "failed: \(reason); \(active)", help: help + waiver(for: problem) + back)
+      RolloutRules.failed, "failed: \(reason); \(active)", help: help + waiver(for: problem.outcome) + back)
   }
 
-  private func waiver(for problem: SwitchProblem) -> String {
-    guard let outcome = problem.outcome, outcome.isAboutOtherUnits,
+  /// Says if a node that is done is no longer well. Whether the rollout can do without a silent one is for its groups to say.
+  func relapse() async -> Report {
+    let outcome = await context.talk.waiting(node.name, for: "its services") {
+      try? await health(seconds: window / 2, steady: 0)
+    }
+    guard let outcome, !outcome.isDone else { return Report() }
+    _ = await showJournal(of: outcome.units, until: nil)
+    let back =
+      step.action == .install
+      ? "if the release is at fault, run `\(context.next.command("deploy", "--rollback", "--yes"))`; otherwise "
+      : ""
+    return node.finding(
+      RolloutRules.unhealthy, "has failed since its update: \(outcome.message)",
+      help: back + "repair the node, then run `\(context.next.again)`")
+  }
+
+  private func remedy(for units: [String]) -> String {
+    step.rollback != nil && units.contains(where: node.profile.existingUnits.contains)
+      ? "restore the service's earlier `health` if that has changed, or fix the cause" : "fix the cause"
+  }
+
+  private func waiver(for outcome: NodeShell.Outcome?) -> String {
+    guard let outcome, outcome.isAboutOtherUnits,
       node.services(withUnits: outcome.units).isEmpty
     else { return "" }
     let options = outcome.units.map { " --allow-failed " + shellWord($0) }.joined()

@@ -53,12 +53,9 @@ final class UnitWatch: Sendable {
   }
 
   /// After the way back. A unit that stayed down would also pass for one that is failing anyway in the next rollout.
-  func revive() async {
-    guard let units = try? await troubles().filter({ $0.value != .starting }).map(\.key), !units.isEmpty
-    else {
-      return
-    }
-    _ = try? await context.shell.revive(units, on: step.node.host)
+  func tidyUp() async {
+    let broken = step.isFirst ? nil : try? await troubles().filter { $0.value != .starting }
+    _ = try? await context.shell.tidyUp(reviving: broken?.map(\.key) ?? [], on: step.node.host)
   }
 
   private func troubles() async throws(ConnectionFailure) -> [(key: String, value: UnitStates.Trouble)] {

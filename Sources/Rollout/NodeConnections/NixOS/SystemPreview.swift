@@ -38,6 +38,8 @@ public struct SystemPreview: Hashable, Sendable {
   public let bootsOnce: Bool
   /// Whether a system that has booted can reboot into the previous one without the operator.
   public let countsDown: Bool
+  /// Units that a target wants from now on.
+  public let addedUnits: [String]
   /// Those of the units in question that the system does not have.
   public let missingUnits: [String]
 
@@ -49,6 +51,7 @@ public struct SystemPreview: Hashable, Sendable {
     activation = status == "0" ? Activation(lists["said"] ?? []) : nil
     said = Array((lists["said"] ?? []).filter { !$0.isEmpty }.suffix(10))
     (bootChanges, missingUnits) = (lists["reboot"] ?? [], lists["lacks"] ?? [])
+    addedUnits = Set(lists["adds"] ?? []).sorted()
     (bootsOnce, countsDown) = (values["boots"] != nil, values["counts"] != nil)
     // As NixOS does it: only what both systems name counts.
     let next = Self.fixtures(of: "next", in: values)

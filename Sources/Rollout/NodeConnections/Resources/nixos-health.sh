@@ -12,7 +12,7 @@ probe_dns() {
   command -v host >/dev/null || { echo 'host is not installed'; return 1; }
   found=$(host -W 2 -t A -p "$2" "${3%.}." "$1" 2>&1 | sed -n 's/.* has address //p')
   [ -n "$found" ] || { echo "port $2 has no address for $3"; return 1; }
-  [ $# = 3 ] || echo "$found" | grep -qxF "$4" || { echo "$3 is not $4"; return 1; }
+  [ $# = 3 ] || echo "$found" | grep -qxF "$4" || { echo "$3 is $(echo "$found" | paste -s -d ,), not $4"; return 1; }
 }
 
 probe_command() {
@@ -71,7 +71,7 @@ describe_units() {
 # steady LIMIT SECONDS new|earlier SERVICE:UNIT…: waits up to LIMIT seconds until all are ready for SECONDS without a break.
 # An earlier system may lack services of the profile.
 steady() {
-  end=$(($(uptime_seconds) + $1)) seconds=$2 age=$3 since='' breaks=0 told=''
+  end=$(($(uptime_seconds) + $1)) seconds=$2 age=$3 since='' breaks=0 given_up=0 told=''
   shift 3
   while :; do
     failed=
@@ -86,7 +86,9 @@ steady() {
       [ -z "$since" ] || breaks=$((breaks + 1))
       since=
       [ $breaks -lt 3 ] || { say ERROR 'not steady:' "$failed" "$reason"; return 1; }
-      [ "$now" -lt $end ] || { say ERROR 'not ready:' "$failed" "$reason"; return 1; }
+      # systemd does not start a failed unit again, but one that requires it may.
+      if systemctl is-failed --quiet -- "$failed"; then given_up=$((given_up + 1)); else given_up=0; fi
+      [ "$now" -lt $end ] && [ $given_up -lt 15 ] || { say ERROR 'not ready:' "$failed" "$reason"; return 1; }
       [ "$told" = "$failed $reason" ] || say INFO 'waiting for' "$failed" "$reason"
       told="$failed $reason"
     fi

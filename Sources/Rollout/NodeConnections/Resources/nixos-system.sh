@@ -74,6 +74,10 @@ preview() {
   fixtures now /run/current-system
   fixtures next "$system"
   boot_changes "$system"
+  # The dry run is silent about new units.
+  for link in "$system"/etc/systemd/system/*.target.wants/*; do
+    [ ! -e "$link" ] || [ -e "/run/current-system${link#"$system"}" ] || printf 'adds %s\n' "${link##*/}"
+  done
   ! can_boot_once || echo 'boots once'
   ! can_count_down_after_boot || echo 'counts down'
   for unit; do may_have_unit "$system" "$unit" || printf 'lacks %s\n' "$unit"; done

@@ -25,8 +25,9 @@ units_before() {
   (umask 077 && printf '%s\n' "$states" >$units_copy) 2>/dev/null || rm -f $units_copy 2>/dev/null || :
 }
 
-# revive UNIT…: only daemons that were running. A job that has failed half way may not be safe to repeat.
-revive() {
+# tidy_up UNIT…: starts only daemons that were running. A job that has failed half way may not be safe to repeat.
+tidy_up() {
+  systemctl reset-failed imagegen-deploy.service 2>/dev/null
   for unit; do
     UNIT=$unit awk -v RS= 'index("\n" $0 "\n", "\nId=" ENVIRON["UNIT"] "\n")' $units_copy | grep -qx SubState=running || continue
     systemctl reset-failed -- "$unit" && systemctl start --no-block -- "$unit"
