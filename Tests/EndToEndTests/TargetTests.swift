@@ -98,11 +98,12 @@ import Testing
     // It writes results as `build` does.
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
-    together without yes at-once recover-secret replace-key restore-secret start-anew \
+    together without yes allow-failed at-once recover-secret replace-key restore-secret start-anew \
     dry-run install kexec wipe
     """,
-    "rollback":
-      "NODE all at-once canary confirm-within fleet interrupt out pin reboot secrets skip together without yes",
+    "rollback": """
+    NODE all allow-failed at-once canary confirm-within fleet interrupt out pin reboot secrets skip together without yes
+    """,
     "history": "NODE all fleet out secrets",
     "status": "FLEET out secrets", "run": "NODE TASK command out secrets",
     "serve": "address from interface localaddr out secrets segment", "schema": "out secrets",
