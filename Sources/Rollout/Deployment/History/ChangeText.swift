@@ -43,3 +43,12 @@ extension Sequence {
       .map { $0.map(\.element) }
   }
 }
+
+extension NodeHistory {
+  /// A release's version. A system of the user's flake has only a hash, so its commit follows.
+  func label(of release: NodeStatus.Release) -> String {
+    guard release.sequence == nil else { return release.version }
+    guard let change = deployment(of: release) else { return "\(release.version) (no rollout recorded)" }
+    return release.version + (change.commit.map { " (commit \($0.text))" } ?? "")
+  }
+}

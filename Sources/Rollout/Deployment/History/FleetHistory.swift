@@ -35,7 +35,7 @@ public struct FleetHistory: Sendable {
   public var text: String {
     let states = nodes.map { node in
       let active = node.answer.status?.release?.version ?? "no release"
-      let kept = node.kept.map(\.version).joined(separator: ", ")
+      let kept = node.kept.map(node.answer.history.label).joined(separator: ", ")
       return (
         name: node.name, text: "\(active) is active" + (kept.isEmpty ? "" : "; kept for a rollback: \(kept)")
       )

@@ -44,7 +44,8 @@ extension FleetDeployment {
         continue
       }
       guard moving.contains(node.name), !node.identityFindings(answer).hasErrors else { continue }
-      report.merge(obstacle(on: node, to: targets[node.name], wanted: wanted, kept: kept[node.name]))
+      report.merge(
+        obstacle(on: node, to: targets[node.name], wanted: wanted, kept: kept[node.name], answer.history))
       if let target = targets[node.name] { report.merge(revival(on: node, by: target, answer.history)) }
     }
     return targets
@@ -69,7 +70,8 @@ extension FleetDeployment {
   }
 
   private func obstacle(
-    on node: DeploymentNode, to target: RollbackTarget?, wanted: String, kept: [RollbackTarget]?
+    on node: DeploymentNode, to target: RollbackTarget?, wanted: String, kept: [RollbackTarget]?,
+    _ history: NodeHistory
   ) -> Report {
     guard let kept else {
       return node.finding(
@@ -77,10 +79,15 @@ extension FleetDeployment {
         help: "run `imagegen-install releases` on the node to see why")
     }
     guard let target else {
-      let versions = kept.filter { $0.details?.problem == nil }.map(\.release.version).joined(separator: ", ")
+      let usable = kept.filter { $0.details?.problem == nil }.map(\.release)
+      let versions = RolloutTalk.printable(usable.map(history.label).joined(separator: ", "))
+      // No commit leads to a system that the node had before its first rollout.
+      let stepwise =
+        fleet.hasOwnFlake && usable.contains { history.deployment(of: $0) == nil }
+        ? "run `\(next.command("rollback"))`, which goes back one system each time; or " : ""
       return node.finding(
         HistoryRules.notKept, "does not keep \(wanted)" + (versions.isEmpty ? "" : ", only \(versions)"),
-        help: redeployment + "; or leave the node out with --without \(node.name)")
+        help: stepwise + redeployment + "; or leave the node out with --without \(node.name)")
     }
     guard let problem = target.details?.problem else { return Report() }
     return node.finding(

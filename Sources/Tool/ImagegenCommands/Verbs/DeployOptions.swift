@@ -65,6 +65,13 @@ struct DeployOptions {
     let last = arguments.operands.last ?? ""
     let hasVersion =
       arguments.verb == "rollback" && (last.contains(".") || Self.isHash(last) && !isKnown(last))
+    if arguments.verb == "rollback", !hasVersion, let name = last.split(separator: "/").last,
+      Name(String(name)) == nil
+    {
+      throw .usage(
+        "`\(last)` is not a node, a version or a commit's hash",
+        help: "run `imagegen history` to see what the nodes can return to")
+    }
     version = hasVersion ? arguments.operands.last : nil
     nodes = try NodeOperands(Array(arguments.operands.dropLast(hasVersion ? 1 : 0)), arguments)
     if nodes.isImplied, arguments.verb == "deploy" || isAnswered {
