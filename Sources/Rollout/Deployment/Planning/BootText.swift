@@ -3,11 +3,13 @@ internal import NodeConnections
 
 /// What a plan says of the reboot of a NixOS node, and of its way back.
 extension DeploymentStep {
+  /// Parts of the next system that wait for a reboot, which this rollout does not do.
+  var dueBootChanges: [String] { isTrialBoot || mayReboot ? [] : system?.bootChanges ?? [] }
+
   var bootCells: [String] {
     guard let system, isTrialBoot else {
       if mayReboot { return node.system.isWholeSystem ? ["a failure needs the console"] : [] }
-      let parts = system?.bootChanges ?? []
-      return parts.isEmpty ? [] : ["reboot due for \(parts.joined(separator: ", "))"]
+      return dueBootChanges.isEmpty ? [] : ["reboot due for \(dueBootChanges.joined(separator: ", "))"]
     }
     let reasons = system.inhibitors + system.bootChanges.map { "new \($0)" }
     let why = reasons.isEmpty ? "" : " (\(RolloutTalk.printable(PlanCheck.some(reasons))))"

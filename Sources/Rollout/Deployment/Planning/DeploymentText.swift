@@ -30,6 +30,9 @@ extension DeploymentPlan {
       text +=
         "restarts are not known for \(Self.count(unknown, "node")): all services count as restarting there\n"
     }
+    if steps.values.contains(where: { !$0.dueBootChanges.isEmpty }) {
+      text += "no node reboots unless you add --reboot needed\n"
+    }
     for (task, node) in finalTasks { text += "then: task \(task.name) on \(node.name)\n" }
     if !unchanged.isEmpty { text += "unchanged: \(unchanged.listed)\n" }
     return text + notes.map { $0 + "\n" }.joined() + secretCosts.map { "cost: \($0)\n" }.joined()
@@ -76,6 +79,9 @@ extension DeploymentPlan {
     ]
     for (verb, units) in lists where !units.isEmpty {
       cells.append("\(verb) \(units.joined(separator: ", "))")
+    }
+    if step.activation != nil, step.restarts.isEmpty, step.reloads.isEmpty {
+      cells.append("its dry run restarts nothing")
     }
     cells += tasks(before: step).map { "after task \($0.name)" }
     if step.mayReboot, step.action != .reboot {

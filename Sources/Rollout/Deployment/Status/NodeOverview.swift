@@ -49,7 +49,7 @@ struct NodeOverview {
       members += secrets.members
       notes += secrets.notes
       report.merge(secrets.report)
-      if answer.needsReboot { add("rebootDue", .bool(true), note: "reboot due") }
+      if answer.needsReboot { add("rebootDue", .bool(true), note: "reboot due (deploy --reboot needed)") }
     }
   }
 
