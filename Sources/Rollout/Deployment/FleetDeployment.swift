@@ -102,7 +102,8 @@ public struct FleetDeployment: Sendable {
     var record = RunRecord(plan, of: plan.nodes + nodes.filter { !planned.contains($0.name) })
     let recorded = plan.checkout.newRun(continuing: plan.choices.goal == .release ? record.rollout : nil)
     record.rollout = recorded.rollout
-    let (context, supplies) = try begin(plan.choices, talk: talk, recordedRun: recorded.id)
+    let (context, supplies) = try begin(
+      plan.choices, talk: talk, recordedRun: recorded.id, opener: plan.opener(in: fleet))
     let run = DeploymentRun(plan, context)
     // New secrets and reboots do not hide which release can be taken back.
     let isRecorded = plan.steps.values.contains { $0.action == .install } || !plan.finalTasks.isEmpty
@@ -131,7 +132,7 @@ public struct FleetDeployment: Sendable {
   }
 
   /// Prepares to change nodes. From here on, Ctrl-C ends the run between two steps.
-  func begin(_ choices: DeploymentChoices, talk: RolloutTalk, recordedRun: String? = nil)
+  func begin(_ choices: DeploymentChoices, talk: RolloutTalk, recordedRun: String? = nil, opener: Name? = nil)
     throws(CommandFailure)
     -> (RunContext, Supplies)
   {
@@ -145,7 +146,8 @@ public struct FleetDeployment: Sendable {
     }
     return (
       RunContext(
-        shell: shell, next: next, name: runName, choices: choices, talk: talk, recordedRun: recordedRun),
+        shell: shell, next: next, name: runName, choices: choices, talk: talk, recordedRun: recordedRun,
+        opener: opener),
       supplies
     )
   }

@@ -19,10 +19,20 @@ public struct NextCommands: Sendable {
   public var again: String { line(words) }
 
   /// The same without a decision, such as `--without`.
-  func dropping(_ option: String) -> NextCommands {
-    let dropped = Set(decisions.indices.filter { decisions[$0] == option }.flatMap { [$0, $0 + 1] })
+  ///
+  /// - Parameter values: Those of its values that go; `nil` for all.
+  func dropping(_ option: String, _ values: [String]? = nil) -> NextCommands {
+    let starts = decisions.indices.dropLast().filter {
+      decisions[$0] == option && values?.contains(decisions[$0 + 1]) != false
+    }
+    let dropped = Set(starts.flatMap { [$0, $0 + 1] })
     let kept = decisions.indices.filter { !dropped.contains($0) }.map { decisions[$0] }
     return NextCommands(fleet: fleet, words: words, places: places, decisions: kept)
+  }
+
+  /// The same without the `--without` of these nodes.
+  func including(_ nodes: [String]) -> NextCommands {
+    dropping("--without", nodes.flatMap { [$0, "\(fleet)/\($0)"] })
   }
 
   /// A verb for the whole fleet.

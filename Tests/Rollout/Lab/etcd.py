@@ -71,7 +71,8 @@ class Basics(EtcdCase):
         self.assertIn("RO020]: node02 failed", said)
         self.assertRegex(said, r"node02: \| .*nonsense")
         self.assertEqual((self.lab.versions(), self.starts()[::2]), (versions, before[::2]))
-        self.assertIn("nothing to take back", self.lab.follow(said, "--rollback"))
+        self.assertNotIn("--rollback", said)
+        self.assertIn("nothing to take back", self.lab.deploy("--rollback"))
 
 
 class Life(EtcdCase):

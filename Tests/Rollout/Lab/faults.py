@@ -310,7 +310,8 @@ class Release(FaultCase):
         self.add_saboteur(start, stop)
         said = self.fails("node02 failed", f"release {self.old[1]} is active")
         self.assertEqual((self.lab.versions(), self.starts()[::2]), (self.old, self.before[::2]))
-        self.lab.follow(said, "--rollback")
+        self.assertNotIn("--rollback", said)
+        self.lab.deploy("--rollback")
 
     def test_22_health_flaps(self):
         flapping = "ready: {command: [/bin/sh, -c, 'rm /run/flap || ! touch /run/flap'], quorum: etcd}"

@@ -98,6 +98,8 @@ class Rollouts(FlakeCase):
         self.assertRegex(lab.run("imagegen status prod"), rf"(?s)3 of 3 voters ready.*commit {commit}\n")
         self.assertRegex(lab.run("imagegen history"), rf"deploy .* {commit} .* done")
         self.assertEqual(lab.run("imagegen run node03 -c 'uname -n'"), "node03\n")
+        self.assertRegex(lab.run("imagegen rollback prod 0123abc", 1),
+                         r"RO040.* only \w{8} \(no rollout recorded\)\n  help: run `imagegen rollback prod`")
 
         self.assertEqual(self.each("find /etc /usr/local /var/lib /run -name imagegen-install -o -path /etc/imagegen"), [""] * 3)
         self.assertEqual([lab.fingerprint(node) for node in NODES], keys)
@@ -115,10 +117,30 @@ class Rollouts(FlakeCase):
                 before, started = self.systems(), self.invocations()
                 self.commit(f'systemd.services.web = {{ script = "exit 1"; {policy} }};')
                 with self.majority():
-                    self.assertRegex(self.lab.deploy(status=1), r"RO020.*web\.service")
+                    said = self.lab.deploy(status=1)
+                self.assertRegex(said, r"RO020.*web\.service")
+                self.assertNotIn("--rollback", said)
                 self.assertEqual(self.systems(), before)
                 self.assertEqual(self.restarted(started), 1)
                 self.assertEqual(self.each("systemctl is-active web"), ["active"] * 3)
+
+    def test_the_plan_says_what_a_switch_leaves_undone(self) -> None:
+        self.commit('environment.etc.note.text = "new";', restarts=False)
+        said = self.lab.run("imagegen deploy prod")
+        self.assertEqual(said.count("its dry run restarts nothing"), 3)
+        self.assertNotIn("--reboot", said)
+        self.commit('boot.kernelParams = [ "quiet" ];')
+        said = self.lab.run("imagegen deploy prod")
+        self.assertIn("no node reboots unless you add --reboot needed", said)
+        self.assertNotIn("restarts nothing", said)
+        self.assertNotIn("no node reboots", self.lab.run("imagegen deploy prod --reboot needed"))
+
+    def test_the_command_after_a_repair_includes_the_repaired_node(self) -> None:
+        self.commit()
+        self.lab.on("node03", "systemctl stop etcd")
+        self.addCleanup(self.lab.on, "node03", "systemctl start etcd")
+        for word in ("node03", "prod/node03"):
+            self.assertIn("repair node03, then run `imagegen deploy prod`", self.lab.run(f"imagegen deploy prod --without {word}", 1))
 
 
 class Operators(FlakeCase):
@@ -143,7 +165,9 @@ class Operators(FlakeCase):
             commit = self.commit(f"environment.etc.note.text = {text};", restarts=False)
             self.lab.deploy()
             states.append((commit, self.systems()))
-        self.assertIn("RO040", self.lab.run("imagegen rollback prod 0123abc --yes", 1))
+        self.assertRegex(self.lab.run("imagegen rollback prod 0123abc --yes", 1), rf"RO040.*\(commit {states[0][0]}\)")
+        self.assertRegex(self.lab.run("imagegen history"), rf"kept for a rollback: .*\(commit {states[1][0]}\)")
+        self.assertIn("is not a node, a version or a commit's hash", self.lab.run("imagegen rollback prod HEAD~1", 2))
         self.lab.run(f"imagegen rollback prod {states[1][0][:7]} --yes")
         self.assertEqual(self.systems(), states[1][1])
         self.assertIn("1 node returned", self.lab.run("imagegen rollback prod --yes"))

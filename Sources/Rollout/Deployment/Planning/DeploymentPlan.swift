@@ -93,6 +93,14 @@ public struct DeploymentPlan: Sendable {
     choices.goal == .release && survey != nil && choices.nodes.count == fleet.roster.count
   }
 
+  /// The node that changes first and alone, if all others of the fleet are still to follow.
+  func opener(in fleet: Fleet) -> Name? {
+    guard steps.values.count(where: \.bringsOtherRelease) == fleet.roster.count,
+      let first = rollout.waves.first?.nodes, first.count == 1
+    else { return nil }
+    return first.first
+  }
+
   /// Whether there is nothing to do.
   public var isEmpty: Bool { steps.isEmpty && finalTasks.isEmpty }
 }

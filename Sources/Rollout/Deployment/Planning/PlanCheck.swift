@@ -198,6 +198,7 @@ struct PlanCheck {
       let down = refusal.down.listed
       let verb = refusal.down.count == 1 ? "is" : "are"
       let need = "group \(refusal.group) needs \(refusal.majority) of \(refusal.size) voters"
+      let repair = "repair \(down), then run `\(next.including(refusal.down.map(\.description)).again)`"
       let (message, help) =
         if refusal.kind == .start {
           (
@@ -207,7 +208,7 @@ struct PlanCheck {
         } else if refusal.kind == .grow, !down.isEmpty {
           (
             "\(need) while \(refusal.node) joins: \(down) \(verb) down",
-            "repair \(down), then run `\(next.again)`"
+            repair
           )
         } else if refusal.unnamed > 0 {
           (
@@ -223,7 +224,7 @@ struct PlanCheck {
         } else {
           (
             "\(need) and cannot spare \(refusal.node): \(down) \(verb) down",
-            "repair \(down), then run `\(next.again)`"
+            repair
           )
         }
       report.add(

@@ -13,6 +13,8 @@ struct RunContext: Sendable {
   let talk: RolloutTalk
   /// Names the run in the nodes' history.
   var recordedRun: String?
+  /// The node that gets the release while no other one can have it.
+  var opener: Name?
 
   func tell(_ node: DeploymentNode, _ text: String) { talk.tell("\(node.name): \(text)") }
 

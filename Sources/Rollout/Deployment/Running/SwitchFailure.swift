@@ -58,7 +58,7 @@ extension NodeSwitch {
       suspect.map { "\($0.cause); \($0.remedy), \(again)" }
       ?? problem.outcome?.refusals.first?.help(context.next) ?? "\(remedy(for: units)), \(again)"
     let back =
-      step.isFirst || context.choices.goal != .release
+      step.isFirst || context.choices.goal != .release || context.opener == node.name
       ? "" : "; or take back the other nodes with `\(context.next.command("deploy", "--rollback", "--yes"))`"
     return node.finding(
       RolloutRules.failed, "failed: \(reason); \(active)", help: help + waiver(for: problem.outcome) + back)
