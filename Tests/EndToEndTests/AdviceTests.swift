@@ -111,7 +111,9 @@ import Testing
   }
 
   private static func toolHas(_ option: String, in verbs: [String]? = nil) -> Bool {
-    let commands = ToolTable.tool.commands.filter { verbs?.contains($0.name) ?? true }
+    let commands = ToolTable.tool.allCommands.filter {
+      verbs?.contains(String($0.name.prefix { $0 != " " })) ?? true
+    }
     let options = commands.flatMap(\.options) + (commands.isEmpty ? [] : ToolTable.tool.common)
     return option == "--help" || options.contains { "--" + $0.long == option }
   }

@@ -47,10 +47,10 @@ import Testing
       }
       try place.require(
         "publish", "plasmacloud/node01", "--to", "pxe", "--kernel", "kernel", "--modules", "modules/6.1.0")
-      for command in ToolTable.tool.commands {
+      for command in ToolTable.tool.allCommands {
         let ways = try #require(Self.prints[command.name], "say in this file what \(command.name) prints")
         for way in ways + ["--help"] {
-          let words = [command.name] + way.split(separator: " ").map(String.init)
+          let words = (command.name + " " + way).split(separator: " ").map(String.init)
           #expect(try !place.run(words).output.isEmpty, "\(words) prints nothing")
           let result = try HostProgram.run(
             ["sh", "-c", "exec \"$@\" >/dev/full", "sh", place.program] + words, directory: place.folder)

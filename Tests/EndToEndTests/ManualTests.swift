@@ -141,9 +141,16 @@ import Testing
         guard let verb = words.dropFirst().first(where: { !$0.hasPrefix("-") }), verb != verb.uppercased()
         else { continue }
         count += 1
-        let text = try read([words[0], verb])
+        var text = try read([words[0], verb])
+        // Behind a noun, the verbs say which options there are.
+        var path = [words[0], verb]
+        for word in words.drop(while: { $0 != verb }).dropFirst().prefix(while: { !$0.hasPrefix("-") })
+        where text.contains("\nCommands:\n") && word != word.uppercased() {
+          path.append(word)
+          text = try read(path)
+        }
         #expect(!text.isEmpty, "\(page.path): \(command): no such command")
-        for option in words.dropFirst() where option.hasPrefix("--") {
+        for option in words.dropFirst().prefix(while: { $0 != "--" }) where option.hasPrefix("--") {
           let name = option.prefix { $0 != "=" }
           #expect(text.contains(name), "\(page.path): \(command): no option \(name)")
         }

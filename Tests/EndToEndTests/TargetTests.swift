@@ -112,10 +112,10 @@ import Testing
 
   @Test func `every option is known to write or not`() {
     let common = Set(Self.words(of: ""))
-    for command in ToolTable.tool.commands {
+    for command in ToolTable.tool.allCommands {
       let all = ToolTable.tool.options(of: command).map { "--" + $0.long } + command.operands.map(\.name)
       let writing = Self.writers.map(\.option).filter { $0.hasPrefix(command.name + " ") }
-        .map { String($0.dropFirst(command.name.count + 1)) }
+        .map { String($0.dropFirst(command.name.count + 1)) }.filter { !$0.contains(" ") }
       let known = common.union(Self.words(of: command.name)).union(writing)
       #expect(Set(all).subtracting(known) == [], "\(command.name): say in this file whether it writes")
       #expect(

@@ -22,12 +22,12 @@ struct BashCompletion {
         "  for ((i = 1; i < COMP_CWORD; i++)); do",
         "    case ${COMP_WORDS[i]} in",
       ] + skip + [
-        "      -*|=) ;;",
-        "      *) verb=${COMP_WORDS[i]}; break ;;",
+        "      -*|=) ;;"
+      ] + verbSearch + [
         "    esac",
         "  done",
         "  case $verb in",
-      ] + tool.commands.flatMap(branch) + [
+      ] + tool.commands.flatMap(branches) + [
         "  *)"
       ] + values(of: tool.options(of: nil)) + [
         "    if [[ $cur == -* ]]; then",
@@ -43,16 +43,39 @@ struct BashCompletion {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  private func branch(of command: CommandSpec) -> [String] {
+  /// Sets `verb` to the first operand, and behind a noun to noun and verb. A noun that takes the program's commands is
+  /// dropped before them.
+  private var verbSearch: [String] {
+    let nouns = tool.commands.filter(\.isNoun)
+    guard !nouns.isEmpty else { return ["      *) verb=${COMP_WORDS[i]}; break ;;"] }
+    let drops = nouns.compactMap { noun -> String? in
+      let others = tool.under(noun).commands.map { ShellWord.quoted("\(noun.name) \($0.name)") }
+      return others.isEmpty
+        ? nil : "        case $verb in \(others.joined(separator: "|"))) verb=${COMP_WORDS[i]} ;; esac"
+    }
+    return ["      *)", "        verb=${verb:+$verb }${COMP_WORDS[i]}"] + drops
+      + [
+        "        case $verb in \(nouns.map(\.name).joined(separator: "|"))) ;; *) break ;; esac",
+        "        ;;",
+      ]
+  }
+
+  private func branches(of command: CommandSpec) -> [String] {
+    command.qualifiedSubcommands.flatMap { branch(ShellWord.quoted($0.name), $0) }
+      + branch(command.name, command, verbs: tool.verbs(of: command).map(\.name))
+      + (command.isNoun && command.runsAlone ? branch("'\(command.name) '*", command) : [])
+  }
+
+  private func branch(_ pattern: String, _ command: CommandSpec, verbs: [String] = []) -> [String] {
     let options = tool.options(of: command)
-    var lines = ["  \(command.name))"] + values(of: options)
+    var lines = ["  \(pattern))"] + values(of: options)
     lines += [
       "    if [[ $cur == -* ]]; then",
       "      \(reply(words: options.flatMap(\.spellings)))",
     ]
-    if let operand = command.operands.first.flatMap({ reply(kinds($0)) }) {
-      lines += ["    else", "      \(operand)"]
-    }
+    var replies = command.operands.prefix(1).compactMap { reply(kinds($0)) }
+    if !verbs.isEmpty { replies.append(reply(words: verbs, into: "-O \"${#COMPREPLY[@]}\" COMPREPLY")) }
+    if !replies.isEmpty { lines += ["    else"] + replies.map { "      " + $0 } }
     return lines + ["    fi", "    ;;"]
   }
 
@@ -74,7 +97,7 @@ struct BashCompletion {
     }
   }
 
-  private func reply(words: [String]) -> String {
-    "mapfile -t COMPREPLY < <(compgen -W \(ShellWord.quoted(words.joined(separator: " "))) -- \"$cur\")"
+  private func reply(words: [String], into target: String = "COMPREPLY") -> String {
+    "mapfile -t \(target) < <(compgen -W \(ShellWord.quoted(words.joined(separator: " "))) -- \"$cur\")"
   }
 }

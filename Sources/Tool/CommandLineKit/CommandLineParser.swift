@@ -4,38 +4,98 @@ extension ToolSpec {
   /// Reads a command line.
   ///
   /// The verb is the first operand and is not abbreviated; common options may stand before it, all
-  /// options behind it, in any order with operands, until `--`.
+  /// options behind it, in any order with operands, until `--`. A noun's verb follows it in the same way.
   ///
   /// - Parameters:
   ///   - words: The words behind the program's name.
   ///   - color: Whether help may hold escape sequences for bold text; the caller knows the terminal.
   public func parse(_ words: [String], color: Bool = false) -> ParseOutcome {
-    let help = HelpText(tool: self, isColored: color)
+    let help = HelpText(tool: shown, isColored: color)
     let options = options(of: nil)
     for item in GetoptScanner.scan(words, options: options) {
       switch item {
       case .operand(let verb, let place):
         var others = words
         others.remove(at: place)
-        return parse(verb: verb, others, help)
+        return parse(verb: verb, others, color: color)
       case .option(let index, _) where options[index].long == "help": return .help(help.text)
       case .option(let index, _) where options[index].long == "version":
         return .version(versionLine)
       case .option(let index, let value):
         if let fault = choiceFault(options[index], value) { return failure(fault, command: nil) }
       default:
-        if let fault = earlyFault(of: item, options) { return failure(fault, command: nil) }
+        if let fault = earlyFault(of: item, options, among: shown.allCommands) {
+          return failure(fault, command: nil)
+        }
       }
     }
     return .failure(help.brief)
   }
 
-  private func parse(verb: String, _ words: [String], _ help: HelpText) -> ParseOutcome {
+  private func parse(verb: String, _ words: [String], color: Bool) -> ParseOutcome {
     guard let command = command(named: verb) else {
-      guard verb == "help" else { return unknownCommand(verb) }
-      guard let topic = words.first else { return .help(help.text) }
-      return self.command(named: topic).map { .help(help.text(of: $0)) } ?? unknownCommand(topic)
+      return verb == "help" ? help(on: words[...], color: color) : unknownCommand(verb)
     }
+    return command.isNoun ? parse(noun: command, words, color: color) : parse(command, words, color: color)
+  }
+
+  private func help(on topics: ArraySlice<String>, color: Bool) -> ParseOutcome {
+    let help = HelpText(tool: shown, isColored: color)
+    guard let topic = topics.first else { return .help(help.text) }
+    guard let command = command(named: topic) else { return unknownCommand(topic) }
+    guard command.isNoun, let verb = topics.dropFirst().first, !verb.hasPrefix("-") else {
+      return .help(help.text(of: command.shown))
+    }
+    if let subcommand = command.subcommand(named: verb) { return .help(help.text(of: subcommand.shown)) }
+    let inner = under(command)
+    return inner.command(named: verb) == nil
+      ? unknownCommand(verb, behind: command) : inner.help(on: topics.dropFirst(), color: color)
+  }
+
+  private func parse(noun: CommandSpec, _ words: [String], color: Bool) -> ParseOutcome {
+    let options = options(of: noun)
+    scan: for item in GetoptScanner.scan(words, options: options) {
+      switch item {
+      case .operand(let verb, let place):
+        if noun.runsAlone, words[..<place].contains("--") { break scan }
+        var others = words
+        others.remove(at: place)
+        if let outcome = parse(verb: verb, behind: noun, others, color: color) { return outcome }
+        if noun.runsAlone { break scan }
+        return verb == "help"
+          ? help(on: [noun.name] + others[...], color: color) : unknownCommand(verb, behind: noun)
+      case .option(let index, _) where ["help", "version"].contains(options[index].long):
+        return parse(noun, words, color: color)
+      case .option: break
+      default:
+        if noun.runsAlone { break scan }
+        let verbs = shown.verbs(of: noun.shown)
+        if let fault = under(noun).earlyFault(of: item, options, among: verbs) {
+          return failure(fault, command: noun)
+        }
+      }
+    }
+    if noun.runsAlone { return parse(noun, words, color: color) }
+    let help = HelpText(tool: shown, isColored: color).text(of: noun.shown)
+    return .failure("\(name) \(noun.name): COMMAND is missing\n\n" + help)
+  }
+
+  /// `nil` if the noun takes no such verb.
+  private func parse(verb: String, behind noun: CommandSpec, _ words: [String], color: Bool) -> ParseOutcome?
+  {
+    if let subcommand = noun.subcommand(named: verb) { return parse(subcommand, words, color: color) }
+    let inner = under(noun)
+    guard inner.command(named: verb) != nil else { return nil }
+    switch inner.parse(verb: verb, words, color: color) {
+    case .run(var arguments):
+      arguments.under = noun.name
+      return .run(arguments)
+    case .version: return .version(versionLine)
+    case let other: return other
+    }
+  }
+
+  private func parse(_ command: CommandSpec, _ words: [String], color: Bool) -> ParseOutcome {
     let options = options(of: command)
     var operands: [String] = []
     var given: [String: [String]] = [:]
@@ -43,7 +103,8 @@ extension ToolSpec {
     for item in GetoptScanner.scan(words, options: options) {
       switch item {
       case .operand(let word, _): operands.append(word)
-      case .option(let index, _) where options[index].long == "help": return .help(help.text(of: command))
+      case .option(let index, _) where options[index].long == "help":
+        return .help(HelpText(tool: shown, isColored: color).text(of: command.shown))
       case .option(let index, _) where options[index].long == "version":
         return .version(versionLine)
       case .option(let index, let value):
@@ -53,7 +114,7 @@ extension ToolSpec {
       }
     }
     if let fault = faults.first ?? operandFault(operands, command) { return failure(fault, command: command) }
-    return .run(ParsedArguments(verb: verb, operands: operands, given: given, options: options))
+    return .run(ParsedArguments(verb: command.name, operands: operands, given: given, options: options))
   }
 
   // MARK: What can be wrong
@@ -69,17 +130,20 @@ extension ToolSpec {
     return .failure("\(caller): \(fault.message)\n\(hint)  help: run `\(caller) --help` for usage\n")
   }
 
-  private func unknownCommand(_ verb: String) -> ParseOutcome {
-    let near = Suggestion.nearest(to: verb, in: commands.map(\.name))
+  private func unknownCommand(_ verb: String, behind noun: CommandSpec? = nil) -> ParseOutcome {
+    let known = noun.map { shown.verbs(of: $0.shown) } ?? shown.commands
+    let caller = noun.map { under($0).name } ?? name
+    let near = Suggestion.nearest(to: verb, in: known.map(\.name))
     return failure(
-      Fault(message: "no command `\(verb)`", hint: near.map { "did you mean `\(name) \($0)`?" }), command: nil
-    )
+      Fault(message: "no command `\(verb)`", hint: near.map { "did you mean `\(caller) \($0)`?" }),
+      command: noun)
   }
 
   private func fault(of item: ScannedItem, _ options: [OptionSpec]) -> Fault? {
     switch item {
     case .option, .operand: nil
     case .unknown(let typed): unknownOption(typed, options)
+    case .abbreviated(let typed, let index) where options[index].isHidden: unknownOption(typed, options)
     case .abbreviated(let typed, let index):
       Fault(message: "options cannot be abbreviated: `\(typed)`", hint: "write `--\(options[index].long)`")
     case .missingValue(let index):
@@ -92,12 +156,14 @@ extension ToolSpec {
   }
 
   private func unknownOption(_ typed: String, _ options: [OptionSpec]) -> Fault {
-    let near = Suggestion.nearest(to: typed, in: options.map { "--" + $0.long })
+    let near = Suggestion.nearest(to: typed, in: options.filter { !$0.isHidden }.map { "--" + $0.long })
     return Fault(message: "no option `\(typed)`", hint: near.map { "did you mean `\($0)`?" })
   }
 
   /// Before the command, an option that only commands have is in the wrong place, not unknown.
-  private func earlyFault(of item: ScannedItem, _ options: [OptionSpec]) -> Fault? {
+  private func earlyFault(of item: ScannedItem, _ options: [OptionSpec], among commands: [CommandSpec])
+    -> Fault?
+  {
     guard case .unknown(let typed) = item,
       let owner = commands.first(where: {
         $0.options.contains { typed == "--\($0.long)" || typed == $0.short.map { "-\($0)" } }

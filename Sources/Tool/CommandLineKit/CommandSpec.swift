@@ -23,16 +23,20 @@ public struct OptionSpec: Sendable {
   public var help: String
   /// The value when it is not given, shown in help.
   public var standard: String?
+  /// It parses, but no help, completion, suggestion or manual page names it.
+  public var isHidden: Bool
 
   /// Makes an option.
   public init(
-    _ long: String, short: Character? = nil, _ value: Value = .flag, standard: String? = nil, help: String
+    _ long: String, short: Character? = nil, _ value: Value = .flag, standard: String? = nil,
+    help: String, isHidden: Bool = false
   ) {
     self.long = long
     self.short = short
     self.value = value
     self.help = help
     self.standard = standard
+    self.isHidden = isHidden
   }
 
   /// The word for its value in help; `nil` for a flag.
@@ -123,14 +127,21 @@ public struct CommandSpec: Sendable {
   public var operands: [OperandSpec]
   /// Its options beside the common ones.
   public var options: [OptionSpec]
-  /// At least one.
+  /// The verbs that may follow it, each with its own options and operands. They have no subcommands.
+  public var subcommands: [CommandSpec]
+  /// Whether the program's other commands may follow it, too.
+  public var takesCommands: Bool
+  /// It parses, but no help, completion, suggestion or manual page names it.
+  public var isHidden: Bool
+  /// At least one, unless it is hidden.
   public var examples: [Example]
 
   /// Makes a command.
   public init(
     _ name: String, summary: String, discussion: String = "", usage: String? = nil,
     operands: [OperandSpec] = [],
-    options: [OptionSpec] = [], examples: [Example]
+    options: [OptionSpec] = [], subcommands: [CommandSpec] = [], takesCommands: Bool = false,
+    isHidden: Bool = false, examples: [Example]
   ) {
     self.name = name
     self.summary = summary
@@ -138,6 +149,9 @@ public struct CommandSpec: Sendable {
     self.usage = usage
     self.operands = operands
     self.options = options
+    self.subcommands = subcommands
+    self.takesCommands = takesCommands
+    self.isHidden = isHidden
     self.examples = examples
   }
 }

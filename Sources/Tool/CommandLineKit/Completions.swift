@@ -15,9 +15,9 @@ extension ToolSpec {
   public func completions(for shell: CompletionShell, named: [String: CompletionKind] = [:]) -> String {
     let kinds = CompletionKinds(named: named)
     return switch shell {
-    case .bash: BashCompletion(tool: self, kinds: kinds).text
-    case .zsh: ZshCompletion(tool: self, kinds: kinds).text
-    case .fish: FishCompletion(tool: self, kinds: kinds).text
+    case .bash: BashCompletion(tool: shown, kinds: kinds).text
+    case .zsh: ZshCompletion(tool: shown, kinds: kinds).text
+    case .fish: FishCompletion(tool: shown, kinds: kinds).text
     }
   }
 }

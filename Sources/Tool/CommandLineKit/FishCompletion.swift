@@ -12,14 +12,33 @@ struct FishCompletion {
     }
     lines += (tool.common + ToolSpec.standardOptions).map { line(of: $0, condition: nil) }
     for command in tool.commands {
-      let condition = "-n \(ShellWord.fishQuoted("__fish_seen_subcommand_from \(command.name)"))"
-      lines += command.options.map { line(of: $0, condition: condition) }
-      // fish does not count operands: what any of them may be is offered for each.
-      lines += command.operands.compactMap { arguments(kinds($0)) }.map { operand in
-        "complete -c \(tool.name) \(condition) \(operand)"
+      let verbs = tool.verbs(of: command)
+      // fish sees words, not their order: `list` is not meant in `boot list`.
+      let nouns = tool.commands.filter { $0.subcommand(named: command.name) != nil }
+      let alone = condition(with: [command], without: nouns + verbs)
+      lines += verbs.map {
+        "complete -c \(tool.name) \(alone) -a \($0.name) -d \(ShellWord.fishQuoted($0.summary))"
       }
+      lines += self.lines(of: command, condition: alone)
+      lines += command.subcommands.flatMap { self.lines(of: $0, condition: condition(with: [command, $0])) }
     }
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  private func condition(with seen: [CommandSpec], without unseen: [CommandSpec] = []) -> String {
+    var tests = seen.map { "__fish_seen_subcommand_from \($0.name)" }
+    if !unseen.isEmpty {
+      tests.append("not __fish_seen_subcommand_from " + unseen.map(\.name).joined(separator: " "))
+    }
+    return "-n " + ShellWord.fishQuoted(tests.joined(separator: "; and "))
+  }
+
+  private func lines(of command: CommandSpec, condition: String) -> [String] {
+    // fish does not count operands: what any of them may be is offered for each.
+    command.options.map { line(of: $0, condition: condition) }
+      + command.operands.compactMap { arguments(kinds($0)) }.map {
+        "complete -c \(tool.name) \(condition) \($0)"
+      }
   }
 
   private func line(of option: OptionSpec, condition: String?) -> String {

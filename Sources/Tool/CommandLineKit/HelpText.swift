@@ -30,15 +30,28 @@ struct HelpText {
   /// `--help` of a command.
   func text(of command: CommandSpec) -> String {
     var lines = ["\(tool.name) \(command.name): \(command.summary)", ""]
-    lines += section("Usage", ["  \(Self.usage(of: command, in: tool))"])
+    lines += section("Usage", Self.usages(of: command, in: tool).map { "  " + $0 })
     let discussion = WrappedText.lines(of: command.discussion, width: Self.width)
     lines += discussion.isEmpty ? [] : discussion + [""]
+    let others = command.takesCommands ? row("  COMMAND", "any other command of \(tool.name)") : []
+    lines += section("Commands", command.subcommands.flatMap { row("  \($0.name)", $0.summary) } + others)
     lines += section("Operands", command.operands.flatMap { row("  \($0.name)", Self.help(of: $0)) })
     lines += section("Options", rows(of: command.options))
     lines += section("Common options", rows(of: tool.common + ToolSpec.standardOptions))
     lines += section("Examples", command.examples.flatMap(Self.lines))
     lines += section("Exit status", exitStatus)
+    if command.isNoun {
+      lines += [
+        "Run `\(tool.name) \(command.name) COMMAND --help` for a command's options and examples.", "",
+      ]
+    }
     return lines.dropLast().joined(separator: "\n") + "\n"
+  }
+
+  /// The ways to call a command: alone, and with a verb.
+  static func usages(of command: CommandSpec, in tool: ToolSpec) -> [String] {
+    (command.runsAlone ? [usage(of: command, in: tool)] : [])
+      + (command.isNoun ? ["\(tool.name) \(command.name) COMMAND [OPTION]... [OPERAND]..."] : [])
   }
 
   /// `imagegen build [OPTION]... NODE...`.

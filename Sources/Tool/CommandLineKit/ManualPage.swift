@@ -10,9 +10,9 @@ extension ToolSpec {
     page.raw(".B \(ManualWriter.escaped(name))")
     page.text("COMMAND [OPTION]... [OPERAND]...")
     page.macro("SH", ["COMMANDS"])
-    for command in commands { page.add(command, of: self) }
+    for command in shown.allCommands { page.add(command, of: self) }
     page.macro("SH", ["COMMON OPTIONS"])
-    (common + Self.standardOptions).forEach { page.add($0) }
+    (shown.common + Self.standardOptions).forEach { page.add($0) }
     if !exitStatus.isEmpty {
       page.macro("SH", ["EXIT STATUS"])
       for entry in exitStatus { page.item("\(entry.status)", entry.meaning) }
@@ -54,7 +54,7 @@ private struct ManualWriter {
   mutating func add(_ option: OptionSpec) { item(HelpText.term(of: option), HelpText.help(of: option)) }
 
   mutating func add(_ command: CommandSpec, of tool: ToolSpec) {
-    macro("SS", [HelpText.usage(of: command, in: tool)])
+    macro("SS", Array(HelpText.usages(of: command, in: tool).prefix(1)))
     text(command.summary.prefix(1).uppercased() + command.summary.dropFirst() + ".")
     if !command.discussion.isEmpty {
       raw(".PP")

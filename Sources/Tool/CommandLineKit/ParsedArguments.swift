@@ -1,7 +1,9 @@
 /// A command line that fits the table.
 public struct ParsedArguments: Sendable {
-  /// The command.
+  /// The command; a subcommand with its noun: `lab up`.
   public let verb: String
+  /// The noun before the command, where that noun takes the program's commands: `lab` of `lab deploy`.
+  public internal(set) var under: String?
   /// What it works on, as typed, in order.
   public let operands: [String]
   private let given: [String: [String]]

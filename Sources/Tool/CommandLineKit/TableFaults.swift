@@ -1,17 +1,20 @@
 extension ToolSpec {
   /// What is wrong with the table itself, for a test of whoever writes one: empty when it is sound.
   public var tableFaults: [String] {
-    var faults = Self.repeated(commands.map(\.name)).map { "duplicate command \($0)" }
+    var faults = Self.repeated(allCommands.map(\.name)).map { "duplicate command \($0)" }
     faults += options(of: nil).flatMap { Self.faults(of: $0, in: name) }
-    for command in commands {
+    for command in allCommands {
       let owner = "\(name) \(command.name)"
       faults += Self.textFaults(command.summary, "summary of \(owner)")
-      if command.examples.isEmpty { faults.append("\(owner) has no example") }
+      if command.examples.isEmpty, !command.isHidden { faults.append("\(owner) has no example") }
       for example in command.examples {
         faults += Self.textFaults(example.what, "example of \(owner)")
         if !example.command.split(separator: " ").contains(Substring(name)) {
           faults.append("example `\(example.command)` of \(owner) does not call \(name)")
         }
+      }
+      faults += command.qualifiedSubcommands.filter(\.isNoun).map {
+        "\(name) \($0.name) is a noun behind a noun"
       }
       faults += operandFaults(of: command)
       faults += command.options.flatMap { Self.faults(of: $0, in: owner) }

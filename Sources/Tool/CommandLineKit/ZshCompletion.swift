@@ -8,9 +8,7 @@ struct ZshCompletion {
 
   var text: String {
     let top = tool.common + ToolSpec.standardOptions
-    let commands = tool.commands.map { command in
-      "    \(ShellWord.quoted(Self.escaped(command.name) + ":" + command.summary))"
-    }
+    let commands = tool.commands.map { "    " + Self.entry(of: $0) }
     let head =
       [
         "#compdef \(tool.name)", "", "\(function)() {", "  local curcontext=$curcontext state line ret=1",
@@ -29,7 +27,33 @@ struct ZshCompletion {
     return (head + arguments + states + ["", "\(function) \"$@\""]).joined(separator: "\n") + "\n"
   }
 
+  private static func entry(of command: CommandSpec) -> String {
+    ShellWord.quoted(escaped(command.name) + ":" + command.summary)
+  }
+
   private func branch(of command: CommandSpec) -> [String] {
+    ["    \(command.name))"] + (command.isNoun ? verbs(of: command) : arguments(of: command)) + ["      ;;"]
+  }
+
+  /// The verb behind a noun, as the command behind the program. What is not one of its own gets back the word that
+  /// `_arguments` has taken from the front.
+  private func verbs(of noun: CommandSpec) -> [String] {
+    let restore = "      words=(\(noun.name) \"${words[@]}\"); ((CURRENT++))"
+    let others = tool.under(noun).commands.map(\.name).joined(separator: "|")
+    var rest = noun.subcommands.flatMap(branch)
+    if !others.isEmpty { rest += ["    \(others))", restore, "      \(function) && ret=0", "      ;;"] }
+    if noun.runsAlone { rest += ["    *)", restore] + arguments(of: noun) + ["      ;;"] }
+    var lines = ["      commands=("] + tool.verbs(of: noun).map { "        " + Self.entry(of: $0) }
+    lines += ["      )", "      state=", "      _arguments -C \\"]
+    lines += tool.options(of: noun).map { "        \(specification(of: $0)) \\" }
+    lines += ["        '1: :->command' \\", "        '*:: :->rest' && ret=0", "      case $state in"]
+    lines += ["      command)", "        _describe -t commands command commands && ret=0"]
+    if noun.runsAlone { lines += arguments(of: noun).map { "  " + $0 } }
+    lines += ["        ;;", "      rest)", "        case $line[1] in"] + rest.map { "    " + $0 }
+    return lines + ["        esac", "        ;;", "      esac"]
+  }
+
+  private func arguments(of command: CommandSpec) -> [String] {
     let options = tool.options(of: command).map { "        \(specification(of: $0))" }
     let operands = command.operands.map { operand in
       let place = operand.mayRepeat ? "*" : operand.isRequired ? "" : ":"
@@ -37,7 +61,7 @@ struct ZshCompletion {
         "        \(ShellWord.quoted("\(place):\(Self.escaped(operand.name)):\(action(kinds(operand)))"))"
     }
     let body = (options + operands).joined(separator: " \\\n")
-    return ["    \(command.name))", "      _arguments \\", "\(body) && ret=0", "      ;;"]
+    return ["      _arguments \\", "\(body) && ret=0"]
   }
 
   /// `'(-h --help)'{-h,--help}'[help]:DIR:_files'`, once for each spelling.

@@ -24,11 +24,14 @@ struct WrittenFailure {
     let verbs = ToolTable.tool.commands.map(\.name)
     guard isJSON, let verb = words.first(where: verbs.contains) else { return nil }
     let lines = text.split(separator: "\n").map { $0.drop { $0 == " " } }
-    let caller = "imagegen \(verb): "
     let first = lines.first ?? ""
-    let hints = lines.dropFirst().map { $0.hasPrefix("help: ") ? $0.dropFirst(6) : $0 }
+    // The parser begins with the command as far as it was typed, which may be a noun and its verb.
+    let command =
+      first.hasPrefix("imagegen \(verb) ") ? String(first.dropFirst(9).prefix { $0 != ":" }) : verb
+    let caller = "imagegen \(command): "
+    let hints = lines.dropFirst().filter { $0.hasPrefix("help: ") }.map { $0.dropFirst(6) }
     self.init(
-      command: verb,
+      command: command,
       .usage(
         String(first.hasPrefix(caller) ? first.dropFirst(caller.count) : first),
         help: hints.isEmpty ? nil : hints.joined(separator: "; ")))
