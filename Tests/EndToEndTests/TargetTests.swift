@@ -102,7 +102,8 @@ import Testing
     dry-run install kexec wipe
     """,
     "rollback": """
-    NODE all allow-failed at-once canary confirm-within fleet interrupt out pin reboot secrets skip together without yes
+    NODE all allow-failed at-once canary confirm-within fleet interrupt out pin reboot secrets skip together without yes \
+    dry-run
     """,
     "history": "NODE all fleet out secrets",
     "status": "FLEET out secrets", "run": "NODE TASK command out secrets",

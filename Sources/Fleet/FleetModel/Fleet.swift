@@ -17,6 +17,8 @@ public struct Fleet: Sendable {
   public var hasOwnFlake = false
   /// The most nodes of one service that restart together; `nil` where the profile leaves it to the rollout.
   public var atOnce: Sourced<AtOnce>?
+  /// The operator's program that gets the result of each rollout, and its arguments; empty if there is none.
+  public var rolloutHook: [Sourced<String>] = []
   /// By name.
   public var networks: [Name: Network]
   /// By name.

@@ -75,6 +75,15 @@ public struct FleetSelection {
     load(candidate, nodes: nil)
   }
 
+  /// Loads the only fleet with all its nodes. One with errors counts, too.
+  ///
+  /// - Parameter several: The failure for the names of several fleets.
+  public init(onlyFleetIn profiles: String, several: ([String]) -> CommandFailure) throws(CommandFailure) {
+    let candidates = try Self.candidates(in: profiles, &registry)
+    guard candidates.count == 1 else { throw several(candidates.map(\.name)) }
+    load(candidates[0], nodes: nil)
+  }
+
   /// Adds a fleet with the nodes chosen, or all it has.
   private mutating func load(_ candidate: Candidate, nodes chosen: Set<Name>?, isNarrow: Bool = false) {
     report.merge(candidate.profiles.report)

@@ -2,16 +2,19 @@ internal import Encodings
 
 /// The commands that messages offer. They keep the operator's directories and decisions, so they work when pasted.
 public struct NextCommands: Sendable {
+  private let program: [String]
   private let fleet: String
   private let words: [String]
   private let places: [String]
   private let decisions: [String]
 
   /// - Parameters:
+  ///   - program: The words before a verb.
   ///   - words: The verb that runs now, and what it was asked for.
   ///   - places: Options that name directories.
   ///   - decisions: Options that every rollout of this fleet needs again, such as waived rules.
-  public init(fleet: String, words: [String], places: [String], decisions: [String] = []) {
+  public init(program: [String], fleet: String, words: [String], places: [String], decisions: [String] = []) {
+    self.program = program
     (self.fleet, self.words, self.places, self.decisions) = (fleet, words, places, decisions)
   }
 
@@ -27,7 +30,7 @@ public struct NextCommands: Sendable {
     }
     let dropped = Set(starts.flatMap { [$0, $0 + 1] })
     let kept = decisions.indices.filter { !dropped.contains($0) }.map { decisions[$0] }
-    return NextCommands(fleet: fleet, words: words, places: places, decisions: kept)
+    return NextCommands(program: program, fleet: fleet, words: words, places: places, decisions: kept)
   }
 
   /// The same without the `--without` of these nodes.
@@ -47,6 +50,6 @@ public struct NextCommands: Sendable {
     words.insert(
       contentsOf: (["deploy", "rollback"].contains(words[0]) && !words.contains("--remove") ? decisions : [])
         + places, at: end)
-    return (["imagegen"] + words).map(shellWord).joined(separator: " ")
+    return (program + words).map(shellWord).joined(separator: " ")
   }
 }

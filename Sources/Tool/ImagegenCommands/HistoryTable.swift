@@ -22,8 +22,8 @@ extension ToolTable {
   static let rollback = CommandSpec(
     "rollback", summary: "return running nodes to one of their last three releases",
     discussion: """
-      Prints which nodes would return to which version, by default the one before the newest that runs. With --yes, \
-      it does that in the steps of a rollout. It builds nothing, and works from any checkout that the nodes trust. \
+      Prints which nodes would return to which version, by default the one before the newest that runs. At a terminal it \
+      then asks, and --yes answers. It goes back in the steps of a rollout. It builds nothing, and works from any checkout that the nodes trust. \
       Data and secrets do not go back. With one fleet, its name can be left out, except with --yes.
       """,
     usage: "[NODE...] [VERSION]",
@@ -40,7 +40,7 @@ extension ToolTable {
     ])
 
   private static let rollbackOptions = [
-    "all", "yes", "canary", "at-once", "without", "interrupt", "together", "skip", "pin", "reboot",
+    "all", "yes", "dry-run", "canary", "at-once", "without", "interrupt", "together", "skip", "pin", "reboot",
     "confirm-within", "allow-failed",
   ]
 }

@@ -9,7 +9,7 @@ extension ToolTable {
       changed on it, services that are not ready, and certificates that end soon. Exits with 1 if something needs \
       attention, and with 3 if a node does not answer.
       """,
-    operands: [OperandSpec("FLEET", .one, help: "the fleet's name or directory")],
+    operands: [fleetOperand],
     examples: [
       .init("imagegen status etcd", "show all nodes of the fleet etcd"),
       .init("imagegen status etcd --format json", "print the same for a program"),
@@ -38,12 +38,13 @@ extension ToolTable {
   static let deploy = CommandSpec(
     "deploy", summary: "install releases on running nodes, without losing a quorum",
     discussion: """
-      Builds the nodes and prints which ones would change, in which order and why. With --yes, it does that: copies \
+      Builds the nodes and prints which ones would change, in which order and why. At a terminal it then asks, and \
+      --yes answers; the only fleet's name can be left out, except with --yes, --remove and --install. It copies \
       and checks all releases first, then updates them in steps. Of each service that restarts, one node goes first and \
       alone, then a third at a time; of a quorum group one voter at a time, and only while the others are ready. \
       A node whose new release does not work, or that can no longer be reached, goes back by itself. Only --install wipes disks.
       """,
-    usage: "NODE... | --all",
+    usage: "[NODE... | --all]",
     operands: [
       OperandSpec(
         "NODE", .any,
@@ -52,7 +53,8 @@ extension ToolTable {
     ],
     options: [
       OptionSpec("all", short: "a", help: "all nodes of all fleets"),
-      OptionSpec("yes", short: "y", help: "carry out the plan"),
+      OptionSpec("yes", short: "y", help: "carry out the plan without a question"),
+      OptionSpec("dry-run", help: "only show what would happen, without a question"),
       OptionSpec("canary", .one("NODE"), help: "update this node first"),
       OptionSpec(
         "at-once", .one("N|P%"),
@@ -90,7 +92,7 @@ extension ToolTable {
       OptionSpec("rollback", help: "take back what the last rollout changed, whoever ran it"),
     ] + SecretOptions.options + InstallCommand.options,
     examples: [
-      .init("imagegen deploy etcd", "show what an update of the fleet would do"),
+      .init("imagegen deploy etcd", "show what an update of the fleet would do; at a terminal, ask"),
       .init("imagegen deploy etcd --yes --canary node03", "do it, node03 first"),
       .init("imagegen deploy etcd --rollback --yes", "return to the releases before"),
     ])

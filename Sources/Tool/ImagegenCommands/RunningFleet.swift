@@ -15,7 +15,8 @@ extension Session {
   ///   - decisions: Options that every `deploy` of this fleet needs again.
   func nextCommands(_ part: FleetSelection.Part, words: [String], decisions: [String] = []) -> NextCommands {
     NextCommands(
-      fleet: part.context.fleet.name.value.description, words: [arguments.verb] + words,
+      program: Self.offers.program, fleet: part.context.fleet.name.value.description,
+      words: [arguments.verb] + words,
       places: arguments.words(of: "profiles", "out", "secrets", "identity"), decisions: decisions)
   }
 

@@ -43,6 +43,10 @@ struct Session {
       help: "when to colour findings; NO_COLOR is honoured"),
   ]
 
+  /// Set by `imagegen lab VERB`, which runs VERB against the lab's hosts.
+  static let lab = HostEnvironment.value("IMAGEGEN_LAB")
+  static let offers = OfferedCommands(isInLab: lab != nil)
+
   let arguments: ParsedArguments
   let format: OutputFormat
   let jobs: Int
@@ -115,7 +119,8 @@ struct Session {
     let format = other ?? format
     let map = Self.sources(sources, known: known)
     let text = DiagnosticRenderer.render(
-      report, command: arguments.verb, format: format, sources: map, color: color, rules: RuleCatalogue.all,
+      Self.offers.adapted(report), command: arguments.verb, format: format, sources: map, color: color,
+      rules: RuleCatalogue.all,
       version: ToolTable.version, summary: summary, members: members)
     if format == .text, !(Self.isResult(arguments) && other == nil) {
       Console.say(text)
@@ -126,6 +131,6 @@ struct Session {
 
   /// Tells a person what is going on, unless they asked for quiet or a machine listens.
   func tell(_ text: String) {
-    if !isQuiet, format == .text { Console.say(text + "\n") }
+    if !isQuiet, format == .text { Console.say(Self.offers.adapted(text) + "\n") }
   }
 }

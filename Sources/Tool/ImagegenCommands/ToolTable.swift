@@ -25,6 +25,9 @@ enum ToolTable {
     "NODE", .any,
     help: "node name, or a fleet's for all its nodes; use FLEET/NODE if two fleets have a node of that name")
 
+  static let fleetOperand = OperandSpec(
+    "FLEET", .optional, help: "the fleet's name or directory; default: the only fleet")
+
   private static let signatures = OptionSpec(
     "signatures", .one("DIR"),
     help: "verify the bundle signatures of DIR, a build of the same release by others, and add them")
@@ -36,7 +39,7 @@ enum ToolTable {
       majority, and how long it takes by the estimates in the profiles. Exits with 1 if a service would \
       never become ready. Starts nothing.
       """,
-    operands: [OperandSpec("FLEET", .one, help: "the fleet's name or directory")],
+    operands: [fleetOperand],
     options: [
       OptionSpec(
         "only", .many("NODE"), help: "start only these nodes, and show what works and what does not"),
@@ -96,9 +99,9 @@ enum ToolTable {
     discussion: """
       Replaces the fleet's directory in one step after everything is written: if a build fails or is killed, \
       the previous results stay untouched. Refuses a directory with files that no build wrote. Never creates \
-      secrets; manifest.json lists the ones that are missing.
+      secrets; manifest.json lists the ones that are missing. With one fleet, its name can be left out.
       """,
-    usage: "NODE... | --all", operands: [nodes],
+    usage: "[NODE... | --all]", operands: [nodes],
     options: [
       OptionSpec("all", short: "a", help: "build all nodes of all fleets"), signatures,
       OptionSpec(
@@ -273,7 +276,7 @@ enum ToolTable {
       Runs `nix flake lock`, so Nix must be installed and reach the inputs. The lock is flake.lock beside fleet.yaml: \
       keep it in git. Inputs with `github` also get their rev, nar-hash and last-modified in fleet.yaml.
       """,
-    operands: [OperandSpec("FLEET", .one, help: "the fleet")],
+    operands: [fleetOperand],
     options: [
       OptionSpec("input", .many("NAME"), help: "move only this input; may be repeated"),
       OptionSpec("missing", help: "lock only new and changed inputs; move no other"),

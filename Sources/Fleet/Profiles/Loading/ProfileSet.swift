@@ -114,6 +114,11 @@ public struct ProfileSet: Sendable {
     }
   }
 
+  /// The directory of the fleet.yaml that has set a value: this fleet's, or that of one that it uses.
+  public func directory(of value: Sourced<String>) -> String {
+    (value.span.flatMap { folder(of: $0.source) } ?? folders[0]).path
+  }
+
   /// Whether there is a file for a node.
   public func has(_ node: Name) -> Bool { file(of: node) != nil }
 

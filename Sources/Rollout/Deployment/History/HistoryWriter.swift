@@ -44,7 +44,7 @@ struct HistoryWriter: Sendable {
   }
 
   private func change(of step: DeploymentStep, hasTasks: Bool) -> NodeChange? {
-    guard step.action != .reboot, let release = step.next, let answer = step.answer else { return nil }
+    guard step.action != .reboot, let release = step.next, step.answer != nil else { return nil }
     let action: NodeChange.Action =
       if step.rollback != nil {
         .rollback
@@ -54,12 +54,7 @@ struct HistoryWriter: Sendable {
         step.secrets.isEmpty ? .repair : .secrets
       }
     var change = NodeChange(run, action, from: step.former, to: release)
-    // What was built before does not come from the commit that is checked out now.
-    let isBuiltNow = action != .rollback && !plan.choices.resumes
-    change.commit =
-      isBuiltNow
-      ? plan.checkout.commit
-      : answer.history.changes.last { $0.action == .deploy && $0.to.isSame(as: release) }?.commit
+    change.commit = plan.commit(of: step)
     let delivery = SecretDelivery(step)
     change.secrets = delivery.files.filter { $0.stored != nil && delivery.replaces($0) }.names
     let declared = delivery.files.filter { $0.declaration != nil }
@@ -70,6 +65,14 @@ struct HistoryWriter: Sendable {
     }
     change.owesTasks = hasTasks && step.action == .install
     return change
+  }
+}
+
+extension DeploymentPlan {
+  /// Where a step's release comes from. What was built before is not of the commit that is checked out now.
+  func commit(of step: DeploymentStep) -> NodeChange.Commit? {
+    guard step.rollback != nil || choices.resumes else { return checkout.commit }
+    return step.answer?.history.changes.last { $0.action == .deploy && $0.to.isSame(as: step.next) }?.commit
   }
 }
 

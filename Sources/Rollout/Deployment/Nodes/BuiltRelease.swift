@@ -49,6 +49,12 @@ public struct BuiltRelease: Sendable {
       ?? false
   }
 
+  /// Whether no later build has put another bundle in its place.
+  var isUnchangedOnDisk: Bool {
+    guard let bundle else { return true }
+    return (try? Self.head(of: bundle.path)).flatMap { BundleStart($0.bytes).digest?.description } == digest
+  }
+
   /// The beginning of the bundle, which a node can check before it has the rest.
   func head() throws(HostError) -> [UInt8]? {
     guard let bundle else { return nil }

@@ -4,9 +4,19 @@ internal import Host
 internal import NodeConnections
 internal import SecretStore
 
+/// The host keys that a plan lacks.
+public struct PinOffer: Sendable {
+  /// What each node shows.
+  public let pins: [(node: String, fingerprint: String)]
+  /// What the operator's own ssh knows of them, and the command that pins them.
+  public let text: String
+  /// The same before a question; `nil` if the operator's own ssh contradicts a key.
+  public let listing: String?
+}
+
 extension FleetDeployment {
-  /// The command that pins the host keys that a plan lacks, and what the operator's own ssh knows of them.
-  public func pinOffer(_ plan: DeploymentPlan) async -> String? {
+  /// Asks the nodes whose host keys a plan lacks.
+  public func pinOffer(_ plan: DeploymentPlan) async -> PinOffer? {
     let unknown = nodes.filter { plan.survey?.answers[$0.name] == .failure(.noHostKey) }
     let found = await FleetSurvey.each(unknown) { await OfferedKey(of: $0.host, shell) }
     let offers = found.compactMapValues { $0 }.sorted { $0.key < $1.key }
@@ -20,13 +30,20 @@ extension FleetDeployment {
     if !doubtful.isEmpty {
       lines.append("Warning: your own known_hosts has a different key for \(doubtful.listed).")
     }
+    let listing =
+      lines + offers.map { "  \($0.key)  \($0.value.shown.fingerprint)" }
+      + (trusted.count == offers.count
+        ? [] : ["Compare \(trusted.isEmpty ? "them" : "the others") with the machines' consoles."])
     lines.append(
       trusted.count == offers.count
         ? "To pin them, run:"
         : "Compare \(trusted.isEmpty ? "them" : "the others") with the machines' consoles, then run:")
     let pins = offers.map { "\($0.key)=\($0.value.shown.fingerprint)" }
     lines.append(([next.again] + pins).joined(separator: " \\\n  --pin "))
-    return lines.joined(separator: "\n")
+    return PinOffer(
+      pins: offers.map { ($0.key.description, $0.value.shown.fingerprint) },
+      text: lines.joined(separator: "\n"),
+      listing: doubtful.isEmpty ? listing.dropFirst().joined(separator: "\n") : nil)
   }
 
   /// Pins the host key of a node that has this fingerprint.

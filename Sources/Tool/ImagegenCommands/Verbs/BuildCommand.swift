@@ -9,10 +9,10 @@ internal import Profiles
 /// `imagegen build`: writes what the nodes need into the output directory.
 enum BuildCommand {
   static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
-    let nodes = try nodes(session.arguments)
+    let nodes = try NodeOperands(session.arguments.operands, session.arguments)
     var settings = BuildSettings(session)
     settings.decrypts = session.arguments.flag("extra-files")
-    let selection = try FleetSelection(profiles: session.profiles, operands: nodes, takesFleets: true)
+    let selection = try nodes.select(in: session.profiles)
     var report = selection.report
     var built = 0
     if !report.hasErrors {
@@ -46,17 +46,6 @@ enum BuildCommand {
     return try await FleetBuild(
       part, registry: selection.registry, settings: settings, findings: selection.report
     ).run { progress.advance() }
-  }
-
-  /// The nodes asked for; none for all.
-  private static func nodes(_ arguments: ParsedArguments) throws(CommandFailure) -> [String] {
-    let isAll = arguments.flag("all")
-    guard isAll != !arguments.operands.isEmpty else {
-      throw .usage(
-        isAll ? "--all cannot be combined with node names" : "build needs a node, a fleet or --all",
-        help: "run `imagegen build node01` or `imagegen build --all`")
-    }
-    return arguments.operands
   }
 
   private static func tell(_ session: Session, _ part: FleetSelection.Part, _ secrets: SecretOmissions) {

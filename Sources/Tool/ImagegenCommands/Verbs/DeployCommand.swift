@@ -15,45 +15,38 @@ internal import SecretStore
 struct DeployCommand {
   private let session: Session
   private let options: DeployOptions
+  private let registry: SourceRegistry
+  /// What was found, and is not shown yet.
+  private var report: Report
   private var plans: [JSONValue] = []
+
+  private var asks: Bool { options.mayAsk && session.format == .text && HostQuestion.isPossible }
 
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let options = try DeployOptions(session.arguments) {
       (try? FleetSelection(profiles: session.profiles, operands: [$0], takesFleets: true)) != nil
     }
-    var command = DeployCommand(session: session, options: options)
     var selection = try options.nodes.select(in: session.profiles)
     if options.removed != nil { selection = try selection.having(.members) }
     if options.secrets.isAboutSecrets { selection = try selection.having(.secrets) }
     try options.check(fleets: selection.parts.count)
-    var report = selection.report.errors
-    for part in selection.parts where !report.hasErrors {
-      if options.builds, part.context.fleet.hasOwnFlake {
-        report.merge(FleetChecking.report(on: part.nodes, in: part.context).errors)
-        if report.hasErrors { break }
-      } else if options.builds {
-        let secrets = FleetSecrets(part.context.fleet, profiles: part.context.profiles.folder)
-        report.merge(secrets.findings(ofAbsent: session.secrets.folder(of: part.context.fleet.name.value)))
-        if report.hasErrors { break }
-        let built = try await FleetBuild(part, registry: selection.registry, settings: BuildSettings(session))
-          .run()
-        // Of the warnings, only those about certificates and lost secrets concern a rollout.
-        for finding in built.report.diagnostics
-        where finding.severity == .error || finding.name.hasPrefix("certificate-")
-          || finding.name == "last-copy"
-        {
-          report.add(finding)
-        }
-        if report.hasErrors { break }
-      }
+    var command = DeployCommand(
+      session: session, options: options, registry: selection.registry, report: selection.report.errors)
+    // Before the first of several fleets changes.
+    for part in selection.parts where options.rollsOut {
+      command.report.merge(RolloutHook(part.context)?.report ?? Report())
+    }
+    for part in selection.parts where !command.report.hasErrors {
+      if options.builds { command.report.merge(try await command.build(part)) }
+      if command.report.hasErrors { break }
       let found = try await session.withNodes(
         of: part, words: options.words(for: part.context.fleet), decisions: options.decisions
       ) {
         deployment throws(CommandFailure) in
-        for pin in options.pins {
-          try await deployment.pin(deployment.node(pin.node), fingerprint: pin.fingerprint)
+        try await command.pin(options.pins, of: deployment)
+        guard let word = options.removed else {
+          return try await command.update(part.nodes, of: deployment, hook: RolloutHook(part.context))
         }
-        guard let word = options.removed else { return try await command.update(part.nodes, of: deployment) }
         let node = try deployment.node(word)
         guard part.nodes.contains(node.name) else {
           throw .usage(
@@ -61,28 +54,98 @@ struct DeployCommand {
         }
         return try await command.remove(node, from: deployment)
       }
-      report.merge(found)
+      command.report.merge(found)
     }
-    try session.show(report, sources: selection.registry, members: [.init("plans", .array(command.plans))])
-    return report.rolloutStatus
+    try session.show(
+      command.report, sources: selection.registry, members: [.init("plans", .array(command.plans))])
+    return command.report.rolloutStatus
   }
 
-  private nonisolated(nonsending) mutating func update(_ nodes: [Name], of deployment: FleetDeployment)
-    async throws(CommandFailure) -> Report
+  private nonisolated(nonsending) func build(_ part: FleetSelection.Part) async throws(CommandFailure)
+    -> Report
   {
+    let fleet = part.context.fleet
+    guard !fleet.hasOwnFlake else { return FleetChecking.report(on: part.nodes, in: part.context).errors }
+    let secrets = FleetSecrets(fleet, profiles: part.context.profiles.folder)
+    var report = secrets.findings(ofAbsent: session.secrets.folder(of: fleet.name.value))
+    guard !report.hasErrors else { return report }
+    let built = try await FleetBuild(part, registry: registry, settings: BuildSettings(session)).run()
+    // Of the warnings, only those about certificates and lost secrets concern a rollout.
+    for finding in built.report.diagnostics
+    where finding.severity == .error || finding.name.hasPrefix("certificate-") || finding.name == "last-copy"
+    {
+      report.add(finding)
+    }
+    return report
+  }
+
+  private nonisolated(nonsending) mutating func update(
+    _ nodes: [Name], of deployment: FleetDeployment, hook: RolloutHook?
+  ) async throws(CommandFailure) -> Report {
     let choices = try options.choices(for: deployment, nodes: nodes, jobs: session.jobs)
     if options.secrets.recovers { return try await recover(choices, of: deployment) }
-    let plan = try await deployment.plan(choices, isOffline: options.isOffline, talk: session.rolloutTalk)
+    var plan = try await deployment.plan(choices, isOffline: options.isOffline, talk: session.rolloutTalk)
+    var offer = await deployment.pinOffer(plan)
+    if asks, let pins = offer?.pins, let listing = offer?.listing {
+      Console.say(listing + "\n")
+      if Console.agrees("Pin them?") {
+        try await pin(pins, of: deployment)
+        plan = try await deployment.plan(choices, isOffline: false, talk: session.rolloutTalk)
+        offer = nil
+      }
+    }
     let isPossible = !plan.report.hasErrors && !plan.isEmpty
-    try show(plan.text, plan.value, isPossible: isPossible, of: deployment)
-    if let offer = await deployment.pinOffer(plan) { session.tell(offer) }
-    var report = plan.report
-    if options.isAnswered, plan.isEmpty, !report.hasErrors { try deployment.close(plan) }
-    guard options.isAnswered, isPossible else { return report }
-    let start = HostClock.milliseconds
-    report.merge(try await deployment.carryOut(plan, talk: session.rolloutTalk))
+    try show(plan.text, plan.value, isOffered: isPossible && !asks, of: deployment)
+    if let offer { session.tell(offer.text) }
+    if options.isAnswered, plan.isEmpty, !plan.report.hasErrors { try deployment.close(plan) }
+    guard isPossible, options.isAnswered || asks else { return plan.report }
+    report.merge(plan.report)
+    if asks {
+      guard try agrees(to: plan, of: deployment) else { return Report() }
+      let changes = await deployment.changes(since: plan)
+      guard !changes.hasErrors else { return changes }
+    }
+    return try await carryOut(plan, of: deployment, hook: hook)
+  }
+
+  private nonisolated(nonsending) func pin(
+    _ pins: [(node: String, fingerprint: String)], of deployment: FleetDeployment
+  ) async throws(CommandFailure) {
+    for pin in pins { try await deployment.pin(deployment.node(pin.node), fingerprint: pin.fingerprint) }
+  }
+
+  /// Asks the person at the terminal, who has to see the plan and its warnings first.
+  private mutating func agrees(to plan: DeploymentPlan, of deployment: FleetDeployment) throws(CommandFailure)
+    -> Bool
+  {
+    if !HostTerminal.isTerminal(.standardOutput) { Console.say(text(plan.text, of: deployment)) }
+    try session.show(report, sources: registry)
+    report = Report()
+    // After the rollout of an earlier fleet, Ctrl-C no longer ends the program.
+    if !HostInterruption.isWanted, Console.agrees("Carry out this plan?"), !HostInterruption.isWanted {
+      return true
+    }
+    session.tell("nothing was changed")
+    return false
+  }
+
+  private nonisolated(nonsending) func carryOut(
+    _ plan: DeploymentPlan, of deployment: FleetDeployment, hook: RolloutHook?
+  ) async throws(CommandFailure) -> Report {
+    let (start, talk) = (HostClock.milliseconds, session.rolloutTalk)
+    let ending: Result<Report, CommandFailure>
+    do throws(CommandFailure) { ending = .success(try await deployment.carryOut(plan, talk: talk)) } catch {
+      ending = .failure(error)
+    }
     let seconds = (HostClock.milliseconds - start) / 1000
-    if !report.hasErrors { session.tell("\(deployment.fleet.name.value): \(plan.summary) in \(seconds) s") }
+    if (try? ending.get())?.hasErrors == false {
+      session.tell("\(deployment.fleet.name.value): \(plan.summary) in \(seconds) s")
+    }
+    guard let hook else { return try ending.get() }
+    let result = await deployment.result(
+      of: plan, ending: ending, seconds: seconds, isInLab: Session.lab != nil)
+    var report = await hook.run(with: result, talk: talk)
+    report.merge(try ending.get())
     return report
   }
 
@@ -91,7 +154,7 @@ struct DeployCommand {
   ) async throws(CommandFailure) -> Report {
     let removal = try await MemberRemoval(of: node, from: deployment)
     var report = removal.report
-    try show(removal.text, removal.value, isPossible: !report.hasErrors, of: deployment)
+    try show(removal.text, removal.value, isOffered: !report.hasErrors, of: deployment)
     guard options.isAnswered, !report.hasErrors else { return report }
     report.merge(try await removal.carryOut(in: deployment, talk: session.rolloutTalk))
     if !report.hasErrors {
@@ -109,7 +172,7 @@ struct DeployCommand {
   {
     let recovery = try await StoreRecovery(choices, of: deployment)
     let isPossible = !recovery.report.hasErrors && !recovery.isEmpty
-    try show(recovery.text, recovery.value, isPossible: isPossible, of: deployment)
+    try show(recovery.text, recovery.value, isOffered: isPossible, of: deployment)
     guard options.isAnswered, isPossible else { return recovery.report }
     let report = try await recovery.carryOut(talk: session.rolloutTalk)
     if !report.hasErrors {
@@ -118,14 +181,19 @@ struct DeployCommand {
     return report
   }
 
+  /// - Parameter isOffered: Whether `--yes` would carry it out.
   private mutating func show(
-    _ text: String, _ value: JSONValue, isPossible: Bool, of deployment: FleetDeployment
+    _ plan: String, _ value: JSONValue, isOffered: Bool, of deployment: FleetDeployment
   ) throws(CommandFailure) {
     plans.append(value)
     guard session.format == .text else { return }
     let offer =
-      isPossible && !options.isAnswered
+      isOffered && !options.isAnswered
       ? "nothing was changed; run `\(deployment.next.again) --yes` to do this\n" : ""
-    try Console.print("\(deployment.fleet.name.value): " + text + offer)
+    try Console.print(text(plan + offer, of: deployment))
+  }
+
+  private func text(_ plan: String, of deployment: FleetDeployment) -> String {
+    Session.offers.adapted("\(deployment.fleet.name.value): " + plan)
   }
 }

@@ -15,6 +15,8 @@ struct DeployOptions {
 
   var isAnswered: Bool { arguments.flag("yes") }
   var isOffline: Bool { arguments.flag("offline") }
+  /// Whether a person who sees the plan may say yes to it.
+  var mayAsk: Bool { !isAnswered && !isOffline && !arguments.flag("dry-run") }
   private var isRollback: Bool { arguments.verb == "rollback" || arguments.flag("rollback") }
   /// The node that leaves its clusters.
   var removed: String? { arguments.value("remove") }
@@ -22,6 +24,8 @@ struct DeployOptions {
   var builds: Bool {
     !isRollback && !["offline", "resume", "remove"].contains(where: arguments.flag) && !secrets.recovers
   }
+  /// Whether it is a rollout or a rollback, whose result the hook gets.
+  var rollsOut: Bool { removed == nil && !secrets.recovers }
   var secrets: SecretOptions { SecretOptions(arguments: arguments) }
 
   /// What to type for the same plan. It names the fleet, which `--yes` needs.
@@ -73,11 +77,11 @@ struct DeployOptions {
         help: "run `imagegen history` to see what the nodes can return to")
     }
     version = hasVersion ? arguments.operands.last : nil
-    nodes = try NodeOperands(Array(arguments.operands.dropLast(hasVersion ? 1 : 0)), arguments)
-    if nodes.isImplied, arguments.verb == "deploy" || isAnswered {
-      throw .usage(
-        "\(arguments.verb == "deploy" ? "deploy" : "rollback --yes") needs a node, a fleet or --all",
-        help: "run `imagegen \(arguments.verb) FLEET\(version.map { " " + $0 } ?? "")`")
+    nodes = try NodeOperands(
+      Array(arguments.operands.dropLast(hasVersion ? 1 : 0)), arguments, harmful: ["remove"],
+      rest: hasVersion ? [last] : [])
+    if isAnswered, arguments.flag("dry-run"), !arguments.flag("install") {
+      throw .usage("--dry-run cannot be combined with --yes", help: "remove one of them")
     }
     for (option, others) in Self.conflicts + SecretOptions.conflicts where arguments.flag(option) {
       if let other = others.first(where: arguments.flag) {

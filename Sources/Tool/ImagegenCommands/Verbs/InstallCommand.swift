@@ -16,7 +16,6 @@ enum InstallCommand {
     OptionSpec(
       "wipe", .many("SERIAL"), help: "with --install: wipe this disk of a machine that runs a NixOS installer"
     ),
-    OptionSpec("dry-run", help: "with --install: check the machines and show the disks, without a question"),
   ]
 
   static func isMeant(_ arguments: ParsedArguments) -> Bool { options.contains { arguments.flag($0.long) } }
@@ -53,7 +52,7 @@ enum InstallCommand {
     if !arguments.flag("install"), let option = given.first(where: own.contains) {
       throw .usage("--\(option) has no effect without --install", help: "remove --\(option)")
     }
-    if let option = given.first(where: { !(own + ["yes", "pin"]).contains($0) }) {
+    if let option = given.first(where: { !(own + ["yes", "dry-run", "pin"]).contains($0) }) {
       throw .usage(
         "--\(option) cannot be combined with --install",
         help: "remove --\(option), and name nodes or one fleet")

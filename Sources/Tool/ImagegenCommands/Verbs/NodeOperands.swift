@@ -2,7 +2,9 @@ internal import CommandLineKit
 internal import Diagnostics
 internal import Pipeline
 
-/// The running nodes that a command line names: by operands, with `--fleet` or `--all`, or by having only one fleet.
+/// The nodes that a command line names: by operands, with `--fleet` or `--all`, or by having only one fleet.
+///
+/// An unset shell variable must do no harm, so `--yes` needs a name. An empty operand is a name, and a wrong one.
 struct NodeOperands {
   private let arguments: ParsedArguments
   private let names: [String]
@@ -13,21 +15,46 @@ struct NodeOperands {
   /// What to type for the same nodes.
   var words: [String] { names + arguments.words(of: "fleet") + (arguments.flag("all") ? ["--all"] : []) }
 
-  init(_ names: [String], _ arguments: ParsedArguments) throws(CommandFailure) {
+  /// - Parameters:
+  ///   - harmful: Options besides `--yes` that need a name, as they wipe, arm or remove.
+  ///   - rest: The operands that follow the names.
+  init(_ names: [String], _ arguments: ParsedArguments, harmful: [String] = [], rest: [String] = [])
+    throws(CommandFailure)
+  {
     (self.names, self.arguments) = (names, arguments)
     let ways =
       ["all", "fleet"].filter(arguments.flag).map { "--" + $0 } + (names.isEmpty ? [] : ["node names"])
-    let help = "run `imagegen \(arguments.verb) FLEET`"
+    let help = "run `\((["imagegen", arguments.verb, "FLEET"] + rest).joined(separator: " "))`"
     guard ways.count < 2 else { throw .usage("\(ways[0]) cannot be combined with \(ways[1])", help: help) }
     guard arguments.value("fleet") != "" else { throw .usage("--fleet needs a name", help: help) }
+    if isImplied, let option = (harmful + ["yes"]).first(where: arguments.flag) {
+      throw .usage(
+        "\(arguments.verb) --\(option) needs a node, a fleet or --all", help: help + " with --\(option)")
+    }
   }
 
+  /// For a command whose operands are nodes or fleets.
   func select(in profiles: String) throws(CommandFailure) -> FleetSelection {
     if let fleet = arguments.value("fleet") { return try FleetSelection(profiles: profiles, fleet: fleet) }
-    let selection = try FleetSelection(profiles: profiles, operands: names, takesFleets: true)
-    guard isImplied, selection.parts.count > 1 else { return selection }
-    throw .usage(
-      "\(arguments.verb) needs a node, a fleet or --all, as \(profiles) has several fleets",
-      help: "run `imagegen list` to see them")
+    guard isImplied else { return try FleetSelection(profiles: profiles, operands: names, takesFleets: true) }
+    return try Self.onlyFleet(in: profiles, of: arguments.verb, needing: "a node, a fleet or --all")
+  }
+
+  /// For a command whose one operand is a fleet.
+  static func fleet(_ arguments: ParsedArguments, in profiles: String) throws(CommandFailure)
+    -> FleetSelection
+  {
+    if let name = arguments.operands.first { return try FleetSelection(profiles: profiles, fleet: name) }
+    return try onlyFleet(in: profiles, of: arguments.verb, needing: "a fleet")
+  }
+
+  private static func onlyFleet(in profiles: String, of verb: String, needing operand: String)
+    throws(CommandFailure) -> FleetSelection
+  {
+    try FleetSelection(onlyFleetIn: profiles) { fleets in
+      .usage(
+        "\(verb) needs \(operand), as \(profiles) has several fleets",
+        help: "name one of: " + fleets.joined(separator: ", "))
+    }
   }
 }

@@ -17,9 +17,7 @@ enum PinCommand {
       throw .usage(
         "--missing has no effect with --input, which also locks what is missing", help: "remove --missing")
     }
-    let selection = try FleetSelection(
-      profiles: session.profiles, fleet: session.arguments.operands.first ?? ""
-    ).having(.inputs)
+    let selection = try NodeOperands.fleet(session.arguments, in: session.profiles).having(.inputs)
     let refuse = { (report: Report) throws(CommandFailure) -> ExitStatus in
       try session.show(report, sources: selection.registry)
       return .findings

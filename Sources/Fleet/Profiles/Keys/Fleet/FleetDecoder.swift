@@ -19,6 +19,9 @@ struct FleetDecoder {
     var fleet = Fleet(name: name, release: release)
     fleet.hasOwnFlake = hasOwnFlake
     fleet.atOnce = tree["rollout"]?.sourced("at-once", AtOnce.init)
+    if let rollout = tree["rollout"] {
+      fleet.rolloutHook = rollout.text("after").map { [$0] } ?? rollout.list("after") { $0 }
+    }
     fleet.domain = identity.sourced("domain", DomainName.init)
     fleet.formed = identity.boolean("formed", default: hasOwnFlake, named: "fleet.formed")
     for (name, node) in tree.named("networks") { fleet.networks[name.value] = network(name, node) }

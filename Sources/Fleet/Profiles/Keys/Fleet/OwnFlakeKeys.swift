@@ -33,8 +33,7 @@ extension ProfileSet {
   /// The directory that `flake` names, as it is opened.
   public var ownFlake: Sourced<String>? {
     fleet.text("flake").map { written in
-      let start = written.span.flatMap { folder(of: $0.source) } ?? folders[0]
-      return written.map { $0.hasPrefix("/") ? $0 : start.path + "/" + $0 }
+      written.map { $0.hasPrefix("/") ? $0 : directory(of: written) + "/" + $0 }
     }
   }
 
