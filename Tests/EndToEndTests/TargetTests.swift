@@ -98,7 +98,7 @@ import Testing
     // It writes results as `build` does.
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
-    together without yes allow-failed at-once recover-secret replace-key restore-secret start-anew \
+    together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
     dry-run install kexec wipe
     """,
     "rollback": """

@@ -16,7 +16,8 @@ import YAMLSources
 /// Every rule that a profile can break has a case.
 @Suite struct CoverageTests {
   static let catalogues: [[Rule]] = [
-    YAMLRules.all, ProfileRules.all, ContentRules.all, MeaningRules.all, FleetRules.all, HardeningRules.all,
+    YAMLRules.all, ProfileRules.all, ContentRules.all, MeaningRules.all, ShippingRules.all, FleetRules.all,
+    HardeningRules.all,
     NodeUnitRules.all, NodeFileRules.all, DiskRules.all, NixRules.all, NetbootRules.all, BundleRules.all,
     PipelineRules.all,
   ]

@@ -46,7 +46,24 @@ struct GoldenCase: CustomTestStringConvertible, Sendable {
     defer { try? HostFile.removeTree(work) }
     try Self.copyBase(to: work)
     if try HostFile.status(path + "/profiles") != nil { try Self.copy(path + "/profiles", to: work) }
+    try runGit(in: work)
     return try FleetAnswer(folder: work)
+  }
+
+  /// Each line of a case's file `git` has the arguments of a command. Commits are dated in the year 2096.
+  private func runGit(in work: String) throws {
+    guard try HostFile.status(path + "/git") != nil else { return }
+    let environment = ["NAME": "test", "EMAIL": "test@example.org", "DATE": "@4000000000 +0000"]
+      .flatMap { [("GIT_AUTHOR_" + $0, $1), ("GIT_COMMITTER_" + $0, $1)] }
+    for line in String(decoding: try HostFile.read(path + "/git", limit: 4096), as: UTF8.self).split(
+      separator: "\n")
+    {
+      let result = try HostProgram.run(
+        ["git"] + line.split(separator: " ").map(String.init),
+        environment: Dictionary(uniqueKeysWithValues: environment),
+        directory: work)
+      try #require(result.status == 0, "git \(line)")
+    }
   }
 
   /// The valid fleet that cases differ from.

@@ -116,6 +116,27 @@ public enum HostFile {
     throw HostError(operation: "follow", path: path, errno: linux_ELOOP)
   }
 
+  /// The absolute path without a link in any part. What does not exist stays as it is written, and so does a circle of links.
+  public static func real(_ path: String) -> String {
+    let parts = { (text: String) in
+      text.utf8.split(separator: 47).reversed().map { String(decoding: $0, as: UTF8.self) }
+    }
+    var waiting = parts(path.utf8.first == 47 ? path : (WorkingFolder().path ?? "") + "/" + path)
+    var (done, links) = ([String](), 0)
+    while let part = waiting.popLast() {
+      if part == ".." {
+        _ = done.popLast()
+      } else if links < 40, let text = try? target(of: "/" + (done + [part]).joined(separator: "/")) {
+        links += 1
+        if text.utf8.first == 47 { done = [] }
+        waiting += parts(text)
+      } else if part != "." {
+        done.append(part)
+      }
+    }
+    return "/" + done.joined(separator: "/")
+  }
+
   /// The names in a folder, in order of their bytes.
   public static func list(_ path: String) throws(HostError) -> [DirectoryEntry] {
     try HostFolder(path).list()

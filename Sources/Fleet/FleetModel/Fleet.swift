@@ -5,6 +5,9 @@ internal import Diagnostics
 /// A `Node` in full is made from it one at a time: a fleet of ten thousand nodes is never in memory
 /// as a whole.
 public struct Fleet: Sendable {
+  /// The file beside fleet.yaml in which `secrets` names the store.
+  public static let storeIdentityFile = "secret-store.id"
+
   /// Names the output folder and the cluster.
   public var name: Sourced<Name>
   /// The DNS domain of the nodes; without one a node's name is its host name alone.
@@ -71,7 +74,21 @@ public struct Release: Sendable {
     case none
   }
 
-  /// Three numbers with dots.
+  /// The commit that a release is made of.
+  public struct Commit: Sendable {
+    public let id: String
+    /// Whether profiles or sources differ from it.
+    public let hasChanges: Bool
+
+    public init(id: String, hasChanges: Bool) { (self.id, self.hasChanges) = (id, hasChanges) }
+  }
+
+  /// Ends the version of a commit with changes.
+  public static let changesSuffix = "+changes"
+
+  /// With `from: git`. Several releases may then have one sequence.
+  public var commit: Commit?
+  /// Three numbers with dots; from git, a tag or the beginning of the commit's hash.
   public var version: Sourced<String>
   /// Grows with every release; a node refuses a lower one.
   public var sequence: Sourced<Int>

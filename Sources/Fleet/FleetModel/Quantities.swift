@@ -214,10 +214,20 @@ public struct TargetPath: Hashable, Comparable, Sendable, CustomStringConvertibl
   private static func isPart(_ length: Int, dots: Int) -> Bool { length > 2 || length > dots }
 
   /// The path below the root, without the leading slash: its place in a tree of target files.
-  public var relative: String { String(description.dropFirst()) }
+  public var relative: String { String(decoding: description.utf8.dropFirst(), as: UTF8.self) }
 
   /// The path of `name` below this one; `nil` when the result is none.
   public func appending(_ name: String) -> TargetPath? { TargetPath(description + "/" + name) }
+
+  /// The path of a program's file below this directory. No unit names such a file, so it may have spaces and any letters.
+  public func holding(_ name: String) -> TargetPath? {
+    let text = (self == .root ? "" : description) + "/" + name
+    let isPrintable = text.unicodeScalars.allSatisfy {
+      !($0.value < 32 || (127...159).contains($0.value) || $0.value == 0xfffd)
+    }
+    let plain = String(decoding: text.utf8.map { $0 == 32 || $0 > 127 ? 95 : $0 }, as: UTF8.self)
+    return isPrintable && TargetPath(plain) != nil ? TargetPath(unchecked: text) : nil
+  }
 
   /// The directory that holds it; `nil` for a path directly below the root.
   public var parent: TargetPath? {

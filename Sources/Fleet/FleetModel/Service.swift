@@ -176,12 +176,14 @@ public struct Program: Sendable {
   public var payload: Payload?
   /// What comes with it, in order of name.
   public var companions: [CompanionFile] = []
+  /// Whether these are a repository's files, many of which have no use on a node.
+  public var isFromSource = false
 
   /// Where a host without NixOS has a companion: as far from the program as in the payload's directory.
   public func path(of companion: CompanionFile) -> TargetPath? {
     let path = path.value.description
     guard path.hasSuffix("/" + executable.value) else { return nil }
-    return TargetPath(path.dropLast(executable.value.utf8.count) + companion.name)
+    return TargetPath.root.holding(path.dropFirst().dropLast(executable.value.utf8.count) + companion.name)
   }
 
   /// Makes a program.

@@ -16,7 +16,7 @@ struct StoreIdentity {
   private var keys = Set<String>()
   private var files = Set<SecretFile>()
 
-  var path: String { secrets.profiles + "/secret-store.id" }
+  var path: String { secrets.profiles + "/" + Fleet.storeIdentityFile }
 
   /// That of a fleet without a store.
   init(new secrets: FleetSecrets) {

@@ -113,7 +113,8 @@ struct DebianPayloads {
       throw .environment(error)
     }
     defer { try? HostFile.removeTree(out) }
-    let selection = try FleetSelection(profiles: request.profiles, operands: names)
+    let places = ProjectPlaces(profiles: request.profiles, secrets: request.secrets.path, out: out)
+    let selection = try FleetSelection(profiles: request.profiles, operands: names, places: places)
     let settings = BuildSettings(secrets: request.secrets, out: out, signatures: nil, jobs: request.jobs)
     for part in selection.parts {
       // The machine would refuse an unsigned bundle after it has wiped its disk.

@@ -47,14 +47,14 @@ public enum BundleError: Error, Hashable, Sendable {
   case memberName(String)
   /// A member is larger than ustar can say.
   case memberSize(String)
-  /// A path on the node is not relative, has `.`, `..`, an empty part or a character that is not
-  /// printable ASCII.
+  /// A path on the node is not relative, has `.`, `..`, an empty part or a control character; or that of a
+  /// unit or a secret has spaces or more than ASCII.
   case path(String)
   /// Two paths are one on a file system that ignores case, or one lies inside the other's file.
   case pathConflict(String, with: String)
   /// There are more files than a node takes.
   case fileCount(Int)
-  /// A text of the manifest is not ASCII.
+  /// A text of the manifest is not ASCII, and is not a file's path.
   case text
   /// The manifest has more bytes than a node takes.
   case manifestSize(Int)
@@ -76,7 +76,7 @@ public enum BundleError: Error, Hashable, Sendable {
     switch self {
     case .memberName(let name): "member name '\(name)' may contain only a-z, 0-9, dots, slashes and hyphens"
     case .memberSize(let name): "member \(name) is larger than 8 GiB"
-    case .path(let path): "path '\(path)' must be relative, normalised and printable ASCII"
+    case .path(let path): "path '\(path)' must be relative, normalised and without control characters"
     case .pathConflict(let path, let other): "path '\(path)' conflicts with '\(other)'"
     case .fileCount(let count): "\(count) files exceed the limit of \(BundleFormat.fileLimit)"
     case .text: "the manifest contains non-ASCII text"

@@ -43,6 +43,8 @@ public struct BundleManifest: Sendable {
     case configuration = "config"
     /// Variables of a unit.
     case environment = "env"
+    /// What comes with a program, and which the node does not judge.
+    case data
   }
 
   /// How a blob holds its file.

@@ -3,12 +3,19 @@ public import Encodings
 
 extension BundleManifest {
   /// The bytes that are signed: JSON without a blank, keys in order of their bytes, lists in order of
-  /// what names their elements, all ASCII (RFC 8785 without fractions).
+  /// what names their elements, in UTF-8 (RFC 8785 without fractions).
   public func encoded() throws(BundleError) -> [UInt8] {
     try checkPaths()
     let bytes = json.sorted.compact
     guard bytes.count <= BundleFormat.manifestLimit else { throw .manifestSize(bytes.count) }
-    guard bytes.allSatisfy({ (32...126).contains($0) }) else { throw .text }
+    // Only the names of files may have more than ASCII.
+    var others = self
+    others.files.removeAll { !Self.isPlain($0.path) }
+    for index in units.indices { others.units[index].conduct?.reads.removeAll { !Self.isPlain($0) } }
+    guard
+      (others.files.count == files.count ? bytes : others.json.compact).allSatisfy({ (32...126).contains($0) }
+      )
+    else { throw .text }
     return bytes
   }
 
@@ -82,6 +89,9 @@ extension BundleManifest {
   private func checkPaths() throws(BundleError) {
     let paths = files.map { $0.path } + secrets.map { $0.path }
     guard paths.count <= BundleFormat.fileLimit else { throw .fileCount(paths.count) }
+    // Units and secrets are named in unit files and command lines.
+    let named = secrets.map { $0.path } + paths.filter { $0.utf8.starts(with: ReleaseChange.unitFolder.utf8) }
+    if let path = named.first(where: { !Self.isPlain($0) }) { throw .path(path) }
     var taken: [String: String] = [:]
     for path in paths {
       guard Self.isPath(path) else { throw .path(path) }
@@ -96,15 +106,26 @@ extension BundleManifest {
     }
   }
 
-  /// A text with its ASCII letters in lower case. All that is compared so is ASCII, and Unicode's tables would be a hundredth of
+  /// A text with its ASCII letters in lower case. Unicode's tables for the others would be a hundredth of
   /// the installer.
   public static func lowercased(_ text: String) -> String {
     String(decoding: text.utf8.map { (65...90).contains($0) ? $0 + 32 : $0 }, as: UTF8.self)
   }
 
+  /// ASCII without spaces.
+  private static func isPlain(_ path: String) -> Bool { path.utf8.allSatisfy { (33...126).contains($0) } }
+
+  /// Not a character that ends a line or turns the direction of a message that names the path.
+  private static func isVisible(_ scalar: Unicode.Scalar) -> Bool {
+    switch scalar.value {
+    case 0..<0x20, 0x7f...0x9f, 0x200e...0x200f, 0x2028...0x202e, 0x2066...0x2069: false
+    default: true
+    }
+  }
+
   /// Whether a text is a clean relative path, which names a file below the node's root and nothing else.
   static func isPath(_ path: String) -> Bool {
-    guard path.utf8.count <= BundleFormat.pathLimit, path.utf8.allSatisfy({ (33...126).contains($0) })
+    guard path.utf8.count <= BundleFormat.pathLimit, path.unicodeScalars.allSatisfy(isVisible)
     else { return false }
     let parts = path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
     return parts.count <= BundleFormat.partLimit

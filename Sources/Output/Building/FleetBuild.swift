@@ -74,7 +74,7 @@ public struct FleetBuild {
   ) async throws(PublishingError) -> Outcome {
     let (signing, unsigned) = needsKeys ? inputs.keys.forBuild() : (BundleSigning(signers: []), nil)
     let job = NodeJob(
-      inputs: inputs, identity: InputIdentity.fleet(part.context.profiles),
+      inputs: inputs, identity: InputIdentity.fleet(part.context),
       environment: inputs.environment(origins: origins, frames: sources.frames, signing: signing),
       writer: stage.writer,
       origins: origins, dates: inputs.dates)

@@ -46,7 +46,7 @@ public struct FleetDifference {
   private func compare() throws(PublishingError) -> Checked<[NodeChanges]> {
     let environment = inputs.environment(
       origins: origins, frames: sources.frames, signing: inputs.keys.forComparison(with: former))
-    let identity = InputIdentity.fleet(part.context.profiles)
+    let identity = InputIdentity.fleet(part.context)
     var report = Report()
     var gathering = FleetGathering(part.context.fleet)
     var nodes: [(changes: NodeChanges, use: FlakeUse?)] = []

@@ -78,6 +78,10 @@ struct BundleRequirements {
   /// are not enumerated: with thousands of them each bundle would cost as much as the fleet.
   private func setDigest(_ fingerprint: (SecretReference) -> SHA256Digest?) -> SHA256Digest {
     let release = fleet.release
+    // A commit shares its sequence with its changes, and with others of that second. `deploy` tells which is the later one.
+    guard release.commit == nil else {
+      return SHA256.digest(of: Array("imagegen/set/git\0\(fleet.name.value)".utf8))
+    }
     var words = [
       "imagegen/set/1", fleet.name.value.description, release.version.value, "\(release.sequence.value)",
       "\(release.epoch.value)", fleet.domain?.value.description ?? "", "\(fleet.formed.value)",

@@ -38,7 +38,13 @@ struct FlakePackages {
           if other.value != file.digest { Self.conflict(nix, file.name, other, payload, &report) }
           continue
         }
-        guard let place = ArtifactPath(path) else { continue }
+        guard let place = ArtifactPath(path) else {
+          report.add(
+            Diagnostic(
+              .badPackageName, "\(file.name) cannot be in a package for NixOS", at: payload.path.span,
+              help: "use only ASCII without spaces in its name, or leave the file out"))
+          continue
+        }
         files[path] = Sourced(file.digest, payload.digest.origin)
         artifacts.append(
           Artifact(

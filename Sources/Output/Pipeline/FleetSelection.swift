@@ -20,19 +20,23 @@ public struct FleetSelection {
   private(set) var isEverything = false
   public private(set) var registry = SourceRegistry()
   public private(set) var report = Report()
+  private let places: ProjectPlaces?
 
   /// Loads the fleets that have the nodes given as `NODE` or `FLEET/NODE`, or that are named themselves; all of them
   /// for none. Sources are added to `registry`.
   ///
   /// - Parameters:
   ///   - profiles: The directory with one fleet for each subdirectory, or a fleet's own.
+  ///   - places: What sources leave out; a command that builds needs them.
   ///   - isNarrow: Whether nodes that are not given are left out, but for voters.
   ///   - takesFleets: Whether a fleet's name stands for its nodes where no node has that name.
   public init(
-    profiles: String, operands: [String], registry: SourceRegistry = SourceRegistry(),
+    profiles: String, operands: [String], places: ProjectPlaces? = nil,
+    registry: SourceRegistry = SourceRegistry(),
     isNarrow: Bool = false, takesFleets: Bool = false
   ) throws(CommandFailure) {
     isEverything = operands.isEmpty
+    self.places = places
     var registry = registry
     defer { self.registry = registry }
     var wanted: [(fleet: String?, node: Name, word: String)] = []
@@ -63,7 +67,8 @@ public struct FleetSelection {
   }
 
   /// Loads the fleet of that name with all its nodes.
-  public init(profiles: String, fleet: String) throws(CommandFailure) {
+  public init(profiles: String, fleet: String, places: ProjectPlaces? = nil) throws(CommandFailure) {
+    self.places = places
     let candidates = try Self.candidates(in: profiles, &registry)
     guard let candidate = candidates.first(where: { $0.isCalled(fleet) }) else {
       let known = candidates.map(\.name)
@@ -78,7 +83,10 @@ public struct FleetSelection {
   /// Loads the only fleet with all its nodes. One with errors counts, too.
   ///
   /// - Parameter several: The failure for the names of several fleets.
-  public init(onlyFleetIn profiles: String, several: ([String]) -> CommandFailure) throws(CommandFailure) {
+  public init(
+    onlyFleetIn profiles: String, places: ProjectPlaces? = nil, several: ([String]) -> CommandFailure
+  ) throws(CommandFailure) {
+    self.places = places
     let candidates = try Self.candidates(in: profiles, &registry)
     guard candidates.count == 1 else { throw several(candidates.map(\.name)) }
     load(candidates[0], nodes: nil)
@@ -87,7 +95,8 @@ public struct FleetSelection {
   /// Adds a fleet with the nodes chosen, or all it has.
   private mutating func load(_ candidate: Candidate, nodes chosen: Set<Name>?, isNarrow: Bool = false) {
     report.merge(candidate.profiles.report)
-    guard let profiles = candidate.profiles.value else { return }
+    guard var profiles = candidate.profiles.value else { return }
+    profiles.places = places
     let loaded = FleetLoading.load(isNarrow ? profiles.narrowed(to: chosen ?? []) : profiles)
     report.merge(loaded.report)
     guard let context = loaded.value else { return }

@@ -47,6 +47,7 @@ public enum NodeBuilding {
   ) -> Checked<NodeProducts> {
     let resolved = FleetLoading.node(name, in: context)
     var report = resolved.report
+    report.merge(context.shipping)
     guard let resolvedNode = resolved.value, !report.hasErrors else { return Checked(nil, report) }
     let node = resolvedNode.node
     guard node.ownConfiguration == nil else {

@@ -41,6 +41,8 @@ public struct FleetDeployment: Sendable {
     _ work: nonisolated(nonsending) (FleetDeployment) async throws(CommandFailure) -> Report
   ) async throws(CommandFailure) -> Report {
     let fleet = context.fleet
+    var next = next
+    next.isReleaseFromGit = fleet.release.commit != nil
     let results = "\(out)/\(fleet.name.value)"
     let folder = secrets.folder(of: fleet.name.value)
     let loaded = await fleet.roster.map(\.name.value).sorted().mapped(jobs: jobs) { name in

@@ -6,7 +6,9 @@ public struct NextCommands: Sendable {
   private let fleet: String
   private let words: [String]
   private let places: [String]
-  private let decisions: [String]
+  private var decisions: [String]
+  /// Whether a commit gives the sequence, and not fleet.yaml.
+  var isReleaseFromGit = false
 
   /// - Parameters:
   ///   - program: The words before a verb.
@@ -29,13 +31,21 @@ public struct NextCommands: Sendable {
       decisions[$0] == option && values?.contains(decisions[$0 + 1]) != false
     }
     let dropped = Set(starts.flatMap { [$0, $0 + 1] })
-    let kept = decisions.indices.filter { !dropped.contains($0) }.map { decisions[$0] }
-    return NextCommands(program: program, fleet: fleet, words: words, places: places, decisions: kept)
+    var next = self
+    next.decisions = decisions.indices.filter { !dropped.contains($0) }.map { decisions[$0] }
+    return next
   }
 
   /// The same without the `--without` of these nodes.
   func including(_ nodes: [String]) -> NextCommands {
     dropping("--without", nodes.flatMap { [$0, "\(fleet)/\($0)"] })
+  }
+
+  /// How an operator gets an earlier release back that the nodes no longer keep.
+  var redeployment: String {
+    isReleaseFromGit
+      ? "check out the earlier commit, and run `\(command("deploy", "--allow-downgrade"))`"
+      : "restore the earlier profiles, increase release.sequence, and run `\(command("deploy"))`"
   }
 
   /// A verb for the whole fleet.

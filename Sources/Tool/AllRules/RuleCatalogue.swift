@@ -25,7 +25,8 @@ public enum RuleCatalogue {
 
   /// Those that `imagegen` checks itself: nodes check the others.
   public static let ofTool: [Rule] =
-    YAMLRules.all + ProfileRules.all + ContentRules.all + MeaningRules.all + FleetRules.all
+    YAMLRules.all + ProfileRules.all + ContentRules.all + MeaningRules.all + ShippingRules.all
+    + FleetRules.all
     + HardeningRules.all
     + NodeUnitRules.all + DiskRules.all + NetbootRules.all + BundleRules.all + CertificateRules.all
     + NixRules.all + NodeFileRules.all + PipelineRules.all + UnitLintRules.all

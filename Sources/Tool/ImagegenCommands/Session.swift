@@ -6,6 +6,7 @@ internal import FleetModel
 internal import Host
 internal import Encodings
 internal import Pipeline
+internal import Profiles
 internal import SecretStore
 
 /// One run of a command: its options, the fleets it works on and what was found in them.
@@ -93,6 +94,9 @@ struct Session {
   var profiles: String { place("profiles") }
   var out: String { place("out") }
   var secrets: SecretStores { SecretStores(place("secrets"), keyring: keyring) }
+  var places: ProjectPlaces {
+    ProjectPlaces(project: project, profiles: profiles, secrets: secrets.path, out: out)
+  }
   var isQuiet: Bool { arguments.flag("quiet") }
 
   private func place(_ option: String) -> String {

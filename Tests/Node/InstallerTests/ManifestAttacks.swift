@@ -14,15 +14,18 @@ extension AttackForge {
       ("up", "etc/systemd/system/../../../x"), ("absolute", "/etc/passwd"), ("absolute", "//x"),
       ("absolute", "/"),
       ("here", "."), ("here", "./x"), ("here", "a/./x"), ("empty", ""), ("empty", "a//x"), ("empty", "a/"),
-      ("long", long), ("deep", deep), ("long", String(repeating: "x", count: 6031)), ("blank", "a b"),
+      ("long", long), ("deep", deep), ("long", String(repeating: "x", count: 6031)),
       ("blank", "a\tb"), ("line", "a\nb"), ("escape", "a\u{1B}[2Jb"), ("delete", "a\u{7F}b"),
       ("zero", "a\0b"),
-      ("unicode", "a\u{202E}b"), ("unicode", "é"), ("unicode", "e\u{301}"), ("unicode", "a\u{2215}b"),
+      ("unicode", "a\u{202E}b"), ("unicode", "a\u{9B}b"), ("unicode", "a\u{2028}b"),
     ]
-    var found = try hostile.map { kind, path in
+    // Only the files of programs may have such names.
+    let unusual = [("blank", "a b"), ("unicode", "é"), ("unicode", "e\u{301}"), ("unicode", "a\u{2215}b")]
+    let units = unusual.map { ($0, "etc/systemd/system/" + $1) }
+    var found = try (hostile + units).map { kind, path in
       Attack(name: "path \(kind)", expected: [12], bytes: try file(2) { $0.set("path", .string(path)) })
     }
-    found += try hostile.map { kind, path in
+    found += try (hostile + unusual).map { kind, path in
       Attack(
         name: "secret's path \(kind)", expected: [12],
         bytes: try forged { value in

@@ -31,7 +31,7 @@ import Testing
     #expect(throws: BundleError.memberName(name)) { try UstarHeader.encode(name: name, size: 0) }
   }
 
-  @Test(arguments: ["/etc/passwd", "../x", "a/./b", "a//b", "a b", "", "a/"])
+  @Test(arguments: ["/etc/passwd", "../x", "a/./b", "a//b", "a\tb", "etc/systemd/system/a b", "", "a/"])
   func pathsAreClean(path: String) {
     var manifest = BundleManifest(
       version: "1.0.0", sequence: 1, epoch: 0, toolVersion: "1",

@@ -110,8 +110,13 @@ struct KeyFleet {
     "own/facter/node01.json": """
     {"version": 1, "system": "x86_64-linux", "hardware": {"disk": [{"unix_device_names": ["/dev/disk/by-id/virtio-a"]}]}}
     """,
+    "own/app/server": program, "own/app/tests/a": "a", "own/other/server": program + " -e",
+    "own/shop.ini": "[shop]",
     "own/nix/postgresql.nix": "{ }", "own/nix/node01.nix": "{ }",
   ]
+
+  private static let ownSource =
+    "override: {store: {program: {server: {payload: null, sha256: null, source: app, executable: server}}}}"
 
   /// A role that a key and the keys below it need beside the base. The last that matches counts.
   private static let contexts: KeyValuePairs<String, String> = [
@@ -303,6 +308,8 @@ struct KeyFleet {
     "sandbox.except": "override: {store: {sandbox: {except: {PrivateDevices: {value: 'false', reason: a}}}}}",
     "files.NAME.toml": "override: {store: {files: {config: {json: null, toml: {a: 1}}}}}",
     "files.NAME.env": "override: {store: {files: {config: {json: null, env: {A: b}}}}}",
+    "files.NAME.source": "override: {store: {files: {config: {json: null, source: nix/node01.nix}}}}",
+    "program.NAME.source": ownSource, "program.NAME.exclude": ownSource,
     "files.NAME.text": "override: {store: {files: {config: {json: null, text: a}}}}",
     "ports.NAME.udp": "override: {store: {join: {to: leader.admin}, setup: {port: admin}}}",
     "health.live.dns": "override: {store: {health: {live: {dns: dns, name: a.example}}}}",
@@ -329,6 +336,7 @@ struct KeyFleet {
     "requires": "[cache]",
     "environment": "{COLOUR: red}",
     "files": "{more: {text: a}}",
+    "files.NAME.source": "shop.ini", "program.NAME.source": "other",
     "files.NAME.mode": "'0444'",
     "links.NAME.addresses": "{lan: 192.168.100.11}",
     "links.NAME.vlan": "30",

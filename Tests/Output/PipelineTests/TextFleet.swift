@@ -29,6 +29,9 @@ struct TextFleet {
       try HostFile.makeDirectories(work + "/" + folder, mode: 0o755)
       try HostFile.write(Array((text + "\n").utf8), to: work + "/" + path, mode: 0o755)
     }
+    if files.values.contains(where: { $0.contains("source:") }) {
+      for words in [["init"], ["add", "."]] { _ = try HostProgram.run(["git"] + words, directory: work) }
+    }
     var registry = SourceRegistry()
     let loaded = ProfileLoader.load(folder: work + "/own", registry: &registry)
     self.registry = registry

@@ -38,13 +38,28 @@ struct ServiceCheck {
   }
 
   private mutating func checkPrograms() {
+    for (program, node) in tree.named("program") {
+      if node["source"] != nil, let other = node["payload"] ?? node["sha256"] {
+        add(
+          ProfileRules.exclusiveKeys,
+          "program \(program.value) has a source, so it takes no payload or sha256",
+          at: other.span, help: "remove them, or remove source")
+      }
+      if node["source"] == nil, let excluded = node["exclude"] {
+        add(
+          ProfileRules.contradiction, "exclude only works with source", at: excluded.span,
+          help: "set `source`, or remove exclude")
+      }
+    }
     for (program, node) in tree.named("program")
-    where !["nix", "payload", "path"].contains(where: { node[$0] != nil }) {
+    where !["nix", "source", "payload", "path"].contains(where: { node[$0] != nil }) {
       if node["sha256"] != nil { continue }
       add(
-        ProfileRules.exclusiveKeys, "program \(program.value) needs one of: nix, payload, path",
+        ProfileRules.exclusiveKeys, "program \(program.value) needs one of: nix, source, payload, path",
         at: node.span,
-        help: "set nix (flake attribute), payload (file in this directory) or path (on the host)")
+        help:
+          "set nix (flake attribute), source (files in git), payload (file in this directory) or path (on the host)"
+      )
     }
   }
 

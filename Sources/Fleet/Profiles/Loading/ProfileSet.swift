@@ -47,6 +47,8 @@ public struct ProfileSet: Sendable {
   var services: [Name: ServiceDocument]
   var roles: [Name: RoleDocument]
   var lock: LockFile?
+  /// What sources leave out.
+  public var places: ProjectPlaces?
   /// Whether `fleet.yaml` is what it should be.
   let isWhole: Bool
   /// What was read but for nodes, in order.

@@ -1,4 +1,5 @@
-internal import Diagnostics
+public import Diagnostics
+public import Digests
 public import FleetModel
 internal import YAMLSources
 
@@ -31,14 +32,22 @@ public struct FleetContext: Sendable {
   private let groups: [Name: QuorumGroup]
   /// NixOS modules that are read already.
   let ownModules = OwnModuleReader()
+  let sources: SourceReader
+
+  /// What was found in sources and in the commit. Errors stop a build, and no other command.
+  public var shipping: Report { sources.report }
+  /// Of all files that come from sources; `nil` without any.
+  public var sourceDigest: SHA256Digest? { sources.digest }
 
   init(
-    fleet: Fleet, profiles: ProfileSet, templates: [Name: ServiceTemplate], ports: [Name: [Name: Port]] = [:],
+    fleet: Fleet, profiles: ProfileSet, sources: SourceReader, templates: [Name: ServiceTemplate],
+    ports: [Name: [Name: Port]] = [:],
     places: [Name: Int32] = [:], runners: [Name: [Int32]] = [:], broken: Set<Name> = [],
     incomplete: Set<Name> = [], bases: ComposedNode.Bases = [:]
   ) {
     self.fleet = fleet
     self.profiles = profiles
+    self.sources = sources
     self.templates = templates
     unitNames = templates.mapValues(\.fixed.unit)
     secureOnLoopback = Set(templates.filter(\.value.isSecureOnLoopback).keys)

@@ -16,6 +16,7 @@ public struct FleetResolution {
   private var disks: [TargetPath: Sourced<Name>] = [:]
   private var bases: ComposedNode.Bases = [:]
   private var effects: EffectCheck
+  private let sources: SourceReader
 
   /// Decodes the fleet, reads every node once for its roster entry and keeps nothing else of it.
   public static func resolve(_ profiles: ProfileSet) -> Checked<FleetContext> {
@@ -27,6 +28,7 @@ public struct FleetResolution {
   private init(profiles: ProfileSet) {
     self.profiles = profiles
     effects = EffectCheck(profiles)
+    sources = SourceReader(profiles)
   }
 
   private mutating func resolve() -> FleetContext? {
@@ -42,7 +44,7 @@ public struct FleetResolution {
     }
     fleet.lock = profiles.lock
     report.merge(InputDirectory.read(&fleet.inputs, of: profiles))
-    var context = FleetContext(fleet: fleet, profiles: profiles, templates: templates)
+    var context = FleetContext(fleet: fleet, profiles: profiles, sources: sources, templates: templates)
     var ports: [Name: [Name: Port]] = [:]
     for name in profiles.services.keys.sorted() {
       guard !broken.contains(name), let template = templates[name] else {
@@ -61,7 +63,7 @@ public struct FleetResolution {
       fleet.services[name]?.hasExistingUnit = template.fixed.existingUnit != nil
     }
     context = FleetContext(
-      fleet: fleet, profiles: profiles, templates: templates, ports: ports, broken: broken)
+      fleet: fleet, profiles: profiles, sources: sources, templates: templates, ports: ports, broken: broken)
     fleet.roster.reserveCapacity(profiles.nodes.count)
     for file in profiles.nodes {
       if let entry = entry(file, context) { fleet.roster.append(entry) }
@@ -82,8 +84,12 @@ public struct FleetResolution {
       findUnusedServices(Set(runners.keys).union(fleet.groups.values.map(\.service.value)))
       report.merge(effects.report)
     }
+    if !fleet.hasOwnFlake, profiles.fleet["release"]?["from"] != nil {
+      fleet.release = GitRelease(profiles: profiles, sources: sources).completing(fleet.release)
+    }
     return FleetContext(
-      fleet: fleet, profiles: profiles, templates: templates, ports: ports, places: places, runners: runners,
+      fleet: fleet, profiles: profiles, sources: sources, templates: templates, ports: ports, places: places,
+      runners: runners,
       broken: broken, incomplete: incomplete, bases: bases)
   }
 
@@ -111,7 +117,8 @@ public struct FleetResolution {
       let checked = PayloadInspection.inspect(template)
       resolution.report.merge(decoder.report)
       resolution.report.merge(checked.report)
-      return checked.value ?? template
+      guard !decoder.report.hasErrors else { return template }
+      return SourceInspection(reader: resolution.sources).inspect(checked.value ?? template)
     }
   }
 
@@ -323,6 +330,6 @@ enum NodeTemplates {
     guard let decoded, !report.hasErrors else { return Checked(nil, report) }
     let inspected = PayloadInspection.inspect(decoded)
     report.merge(inspected.report)
-    return Checked(inspected.value, report)
+    return Checked(inspected.value.map(SourceInspection(reader: context.sources).inspect), report)
   }
 }

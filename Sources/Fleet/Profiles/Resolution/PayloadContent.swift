@@ -16,7 +16,7 @@ enum PayloadContent {
     if start.isEmpty {
       return Flaw(message: "is empty", help: "copy the program again, and set sha256 to its digest")
     }
-    if start.starts(with: "version https://git-lfs.github.com/".utf8) {
+    if isPointer(start) {
       return Flaw(message: "is a Git LFS pointer, not the file itself", help: "run `git lfs pull`")
     }
     guard isExecuted else { return nil }
@@ -28,6 +28,11 @@ enum PayloadContent {
     }
     if start.starts(with: elf) { return flaw(inProgram: start) }
     return flaw(inText: start)
+  }
+
+  /// Whether Git LFS has left this in place of a file.
+  static func isPointer(_ start: [UInt8]) -> Bool {
+    start.starts(with: "version https://git-lfs.github.com/".utf8)
   }
 
   /// What a program was compiled for; `nil` for all other files.

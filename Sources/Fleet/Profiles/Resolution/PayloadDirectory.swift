@@ -8,8 +8,6 @@ internal import YAMLSources
 ///
 /// Its digest is that of the list which `sha256sum` prints of all files, in order of their names' bytes.
 enum PayloadDirectory {
-  private static let mostFiles = 5000
-
   struct Found {
     let payload: Program.Payload
     let companions: [Program.CompanionFile]
@@ -22,56 +20,36 @@ enum PayloadDirectory {
   static func inspect(
     _ path: Sourced<String>, of name: Sourced<Name>, _ node: YAMLNode, in folder: ProfileFolder
   ) -> Checked<Found> {
+    var report = Report()
     let refuse = { (rule: Rule, message: String, span: Span?, help: String?) in
-      Checked<Found>(nil, Report(Diagnostic(rule, message, at: span, help: help)))
+      report.add(Diagnostic(rule, message, at: span, help: help))
+      return Checked<Found>(nil, report)
     }
     guard let executable = node.text("executable") else {
       return refuse(
         MeaningRules.payloadMissing, "payload \(path.value) is a directory", path.span,
         "set `executable` to the path of the program in it")
     }
-    if let place = node["path"], let text = place.scalarText, !text.hasSuffix("/" + executable.value) {
-      return refuse(
-        ProfileRules.contradiction, "\(text) does not end in \(executable.value)", place.span,
-        "write the path of the program: the other files are installed around it")
+    if let finding = misplacement(of: executable, node) { return Checked(nil, Report(finding)) }
+    let files: [ScannedFile]
+    do throws(ShippingFlaw) { files = try scan(path.value, in: folder) } catch {
+      return Checked(nil, Report(error.finding(of: "payload \(path.value)", at: path.span)))
     }
-    var files: [Program.CompanionFile] = []
-    var start: [UInt8] = []
-    do throws(HostError) {
-      try collect("", of: path.value, in: try open(path.value, in: folder), folder, into: &files)
-      guard files.count <= mostFiles, files.reduce(0, { $0 + $1.size }) <= ProfileLimits.payloadBytes else {
-        return refuse(
-          MeaningRules.payloadMissing,
-          "payload \(path.value) has more than \(mostFiles) files or 1 GiB", path.span,
-          "pack what it needs into fewer files")
-      }
-      if files.contains(where: { $0.name == executable.value }) {
-        start = try HostFolder(folder.path).openBelow(path.value + "/" + executable.value).read(
-          PayloadContent.length)
-      }
-    } catch {
-      return refuse(
-        MeaningRules.payloadMissing, "payload \(path.value) is not complete: \(folder.message(of: error))",
-        path.span, "replace links with the files themselves")
+    for flaw in privateFiles(among: files) {
+      report.add(flaw.finding(of: "payload \(path.value)", at: path.span))
     }
-    if let file = files.first(where: { TargetPath("/" + $0.name) == nil }) {
-      return refuse(
-        MeaningRules.payloadMissing, "\(file.name) in payload \(path.value) cannot be copied", path.span,
-        "rename it: names have ASCII characters without spaces")
-    }
-    files.sort { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
-    guard let program = files.first(where: { $0.name == executable.value }) else {
-      let near = Suggestion.nearest(to: executable.value, in: files.map(\.name))
+    guard let program = files.first(where: { $0.file.name == executable.value }) else {
+      let near = Suggestion.nearest(to: executable.value, in: files.map(\.file.name))
       return refuse(
         MeaningRules.payloadMissing, "payload \(path.value) does not contain \(executable.value)",
         executable.span, near.map { "did you mean \($0)?" })
     }
-    if let flaw = PayloadContent.flaw(in: start, isExecuted: true) {
+    if let flaw = PayloadContent.flaw(in: program.start, isExecuted: true) {
       return refuse(
         MeaningRules.payloadUnusable, "\(executable.value) in payload \(path.value) \(flaw.message)",
         executable.span, flaw.help)
     }
-    let list = files.map { "\($0.digest)  \($0.name)\n" }.joined()
+    let list = files.map { "\($0.file.digest)  \($0.file.name)\n" }.joined()
     let digest = SHA256.digest(of: Array(list.utf8))
     guard let expected = node.sourced("sha256", Grammar.sha256), expected.value == digest else {
       let isMissing = node["sha256"] == nil
@@ -81,38 +59,89 @@ enum PayloadDirectory {
           ? "payload \(path.value) has no sha256" : "the digest of payload \(path.value) does not match",
         node["sha256"]?.span ?? path.span, "if its files are right, set sha256 to \(digest)")
     }
-    var payload = Program.Payload(
-      path: path.map { _ in program.source }, digest: expected.map { _ in program.digest }, size: program.size
-    )
-    payload.architecture = PayloadContent.architecture(of: start)
-    payload.interpreter = PayloadContent.interpreter(of: start)
-    return Checked(Found(payload: payload, companions: files.filter { $0.name != program.name }))
+    let found = Found(
+      payload: program.payload(origin: path.origin, digest: expected.origin),
+      companions: files.map(\.file).filter { $0.name != executable.value })
+    return Checked(found, report)
   }
 
-  private static func open(_ path: String, in folder: ProfileFolder) throws(HostError) -> HostFolder {
-    var directory = try HostFolder(folder.path)
-    for part in path.split(separator: "/") { directory = try directory.open(String(part)) }
-    return directory
+  /// A `path` that leaves no place for the other files of a directory.
+  static func misplacement(of executable: Sourced<String>, _ node: YAMLNode) -> Diagnostic? {
+    guard let place = node["path"], let text = place.scalarText, !text.hasSuffix("/" + executable.value)
+    else { return nil }
+    return Diagnostic(
+      ProfileRules.contradiction, "\(text) does not end in \(executable.value)", at: place.span,
+      help: "write the path of the program: the other files are installed around it")
   }
 
-  /// Adds the files below a directory. Links are refused: they may lead anywhere.
-  private static func collect(
-    _ prefix: String, of path: String, in directory: borrowing HostFolder, _ folder: ProfileFolder,
-    into files: inout [Program.CompanionFile]
-  ) throws(HostError) {
-    for entry in try directory.list() where files.count <= mostFiles {
-      let name = prefix + entry.name
-      if entry.kind == .directory {
-        try collect(name + "/", of: path, in: try directory.open(entry.name), folder, into: &files)
-        continue
-      }
-      let reader = try directory.openBelow(entry.name)
-      let found = try PayloadInspection.digest(of: reader)
-      files.append(
-        Program.CompanionFile(
-          name: name, source: folder.prefix + path + "/" + name, digest: found.digest,
-          size: reader.status.size,
-          isExecutable: reader.status.mode & 0o100 != 0))
+  private static func scan(_ path: String, in folder: ProfileFolder) throws(ShippingFlaw) -> [ScannedFile] {
+    let (rule, root) = (MeaningRules.payloadMissing, HostFile.real(folder.path + "/" + path))
+    guard FileTree.relative(root, to: HostFile.real(folder.path)) == path else {
+      throw ShippingFlaw(rule, "is behind a link", help: "copy the directory itself to \(folder.shown(path))")
     }
+    var tree = FileTree()
+    do throws(HostError) { try collect(try HostFolder(root), into: &tree) } catch {
+      throw ShippingFlaw(rule, "is not complete: \(error.message)", help: "make the directory readable")
+    }
+    let selection = try tree.select(root, rule: rule)
+    // A link to an empty directory gives as little as the directory does.
+    let stray = selection.strays.first {
+      FileTree.relative($0.target, to: root) == nil || (try? HostFile.status($0.target)) == nil
+    }
+    if let stray {
+      let isPython = FileTree.name(of: stray.name).hasPrefix("python")
+      throw ShippingFlaw(
+        rule,
+        "has the link \(stray.name) to \(stray.text), which "
+          + (FileTree.relative(stray.target, to: root) == nil ? "leads out of it" : "does not exist"),
+        help: isPython
+          ? "a virtual environment works only where it was created: use `pip install --target DIRECTORY` instead"
+          : "remove the link, or replace it with the file itself")
+    }
+    return try ScannedFile.scan(selection.members, rule: rule) { folder.prefix + path + "/" + $0.name }
+  }
+
+  private static func collect(_ directory: borrowing HostFolder, into tree: inout FileTree) throws(HostError)
+  {
+    // More than both limits together is too much in any case.
+    for entry in try directory.list() where tree.entries.count <= 2 * FileTree.mostFiles {
+      let kind: FileTree.Kind
+      switch entry.kind {
+      case .directory:
+        try collect(try directory.open(entry.name), into: &tree)
+        continue
+      case .file: kind = .file(isExecutable: (try directory.status(entry.name)?.mode ?? 0) & 0o100 != 0)
+      case .link: kind = .link
+      case .other: kind = .obstacle("a socket, a pipe or a device", help: "remove it")
+      }
+      tree.entries.append(FileTree.Entry(path: directory.path + "/" + entry.name, kind: kind))
+    }
+  }
+
+  private static func privateFiles(among files: [ScannedFile]) -> [ShippingFlaw] {
+    let isOfGit = { (found: ScannedFile) in found.file.name.split(separator: "/").contains(".git") }
+    let others = files.filter { !isOfGit($0) }
+    let closed = others.filter { $0.isOwnersOnly && $0.secret == nil }.map(\.file.name)
+    var flaws = others.compactMap { found in
+      found.secret.map {
+        ShippingFlaw(
+          ShippingRules.privateFile, "has \(found.file.name), \($0), which every user on the node can read",
+          help: "move it out of the directory, and store the secret with `imagegen secrets set NAME`")
+      }
+    }
+    if others.count < files.count {
+      flaws.append(
+        ShippingFlaw(
+          ShippingRules.privateFile, "has .git, so the nodes get the repository's history",
+          help: "move it out of the directory, or use `source` instead of `payload`"))
+    }
+    if !closed.isEmpty {
+      flaws.append(
+        ShippingFlaw(
+          ShippingRules.privateFile,
+          "has files that only their owner can read here, but every user on the node: \(ShippingFlaw.some(closed))",
+          help: "move secrets out of the directory, and run `chmod a+r` for the rest"))
+    }
+    return flaws
   }
 }

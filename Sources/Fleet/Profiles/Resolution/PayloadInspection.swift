@@ -99,14 +99,14 @@ enum PayloadInspection {
 
   /// The digest of a file, and how it starts.
   static func digest(
-    of reader: borrowing HostReader
+    of reader: borrowing HostReader, keeping length: Int = PayloadContent.length
   ) throws(HostError) -> (digest: SHA256Digest, start: [UInt8]) {
     var hash = SHA256()
     var start: [UInt8] = []
     while true {
       let chunk = try reader.read(1 << 18)
       if chunk.isEmpty { return (hash.finish(), start) }
-      if start.isEmpty { start = Array(chunk.prefix(PayloadContent.length)) }
+      if start.isEmpty { start = Array(chunk.prefix(length)) }
       hash.update(chunk)
     }
   }

@@ -113,6 +113,14 @@ enum Grammar {
   static let relativePath = ScalarType(
     "a path inside the fleet's directory", pattern: "^[^/ ][^ ]*$"
   ) { TargetPath("/" + $0) != nil }
+  static let sourcePath = ScalarType("a relative path such as ../..", pattern: "^[^/]") {
+    !$0.isEmpty && $0.utf8.first != 47 && text.accepts($0)
+  }
+  static let innerPath = ScalarType(
+    "a path inside the source, without wildcards", pattern: "^[^/]", isUnique: true
+  ) {
+    !$0.contains("*") && TargetPath.root.holding($0.hasSuffix("/") ? String($0.dropLast()) : $0) != nil
+  }
   static let statePath = ScalarType(
     "a path relative to /var/lib", pattern: relativePath.pattern, accepts: relativePath.accepts)
   static let sibling = ScalarType("a relative path such as ../plasmacloud", pattern: "^[A-Za-z0-9_./-]+$") {

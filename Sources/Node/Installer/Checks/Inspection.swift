@@ -55,7 +55,7 @@ struct Inspection {
 
   /// Asks all rules.
   mutating func run() throws(Refusal) {
-    for file in manifest.files where file.fileClass != .program {
+    for file in manifest.files where file.fileClass != .program && file.fileClass != .data {
       // Units and variables are read by what follows; of other files those that a person may have filled in.
       guard file.size <= (file.fileClass == .configuration ? 16 << 10 : 1 << 20) else { continue }
       // Of a manifest alone only what it says itself is asked.

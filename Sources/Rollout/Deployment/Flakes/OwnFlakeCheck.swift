@@ -1,6 +1,7 @@
 internal import Bundles
 internal import Diagnostics
 internal import FleetModel
+internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
 

@@ -1,4 +1,5 @@
 internal import Digests
+internal import FleetModel
 internal import Host
 internal import NodeConnections
 
@@ -7,6 +8,8 @@ struct Checkout: Sendable {
   let operatorName: String
   /// `nil` unless git tracks the fleet.
   let commit: NodeChange.Commit?
+  /// Whether the release has its version and sequence from that commit.
+  let numbersRelease: Bool
   let git: Git
   private let path: String
   /// Holds a random word: CI makes one clone after another at the same path.
@@ -20,20 +23,24 @@ struct Checkout: Sendable {
   /// - Parameters:
   ///   - directory: That of fleet.yaml.
   ///   - flake: That of the user's flake, whose commit then counts.
-  init(directory: String, flake: String?) {
+  ///   - release: Its commit, if it is from git.
+  init(directory: String, flake: String?, release: Release.Commit?) {
     let git = Git(directory: flake ?? directory)
     self.git = git
     path = WorkingFolder().absolute((try? HostFile.resolved(directory)) ?? directory)
     let isTracked = git.tracks(flake == nil ? "fleet.yaml" : "flake.nix")
     tokenFile =
       isTracked ? git.line("rev-parse", "--absolute-git-dir").map { $0 + "/imagegen-checkout" } : nil
-    commit = (isTracked ? git.line("rev-parse", "--verify", "HEAD") : nil).map { id in
-      // New files count only in the fleet's directory: CI leaves its own beside it, and Nix does not see them.
-      let hasNewFiles =
-        flake == nil && git.line("status", "--porcelain", "--untracked-files=normal", ".") != ""
-      return NodeChange.Commit(
-        id: id, isDirty: hasNewFiles || git.line("status", "--porcelain", "--untracked-files=no") != "")
-    }
+    numbersRelease = release != nil
+    commit =
+      release.map { NodeChange.Commit(id: $0.id, isDirty: $0.hasChanges) }
+      ?? (isTracked ? git.line("rev-parse", "--verify", "HEAD") : nil).map { id in
+        // New files count only in the fleet's directory: CI leaves its own beside it, and Nix does not see them.
+        let hasNewFiles =
+          flake == nil && git.line("status", "--porcelain", "--untracked-files=normal", ".") != ""
+        return NodeChange.Commit(
+          id: id, isDirty: hasNewFiles || git.line("status", "--porcelain", "--untracked-files=no") != "")
+      }
     let given = ["IMAGEGEN_OPERATOR", "GITHUB_ACTOR", "GITLAB_USER_LOGIN"].map { HostEnvironment.value($0) }
     let person = (given + [git.line("config", "user.name")]).compactMap(\.self).first { !$0.isEmpty }
     operatorName = person.map { "\($0.prefix(100)) (\(Self.account))" } ?? Self.account

@@ -54,7 +54,7 @@ extension FleetDeployment {
   private var redeployment: String {
     fleet.hasOwnFlake
       ? "revert the change in the flake, and run `\(next.command("deploy"))`"
-      : "restore the earlier profiles, increase release.sequence, and run `\(next.command("deploy"))`"
+      : next.redeployment
   }
 
   private func revival(on node: DeploymentNode, by target: RollbackTarget, _ history: NodeHistory) -> Report {

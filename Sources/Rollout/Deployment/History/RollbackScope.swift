@@ -85,9 +85,16 @@ struct RollbackScope {
   ///
   /// - Parameter record: This checkout's last rollout, unless another checkout has changed the nodes since.
   func movesOfLastRollout(_ record: RunRecord?) -> [Move] {
-    let latest = nodes.compactMap(\.lastDeployment).max {
-      isNumbered ? ($0.to.sequence ?? 0, $0.time) < ($1.to.sequence ?? 0, $1.time) : $0.time < $1.time
+    let deployments = nodes.compactMap(\.lastDeployment)
+    // After `--allow-downgrade` the highest sequence is not the last one.
+    let downgrade = deployments.max { $0.time < $1.time }.flatMap {
+      isNumbered && ($0.to.sequence ?? 0) < ($0.from?.sequence ?? 0) ? $0 : nil
     }
+    let latest =
+      downgrade
+      ?? deployments.max {
+        isNumbered ? ($0.to.sequence ?? 0, $0.time) < ($1.to.sequence ?? 0, $1.time) : $0.time < $1.time
+      }
     if let record, isOnlyWitness(record) {
       return nodes.compactMap { node -> Move? in
         guard let entry = record[node.name], entry.digest == node.active.digest, let former = entry.former
@@ -96,7 +103,7 @@ struct RollbackScope {
       }
     }
     let floor = nodes.map(\.floor).max() ?? 0
-    guard let latest, latest.to.sequence ?? 0 >= floor else {
+    guard let latest, downgrade != nil || latest.to.sequence ?? 0 >= floor else {
       // The newest release was installed by hand, or by a version without a history.
       return nodes.filter { $0.active.sequence ?? 0 == floor && $0.history.activation?.action != .rollback }
         .map { ($0.name, $0.predecessor) }

@@ -1,6 +1,7 @@
 internal import Bundles
 internal import Diagnostics
 internal import FleetModel
+internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
 
@@ -27,13 +28,20 @@ struct SequenceCheck {
     else { return Report() }
     let origin = answer.history.origin
     let credit = origin.map { "; \($0.to.version) was \($0.credit)" } ?? ""
-    if let sequence = release.sequence, sequence < status.floor {
+    if let sequence = release.sequence, sequence < status.floor, !plan.choices.allowsDowngrade {
       return refusal(
         .floor,
         "sequence \(sequence) is lower than \(status.floor), which was already active on this node\(credit)",
         step)
     }
-    guard let sequence = release.sequence, step.former?.sequence == sequence, step.isContentKnown else {
+    if plan.checkout.numbersRelease, let origin, origin.to.sequence == release.sequence,
+      let problem = loss(of: origin), !plan.choices.allowsDowngrade
+    {
+      return refusal(.floor, problem + credit, step)
+    }
+    guard let sequence = release.sequence, step.former?.sequence == sequence, step.isContentKnown,
+      !plan.checkout.numbersRelease
+    else {
       guard let rollback = answer.history.rollback(from: release) else { return Report() }
       return step.node.finding(
         HistoryRules.takenBack, "gets \(release.version) again, which was taken back \(rollback.author)",
@@ -48,6 +56,18 @@ struct SequenceCheck {
     return step.node.finding(
       HistoryRules.sameSequence, "gets other content under the same sequence \(sequence)",
       help: "increase release.version and release.sequence in fleet.yaml for every change")
+  }
+
+  /// What the node would lose to a release from git with the same sequence. A commit that this checkout has amended, and its
+  /// own uncommitted changes, are meant to go.
+  private func loss(of change: NodeChange) -> String? {
+    guard let theirs = change.commit, let ours = plan.checkout.commit else { return nil }
+    let git = plan.checkout.git
+    if theirs.id != ours.id, git.isAncestor(ours.id, of: theirs.id) { return "the node runs a later commit" }
+    guard !plan.checkout.hasMade(change) else { return nil }
+    if theirs.isDirty { return "the node runs uncommitted changes of another checkout" }
+    return git.isAncestor(theirs.id, of: ours.id)
+      ? nil : "the node runs a commit that this one does not include"
   }
 
   /// Two checkouts of one commit have the same profiles, even if their versions of imagegen build them differently.

@@ -12,8 +12,11 @@ extension NodeRefusal {
       return "\(nodeHelp ?? "fix this on the node or in the profile"), \(again)"
         + (rule.isWaivable ? "; or waive the rule with \(skip)" : "")
     case .higherSequence:
-      return "pull the latest profiles or increase release.sequence in fleet.yaml, \(again); "
-        + "to return to an earlier release, run `\(next.command("rollback"))`"
+      let newer =
+        next.isReleaseFromGit
+        ? "pull the latest commits" : "pull the latest profiles or increase release.sequence in fleet.yaml"
+      return "\(newer), \(again); to return to an earlier release, run `\(next.command("rollback"))`"
+        + (rule == .floor ? ", or `\(next.again) --allow-downgrade` for this one" : "")
     case .otherSecrets where nodeHelp == nil: return "fix the cause, \(again)"
     case .otherSecrets: return "run `\(next.command("secrets"))`, then `\(next.again)`"
     case .setAside: return "move or restore the file on the node, \(again); or run \(skip) to set it aside"

@@ -1,4 +1,5 @@
 public import FleetModel
+internal import NodeConnections
 internal import RolloutPlanning
 
 /// What an operator decides about a rollout.
@@ -51,6 +52,8 @@ public struct DeploymentChoices: Sendable {
   public var secrets = SecretChoices()
   /// Rules of the nodes that are waived.
   public var skipped: [String] = []
+  /// Whether nodes take a release although they have run a later one.
+  public var allowsDowngrade = false
   /// Units that may fail under the new release.
   public var allowedFailures: Set<String> = []
   /// Which nodes reboot.
@@ -65,7 +68,11 @@ public struct DeploymentChoices: Sendable {
     confirmWithin ?? min(max(120, node.startSeconds + 30), 86_400)
   }
 
-  var skipOptions: [String] { skipped.flatMap { ["--skip", $0] } }
+  /// What the installer is told to overlook.
+  func waivers(for step: DeploymentStep) -> [String] {
+    let sequence = allowsDowngrade && step.action == .install ? step.next?.sequence : nil
+    return skipped.flatMap { ["--skip", $0] } + (sequence.map { ["--allow-downgrade", "\($0)"] } ?? [])
+  }
 
   /// What decides the order.
   func order(sizes: [Name: Int]) -> RolloutPlan.Choices {

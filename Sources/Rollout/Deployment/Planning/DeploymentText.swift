@@ -68,7 +68,8 @@ extension DeploymentPlan {
 
   private func line(_ step: DeploymentStep) -> String {
     var cells = [step.node.name.description, step.change]
-    if step.bringsOtherRelease, step.isContentKnown, let sequence = step.next?.sequence,
+    if step.bringsOtherRelease, step.isContentKnown, !checkout.numbersRelease,
+      let sequence = step.next?.sequence,
       step.former?.sequence == sequence
     {
       cells.append("other content, same sequence")

@@ -16,7 +16,7 @@ extension FleetDeployment {
     -> DeploymentPlan
   {
     var choices = choices
-    let checkout = Checkout(directory: profiles, flake: flake.ownDirectory)
+    let checkout = Checkout(directory: profiles, flake: flake.ownDirectory, release: fleet.release.commit)
     let record = try lastRollout(isResumed: choices.resumes)
     if choices.resumes { choices.nodes = choices.nodes.filter { record?[$0] != nil } }
     var nodes = nodes.filter { choices.nodes.contains($0.name) || !$0.groups.isEmpty }

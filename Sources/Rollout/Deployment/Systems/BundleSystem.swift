@@ -50,7 +50,7 @@ struct BundleSystem: NodeSystem {
     guard let answer = step.answer, answer.status?.isInterrupted != true, step.node.release?.isSigned == true,
       let head = try? step.node.release?.head()
     else { return nil }
-    var question = NodePreview.Question(head: head, options: choices.skipOptions)
+    var question = NodePreview.Question(head: head, options: choices.waivers(for: step))
     if let supplies {
       if supplies.replacesInstaller(of: answer) { question.installer = supplies.installer }
       if !answer.hasKeys { question.keys = supplies.keys.map(\.bytes) }

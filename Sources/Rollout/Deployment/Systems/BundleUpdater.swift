@@ -10,7 +10,7 @@ struct BundleUpdater: NodeUpdater {
   private var shell: NodeShell { order.context.shell }
   private var host: RemoteHost { step.node.host }
   private var run: [String] { ["--run", order.context.name.text] }
-  private var options: [String] { run + order.context.choices.skipOptions }
+  private var options: [String] { run + order.context.choices.waivers(for: step) }
   private static let anyQuorum = ["--skip", NodeRule.quorum.rawValue]
 
   func stage() async throws(ConnectionFailure) -> Outcome {

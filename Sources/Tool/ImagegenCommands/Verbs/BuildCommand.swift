@@ -12,7 +12,7 @@ enum BuildCommand {
     let nodes = try NodeOperands(session.arguments.operands, session.arguments)
     var settings = BuildSettings(session)
     settings.decrypts = session.arguments.flag("extra-files")
-    let selection = try nodes.select(in: session.profiles)
+    let selection = try nodes.select(in: session.profiles, places: session.places)
     var report = selection.report
     var built = 0
     if !report.hasErrors {

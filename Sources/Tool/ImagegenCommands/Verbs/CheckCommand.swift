@@ -13,7 +13,8 @@ enum CheckCommand {
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
     if let word = session.arguments.value("explain") { return try explain(word, session) }
     let selection = try FleetSelection(
-      profiles: session.profiles, operands: session.arguments.operands, takesFleets: true)
+      profiles: session.profiles, operands: session.arguments.operands, places: session.places,
+      takesFleets: true)
     var report = selection.report
     // The end of support can wait until the profiles load.
     let today = report.hasErrors ? nil : try FleetChecking.today()

@@ -26,7 +26,7 @@ struct DeployCommand {
     let options = try DeployOptions(session.arguments) {
       (try? FleetSelection(profiles: session.profiles, operands: [$0], takesFleets: true)) != nil
     }
-    var selection = try options.nodes.select(in: session.profiles)
+    var selection = try options.nodes.select(in: session.profiles, places: session.places)
     if options.removed != nil { selection = try selection.having(.members) }
     if options.secrets.isAboutSecrets { selection = try selection.having(.secrets) }
     try options.check(fleets: selection.parts.count)
@@ -68,6 +68,7 @@ struct DeployCommand {
     guard !fleet.hasOwnFlake else { return FleetChecking.report(on: part.nodes, in: part.context).errors }
     let secrets = FleetSecrets(fleet, profiles: part.context.profiles.folder)
     var report = secrets.findings(ofAbsent: session.secrets.folder(of: fleet.name.value))
+    report.merge(part.context.shipping)
     guard !report.hasErrors else { return report }
     let built = try await FleetBuild(part, registry: registry, settings: BuildSettings(session)).run()
     // Of the warnings, only those about certificates and lost secrets concern a rollout.

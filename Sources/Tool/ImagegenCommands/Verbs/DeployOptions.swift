@@ -33,7 +33,9 @@ struct DeployOptions {
     let operands =
       (nodes.isImplied ? [fleet.name.value.description] : nodes.words) + [version].compactMap(\.self)
     return operands + arguments.words(of: "canary", "remove") + secrets.words
-      + ["secrets-only", "resume", "rollback", "yes"].filter(arguments.flag).map { "--" + $0 }
+      + ["allow-downgrade", "secrets-only", "resume", "rollback", "yes"].filter(arguments.flag).map {
+        "--" + $0
+      }
   }
 
   /// Options that hold for the next rollout as well.
@@ -45,7 +47,7 @@ struct DeployOptions {
   /// Options, and those that have no effect beside them.
   private static let conflicts = [
     ("offline", ["yes", "resume", "rollback", "pin", "remove"]), ("resume", ["rollback", "secrets-only"]),
-    ("rollback", ["secrets-only"]),
+    ("rollback", ["secrets-only"]), ("allow-downgrade", ["rollback", "secrets-only", "remove"]),
     (
       "remove",
       [
@@ -57,7 +59,8 @@ struct DeployOptions {
 
   /// Whether a word has the form of a commit, or of the beginning of a store path's hash.
   private static func isHash(_ word: String) -> Bool {
-    let commit = word.hasSuffix("-dirty") ? word.dropLast(6) : word[...]
+    let suffix = ["-dirty", Release.changesSuffix].first(where: word.hasSuffix)
+    let commit = word.dropLast(suffix?.count ?? 0)
     return commit.count >= 7 && commit.allSatisfy(\.isHexDigit)
       || word.count == 8 && word.allSatisfy { "0123456789abcdfghijklmnpqrsvwxyz".contains($0) }
   }
@@ -142,6 +145,7 @@ struct DeployOptions {
     if !choices.secrets.restored.isEmpty { choices.goal = .secrets }
     if arguments.verb == "rollback" { choices.destination = version.map { .version($0) } ?? .previous }
     choices.resumes = arguments.flag("resume")
+    choices.allowsDowngrade = arguments.flag("allow-downgrade")
     for word in arguments.values("without") { choices.without.insert(try deployment.node(word).name) }
     choices.nodes = Set(nodes).subtracting(choices.without)
     if let word = arguments.value("canary") { choices.canary = try deployment.node(word).name }

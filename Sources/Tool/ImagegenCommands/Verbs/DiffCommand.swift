@@ -9,8 +9,10 @@ internal import Pipeline
 enum DiffCommand {
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let options = DiffOptions(session)
-    let selection = try FleetSelection(profiles: session.profiles, operands: options.nodes, takesFleets: true)
-      .having(.files)
+    let selection = try FleetSelection(
+      profiles: session.profiles, operands: options.nodes, places: session.places, takesFleets: true
+    )
+    .having(.files)
     var report = selection.report
     var changes: [NodeChanges] = []
     if !report.hasErrors {

@@ -1,6 +1,7 @@
 internal import CommandLineKit
 internal import Diagnostics
 internal import Pipeline
+internal import Profiles
 
 /// The nodes that a command line names: by operands, with `--fleet` or `--all`, or by having only one fleet.
 ///
@@ -34,24 +35,33 @@ struct NodeOperands {
   }
 
   /// For a command whose operands are nodes or fleets.
-  func select(in profiles: String) throws(CommandFailure) -> FleetSelection {
-    if let fleet = arguments.value("fleet") { return try FleetSelection(profiles: profiles, fleet: fleet) }
-    guard isImplied else { return try FleetSelection(profiles: profiles, operands: names, takesFleets: true) }
-    return try Self.onlyFleet(in: profiles, of: arguments.verb, needing: "a node, a fleet or --all")
+  func select(in profiles: String, places: ProjectPlaces? = nil) throws(CommandFailure) -> FleetSelection {
+    if let fleet = arguments.value("fleet") {
+      return try FleetSelection(profiles: profiles, fleet: fleet, places: places)
+    }
+    guard isImplied else {
+      return try FleetSelection(profiles: profiles, operands: names, places: places, takesFleets: true)
+    }
+    return try Self.onlyFleet(in: profiles, places, of: arguments.verb, needing: "a node, a fleet or --all")
   }
 
   /// For a command whose one operand is a fleet.
-  static func fleet(_ arguments: ParsedArguments, in profiles: String) throws(CommandFailure)
+  static func fleet(_ arguments: ParsedArguments, in profiles: String, places: ProjectPlaces? = nil)
+    throws(CommandFailure)
     -> FleetSelection
   {
-    if let name = arguments.operands.first { return try FleetSelection(profiles: profiles, fleet: name) }
-    return try onlyFleet(in: profiles, of: arguments.verb, needing: "a fleet")
+    if let name = arguments.operands.first {
+      return try FleetSelection(profiles: profiles, fleet: name, places: places)
+    }
+    return try onlyFleet(in: profiles, places, of: arguments.verb, needing: "a fleet")
   }
 
-  private static func onlyFleet(in profiles: String, of verb: String, needing operand: String)
+  private static func onlyFleet(
+    in profiles: String, _ places: ProjectPlaces?, of verb: String, needing operand: String
+  )
     throws(CommandFailure) -> FleetSelection
   {
-    try FleetSelection(onlyFleetIn: profiles) { fleets in
+    try FleetSelection(onlyFleetIn: profiles, places: places) { fleets in
       .usage(
         "\(verb) needs \(operand), as \(profiles) has several fleets",
         help: "name one of: " + fleets.joined(separator: ", "))

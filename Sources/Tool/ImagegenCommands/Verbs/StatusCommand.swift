@@ -10,7 +10,7 @@ internal import Pipeline
 enum StatusCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let operands = session.arguments.operands
-    let selection = try NodeOperands.fleet(session.arguments, in: session.profiles)
+    let selection = try NodeOperands.fleet(session.arguments, in: session.profiles, places: session.places)
     var report = selection.report.errors
     var members: [JSONValue.Member] = []
     if let part = selection.parts.first, !report.hasErrors {

@@ -14,7 +14,7 @@ struct FleetDecoder {
   mutating func decode() -> Fleet? {
     let hasOwnFlake = tree["flake"] != nil
     guard let identity = tree["fleet"], let name = identity.sourced("name", Name.init),
-      let release = hasOwnFlake ? .unnumbered : tree["release"].flatMap(Self.release)
+      let release = hasOwnFlake ? .unnumbered : tree["release"].flatMap({ release($0) })
     else { return nil }
     var fleet = Fleet(name: name, release: release)
     fleet.hasOwnFlake = hasOwnFlake
@@ -32,11 +32,23 @@ struct FleetDecoder {
     return fleet
   }
 
-  private static func release(_ node: YAMLNode) -> Release? {
-    guard let version = node.text("version"), let sequence = node.integer("sequence"),
-      let epoch = node.sourced("epoch", { ReleaseDay($0)?.epoch })
-    else { return nil }
-    var release = Release(version: version, sequence: sequence, epoch: epoch)
+  /// That from git is a stand-in until `GitRelease` completes it.
+  private mutating func release(_ node: YAMLNode) -> Release? {
+    var release = Release.unnumbered
+    if let from = node.text("from") {
+      release.version = from.map { _ in "unknown" }
+      if let other = node.entries.first(where: { ["version", "sequence", "epoch"].contains($0.key) }) {
+        report.add(
+          Diagnostic(
+            ProfileRules.exclusiveKeys, "a release from git takes no \(other.key)", at: other.keySpan,
+            help: "keep either `from`, or version, sequence and epoch"))
+      }
+    } else {
+      guard let version = node.text("version"), let sequence = node.integer("sequence"),
+        let epoch = node.sourced("epoch", { ReleaseDay($0)?.epoch })
+      else { return nil }
+      release = Release(version: version, sequence: sequence, epoch: epoch)
+    }
     release.compression =
       node.sourced("compression", Release.Compression.init(rawValue:)) ?? release.compression
     return release

@@ -76,13 +76,19 @@ enum FleetSchema {
     "a release",
     [
       Field(
-        "version", .scalar(Grammar.version), required: true, "Version number, such as 0.1.0.",
+        "from", .scalar(Grammar.choice(["git"])),
+        "Take version, sequence and date from the checked-out commit.",
+        example: "git"),
+      Field(
+        "version", .scalar(Grammar.version), required: true, unless: "from", "Version number, such as 0.1.0.",
         example: "0.1.0"),
       Field(
         "sequence", .scalar(Grammar.integer(1...999_999_999, "a number from 1 to 999999999")), required: true,
+        unless: "from",
         "Release number that grows with every release; nodes refuse a lower one.", example: "1"),
       Field(
-        "epoch", .scalar(Grammar.date), required: true, "Date used for all timestamps in the outputs.",
+        "epoch", .scalar(Grammar.date), required: true, unless: "from",
+        "Date used for all timestamps in the outputs.",
         example: "2025-12-12"),
       Field(
         "compression", .scalar(Grammar.choice(Release.Compression.self)),

@@ -24,6 +24,10 @@ extension ServiceSchema {
         example: "{NODE_NAME: {node: name}}"),
       Field(
         "text", .value(Grammar.lines), "Content as plain text.", example: "maintenance window on Sundays"),
+      Field(
+        "source", .scalar(Grammar.sourcePath),
+        "Text file in the git repository to copy, relative to the fleet's directory.",
+        example: "../../shop.ini"),
     ])
 
   static let environmentFile = ObjectSchema(
@@ -42,7 +46,7 @@ extension ServiceSchema {
 }
 
 extension ServiceResolution {
-  private static let formats = ["toml", "json", "env", "text"]
+  private static let formats = ["toml", "json", "env", "text", "source"]
 
   mutating func files() {
     let service = evaluation.service.name.value
@@ -50,13 +54,14 @@ extension ServiceResolution {
     let files = template.tree.named("files")
     for (name, node) in files {
       let format = Self.formats.first { node[$0] != nil } ?? "text"
-      let suffix = format == "text" ? "conf" : format
+      let suffix = format == "text" ? "conf" : node["source"]?.scalarText.map(Self.suffix) ?? format
+      let mode = FileMode(template.sourceTexts[name.value]?.isExecutable == true ? 0o755 : 0o644)
       let standard = TargetPath("/etc/\(service)/\(name.value).\(suffix)") ?? .root
       evaluation.service.files.append(
         ConfigurationFile(
           name: name, path: node.sourced("path", TargetPath.init, default: standard, named: "file.path"),
           content: .text(Sourced("", node.origin)),
-          mode: node.sourced("mode", FileMode.init, default: FileMode(0o644), named: "file.mode"),
+          mode: node.sourced("mode", FileMode.init, default: mode, named: "file.mode"),
           owner: node.sourced("owner", AccountName.init, default: .root, named: "file.owner")))
     }
     for (index, (name, node)) in files.enumerated() {
@@ -66,12 +71,19 @@ extension ServiceResolution {
     evaluation.service.files.sort { $0.name.value < $1.name.value }
   }
 
+  /// Programs tell the format by it.
+  private static func suffix(of source: String) -> String {
+    let parts = FileTree.name(of: source).split(separator: ".").dropFirst()
+    return parts.last.map(String.init).flatMap { Grammar.fileName.accepts($0) ? $0 : nil } ?? "conf"
+  }
+
   private mutating func fileContent(name: Sourced<Name>, _ node: YAMLNode) -> ConfigurationFile.Content? {
     let formats = node.entries.filter { Self.formats.contains($0.key) }
     guard formats.count == 1, let format = formats.first else {
       evaluation.add(
         Diagnostic(
-          ProfileRules.exclusiveKeys, "file \(name.value) needs exactly one of: toml, json, env, text",
+          ProfileRules.exclusiveKeys,
+          "file \(name.value) needs exactly one of: toml, json, env, text, source",
           at: node.span,
           related: formats.map { Label("\($0.key) is here", at: $0.keySpan) },
           help: formats.isEmpty ? "add one of them" : "keep one of them"))
@@ -88,6 +100,8 @@ extension ServiceResolution {
       }
       return evaluation.content(format.value).map(ConfigurationFile.Content.toml)
     case "json": return evaluation.content(format.value).map(ConfigurationFile.Content.json)
+    case "source":
+      return template.sourceTexts[name.value].map { .text(Sourced($0.text, format.value.origin)) }
     case "env": return .environment(variables(format.value.entries, .fileVariable))
     default:
       if format.value["each"] != nil, format.value["join"] == nil {

@@ -12,6 +12,14 @@ extension ServiceSchema {
         "Flake attribute on NixOS. self# refers to packages that the fleet's flake builds from payloads.",
         effect: .nixosAlternative, example: "self#store"),
       Field(
+        "source", .scalar(Grammar.sourcePath),
+        "File or directory in the git repository, relative to the fleet's directory. Nodes get the files that git tracks.",
+        effect: .outputs([.bundle, .nixos]), example: "../.."),
+      Field(
+        "exclude", .list(.scalar(Grammar.innerPath), minimum: 0),
+        "Files and directories of the source that nodes do not get.",
+        effect: .outputs([.bundle, .nixos]), example: "[tests, docs]"),
+      Field(
         "payload", .scalar(Grammar.relativePath),
         "File to include in bundles, or a directory that contains the executable and what it needs.",
         effect: .outputs([.bundle, .nixos]), example: "payloads/store"),
@@ -25,15 +33,17 @@ extension ServiceSchema {
         default: .described("`/opt/SERVICE/EXECUTABLE`"), example: "/usr/bin/store"),
       Field(
         "executable", .scalar(Grammar.executable),
-        "File name of the executable, or its path in the payload's directory.",
-        default: .described("the payload's file name, else the service name"), example: "store-server"),
+        "File name of the executable, or its path in the directory of the source or payload.",
+        default: .described("the file name of the source or payload, else the service name"),
+        example: "store-server"),
     ])
 }
 
 extension ServiceDecoder {
   func programs(of service: Name) -> [Program] {
     tree.named("program").map { name, node in
-      let payload = node.text("payload")
+      let source = node.text("source")
+      let payload = node.text("payload") ?? source
       let fileName = payload.map { String($0.value.split(separator: "/").last ?? "") }
       let executable =
         node.text("executable") ?? payload?.map { _ in fileName ?? "" }
@@ -45,9 +55,13 @@ extension ServiceDecoder {
         let parts = text.split(separator: "#").map(String.init)
         return parts.count == 2 ? Program.FlakeAttribute(input: parts[0], attribute: parts[1]) : nil
       }
+      // NixOS gets a source as a package of the fleet's flake.
+      let own = source?.map { _ in
+        Program.FlakeAttribute(input: "self", attribute: "\(service)-\(name.value)")
+      }
       return Program(
         name: name, executable: executable, path: path ?? Sourced(.root, .standard("program.path")),
-        nix: attribute,
+        nix: attribute ?? own,
         payload: nil)
     }.sorted { $0.name.value < $1.name.value }
   }

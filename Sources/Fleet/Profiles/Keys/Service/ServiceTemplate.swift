@@ -15,6 +15,13 @@ struct ServiceTemplate: Sendable {
   let credentials: [(name: Sourced<Name>, node: YAMLNode)]
   /// The folder payloads are relative to.
   let folder: ProfileFolder
+  /// What the `source` of each file has, unless that has a finding.
+  var sourceTexts: [Name: SourceText] = [:]
+
+  struct SourceText: Sendable {
+    let text: String
+    let isExecutable: Bool
+  }
 
   /// Whether its health is asked for by https on a port for the node alone: then its certificate has to say `localhost`.
   var isSecureOnLoopback: Bool {

@@ -1,0 +1,99 @@
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+internal import Host
+
+/// The files that a `source` stands for.
+struct SourceFiles {
+  /// Absolute, without links.
+  let path: String
+  let isDirectory: Bool
+  let files: [ScannedFile]
+  /// Names of the files that git neither tracks nor ignores.
+  let untracked: [String]
+  /// Whether the files differ from those of the commit.
+  let hasChanges: Bool
+
+  /// - Parameter excluded: Names in the directory that are left out, with all below them.
+  init(
+    _ path: String, excluded: [String], in tree: WorkTree, places: ProjectPlaces.Resolved
+  ) throws(ShippingFlaw) {
+    self.path = path
+    if let flaw = Self.refusal(of: path, in: tree, places) { throw flaw }
+    isDirectory = (try? HostFile.status(path))?.kind == .directory
+    let leavesOut = { (name: String, file: String, directory: String) in
+      places.leavesOut(file, of: directory) || excluded.contains { FileTree.relative(name, to: $0) != nil }
+    }
+    let names = { (paths: [String]) in
+      paths.compactMap { file in
+        FileTree.relative(file, to: path).flatMap { leavesOut($0, file, path) ? nil : $0 }
+      }
+    }
+    let selection = try tree.tracked.select(path, rule: ShippingRules.missing, leavesOut: leavesOut)
+    if let stray = selection.strays.first {
+      let flaw = Self.refusal(of: stray.target, in: tree, places) ?? Self.notTracked(stray.target)
+      throw ShippingFlaw(
+        flaw.rule, "has the link \(stray.name) to \(stray.text), which \(flaw.message)",
+        help: "remove the link, or add \(stray.name) to the program's `exclude`")
+    }
+    guard !selection.members.isEmpty else { throw Self.notTracked(path) }
+    files = try ScannedFile.scan(selection.members, rule: ShippingRules.missing) {
+      FileTree.way(from: places.fleets[0], to: $0.path)
+    }
+    // Whoever follows the help should not commit a secret.
+    untracked = names(tree.untracked).filter { !SecretContent.isEnvironment(FileTree.name(of: $0)) }
+    // A submodule above the source may be at another commit.
+    hasChanges =
+      !names(tree.changed).isEmpty
+      || tree.changed.contains { file in
+        FileTree.relative(path, to: file) != nil
+          || selection.targets.contains {
+            FileTree.relative(file, to: $0) != nil && !places.leavesOut(file, of: $0)
+          }
+      }
+  }
+
+  /// What no node should get.
+  var flaws: [ShippingFlaw] {
+    files.compactMap { found in
+      let subject = isDirectory ? "has \(found.file.name)," : "is"
+      if let secret = found.secret {
+        let file = Self.word(isDirectory ? path + "/" + found.file.name : path)
+        return ShippingFlaw(
+          ShippingRules.secret, "\(subject) \(secret)",
+          help: "store the secret with `imagegen secrets set NAME` and run `git rm --cached \(file)`"
+            + (isDirectory ? "; or add \(found.file.name) to the program's `exclude`" : ""))
+      }
+      guard PayloadContent.isPointer(found.start) else { return nil }
+      return ShippingFlaw(ShippingRules.missing, "\(subject) a Git LFS pointer", help: "run `git lfs pull`")
+    }
+  }
+
+  /// A path for a command in the working directory.
+  static func word(_ path: String) -> String {
+    let way = WorkingFolder().path.map { FileTree.way(from: $0, to: path) } ?? path
+    return shellWord(way.hasPrefix("-") ? "./" + way : way)
+  }
+
+  private static func notTracked(_ path: String) -> ShippingFlaw {
+    ShippingFlaw(ShippingRules.missing, "is not tracked by git", help: "run `git add \(word(path))`")
+  }
+
+  private static func refusal(of path: String, in tree: WorkTree, _ places: ProjectPlaces.Resolved)
+    -> ShippingFlaw?
+  {
+    if let place = places.closedPlace(of: path) {
+      return ShippingFlaw(
+        ShippingRules.outside, "is in \(place)",
+        help: "name a file of your own; a service gets secrets through `credentials`")
+    }
+    guard FileTree.relative(path, to: tree.top) != nil else {
+      return ShippingFlaw(
+        ShippingRules.outside, "is outside the repository",
+        help: "move it into the repository, or add it as a submodule")
+    }
+    guard (try? HostFile.status(path)) == nil else { return nil }
+    return ShippingFlaw(
+      ShippingRules.missing, "does not exist", help: "write its path relative to the directory of fleet.yaml")
+  }
+}

@@ -1,0 +1,92 @@
+internal import Diagnostics
+internal import Digests
+internal import FleetModel
+internal import Host
+internal import Synchronization
+
+/// Reads a fleet's sources, each once for all nodes, and keeps what was found in them.
+///
+/// These findings stop a build and nothing else: logs, secrets and a rollback work in any state of the checkout.
+final class SourceReader: Sendable {
+  /// The checkout, and what imagegen keeps in it.
+  typealias Checkout = (tree: WorkTree, places: ProjectPlaces.Resolved)
+
+  private struct State {
+    var checkout: Result<Checkout, Git.Failure>?
+    var sources: [[String]: Result<SourceFiles, ShippingFlaw>] = [:]
+    var findings: Set<Diagnostic> = []
+    var report = Report()
+
+    var files: [SourceFiles] { sources.values.compactMap { try? $0.get() } }
+  }
+
+  private let profiles: ProfileSet
+  private let state = Mutex(State())
+
+  init(_ profiles: ProfileSet) { self.profiles = profiles }
+
+  var report: Report { state.withLock { $0.report } }
+
+  /// Whether a source that was read differs from the commit.
+  var hasChanges: Bool { state.withLock { $0.files.contains(where: \.hasChanges) } }
+
+  /// Of all files that were read; `nil` without any.
+  var digest: SHA256Digest? {
+    let files = state.withLock { $0.files }.flatMap(\.files).map(\.file)
+    let lines = Set(files.map { "\($0.digest) \($0.isExecutable) \($0.source)\0\($0.name)\n" }).sorted()
+    return lines.isEmpty ? nil : SHA256.digest(of: Array(lines.joined().utf8))
+  }
+
+  func add(_ finding: Diagnostic) {
+    state.withLock { if $0.findings.insert(finding).inserted { $0.report.add(finding) } }
+  }
+
+  /// - Parameters:
+  ///   - subject: What needs the checkout, for the finding if there is none.
+  func checkout(for subject: String, _ rule: Rule, at span: Span?) -> Checkout? {
+    let known = state.withLock { $0.checkout }
+    let result =
+      known
+      ?? Result { () throws(Git.Failure) in
+        (try WorkTree(around: profiles.folder), ProjectPlaces.Resolved(of: profiles))
+      }
+    state.withLock { $0.checkout = result }
+    if case .failure(let failure) = result {
+      let exists = IgnoreFile.isInRepository(HostFile.real(profiles.folder))
+      add(
+        Diagnostic(
+          rule,
+          "\(subject) needs a git repository"
+            + (exists ? ": \(failure.message)" : ", and the fleet is in none"),
+          at: span,
+          help: exists
+            ? "make `git status` work in the fleet's directory"
+            : "run `git init` in the project's directory, then add and commit its files"))
+    }
+    return try? result.get()
+  }
+
+  /// The files of a source; `nil` if there is an error in them.
+  func read(_ source: Sourced<String>, excluded: [String] = []) -> SourceFiles? {
+    let subject = "source \(source.value)"
+    guard let (tree, places) = checkout(for: subject, ShippingRules.missing, at: source.span) else {
+      return nil
+    }
+    let folder = source.span.flatMap { profiles.folder(of: $0.source) } ?? profiles.folders[0]
+    let path = HostFile.real(folder.path + "/" + source.value)
+    let known = state.withLock { $0.sources[[path] + excluded] }
+    let result =
+      known
+      ?? Result { () throws(ShippingFlaw) in
+        try SourceFiles(path, excluded: excluded, in: tree, places: places)
+      }
+    state.withLock { $0.sources[[path] + excluded] = result }
+    let flaws: [ShippingFlaw] =
+      switch result {
+      case .success(let files): files.flaws
+      case .failure(let flaw): [flaw]
+      }
+    for flaw in flaws { add(flaw.finding(of: subject, at: source.span)) }
+    return flaws.isEmpty ? try? result.get() : nil
+  }
+}
