@@ -22,6 +22,17 @@ def surface(places):
         return sorted({*tool(run), *installer(run), *rules(run)})
 
 
+def parsed(places, lines):
+    """Of these lines about options, those that hold by the parser's account: help and completions leave out former spellings."""
+    with places.directory() as directory:
+        for line in lines:
+            if found := re.fullmatch(r"(imagegen [a-z]+) (--[a-z-]+): takes (a|no) value", line):
+                verb, name, takes = found.groups()
+                given, answer = ("", "needs a value") if takes == "a" else ("=1", "takes no value")
+                if f"option `{name}` {answer}" in places.programs.run(f"{verb} {name}{given} 2>&1", directory)[1]:
+                    yield line
+
+
 def tool(run):
     """Verbs of imagegen, from the completions for zsh; only the help has defaults."""
     script = run("imagegen completions zsh")

@@ -4,7 +4,7 @@ import unittest
 
 from comparing import surface_differences
 from places import RECORDED, VERSIONS, Places, corrections
-from surface import surface
+from surface import parsed, surface
 
 
 class Surface(unittest.TestCase):
@@ -14,5 +14,6 @@ class Surface(unittest.TestCase):
         offered = surface(places)
         for version in VERSIONS:
             with self.subTest(version):
-                lost = surface_differences((RECORDED / version / "surface.txt").read_text().splitlines(), offered)
+                recorded = (RECORDED / version / "surface.txt").read_text().splitlines()
+                lost = surface_differences(recorded, [*offered, *parsed(places, set(recorded) - set(offered))])
                 self.assertCountEqual(lost, [line for line in corrections(version) if line.startswith("no longer offered")])

@@ -9,7 +9,7 @@ import Testing
   private static let prints: [String: [String]] = [
     "init": [], "prove": [], "serve": [], "pin": [],
     // They ask nodes; scripts/rollout has some.
-    "status": [], "history": [], "rollback": [], "run": [],
+    "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [],
     "deploy": ["plasmacloud/node01 --offline", "plasmacloud/node01 --offline --format json"],
     "check": ["--format json", "--explain plasmacloud/node01", "--explain plasmacloud/node01 --format json"],
     "build": ["plasmacloud/node01 --format json"],
@@ -28,7 +28,10 @@ import Testing
     "bringup": ["plasmacloud", "plasmacloud --format json", "plasmacloud --runbook"],
     "secrets": ["--check plasmacloud --format json"],
     "operators": ["list --fleet plasmacloud --format json"],
-    "publish": ["--list --to pxe"],
+    "publish": ["--list --to pxe"], "boot list": ["--to pxe", "--to pxe --format json"],
+    "boot": [], "boot arm": [], "boot disarm": [], "boot installed": [], "boot reports": [],
+    "boot retire": [],
+    "boot rollback": [], "boot collect": [],
     "schema": [""], "completions": ["bash"], "man": [""],
   ]
 

@@ -142,6 +142,36 @@ import Testing
     }
   }
 
+  @Test func `the commands of boot take a node through its life`() throws {
+    try with { place in
+      let boot = { (line: String) in
+        try place.run(["boot"] + line.split(separator: " ").map(String.init) + ["--to", "pxe"])
+      }
+      _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02")
+      #expect(try boot("arm plasmacloud/node01 --yes").status == 0)
+      let nonce = try #require(
+        script(place).split(separator: "imagegen.nonce=").dropFirst().first?.prefix(32))
+      let report = "1 \"GET /report/node01/installed?nonce=\(nonce) HTTP/1.1\" 204\n"
+      try HostFile.write(Array(report.utf8), to: place.folder + "/log", mode: 0o644)
+      #expect(try boot("reports log").status == 0 && script(place).contains("sanboot"))
+      #expect(try boot("list").output.contains("plasmacloud/node01 installed"))
+      #expect(try boot("disarm node01").status == 0 && !script(place).contains("sanboot"))
+      #expect(try boot("installed --all").status == 0 && script(place).contains("sanboot"))
+      #expect(try boot("retire node02").errors.contains("retired node02"))
+      #expect(try boot("rollback").errors.contains("same content as"))
+      #expect(try boot("collect").errors.contains("removed 0 generations"))
+      for line in [
+        "arm", "disarm", "installed node01 --all", "retire", "reports", "list node01", "collect --dry-run",
+      ] {
+        #expect(try boot(line).status == 2, "\(line)")
+      }
+      let help = try place.require("publish", "--help").output
+      for option in ["arm", "list", "retire", "collect", "rollback", "reports", "disarm", "installed"] {
+        #expect(!help.contains("--\(option) "))
+      }
+    }
+  }
+
   @Test func `an action is done beside options of publishing, and a note names each`() throws {
     try with { place in
       let idle = [

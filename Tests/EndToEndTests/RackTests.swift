@@ -154,7 +154,7 @@ import Testing
   @Test func `arming keeps the published kernel, and a different disk ends the order`() throws {
     try with { rack in
       try rack.publish("a1")
-      #expect(try rack.run("a1 --arm --kernel missing").contains("--arm keeps the published kernel 6"))
+      #expect(try rack.run("a1 --arm --kernel missing").contains("arming keeps the published kernel 6"))
       try rack.place.edit("rack/nodes/a1.yaml", "virtio-a1, serial: a1", "virtio-new, serial: new")
       #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
     }
@@ -166,7 +166,7 @@ import Testing
       try rack.place.edit("rack/nodes/a1.yaml", "0a:00:01", "0a:00:77")
       #expect(try rack.publish("a1").contains("no longer armed") && !rack.script("a1").contains("nonce"))
       try rack.place.edit("rack/nodes/a1.yaml", "node: a1", "node: a1\nkernel: {modules: [smartpqi]}")
-      #expect(try rack.run("a1 --arm", status: 1).contains("publish it without --arm first"))
+      #expect(try rack.run("a1 --arm", status: 1).contains("publish it before you arm it"))
     }
   }
 
@@ -227,7 +227,7 @@ import Testing
       try rack.publish("--all --arm")
       try HostFile.removeTree(rack.place.folder + "/rack/nodes/a1.yaml")
       try rack.node("a9")
-      #expect(try rack.publish("a9", status: 1).contains("--retire"))
+      #expect(try rack.publish("a9", status: 1).contains("boot retire"))
       #expect(
         try rack.publish("--all").contains("rack/a1 is retired") && !rack.script("a9").contains("nonce"))
       try rack.run("b1 --retire")

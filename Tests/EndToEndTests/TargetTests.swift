@@ -106,7 +106,17 @@ import Testing
     dry-run
     """,
     "history": "NODE all fleet out secrets",
-    "status": "FLEET out secrets", "run": "NODE TASK command out secrets",
+    "status": "FLEET out secrets", "run": "NODE TASK all command fleet out secrets",
+    "logs": "SERVICE NODE all fleet follow lines out secrets since", "ssh": "NODE COMMAND out secrets",
+    // The commands of `boot` are those options of `publish` under other names.
+    "boot": "out secrets", "boot list": "out secrets to", "boot collect": "out secrets to",
+    "boot rollback": "out secrets to", "boot reports": "LOG follow out secrets to",
+    "boot disarm": "NODE all out secrets to", "boot installed": "NODE all out secrets to",
+    "boot retire": "NODE out secrets to",
+    "boot arm": """
+    NODE again all dhcp discover dry-run grub installer ipxe kernel mirror modules out require-proof secrets server \
+    sign-cert sign-key to uki yes
+    """,
     "serve": "address from interface localaddr out secrets segment", "schema": "out secrets",
     "completions": "SHELL out secrets", "man": "out secrets",
   ]

@@ -9,8 +9,8 @@ import Testing
     "init", "check", "build", "diff", "list", "pin", "lint", "explain", "graph", "simulate", "bringup",
     "secrets",
     "operators", "prove",
-    "publish",
-    "serve", "deploy", "rollback", "status", "history", "run",
+    "publish", "boot",
+    "serve", "deploy", "rollback", "status", "history", "logs", "ssh", "run",
     "schema",
     "completions", "man",
   ]

@@ -214,7 +214,8 @@ long linux_write_quiet(int descriptor, const void *bytes, size_t count) {
   bool was_pending = sigismember(&pending, SIGPIPE);
   if (pthread_sigmask(SIG_BLOCK, &pipe, &before) != 0) return -EINVAL;
   long written = linux_write(descriptor, bytes, count);
-  if (written == -EPIPE && !was_pending) {
+  // A reader that goes in the middle of a write raises the signal too, although a part was written.
+  if (written != (long)count && !was_pending) {
     struct timespec none = {0, 0};
     while (sigtimedwait(&pipe, NULL, &none) < 0 && errno == EINTR) {
     }

@@ -8,6 +8,9 @@ public enum HostStream: Int32, Sendable {
   /// Makes sure that no file opened later becomes one of the standard streams because that was closed.
   public static func hold() { linux_hold_streams() }
 
+  /// Whether nobody reads it any more.
+  public var isAbandoned: Bool { linux_is_abandoned(rawValue) }
+
   /// Writes all bytes. EPIPE, and no signal, when nobody reads any more.
   public static func write(_ bytes: [UInt8], to stream: HostStream) throws(HostError) {
     let name = stream == .standardOutput ? "standard output" : "standard error"
@@ -70,6 +73,9 @@ public enum HostRandom {
 public enum HostMachine {
   /// How many processors this process may run on; at least 1.
   public static var processors: Int { Int(linux_processors()) }
+
+  /// Raises the limit of open files as far as this process may: each program that it talks to takes several.
+  public static func allowManyFiles() { linux_allow_many_files() }
 
   /// Waits.
   public static func pause(milliseconds: Int) { linux_pause(Int32(clamping: milliseconds)) }

@@ -82,6 +82,18 @@ public enum HostProgram {
     return try start(program, argv, variables: nil, directory: directory)
   }
 
+  /// Runs a program with this one's streams and terminal, and passes on the signals that would end this one.
+  ///
+  /// - Returns: Its exit status, as a shell counts.
+  public static func runInForeground(_ argv: [String]) throws(HostError) -> Int32 {
+    guard let name = argv.first, let program = find(name), argv.allSatisfy({ !$0.utf8.contains(0) }) else {
+      throw HostError(operation: "run", path: argv.first ?? "", errno: linux_ENOENT)
+    }
+    let arguments = unsafe CStrings(argv)
+    defer { unsafe arguments.free() }
+    return unsafe try program.check("run") { unsafe linux_run_in_foreground($0, arguments.start) }
+  }
+
   /// Runs a program in place of this one; returns only where that fails.
   public static func replace(by argv: [String]) -> HostError {
     guard let name = argv.first, let program = find(name), argv.allSatisfy({ !$0.utf8.contains(0) }) else {

@@ -5,11 +5,14 @@ extension HostProgram {
   public enum Source: Sendable {
     /// That of this process.
     case standardInput
+    /// The same, where other programs read it too.
+    case copy(HostInputCopy)
     /// A regular file, without its first bytes.
     case file(String, skipping: Int)
 
     /// A descriptor for the caller to close, and its name in errors.
     func open() throws(HostError) -> (number: Int32, path: String) {
+      if case .copy(let copy) = self { return (try copy.open(), "standard input") }
       guard case .file(let path, let offset) = self else {
         return (try HostError.check("read", "standard input", linux_copy_descriptor(0)), "standard input")
       }

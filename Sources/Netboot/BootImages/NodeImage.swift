@@ -119,7 +119,7 @@ public struct PlacedNode: Sendable {
       return Report(
         Diagnostic(
           NetbootRules.driverMissing, "\(node.name.value) was published with other drivers or firmware files",
-          at: node.name.span, help: "publish it without --arm first: arming keeps the image",
+          at: node.name.span, help: "publish it before you arm it: arming keeps the image",
           node: node.name.value.description))
     case .builtIn(let kernel, _, _):
       var report = Report()

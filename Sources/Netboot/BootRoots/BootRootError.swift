@@ -56,7 +56,7 @@ public enum BootRootError: Error, Hashable, Sendable {
     case .unreadable:
       "use the version of imagegen that created it, or publish everything to an empty directory"
     case .unknownMachine(_, let count):
-      count == 0 ? "run `imagegen publish --list --to DIR` to see the machines" : "use FLEET/NODE"
+      count == 0 ? "run `imagegen boot list --to DIR` to see the machines" : "use FLEET/NODE"
     case .unproved(_, let command): "run `\(command)`"
     }
   }

@@ -31,7 +31,7 @@ struct NodeInstallation: Sendable {
     }
     pin()
     tell(
-      "has what it needs and installs Debian by itself; `imagegen publish --list --to DIR` shows how far it is"
+      "has what it needs and installs Debian by itself; `imagegen boot list --to DIR` shows how far it is"
     )
   }
 
@@ -85,7 +85,7 @@ struct NodeInstallation: Sendable {
     try await nixosAnywhere(["reboot"])
     tell(
       system == .installer
-        ? "is installed; if a boot server knows it, run `imagegen publish --installed`" : "is installed")
+        ? "is installed; if a boot server knows it, run `imagegen boot installed`" : "is installed")
   }
 
   /// Runs phases of `install.json` within their time limits.

@@ -41,7 +41,7 @@ struct WaitingMachine: Sendable {
   /// - Parameter wiped: Serial numbers that the operator typed.
   func objection(to node: Node, wiped: [String], hasKexec: Bool) -> Objection? {
     let arm =
-      "run `imagegen publish \(node.name.value) --arm --to DIR`, and let the machine boot from the network"
+      "run `imagegen boot arm \(node.name.value) --to DIR`, and let the machine boot from the network"
     switch system {
     case .running: return Objection("runs an installed system", arm)
     case .carried: return nil
@@ -67,7 +67,7 @@ struct WaitingMachine: Sendable {
       if let reasons = facts["refusal"] {
         return Objection(
           "refuses the wipe: " + reasons.joined(separator: "; "),
-          "correct that, --disarm the node if it is armed, " + arm)
+          "correct that, run `imagegen boot disarm` if the node is armed, " + arm)
       }
       guard facts["order"] == ["same"] else {
         return Objection("has an order that its boot server does not confirm", arm)

@@ -57,7 +57,7 @@ public enum ChainLint {
             at: machine.span,
             related: [Label("the first", at: other)],
             help:
-              "assign one of them another address, or remove the old one with `imagegen publish NODE --retire`"
+              "assign one of them another address, or remove the old one with `imagegen boot retire NODE`"
           ))
       }
       for mac in machine.macs {
@@ -67,7 +67,7 @@ public enum ChainLint {
               ChainRules.macTwice, "\(mac) already belongs to another machine", at: machine.span,
               related: [Label("the first", at: other)],
               help:
-                "correct the MAC address in one of the two profiles, or remove the old machine with `imagegen publish NODE --retire`"
+                "correct the MAC address in one of the two profiles, or remove the old machine with `imagegen boot retire NODE`"
             ))
         }
         var scripts = [tree.script(of: mac)]

@@ -150,7 +150,7 @@ public enum NetbootRules {
       """,
     why: "An installation destroys the data on the disks, and sends the node's secrets to the machine.",
     example: "imagegen deploy node01 --install  # while node01 runs",
-    instead: "imagegen publish node01 --arm --to /srv/pxe  # first, then boot it from the network")
+    instead: "imagegen boot arm node01 --to /srv/pxe  # first, then boot it from the network")
 
   /// An installation that began.
   public static let installFailed = Rule(

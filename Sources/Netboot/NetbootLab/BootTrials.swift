@@ -126,7 +126,7 @@ public struct BootTrials: Sendable {
     if case .installed = machine.state {
       throw CommandFailure(
         status: .findings, message: "\(name) is marked as installed, so it boots from disk",
-        help: "run `imagegen publish --disarm \(name) --to \(keeper)` to make it boot the image")
+        help: "run `imagegen boot disarm \(name) --to \(keeper)` to make it boot the image")
     }
     let own = NodeImageSet.firmware(of: node)
     let firmware = request.firmware ?? own

@@ -2,7 +2,7 @@ public import Encodings
 internal import FleetModel
 internal import NetbootEmission
 
-/// A machine of `publish --list`: a published node, or one that booted without a profile.
+/// A machine of `boot list`: a published node, or one that booted without a profile.
 public struct ListedMachine: Sendable {
   private let machine: BootMachine?
   private let seen: Sighting?

@@ -259,7 +259,8 @@ public struct Publication: Sendable {
     for fleet in Set(plan.machines.map(\.fleet)).subtracting(wholeFleets).sorted() where request.nodes.isEmpty
     {
       notes.append(
-        "\(fleet) has no profiles here and is still served; to remove it, publish \(fleet) --retire")
+        "\(fleet) has no profiles here and is still served; to remove it, run `imagegen boot retire \(fleet) --to DIR`"
+      )
     }
     plan.addDiscoverySubnets(of: fleets.flatMap(\.networks.values))
     let faults = plan.discoveryFaults(

@@ -126,7 +126,7 @@ extension Rule {
     "NX034", "unknown-own-disks",
     finds: "A disko file that computes its devices, on a node that boots from the network.",
     why:
-      "`publish --arm` could not show the disks, and the boot image could not tell whether it wiped them before.",
+      "`boot arm` could not show the disks, and the boot image could not tell whether it wiped them before.",
     example: "disk: disks.nix  # device = builtins.head devices;",
     instead: "disk: {file: disks.nix, wipes: {main: {device: /dev/disk/by-id/virtio-node01, size: 100GiB}}}")
 

@@ -58,7 +58,7 @@ struct RunbookBringUp {
       ? fleet.description : facts.founders.filter(Self.getsNixOS).map(\.operand).joined(separator: " ")
     guard !nodes.isEmpty else { return }
     page.commands([
-      "imagegen publish \(nodes) --arm --to /srv/pxe",
+      "imagegen boot arm \(nodes) --to /srv/pxe",
       "imagegen deploy \(nodes) --install --kexec kexec.tar.gz",
     ])
   }
@@ -70,8 +70,8 @@ struct RunbookBringUp {
       "**Installing Debian wipes the disks.** Armed machines install themselves when they boot from the network."
     )
     page.commands([
-      "imagegen publish \(nodes.prefix(RunbookFacts.listLimit).map(\.operand).joined(separator: " ")) --arm --to /srv/pxe",
-      "imagegen publish --reports /var/log/nginx/access.log --follow --to /srv/pxe    # keep this running",
+      "imagegen boot arm \(nodes.prefix(RunbookFacts.listLimit).map(\.operand).joined(separator: " ")) --to /srv/pxe",
+      "imagegen boot reports /var/log/nginx/access.log --follow --to /srv/pxe    # keep this running",
     ])
   }
 

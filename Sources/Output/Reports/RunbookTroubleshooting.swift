@@ -46,7 +46,7 @@ struct RunbookTroubleshooting {
     if node.target.isNixOS || node.outputs.contains(.netboot) {
       rows.append([
         "a machine does not boot",
-        "Look for it in `imagegen publish --list --to /srv/pxe`. Its console has the installer's log.",
+        "Look for it in `imagegen boot list --to /srv/pxe`. Its console has the installer's log.",
       ])
     }
     if node.target.isNixOS {

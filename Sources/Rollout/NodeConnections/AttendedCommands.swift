@@ -1,14 +1,25 @@
-internal import Host
+public import Host
 
-/// Commands that behave like local ones: they read this program's standard input, and Ctrl-C ends them.
+/// Commands that behave like local ones: their output can be read as it arrives, and Ctrl-C ends them.
 extension NodeShell {
-  /// Where the output of such a command goes.
-  public enum Attendance: Sendable {
-    /// To this program's streams, as it arrives.
-    case shown
-    /// Into the result.
-    case collected
+  /// What such a command is connected to.
+  public struct Attendance: Sendable {
+    /// Takes a piece of output. An error ends the command.
+    public typealias Reader = @Sendable ([UInt8], HostStream) throws(HostError) -> Void
+
+    /// What it reads.
+    public var input: HostProgram.Source?
+    /// `nil` keeps the output for the result.
+    public var reader: Reader?
+    /// Whether it should end, as after Ctrl-C.
+    public var isOver: @Sendable () -> Bool = { false }
+
+    /// Without input.
+    public init() {}
   }
+
+  /// Such a command has no time limit to speak of: its operator ends it.
+  public static let attendedSeconds = 365 * 86_400
 
   /// The same connections, for such commands.
   public func attended(_ attendance: Attendance) -> NodeShell {
@@ -21,15 +32,18 @@ extension NodeShell {
     async throws(ConnectionFailure)
     -> HostProgram.Result
   {
-    let output = ScriptOutput(isShown: attendance == .shown)
+    let output = ScriptOutput(reader: attendance.reader)
     var call = call
     call.output = output
     call.leadsSession = true
-    // Reading a terminal would stop a job in the background.
-    call.source = HostTerminal.isTerminal(0) ? nil : .standardInput
+    call.source = attendance.input
+    let isOver: @Sendable () -> Bool = { HostInterruption.isWanted || attendance.isOver() }
+    // A node that is reached late does not begin what the others have ended.
+    _ = try await connections.connection(to: host, .shared)
+    guard !isOver() else { throw .interrupted }
     do throws(HostError) { try HostInterruption.hold() } catch { throw .local(error) }
     let watcher = Task { () -> Bool in
-      while !HostInterruption.isWanted || output.process == nil {
+      while !isOver() || output.process == nil {
         guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { return false }
       }
       return await stop(output, on: host)

@@ -18,10 +18,10 @@ final class ScriptOutput: HostProgram.Filter {
   static let announcement = "echo \(mark)$$; echo \(mark)$$ >&2\n"
 
   private let state = Mutex(State())
-  private let isShown: Bool
+  private let reader: NodeShell.Attendance.Reader?
 
-  /// - Parameter isShown: Whether the output goes to this program's own streams instead of into the result.
-  init(isShown: Bool = false) { self.isShown = isShown }
+  /// - Parameter reader: Takes the output instead of the result.
+  init(reader: NodeShell.Attendance.Reader? = nil) { self.reader = reader }
 
   /// The script's process on the node, once it has started.
   var process: Int? { state.withLock { $0.process } }
@@ -34,8 +34,8 @@ final class ScriptOutput: HostProgram.Filter {
 
   func keep(_ piece: [UInt8], of stream: HostStream) throws(HostError) -> [UInt8] {
     let own = afterMark(piece, of: stream)
-    guard !isShown else {
-      try HostStream.write(own, to: stream)
+    if let reader {
+      try reader(own, stream)
       return []
     }
     state.withLock { $0.size += own.count }

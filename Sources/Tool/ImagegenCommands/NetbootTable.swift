@@ -51,10 +51,8 @@ extension ToolTable {
     discussion: """
       Builds the boot image (kernel, busybox, drivers, ssh, and a small archive for each node), writes the \
       iPXE scripts and the dnsmasq and nginx configuration, and switches the server to the new generation \
-      with one rename. A node boots the image and reports whether its hardware matches its profile. --arm \
-      allows one installation that wipes its disk; a Debian node then installs itself. \
-      After --installed, or once the node has reported its \
-      installation, it boots from disk.
+      with one rename. A node boots the image and reports whether its hardware matches its profile. It changes \
+      no disk until `imagegen boot arm` allows that.
       """,
     usage: "[NODE... | --all] --to DIR",
     operands: [
@@ -66,7 +64,7 @@ extension ToolTable {
     options: [
       OptionSpec(
         "all", short: "a", help: "publish all nodes of all fleets whose outputs include netboot"),
-      OptionSpec("to", .one("DIR"), help: "root directory of the boot server"),
+      bootRoot,
     ] + image + [
       OptionSpec(
         "uki", help: "build a unified kernel image (UKI) for each of these nodes, for UEFI HTTP boot"),
@@ -81,42 +79,36 @@ extension ToolTable {
           initially own
           """
       ),
-      OptionSpec("arm", help: "allow one installation that wipes these nodes' disks"),
-      OptionSpec(
-        "mirror", .one("URL"), help: "Debian mirror, or file of apt sources, for armed Debian nodes"),
       OptionSpec(
         "discover", .many("FIRST-LAST"),
         help:
           "addresses for unknown machines, which then report their hardware; `any` with --dhcp proxy; remembered until `none`"
       ),
-      OptionSpec("retire", help: "remove these nodes from the boot server"),
-      OptionSpec("again", help: "with --arm and --all or a fleet: arm installed nodes too"),
-      OptionSpec("yes", help: "arm without asking"),
       OptionSpec("dry-run", help: "check everything, show what would be armed, and write nothing"),
-      OptionSpec("disarm", help: "revoke --arm: these nodes boot the image and only report"),
-      OptionSpec("installed", help: "mark these nodes as installed: they boot from disk"),
-      OptionSpec(
-        "reports", .one("LOG"),
-        help: "read an HTTP access log and mark nodes that reported their installation as installed"),
-      OptionSpec("follow", help: "with --reports: keep running, and read what is added to the log"),
       OptionSpec(
         "require-proof",
         help: "refuse to publish nodes without a passing boot test; see imagegen prove --to DIR"),
-      OptionSpec("list", help: "list generations, and machines with their state and last report"),
-      OptionSpec(
-        "rollback", help: "publish the previous generation's content again; nodes keep their install state"),
-      OptionSpec(
-        "collect", help: "delete files that no generation of the last ten, or of the last day, needs"),
-    ],
+    ] + formerOptions,
     examples: [
       .init("imagegen publish --all --to /srv/pxe --kernel debian", "publish all nodes with Debian's kernel"),
-      .init("imagegen publish node01 --arm --to /srv/pxe", "allow node01 to be installed"),
-      .init(
-        "imagegen publish --reports /var/log/nginx/access.log --to /srv/pxe",
-        "mark nodes that reported their installation as installed"),
       .init(
         "imagegen publish --all --require-proof --to /srv/pxe",
         "publish only if every node has passed its boot test"),
-      .init("imagegen publish --rollback --to /srv/pxe", "go back to the previous generation"),
     ])
+
+  /// How earlier versions wrote the commands of `boot`.
+  private static var formerOptions: [OptionSpec] {
+    let verbs = ["arm", "collect", "disarm", "installed", "list", "retire", "rollback"].map {
+      OptionSpec($0, help: "the same as `boot \($0)`")
+    }
+    let reports = [
+      OptionSpec("reports", .one("LOG"), help: "the same as `boot reports`"),
+      OptionSpec("follow", help: "the same as in `boot reports`"),
+    ]
+    return (verbs + reports + arming).map { option in
+      var hidden = option
+      hidden.isHidden = true
+      return hidden
+    }
+  }
 }

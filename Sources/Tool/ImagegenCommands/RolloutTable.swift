@@ -15,26 +15,6 @@ extension ToolTable {
       .init("imagegen status etcd --format json", "print the same for a program"),
     ])
 
-  static let run = CommandSpec(
-    "run", summary: "run a task of a service, or a command, on a running node",
-    discussion: """
-      Services declare tasks for what only they can do, such as adding a user. Connects as deploy does, with the \
-      pinned host key, and passes standard input and output on; Ctrl-C ends the task. Exits with 1 if the task \
-      fails, and with 3 if the node does not answer.
-      """,
-    usage: "NODE TASK [-- ARGUMENT...] | NODE --command SCRIPT",
-    operands: [
-      OperandSpec("NODE", .one, help: "node name, or FLEET/NODE"),
-      OperandSpec("TASK", .any, help: "task name or SERVICE.TASK, then its arguments"),
-    ],
-    options: [
-      OptionSpec("command", short: "c", .one("SCRIPT"), help: "run this shell command as root instead")
-    ],
-    examples: [
-      .init("imagegen run etcd/node01 members", "run the task members"),
-      .init("imagegen run etcd/node01 -c 'journalctl -u etcd -n 20'", "show the end of a service's log"),
-    ])
-
   static let deploy = CommandSpec(
     "deploy", summary: "install releases on running nodes, without losing a quorum",
     discussion: """

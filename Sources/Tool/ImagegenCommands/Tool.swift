@@ -25,6 +25,7 @@ public enum Tool {
       return ExitStatus.usage.rawValue
     case .run(let arguments):
       do throws(CommandFailure) {
+        if arguments.verb == "ssh" { return try await SSHCommand.run(Session(arguments)) }
         return try await Self.run(arguments).rawValue
       } catch {
         return WrittenFailure(command: arguments.verb, error).tell(
@@ -52,13 +53,16 @@ public enum Tool {
     case "bringup": return try await BringUpCommand.run(session)
     case "secrets": return try SecretsCommand.run(session)
     case "operators": return try OperatorsCommand.run(session)
-    case "publish": return try await PublishCommand.run(session)
+    case "publish", "boot list", "boot arm", "boot disarm", "boot installed", "boot reports", "boot retire",
+      "boot rollback", "boot collect":
+      return try await PublishCommand.run(session)
     case "prove": return try await ProveCommand.run(session)
     case "serve": return try await ServeCommand.run(session)
     case "deploy" where InstallCommand.isMeant(arguments): return try await InstallCommand.run(session)
     case "deploy", "rollback": return try await DeployCommand.run(session)
     case "status": return try await StatusCommand.run(session)
     case "history": return try await HistoryCommand.run(session)
+    case "logs": return try await LogsCommand.run(session)
     case "run": return try await RunCommand.run(session)
     case "schema": return try SchemaCommand.run(session)
     case "completions": return try CompletionsCommand.run(session)

@@ -58,6 +58,10 @@ int linux_put(int folder, const char *name, uint32_t mode, uint32_t keeps, const
               size_t count);
 
 void linux_wait_writable(int descriptor);
+// Whether the other end of a pipe or terminal has gone.
+bool linux_is_abandoned(int descriptor);
+int linux_pipe(int *reader, int *writer);
+void linux_allow_many_files(void);
 // Opens /dev/null for each of the three standard streams that is closed; nobody can write to such a standard output.
 void linux_hold_streams(void);
 // A line from a terminal that does not show it; the length, or -EINTR for Ctrl-C and the end of input.
@@ -135,6 +139,8 @@ int linux_is_program(const char *path);
 bool linux_child_has_ended(const struct linux_child *child);
 // Asks a program to end, or to read its configuration again; nothing where it has ended.
 void linux_child_signal(const struct linux_child *child, int signal);
+// With this program's streams, to its end; returns its exit status.
+int linux_run_in_foreground(const char *program, char *_Nullable const *_Nullable arguments);
 // In place of this program, which goes on only where that fails.
 int linux_replace(const char *program, char *_Nullable const *_Nullable arguments);
 

@@ -19,7 +19,7 @@ for word in $(cat "${IMAGEGEN_CMDLINE:-/proc/cmdline}"); do
   esac
 done
 case $nonce in
-  "") refuse 4 "this boot is not armed: imagegen publish --arm" ;;
+  "") refuse 4 "this boot is not armed: imagegen boot arm" ;;
   *[!0-9a-f]*) refuse 4 "the nonce is not hexadecimal" ;;
 esac
 [ "${#nonce}" -eq 32 ] || refuse 4 "the nonce has not 32 digits"

@@ -18,7 +18,7 @@ elif [ -n "$digest" ] && ! (install) > "$run/install.log" 2>&1; then
   tail -n 15 "$run/install.log" | while read -r line; do imagegen-say "  $line"; done
   imagegen-stage failed "$(tail -n 1 "$run/install.log")"
 fi
-[ ! -e "$run/installed" ] || imagegen-say "IMAGEGEN-WAITING installed; restarts after imagegen publish --reports"
+[ ! -e "$run/installed" ] || imagegen-say "IMAGEGEN-WAITING installed; restarts after imagegen boot reports"
 rounds=0
 while :; do
   rounds=$((rounds + 1))

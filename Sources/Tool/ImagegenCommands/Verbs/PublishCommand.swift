@@ -5,7 +5,7 @@ internal import Encodings
 internal import Host
 internal import NetbootPublishing
 
-/// `imagegen publish`: boot artifacts into a boot server's root.
+/// `imagegen publish` and `imagegen boot`: boot artifacts into a boot server's root, and what its machines boot next.
 enum PublishCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let options = try PublishOptions(session)

@@ -2,7 +2,7 @@ internal import CommandLineKit
 internal import Diagnostics
 internal import NetbootPublishing
 
-/// The arguments of `publish`.
+/// The arguments of `publish` and of the commands of `boot`, which were options of `publish` before.
 struct PublishOptions {
   /// What is done instead of publishing nodes.
   enum Action: Equatable {
@@ -20,6 +20,7 @@ struct PublishOptions {
   let root: String
   let nodes: [String]
   private let isAll: Bool
+  private let isArming: Bool
   let action: Action?
   let isProxy: Bool?
   /// Whether --yes answers what a terminal would be asked.
@@ -34,25 +35,44 @@ struct PublishOptions {
     self.arguments = arguments
     guard let path = arguments.value("to") else {
       throw .usage(
-        "publish needs --to DIR, the root of the boot server", help: "run `imagegen publish --all --to DIR`")
+        "\(arguments.verb) needs --to DIR, the root of the boot server",
+        help: arguments.verb == "publish" ? "run `imagegen publish --all --to DIR`" : "add --to DIR")
     }
-    (root, nodes, isAll) = (path, arguments.operands, arguments.flag("all"))
+    let isMeant = { (word: String) in arguments.verb == "boot " + word || arguments.flag(word) }
+    let hasLog = arguments.verb == "boot reports"
+    let log = (hasLog ? arguments.operands.first : arguments.value("reports")) ?? ""
+    (root, nodes, isAll) = (path, hasLog ? [] : arguments.operands, arguments.flag("all"))
+    isArming = isMeant("arm")
     let actions: [(word: String, action: Action)] = [
       ("list", .list), ("rollback", .rollback), ("collect", .collect), ("disarm", .disarm),
       ("installed", .installed), ("retire", .retire),
-      ("reports", .reports(log: arguments.value("reports") ?? "")),
-    ].filter { arguments.flag($0.0) }
-    guard actions.count <= 1, actions.isEmpty || !arguments.flag("arm") else {
+      ("reports", .reports(log: log)),
+    ].filter { isMeant($0.0) }
+    guard actions.count <= 1, actions.isEmpty || !isArming else {
       throw .usage(
         "--\(actions[0].word) cannot be combined with another action",
-        help:
-          "use only one of --list, --rollback, --collect, --arm, --disarm, --installed, --retire and --reports"
-      )
+        help: "run one at a time; `imagegen boot --help` lists them")
     }
     action = actions.first?.action
     isProxy = arguments.value("dhcp").map { $0 == "proxy" }
     (isAnswered, isTrial) = (arguments.flag("yes"), arguments.flag("dry-run"))
-    if let word = actions.first?.word { try check(action: word) } else { try checkPublishing() }
+    guard let word = actions.first?.word else {
+      try checkPublishing()
+      return
+    }
+    if arguments.verb == "publish" {
+      try check(action: word)
+    } else if action == .disarm || action == .installed {
+      try checkNodes()
+    }
+  }
+
+  private func checkNodes() throws(CommandFailure) {
+    guard isAll == !nodes.isEmpty else { return }
+    throw .usage(
+      nodes.isEmpty
+        ? "\(arguments.verb) needs a node name or --all" : "--all cannot be combined with node names",
+      help: "run `imagegen \(arguments.verb) \(arguments.verb == "publish" ? "--all" : "NODE") --to \(root)`")
   }
 
   private mutating func idle(_ option: String, _ circumstance: String) throws(CommandFailure) {
@@ -75,7 +95,7 @@ struct PublishOptions {
       guard !nodes.isEmpty || isAll && takesAll else {
         throw .usage(
           "--\(action) needs a node name\(takesAll ? " or --all" : "")",
-          help: "run `imagegen publish --\(action) NODE --to \(root)`")
+          help: "run `imagegen boot \(action) NODE --to \(root)`")
       }
       if takesAll, isAll, !nodes.isEmpty {
         try idle("all", "with node names: --\(action) applies only to \(names)")
@@ -91,14 +111,10 @@ struct PublishOptions {
 
   /// What is asked for in the wrong way is said before anything is looked for.
   private mutating func checkPublishing() throws(CommandFailure) {
-    guard isAll != !nodes.isEmpty else {
-      throw .usage(
-        nodes.isEmpty ? "publish needs a node name or --all" : "--all cannot be combined with node names",
-        help: "run `imagegen publish --all --to \(root)`")
-    }
+    try checkNodes()
     for (option, needed) in [
       ("yes", "arm"), ("again", "arm"), ("follow", "reports"), ("sign-key", "uki"), ("sign-cert", "uki"),
-    ] where arguments.flag(option) && !arguments.flag(needed) {
+    ] where arguments.flag(option) && !(needed == "arm" ? isArming : arguments.flag(needed)) {
       try idle(option, "without --\(needed)")
     }
     if isProxy == true {
@@ -127,7 +143,7 @@ struct PublishOptions {
     request.isUnified = arguments.flag("uki")
     request.signingKey = arguments.value("sign-key")
     request.signingCertificate = arguments.value("sign-cert")
-    request.isArming = arguments.flag("arm")
+    request.isArming = isArming
     request.armsInstalled = arguments.flag("again")
     request.mirror = arguments.value("mirror")
     request.isTrial = isTrial

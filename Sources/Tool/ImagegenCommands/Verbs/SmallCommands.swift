@@ -26,6 +26,8 @@ enum CompletionsCommand {
   private static let names: [String: CompletionKind] = [
     "CODE": .words(RuleCatalogue.all.map(\.code.description)),
     "NODE": .script("ls profiles/nodes profiles/*/nodes 2>/dev/null | sed -n s/[.]yaml$//p"),
+    "SERVICE": .script("ls profiles/services profiles/*/services 2>/dev/null | sed -n s/[.]yaml$//p"),
+    "LOG": .files,
     "FLEET": .script("ls -d profiles/*/fleet.yaml 2>/dev/null | cut -d / -f 2"),
   ]
 }

@@ -1,0 +1,43 @@
+internal import Host
+internal import Synchronization
+
+/// Passes on the output of several nodes in whole lines, each behind its node's name.
+final class LabelledOutput: Sendable {
+  private let prefixes: [[UInt8]]
+  private let buffers: Mutex<[[HostStream: LineBuffer]]>
+  private let hasFailed = Atomic(false)
+
+  init(labels: [String]) {
+    let width = labels.map(\.count).max() ?? 0
+    prefixes = labels.map { Array(($0 + String(repeating: " ", count: width - $0.count) + " | ").utf8) }
+    buffers = Mutex(labels.map { _ in [:] })
+  }
+
+  /// Whether a stream took no more.
+  var isBroken: Bool { hasFailed.load(ordering: .relaxed) }
+
+  func take(_ piece: [UInt8], of stream: HostStream, from node: Int) throws(HostError) {
+    try write(stream, of: node) { $0.lines(adding: piece) }
+  }
+
+  func end(_ node: Int) throws(HostError) {
+    for stream in [HostStream.standardOutput, .standardError] { try write(stream, of: node) { $0.end() } }
+  }
+
+  private func write(_ stream: HostStream, of node: Int, _ lines: (inout LineBuffer) -> [[UInt8]])
+    throws(HostError)
+  {
+    do throws(HostError) {
+      try buffers.withLock { buffers throws(HostError) in
+        var bytes: [UInt8] = []
+        for line in lines(&buffers[node][stream, default: LineBuffer()]) {
+          bytes += prefixes[node] + line + [10]
+        }
+        try HostStream.write(bytes, to: stream)
+      }
+    } catch {
+      hasFailed.store(true, ordering: .relaxed)
+      throw error
+    }
+  }
+}

@@ -1,0 +1,73 @@
+internal import CommandLineKit
+
+/// The verbs for a boot server's root, once nodes are published in it.
+extension ToolTable {
+  static let bootRoot = OptionSpec("to", .one("DIR"), help: "root directory of the boot server")
+
+  /// Options of `boot arm` that `publish` does not show.
+  static let arming = [
+    OptionSpec("mirror", .one("URL"), help: "Debian mirror, or file of apt sources, for armed Debian nodes"),
+    OptionSpec("again", help: "with --all or a fleet: arm installed nodes too"),
+    OptionSpec("yes", help: "arm without asking"),
+  ]
+
+  private static let machines = OperandSpec("NODE", .any, help: "node name, FLEET/NODE, or a fleet's name")
+  private static let allMachines = OptionSpec("all", short: "a", help: "all nodes of the boot server")
+
+  static let boot = CommandSpec(
+    "boot", summary: "decide what the machines of a boot server boot next",
+    discussion: "Works on a root that `imagegen publish` has written. Each change is a new generation of it.",
+    subcommands: [
+      CommandSpec(
+        "list", summary: "list generations, and machines with their state and last report", usage: "--to DIR",
+        options: [bootRoot],
+        examples: [.init("imagegen boot list --to /srv/pxe", "show how far each machine is")]),
+      CommandSpec(
+        "arm", summary: "allow one installation that wipes the disks of nodes",
+        discussion: """
+          Publishes the nodes with an order to wipe, which is valid once. A node that is published already keeps its \
+          image. Lists the disks, and asks at a terminal. A Debian node then installs itself.
+          """,
+        usage: "NODE... | --all --to DIR", operands: publish.operands,
+        options: publish.options.filter { !$0.isHidden } + arming,
+        examples: [.init("imagegen boot arm node01 --to /srv/pxe", "allow node01 to be installed")]),
+      CommandSpec(
+        "disarm", summary: "revoke arm: nodes boot the image and only report",
+        usage: "NODE... | --all --to DIR",
+        operands: [machines], options: [allMachines, bootRoot],
+        examples: [.init("imagegen boot disarm --all --to /srv/pxe", "let no machine be wiped")]),
+      CommandSpec(
+        "installed", summary: "mark nodes as installed: they boot from disk",
+        usage: "NODE... | --all --to DIR",
+        operands: [machines], options: [allMachines, bootRoot],
+        examples: [.init("imagegen boot installed node01 --to /srv/pxe", "let node01 boot from its disk")]),
+      CommandSpec(
+        "reports", summary: "mark nodes that reported their installation as installed", usage: "LOG --to DIR",
+        operands: [OperandSpec("LOG", .one, help: "access log of the HTTP server")],
+        options: [
+          OptionSpec("follow", short: "f", help: "keep running, and read what is added to the log"), bootRoot,
+        ],
+        examples: [
+          .init(
+            "imagegen boot reports /var/log/nginx/access.log --follow --to /srv/pxe",
+            "do it as reports arrive")
+        ]),
+      CommandSpec(
+        "retire", summary: "remove nodes from the boot server", usage: "NODE... --to DIR",
+        operands: [OperandSpec("NODE", .oneOrMore, help: machines.help)], options: [bootRoot],
+        examples: [.init("imagegen boot retire node03 --to /srv/pxe", "serve nothing to node03 any more")]),
+      CommandSpec(
+        "rollback",
+        summary: "publish the previous generation's content again; nodes keep their install state",
+        usage: "--to DIR", options: [bootRoot],
+        examples: [.init("imagegen boot rollback --to /srv/pxe", "go back to the previous images")]),
+      CommandSpec(
+        "collect", summary: "delete files that no generation of the last ten, or of the last day, needs",
+        usage: "--to DIR", options: [bootRoot],
+        examples: [.init("imagegen boot collect --to /srv/pxe", "free the space of old generations")]),
+    ],
+    examples: [
+      .init("imagegen boot arm node01 --to /srv/pxe", "allow node01 to be installed"),
+      .init("imagegen boot list --to /srv/pxe", "show how far each machine is"),
+    ])
+}
