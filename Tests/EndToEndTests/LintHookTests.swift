@@ -25,7 +25,7 @@ import Testing
     try HostFile.write(Array(text.utf8), to: place.folder + "/" + path, mode: 0o644)
   }
 
-  /// pre-commit itself, with a repository of hooks that has no more than the project's file of hooks.
+  /// pre-commit itself, with a repository of hooks that has no more than the project's hooks and their script.
   @Test func preCommitRunsTheHooks() throws {
     try Workplace.with { place in
       let good = "[Service]\nExecStart=/bin/true\nRestart=always\n[Install]\nWantedBy=multi-user.target\n"
@@ -33,7 +33,8 @@ import Testing
       try write("nothing\n", place, "repo/notes.txt")
       let prepared = try shell(
         """
-        mkdir hooks && cp "$ROOT/.pre-commit-hooks.yaml" hooks/
+        mkdir -p hooks/scripts && cp "$ROOT/.pre-commit-hooks.yaml" hooks/
+        cp "$ROOT/scripts/pre-commit-hook" hooks/scripts/
         cd hooks && git init -q && git add -A && git commit -qm hooks && rev=$(git rev-parse HEAD)
         cd ../repo && git init -q
         printf 'repos:\\n- repo: %s\\n  rev: %s\\n  hooks: [{id: imagegen-lint}]\\n' "$PWD/../hooks" "$rev" \\
