@@ -98,6 +98,7 @@ class Rollouts(FlakeCase):
         self.assertRegex(lab.run("imagegen status prod"), rf"(?s)3 of 3 voters ready.*commit {commit}\n")
         self.assertRegex(lab.run("imagegen history"), rf"deploy .* {commit} .* done")
         self.assertEqual(lab.run("imagegen run node03 -c 'uname -n'"), "node03\n")
+        self.assertRegex(lab.run("imagegen logs node03 -n 1"), r"^\S+Z node03 ")
         self.assertRegex(lab.run("imagegen rollback prod 0123abc", 1),
                          r"RO040.* only \w{8} \(no rollout recorded\)\n  help: run `imagegen rollback prod`")
 
