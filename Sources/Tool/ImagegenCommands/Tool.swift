@@ -25,8 +25,7 @@ public enum Tool {
       return ExitStatus.usage.rawValue
     case .run(let arguments):
       do throws(CommandFailure) {
-        if arguments.verb == "ssh" { return try await SSHCommand.run(Session(arguments)) }
-        return try await Self.run(arguments).rawValue
+        return try await Self.run(arguments)
       } catch {
         return WrittenFailure(command: arguments.verb, error).tell(
           asJSON: arguments.value("format") == "json")
@@ -36,8 +35,16 @@ public enum Tool {
 
   private nonisolated(nonsending) static func run(
     _ arguments: ParsedArguments
-  ) async throws(CommandFailure) -> ExitStatus {
+  ) async throws(CommandFailure) -> Int32 {
     let session = try Session(arguments)
+    // ssh passes on any status of a node's command.
+    return try await arguments.verb == "ssh" ? SSHCommand.run(session) : status(of: session).rawValue
+  }
+
+  private nonisolated(nonsending) static func status(of session: Session) async throws(CommandFailure)
+    -> ExitStatus
+  {
+    let arguments = session.arguments
     switch arguments.verb {
     case "init" where arguments.flag("flake"): return try await InitCommand.runForFlake(session)
     case "init": return try InitCommand.run(session)
