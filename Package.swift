@@ -134,6 +134,13 @@ let package = Package(
     module(
       "Fleet/SecretKeeping",
       ["Diagnostics", "Encodings", "FleetModel", "Host", "SecretGeneration", "SecretStore"]),
+    module(
+      "Fleet/Starters",
+      [
+        "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NodeConnections", "Pipeline",
+        "Profiles", "SecretStore",
+      ],
+      resources: true),
     .target(
       name: "COpenSSL", path: "Sources/Fleet/COpenSSL", linkerSettings: [.linkedLibrary("crypto")]),
 
@@ -224,7 +231,7 @@ let package = Package(
     module(
       "Output/Pipeline",
       [
-        "Artifacts", "BootSimulation", "BundleEmission", "Diagnostics", "Digests", "DiskPlanning",
+        "Artifacts", "BootSimulation", "BringUp", "BundleEmission", "Diagnostics", "Digests", "DiskPlanning",
         "Encodings", "FleetModel", "FleetRules", "Hardening", "Host", "NetbootEmission", "NixEmission",
         "NodeFiles", "NodeUnits", "Pictures", "Profiles", "Reports", "SystemdUnits", "UnitGraphs", "UnitLint",
       ]),
@@ -289,9 +296,9 @@ let package = Package(
     module(
       "Tool/ImagegenCommands",
       [
-        "AllRules", "BringUp", "Building", "CommandLineKit", "Deployment", "DiagnosticRendering",
+        "AllRules", "Building", "CommandLineKit", "Deployment", "DiagnosticRendering",
         "Diagnostics", "Encodings", "FleetModel", "Host", "NetbootLab", "NetbootPublishing", "Pipeline",
-        "Profiles", "SecretKeeping", "SecretStore", "UnitInspection",
+        "Profiles", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",
@@ -409,8 +416,8 @@ let package = Package(
       name: "GoldenTests",
       dependencies: [
         "BundleEmission", "DiagnosticRendering", "Diagnostics", "DiskPlanning", "FleetModel", "FleetRules",
-        "Hardening", "Host", "ImagegenCommands", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits",
-        "Pipeline", "Profiles", "Repository", "YAMLSources",
+        "Hardening", "Host", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits",
+        "Pipeline", "Profiles", "Repository", "Starters", "YAMLSources",
       ],
       exclude: ["Base", "Cases", "Refused"], swiftSettings: strict),
     .testTarget(
@@ -437,7 +444,7 @@ let isFuzzing: Bool = Context.environment["IMAGEGEN_FUZZ"] == "1"
 /// wait for other programs. Only tests import Installer; the on-node installer is compiled from its sources.
 let unoptimised: Set<String> = [
   "CommandLineKit", "Deployment", "ImagegenCommands", "Installer", "MachineInstallation", "NetbootLab",
-  "NodeConnections",
+  "NodeConnections", "Starters",
 ]
 for target in package.targets where !isFuzzing && (target.isTest || unoptimised.contains(target.name)) {
   target.swiftSettings?.append(.unsafeFlags(["-Onone"], release))

@@ -71,7 +71,9 @@ import Testing
   /// Options that write nothing, or say more about what another one writes.
   private static let others: [String: String] = [
     "": "color format help identity jobs profiles quiet version",
-    "init": "nixos flake out secrets", "list": "NODE out secrets", "pin": "FLEET input missing out secrets",
+    // --app creates only files that are missing.
+    "init": "USER@HOST app port secret nixos flake out secrets",
+    "list": "NODE out secrets", "pin": "FLEET input missing out secrets",
     "check": "NODE explain out secrets",
     "build": "NODE all extra-files secrets signatures",
     "diff": "NODE against fail-on out secrets signatures",
@@ -137,7 +139,7 @@ import Testing
 
   private static func words(of command: String) -> [String] {
     (others[command] ?? "").split(whereSeparator: \.isWhitespace).map { word in
-      word.allSatisfy { $0.isUppercase || $0 == "|" } ? String(word) : "--" + word
+      word.allSatisfy { $0.isUppercase || "|@".contains($0) } ? String(word) : "--" + word
     }
   }
 

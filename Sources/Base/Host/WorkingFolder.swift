@@ -43,6 +43,16 @@ public struct WorkingFolder: Sendable {
     return path.hasPrefix(start) ? String(path.dropFirst(start.count)) : nil
   }
 
+  /// The relative path between two absolute ones, with `..` where it is needed.
+  public static func way(from start: String, to end: String) -> String {
+    // By bytes: a name may begin with a combining mark.
+    let (from, to) = (start.utf8.split(separator: 47), end.utf8.split(separator: 47))
+    let common = zip(from, to).prefix { $0.elementsEqual($1) }.count
+    let rest = to.dropFirst(common).map { String(decoding: $0, as: UTF8.self) }
+    let parts = Array(repeating: "..", count: from.count - common) + rest
+    return parts.isEmpty ? "." : parts.joined(separator: "/")
+  }
+
   /// A path without slashes at its end; `/` stays.
   public static func trimmed(_ path: String) -> String {
     var path = path

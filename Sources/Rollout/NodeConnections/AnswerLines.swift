@@ -1,9 +1,9 @@
 /// What a script prints as lines of `KEY VALUE`.
-struct AnswerLines {
+public struct AnswerLines {
   /// All values of each key.
   private(set) var lists: [String: [String]] = [:]
 
-  init(_ output: [UInt8]) {
+  public init(_ output: [UInt8]) {
     for line in output.split(separator: 10) {
       guard let space = line.firstIndex(of: 32) else { continue }
       lists[String(decoding: line[..<space], as: UTF8.self), default: []].append(
@@ -12,5 +12,5 @@ struct AnswerLines {
   }
 
   /// The last value of each key.
-  var values: [String: String] { lists.compactMapValues(\.last) }
+  public var values: [String: String] { lists.compactMapValues(\.last) }
 }

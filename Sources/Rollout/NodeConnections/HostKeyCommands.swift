@@ -37,11 +37,28 @@ extension NodeShell {
     return key
   }
 
+  /// A node's key; of a kind that the operator's own known_hosts files have for it, if there is one.
+  public func offeredKey(of host: RemoteHost) async throws(ConnectionFailure) -> OfferedKey {
+    let familiar = await familiarKeys(of: host)
+    let (all, known) = (HostKey.Kind.allCases, Set(familiar.map(\.kind)))
+    let kinds = all.filter { known.contains($0) } + all.filter { !known.contains($0) }
+    return OfferedKey(shown: try await hostKey(of: host, kinds: kinds), familiar: familiar)
+  }
+
   /// The keys that the operator's own known_hosts files have for a node.
-  public func familiarKeys(of host: RemoteHost) async -> [HostKey] {
+  private func familiarKeys(of host: RemoteHost) async -> [HostKey] {
     await (try? Endpoint(host, dialler.files))?.familiarKeys() ?? []
   }
 
   /// Takes up pins that were written since this shell was made.
   public func readPins() throws(HostError) { try dialler.files.readPins() }
+}
+
+/// The key that a node shows, beside those that the operator's own ssh trusts for it.
+public struct OfferedKey: Sendable {
+  public let shown: HostKey
+  let familiar: [HostKey]
+
+  public var isTrusted: Bool { familiar.contains(shown) }
+  public var isContradicted: Bool { !familiar.isEmpty && !isTrusted }
 }

@@ -46,8 +46,7 @@ public enum Tool {
   {
     let arguments = session.arguments
     switch arguments.verb {
-    case "init" where arguments.flag("flake"): return try await InitCommand.runForFlake(session)
-    case "init": return try InitCommand.run(session)
+    case "init": return try await InitCommand.run(session)
     case "list": return try ListCommand.run(session)
     case "pin": return try PinCommand.run(session)
     case "check": return try CheckCommand.run(session)

@@ -53,11 +53,29 @@ enum ToolTable {
     ])
 
   private static let initialize = CommandSpec(
-    "init", summary: "write a commented starter fleet that passes check and build unchanged",
-    discussion:
-      "Writes a three-node fleet to DIR (default: profiles/starter). Refuses a directory that is not empty.",
-    operands: [OperandSpec("DIR", .optional, help: "directory for the new fleet")],
+    "init", summary: "write a fleet for your app or your flake, or a starter fleet",
+    discussion: """
+      Without --app and --flake, writes three nodes with a small program to DIR (default: profiles/starter). With --app, \
+      asks the hosts what they are, pins the host keys that your known_hosts has and asks about the others; the hosts \
+      stay unchanged. Refuses a directory that is not empty.
+      """,
+    operands: [
+      OperandSpec("DIR", .optional, help: "directory for the new fleet"),
+      OperandSpec(
+        "USER@HOST", .any,
+        help: "with --app: a server, with :PORT if ssh needs one; default: one node for the lab"),
+    ],
     options: [
+      OptionSpec(
+        "app", .one("PATH"),
+        help:
+          "write a fleet that runs this program of a git repository; to profiles/NAME, after its directory, if DIR is left out"
+      ),
+      OptionSpec(
+        "port", .one("N"), help: "with --app: port on which the program answers HTTP; it gets it as $PORT"),
+      OptionSpec(
+        "secret", .many("VARIABLE"),
+        help: "with --app: variable whose value you give to `imagegen secrets set`"),
       OptionSpec(
         "nixos",
         help: "write NixOS machines with disk layouts, which need your SSH key; default: Debian hosts"),
@@ -68,6 +86,9 @@ enum ToolTable {
       ),
     ],
     examples: [
+      .init(
+        "imagegen init --app ./server.py --port 8000 --secret API_TOKEN root@192.0.2.11",
+        "run your app on a server"),
       .init("imagegen init profiles/mycluster", "create a fleet called mycluster"),
       .init("imagegen init --nixos profiles/mycluster", "create one whose machines run NixOS"),
       .init("imagegen init profiles/prod --flake .", "list the machines of your own flake, to deploy them"),

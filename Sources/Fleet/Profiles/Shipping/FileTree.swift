@@ -100,15 +100,4 @@ struct FileTree {
   static func name(of path: String) -> String {
     String(decoding: path.utf8.split(separator: 47).last ?? ""[...].utf8, as: UTF8.self)
   }
-
-  /// The way from one absolute directory to a path.
-  static func way(from directory: String, to path: String) -> String {
-    var (directory, steps) = (directory, [String]())
-    while directory != "/", relative(path, to: directory) == nil {
-      directory = WorkingFolder.parent(of: directory)
-      steps.append("..")
-    }
-    let way = (steps + [relative(path, to: directory) ?? ""]).filter { !$0.isEmpty }
-    return way.isEmpty ? "." : way.joined(separator: "/")
-  }
 }

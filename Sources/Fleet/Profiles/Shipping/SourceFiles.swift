@@ -38,7 +38,7 @@ struct SourceFiles {
     }
     guard !selection.members.isEmpty else { throw Self.notTracked(path) }
     files = try ScannedFile.scan(selection.members, rule: ShippingRules.missing) {
-      FileTree.way(from: places.fleets[0], to: $0.path)
+      WorkingFolder.way(from: places.fleets[0], to: $0.path)
     }
     // Whoever follows the help should not commit a secret.
     untracked = names(tree.untracked).filter { !SecretContent.isEnvironment(FileTree.name(of: $0)) }
@@ -71,7 +71,7 @@ struct SourceFiles {
 
   /// A path for a command in the working directory.
   static func word(_ path: String) -> String {
-    let way = WorkingFolder().path.map { FileTree.way(from: $0, to: path) } ?? path
+    let way = WorkingFolder().path.map { WorkingFolder.way(from: $0, to: path) } ?? path
     return shellWord(way.hasPrefix("-") ? "./" + way : way)
   }
 

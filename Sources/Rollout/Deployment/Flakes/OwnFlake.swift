@@ -36,10 +36,7 @@ public struct OwnFlake: Sendable {
 
   /// The relative path to it from a directory, which need not exist.
   public func path(from start: String) -> String {
-    let (from, to) = (PrivateFiles.real(start).split(separator: "/"), directory.split(separator: "/"))
-    let common = zip(from, to).prefix { $0 == $1 }.count
-    let parts = Array(repeating: "..", count: from.count - common) + to.dropFirst(common).map(String.init)
-    return parts.isEmpty ? "." : parts.joined(separator: "/")
+    WorkingFolder.way(from: PrivateFiles.real(start), to: directory)
   }
 
   func evaluate(_ attribute: [String], applying function: String) async throws(FlakeFailure) -> JSONValue? {

@@ -18,7 +18,7 @@ extension FleetDeployment {
   /// Asks the nodes whose host keys a plan lacks.
   public func pinOffer(_ plan: DeploymentPlan) async -> PinOffer? {
     let unknown = nodes.filter { plan.survey?.answers[$0.name] == .failure(.noHostKey) }
-    let found = await FleetSurvey.each(unknown) { await OfferedKey(of: $0.host, shell) }
+    let found = await FleetSurvey.each(unknown) { try? await shell.offeredKey(of: $0.host) }
     let offers = found.compactMapValues { $0 }.sorted { $0.key < $1.key }
     guard !offers.isEmpty else { return nil }
     let trusted = offers.filter(\.value.isTrusted).map(\.key)
@@ -68,21 +68,4 @@ extension FleetDeployment {
       throw .environment(error)
     }
   }
-}
-
-/// The key that a node shows, beside those that the operator's own ssh trusts for it.
-private struct OfferedKey {
-  let shown: HostKey
-  private let familiar: [HostKey]
-
-  init?(of host: RemoteHost, _ shell: NodeShell) async {
-    let familiar = await shell.familiarKeys(of: host)
-    let (all, known) = (HostKey.Kind.allCases, Set(familiar.map(\.kind)))
-    let kinds = all.filter { known.contains($0) } + all.filter { !known.contains($0) }
-    guard let shown = try? await shell.hostKey(of: host, kinds: kinds) else { return nil }
-    (self.shown, self.familiar) = (shown, familiar)
-  }
-
-  var isTrusted: Bool { familiar.contains(shown) }
-  var isContradicted: Bool { !familiar.isEmpty && !isTrusted }
 }

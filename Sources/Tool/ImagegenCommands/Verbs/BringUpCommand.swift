@@ -1,4 +1,3 @@
-internal import BringUp
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
@@ -23,7 +22,7 @@ enum BringUpCommand {
       let checked = FleetLoading.node(name, in: part.context)
       let node = checked.value?.node
       return (
-        node: node.map { StartingNode($0, in: fleet) },
+        node: node.map { StartOrder.Member($0, in: fleet) },
         whole: gathering.needs(name, hasFlakeFolder: false) ? node : nil, report: checked.report
       )
     }
@@ -35,10 +34,10 @@ enum BringUpCommand {
     if session.arguments.flag("runbook") {
       return try printRunbook(fleet, resolved.compactMap(\.whole), gathering)
     }
-    let plan = BringUpPlan(fleet, nodes: resolved.compactMap(\.node), only: only)
+    let plan = StartOrder(fleet, nodes: resolved.compactMap(\.node), only: only)
     report.merge(plan.report)
-    if session.format == .text { try Console.print(text(of: plan, fleet)) }
-    try session.show(report, sources: selection.registry, members: [.init("steps", json(of: plan))])
+    if session.format == .text { try Console.print(plan.text) }
+    try session.show(report, sources: selection.registry, members: [.init("steps", plan.json)])
     return report.hasErrors ? .findings : .done
   }
 
@@ -67,46 +66,5 @@ enum BringUpCommand {
     for node in nodes { gathering.add(node, isBuilt: false) }
     try Console.print(gathering.runbook(for: fleet))
     return .done
-  }
-
-  // MARK: The answer
-
-  /// Most names on a line.
-  private static let limit = 9
-
-  private static func text(of plan: BringUpPlan, _ fleet: Fleet) -> String {
-    let count = plan.steps.reduce(0) { $0 + $1.nodes.count }
-    var text = "\(fleet.name.value): \(count) node\(count == 1 ? "" : "s"), "
-    text += plan.steps.count == 1 ? "started together\n" : "started in \(plan.steps.count) steps\n"
-    for (index, step) in plan.steps.enumerated() {
-      text += "\(index + 1). \(names(step.nodes.map(\.description)))"
-      text += step.kind == .join ? ", joins the cluster" : ""
-      guard let milliseconds = step.milliseconds else {
-        text += ": does not become ready on its own\n"
-        continue
-      }
-      text += ": all services ready after \(TimeSpan(milliseconds: milliseconds))\n"
-      for group in step.groups {
-        let voters = names(group.voters.map(\.value.description))
-        text += "     \(group.name.value) serves from this step on: \(group.majority) of \(voters)\n"
-      }
-    }
-    return text
-  }
-
-  private static func names(_ names: [String]) -> String {
-    names.prefix(limit).joined(separator: ", ")
-      + (names.count > limit ? " and \(names.count - limit) more" : "")
-  }
-
-  private static func json(of plan: BringUpPlan) -> JSONValue {
-    .array(
-      plan.steps.map { step in
-        .object([
-          "kind": .string(step.kind.rawValue), "nodes": .strings(step.nodes.map(\.description)),
-          "milliseconds": step.milliseconds.map { .integer($0) },
-          "groups": .strings(step.groups.map(\.name.value.description)),
-        ])
-      })
   }
 }

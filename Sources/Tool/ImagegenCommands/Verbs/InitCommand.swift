@@ -1,44 +1,96 @@
 internal import CommandLineKit
 internal import Deployment
+internal import DiagnosticRendering
 internal import Diagnostics
-internal import Host
 internal import Encodings
-internal import Profiles
+internal import Host
 internal import SecretStore
+internal import Starters
 
 /// `imagegen init`.
 enum InitCommand {
-  static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
-    let folder = session.arguments.operands.first ?? session.profiles + "/starter"
-    let name = try name(ofNew: folder)
-    try write(Starter.files(fleet: name, isNixOS: session.arguments.flag("nixos")), to: folder, session)
-    do throws(HostError) { try ignore(session) } catch { throw .environment(error) }
+  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+    let arguments = session.arguments
+    guard !arguments.flag("app") else { return try await runForApp(session) }
+    if let option = ["port", "secret"].first(where: arguments.flag) {
+      throw .usage("--\(option) needs --app", help: example)
+    }
+    guard arguments.operands.count < 2, !arguments.operands.contains(where: HostOperand.isMeant) else {
+      throw .usage("init takes one directory, and hosts only with --app", help: example)
+    }
+    guard arguments.flag("flake") else { return try runForStarter(session) }
+    try arguments.refuse(["nixos"], in: "--flake")
+    return try await runForFlake(session)
+  }
+
+  private static let example =
+    "run `imagegen init --app ./server.py --port 8000 root@192.0.2.11`, for example"
+
+  private static func runForStarter(_ session: Session) throws(CommandFailure) -> ExitStatus {
+    let new = try NewFleet(session.arguments.operands.first ?? session.profiles + "/starter")
+    let files = Starter.files(fleet: new.name, isNixOS: session.arguments.flag("nixos"))
+    try new.write(files)
+    tell(files, of: new, session)
+    ignore(session)
+    let folder = shellWord(new.folder)
     if session.arguments.flag("nixos") {
       session.tell("next, put your SSH public key into \(folder)/fleet.yaml: nobody else can log in")
-      session.tell("next, run `imagegen pin \(name) --profiles \(folder)` to lock nixpkgs and disko")
+      session.tell("next, run `imagegen pin \(new.name) --profiles \(folder)` to lock nixpkgs and disko")
     }
     session.tell(
       "next, run `imagegen check --profiles \(folder)` and `imagegen build --all --profiles \(folder)`")
     return .done
   }
 
-  /// `init --flake`. Such a fleet has no secrets, so .gitignore stays as it is: `secrets` may be the user's directory.
-  nonisolated(nonsending) static func runForFlake(_ session: Session) async throws(CommandFailure)
+  private nonisolated(nonsending) static func runForApp(_ session: Session) async throws(CommandFailure)
     -> ExitStatus
   {
     let arguments = session.arguments
-    try arguments.refuse(["nixos"], in: "--flake")
+    try arguments.refuse(["nixos", "flake"], in: "--app")
+    guard let path = arguments.value("app"), !path.isEmpty, let port = arguments.value("port") else {
+      throw .usage("--app needs a program, and --port the port that it listens on", help: example)
+    }
+    let folder = arguments.operands.first.flatMap { HostOperand.isMeant($0) ? nil : $0 }
+    let settings = try AppSettings(
+      port: port, secrets: arguments.values("secret"),
+      hosts: Array(arguments.operands.dropFirst(folder == nil ? 0 : 1)))
+    if let folder { try HostOperand.refuse(asDirectory: folder) }
+    let program = try AppProgram(path)
+    let new = try newFleet(in: folder, named: program.name, session)
+    let isTold = !session.isQuiet && session.format == .text
+    let user = AppStarter.Operator(
+      tell: { if isTold { Console.say($0 + "\n") } },
+      agrees: HostQuestion.isPossible ? { Console.agrees($0) } : nil)
+    let starter = try await AppStarter(
+      new, program: program, settings: settings, secrets: session.secrets, operator: user)
+    starter.hostLines.forEach(session.tell)
+    let outcome = try starter.write(places: session.places) { report, sources throws(CommandFailure) in
+      try session.show(report, sources: sources)
+    }
+    guard outcome != .refused else {
+      session.tell("nothing was written; correct this, then run the command again")
+      return .findings
+    }
+    tell(starter.files, of: new, session)
+    ignore(session)
+    for warning in starter.warnings { Console.say("warning: \(warning)\n") }
+    let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
+    let places = (isAtHome ? [] : ["--profiles", new.folder]) + arguments.words(of: "out", "secrets")
+    if outcome == .flawed { session.tell("correct the errors above first") }
+    starter.nextSteps(places: places).forEach(session.tell)
+    return outcome == .ready ? .done : .findings
+  }
+
+  /// `init --flake`. Such a fleet has no secrets, so .gitignore stays as it is: `secrets` may be the user's directory.
+  private nonisolated(nonsending) static func runForFlake(_ session: Session) async throws(CommandFailure)
+    -> ExitStatus
+  {
+    let arguments = session.arguments
     guard let path = arguments.value("flake"), !path.isEmpty else {
       throw .usage("--flake needs a directory", help: "run `imagegen init --flake .` beside your flake.nix")
     }
-    let given = arguments.operands.first.map(WorkingFolder.trimmed)
-    var folder = given ?? session.profiles + "/machines"
-    if given != nil,
-      ["flake.nix", ".git"].contains(where: { (try? HostFile.status(folder + "/" + $0)) != nil })
-    {
-      folder = WorkingFolder().shown(folder + "/profiles/machines")
-    }
-    let name = try name(ofNew: folder)
+    let new = try newFleet(in: arguments.operands.first, named: "machines", session)
+    let (folder, name) = (new.folder, new.name)
     let flake = OwnFlake(path, secrets: session.secrets.path, out: session.out)
     let words =
       ["imagegen", "init"] + arguments.operands + arguments.words(of: "flake", "profiles", "out", "secrets")
@@ -47,10 +99,9 @@ enum InitCommand {
       try session.show(found.report, sources: SourceRegistry())
       return HostProgram.find("nix") == nil ? .environment : .findings
     }
-    try write(starter.files(fleet: name, flake: flake.path(from: folder)), to: folder, session)
-    do throws(HostError) { try HostFile.makeDirectories(folder + "/services", mode: 0o755) } catch {
-      throw .environment(error)
-    }
+    let files = starter.files(fleet: name, flake: flake.path(from: folder))
+    try new.write(files, directories: ["services"])
+    tell(files, of: new, session)
     for other in starter.leftOut {
       Console.say("left out \(other.debugDescription): give it a plainer name in the flake\n")
     }
@@ -63,56 +114,30 @@ enum InitCommand {
     return .done
   }
 
-  /// The name of the fleet in a directory that has nothing yet.
-  private static func name(ofNew folder: String) throws(CommandFailure) -> String {
-    let name = folder.split(separator: "/").last.map(String.init) ?? "starter"
-    guard Starter.isName(name) else {
-      throw .usage(
-        "\(name) is not a valid fleet name",
-        help: "start with a lower-case letter, followed by letters, digits or hyphens")
-    }
-    guard try isFree(folder) else {
-      throw CommandFailure(
-        status: .findings, message: "\(folder) already exists and is not empty",
-        help: "choose another directory")
-    }
-    return name
-  }
-
-  private static func write(_ files: [(path: String, text: String)], to folder: String, _ session: Session)
+  /// In DIR; below its profiles/ if DIR is left out or is a repository.
+  private static func newFleet(in folder: String?, named name: String, _ session: Session)
     throws(CommandFailure)
+    -> NewFleet
   {
-    do throws(HostError) {
-      for file in files {
-        let path = folder + "/" + file.path
-        try HostFile.makeDirectories(String(path[..<(path.lastIndex(of: "/") ?? path.endIndex)]), mode: 0o755)
-        try HostFile.write(Array(file.text.utf8), to: path, mode: 0o644)
-        session.tell("wrote \(path)")
-      }
-      try HostFile.write(JSONSchema.document.pretty, to: folder + "/imagegen.schema.json", mode: 0o644)
-    } catch {
-      throw .environment(error)
-    }
+    guard let folder else { return try NewFleet(session.profiles + "/" + name) }
+    let isProject = ["flake.nix", ".git"].contains { (try? HostFile.status(folder + "/" + $0)) != nil }
+    return try NewFleet(isProject ? WorkingFolder().shown(folder + "/profiles/" + name) : folder)
   }
 
-  /// Keeps the secrets and results to come out of the user's repository.
-  private static func ignore(_ session: Session) throws(HostError) {
+  private static func tell(_ files: [NewFleet.File], of new: NewFleet, _ session: Session) {
+    for file in files { session.tell("wrote \(new.folder)/\(file.path)") }
+  }
+
+  /// Keeps the secrets and results to come out of the user's repository. `secrets` and `build` see to that as well, so a
+  /// failure does not undo the fleet.
+  private static func ignore(_ session: Session) {
     let place = WorkingFolder()
     guard let here = place.path, IgnoreFile.isInRepository(here) else { return }
     let folders = [session.secrets.path, session.out].compactMap {
       WorkingFolder.relative(place.absolute($0), to: here)
     }
-    try IgnoreFile.add(folders.filter { !$0.isEmpty }, in: here)
-  }
-
-  /// Whether a folder is not there, or empty.
-  private static func isFree(_ folder: String) throws(CommandFailure) -> Bool {
-    do throws(HostError) {
-      guard let status = try HostFile.status(folder) else { return true }
-      guard status.kind == .directory else { return false }
-      return try HostFile.list(folder).isEmpty
-    } catch {
-      throw .environment(error)
+    do throws(HostError) { try IgnoreFile.add(folders.filter { !$0.isEmpty }, in: here) } catch {
+      Console.say("warning: \(error.message)\n")
     }
   }
 }

@@ -1,0 +1,41 @@
+public import Diagnostics
+internal import FleetModel
+
+/// What the command line says of an app and its hosts.
+public struct AppSettings: Sendable {
+  /// A variable whose value an operator supplies.
+  struct Secret {
+    let variable: String
+    let name: String
+  }
+
+  static let portVariable = "PORT"
+
+  let port: Int
+  private(set) var secrets: [Secret] = []
+  private(set) var hosts: [HostOperand] = []
+
+  public init(port: String, secrets variables: [String], hosts words: [String]) throws(CommandFailure) {
+    self.port = try HostOperand.port(port, of: "--port")
+    for word in words { hosts.append(try HostOperand(word)) }
+    for variable in variables {
+      // No message repeats what may be a value.
+      guard VariableName(variable) != nil else {
+        throw .usage(
+          "--secret takes the name of a variable, such as API_TOKEN",
+          help: "give the value later, to `imagegen secrets set`")
+      }
+      guard variable != Self.portVariable else {
+        throw .usage(
+          "\(variable) tells the app its port, so it cannot be a secret", help: "remove --secret \(variable)")
+      }
+      let name = ProfileText.name(like: variable, stem: "secret")
+      if let other = secrets.first(where: { $0.name == name }) {
+        throw .usage(
+          "--secret \(other.variable) and --secret \(variable) are both the secret \(name)",
+          help: "remove one of the two")
+      }
+      secrets.append(Secret(variable: variable, name: name))
+    }
+  }
+}

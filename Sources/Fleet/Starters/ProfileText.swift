@@ -1,0 +1,25 @@
+internal import FleetModel
+
+/// Users' words as parts of a profile.
+enum ProfileText {
+  /// What YAML 1.1 or 1.2 would not read as a string.
+  private static let keywords: Set = ["null", "true", "false", "yes", "no", "on", "off"]
+
+  /// Text that YAML reads as itself.
+  static func scalar(_ text: String) -> String {
+    let isPlain =
+      (text.first?.isLetter == true || text.hasPrefix("..")) && !keywords.contains(text.lowercased())
+      && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "_-./".contains($0)) }
+    return isPlain || IPAddress(text) != nil && !text.contains(":")
+      ? text : "'" + text.replacing("'", with: "''") + "'"
+  }
+
+  /// A name that resembles a text.
+  ///
+  /// - Parameter stem: Goes first if the text does not begin with a letter.
+  static func name(like text: String, stem: String) -> String {
+    guard Name(text) == nil else { return text }
+    let words = text.lowercased().prefix(50).split { !$0.isASCII || !($0.isLetter || $0.isNumber) }
+    return ((words.first?.first?.isLetter == true ? [] : [stem[...]]) + words).joined(separator: "-")
+  }
+}

@@ -1,0 +1,10 @@
+#!/bin/sh
+# describe-host [PROGRAM]: prints lines of `KEY VALUE`, and changes nothing. It runs without sudo, which drops $SSH_CONNECTION.
+# shellcheck source=/dev/null
+[ ! -r /etc/os-release ] || (. /etc/os-release && echo "system $ID" && echo "version $VERSION_ID")
+echo "architecture $(uname -m)"
+[ ! -d /run/systemd/system ] || systemctl --version | { read -r _ number _ && echo "systemd $number"; }
+echo "$SSH_CONNECTION" | { read -r _ _ address _ && echo "address $address"; }
+echo "machine $(uname -n) $(cat /proc/sys/kernel/random/boot_id)"
+[ ! -r /etc/imagegen/node ] || echo "identity $(cat /etc/imagegen/node)"
+[ $# = 0 ] || command -v "$1" >/dev/null || echo "missing $1"
