@@ -403,7 +403,8 @@ let package = Package(
       ]),
     tests(of: "Rollout/RolloutPlanning", ["Diagnostics", "FleetModel", "SeededRandom"]),
     tests(of: "Rollout/NodeConnections", ["Bundles", "Encodings", "Host"]),
-    tests(of: "Rollout/Deployment", ["FleetModel", "Hardening"]),
+    tests(
+      of: "Rollout/Deployment", ["Bundles", "Diagnostics", "Encodings", "FleetModel", "Hardening", "Host"]),
     tests(of: "Tool/AllRules", ["Bundles", "Diagnostics", "Host", "Profiles", "Repository", "YAMLSources"]),
     tests(of: "Tool/CommandLineKit", ["Host", "SeededRandom"]),
     tests(of: "Tool/DiagnosticRendering", ["Diagnostics", "Encodings", "Host", "SeededRandom"]),

@@ -194,6 +194,7 @@ struct UnitDrawing {
     case .stock: svg.markup(" stock")
     case .dynamic, .assumed: svg.markup(" stock")
     case .masked: svg.markup(" masked")
+    case .missing where picture.optional.contains(node): svg.markup(" optional")
     case .missing, .refused: svg.markup(" missing")
     }
     if picture.view.cyclic.contains(node) { svg.markup(" ring") }
@@ -258,6 +259,7 @@ struct UnitDrawing {
       open(.order, isDim: false, isCyclic: true)
       drawSample(at: place, .order, isOrdered: true)
     case .stock: drawBoxSample(at: place, "unit stock")
+    case .optional: drawBoxSample(at: place, "unit optional")
     case .missing: drawBoxSample(at: place, "unit missing")
     case .masked: drawBoxSample(at: place, "unit masked")
     case .outside: drawBoxSample(at: place, "unit")

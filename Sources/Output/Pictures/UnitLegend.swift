@@ -5,7 +5,7 @@ struct LegendEntry {
   /// What is shown beside the words.
   enum Sample: Equatable {
     case line(LineStyle)
-    case unordered, dim, ring, stock, missing, masked, outside
+    case unordered, dim, ring, stock, optional, missing, masked, outside
   }
 
   static let sampleWidth = 42.0
@@ -30,11 +30,15 @@ struct LegendEntry {
     if !picture.view.cyclic.isEmpty {
       entries.append(LegendEntry(sample: .ring, text: "ordering cycle"))
     }
-    let states = Set(picture.view.nodes.map { picture.view.graph.nodes[$0].state })
+    let states = Set(
+      picture.view.nodes.filter { !picture.optional.contains($0) }.map { picture.view.graph.nodes[$0].state })
     if states.contains(.stock) || states.contains(.dynamic) {
       entries.append(LegendEntry(sample: .stock, text: "shipped with systemd"))
     } else if states.contains(.assumed) {
       entries.append(LegendEntry(sample: .stock, text: "from another package"))
+    }
+    if !picture.optional.isEmpty {
+      entries.append(LegendEntry(sample: .optional, text: "optional, may be absent"))
     }
     if states.contains(.missing) { entries.append(LegendEntry(sample: .missing, text: "does not exist")) }
     if states.contains(.masked) { entries.append(LegendEntry(sample: .masked, text: "masked")) }

@@ -21,6 +21,8 @@ public struct UnitPicture {
   let indirect: [Int: [GraphView.Line]]
   /// Units that are folded, at those that they touch.
   let outside: OutsideUnits
+  /// Units that are not in the set, and that no unit needs: the host may have them or not.
+  let optional: Set<Int>
   let graph: LayoutGraph
 
   static let letter = 12.0
@@ -34,7 +36,10 @@ public struct UnitPicture {
   /// - Parameters:
   ///   - title: What it is a picture of: `plasmacloud/node01`.
   ///   - place: Names the line that a dependency comes from, `services/iam.yaml:12`.
-  public init(_ view: GraphView, title: String, place: @escaping (Span) -> String?) {
+  ///   - isPartOfHost: Whether the host has more units, so that one that is only wanted may be there.
+  public init(
+    _ view: GraphView, title: String, isPartOfHost: Bool = false, place: @escaping (Span) -> String?
+  ) {
     self.view = view
     self.title = title
     titleLength = title.unicodeScalars.count
@@ -45,6 +50,10 @@ public struct UnitPicture {
     let numbers = Dictionary(uniqueKeysWithValues: view.nodes.enumerated().map { ($1, $0) })
     let outside = OutsideUnits(view)
     self.outside = outside
+    let needed = view.lines.filter {
+      $0.kinds.contains { (isPartOfHost ? $0.isMandatory : $0.pullsIn) || $0 == .triggers }
+    }.map(\.to)
+    optional = Set(view.nodes.filter { view.graph.nodes[$0].state == .missing }).subtracting(needed)
     graph = LayoutGraph(
       sizes: view.nodes.map { node in
         let name = LetterWidth.of(Self.shown(view.graph.nodes[node].name), size: Self.letter)
@@ -133,6 +142,7 @@ public struct UnitPicture {
       case .dynamic: ", created on demand"
       case .masked: ", masked"
       case .assumed: ", from another package"
+      case .missing where optional.contains(node): ", which is optional and may be absent"
       case .missing: ", which does not exist"
       case .refused: ", which has a setting that systemd rejects"
       }

@@ -12,6 +12,7 @@ extension UnitDrawing {
     .unit-picture .unit path,.unit-picture .sample{fill:#fff;stroke:#24292f;stroke-width:1.2}
     .unit-picture .stock path,.unit-picture .stock .sample{fill:#e3e8ee;stroke:#8c959f}
     .unit-picture .masked path,.unit-picture .masked .sample{fill:#e3e8ee;stroke:#8c959f;stroke-dasharray:1 3}
+    .unit-picture .optional path,.unit-picture .optional .sample{stroke:#8c959f;stroke-dasharray:5 3}
     .unit-picture .missing path,.unit-picture .missing .sample{stroke:#9a3412;stroke-dasharray:5 3}
     .unit-picture .missing text{fill:#9a3412}
     .unit-picture path{fill:none;stroke:#3b434b;stroke-width:1.5}
@@ -39,6 +40,7 @@ extension UnitDrawing {
     .unit-picture .odd{fill:#1c232c}
     .unit-picture .unit path,.unit-picture .sample{fill:#0d1117;stroke:#c9d1d9}
     .unit-picture .stock path,.unit-picture .stock .sample,.unit-picture .masked path,.unit-picture .masked .sample{fill:#2a313c;stroke:#9198a1}
+    .unit-picture .optional path,.unit-picture .optional .sample{stroke:#9198a1}
     .unit-picture .missing path,.unit-picture .missing .sample{stroke:#fdba74}
     .unit-picture .missing text{fill:#fdba74}
     .unit-picture path{stroke:#b6bec7}

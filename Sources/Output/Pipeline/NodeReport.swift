@@ -66,7 +66,8 @@ enum NodeReport {
     let lines = known.shape.lines(in: draft.shape)
     // Many dependencies come from one line, and naming a line of the node's own file reads that file.
     var places: [Span: String] = [:]
-    let picture = UnitPicture(lines == nil ? view(of: draft) : known.view, title: title) { span in
+    let picture = UnitPicture(lines == nil ? view(of: draft) : known.view, title: title, isPartOfHost: true) {
+      span in
       let place = places[span] ?? draft.environment.place(lines?[span] ?? span)
       places[span] = place
       return place

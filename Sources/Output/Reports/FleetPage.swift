@@ -30,7 +30,7 @@ public enum FleetPage {
   ) -> [UInt8] {
     let facts = RunbookFacts(fleet: fleet, nodes: nodes)
     let name = fleet.name.value.description
-    let release = fleet.release
+    let (release, hasCluster) = (fleet.release, facts.hasCluster)
     var page = HTMLPage(title: "Fleet \(name)", heading: name)
     page.summary =
       "\(fleet.roster.count) node\(fleet.roster.count == 1 ? "" : "s"), release \(release.version.value)"
@@ -38,8 +38,9 @@ public enum FleetPage {
     if hasFlake { page.links.append(("flake/flake.nix", "Flake")) }
     page.add("nodes", "Nodes") { part in
       part.table(
-        "Nodes and what they run", ["Node", "Addresses", "Findings", "Cluster", "Services"],
-        fleet.roster.map { row($0, built[$0.name.value], fleet) })
+        "Nodes and what they run",
+        ["Node", "Addresses", "Findings"] + (hasCluster ? ["Cluster"] : []) + ["Services"],
+        fleet.roster.map { row($0, built[$0.name.value], mode: hasCluster ? fleet.mode(of: $0).value : nil) })
     }
     page.add("groups", "Quorum groups") { part in
       part.table(
@@ -69,18 +70,19 @@ public enum FleetPage {
     return page.bytes
   }
 
-  private static func row(_ entry: NodeEntry, _ built: Entry?, _ fleet: Fleet) -> [HTML.Cell] {
+  private static func row(_ entry: NodeEntry, _ built: Entry?, mode: ClusterMode?) -> [HTML.Cell] {
     let name = entry.name.value
     let found = built.map { counted($0.warnings, "warning") + counted($0.notes, "note") } ?? []
-    return [
+    let cells: [HTML.Cell?] = [
       .links([link(to: name, built.map { [name: $0] } ?? [:])]),
       .words(entry.addresses.map { "\($0.address.value) (\($0.network))" }.joined(separator: ", ")),
       found.isEmpty || built?.hasPage != true
-        ? .words(built == nil ? "not built" : found.joined(separator: ", "))
+        ? HTML.Cell.words(built == nil ? "not built" : found.joined(separator: ", "))
         : .links([(name.description + "/report/index.html#findings", found.joined(separator: ", "))]),
-      .words(fleet.mode(of: entry).value.rawValue),
+      mode.map { .words($0.rawValue) },
       .words(entry.services.map(\.description).joined(separator: ", ")),
     ]
+    return cells.compactMap(\.self)
   }
 
   private static func counted(_ count: Int, _ noun: String) -> [String] {

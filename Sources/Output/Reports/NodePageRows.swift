@@ -24,7 +24,7 @@ struct NodePageRows {
         "System", "\(system) on \(target.architecture.value.rawValue), systemd \(target.systemdVersion.value)"
       ),
       ("Roles", node.roles.map(\.value.description).joined(separator: ", ")),
-      ("Joins its cluster through", node.mode.value.rawValue),
+      ("Joins its cluster through", node.isInCluster ? node.mode.value.rawValue : ""),
       ("Addresses", addresses.joined(separator: ", ")),
       ("Disk", node.disk.map { "\($0.device.value), \($0.size.value)" } ?? ""),
       ("Services", "\(node.services.count), in \(units.count) unit\(units.count == 1 ? "" : "s")"),

@@ -9,11 +9,16 @@ struct RunbookBringUp {
     page.heading(2, "Bring up")
     // Installing wipes disks: the page of a living cluster has no such command for its initial members.
     guard !facts.fleet.formed.value else {
-      page.paragraph("The cluster exists (`formed: true`). New and reinstalled nodes join it: see Growth.")
+      page.paragraph(
+        facts.hasCluster
+          ? "The cluster exists (`formed: true`). New and reinstalled nodes join it: see Growth."
+          : "The fleet is running (`formed: true`). For a new node, see Growth.")
       return passphrases(&page)
     }
     givenSecrets(&page)
-    page.commands(["imagegen secrets \(fleet)", "imagegen bringup \(fleet)    # show the order of the start"])
+    page.commands(
+      ["imagegen secrets \(fleet)"]
+        + (facts.hasCluster ? ["imagegen bringup \(fleet)    # show the order of the start"] : []))
     order(&page)
     if facts.nodes.contains(where: Self.getsNixOS) { install(&page) }
     installDebian(&page)

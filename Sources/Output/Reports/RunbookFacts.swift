@@ -33,6 +33,9 @@ struct RunbookFacts {
     self.services = services.sorted { $0.service.name.value < $1.service.name.value }
   }
 
+  /// Whether nodes form anything together. Those of a web app only run side by side.
+  var hasCluster: Bool { !groups.isEmpty || nodes.contains(where: \.isInCluster) }
+
   func node(_ name: Name) -> Node? { places[name].map { nodes[$0] } }
 
   /// The group's voters that are known in full, in the group's order.
@@ -60,6 +63,8 @@ struct RunbookFacts {
 }
 
 extension Node {
+  var isInCluster: Bool { !memberships.isEmpty || services.contains { $0.join != nil } }
+
   /// `-p 2200 root@magnus`, as ssh takes it.
   var sshTarget: String {
     let options: [String?] = [access.jump.map { "-J \($0.value) " }, access.port.map { "-p \($0.value) " }]

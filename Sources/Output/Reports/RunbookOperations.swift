@@ -27,7 +27,9 @@ struct RunbookOperations {
 
   private func verification(_ page: inout Markdown) {
     page.heading(2, "Verify")
-    page.commands(["imagegen status \(fleet)    # releases, health, certificates, quorum"])
+    page.commands([
+      "imagegen status \(fleet)    # releases, health, certificates" + (facts.hasCluster ? ", quorum" : "")
+    ])
     for (service, node) in facts.services {
       if !service.posture.isEmpty {
         let posture = service.posture.map { "\($0.key)=\($0.value.value)" }.joined(separator: ", ")
@@ -80,6 +82,12 @@ struct RunbookOperations {
 
   private func growth(_ page: inout Markdown) {
     page.heading(2, "Growth")
+    guard facts.hasCluster else {
+      let hasNixOS = facts.nodes.contains(where: \.target.isNixOS)
+      return page.paragraph(
+        "To add a node, write its profile, run `imagegen secrets \(fleet)`, and update the fleet."
+          + (hasNixOS ? " A NixOS node needs `imagegen deploy NODE --install` first." : ""))
+    }
     let joining = facts.joining.map(\.name.value.description)
     page.paragraph(
       """

@@ -25,6 +25,7 @@ public enum DiagnosticRenderer {
   ///   - format: How to write it.
   ///   - sources: The texts that findings point into.
   ///   - color: Whether text may hold escape sequences for colour; the caller knows the terminal.
+  ///   - isFitted: Whether text is broken into lines for a terminal.
   ///   - rules: Every rule that was checked, for SARIF.
   ///   - summary: Counts to add to JSON's summary, for example of units looked at.
   ///   - version: The program's, for SARIF.
@@ -32,12 +33,14 @@ public enum DiagnosticRenderer {
   /// - Returns: The text with a line feed at its end; empty in text and GitHub form when nothing was found.
   public static func render(
     _ report: Report, command: String, format: OutputFormat, sources: SourceMap, color: Bool,
-    rules: [Rule], version: String? = nil, summary: [(String, Int)] = [], members: [JSONValue.Member] = []
+    isFitted: Bool = false, rules: [Rule], version: String? = nil, summary: [(String, Int)] = [],
+    members: [JSONValue.Member] = []
   ) -> String {
     let findings = report.sorted
     var reader = SourceReader(sources)
     switch format {
-    case .text: return TextRenderer(palette: Palette(isOn: color)).render(findings, &reader)
+    case .text:
+      return TextRenderer(palette: Palette(isOn: color), isFitted: isFitted).render(findings, &reader)
     case .json:
       return JSONRenderer(command: command, extra: summary, members: members).render(findings, &reader)
     case .sarif:

@@ -29,6 +29,8 @@ struct Palette {
 ///       help: give node02 a free address in 192.168.100.0/24
 struct TextRenderer {
   let palette: Palette
+  /// Whether sentences are broken for a terminal. Excerpts and quotations never are.
+  var isFitted = false
 
   func render(_ findings: [Diagnostic], _ sources: inout SourceReader) -> String {
     guard !findings.isEmpty else { return "" }
@@ -36,19 +38,25 @@ struct TextRenderer {
     let groups = SameFindings.groups(of: findings)
     for group in groups {
       let finding = group.first
-      lines.append(headline(of: finding, &sources))
+      lines.append(fitted(headline(of: finding, &sources)))
       lines += excerpt(of: finding, &sources)
       lines += finding.quotation.map { "  \(palette.faint("|")) \(HarmlessText.of($0))" }
       if let unit = unitNote(of: finding, &sources) { lines.append("  \(palette.bold("note:")) \(unit)") }
       for label in finding.related {
         lines.append("  \(palette.bold("note:")) \(note(of: label, &sources))")
       }
-      if let others = group.others { lines.append("  \(palette.bold("note:")) \(HarmlessText.of(others))") }
-      if let help = finding.help { lines.append("  \(palette.bold("help:")) \(HarmlessText.of(help))") }
+      if let others = group.others {
+        lines.append(fitted("  \(palette.bold("note:")) \(HarmlessText.of(others))"))
+      }
+      if let help = finding.help {
+        lines.append(fitted("  \(palette.bold("help:")) \(HarmlessText.of(help))"))
+      }
     }
     lines.append(Self.summary(of: groups.map(\.first)))
     return lines.joined(separator: "\n") + "\n"
   }
+
+  private func fitted(_ line: String) -> String { isFitted ? FittedText.of(line) : line }
 
   private func headline(of finding: Diagnostic, _ sources: inout SourceReader) -> String {
     let kind = palette.severity("\(finding.severity.rawValue)[\(finding.code)]", finding.severity)

@@ -1,3 +1,4 @@
+internal import DiagnosticRendering
 internal import Diagnostics
 internal import Host
 
@@ -15,6 +16,11 @@ enum Console {
       throw CommandFailure(
         status: .environment, message: error.isClosedPipe ? "" : error.message, help: help)
     }
+  }
+
+  /// Writes rows. A terminal gets them in 80 columns, a pipe in one line each.
+  static func print(rows: String) throws(CommandFailure) {
+    try print(HostTerminal.isTerminal(.standardOutput) ? FittedText.of(rows) : rows)
   }
 
   /// Asks whoever sits at the terminal; without one, the answer is no.

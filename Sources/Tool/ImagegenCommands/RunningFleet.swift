@@ -21,9 +21,14 @@ extension Session {
   }
 
   /// Where a rollout says what it does.
-  var rolloutTalk: RolloutTalk {
+  var rolloutTalk: RolloutTalk { talk(isTimed: false) }
+
+  /// - Parameter isTimed: Whether each line begins with the seconds since now.
+  func talk(isTimed: Bool) -> RolloutTalk {
     let isShown = !isQuiet && format == .text
-    return RolloutTalk(isTerminal: HostTerminal.isTerminal(.standardError)) { if isShown { Console.say($0) } }
+    return RolloutTalk(
+      isTerminal: HostTerminal.isTerminal(.standardError), isTimed: isTimed, fit: { FittedText.of($0) }
+    ) { if isShown { Console.say($0) } }
   }
 
   /// Works with the running nodes of a fleet.

@@ -116,14 +116,17 @@ struct Session {
   /// Writes findings where they belong: to stdout what the linter finds and all that programs read, other text to
   /// stderr.
   /// `members` are added to the JSON document. Beside a result that is no report, findings are text.
+  /// With `isFitted`, a terminal gets them in 80 columns; a log always gets one line for each.
   func show(
     _ report: Report, sources: SourceRegistry, known: [SourceID: [UInt8]] = [:],
-    summary: [(String, Int)] = [], members: [JSONValue.Member] = [], as other: OutputFormat? = nil
+    summary: [(String, Int)] = [], members: [JSONValue.Member] = [], as other: OutputFormat? = nil,
+    isFitted: Bool = false
   ) throws(CommandFailure) {
     let format = other ?? format
     let map = Self.sources(sources, known: known)
     let text = DiagnosticRenderer.render(
       Self.offers.adapted(report), command: arguments.verb, format: format, sources: map, color: color,
+      isFitted: isFitted && HostTerminal.isTerminal(.standardError),
       rules: RuleCatalogue.all,
       version: ToolTable.version, summary: summary, members: members)
     if format == .text, !(Self.isResult(arguments) && other == nil) {

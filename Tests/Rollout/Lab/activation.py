@@ -8,6 +8,7 @@ import signal
 import nixos
 import nixos_hosts
 from lab import NODES, LabCase, eventually
+from plans import WITHIN
 
 FIRST, SECOND = "node01", "node02"
 WELL = 'script = "exec sleep infinity";'
@@ -107,7 +108,7 @@ class Units(ModuleCase):
         before = self.systems()
         self.write(*units("b"), service("new"))
         self.assertIn("restarts web.service  reloads proxy.service  stops old.service  does not restart guest.service  adds new.service",
-                      self.lab.run("imagegen deploy bare"))
+                      self.lab.run("imagegen deploy bare").replace("\n       ", "  "))
         self.assertEqual(self.systems(), before)
 
 
@@ -178,7 +179,7 @@ class Reboots(ModuleCase):
             nixos_hosts.put_boot_on(self.lab, FIRST, device)
             generations = set(self.generations())
             self.write('boot.kernelPackages = "7.0";', service("web", 'script = "exit 1";'))
-            self.assertRegex(self.goes_back("web.service has failed", "--reboot needed"), f"{FIRST} .*{promise}")
+            self.assertRegex(self.goes_back("web.service has failed", "--reboot needed"), f"{FIRST} {WITHIN}{promise}")
             self.assertEqual(set(self.generations()), generations)
         self.assertEqual(len(self.boots()), 4)
 

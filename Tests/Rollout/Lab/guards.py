@@ -7,6 +7,7 @@ import etcd
 import nixos
 from lab import HERE, NODES, LabCase, eventually
 from leaks import LeakWatch
+from plans import WITHIN
 
 KEY, PASSWORD = "sha256sum /etc/imagegen/secrets/data-key", "sha256sum /etc/imagegen/secrets/admin"
 ONE_NODE = {"node01": NODES["node01"]}
@@ -156,7 +157,7 @@ class Values(Shop):
         first = self.replace("admin")
         self.lab.release("app")
         self.assertEqual([node["secretChanges"]["replaces"] for node in self.plan()["nodes"]], [["admin"]] * 3)
-        self.assertRegex(self.lab.deploy(), "node01 .* replaces admin\n")
+        self.assertRegex(self.lab.deploy(), f"node01 {WITHIN} replaces admin\n")
         self.assertIn(first, self.kept())
         second = self.replace("admin")
         self.lab.deploy("--secrets-only")
@@ -199,7 +200,7 @@ class Values(Shop):
         self.lab.on("node01", f"rm -r {HISTORY}")
         self.lab.edit("services/app.yaml", "  data-key: .*\n", "")
         self.lab.release("app")
-        self.assertRegex(self.lab.deploy(), "node02 .* drops data-key\n")
+        self.assertRegex(self.lab.deploy(), f"node02 {WITHIN} drops data-key\n")
         self.revert_profile()
         self.replace("data-key")
         self.assertIn("replaced on node01, node02, node03", self.lab.deploy(status=1))
@@ -322,7 +323,7 @@ class NixOS(Checkouts):
         self.lab.run("cp -a secrets ../other")
         before, old = self.host_keys(), self.replace("token")
         self.lab.release()
-        self.assertRegex(self.lab.deploy(self.pins()), "node02 .* replaces token  keeps its own host key")
+        self.assertRegex(self.lab.deploy(self.pins()), rf"node02 {WITHIN} replaces token\s+keeps its own host key")
         self.assertEqual(self.host_keys(), before)
         self.assertIn("nothing to do", self.lab.deploy())
         self.assertIn("RO051", self.other(f"imagegen deploy etcd --secrets-only --yes {self.pins()}", 1))

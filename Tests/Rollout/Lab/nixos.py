@@ -3,6 +3,7 @@
 import etcd
 import nixos_hosts
 from lab import NODES
+from plans import WITHIN
 
 
 def install(lab):
@@ -46,7 +47,7 @@ class Update(NixOSCase):
         old, before, checks = self.systems(), self.starts(), self.health_checks()
         self.lab.release()
         self.lab.run(': >"$LAB/nix.log"')
-        self.assertRegex(self.lab.deploy(), "node03 .* restarts etcd.service")
+        self.assertRegex(self.lab.deploy(), f"node03 {WITHIN} restarts etcd.service")
         new = self.systems()
         self.assert_all_restarted(before)
         self.assertEqual(self.health_checks(), checks)

@@ -3,12 +3,11 @@ internal import FleetModel
 internal import NodeConnections
 
 extension DeploymentPlan {
-  /// Lines below the steps: where the releases come from, and what a rollback does to secrets.
+  /// Lines below the steps: the files that change, where the releases come from, and what a rollback does to secrets.
   var notes: [String] {
     let steps = orderedSteps
-    var lines = Self.credits("now", steps.compactMap { $0.answer?.history.activation })
-    let files = Set(steps.filter { $0.former != nil }.flatMap(\.files)).sorted()
-    if !files.isEmpty { lines.append("files that change: " + PlanCheck.some(files)) }
+    var lines = ChangedFiles(steps.filter { $0.former != nil }.compactMap(\.effect)).lines
+    lines += Self.credits("now", steps.compactMap { $0.answer?.history.activation })
     if let commit = checkout.commit, !choices.resumes, survey != nil,
       steps.contains(where: \.bringsOtherRelease)
     {
@@ -40,7 +39,7 @@ extension DeploymentPlan {
 
 extension DeploymentStep {
   /// Paths that the release adds, changes or removes.
-  var files: [String] { preview?.plan.map { ($0.added + $0.changed + $0.removed).map { "/" + $0 } } ?? [] }
+  var files: [String] { effect.map { ($0.added + $0.changed + $0.removed).map { "/" + $0 } } ?? [] }
 
   /// Names of the secrets that a rollback leaves as they are, although its release came with others.
   var stayingSecrets: [String] {

@@ -28,7 +28,7 @@ public struct RolloutHook: Sendable {
 
   init(_ program: Sourced<String>, arguments: [String], in directory: String, of fleet: Name) {
     (written, self.arguments, self.fleet) = (program, arguments, fleet)
-    self.directory = (try? HostFile.resolved(directory)) ?? WorkingFolder().absolute(directory)
+    self.directory = WorkingFolder().absolute((try? HostFile.resolved(directory)) ?? directory)
   }
 
   /// Says if it cannot run.

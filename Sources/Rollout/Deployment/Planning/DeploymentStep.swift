@@ -98,7 +98,8 @@ struct DeploymentStep: Sendable {
   /// Earlier installers do not tell other content from renewed certificates.
   var isContentKnown: Bool { node.system.isWholeSystem || former?.content != nil || !files.isEmpty }
 
-  private var effect: ReleasePlan? { preview?.plan ?? rollback?.details?.plan }
+  /// What the node said that the release or the rollback changes.
+  var effect: ReleasePlan? { preview?.plan ?? rollback?.details?.plan }
 
   var activation: SystemPreview.Activation? { isTrialBoot ? nil : system?.activation }
 

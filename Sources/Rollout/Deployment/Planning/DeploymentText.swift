@@ -6,7 +6,7 @@ internal import RolloutPlanning
 
 extension DeploymentPlan {
   /// The plan for people, after the fleet's name.
-  public var text: String {
+  public func text(_ next: NextCommands) -> String {
     let waves = rollout.waves
     guard !waves.isEmpty || !report.hasErrors else { return "cannot be updated now\n" }
     guard !isEmpty else {
@@ -16,7 +16,7 @@ extension DeploymentPlan {
       case .secrets: return "nothing to do: no running node has other secrets\n"
       case .rollback where choices.destination == .beforeLastRollout:
         return
-          "nothing to take back: no node runs an update of the last rollout; `imagegen rollback` goes further back\n"
+          "nothing to take back: no node runs an update of the last rollout; `\(next.command("rollback"))` goes further back\n"
       case .rollback: return "nothing to take back: no node runs another release\n"
       }
     }

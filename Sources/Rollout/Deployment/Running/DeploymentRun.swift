@@ -40,7 +40,7 @@ struct DeploymentRun: Sendable {
     if !report.hasErrors { report.merge(await keepSecrets(of: nodes)) }
     let waves = plan.rollout.waves
     for (index, wave) in waves.enumerated() where !report.hasErrors {
-      if waves.count > 1 { context.talk.tell("step \(index + 1) of \(waves.count): \(wave.nodes.listed)") }
+      if waves.count > 1 { context.talk.tell("step \(index + 1) of \(waves.count): \(wave.nodes.abridged)") }
       report.merge(await change(wave, after: waves[..<index]))
     }
     if !report.hasErrors { report.merge(await relapses(in: waves.dropLast())) }

@@ -21,19 +21,28 @@ public final class RolloutTalk: Sendable {
 
   private let state = Mutex(State())
   private let isTerminal: Bool
+  /// Since the rollout began; `nil` before that.
+  private let clock: Stopwatch?
+  private let fit: @Sendable (String) -> String
   private let write: @Sendable (String) -> Void
   /// Seconds after which a log gets the same reason again.
   private static let reminder = 15
 
-  /// - Parameter write: Takes text with its line breaks.
-  public init(isTerminal: Bool, write: @escaping @Sendable (String) -> Void) {
-    self.isTerminal = isTerminal
+  /// - Parameters:
+  ///   - isTimed: Whether each line begins with the seconds since now.
+  ///   - fit: Breaks a long line for a terminal.
+  ///   - write: Takes text with its line breaks.
+  public init(
+    isTerminal: Bool, isTimed: Bool = false, fit: @escaping @Sendable (String) -> String = { $0 },
+    write: @escaping @Sendable (String) -> Void
+  ) {
+    (self.isTerminal, clock, self.fit) = (isTerminal, isTimed ? Stopwatch() : nil, fit)
     self.write = write
   }
 
   func tell(_ line: String) {
     state.withLock { state in
-      write((state.shown.isEmpty ? "" : "\r\u{1b}[K") + Self.printable(line) + "\n")
+      write((state.shown.isEmpty ? "" : "\r\u{1b}[K") + text(of: line))
       state.shown = ""
       draw(&state)
     }
@@ -64,12 +73,21 @@ public final class RolloutTalk: Sendable {
       let isNew = isNews && reason != nil && reason != wait.reason
       wait.reason = reason ?? wait.reason
       if !isTerminal, isNew || wait.told.seconds >= Self.reminder {
-        write(Self.printable(wait.text(node)) + "\n")
+        write(text(of: wait.text(node)))
         wait.told = Stopwatch()
       }
       state.waits[node] = wait
       draw(&state)
     }
+  }
+
+  private func text(of event: String) -> String {
+    let seconds = clock.map { "\($0.seconds) s " } ?? ""
+    // The time takes the place of an indentation, so that the rest of a long line is not mistaken for an event.
+    let margin = seconds.isEmpty ? "" : String(repeating: " ", count: max(7, seconds.count + 1))
+    let line = margin + Self.printable(event)
+    let time = seconds.isEmpty ? "" : margin.dropFirst(seconds.count + 1) + seconds + " "
+    return time + (isTerminal ? fit(line) : line).dropFirst(margin.count) + "\n"
   }
 
   private func draw(_ state: inout State) {

@@ -57,7 +57,8 @@ struct DeployCommand {
       command.report.merge(found)
     }
     try session.show(
-      command.report, sources: selection.registry, members: [.init("plans", .array(command.plans))])
+      command.report, sources: selection.registry, members: [.init("plans", .array(command.plans))],
+      isFitted: true)
     return command.report.rolloutStatus
   }
 
@@ -96,7 +97,7 @@ struct DeployCommand {
       }
     }
     let isPossible = !plan.report.hasErrors && !plan.isEmpty
-    try show(plan.text, plan.value, isOffered: isPossible && !asks, of: deployment)
+    try show(plan.text(deployment.next), plan.value, isOffered: isPossible && !asks, of: deployment)
     if let offer { session.tell(offer.text) }
     if options.isAnswered, plan.isEmpty, !plan.report.hasErrors { try deployment.close(plan) }
     guard isPossible, options.isAnswered || asks else { return plan.report }
@@ -119,8 +120,10 @@ struct DeployCommand {
   private mutating func agrees(to plan: DeploymentPlan, of deployment: FleetDeployment) throws(CommandFailure)
     -> Bool
   {
-    if !HostTerminal.isTerminal(.standardOutput) { Console.say(text(plan.text, of: deployment)) }
-    try session.show(report, sources: registry)
+    if !HostTerminal.isTerminal(.standardOutput) {
+      Console.say(text(plan.text(deployment.next), of: deployment))
+    }
+    try session.show(report, sources: registry, isFitted: true)
     report = Report()
     // After the rollout of an earlier fleet, Ctrl-C no longer ends the program.
     if !HostInterruption.isWanted, Console.agrees("Carry out this plan?"), !HostInterruption.isWanted {
@@ -133,7 +136,7 @@ struct DeployCommand {
   private nonisolated(nonsending) func carryOut(
     _ plan: DeploymentPlan, of deployment: FleetDeployment, hook: RolloutHook?
   ) async throws(CommandFailure) -> Report {
-    let (start, talk) = (HostClock.milliseconds, session.rolloutTalk)
+    let (start, talk) = (HostClock.milliseconds, session.talk(isTimed: true))
     let ending: Result<Report, CommandFailure>
     do throws(CommandFailure) { ending = .success(try await deployment.carryOut(plan, talk: talk)) } catch {
       ending = .failure(error)
@@ -195,6 +198,6 @@ struct DeployCommand {
   }
 
   private func text(_ plan: String, of deployment: FleetDeployment) -> String {
-    Session.offers.adapted("\(deployment.fleet.name.value): " + plan)
+    FittedText.of("\(deployment.fleet.name.value): " + plan)
   }
 }

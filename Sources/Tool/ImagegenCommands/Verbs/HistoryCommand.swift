@@ -16,13 +16,14 @@ enum HistoryCommand {
       let found = try await session.withNodes(of: part, words: operands.words) {
         deployment throws(CommandFailure) in
         let history = await FleetHistory(of: part.nodes, in: deployment)
-        if session.format == .text { try Console.print(history.text + TextTable.text(history.rows)) }
+        if session.format == .text { try Console.print(rows: history.text + TextTable.text(history.rows)) }
         nodes += history.values
         return history.report
       }
       report.merge(found)
     }
-    try session.show(report, sources: selection.registry, members: [.init("nodes", .array(nodes))])
+    try session.show(
+      report, sources: selection.registry, members: [.init("nodes", .array(nodes))], isFitted: true)
     return report.rolloutStatus
   }
 }

@@ -16,12 +16,12 @@ enum StatusCommand {
     if let part = selection.parts.first, !report.hasErrors {
       report = try await session.withNodes(of: part, words: operands) { deployment throws(CommandFailure) in
         let overview = FleetOverview(deployment, await deployment.survey(), now: HostClock.secondsSince1970)
-        if session.format == .text { try Console.print(overview.text + TextTable.text(overview.rows)) }
+        if session.format == .text { try Console.print(rows: overview.text + TextTable.text(overview.rows)) }
         members = overview.members
         return overview.report
       }
     }
-    try session.show(report, sources: selection.registry, members: members)
+    try session.show(report, sources: selection.registry, members: members, isFitted: true)
     return report.rolloutStatus
   }
 }
