@@ -64,6 +64,7 @@ import Testing
         #expect(!offered.isEmpty && offered.allSatisfy { $0.hasPrefix("lab ") }, "\(line): \(outcome)")
         #expect(!offered.contains { $0.hasPrefix("lab lab") || $0.contains("--out") }, "\(line): \(outcome)")
       }
+      try place.require("build")
       #expect(try place.run("deploy", "--offline").output.contains("`imagegen deploy shop --yes`"))
       // What the user has typed stays as it is.
       let odd = try place.run("status", "`imagegen deploy`", environment: lab)
@@ -92,6 +93,9 @@ import Testing
       try place.edit(
         "profiles/shop/services/web.yaml", "start:",
         "unit: {Unit: {Wants: redis.service, After: redis.service}}\nstart:")
+      // A unit of that name is on by default, and the pages show the units that a node has.
+      try place.edit(
+        "profiles/shop/fleet.yaml", "  firewall:", "  first-boot: {cluster-health: false}\n  firewall:")
       try place.require("secrets")
       try place.require("build")
       let pages = try ["index.html", "RUNBOOK.md", "web1/report/index.html"].map {
