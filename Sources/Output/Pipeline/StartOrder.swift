@@ -14,10 +14,12 @@ public struct StartOrder {
 
   private let fleet: Name
   private let plan: BringUpPlan
+  private let hasGroups: Bool
 
   /// - Parameter only: The nodes that start; `nil` for all.
   public init(_ fleet: Fleet, nodes: [Member], only: Set<Name>?) {
     (self.fleet, plan) = (fleet.name.value, BringUpPlan(fleet, nodes: nodes.map(\.node), only: only))
+    hasGroups = !fleet.groups.isEmpty
   }
 
   public var report: Report { plan.report }
@@ -32,7 +34,7 @@ public struct StartOrder {
     text += plan.steps.count == 1 ? "started together\n" : "started in \(plan.steps.count) steps\n"
     for (index, step) in plan.steps.enumerated() {
       text += "\(index + 1). \(Self.names(step.nodes.map(\.description)))"
-      text += step.kind == .join ? ", joins the cluster" : ""
+      text += step.kind == .join && hasGroups ? ", joins the cluster" : ""
       guard let milliseconds = step.milliseconds else {
         text += ": does not become ready on its own\n"
         continue

@@ -36,6 +36,7 @@ struct AppProfiles {
 
       defaults:
         services: [\(name)]
+        first-boot: {cluster-health: false}
 
       """
   }
