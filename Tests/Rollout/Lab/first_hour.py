@@ -3,10 +3,11 @@
 import json
 import re
 import signal
+import termios
 import urllib.request
 
 from asking import QUESTION, Terminal
-from lab import ROOT, Lab, LabCase
+from lab import ROOT, Lab, LabCase, eventually
 from sites import FIRST, SECOND, SiteCase
 
 APP = '''#!/usr/bin/env python3
@@ -84,7 +85,10 @@ class Readme(LabCase):
         hosts_files = [lab.on(node, "cat /etc/hosts") for node in self.nodes]
 
         Terminal(lab, init).end()
-        Terminal(lab, secret).until("(one line): ").type(TOKEN + "\n").end()
+        asking = Terminal(lab, secret).until("(one line): ")
+        # What is typed before the echo is off is discarded.
+        eventually(lambda: not termios.tcgetattr(asking.screen)[3] & termios.ECHO)
+        self.assertNotIn(TOKEN, asking.type(TOKEN + "\n").end())
         lab.run(commit)
         self.assertNotIn("warning", self.deploy(deploy).replace("ND035", ""))
         self.assertEqual(self.offers(), ["first " + TOKEN] * 3)

@@ -154,7 +154,7 @@ public struct AppStarter {
     else { return }
     throw CommandFailure(
       status: .findings, message: "the host key of \(host.shown) was not accepted; nothing was written",
-      help: "to see a machine's keys, run `ssh-keyscan localhost | ssh-keygen -lf -` at its console")
+      help: "run `ssh-keyscan localhost | ssh-keygen -lf -` at its console")
   }
 
   private static func requireRoomForPins(in store: SecretFolder) throws(CommandFailure) {
