@@ -101,7 +101,7 @@ public struct StoreChange {
       outcome.notes.append("wrote \(identity.path): commit it")
       if !store.isSealed {
         outcome.notes.append(
-          "git does not take \(store.path); `imagegen operators add` encrypts it, so that git does")
+          "git does not take \(store.path) until `imagegen operators add` encrypts it")
       }
     } catch {
       outcome.report.add(
