@@ -6,16 +6,25 @@ extension HostProgram {
     seconds: Int = 600, listener: (@Sendable ([UInt8]) -> Void)? = nil,
     source: Source? = nil, filter: (any Filter)? = nil
   ) async throws(HostError) -> Result {
+    try await aside(argv.first ?? "") { () throws(HostError) -> Result in
+      try run(
+        argv, input: input, environment: environment, limit: limit, seconds: seconds, listener: listener,
+        source: source, filter: filter)
+    }
+  }
+
+  /// Does work that waits for a program on a thread of its own.
+  static func aside<Value: Sendable>(
+    _ name: String, _ work: @escaping @Sendable () throws(HostError) -> Value
+  )
+    async throws(HostError) -> Value
+  {
     let outcome = await withCheckedContinuation {
-      (continuation: CheckedContinuation<Swift.Result<Result, HostError>, Never>) in
+      (continuation: CheckedContinuation<Swift.Result<Value, HostError>, Never>) in
       do throws(HostError) {
-        try HostThread.start(for: argv.first ?? "") {
+        try HostThread.start(for: name) {
           do throws(HostError) {
-            continuation.resume(
-              returning: .success(
-                try run(
-                  argv, input: input, environment: environment, limit: limit, seconds: seconds,
-                  listener: listener, source: source, filter: filter)))
+            continuation.resume(returning: .success(try work()))
           } catch {
             continuation.resume(returning: .failure(error))
           }

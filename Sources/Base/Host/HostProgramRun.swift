@@ -9,7 +9,7 @@ struct ProgramRun {
   let deadline: Int64
   let listener: (@Sendable ([UInt8]) -> Void)?
   /// Where more input comes from, until its end.
-  var source: (number: Int32, path: String)?
+  var source: OpenSource?
   let filter: (any HostProgram.Filter)?
   /// How much of `errors` the listener has.
   var heard = 0
@@ -19,26 +19,42 @@ struct ProgramRun {
 
   /// Feeds and reads the program until it ends; kills it when it breaks a limit.
   mutating func finish() throws(HostError) -> HostProgram.Result {
-    var failure: HostError?
-    do throws(HostError) {
-      try converse()
-    } catch {
-      failure = error
-      unsafe linux_child_kill(&child)
-    }
-    let status = unsafe linux_child_reap(&child)
-    if let failure { throw failure }
-    return HostProgram.Result(
-      status: try HostError.check("run", name, status), output: output, errors: errors)
+    _ = try converseOrKill(until: nil)
+    return HostProgram.Result(status: try reap(), output: output, errors: errors)
   }
 
-  private mutating func converse() throws(HostError) {
-    while true {
+  /// The same until output and errors are complete; its input stays open. The exit status, if it has ended first.
+  mutating func talk(until isComplete: @escaping Completion) throws(HostError) -> Int32? {
+    try converseOrKill(until: isComplete) ? try reap() : nil
+  }
+
+  typealias Completion = ([UInt8], [UInt8]) -> Bool
+
+  private mutating func reap() throws(HostError) -> Int32 {
+    let status = unsafe linux_child_reap(&child)
+    return try HostError.check("run", name, status)
+  }
+
+  private mutating func converseOrKill(until isComplete: Completion?) throws(HostError) -> Bool {
+    do throws(HostError) {
+      return try converse(until: isComplete)
+    } catch {
+      unsafe linux_child_kill(&child)
+      _ = unsafe linux_child_reap(&child)
+      throw error
+    }
+  }
+
+  /// Whether the program has ended.
+  private mutating func converse(until isComplete: Completion?) throws(HostError) -> Bool {
+    while isComplete?(output, errors) != true {
       let isFed = input.count == written
-      if isFed, source == nil { Self.close(&child.input) }
+      if isFed, source == nil, isComplete == nil { Self.close(&child.input) }
+      var watched = child
+      if isFed { watched.input = -1 }
       let left = deadline - linux_milliseconds()
       let wanted = isFed ? source?.number ?? -1 : -1
-      let ready = unsafe try HostError.check("run", name, linux_child_wait(&child, wanted, max(left, 0)))
+      let ready = unsafe try HostError.check("run", name, linux_child_wait(&watched, wanted, max(left, 0)))
       if ready & Int32(LINUX_SOURCE.rawValue) != 0 { try refill() }
       if ready & Int32(LINUX_INPUT.rawValue) != 0 { feed() }
       if ready & Int32(LINUX_OUTPUT.rawValue) != 0 { _ = try readOutput() }
@@ -48,17 +64,17 @@ struct ProgramRun {
         // may hold them open for ever.
         while try readOutput() {}
         while try readErrors() {}
-        return
+        return true
       }
       if ready == 0 && left <= 0 { throw HostError(operation: "run", path: name, errno: linux_ETIMEDOUT) }
     }
+    return false
   }
 
   private mutating func refill() throws(HostError) {
-    guard let source else { return }
     var piece: [UInt8]? = []
     do throws(HostError) {
-      piece = try HostDescriptor.readAvailable(source.number, 65536, path: source.path)
+      piece = try source?.read(65536)
     } catch {
       // nohup(1) leaves a standard input that is not open for reading.
       guard error.errno == linux_EBADF else { throw error }

@@ -41,6 +41,11 @@ public struct Health: Sendable {
   public var live: Probe?
   /// It can do its work: may need a quorum.
   public var ready: Probe?
+  /// How long it has to stay ready after a restart, before a rollout keeps the release.
+  public var steady = Health.standardSteady
+
+  /// That time, unless the profile has another one.
+  public static let standardSteady = TimeSpan.seconds(5)
 
   /// Makes a service without probes.
   public init() {}

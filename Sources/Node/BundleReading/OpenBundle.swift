@@ -29,21 +29,31 @@ public final class OpenBundle {
   private let source: BundleSource
   private var blobs: [SHA256Digest: Extent] = [:]
   private var attestations: [(digest: SHA256Digest, extent: Extent)] = []
+  /// A file for each blob that a partial bundle leaves out.
+  public private(set) var leftOut: [BundleManifest.File] = []
+  /// Where the node has these.
+  private var copies: [SHA256Digest: (tree: NodeTree, path: String)] = [:]
 
   /// Most bytes of the members that come before all contents.
   public static let headLimit = 2 * BundleFormat.manifestLimit + 8 * UstarHeader.blockSize
 
   /// Reads an open file as far as trust needs: magic, manifest, signatures, and where everything else is.
-  public convenience init(_ file: Int32, calls: any InstallerCalls, trust: TrustStore) throws(Refusal) {
-    try self.init(BundleSource(file: file, calls: calls), trust, isHead: false)
+  ///
+  /// - Parameter isPartial: Whether it may leave out attestations and blobs.
+  public convenience init(
+    _ file: Int32, calls: any InstallerCalls, trust: TrustStore, isPartial: Bool = false
+  )
+    throws(Refusal)
+  {
+    try self.init(BundleSource(file: file, calls: calls), trust, isHead: false, isPartial: isPartial)
   }
 
   /// Reads the beginning of a bundle: magic, manifest and signatures. What follows is not looked at.
   public convenience init(head: [UInt8], calls: any InstallerCalls, trust: TrustStore) throws(Refusal) {
-    try self.init(BundleSource(file: -1, calls: calls, bytes: head), trust, isHead: true)
+    try self.init(BundleSource(file: -1, calls: calls, bytes: head), trust, isHead: true, isPartial: false)
   }
 
-  private init(_ source: BundleSource, _ trust: TrustStore, isHead: Bool) throws(Refusal) {
+  private init(_ source: BundleSource, _ trust: TrustStore, isHead: Bool, isPartial: Bool) throws(Refusal) {
     self.source = source
     self.isHead = isHead
     let total = try source.size()
@@ -72,7 +82,7 @@ public final class OpenBundle {
       throw error.refusal
     }
     digest = SHA256.digest(of: manifestBytes)
-    if !isHead { try locate(&reader) }
+    if !isHead { try locate(&reader, isPartial: isPartial) }
   }
 
   /// `TrustStore.check`, whose refusal passes through the other kind of error as it is.
@@ -87,7 +97,7 @@ public final class OpenBundle {
   }
 
   /// Finds every member that the manifest names, in the one order, and that there is nothing else.
-  private func locate(_ reader: inout MemberReader) throws(Refusal) {
+  private func locate(_ reader: inout MemberReader, isPartial: Bool) throws(Refusal) {
     var files: [SHA256Digest: BundleManifest.File] = [:]
     for file in manifest.files {
       if let other = files.updateValue(file, forKey: file.digest) {
@@ -100,10 +110,15 @@ public final class OpenBundle {
       guard attestation.name.hasPrefix(BundleFormat.attestationFolder) else {
         throw Refusal(.malformed, "attestation '\(attestation.name)' is in the wrong place")
       }
+      if isPartial, try !reader.isNext(attestation.name) { continue }
       attestations.append((attestation.digest, try reader.member(attestation.name)))
     }
     for digest in files.keys.sorted() {
       guard let file = files[digest] else { continue }
+      if isPartial, try !reader.isNext(BundleLayout.blobName(digest)) {
+        leftOut.append(file)
+        continue
+      }
       let extent = try reader.member(BundleLayout.blobName(digest))
       guard extent.size == file.storedSize else {
         throw Refusal(.malformed, "a blob's size does not match the manifest", subject: file.path)
@@ -111,6 +126,23 @@ public final class OpenBundle {
       blobs[digest] = extent
     }
     try reader.finish()
+  }
+
+  /// Takes a blob that is left out from a file of the node, which the caller has held against its digest.
+  public func take(_ digest: SHA256Digest, from path: String, in tree: NodeTree) {
+    copies[digest] = (tree, path)
+  }
+
+  /// Works on the node's copy of a blob, which is never compressed; says whether there is one.
+  private func withCopy(
+    of file: BundleManifest.File, _ body: (BundleSource) throws(Refusal) -> Void
+  ) throws(Refusal) -> Bool {
+    guard let (tree, path) = copies[file.digest] else { return false }
+    let opened = tree.calls.openFile(tree.root, path)
+    guard opened >= 0 else { throw Refusal(.digest, "cannot open /\(path): \(NodeErrno(-opened).text)") }
+    defer { _ = tree.calls.close(opened) }
+    try body(BundleSource(file: opened, calls: tree.calls))
+    return true
   }
 
   /// Gives a file's content to `body`, piece by piece, and refuses it when it was not what the manifest says.
@@ -131,6 +163,10 @@ public final class OpenBundle {
   public func copy(
     _ file: BundleManifest.File, _ body: ([UInt8]) throws(Refusal) -> Void
   ) throws(Refusal) {
+    let isKept = try withCopy(of: file) { copy throws(Refusal) in
+      try copy.pieces(Extent(offset: 0, size: file.size), body)
+    }
+    if isKept { return }
     guard let extent = blobs[file.digest] else {
       throw Refusal(.fault, "the bundle contains no blob for this file", subject: file.path)
     }
@@ -140,10 +176,12 @@ public final class OpenBundle {
 
   /// A piece of a file's content, without checking it against its digest; `nil` where it is compressed or not as long.
   public func piece(of file: BundleManifest.File, at offset: Int, count: Int) throws(Refusal) -> [UInt8]? {
-    guard case .raw = file.encoding, let extent = blobs[file.digest], offset >= 0, count >= 0,
-      offset <= extent.size, count <= extent.size - offset
+    guard case .raw = file.encoding, offset >= 0, count >= 0, offset <= file.size, count <= file.size - offset
     else { return nil }
-    return try source.read(at: extent.offset + offset, count: count)
+    if let extent = blobs[file.digest] { return try source.read(at: extent.offset + offset, count: count) }
+    var bytes: [UInt8]?
+    _ = try withCopy(of: file) { copy throws(Refusal) in bytes = try copy.read(at: offset, count: count) }
+    return bytes
   }
 
   /// A file's whole content, checked; `nil` where it is longer than this.
@@ -158,7 +196,9 @@ public final class OpenBundle {
   public func verifyContent() throws(Refusal) {
     var seen: [SHA256Digest: Extent] = [:]
     for file in manifest.files
-    where seen.updateValue(Extent(offset: 0, size: 0), forKey: file.digest) == nil {
+    where copies[file.digest] == nil
+      && seen.updateValue(Extent(offset: 0, size: 0), forKey: file.digest) == nil
+    {
       try content(of: file) { _ throws(Refusal) in }
     }
     try verifyAttestations()

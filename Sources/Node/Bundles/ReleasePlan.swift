@@ -16,6 +16,8 @@ public struct ReleasePlan: Hashable, Sendable {
   public var stops: [String] = []
   /// The size of the release's files.
   public var bytes = 0
+  /// Digests of the blobs of which the node has no intact copy; `nil` if its installer does not take partial bundles.
+  public var missing: [String]?
 
   public init() {}
 
@@ -23,7 +25,7 @@ public struct ReleasePlan: Hashable, Sendable {
     .object([
       "changed": .bool(isChanged), "add": .strings(added), "change": .strings(changed),
       "remove": .strings(removed), "restart": .strings(restarts), "reload": .strings(reloads),
-      "stop": .strings(stops), "bytes": .integer(bytes),
+      "stop": .strings(stops), "bytes": .integer(bytes), "missing": missing.map { .strings($0) },
     ])
   }
 
@@ -34,5 +36,6 @@ public struct ReleasePlan: Hashable, Sendable {
     (added, changed, removed) = (json.texts("add"), json.texts("change"), json.texts("remove"))
     (restarts, reloads, stops) = (json.texts("restart"), json.texts("reload"), json.texts("stop"))
     bytes = json["bytes"]?.number ?? 0
+    missing = json["missing"]?.elements == nil ? nil : json.texts("missing")
   }
 }

@@ -9,6 +9,8 @@ struct Activation {
   let console: Console
   /// The operator's limit on the wait for services, in seconds.
   var timeout: Int?
+  /// How long the operator wants services to stay ready, in seconds.
+  var steady: Int?
 
   /// Why a release is not to stay.
   struct Failure: Error {
@@ -75,7 +77,7 @@ struct Activation {
 
   /// Has the unit run that goes back unless the release is confirmed.
   func startCountdown() throws(Failure) {
-    try manager.run(["daemon-reload"], .manager)
+    if !manager.isCurrent(ConfirmationUnit.name) { try manager.run(["daemon-reload"], .manager) }
     try manager.run(["restart", ConfirmationUnit.name], .manager)
   }
 

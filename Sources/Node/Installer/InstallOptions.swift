@@ -23,7 +23,9 @@ final class InstallOptions {
   var isLive = false
   /// The name of SRV records that say who the leaders are.
   var leaderRecords: String?
-  /// How long `health` has to hold without a break, in seconds.
+  /// The bundle may leave out what the node has.
+  var isPartial = false
+  /// How long services have to stay ready without a break, in seconds.
   var steady: Int?
   /// How long there is time to confirm the release, in seconds.
   var confirmWithin: Int?
@@ -58,7 +60,8 @@ final class InstallOptions {
       let (name, inline) = split(word)
       switch name {
       case "--": options.words += Array(rest); rest = []
-      case "--json", "--no-start", "--live", "--for-good", "--unless-confirmed", "--if-unconfirmed":
+      case "--json", "--no-start", "--live", "--for-good", "--unless-confirmed", "--if-unconfirmed",
+        "--partial":
         guard inline == nil else { return .failure(UsageError("\(name) takes no value")) }
         options.set(name)
       case "--root", "--keys", "--secrets", "--from", "--skip", "--allow-downgrade", "--timeout",
@@ -109,6 +112,7 @@ final class InstallOptions {
     switch name {
     case "--json": isJSON = true
     case "--live": isLive = true
+    case "--partial": isPartial = true
     case "--for-good": isForGood = true
     case "--unless-confirmed": unlessConfirmed = true
     case "--if-unconfirmed": ifUnconfirmed = true

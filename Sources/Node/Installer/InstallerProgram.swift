@@ -129,8 +129,12 @@ public enum InstallerProgram {
     if options.confirmWithin != nil, options.target == nil, !["install", "secrets"].contains(verb.name) {
       return "--confirm-within is an option of install and secrets, and of rollback with --to"
     }
-    if options.steady != nil, verb.name != "health" || count != 0 {
-      return "--steady is an option of health without STEP"
+    let switches = ["install", "secrets"].contains(verb.name) || options.target != nil && !options.isForGood
+    if options.steady != nil, !switches, verb.name != "health" || count != 0 {
+      return "--steady is an option of health without STEP, of install and secrets, and of rollback with --to"
+    }
+    if options.isPartial, !["verify", "stage", "install"].contains(verb.name) {
+      return "--partial is an option of verify, stage and install"
     }
     return nil
   }
@@ -213,11 +217,12 @@ public enum InstallerProgram {
         "  --unless-confirmed     rollback: wait until the time to confirm is up, and stay if somebody has confirmed",
         "  --if-unconfirmed       rollback: do nothing unless the active release is unconfirmed",
         "  --manifest FILE        check, plan: use the beginning of a bundle; - is standard input",
+        "  --partial              verify, stage, install: take what the bundle leaves out from the node's releases",
         "  --from DIR             secrets: the new files, at their paths on the node",
         "  --for TIME             hold: how long; ends by itself",
         "  --end RUN              hold: end the lease of RUN",
         "  --timeout SECONDS      time limit for health and cluster-health, and for the services of install and secrets",
-        "  --steady TIME          health: how long all services have to stay ready",
+        "  --steady TIME          health, install, secrets, rollback --to: how long services have to stay ready",
         "  --live                 health: wait until the service is live instead of ready",
         "  --leader-srv NAME      join: ask the leaders in these DNS SRV records",
         "  --json                 print JSON lines", "  --help, --version",

@@ -26,6 +26,7 @@ extension Session {
     // The active release may come again with other secrets.
     plan.isChanged = old?.id.hasPrefix(bundle.digest.description) != true || !plan.restarts.isEmpty
     guard !options.isJSON else {
+      plan.missing = try missingBlobs(of: bundle.manifest)
       console.result(plan.json)
       return .done
     }

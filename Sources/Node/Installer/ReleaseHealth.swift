@@ -42,7 +42,8 @@ struct ReleaseHealth {
       return 3
     }
     let calls = tree.calls
-    let deadline = calls.milliseconds() + (options.timeout.map { $0 * 1000 } ?? UnitWatch.patience * 1000)
+    let began = calls.milliseconds()
+    let deadline = began + (options.timeout.map { $0 * 1000 } ?? UnitWatch.patience * 1000)
     let steady = (options.steady ?? 0) * 1000
     var since: Int?
     var breaks = 0
@@ -66,7 +67,9 @@ struct ReleaseHealth {
         if now >= deadline { return end(services, "not ready: \(reason)") }
       }
       // Whoever was ready when time was up may show that it stays so.
-      calls.pause(milliseconds: since == nil ? 500 : min(1000, max(100, steady)))
+      calls.pause(
+        milliseconds: since.map { min(1000, $0 + steady - now) }
+          ?? min(500, UnitWatch.pause(after: now - began)))
     }
   }
 

@@ -42,6 +42,16 @@ struct ServiceManager {
     return String(decoding: run.output.filter { $0 > 32 }, as: UTF8.self)
   }
 
+  /// Whether systemd has loaded a unit, and none of its files is newer.
+  func isCurrent(_ name: String) -> Bool {
+    guard root == "/" else { return false }
+    let run = calls.run(
+      ["systemctl", "show", "--property=LoadState,NeedDaemonReload", name], input: [], outputLimit: 128,
+      milliseconds: 30_000)
+    let lines = UnitText.assignments(run.output).map { $0.key + "=" + $0.value }
+    return lines.contains("LoadState=loaded") && lines.contains("NeedDaemonReload=no")
+  }
+
   /// What has become of a unit, and what is about to.
   struct History {
     let name: String

@@ -14,6 +14,7 @@ struct Session {
     switch verb {
     case "verify":
       return try withBundle { bundle throws(Refusal) in
+        try fill(bundle)
         try bundle.verifyContent()
         return verified(bundle)
       }
@@ -29,7 +30,10 @@ struct Session {
     case "stage", "install":
       // The bundle first: one that nobody may install changes nothing, not even on an empty root.
       return try withBundle { bundle throws(Refusal) in
-        try withLock { _ throws(Refusal) in try verb == "stage" ? stage(bundle) : install(bundle) }
+        try withLock { _ throws(Refusal) in
+          try fill(bundle)
+          return try verb == "stage" ? stage(bundle) : install(bundle)
+        }
       }
     case "rollback":
       guard try isNode() else { throw Refusal(.layout, "there is no previous release") }
@@ -79,7 +83,7 @@ struct Session {
     let file = calls.openNamed(path, isFolder: false)
     guard file >= 0 else { throw Refusal(.unreadable, "cannot open \(path): \(NodeErrno(-file).text)") }
     defer { _ = calls.close(file) }
-    return try body(OpenBundle(file, calls: calls, trust: try trust()))
+    return try body(OpenBundle(file, calls: calls, trust: try trust(), isPartial: options.isPartial))
   }
 
   /// As many bytes of a file or of standard input as can come before a bundle's contents.
@@ -180,7 +184,8 @@ struct Session {
   func installedName() throws(Refusal) -> String { try current()?.title ?? "no release" }
 
   var activation: Activation {
-    Activation(tree: tree, root: options.root, console: console, timeout: options.timeout)
+    Activation(
+      tree: tree, root: options.root, console: console, timeout: options.timeout, steady: options.steady)
   }
 
   /// Nobody else may be able to put something else in the place of the installer's folders, and what is not the

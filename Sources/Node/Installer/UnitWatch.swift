@@ -7,6 +7,9 @@ struct UnitWatch {
   /// How long a unit may take to become active, and to live, unless it asks for more; in seconds.
   static let patience = 120
 
+  /// Milliseconds until a service that is not ready is asked again: most are quick, and a slow one is asked less often.
+  static func pause(after waited: Int) -> Int { min(1000, max(100, waited / 10)) }
+
   private final class Watched {
     let unit: ReleaseUnit
     let probes: [BundleManifest.Probe]
@@ -49,6 +52,8 @@ struct UnitWatch {
   private let isAlone: Bool
   /// The operator's limit. It is for the release on trial, and not for the way back.
   private let timeout: Int?
+  /// The same for the time for which services stay ready.
+  private let steady: Int?
   private let units: [Watched]
   private var calls: any InstallerCalls { activation.tree.calls }
   private var manager: ServiceManager { activation.manager }
@@ -59,6 +64,7 @@ struct UnitWatch {
     let forms = release.manifest.formsQuorum
     isAlone = isWayBack || forms
     timeout = isWayBack ? nil : activation.timeout
+    steady = isWayBack ? nil : activation.steady
     self.units = units.map { unit in
       // What tells that it lives; never a quorum.
       var probes = [unit.row.live].compactMap { $0 }
@@ -76,7 +82,6 @@ struct UnitWatch {
     let began = calls.milliseconds()
     var deadline = began + patience * 1000
     var waiting = units
-    var pause = 100
     while true {
       for unit in waiting { unit.phase = try look(at: unit) }
       let count = waiting.count
@@ -98,8 +103,7 @@ struct UnitWatch {
       }
       if now - began >= 1000 { for unit in late { tell(unit) } }
       // A process that dies at once was active for a moment: it is asked again a second later.
-      calls.pause(milliseconds: late.isEmpty ? 1000 : pause)
-      pause = min(1000, pause * 2)
+      calls.pause(milliseconds: late.isEmpty ? 1000 : Self.pause(after: now - began))
     }
   }
 
@@ -135,7 +139,11 @@ struct UnitWatch {
     let now = calls.milliseconds()
     let since = watched.since ?? now
     watched.since = since
-    guard now - since >= (isActive ? 1000 : 5000) else { return .up }
+    // Less than a second will do where the new process has answered, or has done its work.
+    let hasShown =
+      history.tried != nil && !history.hasJob && (!watched.probes.isEmpty || watched.unit.role != .daemon)
+    let seconds = isActive ? max(steady ?? 1, hasShown ? 0 : 1) : 5
+    guard now - since >= seconds * 1000 else { return .up }
     if !isActive { activation.console.say("INFO", "\(name) is starting; it may be waiting for other nodes") }
     return .done
   }

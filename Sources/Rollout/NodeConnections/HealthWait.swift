@@ -52,7 +52,7 @@ extension NodeShell {
     async throws(ConnectionFailure) -> Outcome
   {
     Outcome(
-      try await run(script, words, on: host, seconds: wait.seconds + 60) { line in
+      try await step(script, words, on: host, seconds: wait.seconds + wait.steady + 60) { line in
         if let reason = LogLine(bytes: line).flatMap(WaitReason.init) { wait.listener(reason) }
       })
   }

@@ -45,7 +45,7 @@ extension NodeShell {
 
   /// The contents of those of the files that can be read.
   public func contents(of paths: [String], on host: RemoteHost) async throws(ConnectionFailure) -> [[UInt8]] {
-    let result = try await run("for path; do echo; base64 -w 0 <\"$path\"; done\n", paths, on: host)
+    let result = try await step("for path; do echo; base64 -w 0 <\"$path\"; done\n", paths, on: host)
     return result.output.split(separator: 10).compactMap { Base64.decode(Array($0)) }
   }
 }

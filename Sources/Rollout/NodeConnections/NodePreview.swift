@@ -40,7 +40,7 @@ extension NodeShell {
       String(decoding: $0, as: UTF8.self).split(whereSeparator: \.isNewline)
     }
     return NodePreview(
-      try await run(
+      try await step(
         Resource.borrowInstaller + Resource.previewRelease,
         ["\(question.installer.count)", keys.joined(separator: "\n")] + question.options,
         input: question.installer + question.head, on: host, seconds: 300))

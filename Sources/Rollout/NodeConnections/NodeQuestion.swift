@@ -12,6 +12,8 @@ public struct NodeQuestion: Hashable, Sendable {
   public var votingUnits: [String] = []
   /// The probes of each service with an existing unit.
   public var checks: [String: [ScriptProbe]] = [:]
+  /// Whether the answer describes a NixOS system, if it finds one. That takes a script of five times the size.
+  public var describesNixOS = true
 
   /// Asks for no files.
   public init() {}
@@ -31,8 +33,8 @@ extension NodeShell {
   ) async throws(ConnectionFailure) -> NodeAnswer {
     let script =
       Resource.unitStates + Resource.describeSecrets + Resource.describeNode
-      + Self.nixosScript(checks: question.checks)
-    let result = try await run(script, question.arguments, on: host, route: route, seconds: seconds)
+      + (question.describesNixOS ? Self.nixosScript(checks: question.checks) : "")
+    let result = try await step(script, question.arguments, on: host, route: route, seconds: seconds)
     let answer = NodeAnswer(result.output, to: question)
     // Without sudo or a shell there is no answer, which is not that of a bare machine.
     guard !answer.architecture.isEmpty else { throw .noLogin(Outcome(result).message) }

@@ -79,12 +79,26 @@ public struct NodeShell: Sendable {
     return try await perform(call, on: host, route: route)
   }
 
+  /// The same for a script of imagegen's own, which leaves no process behind: those of a node share one session.
+  func step(
+    _ script: String, _ arguments: [String] = [], input: [UInt8] = [], on host: RemoteHost,
+    route: Route = .shared, seconds: Int = 60, asRoot: Bool = true,
+    listener: (@Sendable ([UInt8]) -> Void)? = nil
+  ) async throws(ConnectionFailure) -> HostProgram.Result {
+    var call = ScriptCall(
+      script: Self.setting(arguments) + "\n" + script, input: input, seconds: seconds, asRoot: asRoot,
+      listener: listener)
+    call.sharesSession = asRoot || !host.needsSudo
+    return try await perform(call, on: host, route: route)
+  }
+
   func perform(_ call: ScriptCall, on host: RemoteHost, route: Route = .shared)
     async throws(ConnectionFailure)
     -> HostProgram.Result
   {
     let connection = try await connections.connection(to: host, route)
     do throws(ConnectionFailure) {
+      if call.sharesSession { return try await connections.serve(call, on: host, through: connection) }
       return try await call.run(on: host, options: connection.options)
     } catch {
       if error.isSilence { await disconnect(host) }

@@ -60,6 +60,8 @@ extension NodeShell {
     public var isSwitched: Bool { isDone || code.map(Self.switched.contains) == true }
     /// Whether another installer or another rollout has the node.
     public var isBusy: Bool { code == .busy }
+    /// Whether the content of a file is not the signed one, or is missing.
+    public var lacksContent: Bool { code == .digest }
     /// Whether the release that was to be confirmed is gone.
     public var hasOtherRelease: Bool { code == Self.otherRelease }
   }
@@ -68,7 +70,7 @@ extension NodeShell {
     _ script: String, _ arguments: [String] = [], input: [UInt8] = [], on host: RemoteHost,
     route: Route = .shared, seconds: Int = 60
   ) async throws(ConnectionFailure) -> Outcome {
-    Outcome(try await run(script, arguments, input: input, on: host, route: route, seconds: seconds))
+    Outcome(try await step(script, arguments, input: input, on: host, route: route, seconds: seconds))
   }
 }
 

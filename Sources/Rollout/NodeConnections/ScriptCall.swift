@@ -13,23 +13,39 @@ struct ScriptCall: Sendable {
   var output = ScriptOutput()
   /// Whether the script leads a session, by which all its processes can be found.
   var leadsSession = false
+  /// Whether a `ScriptServer` runs it.
+  var sharesSession = false
+  /// Whether its output begins with the mark that `output` waits for.
+  var isAnnounced = true
 
-  func run(on host: RemoteHost, options: [String]) async throws(ConnectionFailure) -> HostProgram.Result {
-    // In braces, a script that was cut off on its way does not run at all.
-    let text = "{\n\(ScriptOutput.announcement)\(NodeShell.path)\(script)\n}\n"
+  static let loss = ConnectionFailure.silent("the connection was lost during a command")
+
+  /// In braces, a script that was cut off on its way does not run at all.
+  static func whole(_ script: String) -> String { "{\n\(script)\n}\n" }
+
+  /// The command line of ssh, and its input.
+  func login(to host: RemoteHost, options: [String]) -> (words: [String], input: [UInt8]) {
+    let text = Self.whole((isAnnounced ? ScriptOutput.announcement : "") + NodeShell.path + script)
     // The shell reads the script up to its end, and leaves the rest to the commands in it. The login shell sees only these
     // words, which fish and tcsh read as sh does.
     var words = ["sh", "-c", "eval \"$(head -c \(text.utf8.count))\"", "imagegen"]
     if leadsSession { words = ["setsid", "--wait"] + words }
     if asRoot, host.needsSudo { words = ["sudo", "-n", "--"] + words }
-    let result = try await LocalProgram.run(
+    return (
       ["ssh"] + options + ["--", host.destination, words.map(shellWord).joined(separator: " ")],
-      input: Array(text.utf8) + input, seconds: seconds, listener: listener, source: source, filter: output)
+      Array(text.utf8) + input
+    )
+  }
+
+  func run(on host: RemoteHost, options: [String]) async throws(ConnectionFailure) -> HostProgram.Result {
+    let (words, input) = login(to: host, options: options)
+    let result = try await LocalProgram.run(
+      words, input: input, seconds: seconds, listener: listener, source: source, filter: output)
     guard output.process != nil else {
       throw ConnectionFailure(start: output.preamble, status: result.status)
     }
     // ssh(1) ends with 255 for its own failures, and with the command's status otherwise.
-    guard result.status != 255 else { throw .silent("the connection was lost during a command") }
+    guard result.status != 255 else { throw Self.loss }
     return result
   }
 }

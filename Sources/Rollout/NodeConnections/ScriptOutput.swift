@@ -13,7 +13,7 @@ final class ScriptOutput: HostProgram.Filter {
 
   /// Bytes that are held in memory.
   static let limit = 64 << 20
-  private static let mark = "imagegen-script-starts "
+  static let mark = "imagegen-script-starts "
   /// A script's first line.
   static let announcement = "echo \(mark)$$; echo \(mark)$$ >&2\n"
 

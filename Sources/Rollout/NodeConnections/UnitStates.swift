@@ -103,7 +103,7 @@ extension NodeShell {
   }
 
   private func units(_ words: [String], on host: RemoteHost) async throws(ConnectionFailure) -> UnitStates {
-    let result = try await run(Resource.unitStates + Self.callingArguments, words, on: host)
+    let result = try await step(Resource.unitStates + Self.callingArguments, words, on: host)
     guard result.status == 0 else {
       throw .silent("systemd does not list its units: \(Outcome(result).message)")
     }

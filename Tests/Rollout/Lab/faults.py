@@ -69,15 +69,15 @@ class Operator(FaultCase):
 
     def test_02_killed_while_copying(self):
         path = "/usr/local/bin/dd"
-        self.lab.on("node02", f"cat >{path}; chmod +x {path}", text='#!/bin/sh\nhead -c 1000000 | /bin/dd "$@"; sleep 5\n')
+        self.lab.on("node02", f"cat >{path}; chmod +x {path}", text='#!/bin/sh\nhead -c 3000 | /bin/dd "$@"; sleep 5\n')
         self.addCleanup(self.lab.on, "node02", f"rm {path}")
         run = self.lab.start(DEPLOY).until("node02: gets release")
-        eventually(lambda: self.lab.on("node02", "find .cache/imagegen -size 1000000c"))
+        eventually(lambda: self.lab.on("node02", "find .cache/imagegen -size 3000c"))
         run.kill()
         self.lab.on("node02", f"cat >{path}", text='#!/bin/sh\necho "$*" >/run/copied; exec /bin/dd "$@"\n')
         self.assert_untouched()
         self.resume()
-        self.assertIn("seek=1000000 ", self.lab.on("node02", "cat /run/copied"))
+        self.assertIn("seek=3000 ", self.lab.on("node02", "cat /run/copied"))
 
     def test_03_killed_while_staging(self):
         self.kill_in("tar")

@@ -103,6 +103,10 @@ enum Grammar {
   ) { text in
     TimeSpan(text).map { (1...longest).contains($0.milliseconds) } ?? false
   }
+  /// A node that nobody confirms goes back that much later.
+  static let steadiness = ScalarType("a duration such as 5s, at most 1h", pattern: durationPattern) { text in
+    TimeSpan(text).map { $0 <= .seconds(3600) } ?? false
+  }
   private static let longest = 366 * 86_400_000
   static let mode = ScalarType(
     "octal permissions such as 0640", pattern: "^(0o?)?[0-7]{3}$"

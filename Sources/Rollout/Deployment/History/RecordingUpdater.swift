@@ -5,6 +5,8 @@ struct RecordingUpdater: NodeUpdater {
   let order: UpdateOrder
   let updater: any NodeUpdater
 
+  var stagedBytes: Int { updater.stagedBytes }
+
   func stage() async throws(ConnectionFailure) -> Outcome { try await updater.stage() }
 
   func begin(confirmWithin seconds: Int) async throws(ConnectionFailure) -> Outcome {

@@ -104,8 +104,23 @@ public struct DeploymentNode: Sendable {
     profile.generatedServices.first { $0.startedUnits.contains(unit) }.map { ServiceSandbox($0) }
   }
 
-  var question: NodeQuestion {
+  /// Seconds for which these services, or all, have to stay ready after a restart.
+  func steadySeconds(of names: Set<Name>?) -> Int {
+    let times = profile.services.filter { names?.contains($0.name.value) ?? true }.map(\.health.steady)
+    // A system without services in the profile has other units to watch.
+    let time = times.max() ?? (names == nil ? Health.standardSteady : .seconds(0))
+    return (time.milliseconds + 999) / 1000
+  }
+
+  /// Without its files and services.
+  var shortQuestion: NodeQuestion {
     var question = NodeQuestion()
+    question.describesNixOS = profile.target.isNixOS
+    return question
+  }
+
+  var question: NodeQuestion {
+    var question = shortQuestion
     question.secrets = secrets.paths
     question.certificates = secrets.certificates
     question.units = services.flatMap { service in service.units.map { "\(service.name):\($0)" } }

@@ -103,7 +103,7 @@ extension FleetDeployment {
   private func settledSurvey(of nodes: [DeploymentNode]) async -> FleetSurvey {
     var survey = FleetSurvey()
     var open = nodes
-    _ = await Deadline(seconds: 300).poll { () -> Bool? in
+    _ = await Deadline(seconds: 300).poll(isEager: true) { () -> Bool? in
       survey.answers.merge(await FleetSurvey(open, shell).answers) { $1 }
       open = open.filter {
         survey[$0.name]?.isBusy == true && survey[$0.name]?.status?.lease?.run == runName.text

@@ -10,12 +10,16 @@ struct Deadline {
   var seconds: Int { max(0, (end - HostClock.milliseconds) / 1000) }
 
   /// Asks, less and less often, until there is an answer; `nil` if time is up first.
-  func poll<Value>(_ body: () async -> Value?) async -> Value? {
+  ///
+  /// - Parameter isEager: Begins with a tenth of a second. Not for what may connect anew: firewalls count the attempts.
+  func poll<Value>(isEager: Bool = false, _ body: () async -> Value?) async -> Value? {
     let clock = Stopwatch()
+    var first: ArraySlice<Int> = isEager ? [100, 200, 400] : []
     while true {
       if let value = await body() { return value }
       guard seconds > 0 else { return nil }
-      try? await Task.sleep(for: .seconds(min(1 + clock.seconds / 5, 7, seconds)))
+      try? await Task.sleep(
+        for: .milliseconds(first.popFirst() ?? 1000 * min(1 + clock.seconds / 5, 7, seconds)))
     }
   }
 }

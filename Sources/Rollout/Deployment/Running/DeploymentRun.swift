@@ -5,8 +5,8 @@ internal import NodeConnections
 internal import RolloutPlanning
 internal import SecretStore
 
-/// Carries out a plan: everything is staged on all nodes before the first one switches, then wave follows wave. The first
-/// failure ends the run.
+/// Carries out a plan: all nodes are staged, at the latest during the first wave, and wave follows wave. The first failure
+/// ends the run.
 struct DeploymentRun: Sendable {
   private let plan: DeploymentPlan
   private let context: RunContext
@@ -34,20 +34,48 @@ struct DeploymentRun: Sendable {
 
   func carryOut() async -> Report {
     let nodes = plan.nodes.filter { switches[$0.name] != nil }
-    var report = await context.each(nodes, width: 16) { node throws(ConnectionFailure) in
-      try await switches[node.name]?.stage() ?? Report()
+    let later = stagedLater
+    var report = await context.each(nodes, width: Self.copies) { node throws(ConnectionFailure) in
+      guard let change = switches[node.name] else { return Report() }
+      let staged = later.contains(node.name) ? Report() : try await change.stage()
+      if !staged.hasErrors { try await change.watch.begin() }
+      return staged
     }
     if !report.hasErrors { report.merge(await keepSecrets(of: nodes)) }
     let waves = plan.rollout.waves
     for (index, wave) in waves.enumerated() where !report.hasErrors {
       if waves.count > 1 { context.talk.tell("step \(index + 1) of \(waves.count): \(wave.nodes.abridged)") }
+      let staging = Task { index == 0 ? await stage(nodes.filter { later.contains($0.name) }) : Report() }
       report.merge(await change(wave, after: waves[..<index]))
+      if report.hasErrors { staging.cancel() }
+      let staged = await staging.value
+      if !report.hasErrors { report.merge(staged) }
     }
     if !report.hasErrors { report.merge(await relapses(in: waves.dropLast())) }
     for (task, node) in plan.finalTasks where !report.hasErrors {
       report.merge(await context.run(task, on: node))
     }
     return report
+  }
+
+  /// How many nodes get their release at a time.
+  private static let copies = 16
+
+  /// Nodes of later waves whose copy takes a while, and which have accepted the manifest. A refusal of the contents then
+  /// comes after the first wave, so this is not for quorum groups or new nodes, which should not be left half changed.
+  private var stagedLater: Set<Name> {
+    guard plan.steps.values.allSatisfy({ $0.node.groups.isEmpty && !$0.isFirst }) else { return [] }
+    return Set(plan.rollout.waves.dropFirst().flatMap(\.nodes)).filter {
+      plan.steps[$0]?.preview?.plan != nil && switches[$0]?.updater.stagedBytes ?? 0 > 1 << 20
+    }
+  }
+
+  /// Begins no further copy once the run is about to end.
+  private func stage(_ nodes: [DeploymentNode]) async -> Report {
+    await context.each(nodes, width: Self.copies) { node throws(ConnectionFailure) in
+      guard !Task.isCancelled, !HostInterruption.isWanted else { return Report() }
+      return try await switches[node.name]?.stage() ?? Report()
+    }
   }
 
   /// Every value that the run replaces, on a node or in the store, has a copy on the nodes first.
@@ -127,7 +155,7 @@ struct DeploymentRun: Sendable {
     var refusal: RolloutPlan.Refusal?
     let deadline = Deadline(seconds: waits ? context.choices.confirmation(of: first) / 2 : 0)
     _ = await context.talk.waiting(first.name, for: "the other voters") {
-      await deadline.poll { () -> Bool? in
+      await deadline.poll(isEager: true) { () -> Bool? in
         refusal = await self.refusal(toSpare: nodes, in: groups, asking: asked)
         return refusal == nil || HostInterruption.isWanted ? true : nil
       }

@@ -49,7 +49,7 @@ struct Leases: Sendable {
     if !report.hasErrors { report = try await context.hold(node) }
     guard !report.hasErrors else { return report }
     // Only now can nothing else change the node; and an older installer did not name its fleet.
-    let answer = try await context.shell.ask(node.host)
+    let answer = try await context.shell.ask(node.host, node.shortQuestion)
     guard answer.status?.release?.id == planned.status?.release?.id else {
       return node.finding(
         RolloutRules.held, "has changed since the plan was made", help: "run `\(context.next.again)`")

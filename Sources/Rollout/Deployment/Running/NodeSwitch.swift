@@ -14,15 +14,18 @@ struct NodeSwitch: Sendable {
 
   var node: DeploymentNode { step.node }
   var shell: NodeShell { context.shell }
-  var window: Int { context.choices.confirmation(of: node) }
+  /// Seconds for which the services that restart must stay ready.
+  private var steadiness: Int { node.steadySeconds(of: step.restartingServices) }
+  /// Seconds in which the node has to be confirmed. A long steadiness does not shorten the time to become ready.
+  var window: Int { min(context.choices.confirmation(of: node) + max(0, steadiness - Self.margin), 86_400) }
   /// Seconds in which a node that nobody confirms is back.
   var wayBack: Int {
     window + 60 + node.stopSeconds
       + (step.isTrialBoot || step.answer?.status?.isOnTrial == true ? Self.bootLimit : 0)
   }
 
-  /// Seconds for which services that have restarted must stay ready.
-  static let steadiness = 5
+  /// Seconds that are kept for each of the last things before the countdown ends: the steadiness, and the confirmation.
+  private static let margin = 5
 
   /// Brings the release. A copy that was cut off goes on where it was.
   func stage() async throws(ConnectionFailure) -> Report {
@@ -32,7 +35,6 @@ struct NodeSwitch: Sendable {
       for _ in 0..<2 { if let outcome = try? await updater.stage(), !outcome.isBusy { return outcome } }
       return try await updater.stage()
     }
-    if outcome.isDone { try await watch.begin() }
     return context.refusal(outcome, node, "cannot take the release")
   }
 
@@ -95,19 +97,22 @@ struct NodeSwitch: Sendable {
 
   /// Waits for the profile's services, then for the other units.
   ///
-  /// - Parameter waited: Seconds that the switch has used of the time that the operator has granted.
-  func health(seconds: Int, waited: Int = 0, steady: Int = NodeSwitch.steadiness)
+  /// - Parameters:
+  ///   - waited: Seconds that the switch has used of the time that the operator has granted.
+  ///   - steady: In place of the profile's.
+  func health(seconds: Int, waited: Int = 0, steady: Int? = nil)
     async throws(ConnectionFailure) -> NodeShell.Outcome
   {
-    let left = context.choices.confirmWithin.map { max($0 - waited, Self.steadiness) } ?? seconds
+    let left = context.choices.confirmWithin.map { max($0 - waited, Self.margin) } ?? seconds
     context.talk.update(node.name, reason: "its services to stay ready", isNews: false)
-    let deadline = Deadline(seconds: seconds + Self.steadiness)
+    let steady = steady ?? steadiness
+    let deadline = Deadline(seconds: seconds + max(steady, Self.margin))
     let services = try await updater.health(
       HealthWait(
-        seconds: max(1, min(seconds, left)), steady: step.restartingServices == [] ? 0 : steady,
+        seconds: max(1, min(seconds, left)), steady: steady,
         listener: show))
     guard services.isDone else { return services }
-    return try await watch.wait(until: deadline, steadiness: Self.steadiness)
+    return try await watch.wait(until: deadline, steadiness: Self.margin)
   }
 
   /// Health, then the confirmation; what went wrong.
@@ -115,7 +120,7 @@ struct NodeSwitch: Sendable {
     let deadline = Deadline(seconds: window)
     // The node's countdown must leave time for the steadiness and the confirmation.
     let unready = await problem(until: deadline) { () throws(ConnectionFailure) in
-      try await health(seconds: deadline.seconds - 2 * Self.steadiness, waited: waited)
+      try await health(seconds: deadline.seconds - max(steadiness, Self.margin) - Self.margin, waited: waited)
     }
     if let unready { return unready }
     if let problem = await confirm(until: deadline) { return problem }

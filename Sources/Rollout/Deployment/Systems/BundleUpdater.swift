@@ -4,7 +4,14 @@ internal import NodeConnections
 
 /// Has `imagegen-install` carry out a step.
 struct BundleUpdater: NodeUpdater {
-  let order: UpdateOrder
+  private let order: UpdateOrder
+  /// What the node lacks of its release.
+  private let part: BundleCopy?
+
+  init(order: UpdateOrder) {
+    self.order = order
+    part = order.step.node.release?.part(for: order.step.preview?.plan)
+  }
 
   private var step: DeploymentStep { order.step }
   private var shell: NodeShell { order.context.shell }
@@ -13,20 +20,33 @@ struct BundleUpdater: NodeUpdater {
   private var options: [String] { run + order.context.choices.waivers(for: step) }
   private static let anyQuorum = ["--skip", NodeRule.quorum.rawValue]
 
+  private var whole: BundleCopy? { step.action == .install ? step.node.release?.whole : nil }
+
+  var stagedBytes: Int { (part ?? whole)?.size ?? 0 }
+
   func stage() async throws(ConnectionFailure) -> Outcome {
-    guard step.action == .install, let release = step.node.release, let bundle = release.bundle else {
-      return Outcome()
+    guard let whole else { return Outcome() }
+    if let part {
+      let outcome = try await stage(part)
+      // A file of the node may have changed since the plan.
+      guard outcome.lacksContent else { return outcome }
     }
-    let copied = try await shell.bring(bundle.path, size: bundle.size, digest: release.digest, to: host)
+    return try await stage(whole)
+  }
+
+  private func stage(_ copy: BundleCopy) async throws(ConnectionFailure) -> Outcome {
+    let copied = try await shell.bring(copy, to: host)
     guard copied.isDone else { return copied }
     // Who is up matters at the switch, after the repairs.
     return try await shell.stage(
-      digest: release.digest, secrets: order.secrets, options: options + Self.anyQuorum, on: host)
+      copy, secrets: order.secrets, options: options + Self.anyQuorum, on: host)
   }
 
   func begin(confirmWithin seconds: Int) async throws(ConnectionFailure) -> Outcome {
     var options =
       options + ["--confirm-within", "\(seconds)"] + (order.isWithoutMajority ? Self.anyQuorum : [])
+    // `health` follows, and counts how long services stay ready.
+    options += ["--steady", "0"]
     if let limit = order.context.choices.confirmWithin { options += ["--timeout", "\(limit)"] }
     // The units of a removed node start once it has a release that joins.
     if step.answer?.isRemoved == true { options.append("--no-start") }

@@ -9,6 +9,8 @@ struct NixOSUpdater: NodeUpdater {
   private var shell: NodeShell { order.context.shell }
   private var host: RemoteHost { step.node.host }
 
+  let stagedBytes = 0
+
   func stage() async throws(ConnectionFailure) -> Outcome {
     try await shell.nixos(["keep", step.target], on: host)
   }

@@ -4,6 +4,9 @@ internal import NodeConnections
 protocol NodeUpdater: Sendable {
   typealias Outcome = NodeShell.Outcome
 
+  /// How much `stage` has to send.
+  var stagedBytes: Int { get }
+
   /// Brings the release to the node; nothing that runs changes.
   func stage() async throws(ConnectionFailure) -> Outcome
   /// Begins the switch. The node undoes it unless `confirm` follows in time.

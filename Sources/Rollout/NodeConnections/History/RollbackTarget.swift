@@ -20,7 +20,7 @@ extension NodeShell {
   public func keptBundles(asking installer: [UInt8], on host: RemoteHost) async throws(ConnectionFailure)
     -> [RollbackTarget]?
   {
-    let result = try await run(
+    let result = try await step(
       Resource.borrowInstaller + "installer releases --json\n", ["\(installer.count)"], input: installer,
       on: host,
       seconds: 300)

@@ -79,6 +79,6 @@ extension NodeShell {
     -> SystemPreview?
   {
     SystemPreview(
-      try await run(Self.nixosScript(), ["preview", system] + units, on: host, seconds: 300).output)
+      try await step(Self.nixosScript(), ["preview", system] + units, on: host, seconds: 300).output)
   }
 }

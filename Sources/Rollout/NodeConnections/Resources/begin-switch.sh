@@ -4,12 +4,11 @@
 # Standard input: the script, then a tar archive that it finds unpacked in the directory.
 size=$1 secrets=$2 secrets_size=$3 busy=$4 successes=$5
 unit=imagegen-deploy.service script=/run/imagegen-deploy/script
-if [ "$(systemctl show --property=SubState --value $unit)" = running ]; then
-  echo 'another switch is in progress' >&2
-  exit "$busy"
-fi
-systemctl stop $unit 2>/dev/null
-systemctl reset-failed $unit 2>/dev/null
+case $(systemctl show --property=SubState --value $unit) in
+  running) echo 'another switch is in progress' >&2; exit "$busy" ;;
+  exited) systemctl stop $unit 2>/dev/null ;;
+  *) systemctl stop $unit 2>/dev/null; systemctl reset-failed $unit 2>/dev/null ;;
+esac
 umask 077
 rm -rf /run/imagegen-deploy
 

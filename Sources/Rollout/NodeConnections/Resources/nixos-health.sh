@@ -68,10 +68,14 @@ describe_units() {
   wait
 }
 
+# Hundredths of a second since the boot.
+uptime_ticks() { read -r ticks _ </proc/uptime && echo $((${ticks%.*} * 100 + 1${ticks#*.} - 100)); }
+
 # steady LIMIT SECONDS new|earlier SERVICE:UNIT…: waits up to LIMIT seconds until all are ready for SECONDS without a break.
 # An earlier system may lack services of the profile.
 steady() {
-  end=$(($(uptime_seconds) + $1)) seconds=$2 age=$3 since='' breaks=0 given_up=0 told=''
+  began=$(uptime_ticks)
+  end=$((began + $1 * 100)) steady_ticks=$(($2 * 100)) age=$3 since='' breaks=0 given_up='' told=''
   shift 3
   while :; do
     failed=
@@ -79,19 +83,21 @@ steady() {
       is_loaded "${unit#*:}" || { [ "$age" = new ] && is_existing "${unit%%:*}"; } || continue
       reason=$(ready "$unit") || { failed=${unit#*:} && break; }
     done
-    now=$(uptime_seconds)
+    now=$(uptime_ticks)
     if [ -z "$failed" ]; then
-      [ $((now - ${since:=$now})) -lt "$seconds" ] || return 0
+      given_up='' pause=$((${since:=$now} + steady_ticks - now))
+      [ $pause -gt 0 ] || return 0
     else
       [ -z "$since" ] || breaks=$((breaks + 1))
       since=
       [ $breaks -lt 3 ] || { say ERROR 'not steady:' "$failed" "$reason"; return 1; }
       # systemd does not start a failed unit again, but one that requires it may.
-      if systemctl is-failed --quiet -- "$failed"; then given_up=$((given_up + 1)); else given_up=0; fi
-      [ "$now" -lt $end ] && [ $given_up -lt 15 ] || { say ERROR 'not ready:' "$failed" "$reason"; return 1; }
+      if systemctl is-failed --quiet -- "$failed"; then given_up=${given_up:-$now}; else given_up=; fi
+      [ "$now" -lt $end ] && [ $((now - ${given_up:-$now})) -lt 1500 ] ||
+        { say ERROR 'not ready:' "$failed" "$reason"; return 1; }
       [ "$told" = "$failed $reason" ] || say INFO 'waiting for' "$failed" "$reason"
-      told="$failed $reason"
+      told="$failed $reason" pause=$((10 + (now - began) / 10))
     fi
-    sleep 1
+    if [ $pause -lt 100 ]; then sleep "$(printf 0.%02d $pause)"; else sleep 1; fi
   done
 }

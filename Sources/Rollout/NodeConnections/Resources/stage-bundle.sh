@@ -4,7 +4,7 @@
 bundle=$PWD/$1 digest=$2
 shift 2
 # A copy that was continued may be damaged, and a build may have replaced the file meanwhile.
-found=$(imagegen-install verify --json "$bundle") || { status=$?; rm -f "$bundle"; exit $status; }
+found=$(imagegen-install verify --partial --json "$bundle") || { status=$?; rm -f "$bundle"; exit $status; }
 case $found in
   *"$digest"*) ;;
   *) rm -f "$bundle"; echo 'the bundle was built again during the rollout' >&2; exit 1 ;;
@@ -13,4 +13,4 @@ private=$(mktemp -d /run/imagegen-stage.XXXXXX) || exit
 trap 'rm -rf "$private"' EXIT
 trap 'exit 1' HUP PIPE TERM
 mkdir "$private/secrets" && tar -C "$private/secrets" --no-same-owner -xpf - &&
-  imagegen-install stage --secrets "$private/secrets" --json "$bundle" "$@"
+  imagegen-install stage --partial --secrets "$private/secrets" --json "$bundle" "$@"

@@ -14,6 +14,7 @@ actor Connections {
   private let nodes = Turnstile(width: 1)
   private var endpoints: [RemoteHost: Endpoint] = [:]
   private var current: [RemoteHost: Connection] = [:]
+  private var servers = IdleServers()
   private var count = 0
 
   init(_ dialler: Dialler) { self.dialler = dialler }
@@ -27,13 +28,40 @@ actor Connections {
   }
 
   /// The next command connects again. Those that are running go on.
-  func forget(_ host: RemoteHost) { current[host] = nil }
+  func forget(_ host: RemoteHost) {
+    if let gone = current.removeValue(forKey: host) { servers.drop(at: gone.socket) }
+  }
 
-  nonisolated func close() async {
+  /// Runs a script as root, by a server that stays for the next one.
+  func serve(_ call: ScriptCall, on host: RemoteHost, through connection: Connection)
+    async throws(ConnectionFailure) -> HostProgram.Result
+  {
+    let idle = servers.take(at: connection.socket)
+    var reusable: ScriptServer?
+    defer { servers.put(current[host]?.socket == connection.socket ? reusable : nil, at: connection.socket) }
+    let server: ScriptServer
+    if let idle {
+      server = idle
+    } else {
+      server = try ScriptServer { $0.login(to: host, options: connection.options) }
+    }
+    let result = try await server.run(call)
+    reusable = server
+    return result
+  }
+
+  func close() async {
+    servers.dropAll()
     let directory = dialler.files.directory
-    for socket in (try? HostFile.list(directory)) ?? [] where socket.kind == .other {
-      _ = try? await LocalProgram.run(
-        ["ssh", "-F", "none", "-S", "\(directory)/\(socket.name)", "-O", "exit", "node"], seconds: 5)
+    let sockets = ((try? HostFile.list(directory)) ?? []).filter { $0.kind == .other }.map(\.name)
+    await withTaskGroup(of: Void.self) { group in
+      for (index, socket) in sockets.enumerated() {
+        if index >= 16 { await group.next() }
+        group.addTask {
+          _ = try? await LocalProgram.run(
+            ["ssh", "-F", "none", "-S", "\(directory)/\(socket)", "-O", "exit", "node"], seconds: 5)
+        }
+      }
     }
     try? HostFile.removeTree(directory)
   }
@@ -55,6 +83,7 @@ actor Connections {
     let attempt = await dialler.dial(host, options, known: endpoints[host]) { Self.exists(socket) }
     let result = attempt.map { Connection(endpoint: $0, socket: socket) }
     if case .success(let connection) = result {
+      forget(host)
       current[host] = connection
       endpoints[host] = connection.endpoint
     }

@@ -99,6 +99,10 @@ enum ServiceSchema {
             Field(
               "ready", .variants(probes), "Checks that the service can do its work.",
               example: "{http: api, path: /health}"),
+            Field(
+              "steady", .scalar(Grammar.steadiness),
+              "How long the service has to stay ready before a node keeps a release. Rounded up to seconds.",
+              default: .value(Health.standardSteady.description), effect: .command("deploy"), example: "30s"),
           ])), "Health checks of the service.",
       example: "{live: {tcp: api}, ready: {http: api, path: /health}}"),
     Field(
