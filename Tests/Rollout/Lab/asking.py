@@ -136,7 +136,7 @@ class Asking(LabCase):
         self.assertEqual(self.outcome(), ("deploy", "interrupted", [("done", shown), ("not-started", "0.1.0")]))
         self.assertIn("web1 has got another release", late.type("y\n").end(3))
         said = self.asked("imagegen rollback --skip ND035").type("yes\n").end()
-        self.assertIn("~ /etc/systemd/system/web.service", said)
+        self.assertIn(f"web1  {shown} -> 0.1.0  restarts web.service", said)
         self.assertEqual(self.outcome(), ("rollback", "done", [("done", "0.1.0")]))
 
     def test_5_a_failure_is_told_and_a_failing_hook_changes_no_status(self) -> None:
