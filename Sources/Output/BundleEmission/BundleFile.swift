@@ -137,9 +137,12 @@ public enum BundleContents {
             origin: payload.path.origin))
         for companion in program.companions {
           guard let path = program.path(of: companion) else { continue }
+          // A repository has scripts for other interpreters, and texts with <PLACEHOLDERS> for their readers.
+          let fileClass: BundleManifest.FileClass =
+            program.isFromSource ? .data : companion.isExecutable ? .program : .configuration
           add(
             BundleFile(
-              path: path, fileClass: companion.isExecutable ? .program : .configuration,
+              path: path, fileClass: fileClass,
               mode: FileMode(companion.isExecutable ? 0o755 : 0o644), owner: .root,
               content: .file(path: companion.source, digest: companion.digest, size: companion.size),
               origin: payload.path.origin))

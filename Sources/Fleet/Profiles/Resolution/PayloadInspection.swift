@@ -11,7 +11,7 @@ enum PayloadInspection {
     var template = template
     for (name, node) in template.tree.named("program") {
       guard let path = node.text("payload") else {
-        if let digest = node["sha256"] {
+        if let digest = node["sha256"], node["source"] == nil {
           report.add(
             Diagnostic(
               MeaningRules.payloadMissing, "sha256 is set without a payload", at: digest.span,

@@ -28,7 +28,11 @@ public struct ProjectPlaces: Sendable {
       // A run with other directories, such as a lab's, still leaves out those that the fleet usually has.
       let both = { (given: String?, standard: String, entry: String) -> [String] in
         let usual = (set.places?.project ?? "") + standard
-        let isUsed = (try? HostFile.status(usual + "/" + entry)) != nil
+        // A fresh clone has only the line that keeps the fleet's directory out of git.
+        let ignored = (try? HostFile.read(usual + "/.gitignore", limit: 1 << 20)) ?? []
+        let isUsed =
+          (try? HostFile.status(usual + "/" + entry)) != nil
+          || ignored.split(separator: 10).contains { $0.elementsEqual("/\(entry)/".utf8) }
         return [given, isUsed ? usual : nil].compactMap { $0.map(HostFile.real) }
       }
       // With `--secrets .` the directory is the whole project.

@@ -7,10 +7,14 @@ internal import Host
 struct SourceFiles {
   /// Absolute, without links.
   let path: String
+  /// The top directory of its checkout.
+  let top: String
   let isDirectory: Bool
   let files: [ScannedFile]
   /// Names of the files that git neither tracks nor ignores.
   let untracked: [String]
+  /// Exclusions that match nothing.
+  let idle: [String]
   /// Whether the files differ from those of the commit.
   let hasChanges: Bool
 
@@ -18,7 +22,7 @@ struct SourceFiles {
   init(
     _ path: String, excluded: [String], in tree: WorkTree, places: ProjectPlaces.Resolved
   ) throws(ShippingFlaw) {
-    self.path = path
+    (self.path, top) = (path, tree.top)
     if let flaw = Self.refusal(of: path, in: tree, places) { throw flaw }
     isDirectory = (try? HostFile.status(path))?.kind == .directory
     let leavesOut = { (name: String, file: String, directory: String) in
@@ -31,14 +35,19 @@ struct SourceFiles {
     }
     let selection = try tree.tracked.select(path, rule: ShippingRules.missing, leavesOut: leavesOut)
     if let stray = selection.strays.first {
-      let flaw = Self.refusal(of: stray.target, in: tree, places) ?? Self.notTracked(stray.target)
+      let flaw = Self.refusal(of: stray.target, in: tree, places) ?? Self.notTracked(stray.target, in: tree)
       throw ShippingFlaw(
         flaw.rule, "has the link \(stray.name) to \(stray.text), which \(flaw.message)",
         help: "remove the link, or add \(stray.name) to the program's `exclude`")
     }
-    guard !selection.members.isEmpty else { throw Self.notTracked(path) }
+    guard !selection.members.isEmpty else { throw Self.notTracked(path, in: tree) }
     files = try ScannedFile.scan(selection.members, rule: ShippingRules.missing) {
       WorkingFolder.way(from: places.fleets[0], to: $0.path)
+    }
+    let tracked = tree.tracked.entries.compactMap { FileTree.relative($0.path, to: path) }
+    // What is behind a link has no entry of its own.
+    idle = excluded.filter { name in
+      !tracked.contains { FileTree.relative($0, to: name) != nil || FileTree.relative(name, to: $0) != nil }
     }
     // Whoever follows the help should not commit a secret.
     untracked = names(tree.untracked).filter { !SecretContent.isEnvironment(FileTree.name(of: $0)) }
@@ -58,7 +67,7 @@ struct SourceFiles {
     files.compactMap { found in
       let subject = isDirectory ? "has \(found.file.name)," : "is"
       if let secret = found.secret {
-        let file = Self.word(isDirectory ? path + "/" + found.file.name : path)
+        let file = Self.word(isDirectory ? path + "/" + found.file.name : path, in: top)
         return ShippingFlaw(
           ShippingRules.secret, "\(subject) \(secret)",
           help: "store the secret with `imagegen secrets set NAME` and run `git rm --cached \(file)`"
@@ -69,14 +78,16 @@ struct SourceFiles {
     }
   }
 
-  /// A path for a command in the working directory.
-  static func word(_ path: String) -> String {
-    let way = WorkingFolder().path.map { WorkingFolder.way(from: $0, to: path) } ?? path
+  /// A path for git in the working directory; at the top of the checkout if that is elsewhere.
+  static func word(_ path: String, in top: String) -> String {
+    let here = WorkingFolder().path ?? top
+    let way = WorkingFolder.way(from: FileTree.relative(here, to: top) == nil ? top : here, to: path)
     return shellWord(way.hasPrefix("-") ? "./" + way : way)
   }
 
-  private static func notTracked(_ path: String) -> ShippingFlaw {
-    ShippingFlaw(ShippingRules.missing, "is not tracked by git", help: "run `git add \(word(path))`")
+  private static func notTracked(_ path: String, in tree: WorkTree) -> ShippingFlaw {
+    ShippingFlaw(
+      ShippingRules.missing, "is not tracked by git", help: "run `git add \(word(path, in: tree.top))`")
   }
 
   private static func refusal(of path: String, in tree: WorkTree, _ places: ProjectPlaces.Resolved)

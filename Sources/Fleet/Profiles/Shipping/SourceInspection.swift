@@ -56,6 +56,12 @@ struct SourceInspection {
     program.payload = main.payload(origin: source.origin, digest: source.origin)
     program.isFromSource = true
     program.companions = found.files.map(\.file).filter { $0.name != main.file.name }
+    for name in excluded where found.idle.contains(name.value) {
+      reader.add(
+        Diagnostic(
+          IntentRules.idleKey, "\(subject) has no tracked \(name.value)", at: name.span,
+          help: "write the path relative to the source, or remove it"))
+    }
     guard !found.untracked.isEmpty else { return }
     reader.add(
       Diagnostic(
@@ -79,7 +85,7 @@ struct SourceInspection {
     if (try? HostFile.status(path))?.kind == .file, isIgnored || found.untracked.contains(name.value) {
       throw Diagnostic(
         ShippingRules.missing, "git \(isIgnored ? "ignores" : "does not track") \(name.value)", at: name.span,
-        help: "run `git add \(isIgnored ? "--force " : "")\(SourceFiles.word(path))`"
+        help: "run `git add \(isIgnored ? "--force " : "")\(SourceFiles.word(path, in: found.top))`"
           + (isIgnored ? ", or use `payload` for a program that is compiled" : ""))
     }
     let near = Suggestion.nearest(to: name.value, in: found.files.map(\.file.name))

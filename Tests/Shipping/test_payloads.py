@@ -1,0 +1,28 @@
+"""Payloads that are directories."""
+
+from shop import SERVICE, ShopCase
+
+DIGEST = "find -L . -type f -printf '%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum"
+
+
+class Payloads(ShopCase):
+    def prepare(self, commands: str) -> None:
+        """Fills the directory, and gives the profile the digest that coreutils compute."""
+        said = self.user.run(f"umask 022; mkdir profiles/shop/app; cp server.py profiles/shop/app; cd profiles/shop/app; {commands}; {DIGEST}")
+        self.user.edit("source: ../..", f"payload: app, sha256: {said.split()[-2]}", SERVICE)
+
+    def test_links_inside_and_ordinary_names_are_copied(self) -> None:
+        self.prepare("mkdir lib empty; touch 'lib/a b' 'lib/[é]'; ln -s lib lib64; ln -s ../server.py lib/main; ln -s empty none")
+        names = {f"{directory}/{name}" for directory in ["lib", "lib64"] for name in ["a b", "[é]", "main"]}
+        self.assertEqual(self.shipped().keys(), names | {"server.py"})
+        self.assertNotIn("FL086", self.said)
+
+    def test_a_virtual_environment_is_refused_with_a_way_out(self) -> None:
+        self.prepare("true")
+        self.refused("/usr/bin/python3 -m venv --without-pip profiles/shop/app/.venv", "link .venv/bin/python.* leads out.*pip install --target")
+
+    def test_private_files_get_a_warning(self) -> None:
+        self.prepare("git init -q; touch .env token; chmod 600 token")
+        self.bundle()
+        for pattern in [r"has \.git,", r"has \.env,", "only their owner .*: token\n"]:
+            self.assertRegex(self.said, r"warning\[FL086\].*" + pattern)
