@@ -199,12 +199,6 @@ let package = Package(
         "NodeConnections",
         "Pipeline", "Profiles", "SecretStore",
       ], resources: true),
-    module(
-      "Netboot/NetbootLab",
-      [
-        "Artifacts", "BootImages", "BootRoots", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
-        "NetbootCheck", "NetbootEmission", "NetbootPublishing", "Pipeline", "Profiles", "SecretStore",
-      ]),
 
     // Output: what `build` writes
     module("Output/Artifacts", ["Diagnostics", "Digests"]),
@@ -281,6 +275,15 @@ let package = Package(
         "SecretStore", "SystemdUnits",
       ]),
 
+    // Rehearsal: a fleet on this machine
+    module(
+      "Rehearsal/Labs",
+      [
+        "Artifacts", "BootImages", "BootRoots", "BundleEmission", "Diagnostics", "Digests", "Encodings",
+        "FleetModel", "Host", "NetbootCheck", "NetbootEmission", "NetbootPublishing", "NodeUnits", "Pipeline",
+        "Profiles", "SecretKeeping", "SecretStore",
+      ], resources: true),
+
     // Tool: the command line
     module("Tool/CommandLineKit", ["CGetopt", "Diagnostics"]),
     .target(name: "CGetopt", path: "Sources/Tool/CGetopt"),
@@ -297,7 +300,7 @@ let package = Package(
       "Tool/ImagegenCommands",
       [
         "AllRules", "Building", "CommandLineKit", "Deployment", "DiagnosticRendering",
-        "Diagnostics", "Encodings", "FleetModel", "Host", "NetbootLab", "NetbootPublishing", "Pipeline",
+        "Diagnostics", "Encodings", "FleetModel", "Host", "Labs", "NetbootPublishing", "Pipeline",
         "Profiles", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(
@@ -352,7 +355,7 @@ let package = Package(
       of: "Netboot/NetbootEmission",
       ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
     tests(of: "Netboot/NetbootCheck", ["Diagnostics", "Encodings", "NetbootEmission"]),
-    tests(of: "Netboot/NetbootLab", ["BootRoots", "Digests", "Encodings", "FleetModel", "NetbootEmission"]),
+    tests(of: "Rehearsal/Labs", ["BootRoots", "Digests", "Encodings", "FleetModel", "NetbootEmission"]),
     tests(of: "Netboot/MachineInstallation", ["Deployment", "Diagnostics", "FleetModel"]),
     tests(of: "Netboot/BootRoots", ["Digests", "Host"]),
     tests(of: "Output/Artifacts", ["Diagnostics"]),
@@ -444,7 +447,7 @@ let isFuzzing: Bool = Context.environment["IMAGEGEN_FUZZ"] == "1"
 /// Optimising makes a module four times as slow to compile. These gain nothing from it: they run once for each command or
 /// wait for other programs. Only tests import Installer; the on-node installer is compiled from its sources.
 let unoptimised: Set<String> = [
-  "CommandLineKit", "Deployment", "ImagegenCommands", "Installer", "MachineInstallation", "NetbootLab",
+  "CommandLineKit", "Deployment", "ImagegenCommands", "Installer", "Labs", "MachineInstallation",
   "NodeConnections", "Starters",
 ]
 for target in package.targets where !isFuzzing && (target.isTest || unoptimised.contains(target.name)) {

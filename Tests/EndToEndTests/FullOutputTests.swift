@@ -32,6 +32,8 @@ import Testing
     "boot": [], "boot arm": [], "boot disarm": [], "boot installed": [], "boot reports": [],
     "boot retire": [],
     "boot rollback": [], "boot collect": [],
+    "lab": [], "lab up": [], "lab drill": [], "lab exec": [], "lab forward": [], "lab off": [], "lab on": [],
+    "lab cut": [], "lab mend": [], "lab wire": [], "lab down": ["--format json"],
     "schema": [""], "completions": ["bash"], "man": [""],
   ]
 

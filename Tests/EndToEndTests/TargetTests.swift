@@ -101,7 +101,7 @@ import Testing
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
     together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
-    dry-run install kexec wipe
+    dry-run install kexec variation wipe
     """,
     "rollback": """
     NODE all allow-failed at-once canary confirm-within fleet interrupt out pin reboot secrets skip together without yes \
@@ -119,6 +119,12 @@ import Testing
     NODE again all dhcp discover dry-run grub installer ipxe kernel mirror modules out require-proof secrets server \
     sign-cert sign-key to uki yes
     """,
+    // A lab writes to its own directory in the results, and to the cache.
+    "lab": "out secrets", "lab up": "NODE from latency mirror out package secrets",
+    "lab drill": "DRILL out secrets", "lab exec": "COMMAND on out secrets",
+    "lab forward": "PORT NODE:PORT out secrets", "lab off": "NODE out secrets", "lab on": "NODE out secrets",
+    "lab cut": "NODE out secrets", "lab mend": "NODE out secrets", "lab down": "NODE out secrets",
+    "lab wire": "MILLISECONDS out secrets",
     "serve": "address from interface localaddr out secrets segment", "schema": "out secrets",
     "completions": "SHELL out secrets", "man": "out secrets",
   ]
@@ -139,7 +145,7 @@ import Testing
 
   private static func words(of command: String) -> [String] {
     (others[command] ?? "").split(whereSeparator: \.isWhitespace).map { word in
-      word.allSatisfy { $0.isUppercase || "|@".contains($0) } ? String(word) : "--" + word
+      word.allSatisfy { $0.isUppercase || "|@:".contains($0) } ? String(word) : "--" + word
     }
   }
 

@@ -10,7 +10,7 @@ import Testing
     "secrets",
     "operators", "prove",
     "publish", "boot",
-    "serve", "deploy", "rollback", "status", "history", "logs", "ssh", "run",
+    "serve", "deploy", "rollback", "status", "history", "logs", "ssh", "run", "lab",
     "schema",
     "completions", "man",
   ]

@@ -15,6 +15,13 @@ public enum HostNetwork {
   public static func finishFrames(of card: String) throws(HostError) {
     _ = unsafe try card.check("set up interface") { unsafe linux_finish_frames($0) }
   }
+
+  /// Holds each packet that is routed to a TUN device back for a time, until the device is deleted.
+  public static func delayPackets(of device: String, milliseconds: Int) throws(HostError) {
+    _ = unsafe try device.check("use interface") {
+      unsafe linux_delay_packets($0, Int32(clamping: milliseconds))
+    }
+  }
 }
 
 /// A cable between a card of this host and a network of QEMU's: a multicast group, to which each frame is sent as a

@@ -90,7 +90,7 @@ public struct StoreChange {
   }
 
   private func identity() throws(SecretError) -> StoreIdentity {
-    try ownership == .taken ? StoreIdentity(new: secrets) : StoreIdentity(of: secrets, for: store)
+    try ownership == .taken ? StoreIdentity(new: secrets, for: store) : StoreIdentity(of: secrets, for: store)
   }
 
   private func recordIdentity(_ outcome: inout StoreOutcome) throws(SecretError) {

@@ -19,16 +19,17 @@ struct StoreIdentity {
   var path: String { secrets.profiles + "/" + Fleet.storeIdentityFile }
 
   /// That of a fleet without a store.
-  init(new secrets: FleetSecrets) {
+  init(new secrets: FleetSecrets, for store: SecretFolder) {
     self.secrets = secrets
     let folder = WorkingFolder().absolute(secrets.profiles)
     let parent = WorkingFolder.parent(of: folder)
     let list = (try? HostFile.read(parent + "/" + Self.examples, limit: 1 << 20)) ?? []
-    isExample = KeyText.lines(list).contains { "\(parent)/\($0[0])" == folder }
+    isExample = store.isOfLab || KeyText.lines(list).contains { "\(parent)/\($0[0])" == folder }
   }
 
   init(of secrets: FleetSecrets, for store: SecretFolder) throws(SecretError) {
-    self.init(new: secrets)
+    self.init(new: secrets, for: store)
+    guard !store.isOfLab else { return }
     let bytes: [UInt8]
     do throws(HostError) { bytes = try HostFile.read(path, limit: 64 << 20) } catch {
       guard error.isAbsence else { throw .host(error) }

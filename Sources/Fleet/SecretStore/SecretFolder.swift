@@ -30,11 +30,14 @@ public struct SecretFolder: Sendable {
   var directory: StoreDirectory
   /// What opens it if it is encrypted.
   public let keyring: Keyring
+  /// Whether it is a lab's, and so not the store that the fleet's `secret-store.id` is about.
+  public let isOfLab: Bool
 
   /// Names a folder; it need not be there.
-  public init(_ path: String, keyring: Keyring = Keyring()) {
+  public init(_ path: String, keyring: Keyring = Keyring(), isOfLab: Bool = false) {
     directory = StoreDirectory(path)
     self.keyring = keyring
+    self.isOfLab = isOfLab
   }
 
   /// The folder as the user gave it, with the fleet's name.

@@ -15,7 +15,7 @@ struct BundleRequirements {
       version: fleet.release.version.value, sequence: fleet.release.sequence.value,
       epoch: fleet.release.epoch.value, toolVersion: toolVersion, target: target,
       formsQuorum: formsQuorum, setDigest: setDigest(fingerprint))
-    manifest.commands = commands
+    manifest.commands = node.requiredCommands
     manifest.kernelModules = Set(node.kernelModules.map(\.value)).sorted()
     manifest.kernelSettings = Set(node.sysctl.map(\.key)).sorted()
     manifest.mounts = (node.disk.map { $0.layout.value == .custom ? $0.mountedVolumes : $0.volumes } ?? [])
@@ -94,27 +94,6 @@ struct BundleRequirements {
       words.append("authority \(name) \(fingerprint(.authorityCertificate(name))?.description ?? "")")
     }
     return SHA256.digest(of: Array(words.joined(separator: "\0").utf8))
-  }
-
-  /// Programs that probes run, and curl where one asks over HTTPS or a first-boot step does.
-  private var commands: [String] {
-    var found = Set<String>()
-    if stepsSpeakHTTPS { found.insert("curl") }
-    if !node.target.isNixOS, node.hasFirewall.value { found.insert("nft") }
-    for probe in node.services.flatMap({ [$0.health.live, $0.health.ready] }) {
-      switch probe?.kind {
-      case .http(_, let isSecure, _, _): if isSecure { found.insert("curl") }
-      case .command(let words): if let first = words.first { found.insert(first.value) }
-      case .tcp, .dns, nil: break
-      }
-    }
-    return found.sorted()
-  }
-
-  private var stepsSpeakHTTPS: Bool {
-    guard node.firstBoot.isEnabled.value else { return false }
-    let servers = node.services.flatMap { [$0.join?.leaderURL.value, $0.setup?.server] }
-    return (servers + [node.clusterConfig?.webhook?.value]).contains { $0?.hasPrefix("https://") ?? false }
   }
 
   /// A new cluster starts with a majority at once: one voter after the other would wait for ever.
@@ -202,5 +181,28 @@ extension BundleManifest.Probe {
     statuses = probe.statuses.map(\.value)
     headers = probe.headers.map { ($0.name, $0.value.value) }
     address = probe.address?.description
+  }
+}
+
+extension Node {
+  /// Programs that probes run, and curl where one asks over HTTPS or a first-boot step does.
+  public var requiredCommands: [String] {
+    var found = Set<String>()
+    if stepsSpeakHTTPS { found.insert("curl") }
+    if !target.isNixOS, hasFirewall.value { found.insert("nft") }
+    for probe in services.flatMap({ [$0.health.live, $0.health.ready] }) {
+      switch probe?.kind {
+      case .http(_, let isSecure, _, _): if isSecure { found.insert("curl") }
+      case .command(let words): if let first = words.first { found.insert(first.value) }
+      case .tcp, .dns, nil: break
+      }
+    }
+    return found.sorted()
+  }
+
+  private var stepsSpeakHTTPS: Bool {
+    guard firstBoot.isEnabled.value else { return false }
+    let servers = services.flatMap { [$0.join?.leaderURL.value, $0.setup?.server] }
+    return (servers + [clusterConfig?.webhook?.value]).contains { $0?.hasPrefix("https://") ?? false }
   }
 }

@@ -24,6 +24,10 @@ public enum FleetLoading {
     if let node = checked.value, !checked.report.hasErrors {
       checked.report.merge(NodeCheck.report(on: node.node))
     }
+    if let variation = context.variation, var resolved = checked.value {
+      variation(&resolved.node)
+      checked.value = resolved
+    }
     return checked
   }
 }

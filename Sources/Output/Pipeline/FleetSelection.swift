@@ -7,7 +7,7 @@ public import Profiles
 public struct FleetSelection {
   /// A fleet with the nodes that were asked for, in order of name.
   public struct Part: Sendable {
-    public let context: FleetContext
+    public fileprivate(set) var context: FleetContext
     public let nodes: [Name]
     /// Whether these are all the fleet's nodes.
     public let isWhole: Bool
@@ -90,6 +90,11 @@ public struct FleetSelection {
     let candidates = try Self.candidates(in: profiles, &registry)
     guard candidates.count == 1 else { throw several(candidates.map(\.name)) }
     load(candidates[0], nodes: nil)
+  }
+
+  /// From here on, each node is what the function makes of it.
+  public mutating func vary(_ variation: @escaping @Sendable (inout Node) -> Void) {
+    for index in parts.indices { parts[index].context.variation = variation }
   }
 
   /// Adds a fleet with the nodes chosen, or all it has.

@@ -49,7 +49,9 @@ public struct FleetDeployment: Sendable {
       let checked = FleetLoading.node(name, in: context)
       let node = checked.value?.node
       return (
-        node: node.map { DeploymentNode($0, declared: fleet.secrets, results: results) },
+        node: node.map {
+          DeploymentNode($0, declared: fleet.secrets, results: results, isInLab: folder.isOfLab)
+        },
         start: node.map { StartingNode($0, in: fleet) },
         report: checked.report.errors
       )

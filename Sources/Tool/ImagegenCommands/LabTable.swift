@@ -1,69 +1,99 @@
 internal import CommandLineKit
+internal import Labs
 
-/// The verbs of the lab in the one table.
+/// The verbs of the lab.
 extension ToolTable {
-  static let prove = CommandSpec(
-    "prove", summary: "boot nodes under QEMU from a boot server's root and record the result",
+  static let lab: CommandSpec = CommandSpec(
+    "lab", summary: "rehearse with a fleet on this machine",
     discussion: """
-      Boots each node in QEMU with the address, disks, memory and firmware of its profile (vm/launch). Real \
-      dnsmasq and nginx serve it on a private network, which needs no root. --from DIR boots what DIR serves \
-      now; --to DIR boots what publish --to DIR would put there. The test passes if the node fetches the \
-      files that simulate predicts, gets the published kernel command line, identifies itself as this node, \
-      and has the disks and memory of its profile. The record in DIR lists the digests of everything booted \
-      and the firmware and QEMU versions. Every generation that serves the same files gets a copy; publish \
-      --require-proof checks it.
+      A lab has a bare Debian for each node, with its own systemd, sshd and apt, at the addresses of the profiles. It has \
+      its own keys and secrets, and its network has no way out. Put any other command after `lab` to run it against the \
+      lab's hosts. They share this machine's kernel, so disks, modules and boot loaders cannot be tried.
       """,
-    usage: "NODE... --from DIR | --to DIR",
-    operands: [
-      OperandSpec("NODE", .any, help: "node name; use FLEET/NODE if two fleets have a node of that name")
-    ],
-    options: [
-      OptionSpec("from", .one("DIR"), help: "boot what this root serves now"),
-      OptionSpec("to", .one("DIR"), help: "boot what publish --to DIR would serve"),
-      OptionSpec(
-        "firmware", .choice(["bios", "uefi", "uefi-http"]),
-        help: "firmware to boot with; default: the profile's firmware, over PXE"),
-      OptionSpec(
-        "accel", .choice(["tcg", "kvm"]), standard: "tcg",
-        help: "emulate the processor, or use the host's through KVM"),
-      OptionSpec("timeout", .one("SECONDS"), standard: "900", help: "time limit for each boot, in seconds"),
-    ] + image,
+    subcommands: [
+      labUp, labDrill, labExec, labForward,
+      forHosts("off", summary: "cut the power of hosts", example: "see what the fleet does without web2"),
+      forHosts("on", summary: "turn hosts on", example: "start web2 again, and wait for its sshd"),
+      forHosts("cut", summary: "cut the network cable of hosts", example: "leave web2 running, but alone"),
+      forHosts("mend", summary: "mend the network cable of hosts", example: "connect web2 again"),
+      labDown, labWire,
+    ], takesCommands: true,
     examples: [
-      .init("imagegen prove node01 --from /srv/pxe", "test whether node01 boots from what is published"),
-      .init(
-        "imagegen prove node01 --to /srv/pxe --firmware uefi-http",
-        "test it over UEFI HTTP boot before publishing"),
+      .init("imagegen lab up", "start a host for each node"),
+      .init("imagegen lab deploy", "deploy to them"),
+      .init("imagegen lab down", "end the lab, and delete it"),
     ])
 
-  static let serve = CommandSpec(
-    "serve", summary: "run a lab boot server from a published root",
+  private static let labUp: CommandSpec = CommandSpec(
+    "up", summary: "start a host for each node, with keys and secrets of the lab's own",
     discussion: """
-      Runs dnsmasq (DHCP, TFTP) and nginx (HTTP) with the configuration published in DIR until you press \
-      Ctrl-C. Prints each request as it happens: node, step (dhcp, ipxe, script, kernel, initrd, report), \
-      bytes and path; with --format json, one JSON object per line. Refuses to serve a root with errors, and \
-      switches to each new generation as it is published. With --segment it needs neither root nor a network \
-      interface: QEMU machines on that multicast group boot from it, as vm/launch starts them.
+      Needs no root. The first run makes each system with mmdebstrap and keeps it in ~/.cache/imagegen. In a lab that is \
+      up, it adds what is missing, turns the hosts on and mends their cables.
       """,
-    usage: "--from DIR [--interface NAME | --segment GROUP:PORT]",
+    operands: [
+      OperandSpec("NODE", .any, help: "node name, or a fleet's for all its nodes; default: the only fleet")
+    ],
     options: [
-      OptionSpec("from", .one("DIR"), help: "boot server root created by publish"),
+      OptionSpec("from", .one("REV"), help: "deploy this commit first, so that the next deploy is an update"),
       OptionSpec(
-        "interface", .one("NAME"),
-        help: "network interface to serve; default: the one with an address in a published network"),
-      OptionSpec("address", .one("ADDRESS"), help: "address that this interface must have"),
-      OptionSpec(
-        "segment", .one("GROUP:PORT"),
-        help:
-          "serve QEMU machines on this multicast group, on a private network; vm/launch uses 230.0.0.1:1234"),
-      OptionSpec(
-        "localaddr", .one("ADDRESS"), standard: "127.0.0.1",
-        help: "host address used to join the group; with 127.0.0.1 no traffic leaves this host"),
-      OptionSpec(
-        "logs", .one("DIR"), help: "directory for logs and leases; default: state/serve in the root"),
+        "latency", .one("TIME"), help: "round trip between you and the hosts, such as 50ms; 0ms ends it"),
+      OptionSpec("package", .many("NAME"), help: "fetch this package, so that the hosts' apt can install it"),
+      OptionSpec("mirror", .one("URL"), help: "mirror of the distribution, or file of apt sources"),
     ],
     examples: [
-      .init("imagegen serve --from /srv/pxe --interface eth1", "boot the machines connected to eth1"),
-      .init("imagegen serve --from pxe --segment 230.0.0.1:1234", "boot QEMU machines on this host"),
-      .init("imagegen serve --from /srv/pxe --format json", "print one line of JSON per request"),
+      .init("imagegen lab up", "start a host for each node of the only fleet"),
+      .init("imagegen lab up --from v1.2 --latency 50ms", "begin with the release that runs today, far away"),
     ])
+
+  private static let labDrill: CommandSpec = CommandSpec(
+    "drill", summary: "check that the fleet survives updates, crashes, power cuts and bad releases",
+    discussion: """
+      Plays each drill, prints a line for it, and leaves the hosts with the release of the profiles. Exits with 1 if a \
+      drill fails.
+      """,
+    operands: [OperandSpec("DRILL", .any, choices: Drill.allCases.map(\.rawValue), help: "default: all")],
+    examples: [
+      .init("imagegen lab drill", "play all drills"),
+      .init("imagegen lab drill crash power", "play two of them"),
+    ])
+
+  private static let labExec: CommandSpec = CommandSpec(
+    "exec", summary: "run a program in the lab's network, or at a host's console",
+    discussion: "The nodes' names resolve, and ssh has the lab's key. Exits with the program's status.",
+    usage: "[--on NODE] -- COMMAND...",
+    operands: [OperandSpec("COMMAND", .oneOrMore, help: "a program and its arguments")],
+    options: [
+      OptionSpec("on", .one("NODE"), help: "run a program of this host as root, also without its network")
+    ],
+    examples: [
+      .init("imagegen lab exec -- curl web1:8000", "ask a service with this machine's curl"),
+      .init("imagegen lab exec --on web1 -- journalctl -b", "read the journal of a host whose cable is cut"),
+    ])
+
+  private static let labForward: CommandSpec = CommandSpec(
+    "forward", summary: "let this machine's programs, such as a browser, reach a port of a host",
+    discussion:
+      "Listens on 127.0.0.1 until you press Ctrl-C. To the host's firewall, connections come from a client.",
+    operands: [
+      OperandSpec("PORT", .one, help: "TCP port on this machine"),
+      OperandSpec("NODE:PORT", .one, help: "host and TCP port in the lab"),
+    ],
+    examples: [.init("imagegen lab forward 8000 web1:8000", "show web1's service at http://localhost:8000")])
+
+  private static let labDown: CommandSpec = CommandSpec(
+    "down", summary: "end the lab, and delete its hosts, results and secrets",
+    operands: [OperandSpec("NODE", .any, help: "delete only this host; `lab up` makes a new one")],
+    examples: [.init("imagegen lab down", "leave nothing but the cache")])
+
+  /// What `--latency` runs in the lab.
+  private static let labWire: CommandSpec = CommandSpec(
+    "wire", summary: "delay the packets of a lab",
+    operands: [OperandSpec("MILLISECONDS", .one, help: "the delay")],
+    isHidden: true, examples: [.init("imagegen lab wire 50", "delay each by 50 ms")])
+
+  private static func forHosts(_ verb: String, summary: String, example: String) -> CommandSpec {
+    CommandSpec(
+      verb, summary: summary, operands: [OperandSpec("NODE", .oneOrMore, help: "node name")],
+      examples: [.init("imagegen lab \(verb) web2", example)])
+  }
 }

@@ -69,6 +69,7 @@ extension ToolTable {
       OptionSpec(
         "remove", .one("NODE"), help: "only remove this node from its clusters, to retire or replace it"),
       OptionSpec("allow-downgrade", help: "install the release although the nodes have run a later one"),
+      OptionSpec("variation", .one("NAME"), help: "in a lab: the release of a drill", isHidden: true),
       OptionSpec("resume", help: "continue the last rollout"),
       OptionSpec("rollback", help: "take back what the last rollout changed, whoever ran it"),
     ] + SecretOptions.options + InstallCommand.options,

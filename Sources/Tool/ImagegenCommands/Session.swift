@@ -2,6 +2,7 @@ internal import AllRules
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import Labs
 internal import FleetModel
 internal import Host
 internal import Encodings
@@ -44,8 +45,8 @@ struct Session {
       help: "when to colour findings; NO_COLOR is honoured"),
   ]
 
-  /// Set by `imagegen lab VERB`, which runs VERB against the lab's hosts.
-  static let lab = HostEnvironment.value("IMAGEGEN_LAB")
+  /// The lab in whose network this process runs. Commands then use its results and secrets, and no others.
+  static let lab: Lab? = HostEnvironment.value(Lab.variable).flatMap { $0.isEmpty ? nil : Lab(directory: $0) }
   static let offers = OfferedCommands(isInLab: lab != nil)
 
   let arguments: ParsedArguments
@@ -92,10 +93,14 @@ struct Session {
   }
 
   var profiles: String { place("profiles") }
-  var out: String { place("out") }
-  var secrets: SecretStores { SecretStores(place("secrets"), keyring: keyring) }
+  var out: String { Self.lab?.out ?? place("out") }
+  var secrets: SecretStores {
+    SecretStores(Self.lab?.secrets ?? place("secrets"), keyring: keyring, isOfLab: Self.lab != nil)
+  }
+  /// The lab that `imagegen lab` means.
+  var ownLab: Lab { Self.lab ?? Lab(out: out) }
   var places: ProjectPlaces {
-    ProjectPlaces(project: project, profiles: profiles, secrets: secrets.path, out: out)
+    ProjectPlaces(project: project, profiles: profiles, secrets: place("secrets"), out: place("out"))
   }
   var isQuiet: Bool { arguments.flag("quiet") }
 

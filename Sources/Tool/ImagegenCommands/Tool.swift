@@ -37,6 +37,7 @@ public enum Tool {
     _ arguments: ParsedArguments
   ) async throws(CommandFailure) -> Int32 {
     let session = try Session(arguments)
+    if arguments.under != nil, Session.lab == nil { throw try LabCommand.enter(session.ownLab) }
     // ssh passes on any status of a node's command.
     return try await arguments.verb == "ssh" ? SSHCommand.run(session) : status(of: session).rawValue
   }
@@ -46,6 +47,7 @@ public enum Tool {
   {
     let arguments = session.arguments
     switch arguments.verb {
+    case let verb where verb.hasPrefix("lab "): return try await LabCommand.run(session)
     case "init": return try await InitCommand.run(session)
     case "list": return try ListCommand.run(session)
     case "pin": return try PinCommand.run(session)

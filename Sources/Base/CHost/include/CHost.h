@@ -174,6 +174,17 @@ int linux_cable_plug(struct linux_cable *cable, const char *card);
 // Carries what is there both ways, and waits for nothing.
 void linux_cable_carry(const struct linux_cable *cable);
 void linux_cable_close(struct linux_cable *cable);
+// Takes each packet that is routed to a TUN device, and gives it back after a time. Returns when the device is deleted.
+int linux_delay_packets(const char *device, int32_t milliseconds);
+
+// TCP.
+// A socket that has begun to connect.
+int linux_begin_connection(const char *address, uint16_t port);
+bool linux_is_connected(int socket);
+// A socket that listens on 127.0.0.1, and stays open in a program that replaces this one.
+int linux_listen(uint16_t port);
+// Passes each connection of a listening socket on to an address. Returns only if the socket fails.
+int linux_relay(int listener, const char *address, uint16_t port);
 
 // The rest.
 int64_t linux_milliseconds(void);

@@ -32,6 +32,8 @@ public struct FleetContext: Sendable {
   private let groups: [Name: QuorumGroup]
   /// NixOS modules that are read already.
   let ownModules = OwnModuleReader()
+  /// What a drill makes of each node, in place of an edit of the profiles.
+  public var variation: (@Sendable (inout Node) -> Void)?
   let sources: SourceReader
 
   /// What was found in sources and in the commit. Errors stop a build, and no other command.

@@ -7,7 +7,7 @@ internal import YAMLSources
 /// A node and the file it is from.
 public struct ResolvedNode: Sendable {
   /// The node.
-  public let node: Node
+  public var node: Node
   /// The digest of its file's bytes, and of those that it includes.
   public let inputDigest: SHA256Digest
   /// Its file's place in the registry.

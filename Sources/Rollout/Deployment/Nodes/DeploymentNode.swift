@@ -41,12 +41,15 @@ public struct DeploymentNode: Sendable {
   /// How long its services may take to stop, one after another, in seconds.
   let stopSeconds: Int
   let profile: Node
+  /// Addresses that are reserved for documentation, so that only a host of a lab can have them.
+  let placeholders: [Sourced<IPAddress>]
   /// What was built for it. Nix has to be asked for that of a NixOS node.
   public internal(set) var release: BuiltRelease?
 
-  init(_ node: Node, declared: [Name: SecretDeclaration] = [:], results: String) {
+  init(_ node: Node, declared: [Name: SecretDeclaration] = [:], results: String, isInLab: Bool = false) {
     name = node.name.value
-    host = RemoteHost(node)
+    host = isInLab ? RemoteHost(inLab: node) : RemoteHost(node)
+    placeholders = isInLab ? [] : node.addresses.map(\.address).filter(\.value.isDocumentation)
     identity = "\(node.fleet)/\(name)"
     pins = HostKeyPins.Host(node)
     architecture = node.ownConfiguration == nil ? node.target.architecture.value.rawValue : nil

@@ -14,4 +14,11 @@ extension RemoteHost {
     jump = node.access.jump?.value
     aliases = HostKeyPins.Host(node).aliases
   }
+
+  /// How ssh reaches a node's host in a lab: by the node's name. A lab has neither the routers nor the jump hosts on the way.
+  init(inLab node: Node) {
+    let name: String = node.name.value.description
+    self.init(node: name, destination: name, user: node.access.user.value.description)
+    aliases = HostKeyPins.Host(node).aliases
+  }
 }

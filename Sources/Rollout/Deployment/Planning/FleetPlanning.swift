@@ -5,6 +5,7 @@ internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
+internal import SecretStore
 
 /// Gathers what a plan is made of: the last rollout, what was built, and what the nodes answer.
 extension FleetDeployment {
@@ -16,6 +17,8 @@ extension FleetDeployment {
     -> DeploymentPlan
   {
     var choices = choices
+    // The hosts of a lab have the clock of the operator's machine.
+    if secrets.isOfLab { choices.skipped.append(NodeRule.clockSource.rawValue) }
     let checkout = Checkout(directory: profiles, flake: flake.ownDirectory, release: fleet.release.commit)
     let record = try lastRollout(isResumed: choices.resumes)
     if choices.resumes { choices.nodes = choices.nodes.filter { record?[$0] != nil } }
@@ -23,12 +26,12 @@ extension FleetDeployment {
     // Any node may be the only one that knows the last rollout.
     let asksAll =
       choices.goal == .rollback && choices.destination == .beforeLastRollout
-      && !PlanCheck.placeholders(of: self.nodes, in: fleet).hasErrors
+      && !PlanCheck.placeholders(of: self.nodes).hasErrors
     let asked =
       asksAll ? self.nodes.filter { !choices.without.contains($0.name) || !$0.groups.isEmpty } : nodes
     // Nobody is contacted for a fleet whose addresses are still those of the example.
     let survey =
-      isOffline || PlanCheck.placeholders(of: nodes, in: fleet).hasErrors
+      isOffline || PlanCheck.placeholders(of: nodes).hasErrors
       ? nil : await settledSurvey(of: asked)
     let earlier = try stillValid(record, survey, checkout, isResumed: choices.resumes)
     var report = try await admit(&nodes, survey, choices)

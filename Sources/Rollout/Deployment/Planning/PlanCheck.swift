@@ -38,21 +38,20 @@ struct PlanCheck {
     report.merge(newGroups)
     report.merge(lastNodes)
     report.merge(SecretCheck(plan: plan, fleet: fleet, next: next).report)
-    report.merge(Self.placeholders(of: plan.nodes, in: fleet))
+    report.merge(Self.placeholders(of: plan.nodes))
     return report
   }
 
   /// Addresses that were never set.
-  static func placeholders(of nodes: [DeploymentNode], in fleet: Fleet) -> Report {
+  static func placeholders(of nodes: [DeploymentNode]) -> Report {
     var report = Report()
-    let names = Set(nodes.map(\.name))
-    for entry in fleet.roster where names.contains(entry.name.value) {
-      for address in entry.addresses.map(\.address) where address.value.isDocumentation {
+    for node in nodes {
+      for address in node.placeholders {
         report.add(
           Diagnostic(
             RolloutRules.documentationAddress, "address \(address.value) is reserved for documentation",
-            at: address.span, help: "set the address that \(entry.name.value) has",
-            node: entry.name.value.description))
+            at: address.span, help: "set the address that \(node.name) has",
+            node: node.name.description))
       }
     }
     return report

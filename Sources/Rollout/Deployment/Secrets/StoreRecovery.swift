@@ -29,7 +29,7 @@ public struct StoreRecovery: Sendable {
     var nodes = deployment.nodes.filter { !choices.without.contains($0.name) }
     nodes.read(nodes.contents(of: deployment.secrets))
     keys = try deployment.checkoutKeys()
-    report = PlanCheck.placeholders(of: nodes, in: deployment.fleet)
+    report = PlanCheck.placeholders(of: nodes)
     survey = report.hasErrors ? FleetSurvey() : await FleetSurvey(nodes, deployment.shell)
     source = NodeValues(nodes.filter { choices.nodes.contains($0.name) }, survey, of: deployment)
     report.merge(source.report)

@@ -4,6 +4,7 @@ internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
+internal import Labs
 internal import FleetModel
 internal import Host
 internal import Pipeline
@@ -29,6 +30,7 @@ struct DeployCommand {
     var selection = try options.nodes.select(in: session.profiles, places: session.places)
     if options.removed != nil { selection = try selection.having(.members) }
     if options.secrets.isAboutSecrets { selection = try selection.having(.secrets) }
+    if let variation = try options.variation() { selection.vary(variation.apply) }
     try options.check(fleets: selection.parts.count)
     var command = DeployCommand(
       session: session, options: options, registry: selection.registry, report: selection.report.errors)

@@ -1,6 +1,7 @@
 internal import CommandLineKit
 internal import Deployment
 internal import Diagnostics
+internal import Labs
 internal import FleetModel
 
 /// The arguments of `deploy` and `rollback`.
@@ -123,6 +124,15 @@ struct DeployOptions {
       }
       confirmWithin = seconds
     }
+  }
+
+  /// The release that a drill asks for in place of the profiles'.
+  func variation() throws(CommandFailure) -> Variation? {
+    guard let word = arguments.value("variation") else { return nil }
+    guard Session.lab != nil, let variation = Variation(word) else {
+      throw .usage("only `imagegen lab drill` can use --variation", help: "remove the option")
+    }
+    return variation
   }
 
   /// Names of nodes and groups are one fleet's: another would refuse them after the first has changed.

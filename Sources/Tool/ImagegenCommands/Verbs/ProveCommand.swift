@@ -2,7 +2,7 @@ internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
-internal import NetbootLab
+internal import Labs
 internal import NetbootPublishing
 
 /// `imagegen prove`: boots what is published, or would be, and keeps the proof.

@@ -2,7 +2,7 @@ internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
-internal import NetbootLab
+internal import Labs
 internal import NetbootPublishing
 
 /// `imagegen serve`: a lab's boot server.

@@ -4,7 +4,7 @@ import Encodings
 import NetbootEmission
 import Testing
 
-@testable import NetbootLab
+@testable import Labs
 
 /// With lines that dnsmasq 2.90 and nginx 1.22 wrote.
 @Suite struct BootLogTests {

@@ -1,5 +1,4 @@
 package import Diagnostics
-internal import Host
 
 /// `$XDG_CACHE_HOME/imagegen`: what takes a download to make. Deleting it loses nothing but time.
 package enum DownloadCache {
@@ -54,7 +53,7 @@ package enum DownloadCache {
   }
 
   /// The directory into which apt's current version of a package is unpacked; installs nothing.
-  static func unpacked(
+  package static func unpacked(
     _ package: String, failure: String, help: String,
     finish: (String) throws(CommandFailure) -> Void = { _ in }
   ) throws(CommandFailure) -> String {

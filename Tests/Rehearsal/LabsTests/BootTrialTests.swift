@@ -5,7 +5,7 @@ import Encodings
 import NetbootEmission
 import Testing
 
-@testable import NetbootLab
+@testable import Labs
 
 @Suite struct BootTrialTests {
   private func plan(kernel: UInt8 = 1, state: String = "discover", size: Int = 7) throws -> BootPlan {

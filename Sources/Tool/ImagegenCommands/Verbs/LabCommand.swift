@@ -1,0 +1,144 @@
+internal import CommandLineKit
+internal import DiagnosticRendering
+internal import Diagnostics
+internal import Encodings
+internal import Labs
+internal import FleetModel
+internal import Host
+internal import Pipeline
+internal import Profiles
+
+/// `imagegen lab`, with all verbs but `up`.
+enum LabCommand {
+  /// Tells the `lab forward` in the lab which socket it has inherited from the one outside.
+  private static let listener: String = "IMAGEGEN_LAB_LISTENER"
+
+  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+    let (arguments, lab): (ParsedArguments, Lab) = (session.arguments, session.ownLab)
+    if Session.lab != nil, ["lab up", "lab down"].contains(arguments.verb) {
+      throw .usage(
+        "`\(arguments.verb)` does not work from inside the lab", help: "leave `imagegen lab exec` first")
+    }
+    switch arguments.verb {
+    case "lab up": return try LabUpCommand.run(session)
+    case "lab drill": return try await drill(session)
+    case "lab exec": throw try execute(arguments, in: lab)
+    case "lab forward": throw try forward(session)
+    case "lab wire": try delayPackets(arguments)
+    case "lab down" where arguments.operands.isEmpty:
+      session.tell(try lab.end() ? "the lab is down" : "no lab is up")
+    case "lab down": try lab.remove(lab.hosts(named: arguments.operands))
+    case "lab off": try lab.powerOff(lab.hosts(named: arguments.operands))
+    case "lab on": try lab.powerOn(lab.hosts(named: arguments.operands))
+    case "lab cut": try lab.cut(lab.hosts(named: arguments.operands))
+    default: try lab.mend(lab.hosts(named: arguments.operands))
+    }
+    if session.format != .text {
+      try session.show(Report(), sources: SourceRegistry(), members: members(of: lab))
+    }
+    return .done
+  }
+
+  /// Goes on with the same command line in the lab's network; returns only where that fails.
+  ///
+  /// - Parameter variables: Assignments for env(1).
+  static func enter(_ lab: Lab, variables: [String] = []) throws(CommandFailure) -> CommandFailure {
+    try lab.requireUp()
+    let command: [String] = lab.visit([try OwnProgram.path()] + GivenWords.all)
+    return .environment(HostProgram.replace(by: ["env"] + variables + ["bash"] + command))
+  }
+
+  /// The one fleet of a selection, with all its nodes; `nil` if the profiles have errors, which it shows.
+  static func nodes(of selection: FleetSelection, _ session: Session) throws(CommandFailure) -> (
+    part: FleetSelection.Part, nodes: [Node]
+  )? {
+    var (report, nodes): (Report, [Node]) = (selection.report.errors, [])
+    for part in selection.parts where !report.hasErrors {
+      for name in part.context.fleet.roster.map(\.name.value) {
+        let resolved: Checked<ResolvedNode> = FleetLoading.node(name, in: part.context)
+        report.merge(resolved.report.errors)
+        nodes += [resolved.value?.node].compactMap(\.self)
+      }
+      if !report.hasErrors { return (part, nodes) }
+    }
+    try session.show(report, sources: selection.registry)
+    return nil
+  }
+
+  /// The lab's state, for programs.
+  static func members(of lab: Lab) -> [JSONValue.Member] {
+    let hosts: [JSONValue] = lab.hosts.map { host in
+      .object([
+        "name": .string("\(host)"), "address": .string(lab.address(of: host)),
+        "system": .string(lab.system(of: host)),
+        "process": lab.process(of: host).map { .integer($0) }, "cut": .bool(lab.isCut(host)),
+      ])
+    }
+    return [.init("hosts", .array(hosts))]
+      + [lab.process.map { .init("process", .integer($0)) }].compactMap(\.self)
+  }
+
+  private nonisolated(nonsending) static func drill(_ session: Session) async throws(CommandFailure)
+    -> ExitStatus
+  {
+    let lab: Lab = session.ownLab
+    guard Session.lab != nil else { throw try enter(lab) }
+    let selection: FleetSelection = try FleetSelection(profiles: session.profiles, fleet: lab.requireUp())
+    guard let (part, nodes) = try nodes(of: selection, session) else { return .findings }
+    let named: [Drill] = session.arguments.operands.compactMap(Drill.init)
+    var run: DrillRun = try DrillRun(lab, fleet: part.context.fleet, nodes: nodes, profiles: session.profiles)
+    var results: [DrillResult] = []
+    try await run.play(named.isEmpty ? Drill.allCases : named, tell: session.tell) {
+      result throws(CommandFailure) in
+      results.append(result)
+      if session.format == .text { try Console.print(result.line + "\n") }
+    }
+    try session.show(
+      Report(), sources: selection.registry, members: [.init("drills", .array(results.map(\.value)))])
+    return results.contains { $0.verdict == .failed } ? .findings : .done
+  }
+
+  private static func execute(_ arguments: ParsedArguments, in lab: Lab) throws(CommandFailure)
+    -> CommandFailure
+  {
+    guard let host = try lab.hosts(named: arguments.values("on")).last else {
+      return .environment(HostProgram.replace(by: lab.visit(arguments.operands)))
+    }
+    guard lab.process(of: host) != nil else {
+      throw CommandFailure(
+        status: .environment, message: "\(host) is off", help: "run `imagegen lab on \(host)`")
+    }
+    return .environment(HostProgram.replace(by: lab.console(of: host, arguments.operands)))
+  }
+
+  private static func forward(_ session: Session) throws(CommandFailure) -> CommandFailure {
+    let (words, lab): ([String], Lab) = (session.arguments.operands, session.ownLab)
+    let target: [String] = words[1].split(separator: ":").map(String.init)
+    guard let near = UInt16(words[0]), target.count == 2, let far = UInt16(target[1]), near > 0, far > 0
+    else {
+      throw .usage(
+        "lab forward needs PORT and NODE:PORT", help: "run, for example: imagegen lab forward 8000 web1:80")
+    }
+    let host: Name = try lab.hosts(named: [target[0]])[0]
+    guard Session.lab != nil, let socket = HostEnvironment.value(listener).flatMap({ Int32($0) }) else {
+      let socket: Int32
+      do throws(HostError) { socket = try HostTCP.listen(on: near) } catch {
+        throw CommandFailure(
+          status: .environment, message: error.message, help: "choose a free port above 1023")
+      }
+      return try enter(lab, variables: ["\(listener)=\(socket)"])
+    }
+    session.tell("127.0.0.1:\(near) leads to \(host):\(far); press Ctrl-C to end this")
+    return .environment(
+      HostTCP.relay(from: socket, to: HostTCP.Place(address: lab.address(of: host), port: far)))
+  }
+
+  private static func delayPackets(_ arguments: ParsedArguments) throws(CommandFailure) {
+    guard let milliseconds = Int(arguments.operands[0]), Session.lab != nil else {
+      throw .usage("only a lab runs `lab wire`", help: "run `imagegen lab up --latency 50ms`")
+    }
+    do throws(HostError) { try HostNetwork.delayPackets(of: "wire", milliseconds: milliseconds) } catch {
+      throw .environment(error)
+    }
+  }
+}
