@@ -37,7 +37,7 @@ public enum Tool {
     _ arguments: ParsedArguments
   ) async throws(CommandFailure) -> Int32 {
     let session = try Session(arguments)
-    if arguments.under != nil, Session.lab == nil { throw try LabCommand.enter(session.ownLab) }
+    if arguments.under != nil || Session.lab != nil { try LabCommand.admit(session) }
     // ssh passes on any status of a node's command.
     return try await arguments.verb == "ssh" ? SSHCommand.run(session) : status(of: session).rawValue
   }

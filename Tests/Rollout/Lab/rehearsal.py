@@ -104,8 +104,9 @@ class App(UserCase):
         self.assertEqual(self.answer("web2"), "one lab-dummy-api-token")
         self.type("imagegen lab deploy shop --yes")
         self.assertEqual(self.answer("web2"), "two lab-dummy-api-token")
-        self.assertEqual(self.type("git status --porcelain; find secrets out -path out/.lab -prune -o -name 'release*' -print"), "")
-        self.type("imagegen lab exec --on web1 -- sh -c '! command -v curl && test ! -e /opt/swift && exit 7'", 7)
+        self.assertEqual(self.type("git status --porcelain; find . -name .lab -prune -o -name 'release*' -print"), "")
+        self.type("imagegen lab exec --on web1 -- sh -c '! command -v curl && ! command -v git && exit 7'", 7)
+        self.assertIn("the lab's keys", self.type("imagegen lab publish --all --to pxe", 2))
 
     def test_2_nothing_but_the_fleet_can_be_reached(self):
         with socket.create_server(("127.0.0.1", 0)) as server, socket.socket(socket.AF_UNIX) as master:

@@ -39,10 +39,21 @@ enum LabCommand {
     return .done
   }
 
+  /// Returns only in the lab's network, and only for a command whose effects stay in the lab.
+  static func admit(_ session: Session) throws(CommandFailure) {
+    let verb: String = session.arguments.verb
+    if ["publish", "boot"].contains(verb.prefix { $0 != " " }) {
+      throw .usage(
+        "`\(verb)` would give a boot server the lab's keys, and a lab's hosts do not boot from the network",
+        help: "to try a boot, see docs/network-boot.md")
+    }
+    if Session.lab == nil { throw try enter(session.ownLab) }
+  }
+
   /// Goes on with the same command line in the lab's network; returns only where that fails.
   ///
   /// - Parameter variables: Assignments for env(1).
-  static func enter(_ lab: Lab, variables: [String] = []) throws(CommandFailure) -> CommandFailure {
+  private static func enter(_ lab: Lab, variables: [String] = []) throws(CommandFailure) -> CommandFailure {
     try lab.requireUp()
     let command: [String] = lab.visit([try OwnProgram.path()] + GivenWords.all)
     return .environment(HostProgram.replace(by: ["env"] + variables + ["bash"] + command))
