@@ -123,7 +123,8 @@ enum Grammar {
   static let innerPath = ScalarType(
     "a path inside the source, without wildcards", pattern: "^[^/]", isUnique: true
   ) {
-    !$0.contains("*") && TargetPath.root.holding($0.hasSuffix("/") ? String($0.dropLast()) : $0) != nil
+    text.accepts($0) && !$0.contains("*")
+      && TargetPath.root.holding($0.hasSuffix("/") ? String($0.dropLast()) : $0) != nil
   }
   static let statePath = ScalarType(
     "a path relative to /var/lib", pattern: relativePath.pattern, accepts: relativePath.accepts)

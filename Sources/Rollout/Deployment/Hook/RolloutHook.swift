@@ -65,7 +65,8 @@ public struct RolloutHook: Sendable {
       return Report()
     }
     return failure(
-      clock.seconds >= seconds ? "did not end within \(seconds) s" : "exited with \(ended.status)", lines)
+      ended.status == 128 + 9 && clock.seconds >= seconds
+        ? "did not end within \(seconds) s" : "exited with \(ended.status)", lines)
   }
 
   private func failure(_ text: String, _ output: [String]) -> Report {
