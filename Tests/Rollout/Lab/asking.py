@@ -19,8 +19,9 @@ class Terminal:
 
     def __init__(self, lab: Lab, line: str) -> None:
         self.screen, other = pty.openpty()
-        self.process = subprocess.Popen(["setsid", "--ctty", "bash", "-ec", line], cwd=lab.project, env=lab.environment,
-                                        stdin=other, stdout=other, stderr=other)
+        # A shell lets what it starts in the background, as CI does this test, ignore Ctrl-C.
+        words = ["env", "--default-signal=INT", "setsid", "--ctty", "bash", "-ec", line]
+        self.process = subprocess.Popen(words, cwd=lab.project, env=lab.environment, stdin=other, stdout=other, stderr=other)
         os.close(other)
         self.said = b""
 
@@ -142,10 +143,10 @@ class Asking(LabCase):
     def test_5_a_failure_is_told_and_a_failing_hook_changes_no_status(self) -> None:
         self.hook("echo no chat; exit 9")
         self.release("refuses")
-        said = self.asked("IMAGEGEN_LAB=1 imagegen deploy --confirm-within 15").type("y\n").end(1)
-        self.assertRegex(said, r"(?s)RO020.*`imagegen lab deploy shop.*RO091.*exited with 9\n  \| no chat")
+        said = self.asked("imagegen deploy --confirm-within 15").type("y\n").end(1)
+        self.assertRegex(said, r"(?s)RO020.*`imagegen deploy shop.*RO091.*exited with 9\n  \| no chat")
         (result,) = self.told()
-        self.assertEqual((result["outcome"], result["lab"]), ("failed", True))
+        self.assertEqual((result["outcome"], result["lab"]), ("failed", False))
         self.assertIn("GET /up: 400", result["error"])
         self.assertEqual([(node["result"], node["active"]) for node in result["nodes"]],
                          [("failed", "0.1.0"), ("not-started", "0.1.0")])

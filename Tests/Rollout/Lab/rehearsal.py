@@ -141,11 +141,18 @@ class App(UserCase):
         results = self.drill()
         self.assertEqual([name for name, result in results.items() if result != "passed"], ["closed-ports"])
 
-    def test_5_a_service_that_is_not_restarted_fails_a_drill(self):
+    def test_5_a_hook_learns_of_the_lab_and_offered_commands_stay_in_it(self):
+        self.type("""printf '#!/bin/sh\\ncat >~/told\\n' >profiles/shop/notify; chmod +x profiles/shop/notify
+            echo 'rollout: {after: ./notify}' >>profiles/shop/fleet.yaml; git add -A; git commit -qm hook""")
+        self.assertIn("`imagegen lab deploy shop --yes`", self.type("imagegen lab deploy"))
+        self.type("imagegen lab deploy shop --yes")
+        self.assertIs(json.loads((self.home / "told").read_text())["lab"], True)
+
+    def test_6_a_service_that_is_not_restarted_fails_a_drill(self):
         self.type("echo 'start: {restart: \"no\"}' >>profiles/shop/services/shop.yaml; git commit -qam three")
         self.assertEqual(self.drill("update crash", 1), {"update": "passed", "crash": "failed"})
 
-    def test_6_down_leaves_nothing_also_after_a_kill(self):
+    def test_7_down_leaves_nothing_also_after_a_kill(self):
         for is_killed in False, True:
             keeper = json.loads(self.type("imagegen lab up --format json"))["process"]
             with self.start("exec imagegen lab exec -- sh -c 'echo here; exec sleep 600'") as visitor:
