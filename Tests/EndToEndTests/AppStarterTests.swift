@@ -24,7 +24,9 @@ import Testing
     let said = try shell(
       """
       imagegen init -q --app server.py --port 80 --secret API_TOKEN --secret NO --secret _1
-      for name in api-token no secret-1; do echo value | imagegen secrets set -q $name; done
+      # Each but the last warns of the values that are still missing.
+      for name in api-token no; do echo value | imagegen secrets set -q $name 2>/dev/null; done
+      echo value | imagegen secrets set -q secret-1
       commit; imagegen build -q --all; git status --porcelain
       grep -E '^(ExecStart|Environment|WorkingDirectory)=' out/\(fleet)/web1/units/\(fleet).service
       """, in: directory)

@@ -53,10 +53,14 @@ import Testing
 
   @Test func `commands that are offered in the lab stay in the lab`() throws {
     try withShop { place in
-      let lab = ["IMAGEGEN_LAB": "1"]
+      let lab = ["IMAGEGEN_LAB": place.out + "/.lab"]
       for line in [
-        "build", "build --format json", "deploy --yes", "deploy --resume", "secrets", "deploy --offline",
+        "build", "build --format json", "deploy --yes", "deploy --resume", "deploy --offline",
       ] {
+        // Only a signed release gets a plan.
+        if line == "deploy --offline" {
+          for verb in ["secrets", "build"] { #expect(try place.run([verb], environment: lab).status == 0) }
+        }
         let outcome = try place.run(words(line), environment: lab)
         let offered = (outcome.output + outcome.errors).split(
           separator: "`imagegen ", omittingEmptySubsequences: false
@@ -64,6 +68,7 @@ import Testing
         #expect(!offered.isEmpty && offered.allSatisfy { $0.hasPrefix("lab ") }, "\(line): \(outcome)")
         #expect(!offered.contains { $0.hasPrefix("lab lab") || $0.contains("--out") }, "\(line): \(outcome)")
       }
+      try place.require("secrets")
       try place.require("build")
       #expect(try place.run("deploy", "--offline").output.contains("`imagegen deploy shop --yes`"))
       // What the user has typed stays as it is.

@@ -50,7 +50,8 @@ import Testing
           in: version) != nil)
       #expect(try place.require("build", "--version").output == version)
       // Manual pages of one version are the same bytes.
-      #expect(!(try place.require("man").output.contains("commit ")))
+      let commit = try #require(version.firstIndex(of: "(").map { version[$0...].dropFirst().dropLast(2) })
+      #expect(!(try place.require("man").output.contains(commit)))
     }
   }
 
