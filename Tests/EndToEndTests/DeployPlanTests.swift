@@ -30,8 +30,14 @@ import Testing
         [ ! -e "answers/$2.error" ] || { cat "answers/$2.error" >&2; exit 255; }
         # Without a command, this is the login of a shared connection.
         [ $# -gt 2 ] || exec touch "$socket"
-        read -r brace && read -r announcement && eval "$announcement"
-        case $(tr -d '\\0') in *'echo "architecture'*) cat "answers/$2" ;; esac
+        node=$2
+        answer() { case $(tr -d '\\0') in *'echo "architecture'*) cat "answers/$node" ;; esac; }
+        script=$(head -c "$(echo "$*" | sed 's/.*head -c \\([0-9]*\\).*/\\1/')")
+        case $script in
+          # The shell that serves several scripts is the real one, but for what it starts.
+          *script_size*) sh() { answer; }; eval "$script" ;;
+          *) eval "$(printf '%s\\n' "$script" | sed -n 2p)"; { printf %s "$script"; cat; } | answer ;;
+        esac
         """)
       try place.require("secrets", "etcd")
     }
