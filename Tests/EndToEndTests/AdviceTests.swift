@@ -149,7 +149,7 @@ import Testing
   }
 
   @Test(arguments: [
-    #"help: "run `imagegen deploy \(fleet.name(of: "x")) --yes --allow-downgrade 6`""#,
+    #"help: "run `imagegen deploy \(fleet.name(of: "x")) --yes --keys trusted`""#,
     #"imagegen-install confirm "$1" --for-good"#, "imagegen-install install BUNDLE --yes",
   ])
   func `an option that its command lacks is found`(text: String) throws {

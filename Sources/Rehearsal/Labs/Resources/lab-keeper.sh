@@ -11,7 +11,7 @@ first_id() { awk -F : -v name="$(id -un)" -v id="$EUID" '($1 == name || $1 == id
 scope() {
   local manager=--user
   ((EUID != 0)) || manager=--system
-  systemd-run "$manager" --scope --quiet --collect --no-ask-password --description='imagegen lab' --property=Delegate=yes -- "$@"
+  systemd-run "$manager" --scope --quiet --collect --no-ask-password --description=imagegen-lab --property=Delegate=yes -- "$@"
 }
 
 # needs: prints a word for each thing that this machine lacks.
