@@ -5,7 +5,7 @@ internal import Synchronization
 final class LabelledOutput: Sendable {
   private let prefixes: [[UInt8]]
   private let buffers: Mutex<[[HostStream: LineBuffer]]>
-  private let hasFailed = Atomic(false)
+  private let firstFailure: Mutex<HostError?> = Mutex(nil)
 
   init(labels: [String]) {
     let width = labels.map(\.count).max() ?? 0
@@ -13,8 +13,8 @@ final class LabelledOutput: Sendable {
     buffers = Mutex(labels.map { _ in [:] })
   }
 
-  /// Whether a stream took no more.
-  var isBroken: Bool { hasFailed.load(ordering: .relaxed) }
+  /// Why a stream took no more.
+  var failure: HostError? { firstFailure.withLock { $0 } }
 
   func take(_ piece: [UInt8], of stream: HostStream, from node: Int) throws(HostError) {
     try write(stream, of: node) { $0.lines(adding: piece) }
@@ -36,7 +36,7 @@ final class LabelledOutput: Sendable {
         try HostStream.write(bytes, to: stream)
       }
     } catch {
-      hasFailed.store(true, ordering: .relaxed)
+      firstFailure.withLock { $0 = $0 ?? error }
       throw error
     }
   }

@@ -43,7 +43,7 @@ public enum TaskRequest: Sendable {
     let results = await nodes.each { index, chosen -> Result<Checked<HostProgram.Result>, CommandFailure> in
       var attendance = NodeShell.Attendance()
       if hasInput { attendance.input = copies.isEmpty ? .standardInput : .copy(copies[index]) }
-      attendance.isOver = { labelled.isBroken }
+      attendance.isOver = { labelled.failure != nil }
       switch output {
       case .unchanged:
         attendance.reader = { piece, stream throws(HostError) in try HostStream.write(piece, to: stream) }
@@ -62,6 +62,8 @@ public enum TaskRequest: Sendable {
         return .failure(.environment(error))
       }
     }
+    // It has stopped all nodes, perhaps before the one that met it could say so.
+    if let failure = labelled.failure { throw .environment(failure) }
     return try zip(nodes, results).map { chosen, result throws(CommandFailure) in
       (chosen.label, try result.get())
     }
