@@ -34,7 +34,7 @@ void linux_hold_streams(void) {
     if (fcntl(stream, F_GETFD) < 0 && open("/dev/null", stream == 2 ? O_WRONLY : O_RDONLY) < 0) return;
 }
 
-long linux_read_hidden(int descriptor, void *buffer, size_t capacity) {
+long linux_read_hidden(int descriptor, const char *prompt, void *buffer, size_t capacity) {
   struct termios shown, hidden;
   if (tcgetattr(descriptor, &shown) < 0) return -errno;
   hidden = shown;
@@ -43,6 +43,8 @@ long linux_read_hidden(int descriptor, void *buffer, size_t capacity) {
   hidden.c_cc[VMIN] = 1;
   hidden.c_cc[VTIME] = 0;
   if (tcsetattr(descriptor, TCSAFLUSH, &hidden) < 0) return -errno;
+  // Only now: what is typed or pasted before would be shown, and then dropped.
+  linux_write_quiet(STDERR_FILENO, prompt, strlen(prompt));
   unsigned char *line = buffer, next = 0;
   long count = 0;
   for (;;) {

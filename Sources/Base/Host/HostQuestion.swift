@@ -7,11 +7,12 @@ public enum HostQuestion {
     HostTerminal.isTerminal(0) && HostTerminal.isTerminal(.standardError)
   }
 
-  /// What is typed next, which nobody sees; `nil` when it is Ctrl-C or the end of input.
-  public static func hiddenAnswer() -> [UInt8]? {
+  /// What is typed after the prompt, which nobody sees; `nil` when it is Ctrl-C or the end of input.
+  public static func hiddenAnswer(to prompt: String) -> [UInt8]? {
+    defer { try? HostStream.write([10], to: .standardError) }
     var result = 0
     let line = unsafe [UInt8](unsafeUninitializedCapacity: 1024) { buffer, count in
-      result = unsafe linux_read_hidden(0, buffer.baseAddress, buffer.count)
+      result = unsafe linux_read_hidden(0, prompt, buffer.baseAddress, buffer.count)
       count = max(result, 0)
     }
     return result < 0 ? nil : line

@@ -63,10 +63,7 @@ struct StoreSession {
     }
     return try attempt { () throws(SecretError) in
       try StoreCompletion(store, for: secrets, offlineKeys: keys, passphraseFiles: files) { file in
-        guard HostQuestion.isPossible else { return nil }
-        Console.say("Passphrase of \(file): ")
-        defer { Console.say("\n") }
-        return HostQuestion.hiddenAnswer()
+        HostQuestion.isPossible ? HostQuestion.hiddenAnswer(to: "Passphrase of \(file): ") : nil
       }
     }
   }

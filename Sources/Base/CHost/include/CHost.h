@@ -65,7 +65,7 @@ void linux_allow_many_files(void);
 // Opens /dev/null for each of the three standard streams that is closed; nobody can write to such a standard output.
 void linux_hold_streams(void);
 // A line from a terminal that does not show it; the length, or -EINTR for Ctrl-C and the end of input.
-long linux_read_hidden(int descriptor, void *_Nullable buffer, size_t capacity);
+long linux_read_hidden(int descriptor, const char *_Nonnull prompt, void *_Nullable buffer, size_t capacity);
 int linux_copy_descriptor(int descriptor);
 
 // Whether the name is a regular file of this owner with one name, this mode and these bytes: 1 or 0.

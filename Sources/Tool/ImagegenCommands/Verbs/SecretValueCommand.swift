@@ -115,9 +115,7 @@ struct SecretValueCommand {
     let unfit = CommandFailure.usage(
       "a terminal takes one line of text, of at most 1,000 bytes", help: "use --from FILE, or a pipe")
     guard secret.kind != .givenCertificate, secret.kind != .key32 else { throw unfit }
-    Console.say("Value of \(secret.name) (one line): ")
-    let line = HostQuestion.hiddenAnswer() ?? []
-    Console.say("\n")
+    let line = HostQuestion.hiddenAnswer(to: "Value of \(secret.name) (one line): ") ?? []
     guard line.count <= 1000, !line.starts(with: "-----BEGIN ".utf8) else { throw unfit }
     return line
   }
