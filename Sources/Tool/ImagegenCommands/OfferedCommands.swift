@@ -7,9 +7,6 @@ internal import Diagnostics
 struct OfferedCommands {
   let isInLab: Bool
 
-  /// Verbs that use neither nodes, secrets nor results.
-  private static let neutral: Set<Substring> = ["check", "explain", "init", "lab", "lint", "list", "pin"]
-
   /// The words before a verb.
   var program: [String] { isInLab ? ["imagegen", "lab"] : ["imagegen"] }
 
@@ -19,7 +16,7 @@ struct OfferedCommands {
     return advice.split(separator: "`", omittingEmptySubsequences: false).enumerated().map { index, part in
       let words = part.split(separator: " ", omittingEmptySubsequences: false)
       guard !index.isMultiple(of: 2), words.count > 1, words[0] == "imagegen",
-        !Self.neutral.contains(words[1])
+        ![.profiles, .lab].contains(Reach(of: words[1]))
       else { return String(part) }
       return (program + words.dropFirst().map(String.init)).joined(separator: " ")
     }.joined(separator: "`")

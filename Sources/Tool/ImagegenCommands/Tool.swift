@@ -47,7 +47,7 @@ public enum Tool {
   {
     let arguments = session.arguments
     switch arguments.verb {
-    case let verb where verb.hasPrefix("lab "): return try await LabCommand.run(session)
+    case let verb where Reach(of: verb) == .lab: return try await LabCommand.run(session)
     case "init": return try await InitCommand.run(session)
     case "list": return try ListCommand.run(session)
     case "pin": return try PinCommand.run(session)

@@ -3,15 +3,14 @@ public import Encodings
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
+internal import SecretStore
 
 extension FleetDeployment {
   /// What a hook is told of a plan that was carried out. It has no lines of journals, which may hold secrets.
   ///
-  /// - Parameters:
-  ///   - ending: What `carryOut` returned or threw.
-  ///   - isInLab: Whether it was a rehearsal.
+  /// - Parameter ending: What `carryOut` returned or threw.
   public func result(
-    of plan: DeploymentPlan, ending: Result<Report, CommandFailure>, seconds: Int, isInLab: Bool
+    of plan: DeploymentPlan, ending: Result<Report, CommandFailure>, seconds: Int
   ) async -> JSONValue {
     let findings = (try? ending.get())?.errors.sorted ?? []
     var error = findings.first?.message
@@ -45,7 +44,8 @@ extension FleetDeployment {
       "outcome": .string(error == nil ? "done" : isInterrupted ? "interrupted" : "failed"),
       "version": versions.count == 1 ? versions.first.map { .string($0) } : nil,
       "commit": commit.map { .string($0.id) }, "dirty": commit.map { .bool($0.isDirty) },
-      "operator": .string(plan.checkout.operatorName), "seconds": .integer(seconds), "lab": .bool(isInLab),
+      "operator": .string(plan.checkout.operatorName), "seconds": .integer(seconds),
+      "lab": .bool(secrets.isOfLab),
       "nodes": .array(nodes), "error": error.map { .string($0) },
     ])
   }

@@ -148,8 +148,7 @@ struct DeployCommand {
       session.tell("\(deployment.fleet.name.value): \(plan.summary) in \(seconds) s")
     }
     guard let hook else { return try ending.get() }
-    let result = await deployment.result(
-      of: plan, ending: ending, seconds: seconds, isInLab: Session.lab != nil)
+    let result = await deployment.result(of: plan, ending: ending, seconds: seconds)
     var report = await hook.run(with: result, talk: talk)
     report.merge(try ending.get())
     return report

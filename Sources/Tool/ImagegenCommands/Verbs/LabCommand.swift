@@ -42,9 +42,9 @@ enum LabCommand {
   /// Returns only in the lab's network, and only for a command whose effects stay in the lab.
   static func admit(_ session: Session) throws(CommandFailure) {
     let verb: String = session.arguments.verb
-    if ["publish", "boot"].contains(verb.prefix { $0 != " " }) {
+    if Reach(of: verb) == .outside {
       throw .usage(
-        "`\(verb)` would give a boot server the lab's keys, and a lab's hosts do not boot from the network",
+        "`\(verb)` works on a boot server, which must not get the lab's keys, and a lab's hosts do not boot from the network",
         help: "to try a boot, see docs/network-boot.md")
     }
     if Session.lab == nil { throw try enter(session.ownLab) }
