@@ -2,6 +2,9 @@ package import Diagnostics
 
 /// `$XDG_CACHE_HOME/imagegen`: what takes a download to make. Deleting it loses nothing but time.
 package enum DownloadCache {
+  /// Seconds.
+  private static let timeLimit: Int = 7200
+
   private static var directory: String {
     let own = HostEnvironment.value("XDG_CACHE_HOME").flatMap { $0.hasPrefix("/") ? $0 : nil }
     // A system service has no HOME.
@@ -13,14 +16,43 @@ package enum DownloadCache {
     throws(CommandFailure) -> String
   {
     let path = "\(directory)/\(name)"
-    let stage: String
+    let folder: HostFolder
     do throws(HostError) {
       if try HostFile.status(path) != nil { return path }
       try HostFile.makeDirectories(directory, mode: 0o755)
-      stage = try HostFile.makeTemporaryDirectory(prefix: ".new", in: directory)
+      folder = try HostFolder(directory)
     } catch {
-      throw CommandFailure(
+      throw failure(of: .host(error))
+    }
+    // Runs that need the same entry make it once.
+    let lock: String = ".\(name).lock"
+    try HostLock.hold(lock, in: folder, seconds: timeLimit, refused: failure) { () throws(CommandFailure) in
+      defer { try? HostFile.removeTree("\(directory)/\(lock)") }
+      if (try? HostFile.status(path)) == nil { try make(path, fill) }
+    }
+    return path
+  }
+
+  private static func failure(of refusal: HostLock.Refusal) -> CommandFailure {
+    switch refusal {
+    case .host(let error):
+      CommandFailure(
         status: .environment, message: error.message, help: "set XDG_CACHE_HOME to a writable directory")
+    case .busy(let process):
+      CommandFailure(
+        status: .environment,
+        message: "another command\(process.map { " (process \($0))" } ?? "") still fills \(directory)",
+        help: "wait for it, or end it")
+    }
+  }
+
+  private static func make(_ path: String, _ fill: (String) throws(CommandFailure) -> Void)
+    throws(CommandFailure)
+  {
+    let stage: String
+    do throws(HostError) { stage = try HostFile.makeTemporaryDirectory(prefix: ".new", in: directory) } catch
+    {
+      throw failure(of: .host(error))
     }
     defer { try? HostFile.removeTree(stage) }
     try fill(stage)
@@ -28,10 +60,8 @@ package enum DownloadCache {
       try HostFolder(stage).syncFileSystem()
       try HostFile.rename(stage, to: path)
     } catch {
-      // Unless another run was quicker.
-      if (try? HostFile.status(path)) == nil { throw .environment(error) }
+      throw .environment(error)
     }
-    return path
   }
 
   /// The output of a program; its errors are the failure's message.
@@ -42,7 +72,8 @@ package enum DownloadCache {
     let reason: String
     do throws(HostError) {
       let program = HostProgram.find(words[0]) ?? HostProgram.find("/sbin/" + words[0]) ?? words[0]
-      let result = try HostProgram.run([program] + words.dropFirst(), directory: directory, seconds: 7200)
+      let result = try HostProgram.run(
+        [program] + words.dropFirst(), directory: directory, seconds: timeLimit)
       if result.status == 0 { return String(decoding: result.output, as: UTF8.self) }
       let lines = String(decoding: result.errors, as: UTF8.self).split(separator: "\n")
       reason = String(lines.first { $0.hasPrefix("E: ") }?.dropFirst(3) ?? lines.last ?? "\(words[0]) failed")
