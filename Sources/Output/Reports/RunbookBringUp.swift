@@ -33,7 +33,7 @@ struct RunbookBringUp {
     passphrases(&page)
     if facts.services.contains(where: { $0.service.join != nil }) {
       page.paragraph(
-        "Then set `formed: true` in fleet.yaml and increase `release.sequence`, so that no node can start a second cluster."
+        "Then set `formed: true` in fleet.yaml and \(facts.fleet.release.commit != nil ? "commit that" : "increase `release.sequence`"), so that no node can start a second cluster."
       )
     }
   }

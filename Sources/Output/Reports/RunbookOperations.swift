@@ -12,7 +12,9 @@ struct RunbookOperations {
     for (service, node) in facts.services { tasks(of: service, on: node, &page) }
     page.heading(2, "Update")
     page.paragraph(
-      "Edit the profiles, and increase `release.sequence` (now \(facts.fleet.release.sequence.value)).")
+      facts.fleet.release.commit != nil
+        ? "Commit your change."
+        : "Edit the profiles, and increase `release.sequence` (now \(facts.fleet.release.sequence.value)).")
     page.commands(["imagegen deploy \(fleet)    # show the plan", "imagegen deploy \(fleet) --yes"])
     page.heading(2, "Rollback")
     page.paragraph(

@@ -41,6 +41,9 @@ public struct NextCommands: Sendable {
     dropping("--without", nodes.flatMap { [$0, "\(fleet)/\($0)"] })
   }
 
+  /// How an operator makes a new release of edited profiles.
+  var renumbering: String { isReleaseFromGit ? "commit that" : "increase release.sequence" }
+
   /// How an operator gets an earlier release back that the nodes no longer keep.
   var redeployment: String {
     isReleaseFromGit

@@ -146,7 +146,7 @@ struct PlanCheck {
         return node.finding(
           RolloutRules.secondCluster, "would bootstrap \(group.name.value), which is already running",
           help:
-            "set `formed: true` in fleet.yaml and increase release.sequence; if \(node.name) was a member, run "
+            "set `formed: true` in fleet.yaml and \(next.renumbering); if \(node.name) was a member, run "
             + "`\(next.command("deploy", "--remove", node.name.description))` first")
       }
       if node.joins, group.leader.value == node.name {
