@@ -21,7 +21,7 @@ unpack() {
     >"$units/lab-mounts.service"
   mkdir -p "$units/sysinit.target.wants" && ln -s ../lab-mounts.service "$units/sysinit.target.wants/"
   # The default takes ten times as long, and nobody can listen here.
-  echo 'KexAlgorithms curve25519-sha256' >"$2.new/etc/ssh/sshd_config.d/lab.conf"
+  echo 'KexAlgorithms curve25519-sha256,curve25519-sha256@libssh.org' >"$2.new/etc/ssh/sshd_config.d/lab.conf"
   mv "$2.new" "$2"
 }
 
