@@ -14,7 +14,7 @@ public enum HostLibraries {
   /// imagegen-install, which is installed in the same directory as this program: boot images and flakes contain it.
   /// `nil` where it is missing.
   public static func installerPath() throws(HostError) -> String? {
-    let own = try HostFile.target(of: "/proc/self/exe")
+    let own = try HostProgram.ownPath()
     let path = own[..<(own.lastIndex(of: "/") ?? own.startIndex)] + "/imagegen-install"
     return HostProgram.find(String(path))
   }

@@ -19,6 +19,9 @@ public enum HostProgram {
     }
   }
 
+  /// The file of this program.
+  public static func ownPath() throws(HostError) -> String { try HostFile.target(of: "/proc/self/exe") }
+
   /// The path of a program as execvp(3) finds it; `nil` when `PATH` has none. A name with a slash is
   /// a path already.
   public static func find(_ name: String) -> String? {

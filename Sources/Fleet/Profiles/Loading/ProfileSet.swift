@@ -82,6 +82,15 @@ public struct ProfileSet: Sendable {
   /// The fleet's name as `fleet.yaml` gives it.
   public var name: String? { fleet["fleet"]?["name"]?.scalarText }
 
+  /// The files and directories that services name as payloads, as they are opened. They need not exist.
+  public var payloads: [String] {
+    services.values.flatMap { service in
+      (service.tree?.named("program") ?? []).compactMap { $0.node.text("payload") }.map {
+        service.folder.path + "/" + $0.value
+      }
+    }.sorted()
+  }
+
   /// Whether the fleet names a version of imagegen. The versions that read some things differently had no such key.
   var statesVersion: Bool { fleet["fleet"]?["imagegen"] != nil }
 

@@ -4,7 +4,7 @@ internal import FleetModel
 /// What the host of a node is made of.
 struct HostPlan {
   let node: Node
-  let system: HostSystem
+  let system: LabSystem
   private let fleet: Fleet
 
   var name: Name { node.name.value }
@@ -12,7 +12,7 @@ struct HostPlan {
 
   init(_ node: Node, of fleet: Fleet) throws(CommandFailure) {
     (self.node, self.fleet) = (node, fleet)
-    system = try HostSystem(of: node)
+    system = try LabSystem(of: node)
   }
 
   /// All that a running host cannot change, for people and for comparison.

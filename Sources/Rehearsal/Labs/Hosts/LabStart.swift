@@ -46,7 +46,7 @@ public struct LabStart {
       let isUp: Bool = try check()
       if !isUp { try prepare() }
       let present: [Name] = lab.hosts
-      var sources: [HostSystem: (archive: String, repository: String?)] = [:]
+      var sources: [LabSystem: (archive: String, repository: String?)] = [:]
       for plan in plans
       where sources[plan.system] == nil && (!present.contains(plan.name) || !packages.isEmpty) {
         sources[plan.system] = try fetch(plan.system)
@@ -123,7 +123,7 @@ public struct LabStart {
     try makeKey("ssh/lab_key")
   }
 
-  private func fetch(_ system: HostSystem) throws(CommandFailure) -> (archive: String, repository: String?) {
+  private func fetch(_ system: LabSystem) throws(CommandFailure) -> (archive: String, repository: String?) {
     if !system.isTested { tell("note: labs with \(system.summary) are untested") }
     let archive: String = try system.archive(mirror: mirror, tell: tell)
     return (archive, packages.isEmpty ? nil : try system.repository(of: packages, for: archive, tell: tell))

@@ -5,9 +5,7 @@ internal import Host
 public enum OwnProgram {
   /// Its file.
   public static func path() throws(CommandFailure) -> String {
-    do throws(HostError) { return try HostFile.resolved("/proc/self/exe") } catch {
-      throw .environment(error)
-    }
+    do throws(HostError) { return try HostProgram.ownPath() } catch { throw .environment(error) }
   }
 
   /// Runs a command to its end, with its output passed on as talk.

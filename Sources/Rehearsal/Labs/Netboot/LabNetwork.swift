@@ -54,7 +54,7 @@ public enum LabNetwork {
       let words = try HostFile.read("/proc/self/cmdline", limit: 1 << 20).split(
         separator: 0, omittingEmptySubsequences: false
       ).dropLast().map { String(decoding: $0, as: UTF8.self) }
-      let program = try HostFile.target(of: "/proc/self/exe")
+      let program = try HostProgram.ownPath()
       throw HostProgram.replace(
         by: ["unshare", "--user", "--map-root-user", "--", program] + words.dropFirst())
     } catch {

@@ -26,7 +26,7 @@ enum LabUpCommand {
     // mmdebstrap works in another directory.
     start.mirror = arguments.value("mirror").map { (try? HostFile.resolved($0)) ?? $0 }
     if let revision = arguments.value("from") {
-      try EarlierCommit(revision, profiles: profiles).deploy(
+      try EarlierCommit(revision, fleet: "\(fleet.name.value)", profiles: profiles).deploy(
         part.isWhole ? ["\(fleet.name.value)"] : part.nodes.map(\.description), out: session.out,
         options: arguments.words(of: "mirror"), tell: session.tell)
     }

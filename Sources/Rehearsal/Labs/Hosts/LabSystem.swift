@@ -5,7 +5,7 @@ internal import FleetModel
 internal import Host
 
 /// The operating system that a host starts with. It is made outside the lab, once, and kept in the download cache.
-struct HostSystem: Hashable {
+struct LabSystem: Hashable {
   /// What a server has when its provider hands it over.
   private static let basePackages: [String] = [
     "dbus", "iproute2", "nftables", "openssh-server", "procps", "python3", "sudo", "systemd-sysv",
