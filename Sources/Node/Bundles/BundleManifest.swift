@@ -326,6 +326,9 @@ public struct BundleManifest: Sendable {
     }
   }
 
+  /// Where a node has the files of its active release, but for units. The links at their paths lead there.
+  public static let activeFiles: String = "etc/imagegen/current/files"
+
   /// The release's version.
   public var version: String
   /// Grows with every release; a node refuses a lower one.

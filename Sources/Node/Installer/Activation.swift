@@ -217,6 +217,12 @@ struct Activation {
     guard let new else { return unsettled.add((old?.manifest.units ?? []).flatMap { $0.startedNames }) }
     let change = new.change(from: old, in: tree)
     unsettled.add(change.stops + change.restarts + change.reloads)
+    guard let old else { return }
+    do throws(NodeFailure) {
+      try ReleasesInUse(tree: tree).note(leaving: old, ending: change.stops + change.restarts, manager)
+    } catch {
+      console.say("WARN", error.message)
+    }
   }
 
   /// The units are as the active release has them.

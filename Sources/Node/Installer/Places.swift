@@ -35,6 +35,8 @@ enum Places {
   /// Names of units that a run was about to stop and start, a line each, until it has. Gone after a reboot, which starts
   /// what the active release has.
   static let unsettled = "run/imagegen/unsettled"
+  /// See `ReleasesInUse`.
+  static let inUse = "run/imagegen/in-use"
   /// When the time to confirm a release began, by the clock of this boot.
   static let counting = "run/imagegen/unconfirmed-since"
   /// Who holds the node; see `Lease`.
@@ -58,7 +60,7 @@ enum Places {
   /// What the link at a path says: through `current`, so that one rename switches them all.
   static func target(of path: String) -> String {
     path.hasPrefix(units)
-      ? "/\(current)/units/" + path.dropFirst(units.utf8.count) : "/\(current)/files/" + path
+      ? "/\(current)/units/" + path.dropFirst(units.utf8.count) : "/\(BundleManifest.activeFiles)/" + path
   }
 
   /// The folder that a path lies in.

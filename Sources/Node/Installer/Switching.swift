@@ -197,7 +197,7 @@ struct Switching {
       }
   }
 
-  /// Removes releases that neither a pointer nor the active release names, and nothing else.
+  /// Removes releases that neither a pointer nor the active release names and that no service uses, and nothing else.
   @discardableResult
   func collect(keepsEarlier: Bool = true) throws(NodeFailure) -> [String] {
     var keep = Set<String>()
@@ -211,6 +211,7 @@ struct Switching {
     for folder in [Places.sets, Places.releases] {
       guard try tree.status(folder) != nil else { continue }
       var isChanged = false
+      if folder == Places.releases { keep.formUnion(ReleasesInUse(tree: tree).names) }
       for name in try tree.list(folder) where !keep.contains(name) && Self.isRelease(name) {
         try tree.removeTree(folder + "/" + name)
         gone.append(folder + "/" + name)

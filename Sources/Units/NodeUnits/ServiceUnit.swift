@@ -1,3 +1,4 @@
+import Bundles
 import Diagnostics
 import FleetModel
 import Hardening
@@ -115,7 +116,8 @@ struct ServiceUnit {
       "ExecStart", ExecWord.line(words, paths: plan.paths),
       words.first?.origin ?? service.name.origin)
     if let path = service.workingDirectory {
-      lines.addText("WorkingDirectory", Self.text(of: path.value, optional), path.origin)
+      lines.addText(
+        "WorkingDirectory", inRelease(path.value) ?? Self.text(of: path.value, optional), path.origin)
     }
     addEnvironment(&lines)
     addIdentity(&lines)
@@ -130,6 +132,19 @@ struct ServiceUnit {
     }
     addSandbox(&lines, optional: optional, &report)
     return lines
+  }
+
+  /// A source's directory as the release has it, with files in place of links: programs refuse assets that lead out of
+  /// their directory. What a service writes there is not in the release.
+  private func inRelease(_ directory: TargetPath) -> String? {
+    let isInside = { (path: TargetPath) -> Bool in path.steps.contains(directory) }
+    guard plan.paths == .native, plan.node.outputs.contains(.bundle),
+      service.programs.contains(where: {
+        $0.isFromSource && $0.path.value.description == "\(directory)/\($0.executable.value)"
+      }),
+      !plan.node.services.contains(where: { $0.writablePaths.contains { isInside($0.value) } })
+    else { return nil }
+    return "/" + BundleManifest.activeFiles + directory.description
   }
 
   private static func text(of path: TargetPath, _ optional: Set<TargetPath>) -> String {
