@@ -169,6 +169,23 @@ struct UnitWatch {
     activation.console.waiting(for: watched.unit.name, reason)
   }
 
+  /// Says so if a unit listens on none of its ports. Afterwards it is gone, and nobody can look.
+  private func otherPorts(of unit: String) -> String {
+    let wanted: [Int] = release.manifest.ports.filter { $0.unit == unit && $0.transport == "tcp" }.map {
+      $0.number
+    }
+    guard activation.root == "/", !wanted.isEmpty,
+      let sockets = lenient({ () throws(NodeFailure) in
+        try ListeningSockets.all(activation.tree) { transport, _ in transport == "tcp" }
+      }), !sockets.contains(where: { wanted.contains($0.port) })
+    else { return "" }
+    let text = { (ports: [Int]) -> String in Set(ports.map { "\($0)" }).sorted().joined(separator: ", ") }
+    let own: [Int] = sockets.filter { $0.owner == unit }.map { $0.port }
+    return own.isEmpty
+      ? "; nothing listens on port \(text(wanted))"
+      : "; it listens on port \(text(own)), not on \(text(wanted))"
+  }
+
   private func failure(_ watched: Watched, after seconds: Int) -> Activation.Failure {
     let name = watched.unit.name
     if let crash = manager.crash(among: units.filter { $0.phase != .done }.map { $0.unit.name }) {
@@ -179,7 +196,7 @@ struct UnitWatch {
       case .stopping: "took longer than \(watched.unit.conduct.stopSeconds) s to stop"
       case .blocked:
         "was not started, as a unit that it requires failed; run `systemctl --failed` to see which"
-      case .unready(let answer): "runs, but is not ready after \(seconds) s: \(answer)"
+      case .unready(let answer): "runs, but is not ready after \(seconds) s: \(answer)" + otherPorts(of: name)
       default:
         watched.unit.role == .daemon
           ? "is not running after \(seconds) s" : "has not finished after \(seconds) s"

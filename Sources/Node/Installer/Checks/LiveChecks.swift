@@ -17,30 +17,19 @@ extension Inspection {
     }
   }
 
-  /// Ports are free, or held by units that the bundle replaces. The kernel's tables say who listens (proc(5), net);
-  /// trying to bind would disturb.
+  /// Ports are free, or held by units that the bundle replaces.
   mutating func ports() throws(NodeFailure) {
-    guard let process = try tree.link("proc/self") else { return }
-    var held: [(port: BundleManifest.Port, socket: String)] = []
-    for (table, transport) in [("tcp", "tcp"), ("tcp6", "tcp"), ("udp", "udp"), ("udp6", "udp")] {
-      let text = try tree.read("proc/\(process)/net/\(table)", limit: 16 << 20) ?? []
-      for line in text.split(separator: 10).dropFirst() {
-        let words = line.split(separator: 32)
-        // 0A is LISTEN; a datagram socket that is bound is 07.
-        guard words.count > 9, words[3].elsewhere == (transport == "tcp" ? "0A" : "07"),
-          let colon = words[1].firstIndex(of: 58),
-          let number = Int(String(decoding: words[1][(colon + 1)...], as: UTF8.self), radix: 16)
-        else { continue }
-        for port in manifest.ports where port.number == number && port.transport == transport {
-          held.append((port, "socket:[\(words[9].elsewhere)]"))
-        }
-      }
+    let held = try ListeningSockets.all(tree) { transport, number in
+      manifest.ports.contains { $0.number == number && $0.transport == transport }
     }
-    guard !held.isEmpty else { return }
-    let owners = try socketOwners(Set(held.map { $0.socket }))
     var told = Set<String>()
-    for (port, socket) in held {
-      let owner = owners[socket]
+    for socket in held {
+      guard
+        let port = manifest.ports.first(where: {
+          $0.number == socket.port && $0.transport == socket.transport
+        })
+      else { continue }
+      let owner = socket.owner
       let ours = manifest.units.contains { unit in
         owner == unit.name || unit.startedNames.contains { $0 == owner }
       }
@@ -65,32 +54,6 @@ extension Inspection {
         .address, "no interface has address \(address), which port \(port.number) binds to",
         port.unit, help: "bring up the network first, or assign the address to this node")
     }
-  }
-
-  /// Which unit's processes have these sockets open: the last part of their control group that is a unit.
-  private func socketOwners(_ sockets: Set<String>) throws(NodeFailure) -> [String: String] {
-    var owners: [String: String] = [:]
-    for process in try tree.list("proc") where process.utf8.allSatisfy({ (48...57).contains($0) }) {
-      // A process may be gone by now, or be none of ours to look at.
-      guard let names = lenient({ () throws(NodeFailure) in try tree.list("proc/\(process)/fd") }) else {
-        continue
-      }
-      for name in names {
-        let link = lenient { () throws(NodeFailure) in try tree.link("proc/\(process)/fd/\(name)") }
-        guard let link, let socket = link, sockets.contains(socket) else { continue }
-        let group = lenient { () throws(NodeFailure) in
-          try tree.read("proc/\(process)/cgroup", limit: 1 << 16)
-        }
-        let text = String(decoding: (group ?? []) ?? [], as: UTF8.self)
-        let parts = text.utf8.split { $0 == 47 || $0 == 10 }.map {
-          String(decoding: Array($0), as: UTF8.self)
-        }
-        owners[socket] = parts.last {
-          $0.hasSuffix(".service") || $0.hasSuffix(".scope") || $0.hasSuffix(".socket")
-        }
-      }
-    }
-    return owners
   }
 
   /// Peers have addresses here, and enough of them answer. While a cluster forms nobody is up yet: then only names
@@ -149,9 +112,4 @@ extension Inspection {
         && tree.calls.connect(port.address ?? "127.0.0.1", port: port.number, milliseconds: 1000) == 0
     }
   }
-}
-
-extension ArraySlice<UInt8> {
-  /// The bytes as text.
-  fileprivate var elsewhere: String { String(decoding: self, as: UTF8.self) }
 }
