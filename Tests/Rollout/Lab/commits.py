@@ -51,3 +51,56 @@ class Commits(LabCase):
         self.assert_runs(first, "first")
         lab.deploy("--rollback")
         self.assert_runs(third, "third")
+
+
+SERVER = """#!/usr/bin/python3
+import http.server, os
+HERE = os.path.dirname(os.path.realpath(__file__))
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        is_inside = os.path.realpath("public/page").startswith(os.path.realpath("public"))
+        self.send_response(200 if is_inside and os.path.exists(HERE + "/public/page") else 500)
+        self.end_headers()
+http.server.HTTPServer(("", 8000), Handler).serve_forever()
+"""
+SERVICE = """service: app
+program: {main: {source: ../../app, executable: serve}}
+command: [{program: main}]
+working-directory: /opt/app
+sandbox: {preset: application}
+credentials: {admin: {secret: admin}}
+ports: {web: {tcp: 8000, from: [clients]}}
+health: {ready: {http: web}, steady: 0s}
+"""
+
+
+class Files(LabCase):
+    example, fleet, nodes = HERE / "team", "shop", {"node01": NODES["node01"]}
+
+    def commit(self, second: int) -> str:
+        return self.lab.run(f"""echo {second} >NOTES; git add -A
+            GIT_COMMITTER_DATE=2026-01-01T00:00:0{second}Z {GIT} commit -qm next; git rev-parse HEAD""").strip()
+
+    def test_a_program_keeps_its_files_through_releases_that_do_not_restart_it(self) -> None:
+        lab = self.lab
+        lab.edit("fleet.yaml", "release: .*", "release: {from: git}")
+        lab.run("git init -q; rm profiles/shop/nodes/node0[23].yaml; mkdir -p app/public; touch app/public/page app/serve; chmod +x app/serve")
+        (lab.project / "app/serve").write_text(SERVER)
+        (lab.profiles / "services/app.yaml").write_text(SERVICE)
+        self.commit(0)
+        lab.pin()
+        commits = []
+        for second in range(1, 7):
+            commits.append(self.commit(second))
+            lab.deploy()
+        lab.on("node01", "imagegen-install health --timeout 1")
+        self.assertEqual(lab.on("node01", "ls /var/lib/imagegen/releases | wc -l"), "5")
+
+        lab.run(f"imagegen rollback shop {commits[4][:12]} --yes")
+        self.assertEqual(lab.versions(), [commits[4][:7]])
+        lab.run("imagegen secrets replace admin --yes")
+        lab.deploy("--secrets-only")
+        self.assertNotIn(commits[5][:12], next(line for line in lab.run("imagegen history").splitlines() if "secrets" in line))
+
+        lab.run("sed -i s/8000/5000/ app/serve; touch app/forgotten")
+        self.assertRegex(lab.deploy("--confirm-within 15s", 1), r"(?s)FL083.*switches.*listens on port 5000, not on 8000")

@@ -70,7 +70,8 @@ struct SourceFiles {
         let file = Self.word(isDirectory ? path + "/" + found.file.name : path, in: top)
         return ShippingFlaw(
           ShippingRules.secret, "\(subject) \(secret)",
-          help: "store the secret with `imagegen secrets set NAME` and run `git rm --cached \(file)`"
+          help:
+            "store the secret with `imagegen secrets set NAME`, run `git rm --cached \(file)` and add the file to .gitignore"
             + (isDirectory ? "; or add \(found.file.name) to the program's `exclude`" : ""))
       }
       guard PayloadContent.isPointer(found.start) else { return nil }

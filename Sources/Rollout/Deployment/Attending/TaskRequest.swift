@@ -117,7 +117,8 @@ public enum TaskRequest: Sendable {
       status: .findings,
       message: "\(node.name) has \(found.isEmpty ? "no task" : "several tasks") named \(word)",
       help: names.isEmpty
-        ? "declare it under tasks in a service" : "use one of: " + names.joined(separator: ", "))
+        ? "declare it under tasks in a service, or use -c for a shell command"
+        : "use one of: " + names.joined(separator: ", "))
   }
 }
 

@@ -71,7 +71,7 @@ struct HistoryWriter: Sendable {
 extension DeploymentPlan {
   /// Where a step's release comes from. What was built before is not of the commit that is checked out now.
   func commit(of step: DeploymentStep) -> NodeChange.Commit? {
-    guard step.rollback != nil || choices.resumes else { return checkout.commit }
+    guard step.rollback != nil || choices.resumes || choices.goal == .secrets else { return checkout.commit }
     return step.answer?.history.changes.last { $0.action == .deploy && $0.to.isSame(as: step.next) }?.commit
   }
 }

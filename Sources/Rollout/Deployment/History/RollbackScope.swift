@@ -43,8 +43,12 @@ struct RollbackScope {
 
   func moves(toVersion version: String) -> [Move] {
     if !isNumbered, let moves = moves(toRolloutOf: version) { return moves }
-    return nodes.filter { $0.active.version != version }.map { node in
-      (node.name, node.kept.first { $0.release.version == version })
+    let isMeant = { (release: NodeStatus.Release, node: Node) -> Bool in
+      let commit: NodeChange.Commit? = node.history.deployment(of: release)?.commit
+      return release.version == version || commit?.isDirty == false && commit?.isNamed(version) == true
+    }
+    return nodes.filter { !isMeant($0.active, $0) }.map { node in
+      (node.name, node.kept.first { isMeant($0.release, node) })
     }
   }
 

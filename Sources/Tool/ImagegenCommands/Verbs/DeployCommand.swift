@@ -108,6 +108,10 @@ struct DeployCommand {
       guard try agrees(to: plan, of: deployment) else { return Report() }
       let changes = await deployment.changes(since: plan)
       guard !changes.hasErrors else { return changes }
+    } else if session.format == .text, !report.diagnostics.isEmpty {
+      // A warning may explain why the rollout fails.
+      try session.show(report, sources: registry, isFitted: true)
+      report = Report()
     }
     return try await carryOut(plan, of: deployment, hook: hook)
   }
