@@ -1,12 +1,11 @@
 """What NixOS's activation does to units that no profile names, and updates that need a reboot."""
 
 import json
-import os
 import re
-import signal
 
 import nixos
 import nixos_hosts
+from hosts import EQUIPPED
 from lab import NODES, LabCase, eventually
 from plans import WITHIN
 
@@ -22,6 +21,7 @@ class ModuleCase(LabCase):
     """Two nodes whose services all come from a module of the operator's."""
 
     example, nodes = "Tests/Rollout/Lab/fleets/bare", {node: NODES[node] for node in (FIRST, SECOND)}
+    packages = EQUIPPED
 
     @classmethod
     def setUpClass(cls):
@@ -132,7 +132,6 @@ class Hangs(ModuleCase):
 
 class Reboots(ModuleCase):
     def setUp(self):
-        self.enterContext(nixos_hosts.firmware(self.lab))
         self.lab.on(FIRST, ": >/var/log/boots; : >/var/log/switches")
 
     def tearDown(self):
@@ -193,7 +192,7 @@ class Reboots(ModuleCase):
         for is_reset in (True, False):
             self.lab.start("imagegen deploy bare --yes --reboot needed").until(f"{FIRST}: has booted").kill()
             if is_reset:
-                os.kill(self.lab.process(FIRST), signal.SIGKILL)
+                self.lab.power_cycle(FIRST)
                 eventually(lambda: len(self.boots()) == 2)
                 eventually(lambda: not re.search("unconfirmed|unknown", self.lab.run("imagegen status bare", None)))
                 self.assertEqual(self.systems(), old)

@@ -8,12 +8,14 @@ import time
 
 from lab import ROOT, LabCase, eventually
 
+BYSTANDER = {"bystander": "10.77.0.20"}
 SYSTEM = ROOT / ".build/rollout-guest"
 NETWORK = r"[Match]\nType=ether\n[Network]\nAddress=10.77.0.11/24\nLinkLocalAddressing=no\n"
 
 
 class WrongClock(LabCase):
-    nodes = ()
+    # A lab needs a host.
+    nodes = BYSTANDER
 
     @classmethod
     def setUpClass(cls):

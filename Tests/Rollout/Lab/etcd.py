@@ -4,6 +4,7 @@ import shutil
 import socket
 import ssl
 
+from hosts import EQUIPPED
 from lab import NODES, LabCase, figure
 from leaks import LeakWatch
 from witness import Etcd, Witness, works
@@ -13,6 +14,8 @@ FIRST, SECOND, THIRD = NODES.values()
 
 class EtcdCase(LabCase):
     """After each test: all nodes are whole and ready, a majority was up throughout, and no write or secret is lost."""
+
+    packages = EQUIPPED
 
     @classmethod
     def setUpClass(cls):
@@ -104,7 +107,6 @@ class Life(EtcdCase):
         run = self.lab.start("imagegen deploy etcd --reboot needed --yes")
         for node in ("node02", "node03"):
             run.until(f"{node}: reboots")
-            self.lab.boot_when_down(node)
         run.end()
         self.assertEqual([self.lab.state(node)["bootId"] in before for node in NODES], [True, False, False])
 
@@ -148,10 +150,8 @@ class Life(EtcdCase):
 class Members(EtcdCase):
     def test_a_node_is_replaced_then_one_is_added_and_removed(self):
         lab = self.lab
-        lab.hosts("off", "node02")
-        lab.hosts("wipe", "node02")
+        lab.hosts("down", "node02")
         lab.add("node02", SECOND)
-        lab.hosts("boot", "node02")
         lab.run("ip neighbour flush all")
         lab.on("node02", "hostname vps-4711")
         said = lab.deploy(f"--pin node02={lab.fingerprint('node02')}", 1)
@@ -164,7 +164,6 @@ class Members(EtcdCase):
         self.assertEqual(self.etcd.members(SECOND), list(NODES))
 
         lab.add("node04", "10.77.0.14")
-        lab.hosts("boot", "node04")
         shutil.copy(lab.profiles / "nodes/node03.yaml", lab.profiles / "nodes/node04.yaml")
         lab.run("sed -i 's/03/04/; s/\\.13/.14/' profiles/etcd/nodes/node04.yaml")
         lab.edit("fleet.yaml", "node03]", "node03, node04]")
@@ -185,7 +184,7 @@ class Members(EtcdCase):
         lab.edit("fleet.yaml", "node03, node04]", "node03]")
         lab.hosts("off", "node04")
         self.assertIn("will still count 4 voters", lab.run("imagegen deploy etcd --remove node04"))
-        lab.hosts("boot", "node04")
+        lab.hosts("on", "node04")
         lab.deploy("--remove node04")
         (lab.profiles / "nodes/node04.yaml").unlink()
         lab.release()

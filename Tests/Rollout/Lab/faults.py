@@ -273,7 +273,7 @@ class Node(FaultCase):
         self.finish(self.refused("RO009", "config.json"), "--skip ND041")
 
     def test_21_an_installation_by_hand_was_killed(self):
-        self.lab.run("imagegen build etcd; cp out/etcd/node02/bundle/*.tar /proc/$(cat $LAB/node02.pid)/root/root/new.tar")
+        self.lab.run(f"imagegen build etcd; cp out/etcd/node02/bundle/*.tar {self.lab.hosts.root('node02')}/root/new.tar")
         killer = '#!/bin/sh\n/bin/systemctl "$@" || exit\n[ "$1" != stop ] || { rm $0; kill -9 $PPID; }\n'
         self.lab.on("node02", """cat >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl
             ! imagegen-install install new.tar --skip ND035""", text=killer)
@@ -341,7 +341,7 @@ unit: {{Service: {{ExecStartPost: "+/bin/sh -c '{start}'", ExecStopPost: "+/bin/
         self.addCleanup(self.lab.edit, "roles/server.yaml", "saboteur, ", "")
 
     def test_25_the_release_takes_away_the_network(self):
-        self.locks_out("ip link set eth0 down", "ip link set eth0 up")
+        self.locks_out("ip link set eth0 down", "ip link set eth0 up; ip route replace default via 10.77.0.1")
 
     def test_25_the_release_closes_the_firewall(self):
         self.lab.on("node02", "cat >/run/closed.nft",

@@ -7,6 +7,7 @@ import signal
 import time
 
 import nixos_hosts
+from hosts import EQUIPPED
 from lab import HERE, NODES, LabCase
 from witness import PlainEtcd, Witness
 
@@ -25,7 +26,7 @@ SECRET = "a-secret-beside-the-flake"
 class FlakeCase(LabCase):
     """Three machines that run the flake already."""
 
-    fleet = "prod"
+    fleet, packages = "prod", EQUIPPED
 
     @classmethod
     def setUpClass(cls) -> None:
@@ -35,7 +36,7 @@ class FlakeCase(LabCase):
         nixos_hosts.provide_nix(lab)
         # Of the example only etcd's program is used, and imagegen has no installer beside it.
         for node in NODES:
-            lab.run(f"cp profiles/prod/payloads/etcd /proc/$(cat $LAB/{node}.pid)/root/opt")
+            lab.run(f"cp profiles/prod/payloads/etcd {lab.hosts.root(node)}/opt")
         lab.program("imagegen", 'exec "$LAB/alone/imagegen" "$@"')
         lab.run(f"""install -D "$IMAGEGEN" $LAB/alone/imagegen; rm -r profiles
             cp -r '{HERE}/nixpkgs' $LAB; cp '{HERE}'/own-flake/* .; sed -i "s|NIXPKGS|path:$LAB/nixpkgs|" flake.nix

@@ -5,6 +5,7 @@ import json
 
 import etcd
 import nixos
+from hosts import EQUIPPED
 from lab import HERE, NODES, LabCase, eventually
 from leaks import LeakWatch
 from plans import WITHIN
@@ -303,6 +304,7 @@ class NixOS(Checkouts):
     """An etcd cluster with a password. The tests follow each other."""
 
     delivered = "/etc/nixos/secrets"
+    packages = EQUIPPED
 
     @classmethod
     def setUpClass(cls):
@@ -341,6 +343,8 @@ class NixOS(Checkouts):
 
 
 class Authorities(Checkouts):
+    packages = EQUIPPED
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()

@@ -166,7 +166,7 @@ class InUse(TeamCase):
         self.lab.edit("fleet.yaml", "defaults:", "groups: {app: {service: app, voters: [node01, node02, node03]}}\ndefaults:\n  mode: bootstrap")
         self.lab.pin()
         for node in NODES:  # As the runbook of f6bdaba does it.
-            self.lab.run(f"""root=/proc/$(cat $LAB/{node}.pid)/root; cd out/shop/{node}
+            self.lab.run(f"""root={self.lab.hosts.root(node)}; cd out/shop/{node}
                 cp -r files/. extra-files/. $root; cp -r units/. $root/etc/systemd/system""")
             self.lab.on(node, "systemctl daemon-reload; systemctl enable --now app")
         said = self.lab.run("imagegen deploy shop --skip ND040 --format json 2>/dev/null", None)

@@ -1,7 +1,6 @@
-"""Hosts with their own systemd and sshd, and an operator with a project directory. scripts/rollout sets the variables."""
+"""Hosts of `imagegen lab`, and an operator with a project directory. scripts/rollout sets $IMAGEGEN."""
 
 import atexit
-import concurrent.futures
 import ctypes
 import json
 import os
@@ -14,6 +13,8 @@ import sys
 import tempfile
 import time
 import unittest
+
+from hosts import BARE, Hosts
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
@@ -76,8 +77,8 @@ class Lab:
     # A pattern in a service, and what a release makes of it.
     restarting = r"\ndescription: .*", "\ndescription: release {}"
 
-    def __init__(self, example, nodes, cleanup, fleet=None):
-        self.fleet, self.nodes, self.sequence = fleet or example.name, {}, 1
+    def __init__(self, example, nodes, cleanup, fleet=None, packages=BARE):
+        self.fleet, self.nodes, self.sequence = fleet or example.name, dict(nodes), 1
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="rollout.", dir="/tmp"))
         cleanup(subprocess.run, ["rm", "-rf", "--one-file-system", self.directory])
         self.project = self.directory / "project"
@@ -92,18 +93,17 @@ class Lab:
         self.commands = []
         if (self.profiles / "fetch-program").exists():
             self.run(f"{self.profiles}/fetch-program")
-        # ssh takes the key from an agent, so nothing of this account's own is touched.
-        cleanup(Command(self, 'exec ssh-agent -D -a "$SSH_AUTH_SOCK"').until("Agent pid").kill)
-        self.run('ssh-keygen -q -t ed25519 -N "" -f "$LAB/operator" && ssh-add -q "$LAB/operator"')
+        self.hosts = Hosts(self.directory / "hosts", packages)
         cleanup(self.hosts, "down")
         cleanup(self.end_commands)
-        self.hosts("up")
+        network = self.hosts.add(nodes)
         cleanup(self.enter, os.open("/proc/self/ns/net", os.O_RDONLY))
-        self.enter(os.open(f"/proc/{int((self.directory / 'keeper.pid').read_text())}/ns/net", os.O_RDONLY))
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            for node, address in dict(nodes).items():
-                self.add(node, address)
-            list(pool.map(lambda node: self.hosts("boot", node), nodes))
+        self.enter(os.open(f"/proc/{network}/ns/net", os.O_RDONLY))
+        # The lab has routes only to the addresses that its hosts start with, and tests use others too.
+        self.run("ip address add 10.77.0.1/24 dev br0")
+        # ssh takes the key from an agent, so nothing of this account's own is touched.
+        cleanup(Command(self, 'exec ssh-agent -D -a "$SSH_AUTH_SOCK"').until("Agent pid").kill)
+        self.run(f'cp {self.hosts.key} "$LAB/operator"; cp {self.hosts.key}.pub "$LAB/operator.pub"; ssh-add -q "$LAB/operator"')
 
     @staticmethod
     def enter(network):
@@ -112,35 +112,17 @@ class Lab:
 
     # The hosts
 
-    def hosts(self, *words, check=True, text=""):
-        result = subprocess.run([HERE / "hosts", *words], env=self.environment, input=text, capture_output=True, text=True,
-                                errors="replace", check=False)
-        assert not check or result.returncode == 0, f"{words}: {result.stdout}{result.stderr}"
-        return result.stdout.strip()
-
     def add(self, node, address):
         self.nodes[node] = address
-        self.hosts("add", node, address)
+        self.hosts.add({node: address})
 
     def on(self, node, script, **how):
         """Runs a script as at the node's console."""
-        return self.hosts("in", node, script, **how)
+        return self.hosts("exec", "--on", node, "--", "bash", "-c", script, **how)
 
-    def power_cycle(self, node):
-        self.hosts("off", node)
-        self.hosts("boot", node)
-
-    def process(self, node):
-        return int((self.directory / f"{node}.pid").read_text())
-
-    def is_up(self, node):
-        """Without entering the host: its shutdown stops all processes for a moment, and nsenter would stay stopped."""
-        return pathlib.Path(f"/proc/{self.process(node)}").exists()
-
-    def boot_when_down(self, node):
-        """A host that reboots ends, as a container does."""
-        eventually(lambda: not self.is_up(node))
-        self.power_cycle(node)
+    def power_cycle(self, *nodes):
+        self.hosts("off", *nodes)
+        self.hosts("on", *nodes)
 
     def fingerprint(self, node):
         return self.on(node, "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub").split()[1]
@@ -225,10 +207,11 @@ class LabCase(unittest.TestCase):
 
     example, nodes = "profiles/examples/clusters/etcd", NODES
     fleet = None  # Default: the name of the example's directory.
+    packages = BARE
 
     @classmethod
     def setUpClass(cls):
         # unittest skips its cleanups when it is interrupted, and the hosts would keep running.
         atexit.register(cls.doClassCleanups)
         signal.signal(signal.SIGTERM, signal.default_int_handler)
-        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet)
+        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet, cls.packages)

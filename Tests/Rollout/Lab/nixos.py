@@ -10,7 +10,7 @@ def install(lab):
     """The generated systems, with the files that nixos-anywhere would bring."""
     lab.run(f"imagegen secrets {lab.fleet} && imagegen build {lab.fleet}")
     for node in lab.nodes:
-        lab.run(f"cp -r out/{lab.fleet}/{node}/extra-files/. /proc/$(cat $LAB/{node}.pid)/root")
+        lab.run(f"cp -r out/{lab.fleet}/{node}/extra-files/. {lab.hosts.root(node)}")
     nixos_hosts.install(lab, f"out/{lab.fleet}/flake")
 
 

@@ -1,8 +1,4 @@
-"""Makes NixOS machines of the lab's hosts, with the real Nix and the stand-ins in nixpkgs/."""
-
-import concurrent.futures
-import contextlib
-import threading
+"""Makes NixOS machines of the lab's hosts (`hosts.EQUIPPED`), with the real Nix and the stand-ins in nixpkgs/."""
 
 from lab import HERE
 
@@ -21,17 +17,16 @@ def install(lab, flake, nodes=None):
     for node in nodes:
         toplevel = f".#nixosConfigurations.{node}.config.system.build.toplevel"
         system = lab.run(f"""cd {flake}; {NIX} build --no-link {toplevel}; system=$({NIX} eval --raw {toplevel})
-            nix-store --store $LAB/nix --export $(nix-store --store $LAB/nix -qR $system) >/proc/$(cat $LAB/{node}.pid)/root/tmp/system
+            nix-store --store $LAB/nix --export $(nix-store --store $LAB/nix -qR $system) >{lab.hosts.root(node)}/tmp/system
             echo $system""").split()[-1]
-        lab.on(node, f"""set -e; cat >/boot/start; chmod +x /boot/start; rm -f /boot/vmlinuz-* /run/reboot-required
+        lab.on(node, f"""set -e; rm /sbin/init; cat >/sbin/init; chmod +x /sbin/init
             touch /etc/NIXOS; rm /etc/os-release; echo 'ID=nixos' >/etc/os-release
             mkdir -p /etc/nix /usr/local/lib/systemd; printf 'substituters =\\nbuild-users-group =\\n' >/etc/nix/nix.conf
             cp -a /etc/systemd/system /usr/local/lib/systemd; rm -r /etc/systemd/system
             nix-store --import </tmp/system; nix-env -p {PROFILE} --set {system}; {system}/bin/switch-to-configuration boot""",
                text=(HERE / "nixpkgs/boot").read_text())
         put_boot_on(lab, node, "part ext4")
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        list(pool.map(lab.power_cycle, nodes))
+    lab.power_cycle(*nodes)
 
 
 def put_boot_on(lab, node, device):
@@ -46,23 +41,3 @@ def systems(lab):
     found = [lab.on(node, listing).split() for node in lab.nodes]
     assert all(len(set(paths)) == 1 for paths in found), found
     return [paths[0] for paths in found]
-
-
-@contextlib.contextmanager
-def firmware(lab):
-    """Meanwhile, a host that reboots starts again."""
-    ended = threading.Event()
-
-    def watch(node):
-        while not ended.wait(0.5):
-            if not lab.is_up(node):
-                lab.hosts("off", node)
-                lab.hosts("boot", node, check=False)
-
-    with concurrent.futures.ThreadPoolExecutor(len(lab.nodes)) as pool:
-        watches = pool.map(watch, lab.nodes)
-        try:
-            yield
-        finally:
-            ended.set()
-        list(watches)

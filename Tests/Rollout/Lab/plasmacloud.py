@@ -1,10 +1,11 @@
 """The services of the example fleet plasmacloud, with their stand-ins, on Debian hosts."""
 
+from hosts import EQUIPPED
 from lab import NODES, LabCase
 
 
 class Runbook(LabCase):
-    example = "profiles/plasmacloud"
+    example, packages = "profiles/plasmacloud", EQUIPPED
 
     def test_every_command_of_the_runbook_works_and_a_member_leaves(self):
         lab = self.lab

@@ -42,7 +42,7 @@ class OneHost(LabCase):
 
     def installer(self, verb, options="", check=True):
         """Builds, brings bundle and secrets to the node, and runs the installer there."""
-        self.lab.run(f"""imagegen build {NODE}; to=/proc/$(cat $LAB/{NODE}.pid)/root/root/new
+        self.lab.run(f"""imagegen build {NODE}; to={self.lab.hosts.root(NODE)}/root/new
             rm -rf $to; mkdir -p $to/extra-files; cp -a out/*/{NODE}/{{bundle,extra-files}} $to 2>/dev/null || :""")
         return self.again(verb, options, check)
 

@@ -6,6 +6,7 @@ import re
 import shlex
 import signal
 
+from hosts import EQUIPPED
 from lab import LabCase, eventually, figure
 
 FIRST, SECOND = "10.77.0.11", "10.77.0.12"
@@ -56,9 +57,7 @@ class SiteCase(LabCase):
         return said
 
     def limit_with_ufw(self, node):
-        self.lab.run(f'cd "$PACKAGES/etc"; cp -r --parents ufw default/ufw /proc/$(cat $LAB/{node}.pid)/root/etc')
-        self.lab.on(node, """set -e; cp /usr/share/ufw/{ufw.conf,iptables/*.rules} /etc/ufw
-            for name in ip{,6}tables{,-restore,-save}; do ln -sf xtables-nft-multi /usr/sbin/$name; done
+        self.lab.on(node, """set -e
             sed -i '/^IPT_SYSCTL/d; s/^IPT_MODULES=.*/IPT_MODULES=/; s/^IPV6=.*/IPV6=no/' /etc/default/ufw
             ufw logging off; ufw limit 22/tcp; ufw --force enable""")
         self.addCleanup(self.lab.on, node, "ufw disable")
@@ -68,6 +67,8 @@ class SiteCase(LabCase):
 
 
 class RateLimit(SiteCase):
+    packages = EQUIPPED
+
     def test_pinning_and_a_rollout_with_a_slow_start_pass_ufw_limit(self):
         lab = self.lab
         self.limit_with_ufw("node01")
@@ -88,7 +89,7 @@ class RateLimit(SiteCase):
 
 
 class LimitedJumpHost(SiteCase):
-    nodes = WITH_BASTION
+    nodes, packages = WITH_BASTION, EQUIPPED
 
     def test_commands_in_a_row_wait_for_its_ufw_limit(self):
         self.lab.run(f"ssh-keyscan {SECOND} >~/.ssh/known_hosts")
@@ -100,6 +101,8 @@ class LimitedJumpHost(SiteCase):
 
 
 class Accounts(SiteCase):
+    packages = EQUIPPED
+
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
@@ -201,7 +204,7 @@ class Settings(SiteCase):
     def test_any_type_of_key_is_pinned_and_the_operators_own_is_offered(self):
         lab = self.lab
         lab.on("node01", "ssh-keygen -A")
-        self.sshd("node01", r"s/\(HostKey.*\)ed25519_key/\1ecdsa_key\n\1rsa_key/")
+        self.sshd("node01", r"1i HostKey /etc/ssh/ssh_host_ecdsa_key\nHostKey /etc/ssh/ssh_host_rsa_key")
         ecdsa, rsa = (lab.on("node01", f"ssh-keygen -lf /etc/ssh/ssh_host_{kind}_key").split()[1] for kind in ("ecdsa", "rsa"))
         # Nothing in the operator's configuration takes the place of a pin.
         self.configure(user=f"KnownHostsCommand /bin/sh -c 'ssh-keyscan {FIRST} | sed s/^{FIRST}/node01/'\nStrictHostKeyChecking no\n")

@@ -1,11 +1,12 @@
 """The example fleet unibus on a real NATS cluster: from a single node to three replicas, through faults, and back."""
 
 import hashlib
-import os
 import re
 import shutil
+import subprocess
 
-from lab import LabCase, eventually, figure
+from hosts import EQUIPPED
+from lab import ROOT, LabCase, eventually, figure
 from leaks import LeakWatch
 from witness import JetStream, Witness, works
 
@@ -13,13 +14,20 @@ NODES = {"magnus": "10.77.0.11", "homer": "10.77.0.12", "datardos": "10.77.0.13"
 MAGNUS, HOMER, DATARDOS = NODES.values()
 STREAMS = [f"KV_UNIBUS_{name}" for name in ("users", "rooms", "members", "room_keys", "rooms_by_member", "nonces")]
 STREAMS.append("OBJ_UNIBUS_blobs")
+NATS = ROOT / ".build/rollout-nats"
 SERVICE = "services/membershipd.yaml"
 USER = f"--sign-pub {'ab' * 32} --handle"
 SQLITE = "setpriv --reuid unibus /opt/unibus/membershipd user {} --db /opt/unibus/local_files/unibus.db"
 
 
 class Story(LabCase):
-    example, nodes = "profiles/unibus", NODES
+    example, nodes, packages = "profiles/unibus", NODES, EQUIPPED
+
+    @classmethod
+    def setUpClass(cls):
+        # Before the lab, whose network has no way out.
+        subprocess.run([ROOT / "scripts/unpack", NATS, "nats-server"], check=True)
+        super().setUpClass()
 
     def test_story(self):
         leaks = LeakWatch(self.lab)
@@ -35,7 +43,7 @@ class Story(LabCase):
         for node, address in NODES.items():
             lab.edit(f"nodes/{node}.yaml", r"(?s)addresses:.*", f"addresses: {{public: {address}}}\naccess: {{ssh: {address}}}\n")
         server = lab.profiles / "payloads/nats-server"
-        shutil.copy(f"{os.environ['PACKAGES']}/usr/sbin/nats-server", server)
+        shutil.copy(NATS / "usr/sbin/nats-server", server)
         digest = hashlib.sha256(server.read_bytes()).hexdigest()
         lab.edit(SERVICE, "\nprogram:", f"\nprogram:\n  nats: {{payload: payloads/nats-server, sha256: {digest}, path: /opt/unibus/nats-server}}")
         lab.pin()
@@ -103,8 +111,7 @@ class Story(LabCase):
         self.assertEqual(witness.lost(DATARDOS), set())
         self.lab.hosts("off", "datardos")
         self.assertFalse(works(self.client.put, HOMER, 2, 10), "without a majority, a write is refused")
-        for node in ("magnus", "datardos"):
-            self.lab.hosts("boot", node)
+        self.lab.hosts("on", "magnus", "datardos")
         self.lab.wait_until_well()
         self.assertEqual(witness.lost(MAGNUS), set())
 

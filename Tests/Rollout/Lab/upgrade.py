@@ -28,7 +28,7 @@ class Former(etcd.EtcdCase):
         # That installer reads only the manifests of its own version.
         cls.lab.run(f"rm -r out; {programs('79f002d6', 'imagegen')}/imagegen build --all")
         for node in NODES:
-            cls.lab.run(f"""root=/proc/$(cat $LAB/{node}.pid)/root
+            cls.lab.run(f"""root={cls.lab.hosts.root(node)}
                 cp -a out/etcd/{node}/{{bundle,extra-files}} $root/root; cp "{installer}" $root/usr/local/bin
                 install -D -m 644 -t $root/etc/imagegen/keys.d secrets/etcd/keys/release.pub""")
             cls.lab.on(node, "imagegen-install install /root/bundle/*.tar --secrets /root/extra-files --no-start"

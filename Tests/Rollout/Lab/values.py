@@ -5,6 +5,7 @@ import json
 import urllib.parse
 
 import nixos_hosts
+from hosts import EQUIPPED
 from lab import NODES, LabCase, eventually
 
 NODE = "node01"
@@ -132,13 +133,15 @@ class Debian(ValuesCase):
 class NixOS(ValuesCase):
     """With the stand-ins of nixos_hosts.py, and one for nixos-anywhere that copies the files it is given."""
 
+    packages = EQUIPPED
+
     def install(self):
         lab = self.lab
         lab.on(NODE, """rm /etc/os-release; printf 'ID=nixos\\nVARIANT_ID=installer\\n' >/etc/os-release
             rm -f /usr/bin/lsblk; printf '#!/bin/sh\\necho one\\n' >/usr/bin/lsblk; chmod +x /usr/bin/lsblk""")
         lab.program("nixos-anywhere", f"""set -e; while [ "$1" != --extra-files ]; do shift; done
             echo "$2" >$LAB/lent; cp -a "$2/." $LAB/extra-files; cp "$5" $LAB/passphrase
-            cp -r "$2/." /proc/$(cat $LAB/{NODE}.pid)/root""")
+            cp -r "$2/." {lab.hosts.root(NODE)}""")
         lab.run(f'umask 077; "$IMAGEGEN" deploy {NODE} --install --yes --wipe one --pin {NODE}={lab.fingerprint(NODE)}')
         self.assertEqual((lab.directory / "passphrase").read_text(), self.password + "\n")
         lab.run(f"""[ ! -e "$(dirname "$(cat $LAB/lent)")" ]; imagegen build bare --extra-files --out $LAB/plain

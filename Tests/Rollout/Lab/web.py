@@ -157,7 +157,7 @@ class Causes(ShopCase):
         cls.lab.pin()
 
     def test_1_the_plan_for_a_bare_machine_has_its_refusals_and_leaves_nothing(self):
-        self.lab.on("web1", "mount -o remount,noexec /run; mount -o remount,noexec /tmp; mv /usr/sbin/nft /root")
+        self.lab.on("web1", "mount -o remount,noexec /run; mount -t tmpfs -o noexec none /tmp; mv /usr/sbin/nft /root")
         self.addCleanup(self.lab.on, "web1", "mv /root/nft /usr/sbin")
         self.assertRegex(self.lab.run("imagegen deploy shop", 1), r"ND012: .*nft.*\n.*help: install the package")
         self.assertEqual(self.lab.on("web1", "find /run /tmp /var/tmp /var/lib /usr/local/bin /etc -maxdepth 1 -name '*imagegen*'"), "")
@@ -198,7 +198,7 @@ class Causes(ShopCase):
             self.assertEqual(self.lab.on("web1", f"head -c 2 {path}") == "#!", stays)
 
     def test_7_a_new_kernel_of_the_same_flavour_needs_a_reboot(self):
-        self.lab.on("web1", "cat >/usr/local/bin/uname; chmod +x /usr/local/bin/uname; rm -f /boot/vmlinuz-*", text="""#!/bin/sh
+        self.lab.on("web1", "cat >/usr/local/bin/uname; chmod +x /usr/local/bin/uname", text="""#!/bin/sh
             case $1 in -r) echo 6.1.0-9-amd64 ;; -v) echo '#1 SMP Debian 6.1.27-1' ;; *) exec /bin/uname "$@" ;; esac""")
         self.addCleanup(self.lab.on, "web1", "rm /usr/local/bin/uname")
         for name, build, is_due in (("6.1.0-9-amd64", "6.1.27-1", False), ("6.1.0-10-cloud-amd64", "6.1.38-1", False),

@@ -1,0 +1,43 @@
+"""The hosts of `imagegen lab`, as machines that the fleet under test knows nothing of."""
+
+import json
+import os
+import pathlib
+import subprocess
+
+# The packages of a system. Each system takes a minute to make, so the tests that need more than a bare one share the second.
+BARE = ()
+EQUIPPED = ("curl", "fish", "grub-common", "nix-bin", "tcsh", "ufw")
+NETWORK = "10.77.0.0/24"
+
+
+class Hosts:
+    """Their own fleet has only names and addresses. So the operator makes secrets and pins keys as for real servers."""
+
+    def __init__(self, directory: pathlib.Path, packages: tuple[str, ...]) -> None:
+        self.directory, self.nodes = directory, directory / "profiles/hosts/nodes"
+        self.key = directory / "out/.lab/ssh/lab_key"
+        self.nodes.mkdir(parents=True)
+        (self.nodes.parent / "fleet.yaml").write_text(json.dumps({
+            "fleet": {"schema": 1, "name": "hosts"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
+            "networks": {"lan": {"cidr": NETWORK, "names": "hosts-file"}},
+            "defaults": {"target": {"distribution": "debian", "version": "12"}, "packages": packages}}))
+
+    def __call__(self, *words: str, check: bool = True, text: str = "") -> str:
+        """Runs a verb of `imagegen lab`. $HOSTS_IMAGEGEN is for an $IMAGEGEN that is too old to have one."""
+        program = os.environ.get("HOSTS_IMAGEGEN") or os.environ["IMAGEGEN"]
+        result = subprocess.run([program, "lab", *words], cwd=self.directory, input=text, capture_output=True, text=True,
+                                errors="replace", check=False)
+        assert not check or result.returncode == 0, f"{words}: {result.stdout}{result.stderr}"
+        return result.stdout.strip()
+
+    def add(self, addresses: dict[str, str]) -> int:
+        """Starts new hosts, and returns the process that holds their network."""
+        for node, address in addresses.items():
+            (self.nodes / f"{node}.yaml").write_text(json.dumps({"node": node, "addresses": {"lan": address}}))
+        return json.loads(self("up", *addresses, "--format", "json"))["process"]
+
+    def root(self, node: str) -> str:
+        """Where this machine sees the files of a host, until that boots again."""
+        hosts = json.loads(self("on", node, "--format", "json"))["hosts"]
+        return next(f"/proc/{host['process']}/root" for host in hosts if host["name"] == node)
