@@ -184,8 +184,10 @@ class Causes(ShopCase):
         self.lab.edit("fleet.yaml", r"sequence: \d+", "sequence: 1")
         self.addCleanup(self.lab.next_version)
         said = self.lab.deploy(status=1)
-        self.assertRegex(said, r"ND003.*\n.*help: increase release.sequence")
-        self.assertNotIn("--allow-downgrade", said)
+        self.assertRegex(said, r"ND003.*\n.*help: pull the latest profiles or increase release.sequence")
+        # The installer's option of that name takes a number, and that of deploy takes none.
+        self.assertEqual(re.findall(r"--allow-downgrade.", said), ["--allow-downgrade`"])
+        self.assertRegex(said, r"`imagegen deploy [^`]*--allow-downgrade`")
 
     def test_6_a_newer_installer_stays_and_another_build_of_this_version_is_replaced(self):
         path = "/usr/local/bin/imagegen-install"
