@@ -325,7 +325,7 @@ class NixOS(Checkouts):
         self.lab.run("cp -a secrets ../other")
         before, old = self.host_keys(), self.replace("token")
         self.lab.release()
-        self.assertRegex(self.lab.deploy(self.pins()), rf"node02 {WITHIN} replaces token\s+keeps its own host key")
+        self.assertRegex(self.lab.deploy(self.pins()), rf"node02 {WITHIN}replaces token\s+keeps its own host key")
         self.assertEqual(self.host_keys(), before)
         self.assertIn("nothing to do", self.lab.deploy())
         self.assertIn("RO051", self.other(f"imagegen deploy etcd --secrets-only --yes {self.pins()}", 1))
