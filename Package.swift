@@ -122,7 +122,9 @@ let package = Package(
       name: "CLibYAML", path: "Sources/Fleet/CLibYAML",
       providers: [.apt(["libyaml-dev"])]),
     module("Fleet/FleetModel", ["Diagnostics", "Digests"]),
-    module("Fleet/Profiles", ["Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "YAMLSources"]),
+    module(
+      "Fleet/Profiles",
+      ["Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SystemdUnits", "YAMLSources"]),
     module("Fleet/FleetRules", ["Diagnostics", "FleetModel"]),
     module("Fleet/BringUp", ["Diagnostics", "FleetModel"]),
     module("Fleet/Age", ["CAge", "Encodings"]),
@@ -205,7 +207,8 @@ let package = Package(
     module(
       "Output/NodeFiles",
       [
-        "Artifacts", "BundleEmission", "Bundles", "Diagnostics", "Encodings", "FleetModel", "NodeUnits",
+        "Artifacts", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel",
+        "NodeUnits",
         "SecretStore",
         "SystemdUnits",
       ]),
@@ -246,7 +249,9 @@ let package = Package(
       name: "CSodium", path: "Sources/Node/CSodium",
       providers: [.apt(["libsodium-dev"])]),
     module("Node/BundleReading", ["Bundles", "Compression", "Digests", "InstallerCalls"]),
-    module("Node/Installer", ["BundleReading", "Bundles", "Digests", "Encodings", "InstallerCalls"]),
+    module(
+      "Node/Installer", ["BundleReading", "Bundles", "Digests", "Encodings", "InstallerCalls"],
+      resources: true),
     module("Node/InstallerCalls", ["CInstallerCalls"]),
     .target(
       name: "CInstallerCalls", path: "Sources/Node/CInstallerCalls",
@@ -260,8 +265,9 @@ let package = Package(
     .executableTarget(
       name: "imagegen-install",
       dependencies: ["CInstallerCalls", "CInstallerStart", "CSHA256", "CSodium", "CZstd"],
-      path: "Sources/Node/imagegen-install", swiftSettings: strictInstaller,
-      linkerSettings: [.unsafeFlags(staticLink, release)]),
+      path: "Sources/Node/imagegen-install", exclude: ["Resources", "modules/Installer/Resources"],
+      swiftSettings: strictInstaller, linkerSettings: [.unsafeFlags(staticLink, release)],
+      plugins: ["Resources"]),
 
     // Rollout: releases on running nodes
     module("Rollout/RolloutPlanning", ["Diagnostics", "FleetModel"]),
@@ -279,7 +285,8 @@ let package = Package(
     module(
       "Rehearsal/Labs",
       [
-        "Artifacts", "BootImages", "BootRoots", "BundleEmission", "Diagnostics", "Digests", "Encodings",
+        "Artifacts", "BootImages", "BootRoots", "BundleEmission", "Bundles", "Diagnostics", "Digests",
+        "Encodings",
         "FleetModel", "Host", "NetbootCheck", "NetbootEmission", "NetbootPublishing", "NodeUnits", "Pipeline",
         "Profiles", "SecretKeeping", "SecretStore",
       ], resources: true),

@@ -43,8 +43,10 @@ public struct BundleManifest: Sendable {
     case configuration = "config"
     /// Variables of a unit.
     case environment = "env"
-    /// What comes with a program, and which the node does not judge.
+    /// What comes with a program, or is for one of a package: the node does not judge it.
     case data
+    /// A source of apt, with its key.
+    case repository
   }
 
   /// How a blob holds its file.
@@ -150,6 +152,10 @@ public struct BundleManifest: Sendable {
     public var live: Probe?
     /// May need a quorum.
     public var ready: Probe?
+    /// Holds on the one node that leads.
+    public var leader: Probe?
+    /// Whether it is the distribution's, for which the release has a drop-in.
+    public var isExisting: Bool = false
     /// `nil` in manifests of imagegen 0.1.0.
     public var conduct: Conduct?
 
@@ -371,6 +377,7 @@ public struct BundleManifest: Sendable {
   public var mounts: [Mount] = []
   /// In any order.
   public var attestations: [Attestation] = []
+  public var host: HostChanges = HostChanges()
 
   /// Makes a manifest of nothing.
   public init(

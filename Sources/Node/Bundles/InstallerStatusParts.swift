@@ -88,6 +88,8 @@ extension InstallerStatus {
     public var reason: String?
     /// When it became active.
     public var since: String?
+    /// Whether this node is its leader; `nil` for a service without such a check.
+    public var leads: Bool?
 
     public init(unit: String, isLive: Bool, isReady: Bool, reason: String? = nil, since: String? = nil) {
       (self.unit, self.isLive, self.isReady, self.reason) = (unit, isLive, isReady, reason)
@@ -98,6 +100,7 @@ extension InstallerStatus {
       .object([
         "unit": .string(unit), "live": .bool(isLive), "ready": .bool(isReady),
         "reason": reason.map { .string($0) }, "since": since.map { .string($0) },
+        "leads": leads.map { .bool($0) },
       ])
     }
 
@@ -105,6 +108,7 @@ extension InstallerStatus {
       self.init(
         unit: json.text("unit"), isLive: json["live"] == .bool(true), isReady: json["ready"] == .bool(true),
         reason: json["reason"]?.text, since: json["since"]?.text)
+      leads = json["leads"].map { $0 == .bool(true) }
     }
   }
 

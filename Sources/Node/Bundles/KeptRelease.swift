@@ -16,6 +16,8 @@ public struct KeptRelease: Hashable, Sendable {
   public var replacedSecrets: [String] = []
   /// Paths of secrets that it needs and the active release does not have. They return as the node last had them.
   public var restoredSecrets: [String] = []
+  /// One-way tasks that have run since.
+  public var oneWayTasks: [String] = []
   /// Why the node would refuse to return to it.
   public var problem: String?
 
@@ -29,12 +31,15 @@ public struct KeptRelease: Hashable, Sendable {
       "content": .string(content), "restart": .strings(plan.restarts), "reload": .strings(plan.reloads),
       "stop": .strings(plan.stops), "replacedSecrets": .strings(replacedSecrets),
       "restoredSecrets": .strings(restoredSecrets), "problem": problem.map { .string($0) },
+      "oneWayTasks": ReleasePlan.list(oneWayTasks), "stayingPackages": ReleasePlan.list(plan.stayingPackages),
+      "stayingSettings": ReleasePlan.list(plan.stayingSettings), "granted": ReleasePlan.list(plan.granted),
+      "revoked": ReleasePlan.list(plan.revoked),
     ])
   }
 
   public init(_ json: JSONValue) {
     (id, version, sequence) = (json.text("release"), json.text("version"), json.number("sequence"))
-    content = json.text("content")
+    (content, oneWayTasks) = (json.text("content"), json.texts("oneWayTasks"))
     (replacedSecrets, restoredSecrets) = (json.texts("replacedSecrets"), json.texts("restoredSecrets"))
     (plan, problem) = (ReleasePlan(json) ?? ReleasePlan(), json["problem"]?.text)
   }

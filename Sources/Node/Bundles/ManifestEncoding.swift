@@ -11,7 +11,11 @@ extension BundleManifest {
     // Only the names of files may have more than ASCII.
     var others = self
     others.files.removeAll { !Self.isPlain($0.path) }
-    for index in units.indices { others.units[index].conduct?.reads.removeAll { !Self.isPlain($0) } }
+    others.host.madeFiles.removeAll { !Self.isPlain($0) }
+    for index in units.indices {
+      others.units[index].conduct?.reads.removeAll { !Self.isPlain($0) }
+      others.units[index].conduct?.reloads?.removeAll { !Self.isPlain($0) }
+    }
     guard
       (others.files.count == files.count ? bytes : others.json.compact).allSatisfy({ (32...126).contains($0) }
       )
@@ -44,6 +48,7 @@ extension BundleManifest {
       "files": .array(ordered(files) { $0.path }.map { $0.json }),
       "secrets": .array(ordered(secrets) { $0.path }.map { $0.json }),
       "units": .array(ordered(units) { $0.name }.map { $0.json }),
+      "host": host.json,
       "activation": .object(["mode": .string(formsQuorum ? "quorum-forming" : "rolling")]),
       "attest": .array(ordered(attestations) { $0.name }.map { $0.json }),
       "builder": .object(["tool": .string("imagegen"), "version": .string(toolVersion)]),
@@ -87,7 +92,7 @@ extension BundleManifest {
 
   /// Files and secrets are checked together: a secret must not replace a file, nor lie inside one.
   private func checkPaths() throws(BundleError) {
-    let paths = files.map { $0.path } + secrets.map { $0.path }
+    let paths = files.map { $0.path } + secrets.map { $0.path } + host.madeFiles
     guard paths.count <= BundleFormat.fileLimit else { throw .fileCount(paths.count) }
     // Units and secrets are named in unit files and command lines.
     let named = secrets.map { $0.path } + paths.filter { $0.utf8.starts(with: ReleaseChange.unitFolder.utf8) }
@@ -199,8 +204,9 @@ extension BundleManifest.Unit {
     .object([
       "name": .string(name), "enable": .bool(isEnabled),
       "instances": instances.isEmpty ? nil : .strings(instances.sorted()),
-      "health": live == nil && ready == nil
-        ? nil : .object(["live": live?.json, "ready": ready?.json]),
+      "health": live == nil && ready == nil && leader == nil
+        ? nil : .object(["live": live?.json, "ready": ready?.json, "leader": leader?.json]),
+      "existing": isExisting ? .bool(true) : nil, "reloads": conduct?.reloads.map { .strings($0.sorted()) },
       "role": conduct.map { .string($0.role.rawValue) }, "reads": conduct.map { .strings($0.reads.sorted()) },
       "requires": conduct.map { .strings($0.requires.sorted()) },
       "after": conduct.map { .strings($0.after.sorted()) },

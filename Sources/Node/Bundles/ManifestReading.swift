@@ -34,6 +34,7 @@ extension BundleManifest {
       Attestation(name: try row.text("path"), digest: try row.digest("sha256"))
     }
     try readRequirements(requires)
+    if manifest.value["host"] != nil { host = try HostChanges(try manifest.object("host")) }
     guard try encoded() == bytes else { throw .notCanonical }
   }
 
@@ -108,6 +109,7 @@ extension BundleManifest {
       name: try row.text("name"), isEnabled: try row.flag("enable"),
       instances: row.value["instances"] == nil ? [] : try row.texts("instances"),
       live: try probe(health?.value["live"]), ready: try probe(health?.value["ready"]))
+    (unit.leader, unit.isExisting) = (try probe(health?.value["leader"]), row.value["existing"] != nil)
     if row.value["role"] != nil { unit.conduct = try conduct(row) }
     return unit
   }
@@ -116,6 +118,7 @@ extension BundleManifest {
     guard let role = Unit.Role(rawValue: try row.text("role")) else { throw .field("role") }
     var conduct = Unit.Conduct(role)
     conduct.reads = try row.texts("reads")
+    if row.value["reloads"] != nil { conduct.reloads = try row.texts("reloads") }
     conduct.requires = try row.texts("requires")
     conduct.after = try row.texts("after")
     // A larger number is not written again as it was, so the manifest is refused.

@@ -47,6 +47,9 @@ public enum NodeRule: String, CaseIterable, Sendable {
   case orderingCycle = "ND045"
   case memory = "ND046"
   case unconfirmed = "ND047"
+  case package = "ND048"
+  case oneWay = "ND049"
+  case unfitSecret = "ND050"
 
   /// The status that the installer ends with where the rule refuses.
   public var code: ExitCode {
@@ -57,7 +60,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .digest: .digest
     case .node, .processor, .system: .wrongNode
     case .loader, .library, .symbols, .librarySearch: .elf
-    case .command, .account, .kernel: .missingFeature
+    case .command, .account, .kernel, .package: .missingFeature
     case .bytes, .inodes, .mountOptions, .memory: .space
     case .port, .address: .port
     case .unitText, .requiredUnit, .foreignUnit, .mask, .unitProgram, .environmentFile, .variable,
@@ -67,7 +70,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .clockSource, .date: .clock
     case .peerName, .quorum, .otherSet: .peers
     case .ownFolder: .hostile
-    case .foreignFile, .edit, .missingContent, .diskLayout, .unconfirmed: .layout
+    case .foreignFile, .edit, .missingContent, .diskLayout, .unconfirmed, .oneWay, .unfitSecret: .layout
     }
   }
 
@@ -77,7 +80,8 @@ public enum NodeRule: String, CaseIterable, Sendable {
   /// beside. What says whose the bundle is, for whom, and whether it can run here at all is never passed over.
   public var isWaivable: Bool {
     switch self {
-    case .address, .clockSource, .peerName, .quorum, .otherSet, .foreignFile, .edit, .diskLayout, .memory:
+    case .address, .clockSource, .peerName, .quorum, .otherSet, .foreignFile, .edit, .diskLayout, .memory,
+      .oneWay:
       true
     default: false
     }

@@ -22,17 +22,25 @@ public struct ReleaseChange {
     newTexts: Texts = { _ in nil }
   ) {
     var touched = new.units.map { $0.name }
+    var (changed, reloading): ([String], [String]) = (new.files.map { $0.path }, [])
     if let old {
-      let changed = secrets + Self.changedFiles(old, new, oldTexts, newTexts)
-      touched = Self.units(reading: changed, Side(old), Side(new))
+      changed = secrets + Self.changedFiles(old, new, oldTexts, newTexts)
+      (touched, reloading) = Self.units(reading: changed, Side(old), Side(new))
+      // A daemon that cannot bind a new port still says that it has reloaded.
+      touched += new.units.filter { reloading.contains($0.name) && old.ports(of: $0) != new.ports(of: $0) }
+        .map { $0.name }
     }
-    let effect = UnitTable(new.units).effect(on: touched)
+    let effect = UnitTable(new.units).effect(on: touched, reloading: reloading)
+    typealias Host = BundleManifest.HostChanges
+    let system: [String] = [(Host.kernelSettings, Host.kernelUnit), (Host.sshSettings, Host.sshUnit)].filter {
+      changed.contains($0.0) && !effect.restarts.contains($0.1)
+    }.map { $0.1 }
     let staying = Set(new.units.flatMap { $0.startedNames })
     let former = Set((old?.units ?? []).flatMap { $0.startedNames })
     // One more instance of a template changes no file.
     let added = new.units.filter { $0.isEnabled && !$0.instances.isEmpty }.flatMap { $0.startedNames }
     restarts = Set(effect.restarts + added.filter { !former.contains($0) }).sorted()
-    reloads = effect.reloads
+    reloads = Set(effect.reloads + system).sorted()
     stops = former.subtracting(staying).sorted()
   }
 
@@ -67,14 +75,24 @@ public struct ReleaseChange {
     return changed + before.keys
   }
 
-  private static func units(reading paths: [String], _ old: Side, _ new: Side) -> [String] {
-    var found: [String] = []
+  private static func units(reading paths: [String], _ old: Side, _ new: Side) -> (
+    restarting: [String], reloading: [String]
+  ) {
+    var (found, reloading): ([String], [String]) = ([], [])
     for path in paths {
       if path.hasPrefix(unitFolder) {
         let first = String(path.dropFirst(unitFolder.utf8.count).prefix { $0 != "/" })
         found.append(first.hasSuffix(".d") ? String(first.dropLast(2)) : first)
       } else if old.knows(path) || new.knows(path) {
-        found += old.readers(of: path) + new.readers(of: path)
+        for unit in old.readers(of: path) + new.readers(of: path) {
+          let isGone: Bool = !new.readers(of: path).contains(unit)
+          let canReload: Bool = new.table.units.contains { $0.name == unit && $0.conduct?.reloads != nil }
+          if canReload, (isGone ? old : new).table.reloads(unit, for: path) {
+            reloading.append(unit)
+          } else {
+            found.append(unit)
+          }
+        }
       } else if path == BundleManifest.Unit.firewallRules {
         found.append(BundleManifest.Unit.firewall)
       } else if !isSystems(path) {
@@ -82,7 +100,7 @@ public struct ReleaseChange {
         found += new.table.units.filter { $0.role == .daemon || $0.role == .job }.map { $0.name }
       }
     }
-    return found
+    return (found, reloading)
   }
 
   /// What imagegen 0.1.0 wrote for the system and for first-boot steps, and not for a service.
@@ -110,6 +128,10 @@ public struct ReleaseChange {
 }
 
 extension BundleManifest {
+  fileprivate func ports(of unit: Unit) -> [String] {
+    ports.filter { $0.unit == unit.name }.map { "\($0.transport) \($0.address ?? "") \($0.number)" }.sorted()
+  }
+
   /// Whether it says which unit reads which file, as those of imagegen 0.1.0 do not.
   public var namesReaders: Bool { units.allSatisfy { $0.conduct != nil } }
 }

@@ -19,6 +19,17 @@ public struct ReleasePlan: Hashable, Sendable {
   /// Digests of the blobs of which the node has no intact copy; `nil` if its installer does not take partial bundles.
   public var missing: [String]?
 
+  /// Packages that the node has to install, and what apt would bring with them, as far as it knows already.
+  public var packages: [String] = []
+  public var dependencies: [String] = []
+  /// Packages that the release no longer has, and which stay.
+  public var stayingPackages: [String] = []
+  /// Kernel settings that it no longer has, which keep their values until the next boot.
+  public var stayingSettings: [String] = []
+  /// Keys that gain and lose access, each as `USER: FINGERPRINT COMMENT`.
+  public var granted: [String] = []
+  public var revoked: [String] = []
+
   public init() {}
 
   public var json: JSONValue {
@@ -26,8 +37,13 @@ public struct ReleasePlan: Hashable, Sendable {
       "changed": .bool(isChanged), "add": .strings(added), "change": .strings(changed),
       "remove": .strings(removed), "restart": .strings(restarts), "reload": .strings(reloads),
       "stop": .strings(stops), "bytes": .integer(bytes), "missing": missing.map { .strings($0) },
+      "packages": Self.list(packages), "dependencies": Self.list(dependencies),
+      "stayingPackages": Self.list(stayingPackages), "stayingSettings": Self.list(stayingSettings),
+      "granted": Self.list(granted), "revoked": Self.list(revoked),
     ])
   }
+
+  static func list(_ texts: [String]) -> JSONValue? { texts.isEmpty ? nil : .strings(texts) }
 
   /// `nil` for what is not a plan.
   public init?(_ json: JSONValue) {
@@ -35,6 +51,9 @@ public struct ReleasePlan: Hashable, Sendable {
     isChanged = json["changed"] == .bool(true)
     (added, changed, removed) = (json.texts("add"), json.texts("change"), json.texts("remove"))
     (restarts, reloads, stops) = (json.texts("restart"), json.texts("reload"), json.texts("stop"))
+    (packages, dependencies) = (json.texts("packages"), json.texts("dependencies"))
+    (stayingPackages, stayingSettings) = (json.texts("stayingPackages"), json.texts("stayingSettings"))
+    (granted, revoked) = (json.texts("granted"), json.texts("revoked"))
     bytes = json["bytes"]?.number ?? 0
     missing = json["missing"]?.elements == nil ? nil : json.texts("missing")
   }

@@ -9,6 +9,8 @@ extension BundleManifest.Unit {
     case step
     /// It reloads: a stopped firewall would let everyone in.
     case firewall
+    /// It stays active, and starts a job that is not enabled itself.
+    case timer
   }
 
   /// What the generator knows of a unit, so that nobody has to guess it from the unit's text.
@@ -16,6 +18,8 @@ extension BundleManifest.Unit {
     public var role: Role
     /// Its files, programs and secrets. A path that ends with a slash stands for all that the release has below it.
     public var reads: [String] = []
+    /// Those of its files that it reads again on a reload; `nil` if it cannot reload.
+    public var reloads: [String]?
     /// Unit files of the release with which systemd restarts it.
     public var requires: [String] = []
     /// Unit files of the release that it is ordered after.
@@ -29,6 +33,9 @@ extension BundleManifest.Unit {
 
     public init(_ role: Role) { self.role = role }
   }
+
+  /// The drop-in of an existing unit, relative to the directory of units.
+  public static func dropIn(of unit: String) -> String { unit + ".d/imagegen.conf" }
 
   /// The last step of every boot. It only says how the cluster was then.
   public static let clusterHealth = "cluster-health-check.service"

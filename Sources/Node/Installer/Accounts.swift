@@ -5,6 +5,7 @@ struct Accounts {
   static let fileLimit = 4 << 20
 
   private var users: [String: (user: UInt32, group: UInt32)] = [:]
+  private var homes: [String: String] = [:]
   private var groups: [String: UInt32] = [:]
 
   /// Reads both; lines that are none are passed over, as glibc does. The first of a name counts.
@@ -14,6 +15,7 @@ struct Accounts {
         continue
       }
       users[fields[0]] = (user, group)
+      homes[fields[0]] = fields[5]
     }
     for fields in Self.lines(group) where fields.count == 4 {
       guard let number = UInt32(fields[2]), groups[fields[0]] == nil else { continue }
@@ -27,6 +29,8 @@ struct Accounts {
     guard let user = users[name] else { return nil }
     return (user.user, groups[name] ?? user.group)
   }
+
+  func home(of name: String) -> String? { homes[name] }
 
   private static func lines(_ bytes: [UInt8]) -> [[String]] {
     bytes.split(separator: 10).filter { $0.first != 35 }.map { line in

@@ -1,4 +1,5 @@
 internal import BundleReading
+internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 
@@ -11,6 +12,9 @@ struct Activation {
   var timeout: Int?
   /// How long the operator wants services to stay ready, in seconds.
   var steady: Int?
+
+  /// The units that start now, if not all. The others stay unsettled, for `recover`.
+  var only: [String] = []
 
   /// Why a release is not to stay.
   struct Failure: Error {
@@ -27,7 +31,7 @@ struct Activation {
 
   /// Stops what is gone, starts what is new or changed, and waits until all of it lives. `idle`: units to start in any case.
   func run(from old: InstalledRelease?, to new: InstalledRelease, idle: [String] = []) throws(Failure) {
-    try replace(old, by: new, changed: changed(from: old, to: new), idle: idle, isWayBack: false)
+    try replace(old, by: new, changed: new.change(from: old, in: tree), idle: idle, isWayBack: false)
   }
 
   /// Has the units of the active release run that do not; says whether there were any.
@@ -38,6 +42,7 @@ struct Activation {
       try run(from: release, to: release, idle: idle)
     } else {
       try reload(without: unsettled.names, of: nil)
+      try reloadSystem(unsettled.reloads, for: nil)
       settle()
     }
     return true
@@ -48,9 +53,11 @@ struct Activation {
   /// Has the release from before run again. It is back once its services run: they were ready before, and to be ready again
   /// they may need nodes that are down.
   /// `changed`: what differs between the two, found while both were on the disk.
-  func goBack(from new: InstalledRelease, to old: InstalledRelease?, changed: [String]) throws(Failure) {
+  func goBack(from new: InstalledRelease, to old: InstalledRelease?, changed: ReleaseChange?) throws(Failure)
+  {
     if let old { return try replace(new, by: old, changed: changed, idle: [], isWayBack: true) }
-    try reload(without: new.manifest.units.flatMap { $0.startedNames }.sorted(), of: new)
+    try reload(without: (new.manifest.units.flatMap { $0.startedNames } + new.otherUnits).sorted(), of: new)
+    try reloadSystem(unsettled.reloads, for: nil)
     // What is still enabled without the release is the host's own, which the release had set aside.
     let own = new.enabled.keys.filter { path in
       (lenient { () throws(NodeFailure) in try tree.link(path) } ?? nil) != nil
@@ -84,13 +91,27 @@ struct Activation {
   // MARK: Both ways
 
   private func replace(
-    _ old: InstalledRelease?, by new: InstalledRelease, changed: [String], idle: [String], isWayBack: Bool
+    _ old: InstalledRelease?, by new: InstalledRelease, changed: ReleaseChange?, idle: [String],
+    isWayBack: Bool
   ) throws(Failure) {
     let interrupted = unsettled.names
-    let staying = Set(new.manifest.units.flatMap { $0.startedNames })
-    let gone = Set((old?.manifest.units ?? []).flatMap { $0.startedNames } + interrupted).subtracting(staying)
-    let stale = Set(changed + interrupted)
-    let all = new.units.filter { stale.contains($0.name) || idle.contains($0.name) }
+    let staying = Set(new.manifest.units.flatMap { $0.startedNames } + new.packageUnits)
+    let former = (old?.manifest.units ?? []).flatMap { $0.startedNames } + (old?.otherUnits ?? [])
+    let gone = Set(former + interrupted + new.manifest.host.masks).subtracting(staying)
+    let rereading = Set((changed?.reloads ?? []) + unsettled.reloads)
+    var stale = Set((changed?.restarts ?? []) + interrupted)
+    // What does not run cannot reload.
+    let reloading = new.units.filter {
+      $0.role == .daemon && rereading.contains($0.name) && !stale.contains($0.name)
+        && manager.state($0.name) == "active"
+    }
+    stale.formUnion(rereading.subtracting(reloading.names))
+    var all = new.units.filter { stale.contains($0.name) || idle.contains($0.name) }
+    let isDeferred = { (unit: ReleaseUnit) in
+      !isWayBack && !only.isEmpty && unit.role != .firewall && !only.contains(unit.name)
+    }
+    let deferred = all.filter(isDeferred)
+    all.removeAll(where: isDeferred)
     let (firewall, units) = (all.filter { $0.role == .firewall }, all.filter { $0.role != .firewall })
     // What waits for other nodes is gone before it starts again, or the old process would be taken for the new one.
     let ordered =
@@ -99,8 +120,10 @@ struct Activation {
     let others = units.filter { unit in !ordered.contains { $0 === unit } }
 
     let anchor = try writeAnchor(of: ordered)
-    try reload(without: gone.sorted(), of: old)
+    try reload(without: gone.sorted(), of: old, masks: new.manifest.host.masks)
     try makeState(new)
+    try makeFiles(of: new, for: all + reloading)
+    try reloadSystem(rereading.subtracting(staying).sorted(), for: new)
     if !firewall.isEmpty {
       // The new rules do not close a port that only the old process listens on.
       let moving = units.filter { leavesPort($0, from: old, to: new) }
@@ -112,13 +135,19 @@ struct Activation {
     // systemd keeps the number of restarts until the next start: crashes of the other release would count for this one.
     if !units.isEmpty { manager.attempt(["reset-failed"] + units.names) }
     let watch = UnitWatch(
-      activation: self, release: new, units: units.filter { !isWayBack || $0.role != .step },
+      activation: self, release: new, units: units.filter { !isWayBack || $0.role != .step } + reloading,
       isWayBack: isWayBack)
+    for unit in reloading { try manage(["reload"], [unit]) }
     try manage(["start", "--no-block"] + anchor, ordered)
     try manage(["restart", "--no-block"], others.filter { stale.contains($0.name) })
     try manage(["start", "--no-block"], others.filter { !stale.contains($0.name) })
+    let added = new.packageUnits.filter { interrupted.contains($0) || !former.contains($0) }
+    let released = added.filter { old?.units.names.contains($0) == true }
+    if !released.isEmpty { manager.attempt(["try-restart", "--no-block"] + released) }
+    if !added.isEmpty { manager.attempt(["start", "--no-block"] + added) }
     try watch.wait()
     settle()
+    if !deferred.isEmpty { unsettled.add(deferred.names) }
   }
 
   private func manage(_ words: [String], _ units: [ReleaseUnit], seconds: Int = 0) throws(Failure) {
@@ -162,47 +191,80 @@ struct Activation {
   /// Has the folders made that the services write to, as a boot would (tmpfiles.d(5)): a unit whose `ReadWritePaths=`
   /// are not there does not start.
   private func makeState(_ release: InstalledRelease) throws(Failure) {
-    let files = release.manifest.files.map { $0.path }.filter { path in
-      path.hasSuffix(".conf") && (path.hasPrefix("etc/tmpfiles.d/") || path.hasPrefix("usr/lib/tmpfiles.d/"))
-    }
+    let files = release.temporaryFiles
     guard !files.isEmpty else { return }
     let words = ["systemd-tmpfiles", "--create"] + (root == "/" ? [] : ["--root=" + root])
     let run = tree.calls.run(
-      words + files.map { "/" + $0 }.sorted(), input: [], outputLimit: 0, milliseconds: 60_000)
+      words + files.map { "/" + $0 }, input: [], outputLimit: 0, milliseconds: 60_000)
     if run.status != 0 {
       throw Failure(code: .rolledBack, message: "systemd-tmpfiles exited with status \(run.status)")
     }
   }
 
+  /// A daemon that goes on running may be writing its file just now, so that one stays. Units make theirs once more after
+  /// the old process has gone, but their conditions and checks come before that.
+  private func makeFiles(of release: InstalledRelease, for units: [ReleaseUnit]) throws(Failure) {
+    let table: UnitTable = UnitTable(release.manifest.units)
+    let paths: [String] = release.manifest.host.madeFiles.filter { path in
+      let readers: [String] = table.readers(of: FileRecipe.path(of: path))
+      return readers.isEmpty || units.contains { readers.contains($0.row.name) }
+    }
+    do throws(Refusal) { try MadeFiles(tree: tree, release: release).make(paths) } catch {
+      throw Failure(code: .rolledBack, message: (error.subject.map { $0 + ": " } ?? "") + error.message)
+    }
+  }
+
+  /// Has the kernel and sshd take the release's settings.
+  private func reloadSystem(_ names: [String], for release: InstalledRelease?) throws(Failure) {
+    typealias Host = BundleManifest.HostChanges
+    guard root == "/" else { return }
+    if names.contains(Host.sshUnit) { try manager.run(["try-reload-or-restart", Host.sshUnit]) }
+    guard names.contains(Host.kernelUnit), release?.links[Host.kernelSettings] != nil else { return }
+    // The unit would also put back what was changed while the system runs, such as forwarding for containers.
+    let run: NodeRun = tree.calls.run(
+      [
+        "sh", "-c", "PATH=/usr/lib/systemd:/lib/systemd exec systemd-sysctl \"$0\" 2>&1",
+        "/" + Host.kernelSettings,
+      ],
+      input: [], outputLimit: 4096, milliseconds: 60_000)
+    guard run.status != 0 else { return }
+    let cause: String = String(decoding: run.output.split(separator: 10).last ?? [], as: UTF8.self)
+    throw Failure(code: .rolledBack, message: "the kernel refuses a setting: \(cause)")
+  }
+
+  /// Units that the host ran before any release had them.
+  var hostUnits: [String] { tree.words(in: Places.hostUnits).flatMap { $0 } }
+
   /// Has systemd read its units again. Those whose files are gone stop first: afterwards it would not know their `ExecStop=`,
   /// and a firewall would stay closed. That one stops last, when nothing listens behind it.
-  private func reload(without gone: [String], of release: InstalledRelease?) throws(Failure) {
+  /// The host's own units restart instead, with their own files: sshd may be one of them.
+  private func reload(without gone: [String], of release: InstalledRelease?, masks: [String] = [])
+    throws(Failure)
+  {
+    let returning = hostUnits.filter { gone.contains($0) && !masks.contains($0) }
     // One that is not loaded has stopped, which systemctl(1) calls a failure.
-    let running = gone.filter { manager.state($0) != "inactive" }
+    let running = gone.filter { !returning.contains($0) && manager.state($0) != "inactive" }
     let seconds = (release?.units ?? []).filter { running.contains($0.name) }.stopSeconds
     for isFirewall in [false, true] {
       let names = running.filter { ($0 == BundleManifest.Unit.firewall) == isFirewall }
       if !names.isEmpty { manager.stopRemoved(names, seconds: seconds) }
     }
     try manager.run(["daemon-reload"], .manager)
+    guard !returning.isEmpty else { return }
+    manager.attempt(["reset-failed"] + returning)
+    manager.attempt(["restart"] + returning)
   }
 
-  /// Units that restart or reload, in order.
-  func changed(from old: InstalledRelease?, to new: InstalledRelease) -> [String] {
-    let change = new.change(from: old, in: tree)
-    return (change.restarts + change.reloads).sorted()
-  }
-
-  /// The same for the way back, where there may be nothing to go back to.
-  func changed(back new: InstalledRelease, to old: InstalledRelease?) -> [String] {
-    old.map { changed(from: new, to: $0) } ?? []
+  /// What the way back changes; `nil` if there is nothing to go back to.
+  func changed(back new: InstalledRelease, to old: InstalledRelease?) -> ReleaseChange? {
+    old?.change(from: new, in: tree)
   }
 
   /// Units of a release that a boot would start and that do not run.
   func idle(_ release: InstalledRelease?) -> [(name: String, state: String)] {
     (release?.units ?? []).compactMap { unit in
       let state = manager.state(unit.name)
-      let hasToRun = unit.role == .daemon || unit.role == .firewall
+      let hasToRun = unit.role != .job && unit.role != .step
       return state == "failed" || state == "inactive" && hasToRun ? (unit.name, state) : nil
     }
   }
@@ -210,13 +272,18 @@ struct Activation {
   // MARK: Runs that are cut off
 
   /// Whether no run before this one was cut off while it changed units.
-  var isSettled: Bool { unsettled.names.isEmpty }
+  var isSettled: Bool { unsettled.names.isEmpty && unsettled.reloads.isEmpty }
 
   /// Keeps which units are about to change, before the switch.
   func announce(from old: InstalledRelease?, to new: InstalledRelease?) {
-    guard let new else { return unsettled.add((old?.manifest.units ?? []).flatMap { $0.startedNames }) }
+    let (others, nextOthers) = (Set(old?.otherUnits ?? []), new?.otherUnits ?? [])
+    guard let new else {
+      let names = (old?.manifest.units ?? []).flatMap { $0.startedNames } + others
+      return unsettled.add(names, reloads: old?.change(from: nil, in: tree).reloads ?? [])
+    }
     let change = new.change(from: old, in: tree)
-    unsettled.add(change.stops + change.restarts + change.reloads)
+    unsettled.add(
+      change.stops + change.restarts + others.symmetricDifference(nextOthers), reloads: change.reloads)
     guard let old else { return }
     do throws(NodeFailure) {
       try ReleasesInUse(tree: tree).note(leaving: old, ending: change.stops + change.restarts, manager)
@@ -224,6 +291,9 @@ struct Activation {
       console.say("WARN", error.message)
     }
   }
+
+  /// The same for a restart under the active release.
+  func announce(restarts: [String]) { unsettled.add(restarts) }
 
   /// The units are as the active release has them.
   func settle() { unsettled.clear() }

@@ -70,7 +70,7 @@ struct Attestation {
   static func dropIns(_ tree: NodeTree, of manifest: BundleManifest) throws(NodeFailure) -> [String] {
     let known = Set(manifest.files.map { $0.path })
     var found: [String] = []
-    for unit in manifest.units {
+    for unit in manifest.units where !unit.isExisting {
       let folder = Places.units + unit.name + ".d"
       guard try tree.status(folder)?.kind == .directory else { continue }
       found += try tree.list(folder).map { folder + "/" + $0 }.filter {

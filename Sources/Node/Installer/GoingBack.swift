@@ -40,27 +40,33 @@ extension Session {
   {
     try guardReturn(to: kept)
     let old = all[0]
+    if let task = old.manifest.oneWayTasks(since: kept.manifest).first, !options.skipped.contains(.oneWay) {
+      throw Refusal(
+        rule: .oneWay, "the one-way task \(task) has run since \(kept.title)",
+        help: "install a later release instead")
+    }
     let replaced = try replacedSecrets(of: kept, among: all)
     let earlier = Array(all.dropFirst(options.isForGood ? 1 : 0)).kept(beside: kept.manifest).map { $0.id }
     // A set never changes, so other secrets or another list take a copy, made of hard links.
     let isUsable = replaced.isEmpty && options.target == nil
     let renewed: Copy? = isUsable ? nil : try copy(of: kept, with: replaced, earlier: earlier)
     let new = renewed?.release ?? kept
-    let adopt = try inTheWay(of: new)
+    let (adopt, hidden) = (try inTheWay(of: new), try hiddenFiles(from: old, to: new))
     var switching = Switching(tree)
     let wasSettled = activation.isSettled
     do throws(Refusal) {
       try awaitConfirmation(of: new)
       try asRefusal { () throws(NodeFailure) in
-        try switching.begin(old: old.id, new: new, stages: !isUsable, adopt: adopt, leaves: leaves)
+        try switching.begin(
+          old: old.id, new: new, stages: !isUsable, adopt: adopt, hidden: hidden, leaves: leaves)
       }
       if let renewed { try write(renewed, from: kept) }
-      try asRefusal { () throws(NodeFailure) in try change(switching, from: old, to: new) }
+      try change(switching, from: old, to: new)
     } catch {
       throw undone(switching, old, error, wasSettled)
     }
     guard options.isForGood else { return try activate(switching, from: old, to: new, leaves: leaves) }
-    let changed = activation.changed(from: old, to: new)
+    let changed = new.change(from: old, in: tree)
     return start(new, after: old, changed) { () throws(NodeFailure) in
       try switching.finish(from: old, to: new, leaves: leaves)
     }
@@ -69,7 +75,7 @@ extension Session {
   /// Has the services of the release before run, without waiting for other nodes: it was ready before, and to be ready again it
   /// may need them. Whatever becomes of it, nothing goes forward again. `clear` removes what is left of the other release.
   private func start(
-    _ old: InstalledRelease?, after new: InstalledRelease, _ changed: [String],
+    _ old: InstalledRelease?, after new: InstalledRelease, _ changed: ReleaseChange?,
     clear: () throws(NodeFailure) -> Void
   ) -> ExitCode {
     var status = ExitCode.done

@@ -45,6 +45,8 @@ final class InstallOptions {
   var unlessConfirmed = false
   /// `rollback` leaves a release only if that is unconfirmed, so it can be repeated.
   var ifUnconfirmed = false
+  /// The units that `install` starts, if not all.
+  var only: [String] = []
   /// What else stands on the line.
   var words: [String] = []
 
@@ -66,7 +68,7 @@ final class InstallOptions {
         options.set(name)
       case "--root", "--keys", "--secrets", "--from", "--skip", "--allow-downgrade", "--timeout",
         "--leader-srv",
-        "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest", "--to":
+        "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest", "--to", "--only":
         guard let value = inline ?? rest.popFirst(), !value.isEmpty else {
           return .failure(UsageError("\(name) needs a value"))
         }
@@ -126,6 +128,7 @@ final class InstallOptions {
     case "--keys": keys = value
     case "--secrets", "--from": secrets = value
     case "--to": target = value
+    case "--only": only.append(value)
     case "--manifest": manifest = value
     case "--leader-srv": leaderRecords = value
     case "--timeout":

@@ -15,6 +15,8 @@ final class InstalledRelease {
   let waived: [String]
   /// Where its units are wanted: the link's path and its target.
   let enabled: [String: String]
+  /// Those of these links that are for units of the distribution. Only the node knows them, so they are part of its set.
+  let wants: [String: String]
   /// The units that a boot would start, in order of name.
   let units: [ReleaseUnit]
   /// The releases that stay on the node while it is active, the one that ran last first. The list is part of its set, so
@@ -40,7 +42,13 @@ final class InstalledRelease {
     for file in manifest.files where UnitText.isUnit(file.path) {
       texts[file.path] = try tree.read(Places.stored(file.path, in: id), limit: UnitText.limit) ?? []
     }
-    enabled = UnitText.enabled(manifest, texts)
+    var wants: [String: String] = [:]
+    for line in try Self.lines(tree, folder + "/wants") {
+      let words: [String] = Array(line.utf8).split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
+      if words.count == 2 { wants[words[0]] = words[1] }
+    }
+    self.wants = wants
+    enabled = UnitText.enabled(manifest, texts, beside: wants)
     units = ReleaseUnit.all(of: manifest, texts)
   }
 
@@ -58,17 +66,17 @@ final class InstalledRelease {
   /// - Parameter texts: Its unit files, by path.
   init(
     id: String, manifest: BundleManifest, secrets: [String], texts: [String: [UInt8]], waived: [String],
-    earlier: [String]
+    earlier: [String], wants: [String: String]
   ) {
-    self.earlier = earlier
+    (self.earlier, self.wants) = (earlier, wants)
     (self.id, self.manifest, self.secrets, self.waived) = (id, manifest, secrets, waived)
-    enabled = UnitText.enabled(manifest, texts)
+    enabled = UnitText.enabled(manifest, texts, beside: wants)
     units = ReleaseUnit.all(of: manifest, texts)
   }
 
   /// The same release with other secrets.
   init(_ other: InstalledRelease, id: String, secrets: [String], earlier: [String]) {
-    (self.id, self.secrets, self.earlier) = (id, secrets, earlier)
+    (self.id, self.secrets, self.earlier, wants) = (id, secrets, earlier, other.wants)
     (manifest, waived, enabled, units) = (other.manifest, other.waived, other.enabled, other.units)
   }
 
@@ -96,6 +104,19 @@ final class InstalledRelease {
       from: manifest, to: next,
       secrets: brought.keys.filter { text(of: $0, in: tree) != brought[$0] } + dropped,
       oldTexts: { text(of: $0, in: tree) }, newTexts: texts)
+  }
+
+  /// Units that its packages had enabled, and no service names. They start and stop with it, and nothing watches them.
+  var packageUnits: [String] { Set(wants.keys.map { Places.name($0) }).subtracting(units.names).sorted() }
+
+  /// The units that it starts or stops without a row in its manifest.
+  var otherUnits: [String] { packageUnits + manifest.host.masks }
+
+  /// Paths of its tmpfiles.d(5), in order.
+  var temporaryFiles: [String] {
+    manifest.files.map { $0.path }.filter { path in
+      path.hasSuffix(".conf") && (path.hasPrefix("etc/tmpfiles.d/") || path.hasPrefix("usr/lib/tmpfiles.d/"))
+    }.sorted()
   }
 
   /// Its name for people: `magnus 0.2.0`.

@@ -39,6 +39,10 @@ public enum InstallerProgram {
     Verb("secrets", "", 0, 0, "replace secrets of the active release with those in --from DIR"),
     Verb("rollback", "", 0, 0, "return to the previous release, or --to another one; secrets stay"),
     Verb("releases", "", 0, 0, "list the releases that this node keeps for a rollback"),
+    Verb("upgrade", "", 0, 0, "upgrade the node's packages, and restart nothing"),
+    Verb("restart", "UNIT...", 1, 4096, "restart units of the active release, and wait until they live"),
+    Verb("fill", "PATH...", 1, 4096, "make files of the active release that have secrets or kept lines"),
+    Verb("view", "RELEASE", 1, 1, "show the staged release at its paths, in a mount namespace of your own"),
     Verb("hold", "RUN", 0, 1, "take or renew the lease of this node for --for TIME; --end RUN ends it"),
     Verb("status", "", 0, 0, "show the active release"),
     Verb("attest", "", 0, 0, "show what differs from the signed release"),
@@ -95,7 +99,9 @@ public enum InstallerProgram {
     guard (verb.least...verb.most).contains(count) else {
       let word =
         switch verb.name {
-        case "confirm": "one release"
+        case "confirm", "view": "one release"
+        case "restart": "units"
+        case "fill": "paths"
         case "hold": "one run"
         default: FirstBootVerb(verb.name) == nil ? "one bundle" : "one step"
         }
@@ -133,6 +139,9 @@ public enum InstallerProgram {
     if options.steady != nil, !switches, verb.name != "health" || count != 0 {
       return "--steady is an option of health without STEP, of install and secrets, and of rollback with --to"
     }
+    if !options.only.isEmpty, verb.name != "install" || options.noStart {
+      return "--only is an option of install, without --no-start"
+    }
     if options.isPartial, !["verify", "stage", "install"].contains(verb.name) {
       return "--partial is an option of verify, stage and install"
     }
@@ -166,7 +175,9 @@ public enum InstallerProgram {
     }
     let session = Session(tree: tree, options: options, console: console)
     let status = run(verb, session, console)
-    if !["verify", "check", "plan", "status", "releases", "attest", "hold", "gc"].contains(verb) {
+    if !["verify", "check", "plan", "status", "releases", "attest", "hold", "gc", "fill", "view"].contains(
+      verb)
+    {
       LastRun.write(tree, verb, options, status, console.lastError, console.failedUnit)
     }
     return status
@@ -207,6 +218,7 @@ public enum InstallerProgram {
         "  --keys DIR             trusted keys; default: ROOT/etc/imagegen/keys.d",
         "  --secrets DIR          secrets to install with the bundle, at their paths on the node",
         "  --no-start             do not start, stop or reload any unit",
+        "  --only UNIT            install: start only these units, and leave the others to `recover`",
         "  --skip RULE            skip a check; can be any of "
           + NodeRule.waivable.joined(separator: " "),
         "  --allow-downgrade SEQ  install sequence SEQ although a higher one was active",

@@ -24,10 +24,20 @@ extension Session {
     try guardConfirmation()
     let staged = try staged(bundle)
     let brought = try brought(bundle, staged)
+    if let status = try providePackages(for: bundle, brought, isStaged: staged != nil) {
+      return (status, nil)
+    }
     let (checked, waived) = try check(bundle, brought, isStaged: staged != nil)
     guard checked == .done || checked == .waived else { return (checked, nil) }
     let secrets = try secretsToStage(bundle, brought, old)
-    if let staged, staged.waived == waived, try isWhole(staged, secrets) {
+    try MadeFiles.rehearse(bundle.manifest, secrets, in: tree) { file throws(Refusal) in
+      try bundle.text(of: file, limit: FileRecipe.limit)
+    }
+    try noteHostUnits(of: bundle.manifest)
+    if let packages { packages.forget(allBut: [bundle.manifest] + (try releases()).map { $0.manifest }) }
+    if let staged, staged.waived == waived, try staged.wants == wants(of: bundle.manifest),
+      try isWhole(staged, secrets)
+    {
       return (checked, Prepared(checked: checked, release: staged, secrets: secrets, isStaged: true))
     }
     let new = try release(
@@ -89,16 +99,20 @@ extension Session {
     if let old, try isSame(old, bundle, try brought(bundle, nil)) { return complete(old, .done) }
     let (status, found) = try prepare(bundle, old)
     guard let found else { return status }
-    let adopt = try inTheWay(of: found.release)
+    let (adopt, hidden) = (try inTheWay(of: found.release), try hiddenFiles(from: old, to: found.release))
     let wasSettled = activation.isSettled
     var switching = Switching(tree)
     do throws(Refusal) {
       try awaitConfirmation(of: found.release)
       try asRefusal { () throws(NodeFailure) in
-        try switching.begin(old: old?.id, new: found.release, stages: true, adopt: adopt, leaves: old?.id)
+        try switching.begin(
+          old: old?.id, new: found.release, stages: true, adopt: adopt, hidden: hidden, leaves: old?.id)
       }
       if !found.isStaged { try write(found, bundle) }
-      try asRefusal { () throws(NodeFailure) in try change(switching, from: old, to: found.release) }
+      try change(switching, from: old, to: found.release)
+      try asRefusal { () throws(NodeFailure) in
+        try KeyRevocation.run(old?.manifest.logins(notIn: bundle.manifest) ?? [], in: tree)
+      }
     } catch {
       throw undone(switching, old, error, wasSettled)
     }
@@ -220,7 +234,8 @@ extension Session {
     }
     return InstalledRelease(
       id: id, manifest: bundle.manifest, secrets: secrets, texts: texts, waived: waived,
-      earlier: try releases().kept(beside: bundle.manifest).map { $0.id })
+      earlier: try releases().kept(beside: bundle.manifest).map { $0.id },
+      wants: try wants(of: bundle.manifest))
   }
 
   /// Foreign files where the release has links, once the rule about them was skipped. The host's /etc/hosts is always set
@@ -244,6 +259,10 @@ extension Session {
         guard isThere, let status = try tree.status(path) else { continue }
         let isOurs = try status.kind == .link ? tree.link(path) == target : false
         if !isOurs { found.insert(path) }
+      }
+      let made = try InstalledRelease.at(tree, Places.current)?.manifest.host.madeFiles ?? []
+      for path in new.manifest.host.madeFiles where former[path] == nil && !made.contains(path) {
+        if try tree.find(path) != nil { found.insert(path) }
       }
       // A link that enables a foreign unit looks like the release's own, and has to return with that unit.
       for (path, unit) in new.enabled where former[path] == nil && found.contains(String(unit.dropFirst())) {
@@ -298,9 +317,10 @@ extension Session {
   /// Switches; whoever cuts the run off from here on leaves word of the units that have to be started again.
   func change(
     _ switching: Switching, from old: InstalledRelease?, to new: InstalledRelease
-  ) throws(NodeFailure) {
+  ) throws(Refusal) {
     if !options.noStart { activation.announce(from: old, to: new) }
-    try switching.run(to: new)
+    try asRefusal { () throws(NodeFailure) in try switching.run(from: old, to: new) }
+    if options.noStart { try MadeFiles(tree: tree, release: new).make(new.manifest.host.madeFiles) }
   }
 
   /// Has the active release's services run, where a run was cut off or they have failed since. `status`: what the files of

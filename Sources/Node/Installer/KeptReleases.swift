@@ -88,7 +88,8 @@ extension Session {
     for path in restored { brought[path] = try secret(path, of: release) }
     let change = all[0].change(
       to: release.manifest, brought: brought, texts: { release.text(of: $0, in: tree) }, in: tree)
-    (row.plan.restarts, row.plan.reloads, row.plan.stops) = (change.restarts, change.reloads, change.stops)
+    describe(change, from: all[0], to: release.manifest, in: &row.plan)
+    row.oneWayTasks = all[0].manifest.oneWayTasks(since: release.manifest)
     do throws(Refusal) { try guardReturn(to: release) } catch {
       row.problem = (error.subject.map { $0 + ": " } ?? "") + error.message
     }

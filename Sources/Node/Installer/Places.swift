@@ -25,11 +25,11 @@ enum Places {
   /// What is replaced by renaming.
   static let pointers = [current, previous, floor, staged, unconfirmed]
   /// Files of the installer's own, of which no bundle may bring any.
-  static let own = [lock, log, floor, current, previous, staged, unconfirmed]
+  static let own = [lock, log, floor, current, previous, staged, unconfirmed, hostUnits]
   /// Units, manifest and signatures of each release.
   static let sets = "etc/imagegen/sets"
-  /// Foreign files that stood where a release's are.
-  static let kept = "etc/imagegen/kept"
+  /// Units that ran before a release took them over or masked them, a line each. They run again when it goes.
+  static let hostUnits = "etc/imagegen/host-units"
   /// Everything else of each release.
   static let releases = "var/lib/imagegen/releases"
   /// Names of units that a run was about to stop and start, a line each, until it has. Gone after a reboot, which starts
@@ -74,6 +74,12 @@ enum Places {
     path.utf8.indices.filter { path.utf8[$0] == UInt8(ascii: "/") }.map { String(path[..<$0]) }
   }
 
+  /// A name beside a path that no `conf.d` includes: daemons skip names with a dot in front or a tilde at the end.
+  static func hidden(_ path: String, _ kind: String) -> String {
+    let short: String = String(decoding: Array(name(path).utf8.prefix(240)), as: UTF8.self)
+    return NodeTree.path(of: ".\(short).\(kind)~", in: parent(path))
+  }
+
   /// The last part of a path.
   static func name(_ path: String) -> String {
     guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return path }
@@ -90,6 +96,38 @@ extension NodeTree {
       made.append(folder)
     }
     return made
+  }
+
+  /// The words of each line of one of the installer's records; none if it cannot be read.
+  func words(in path: String) -> [[String]] {
+    let text: [UInt8]? = lenient { () throws(NodeFailure) in try read(path, limit: 1 << 20) } ?? nil
+    return (text ?? []).split(separator: 10).map {
+      $0.split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
+    }
+  }
+
+  /// Whether there is a directory at each step to a path.
+  func hasFolders(above path: String) throws(NodeFailure) -> Bool {
+    for folder in Places.parents(path) where try status(folder)?.kind != .directory { return false }
+    return true
+  }
+
+  /// What is at a path whose directory may be missing.
+  func find(_ path: String) throws(NodeFailure) -> NodeStatus? {
+    try hasFolders(above: path) ? try status(path) : nil
+  }
+
+  /// Gives a file another content by a rename, and follows no link: its directory may be another user's.
+  func replace(_ path: String, with bytes: [UInt8], mode: UInt32, owner: (user: UInt32, group: UInt32))
+    throws(NodeFailure)
+  {
+    let fresh: String = Places.hidden(path, "new")
+    try remove(fresh)
+    try create(fresh, mode: mode, owner: owner, isDurable: true) { file throws(NodeFailure) in
+      try write(bytes, to: file, fresh)
+    }
+    try rename(fresh, to: path)
+    try sync(Places.parent(path))
   }
 
   /// Replaces a file below /run. A root without /run is not running: it gets none, and the result is false.

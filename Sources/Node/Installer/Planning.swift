@@ -22,7 +22,10 @@ extension Session {
     plan.removed = before.keys.sorted()
     plan.bytes = bundle.manifest.files.reduce(0) { $0 + $1.size }
     let change = try change(to: bundle, from: old)
-    (plan.restarts, plan.reloads, plan.stops) = (change.restarts, change.reloads, change.stops)
+    describe(change, from: old, to: bundle.manifest, in: &plan)
+    let inspection = Inspection(tree, bundle, options, current: old, brought: [:], isStaged: false)
+    plan.packages = try asRefusal { () throws(NodeFailure) in try inspection.missingPackages() }
+    plan.dependencies = packages?.dependencies(of: plan.packages) ?? []
     // The active release may come again with other secrets.
     plan.isChanged = old?.id.hasPrefix(bundle.digest.description) != true || !plan.restarts.isEmpty
     guard !options.isJSON else {
@@ -32,7 +35,9 @@ extension Session {
     }
     if !plan.isChanged { console.result("nothing to change: the release is already active") }
     for (verb, names) in [
-      ("add /", plan.added), ("change /", plan.changed), ("remove /", plan.removed), ("stop ", plan.stops),
+      ("install package ", plan.packages + plan.dependencies), ("keep package ", plan.stayingPackages),
+      ("admit ", plan.granted), ("revoke ", plan.revoked), ("add /", plan.added), ("change /", plan.changed),
+      ("remove /", plan.removed), ("stop ", plan.stops),
       ("reload ", plan.reloads), ("restart ", plan.restarts),
     ] {
       for name in names { console.result(verb + name) }

@@ -17,7 +17,9 @@ struct ReleaseHealth {
     let manager = ServiceManager(calls: tree.calls, root: root)
     return release.units.filter { $0.name != BundleManifest.Unit.clusterHealth }.compactMap { unit in
       let state = manager.state(unit.name)
-      if unit.role != .daemon, state == "active" || state == "inactive" && unit.role != .firewall {
+      if unit.role != .daemon,
+        state == "active" || state == "inactive" && (unit.role == .job || unit.role == .step)
+      {
         return nil
       }
       guard state == "active" || state == "reloading" else {

@@ -16,11 +16,8 @@ struct ReleasesInUse {
   var names: [String] { starts.map { $0.release } }
 
   private var starts: [Start] {
-    let text: [UInt8]? =
-      lenient { () throws(NodeFailure) in try tree.read(Places.inUse, limit: 1 << 20) } ?? nil
-    return (text ?? []).split(separator: 10).compactMap { line in
-      let words: [String] = line.split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
-      return words.count == 3 ? Start(unit: words[0], moment: words[1], release: words[2]) : nil
+    tree.words(in: Places.inUse).filter { $0.count == 3 }.map {
+      Start(unit: $0[0], moment: $0[1], release: $0[2])
     }
   }
 

@@ -41,6 +41,11 @@ extension Session {
     let leaves = former?.release.id ?? previous?.id
     let earlier = try releases().dropFirst().map { $0.id == previous?.id ? leaves ?? $0.id : $0.id }
     let new = try copy(of: old, with: renewed, earlier: earlier, besides: leaves)
+    try MadeFiles.rehearse(old.manifest, new.secrets, in: tree) { file throws(Refusal) in
+      try asRefusal { () throws(NodeFailure) in
+        try tree.read(Places.stored(file.path, in: old.id), limit: FileRecipe.limit)
+      }
+    }
     let wasSettled = activation.isSettled
     var switching = Switching(tree)
     do throws(Refusal) {
@@ -50,7 +55,7 @@ extension Session {
       }
       try write(new, from: old)
       if let former, let previous { try write(former, from: previous) }
-      try asRefusal { () throws(NodeFailure) in try change(switching, from: old, to: new.release) }
+      try change(switching, from: old, to: new.release)
     } catch {
       throw undone(switching, old, error, wasSettled)
     }

@@ -45,6 +45,13 @@ struct Session {
     case "secrets":
       guard try isNode() else { throw Refusal(.layout, "no release is installed") }
       return try withLock { _ throws(Refusal) in try renewSecrets() }
+    case "upgrade", "restart":
+      guard try isNode() else { throw Refusal(.layout, "no release is installed") }
+      return try withLock { _ throws(Refusal) in
+        try verb == "upgrade" ? upgrade() : restart(Array(options.words.dropFirst()))
+      }
+    case "fill": return try fill(Array(options.words.dropFirst()))
+    case "view": return try view(options.words[1])
     case "hold": return try hold()
     case "recover":
       guard try isNode() else { return .done }
@@ -185,7 +192,8 @@ struct Session {
 
   var activation: Activation {
     Activation(
-      tree: tree, root: options.root, console: console, timeout: options.timeout, steady: options.steady)
+      tree: tree, root: options.root, console: console, timeout: options.timeout, steady: options.steady,
+      only: options.only)
   }
 
   /// Nobody else may be able to put something else in the place of the installer's folders, and what is not the
@@ -266,6 +274,11 @@ struct Session {
     let active = try current()
     var inspection = Inspection(tree, bundle, options, current: active, brought: brought, isStaged: isStaged)
     try inspection.run()
+    if !inspection.awaited.isEmpty {
+      console.say(
+        "INFO", "what \(inspection.awaited.joined(separator: ", ")) may bring is checked once it is installed"
+      )
+    }
     if let active, active.manifest.sequence == bundle.manifest.sequence,
       active.manifest.content != bundle.manifest.content
     {

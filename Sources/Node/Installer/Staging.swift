@@ -120,6 +120,9 @@ struct Staging {
       }
     }
     if !release.waived.isEmpty { texts.append(("waived", lines(release.waived.sorted()))) }
+    if !release.wants.isEmpty {
+      texts.append(("wants", lines(release.wants.map { "\($0.key) \($0.value)" }.sorted())))
+    }
     if !release.earlier.isEmpty { texts.append(("earlier", lines(release.earlier))) }
     try asRefusal { () throws(NodeFailure) in
       for (name, bytes) in texts {

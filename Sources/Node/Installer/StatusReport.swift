@@ -112,6 +112,10 @@ extension Session {
   private func services(of release: InstalledRelease) -> [InstallerStatus.Service] {
     ReleaseHealth(tree: tree, root: options.root, console: console).services(of: release).map { service in
       var service = service
+      if let probe = release.units.first(where: { $0.name == service.unit })?.row.leader {
+        service.leads =
+          service.isLive && ReleaseProbes(calls: tree.calls, manifest: release.manifest).refusal(probe) == nil
+      }
       service.since = activation.manager.activeSince(service.unit).map {
         Timestamp(secondsSince1970: $0).text
       }

@@ -20,19 +20,26 @@ struct Switching {
   }
 
   /// Starts a transaction: finds what is to be done to the node's tree, and has it in the log, at once and on the
-  /// disk. `adopt`: foreign files that may be moved away. `leaves`: what `previous` names in the end.
+  /// disk. `adopt`: foreign files that may be moved away. `hidden`: files that get these names. `leaves`: what `previous` names in the end.
   mutating func begin(
-    old: String?, new: InstalledRelease, stages: Bool, adopt: Set<String>, leaves: String?
+    old: String?, new: InstalledRelease, stages: Bool, adopt: Set<String>, hidden: [String: String] = [:],
+    leaves: String?
   ) throws(NodeFailure) {
     // What stands here is of no transaction: each ends without any.
     for pointer in Places.pointers { try tree.remove(pointer + Self.nextSuffix) }
-    for path in adopt.sorted() { kept.append((path, try freeName(for: path))) }
+    for path in adopt.union(hidden.keys).sorted() {
+      if let name = hidden[path] {
+        kept.append((path, name))
+      } else {
+        kept.append((path, try freeName(for: path)))
+      }
+    }
     let walk = FolderWalk(tree)
     var isThere: [String: Bool] = [:]
     for (path, target) in new.links.sorted(by: { $0.key < $1.key }) {
       // The links of the old release stay what they are, unless somebody took one away.
       let parent = Places.parent(path)
-      if isThere[parent] == nil { isThere[parent] = try Self.isThere(tree, path) }
+      if isThere[parent] == nil { isThere[parent] = try tree.hasFolders(above: path) }
       if isThere[parent] == true {
         let link = try walk.inFolder(of: path) { tree, name throws(NodeFailure) in try tree.link(name) }
         if link == target, !adopt.contains(path) { continue }
@@ -57,7 +64,7 @@ struct Switching {
 
   /// Makes what the new release shows, then switches. The release must be on the disk by now: whoever finds these
   /// links after a crash learns from it which they are.
-  func run(to new: InstalledRelease) throws(NodeFailure) {
+  func run(from old: InstalledRelease?, to new: InstalledRelease) throws(NodeFailure) {
     var touched = Set<String>()
     for folder in made where try tree.makeMissingFolder(folder, mode: 0o755) {
       touched.insert(Places.parent(folder))
@@ -74,12 +81,18 @@ struct Switching {
     for folder in touched.sorted() { try tree.sync(folder) }
     try point(Places.current, to: new.id, by: Places.current)
     try tree.sync(Places.state)
+    try FormerFiles(tree, of: old, after: new).withdraw()
   }
 
   /// Has the release from before active again, or none: the next recovery undoes the rest. The link that was to become
   /// `previous` names it already.
   func goBack(to old: String?) throws(NodeFailure) {
-    guard try InstalledRelease.name(tree, Places.current) != old else { return }
+    let active = try InstalledRelease.name(tree, Places.current)
+    guard active != old else { return }
+    if let active, let new = try InstalledRelease.readable(tree, id: active) {
+      let former = try old.flatMap { id throws(NodeFailure) in try InstalledRelease.readable(tree, id: id) }
+      try FormerFiles(tree, of: former, after: new).reinstate()
+    }
     try point(Places.current, to: old, by: Places.previous)
     try tree.sync(Places.state)
   }
@@ -132,7 +145,7 @@ struct Switching {
   /// After the switch: what only the old release showed goes, `previous` names what is to stay beside the new one, the
   /// transaction ends.
   func finish(from old: InstalledRelease?, to new: InstalledRelease, leaves: String?) throws(NodeFailure) {
-    try removeLinks(of: old, notOf: new)
+    try FormerFiles(tree, of: old, after: new).discard()
     if let old {
       try point(Places.previous, to: leaves, by: leaves == old.id ? Places.previous : Places.staged)
       if leaves != old.id {
@@ -152,17 +165,11 @@ struct Switching {
     let staying = other?.links ?? [:]
     var touched = Set<String>()
     for (path, target) in release.links.sorted(by: { $0.key < $1.key }) where staying[path] == nil {
-      guard try Self.isThere(tree, path), try tree.link(path) == target else { continue }
+      guard try tree.hasFolders(above: path), try tree.link(path) == target else { continue }
       try tree.remove(path)
       touched.insert(Places.parent(path))
     }
     for folder in touched.sorted() { try tree.sync(folder) }
-  }
-
-  /// Whether the folder of a path is there at all.
-  private static func isThere(_ tree: NodeTree, _ path: String) throws(NodeFailure) -> Bool {
-    for folder in Places.parents(path) where try tree.status(folder)?.kind != .directory { return false }
-    return true
   }
 
   /// The highest sequence that was ever active: never lowered, never torn.

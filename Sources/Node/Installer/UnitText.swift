@@ -11,8 +11,10 @@ enum UnitText {
   }
 
   /// The links that enabling a manifest's units makes (systemctl(1), enable).
-  static func enabled(_ manifest: BundleManifest, _ texts: [String: [UInt8]]) -> [String: String] {
-    var links: [String: String] = [:]
+  static func enabled(
+    _ manifest: BundleManifest, _ texts: [String: [UInt8]], beside others: [String: String] = [:]
+  ) -> [String: String] {
+    var links: [String: String] = others
     for unit in manifest.units where unit.isEnabled {
       let path = Places.units + unit.name
       guard let text = texts[path] else { continue }

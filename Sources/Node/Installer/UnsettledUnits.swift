@@ -5,16 +5,20 @@ struct UnsettledUnits {
   let tree: NodeTree
   let console: Console
 
-  var names: [String] {
-    let text = lenient { () throws(NodeFailure) in try tree.read(Places.unsettled, limit: 1 << 20) } ?? nil
-    return (text ?? []).split(separator: 10).map { String(decoding: $0, as: UTF8.self) }.filter {
-      UnitText.isName($0)
-    }
+  /// Those that stop or restart.
+  var names: [String] { lines.filter { $0.count == 1 }.map { $0[0] } }
+
+  /// Those for which a reload is enough.
+  var reloads: [String] { lines.filter { $0.count == 2 }.map { $0[0] } }
+
+  private var lines: [[String]] {
+    tree.words(in: Places.unsettled).filter { UnitText.isName($0.first ?? "") }
   }
 
-  func add(_ more: [String]) {
+  func add(_ more: [String], reloads moreReloads: [String] = []) {
+    let all: Set<String> = Set(names + more + (reloads + moreReloads).map { $0 + " reload" })
     do throws(NodeFailure) {
-      try tree.writeVolatile(Set(names + more).sorted().map { $0 + "\n" }.joined(), to: Places.unsettled)
+      try tree.writeVolatile(all.sorted().map { $0 + "\n" }.joined(), to: Places.unsettled)
     } catch {
       console.say("WARN", error.message)
     }

@@ -113,12 +113,12 @@ extension NodeRule {
       NodeManual(
         "ND012", "missing-node-command",
         finds: """
-          A missing command that the release needs: that of a probe, nft for a firewall, or curl for \
-          probes and first-boot steps over HTTPS.
+          A missing command that the release needs: that of a probe, or on a node without apt nft for a firewall \
+          or curl for probes and first-boot steps over HTTPS.
           """,
         why: "The probe or step would always fail, and the node would go back to the previous release.",
-        example: "program 'curl' is missing",
-        instead: "apt install curl  # on the node")
+        example: "program '/usr/bin/pg_isready' is missing",
+        instead: "packages: [postgresql-client]")
     case .account:
       NodeManual(
         "ND013", "missing-node-user",
@@ -421,6 +421,29 @@ extension NodeRule {
         example: "the active release is not confirmed yet",
         instead:
           "imagegen deploy shop --resume --yes\nimagegen-install confirm RELEASE  # or by hand, on the node")
+    case .package:
+      NodeManual(
+        "ND048", "package-not-installed",
+        finds: "A package or a repository of the release that apt cannot take.",
+        why:
+          "The release would lack its programs. The node keeps the active one, and the packages that it has got.",
+        example: "apt cannot install ngnix: Unable to locate package ngnix", instead: "packages: [nginx]")
+    case .oneWay:
+      NodeManual(
+        "ND049", "rollback-past-one-way-task",
+        finds: "A rollback to a release from before a task with `one-way: true` has run.",
+        why:
+          "Data does not go back, and the earlier program may not understand what the task has made of it.",
+        example: "task app.migrate has run since release 0.1.0", instead: "fix the program, and deploy that",
+        skipWhen: "The earlier release works with today's data, or you have restored a backup.")
+    case .unfitSecret:
+      NodeManual(
+        "ND050", "secret-does-not-fit",
+        finds:
+          "A secret that cannot stand where a file has {secret-value: …}, such as one with a line break in `text`.",
+        why: "The rest of the secret would become a setting of its own.",
+        example: "/etc/imagegen/secrets/token contains a line break",
+        instead: "printf %s TOKEN | imagegen secrets set token")
     }
   }
 }

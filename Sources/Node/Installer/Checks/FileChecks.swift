@@ -14,7 +14,10 @@ extension Inspection {
     let known = current?.links ?? [:]
     let secrets = Set(manifest.secrets.map { $0.path })
     var (absent, clear, obstacles) = (Set<String>(), Set<String>(), Set<String>())
-    for path in manifest.files.map({ $0.path }) + brought.keys.sorted() where known[path] == nil {
+    let made = current?.manifest.host.madeFiles ?? []
+    var foreign: [String] = []
+    for path in manifest.files.map({ $0.path }) + manifest.host.madeFiles + brought.keys.sorted()
+    where known[path] == nil && !made.contains(path) {
       if path.hasPrefix(Places.state + "/"), isOwn(path) {
         refuse(.ownFolder, "this path is reserved for the installer", path)
         continue
@@ -43,6 +46,11 @@ extension Inspection {
         }
         continue
       }
+      foreign.append(path)
+    }
+    let pristine =
+      NodePackages(tree, root: options.root)?.pristine(foreign.filter { !secrets.contains($0) }) ?? []
+    for path in foreign where !pristine.contains(path) {
       refuse(
         .foreignFile, "a file that does not come from a bundle is in the way", path,
         help: secrets.contains(path)

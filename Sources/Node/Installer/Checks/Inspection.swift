@@ -22,6 +22,8 @@ struct Inspection {
   let isStaged: Bool
   /// What refuses, in order of rule.
   var findings: [Refusal] = []
+  /// Packages that the node has yet to install.
+  private(set) var awaited: [String] = []
   /// Texts of units and environment files, by path.
   var texts: [String: [UInt8]] = [:]
 
@@ -62,7 +64,9 @@ struct Inspection {
       texts[file.path] = try bundle?.text(of: file, limit: 1 << 20)
     }
     do throws(NodeFailure) {
+      awaited = try missingPackages()
       try identity()
+      try distribution()
       try features()
       try space()
       if bundle != nil { try units() }
@@ -78,6 +82,9 @@ struct Inspection {
       throw error.refusal
     }
     if let bundle { try programs(in: bundle) }
+    if !awaited.isEmpty {
+      findings.removeAll { finding in Self.mendedByPackages.contains { $0.rawValue == finding.rule } }
+    }
     findings.sort { ($0.rule ?? "", $0.subject ?? "") < ($1.rule ?? "", $1.subject ?? "") }
   }
 

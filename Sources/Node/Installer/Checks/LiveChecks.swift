@@ -30,14 +30,21 @@ extension Inspection {
         })
       else { continue }
       let owner = socket.owner
-      let ours = manifest.units.contains { unit in
-        owner == unit.name || unit.startedNames.contains { $0 == owner }
-      }
+      // What the release stops gives up its ports before anything starts.
+      let leaving = (current?.manifest.units ?? []).filter { !$0.isExisting }
+      let ours =
+        manifest.host.masks.contains { $0 == owner }
+        || (manifest.units + leaving).contains { unit in
+          owner == unit.name || unit.startedNames.contains { $0 == owner }
+        }
       guard !ours, told.insert("\(port.transport) \(port.number)").inserted else { continue }
       refuse(
         .port,
         "\(port.transport) port \(port.number) is in use by \(owner ?? "a process without a unit")",
-        port.unit, help: "stop that process, or use another port for the service")
+        port.unit,
+        help: owner == nil
+          ? "stop that process, or use another port for the service"
+          : "name that unit in `existing-unit` or `replaces`, or use another port for the service")
     }
   }
 

@@ -6,12 +6,14 @@ extension Inspection {
   /// Units that are nobody else's, and have all they name.
   mutating func units() throws(NodeFailure) {
     let index = try unitIndex()
-    for unit in manifest.units where !UnitText.isName(unit.name) {
-      refuse(.unitText, "'\(unit.name)' is not a valid unit name", unit.name)
+    for name in manifest.units.map({ $0.name }) + manifest.host.masks where !UnitText.isName(name) {
+      refuse(.unitText, "'\(name)' is not a valid unit name", name)
     }
     for file in manifest.files where file.path.hasPrefix(Places.units) {
       let text = texts[file.path] ?? []
-      if UnitText.isUnit(file.path) {
+      if manifest.host.masks.contains(where: { Places.units + $0 == file.path }), file.size == 0 {
+        continue
+      } else if UnitText.isUnit(file.path) {
         try placed(Places.name(file.path), index)
       } else {
         try dropIn(file.path)
@@ -66,7 +68,9 @@ extension Inspection {
       guard let found = try tree.resolved(folder), try tree.status(found + "/" + name) != nil else {
         continue
       }
-      refuse(.foreignUnit, "\(name) is a system unit", name, help: "rename the service")
+      refuse(
+        .foreignUnit, "\(name) is a system unit", name,
+        help: "use it with `existing-unit`, or set another `unit-name` and name it in `replaces`")
       break
     }
     if try tree.link(Places.units + name) == "/dev/null" {

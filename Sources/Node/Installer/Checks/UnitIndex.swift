@@ -11,6 +11,7 @@ struct UnitIndex {
     var name: String
     var isMasked = false
     var hasDefaults = true
+    var canReload = false
     /// Units that are started with it, and those of them that it fails without.
     var pulls: [String] = []
     var requires: [String] = []
@@ -119,6 +120,8 @@ struct UnitIndex {
         .map { String(decoding: Array($0), as: UTF8.self) }
       switch line.key {
       case "DefaultDependencies": unit.hasDefaults = !["no", "false", "off", "0"].contains(line.value)
+      case "ExecReload": unit.canReload = !line.value.isEmpty
+      case "Type" where line.value == "notify-reload": unit.canReload = true
       case "Wants", "Upholds": unit.pulls += names
       case "Requires", "Requisite", "BindsTo":
         unit.pulls += names

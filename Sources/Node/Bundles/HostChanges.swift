@@ -1,0 +1,80 @@
+internal import Encodings
+
+extension BundleManifest {
+  /// What a release does to the node's distribution, besides bringing files.
+  public struct HostChanges: Sendable {
+    /// Installed with apt before the release is staged. They stay when it goes.
+    public var packages: [String] = []
+    /// Units of the distribution that must not run. The release has an empty unit file for each, which masks it.
+    public var masks: [String] = []
+    /// Paths of the files that the node makes from a `FileRecipe`.
+    public var madeFiles: [String] = []
+    /// Paths of the files that stand for one-way tasks. The task has run whenever its file has changed.
+    public var oneWayTasks: [String] = []
+    public var logins: [Login] = []
+
+    /// The package for each program that imagegen itself may need. It is installed only where the program is missing.
+    public static let tools: [String: String] = ["curl": "curl", "nft": "nftables", "sudo": "sudo"]
+
+    /// Files that the system reads, and the units that stand for their reload.
+    public static let kernelSettings: String = "etc/sysctl.d/60-imagegen.conf"
+    public static let kernelUnit: String = "systemd-sysctl.service"
+    public static let sshSettings: String = "etc/ssh/sshd_config.d/00-imagegen.conf"
+    public static let sshUnit: String = "ssh.service"
+    /// Has a file of keys for each user, which `sshSettings` names.
+    public static let keyDirectory: String = "/etc/ssh/imagegen-keys"
+
+    public init() {}
+
+    /// `nil` if it is empty, so that such a manifest is the same as before there were any.
+    var json: JSONValue? {
+      let list = { (texts: [String]) -> JSONValue? in texts.isEmpty ? nil : .strings(texts.sorted()) }
+      let value: JSONValue = .object([
+        "packages": list(packages), "masks": list(masks), "made": list(madeFiles),
+        "one_way": list(oneWayTasks),
+        "logins": logins.isEmpty ? nil : .array(logins.map { .strings([$0.user, $0.key, $0.label]) }),
+      ])
+      return value.members?.isEmpty == true ? nil : value
+    }
+
+    init(_ row: ManifestObject) throws(BundleError) {
+      let list = { (key: String) throws(BundleError) -> [String] in
+        row.value[key] == nil ? [] : try row.texts(key)
+      }
+      (packages, masks) = (try list("packages"), try list("masks"))
+      (madeFiles, oneWayTasks) = (try list("made"), try list("one_way"))
+      for login in row.value["logins"]?.elements ?? [] {
+        let parts: [String] = (login.elements ?? []).compactMap { $0.text }
+        guard parts.count == 3, !parts[1].isEmpty else { throw .field("logins") }
+        logins.append(Login(user: parts[0], key: parts[1], label: parts[2]))
+      }
+    }
+  }
+
+  /// A key that may log in.
+  public struct Login: Sendable {
+    public let user: String
+    /// Its Base64, as in authorized_keys.
+    public let key: String
+    /// Its fingerprint and comment, for people.
+    public let label: String
+
+    public init(user: String, key: String, label: String) {
+      (self.user, self.key, self.label) = (user, key, label)
+    }
+  }
+
+  /// The logins that another release lacks.
+  public func logins(notIn other: BundleManifest?) -> [Login] {
+    host.logins.filter { login in
+      !(other?.host.logins ?? []).contains { $0.user == login.user && $0.key == login.key }
+    }
+  }
+
+  /// The one-way tasks, as `SERVICE.TASK`, that have run for this release and not for another one.
+  public func oneWayTasks(since other: BundleManifest) -> [String] {
+    host.oneWayTasks.filter { path in
+      files.first { $0.path == path }?.digest != other.files.first { $0.path == path }?.digest
+    }.map { String(decoding: Array($0.utf8).split(separator: 47).last ?? [], as: UTF8.self) }
+  }
+}

@@ -1,0 +1,123 @@
+internal import BundleReading
+internal import Bundles
+internal import InstallerCalls
+
+/// What a release needs of the node's distribution before it is staged: packages, their units, and room for its files.
+extension Session {
+  var packages: NodePackages? { NodePackages(tree, root: options.root) }
+
+  /// Installs what the node lacks, unless a rule refuses the release anyway. Returns the status of such a refusal.
+  func providePackages(for bundle: OpenBundle, _ brought: [String: [UInt8]], isStaged: Bool) throws(Refusal)
+    -> ExitCode?
+  {
+    guard let packages else { return nil }
+    let active: InstalledRelease? = try current()
+    var inspection: Inspection = Inspection(
+      tree, bundle, options, current: active, brought: brought, isStaged: isStaged)
+    let missing: [String] = try asRefusal { () throws(NodeFailure) in try inspection.missingPackages() }
+    let sources: [BundleManifest.File] = bundle.manifest.files.filter { $0.fileClass == .repository }
+    let hasNewSource: Bool =
+      !isStaged
+      && sources.contains { file in
+        active?.manifest.files.contains { $0.digest == file.digest } != true
+      }
+    guard !missing.isEmpty || hasNewSource || packages.isUnsettled else { return nil }
+    try inspection.run()
+    let skipped: [String] = options.skipped.map { $0.rawValue }
+    guard inspection.findings.allSatisfy({ skipped.contains($0.rule ?? "") }) else {
+      return tell(inspection.findings).code
+    }
+    var texts: [(name: String, text: [UInt8])] = []
+    for file in sources {
+      texts.append((Places.name(file.path), try bundle.text(of: file, limit: UnitText.limit) ?? []))
+    }
+    if !missing.isEmpty { console.say("INFO", "installing " + missing.joined(separator: ", ")) }
+    try packages.install(missing, sources: texts)
+    guard let name = packages.missing(missing).first else { return nil }
+    throw Refusal(
+      rule: .package, "apt has not installed \(name)",
+      help: "name the package itself, not one that it provides")
+  }
+
+  /// The links that enable units of the distribution for a release: its existing units, and what its packages had enabled.
+  /// A link that the host has made itself stays the host's.
+  func wants(of manifest: BundleManifest) throws(Refusal) -> [String: String] {
+    var links: [String: String] = packages?.enabling(of: manifest.host.packages) ?? [:]
+    let existing: [String] = manifest.units.filter { $0.isExisting }.map { $0.name }
+    guard !links.isEmpty || !existing.isEmpty else { return [:] }
+    let former: [String: String] = try current()?.links ?? [:]
+    return try asRefusal { () throws(NodeFailure) in
+      let index: UnitIndex = try UnitIndex(tree, texts: [:], links: [:], gone: Set(former.keys))
+      for name in existing {
+        let link: String = Places.units + "multi-user.target.wants/" + name
+        if links[link] == nil { links[link] = index.path(of: name).map { "/" + $0 } }
+      }
+      for link in links.keys.sorted() {
+        let isHosts: Bool = former[link] == nil ? try tree.find(link) != nil : false
+        links[link] =
+          isHosts || manifest.host.masks.contains(Places.name(link)) ? nil : former[link] ?? links[link]
+      }
+      return links
+    }
+  }
+
+  /// Remembers which of the units that a release takes over or masks the host runs by itself.
+  func noteHostUnits(of manifest: BundleManifest) throws(Refusal) {
+    guard options.root == "/" else { return }
+    let active: InstalledRelease? = try current()
+    let (known, ours): ([String], [String]) = (
+      activation.hostUnits, (active?.units.names ?? []) + (active?.packageUnits ?? [])
+    )
+    let found: [String] = (manifest.units.filter { $0.isExisting }.map { $0.name } + manifest.host.masks)
+      .filter {
+        !known.contains($0) && !ours.contains($0) && activation.manager.state($0) == "active"
+      }
+    guard !found.isEmpty else { return }
+    let text: String = (known + found).map { $0 + "\n" }.joined()
+    try asRefusal { () throws(NodeFailure) in
+      try tree.replace(Places.hostUnits, with: Array(text.utf8), mode: 0o644, owner: (0, 0))
+    }
+  }
+
+  /// Files that get another name before a switch: those of packages in the release's way, and made ones that it lacks.
+  func hiddenFiles(from old: InstalledRelease?, to new: InstalledRelease) throws(Refusal) -> [String: String]
+  {
+    let (former, formerMade): ([String: String], [String]) = (
+      old?.links ?? [:], old?.manifest.host.madeFiles ?? []
+    )
+    let made: [String] = new.manifest.host.madeFiles
+    return try asRefusal { () throws(NodeFailure) in
+      var names: [String: String] = [:]
+      for path in formerMade where !made.contains(path) {
+        if try tree.find(path)?.kind == .file { names[path] = FormerFiles.parked(path) }
+      }
+      guard let packages else { return names }
+      var taken: [String] = []
+      for path in new.manifest.files.map({ $0.path }) + made
+      where former[path] == nil && !formerMade.contains(path) {
+        if try tree.find(path) != nil { taken.append(path) }
+      }
+      for path in packages.pristine(taken) { names[path] = FormerFiles.original(path) }
+      return names
+    }
+  }
+
+  /// Adds to a plan what a switch does to units, packages, the kernel and logins.
+  func describe(
+    _ change: ReleaseChange, from old: InstalledRelease?, to new: BundleManifest, in plan: inout ReleasePlan
+  ) {
+    let returning: [String] = activation.hostUnits.filter {
+      (change.stops.contains($0) || old?.manifest.host.masks.contains($0) == true)
+        && !new.host.masks.contains($0)
+    }
+    let masked: [String] = new.host.masks.filter {
+      options.root == "/" && activation.manager.state($0) == "active"
+    }
+    (plan.restarts, plan.reloads) = (Set(change.restarts + returning).sorted(), change.reloads)
+    plan.stops = Set(change.stops + masked).subtracting(returning).sorted()
+    plan.stayingPackages = (old?.manifest.host.packages ?? []).filter { !new.host.packages.contains($0) }
+    plan.stayingSettings = (old?.manifest.kernelSettings ?? []).filter { !new.kernelSettings.contains($0) }
+    plan.granted = new.logins(notIn: old?.manifest).map { "\($0.user): \($0.label)" }
+    plan.revoked = (old?.manifest.logins(notIn: new) ?? []).map { "\($0.user): \($0.label)" }
+  }
+}

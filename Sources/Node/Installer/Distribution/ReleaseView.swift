@@ -1,0 +1,91 @@
+internal import BundleReading
+internal import Bundles
+internal import InstallerCalls
+
+/// Shows a staged release at its final paths, in one mount namespace and for reading alone. The node stays as it is, but for
+/// the directories that the release needs.
+struct ReleaseView {
+  let tree: NodeTree
+  let active: InstalledRelease?
+  let staged: InstalledRelease
+
+  private static let layers: String = "run/imagegen/view"
+
+  func enter() throws(Refusal) {
+    let (former, links): ([String: String], [String: String]) = (active?.links ?? [:], staged.links)
+    let (formerMade, made): ([String], [String]) = (
+      active?.manifest.host.madeFiles ?? [], staged.manifest.host.madeFiles
+    )
+    let added: [String] = links.keys.filter { former[$0] == nil && !$0.hasPrefix(Places.units) }.sorted()
+    let gone: [String] = (former.keys.filter { !$0.hasPrefix(Places.units) } + formerMade).filter {
+      links[$0] == nil && !made.contains($0)
+    }
+    try requireOwnMounts()
+    makeDirectories()
+    let folders: Set<String> = Set((added + gone + made + [Places.current]).map { Places.parent($0) })
+    let outermost: [String] = folders.filter { !Places.parents($0).contains(where: folders.contains) }
+      .sorted()
+    try asRefusal { () throws(NodeFailure) in
+      for folder in outermost + [Self.layers] { try tree.makeFolders(folder) }
+    }
+    try mount(["-t", "tmpfs", "-o", "mode=700", "none", "/" + Self.layers])
+    for (index, folder) in outermost.enumerated() { try cover(folder, with: "\(Self.layers)/\(index)") }
+    try asRefusal { () throws(NodeFailure) in
+      for path in added + gone + made.filter({ !formerMade.contains($0) }) + [Places.current] {
+        try tree.makeFolders(Places.parent(path))
+        try tree.remove(path)
+      }
+      for path in added { try tree.makeLink(links[path] ?? "", at: path) }
+      for path in gone where try tree.status(FormerFiles.original(path)) != nil {
+        try tree.rename(FormerFiles.original(path), to: path)
+      }
+      try tree.makeLink("sets/" + staged.id, at: Places.current)
+    }
+    try MadeFiles(tree: tree, release: staged).make(made)
+    // What a task wrote here would be lost without a word.
+    for folder in outermost { try mount(["-o", "remount,bind,ro", "/" + folder]) }
+  }
+
+  private func requireOwnMounts() throws(Refusal) {
+    let isShared: Bool = try asRefusal { () throws(NodeFailure) in
+      try tree.link("proc/\(try tree.link("proc/self") ?? "1")/ns/mnt") == tree.link("proc/1/ns/mnt")
+    }
+    guard isShared else { return }
+    throw Refusal(
+      .notPermitted, "a view needs a mount namespace of its own",
+      help: "run it in a shell of `unshare --mount`")
+  }
+
+  /// With their owners, before the view makes any for root. The switch reports what fails here.
+  private func makeDirectories() {
+    let files: [String] = staged.temporaryFiles.map { "/" + Places.stored($0, in: staged.id) }
+    guard !files.isEmpty else { return }
+    _ = tree.calls.run(
+      ["systemd-tmpfiles", "--create"] + files, input: [], outputLimit: 0, milliseconds: 60_000)
+  }
+
+  /// The directory is bound first, as its name could not stand among the options with a comma in it.
+  private func cover(_ folder: String, with layer: String) throws(Refusal) {
+    try asRefusal { () throws(NodeFailure) in
+      for name in ["lower", "upper", "work"] { try tree.makeFolders(layer + "/" + name) }
+      guard let status = try tree.status(folder) else { return }
+      try tree.inFolder(layer + "/upper") { upper throws(NodeFailure) in
+        _ = tree.calls.changeOwner(upper, status.owner, status.group)
+        _ = tree.calls.changeMode(upper, status.mode)
+      }
+    }
+    try mount(["--bind", "/" + folder, "/\(layer)/lower"])
+    let options: String = "lowerdir=/\(layer)/lower,upperdir=/\(layer)/upper,workdir=/\(layer)/work"
+    try mount(["-t", "overlay", "-o", options, "none", "/" + folder])
+  }
+
+  private func mount(_ words: [String]) throws(Refusal) {
+    let status: Int32 = tree.calls.run(["mount"] + words, input: [], outputLimit: 0, milliseconds: 30_000)
+      .status
+    guard status != 0 else { return }
+    throw Refusal(
+      .missingFeature,
+      "cannot show the staged release: mount \(words.joined(separator: " ")) exited with status \(status)",
+      help: "use a kernel with overlayfs")
+  }
+}

@@ -1,0 +1,59 @@
+internal import BundleReading
+internal import Bundles
+internal import InstallerCalls
+
+/// The verbs that work under the active release, and bring no other.
+extension Session {
+  /// Restarts nothing: `restart` does, when the rollout has made sure that the service can be spared.
+  func upgrade() throws(Refusal) -> ExitCode {
+    guard let packages else { throw Refusal(rule: .package, "upgrade needs a running system with apt") }
+    try guardConfirmation()
+    try packages.upgrade()
+    console.say("INFO", "the packages are up to date")
+    return .done
+  }
+
+  /// With the units that require them.
+  func restart(_ names: [String]) throws(Refusal) -> ExitCode {
+    let release: InstalledRelease = try active()
+    try guardConfirmation()
+    if let name = names.first(where: { !release.units.names.contains($0) }) {
+      throw Refusal(.units, "\(release.title) has no unit \(name)")
+    }
+    let files: [String] = release.units.filter { names.contains($0.name) }.map { $0.row.name }
+    activation.announce(restarts: UnitTable(release.manifest.units).effect(on: files).restarts)
+    return complete(release, .done)
+  }
+
+  /// Without the lock: a unit runs this while the installer waits for it.
+  func fill(_ paths: [String]) throws(Refusal) -> ExitCode {
+    let release: InstalledRelease = try active()
+    if let path = paths.first(where: { path in !release.manifest.host.madeFiles.contains { "/" + $0 == path }
+      })
+    {
+      throw Refusal(.layout, "\(release.title) does not make \(path)")
+    }
+    try MadeFiles(tree: tree, release: release).make(paths.map { String($0.dropFirst()) })
+    return .done
+  }
+
+  func view(_ name: String) throws(Refusal) -> ExitCode {
+    guard options.root == "/" else { throw Refusal(.usage, "view works on the running system only") }
+    let active: InstalledRelease? = try current()
+    let staged: InstalledRelease? = try asRefusal { () throws(NodeFailure) in
+      try InstalledRelease.at(tree, Places.staged)
+    }
+    if let staged, staged.id.hasPrefix(name) {
+      try ReleaseView(tree: tree, active: active, staged: staged).enter()
+    } else if active?.id.hasPrefix(name) != true {
+      throw Refusal(
+        .layout, "\(name) is neither staged nor active", help: "run `imagegen-install stage BUNDLE`")
+    }
+    return .done
+  }
+
+  private func active() throws(Refusal) -> InstalledRelease {
+    guard let release = try current() else { throw Refusal(.layout, "no release is installed") }
+    return release
+  }
+}

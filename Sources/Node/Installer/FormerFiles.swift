@@ -1,0 +1,69 @@
+internal import Bundles
+internal import InstallerCalls
+
+/// What only the release before a switch has. It is hidden before services read their directories again, as a link that
+/// leads nowhere stops many a daemon, and the files of packages that it had replaced return.
+///
+/// Names only change here, so a full disk cannot prevent the way back. Each step can be repeated.
+struct FormerFiles {
+  private let tree: NodeTree
+  private let links: [String: String]
+  private let paths: [String]
+  private let newLinks: [String: String]
+  private let newMade: [String]
+  private let oldMade: [String]
+
+  /// Where a file waits until the transaction ends.
+  static func parked(_ path: String) -> String { Places.hidden(path, "former") }
+
+  /// Where the file of a package waits while a release has its path.
+  static func original(_ path: String) -> String { Places.hidden(path, "package") }
+
+  init(_ tree: NodeTree, of old: InstalledRelease?, after new: InstalledRelease) {
+    self.tree = tree
+    let (staying, made): ([String: String], [String]) = (new.links, new.manifest.host.madeFiles)
+    (links, oldMade) = (old?.links ?? [:], old?.manifest.host.madeFiles ?? [])
+    (newLinks, newMade) = (staying, made)
+    paths = links.keys.filter { staying[$0] == nil }.sorted() + oldMade.filter { !made.contains($0) }
+  }
+
+  /// After the switch. Made files were parked before it: later, one could not be told from a package's that has returned.
+  func withdraw() throws(NodeFailure) {
+    try each(paths) { path throws(NodeFailure) in
+      // A file in a link's place is somebody else's by now.
+      if let target = links[path], try tree.link(path) == target {
+        try tree.rename(path, to: Self.parked(path))
+      }
+      guard !newMade.contains(path), try tree.status(path) == nil, try tree.status(Self.original(path)) != nil
+      else { return }
+      try tree.rename(Self.original(path), to: path)
+    }
+  }
+
+  /// Before the way back.
+  func reinstate() throws(NodeFailure) {
+    try each(newMade.filter { !oldMade.contains($0) }) { path throws(NodeFailure) in
+      if try tree.status(path)?.kind == .file { try tree.remove(path) }
+    }
+    try each(paths.filter { newLinks[$0] == nil }) { path throws(NodeFailure) in
+      guard try tree.status(Self.parked(path)) != nil else { return }
+      if try tree.status(path) != nil { try tree.rename(path, to: Self.original(path)) }
+      try tree.rename(Self.parked(path), to: path)
+    }
+  }
+
+  /// When the new release stays.
+  func discard() throws(NodeFailure) {
+    try withdraw()
+    try each(paths) { path throws(NodeFailure) in try tree.remove(Self.parked(path)) }
+  }
+
+  private func each(_ paths: [String], _ body: (String) throws(NodeFailure) -> Void) throws(NodeFailure) {
+    var touched: Set<String> = []
+    for path in paths where try touched.contains(Places.parent(path)) ? true : tree.hasFolders(above: path) {
+      try body(path)
+      touched.insert(Places.parent(path))
+    }
+    for folder in touched.sorted() { try tree.sync(folder) }
+  }
+}
