@@ -1,4 +1,5 @@
 public import Diagnostics
+internal import Digests
 
 /// A value in a configuration file or an environment, after all references are replaced.
 public enum ConfigurationValue: Sendable {
@@ -36,6 +37,34 @@ public struct ConfigurationFile: Sendable {
   public var mode: Sourced<FileMode>
   /// Its owner.
   public var owner: Sourced<AccountName>
+
+  /// Whether a change restarts a service that reloads for others.
+  public var restarts: Bool = false
+  /// The secrets for which the content has markers.
+  public var secrets: [Secret] = []
+  /// Beginnings of the lines that belong to the daemon.
+  public var keep: [Sourced<String>] = []
+
+  /// A secret's place in a file.
+  public struct Secret: Hashable, Sendable {
+    /// Where the node has the secret's own file.
+    public let path: TargetPath
+    /// Whether that is a line whose end is not part of the value.
+    public let isLine: Bool
+    public let encoding: SecretVariable.Encoding
+
+    public init(path: TargetPath, isLine: Bool, encoding: SecretVariable.Encoding) {
+      (self.path, self.isLine, self.encoding) = (path, isLine, encoding)
+    }
+
+    /// What stands for it in the content. Every format quotes a text with spaces, and escapes none of these characters.
+    public var marker: String {
+      "<secret \(SHA256.digest(of: Array("\(encoding.rawValue) \(path)".utf8)).description.prefix(32))>"
+    }
+  }
+
+  /// Whether the node makes it, from a recipe that the release has in its place.
+  public var isMadeOnNode: Bool { !secrets.isEmpty || !keep.isEmpty }
 
   /// Makes a file.
   public init(

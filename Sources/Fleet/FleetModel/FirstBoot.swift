@@ -41,6 +41,8 @@ public struct Health: Sendable {
   public var live: Probe?
   /// It can do its work: may need a quorum.
   public var ready: Probe?
+  /// It is the one of its nodes that leads.
+  public var leader: Probe?
   /// How long it has to stay ready after a restart, before a rollout keeps the release.
   public var steady = Health.standardSteady
 

@@ -85,6 +85,12 @@ public struct KnownSystem: Hashable, Sendable {
 }
 
 extension Target {
+  /// Whether it is any version of a distribution that uses apt.
+  public var hasApt: Bool {
+    guard case .distribution(let id, _) = system.value else { return false }
+    return KnownSystem.all.contains { $0.id == id && $0.apt != nil }
+  }
+
   /// The oldest systemd that a profile may name.
   public static let oldestSystemdVersion = 240
 

@@ -51,8 +51,10 @@ public struct Node: Sendable {
   public var bootModules: [Sourced<String>] = []
   /// Words added to the kernel's command line.
   public var kernelArguments: [Sourced<String>]
-  /// Package names of the target.
+  /// Package names of the target, without those of its services.
   public var packages: [Sourced<String>]
+  /// In order of name; none without apt.
+  public var repositories: [Repository] = []
   /// Accounts made for services that ask for a static one.
   public var accounts: [Account]
   /// Every secret file the node needs.
@@ -109,10 +111,30 @@ public struct Node: Sendable {
   }
 
   /// The services whose units imagegen writes.
-  public var generatedServices: [Service] { services.filter { $0.existingUnit == nil } }
+  public var generatedServices: [Service] { services.filter(\.isGenerated) }
 
   /// The units of the others.
   public var existingUnits: [String] { services.compactMap(\.existingUnit?.value) }
+
+  /// Its own packages, then those of its services; each once.
+  public var allPackages: [Sourced<String>] {
+    var seen: Set<String> = []
+    let secure: [Sourced<String>] = repositories.filter { $0.url.value.hasPrefix("https:") }.map {
+      $0.url.map { _ in "ca-certificates" }
+    }
+    return (packages + services.flatMap(\.packages) + secure).filter { seen.insert($0.value).inserted }
+  }
+
+  /// The users to whom a bundle gives keys, in order of name.
+  public var logins: [Admin] {
+    guard target.hasApt else { return [] }
+    var keys: [AccountName: Admin] = [:]
+    for admin in [Admin(name: access.user, keys: access.authorizedKeys)] + access.admins
+    where !admin.keys.isEmpty {
+      keys[admin.name.value, default: Admin(name: admin.name, keys: [])].keys += admin.keys
+    }
+    return keys.values.sorted { $0.name.value.description < $1.name.value.description }
+  }
 
   /// All addresses of all links, in order.
   public var addresses: [LinkAddress] { links.flatMap(\.addresses) }
@@ -343,6 +365,8 @@ public struct Access: Sendable {
   public var user: Sourced<AccountName>
   /// Public keys that may log in, as in authorized_keys.
   public var authorizedKeys: [Sourced<String>]
+  /// People with an account and sudo, in order of name.
+  public var admins: [Admin] = []
   /// Root's password at the console, where it has one.
   public var consolePassword: ConsolePassword?
 
@@ -360,6 +384,19 @@ public struct Access: Sendable {
   public var listeningPorts: Sourced<[Int]>? {
     port.flatMap { port in port.value.value == 22 ? nil : Sourced([22, Int(port.value.value)], port.origin) }
   }
+}
+
+/// A user who logs in with keys.
+public struct Admin: Sendable {
+  public var name: Sourced<AccountName>
+  /// As in authorized_keys.
+  public var keys: [Sourced<String>]
+
+  /// The key that the manual and the examples show. Nobody knows who has its other half.
+  public static let exampleKey: String =
+    "AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4"
+
+  public init(name: Sourced<AccountName>, keys: [Sourced<String>]) { (self.name, self.keys) = (name, keys) }
 }
 
 /// A way in when ssh does not answer. Only its hash is known, and only the node has that.

@@ -7,8 +7,18 @@ public struct Service: Sendable {
   public var name: Sourced<Name>
   /// The unit's name without `.service`; the service's own unless the profile says otherwise.
   public var unitName: Sourced<String>
-  /// A unit that the node's system brings, with its suffix. imagegen watches it, and generates nothing for it.
+  /// A unit that the node's system brings, with its suffix. imagegen watches it, and without NixOS gives it a drop-in.
   public var existingUnit: Sourced<String>?
+  /// Whether it has no unit: only packages, files and tasks.
+  public var isFilesOnly: Bool = false
+  /// Package names of the target.
+  public var packages: [Sourced<String>] = []
+  /// Units of packages that must not run, with their suffixes.
+  public var replacedUnits: [Sourced<String>] = []
+  /// The command that accepts or refuses its next files; empty without one.
+  public var validation: [Sourced<String>] = []
+  /// `nil` if it restarts for every change.
+  public var reload: Sourced<Reload>?
   /// One line for people.
   public var description: Sourced<String>
   /// URIs for `Documentation=`.
@@ -91,6 +101,21 @@ public struct Service: Sendable {
     rawDirectives = []
     instances = []
   }
+
+  /// How a service reads its files again.
+  public enum Reload: Hashable, Sendable {
+    /// By the ExecReload= that its unit has already.
+    case own
+    /// Without `SIG`.
+    case signal(String)
+    case command([String])
+  }
+
+  /// Its static user.
+  public var user: AccountName? { if case .account(let account) = identity { account.value } else { nil } }
+
+  /// Whether imagegen writes its unit.
+  public var isGenerated: Bool { existingUnit == nil && !isFilesOnly }
 
   /// The unit that others order themselves after.
   public var unit: String { existingUnit?.value ?? unitName.value + ".service" }
@@ -304,6 +329,8 @@ public struct Dependency: Sendable {
   public var point: Point
   /// The unit that stands for it: `chainfire-cluster-join.service`.
   public var unit: String
+  /// Whether only other nodes run the service. The dependency is then an order of the rollout, and not of units.
+  public var isRemote: Bool = false
 
   /// Makes a dependency.
   public init(strength: Strength, service: Sourced<Name>, point: Point, unit: String) {

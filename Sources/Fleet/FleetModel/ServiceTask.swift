@@ -8,6 +8,10 @@ public struct ServiceTask: Sendable {
     case manual
     /// On each ready node, before it changes.
     case beforeUpdate = "before-update"
+    /// On one node, with the staged release, before the service changes anywhere.
+    case beforeRollout = "before-rollout"
+    /// On the node that leads, before its service restarts.
+    case stepDown = "step-down"
     /// On one ready node, after the last node has changed.
     case afterRollout = "after-rollout"
     /// On another voter, when a node leaves the cluster.
@@ -35,9 +39,24 @@ public struct ServiceTask: Sendable {
   /// After which it is killed.
   public var timeout = TimeSpan.seconds(300)
 
+  /// Whether earlier releases cannot work with what it leaves.
+  public var isOneWay: Bool = false
+  /// When a timer runs it, as `OnCalendar=` says it.
+  public var schedule: Sourced<String>?
+  /// The file from which that unit reads `secretVariables`.
+  public var secretEnvironment: Sourced<TargetPath>?
+
   /// Makes a task that runs on request.
   public init(name: Name, script: String) {
     self.name = name
     self.script = script
   }
+}
+
+extension Service {
+  /// The name of a scheduled task's service and timer, without their suffixes.
+  public func unitName(of task: ServiceTask) -> String { "\(unitName.value)-\(task.name)" }
+
+  /// The file of a release that changes whenever a task before the rollout is due; relative to the root.
+  public func stamp(of task: ServiceTask) -> String { "etc/imagegen/tasks/\(name.value).\(task.name)" }
 }

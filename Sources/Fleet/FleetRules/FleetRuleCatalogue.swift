@@ -5,7 +5,7 @@ public enum FleetRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     duplicateNode, duplicateHostName, duplicateMAC, duplicateHostID, duplicateMachine, portOwnedTwice,
-    unknownMember,
+    unknownMember, unfitForDistribution,
     requirementMissing,
     serviceCycle, evenGroup, smallGroup, memberWithoutService, peersDisagree, joiningPeer, unknownLeader,
     postureDiffers, duplicateAddress, addressOutside, addressReserved, documentationAddress,
@@ -241,4 +241,11 @@ public enum FleetRules {
     why: "networkd finds an interface by its MAC address, so this one would stay down.",
     example: "networkd: true\naddresses: {lan: 192.168.100.11}",
     instead: "networkd: true\nmac: \"52:54:00:00:01:01\"\naddresses: {lan: 192.168.100.11}")
+
+  static let unfitForDistribution = Rule(
+    "FL090", "unfit-for-distribution",
+    finds:
+      "A package name that Debian cannot have, a unit that is both replaced and used, or an admin whose account a service runs as.",
+    why: "apt would refuse the name, systemd the masked unit, and the service could become root.",
+    example: "packages: [python3Packages.requests]  # on Debian", instead: "packages: [python3-requests]")
 }

@@ -9,6 +9,7 @@ public enum NodeCheck {
     report.merge(ports(of: node))
     report.merge(directories(of: node))
     guard node.ownConfiguration == nil else { return report }
+    report.merge(DistributionCheck.report(on: node))
     report.merge(LinkCheck.report(on: node))
     report.merge(ReachCheck.report(on: node))
     return report
@@ -21,7 +22,8 @@ public enum NodeCheck {
     let places = Dictionary(
       services.indices.map { (services[$0].name.value, $0) }, uniquingKeysWith: { first, _ in first })
     for place in services.indices {
-      for dependency in services[place].dependencies where dependency.strength != .after {
+      for dependency in services[place].dependencies
+      where dependency.strength != .after && !dependency.isRemote {
         let name = dependency.service.value
         let other = places[name]
         let joins = other.map { services[$0].join != nil } ?? false
@@ -56,7 +58,7 @@ public enum NodeCheck {
     of other: Service, _ dependency: Dependency, _ node: Node
   ) -> Report {
     let kind = other.start.kind
-    guard other.existingUnit == nil, ![StartPolicy.Kind.notify, .forking].contains(kind.value) else {
+    guard other.isGenerated, ![StartPolicy.Kind.notify, .forking].contains(kind.value) else {
       return Report()
     }
     return Report(

@@ -24,7 +24,9 @@ public struct FleetSecrets: Sendable {
   public mutating func add(_ node: Node) {
     nodes.append(NodeSecrets(node))
     if node.deliveries.contains(where: { $0.reference == .hostKey }) { hosts.append(HostKeyPins.Host(node)) }
-    for key in node.access.authorizedKeys { logins[key.value] = .some(key.span) }
+    for key in node.access.authorizedKeys + node.access.admins.flatMap(\.keys) {
+      logins[key.value] = .some(key.span)
+    }
     for case .variables(let all) in node.deliveries.map(\.reference) {
       for variable in all { variables[variable.secret] = variable.name }
     }

@@ -2,6 +2,8 @@
 public enum ChangeClass: String, CaseIterable, Comparable, Sendable {
   /// Nothing that runs is interrupted.
   case content
+  /// Units read their files again, and keep running.
+  case reload
   /// Units are started, stopped or restarted.
   case restart
   /// The node is reached differently: a port, an address, the firewall.
@@ -89,14 +91,14 @@ public struct ChangeMeaning: Sendable {
   /// What happens, heaviest first. What interrupts nothing is left out beside what does.
   public var words: String {
     let parts = parts
-    let kinds = kind == .content ? [.content] : ChangeClass.allCases.dropFirst().reversed()
+    let kinds = ChangeClass.allCases.filter { ($0 > .reload) == (kind > .reload) }.reversed()
     return kinds.flatMap { kind in parts.filter { $0.kind == kind } }.map(\.words).joined(separator: "; ")
   }
 
   private var parts: [Part] {
     let lists: [(ChangeClass, String, Set<String>)] = [
       (.port, "opens", opens), (.port, "closes", closes), (.restart, "restarts", restarts),
-      (.restart, "starts", starts), (.restart, "stops", stops), (.content, "reloads", reloads),
+      (.restart, "starts", starts), (.restart, "stops", stops), (.reload, "reloads", reloads),
     ]
     return sentences
       + lists.filter { !$0.2.isEmpty }.map { kind, verb, names in

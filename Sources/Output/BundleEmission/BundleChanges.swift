@@ -40,12 +40,19 @@ extension BundleEmission {
     let change = ReleaseChange(
       from: old, to: new, secrets: renewedSecrets(in: new, after: old), oldTexts: oldTexts)
     let former = Set(old?.units.flatMap(\.startedNames) ?? [])
+    let next = Set(new.units.flatMap(\.startedNames))
+    let packages = { (verb: String, manifest: BundleManifest, other: BundleManifest?) -> ChangeMeaning? in
+      let names = manifest.host.packages.filter { other?.host.packages.contains($0) != true }
+      return names.isEmpty ? nil : ChangeMeaning(.content, "\(verb) \(names.joined(separator: ", "))")
+    }
     return .all(
       [
+        packages("installs", new, old), old.flatMap { packages("leaves installed", $0, new) },
         .ports(from: old.map(ports) ?? [], to: ports(new)),
         .units(
           restarts: change.restarts.filter(former.contains), reloads: change.reloads.filter(former.contains),
-          starts: (change.restarts + change.reloads).filter { !former.contains($0) }, stops: change.stops),
+          starts: (change.restarts + change.reloads).filter { !former.contains($0) && next.contains($0) },
+          stops: change.stops),
       ].compactMap { $0 })
   }
 

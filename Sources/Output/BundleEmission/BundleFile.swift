@@ -120,7 +120,8 @@ public enum BundleContents {
     for service in node.services {
       for program in service.programs {
         guard let payload = program.payload else {
-          if !node.target.isNixOS {
+          // A package may bring it, which the node checks.
+          if !node.target.isNixOS, service.packages.isEmpty {
             report.add(
               Diagnostic(
                 BundleRules.noPayload,
@@ -170,7 +171,14 @@ public enum BundleContents {
     var known: [TargetPath: (AccountName, BundleManifest.FileClass)] = [:]
     for service in node.services {
       for file in service.files {
-        known[file.path.value] = (file.owner.value, .configuration)
+        guard !file.isMadeOnNode else {
+          if let recipe = TargetPath("/" + FileRecipe.path(of: file.path.value.relative)) {
+            known[recipe] = (.root, .data)
+          }
+          continue
+        }
+        // The files of packages have a syntax of their own, such as <HOST> for fail2ban.
+        known[file.path.value] = (file.owner.value, service.isGenerated ? .configuration : .data)
         if case .environment = file.content {
           known[file.path.value] = (file.owner.value, .environment)
         }
@@ -179,6 +187,7 @@ public enum BundleContents {
         known[file.path.value] = (file.owner.value, .environment)
       }
     }
+    for path in node.repositories.compactMap({ TargetPath($0.path) }) { known[path] = (.root, .repository) }
     return known
   }
 }

@@ -1,6 +1,7 @@
 public import Bundles
 import Digests
 public import FleetModel
+import Encodings
 
 /// What a node must have for its bundle, as the manifest says it.
 struct BundleRequirements {
@@ -38,6 +39,7 @@ struct BundleRequirements {
     }
     if node.machine.memory.span != nil { manifest.memory = Int(clamping: node.machine.memory.bytes) }
     manifest.users = users
+    if !node.target.isNixOS { manifest.host = host }
     manifest.ports = node.services.flatMap(ports)
     manifest.spaces = node.services.flatMap { service in
       service.state.compactMap { state in
@@ -54,6 +56,34 @@ struct BundleRequirements {
         votes: membership.votes)
     }
     return manifest
+  }
+
+  private var host: BundleManifest.HostChanges {
+    var host: BundleManifest.HostChanges = .init()
+    if node.target.hasApt { host.packages = node.allPackages.map(\.value) }
+    if node.outputs.contains(.units) {
+      host.masks = Set(node.services.flatMap(\.replacedUnits).map(\.value)).sorted()
+    }
+    guard node.outputs.contains(.files) else { return host }
+    host.madeFiles = node.services.flatMap(\.files).filter(\.isMadeOnNode).map(\.path.value.relative)
+    host.oneWayTasks = node.services.flatMap { service in service.tasks.filter(\.isOneWay).map(service.stamp)
+    }
+    host.logins = node.logins.flatMap { login in
+      login.keys.map { Self.login(of: login.name.value, with: $0.value) }
+    }
+    return host
+  }
+
+  /// Named as `ssh-keygen -l` names it. A manifest is ASCII.
+  private static func login(of user: AccountName, with line: String) -> BundleManifest.Login {
+    let words: [Substring] = line.split(separator: " ", maxSplits: 2)
+    let key: String = String(words.dropFirst().first ?? "")
+    let digest: String = String(
+      decoding: Base64.standard(SHA256.digest(of: Base64.decode(Array(key.utf8)) ?? []).bytes), as: UTF8.self)
+    let label: String = (["SHA256:" + digest.prefix { $0 != "=" }] + words.dropFirst(2).map(String.init))
+      .joined(separator: " ")
+    return BundleManifest.Login(
+      user: user.description, key: key, label: String(label.map { $0.isASCII ? $0 : "?" }))
   }
 
   /// What a delivered certificate is asked for: the request that it is minted from, or the names that a given one declares.
@@ -116,7 +146,9 @@ struct BundleRequirements {
 
   /// Accounts that are made, and those that services name and must find.
   private var users: [BundleManifest.User] {
-    let made = Set(node.accounts.map { $0.name.value.description })
+    let made = Set(
+      (node.accounts.map(\.name) + (node.target.hasApt ? node.access.admins.map(\.name) : [])).map(
+        \.value.description))
     var named = Set<String>()
     for service in node.services {
       if case .account(let account) = service.identity { named.insert(account.value.description) }
@@ -190,7 +222,8 @@ extension Node {
     var found = Set<String>()
     if stepsSpeakHTTPS { found.insert("curl") }
     if !target.isNixOS, hasFirewall.value { found.insert("nft") }
-    for probe in services.flatMap({ [$0.health.live, $0.health.ready] }) {
+    if target.hasApt, !access.admins.isEmpty { found.insert("sudo") }
+    for probe in services.flatMap({ [$0.health.live, $0.health.ready, $0.health.leader] }) {
       switch probe?.kind {
       case .http(_, let isSecure, _, _): if isSecure { found.insert("curl") }
       case .command(let words): if let first = words.first { found.insert(first.value) }

@@ -11,20 +11,24 @@ struct BundleUnits {
     let paths = Set(manifest.files.map(\.path) + manifest.secrets.map(\.path))
     let sizes = Self.sizes(of: paths)
     var services: [String: Service] = [:]
-    for service in node.services { services[Self.fileName(of: service)] = service }
-    return table.units.filter { paths.contains(ReleaseChange.unitFolder + $0.name) }.map { row in
+    for service in node.services where !service.isFilesOnly { services[Self.fileName(of: service)] = service }
+    return table.units.filter { row in
+      paths.contains(
+        ReleaseChange.unitFolder + (row.isExisting ? BundleManifest.Unit.dropIn(of: row.name) : row.name))
+    }.map { row in
       var row = row
       let reads = (row.conduct?.reads ?? []).filter(paths.contains)
       row.conduct?.reads = Self.shortened(reads, among: sizes)
       row.live = (services[row.name]?.health.live).map(BundleManifest.Probe.init)
       row.ready = (services[row.name]?.health.ready).map(BundleManifest.Probe.init)
+      row.leader = (services[row.name]?.health.leader).map(BundleManifest.Probe.init)
       return row
     }
   }
 
   /// The file that holds a service's unit: a template's has an at sign.
   private static func fileName(of service: Service) -> String {
-    service.unitName.value + (service.instances.isEmpty ? ".service" : "@.service")
+    service.instances.isEmpty ? service.unit : service.unitName.value + "@.service"
   }
 
   /// Names a directory in place of its files if a unit reads all of them and they are many: a manifest's size is limited, and

@@ -31,18 +31,18 @@ struct ConfigurationModule {
     module.add("boot", set: boot, startsGroup: true)
     module.add(["services", "openssh"], to: .set(ssh), .standard("nixos.ssh"), startsGroup: true)
     addUsers(to: &module)
-    if !node.packages.isEmpty {
-      let packages = node.packages.map { package in
+    if !node.allPackages.isEmpty {
+      let packages = node.allPackages.map { package in
         NixExpression.select(.name("pkgs"), Self.path(package.value), fallback: nil)
       }
       module.add(
-        ["environment", "systemPackages"], to: .list(packages), node.packages[0].origin, startsGroup: true)
+        ["environment", "systemPackages"], to: .list(packages), node.allPackages[0].origin, startsGroup: true)
     }
     module.add(
       ["time", "timeZone"], to: .literal("UTC").asStrongDefault, .standard("nixos.time-zone"),
       startsGroup: true)
     if node.hasDiskLayout { addUpkeep(to: &module) }
-    let arguments = ["lib"] + (node.packages.isEmpty ? [] : ["pkgs"])
+    let arguments = ["lib"] + (node.allPackages.isEmpty ? [] : ["pkgs"])
     return .function(.attributes(arguments, isOpen: true), .set(module))
   }
 
@@ -256,8 +256,16 @@ struct ConfigurationModule {
       var account = NixSet()
       account.add("isNormalUser", to: .boolean(true), node.access.user.origin)
       account.add("extraGroups", to: .literals(["wheel"]), node.access.user.origin)
-      account.add("openssh", "authorizedKeys", "keys", list: keys)
+      let own = node.access.admins.filter { $0.name.value == operatorName }.flatMap(\.keys)
+      account.add("openssh", "authorizedKeys", "keys", list: keys + own)
       accounts.add(operatorName.description, set: account)
+    }
+    for admin in node.access.admins where admin.name.value != operatorName {
+      var account = NixSet()
+      account.add("isNormalUser", to: .boolean(true), admin.name.origin)
+      account.add("extraGroups", to: .literals(["wheel"]), admin.name.origin)
+      account.add("openssh", "authorizedKeys", "keys", list: admin.keys)
+      accounts.add(admin.name.value.description, set: account)
     }
     var users = NixSet()
     // A machine that runs already would lose the accounts and passwords that were set by hand.
@@ -266,11 +274,13 @@ struct ConfigurationModule {
     }
     users.add("users", set: accounts)
     module.add("users", set: users, startsGroup: true)
-    if operatorName != .root {
+    if operatorName != .root || !node.access.admins.isEmpty {
       // Accounts have no passwords to ask for.
       module.add(
-        ["security", "sudo", "wheelNeedsPassword"], to: .boolean(false), node.access.user.origin)
-    } else {
+        ["security", "sudo", "wheelNeedsPassword"], to: .boolean(false),
+        node.access.admins.first?.name.origin ?? node.access.user.origin)
+    }
+    if operatorName == .root {
       module.add("imagegen", "deploysAsRoot", flag: true, node.access.user.origin)
     }
   }

@@ -24,7 +24,9 @@ struct ServicesModule {
     self.contents = contents
     inputs = ServiceInputs(node)
     files = Dictionary(Self.files(of: node).map { ($0.path.value, $0) }) { first, _ in first }
-    services = Dictionary(zip(node.services.map(\.unitFileName), 0...)) { first, _ in first }
+    services = Dictionary(zip(node.services, 0...).filter(\.0.isGenerated).map { ($0.unitFileName, $1) }) {
+      first, _ in first
+    }
   }
 
   mutating func expression(_ report: inout Report) -> NixExpression {
@@ -85,9 +87,9 @@ struct ServicesModule {
       }
       share(unit, at: ["systemd", options.kind, options.name], &report)
       var set = options.options
-      let triggers = triggers(of: unit, programs)
-      if let first = triggers.first {
-        set.add("restartTriggers", to: .list(triggers.map(\.value)), first.origin)
+      for (option, reloads) in [("restartTriggers", false), ("reloadTriggers", true)] {
+        let triggers = triggers(of: unit, reloading: reloads, programs)
+        if let first = triggers.first { set.add(option, to: .list(triggers.map(\.value)), first.origin) }
       }
       kinds[options.kind, default: NixSet()].add(options.name, set: set)
     }
@@ -103,14 +105,17 @@ struct ServicesModule {
 
   /// What a unit's service reads when it starts: NixOS restarts a unit by itself only when the unit's own file changes.
   /// Secrets are not in the store, so a rollout restarts their readers.
-  private func triggers(of unit: UnitFile, _ programs: Programs) -> [Sourced<NixExpression>] {
+  private func triggers(of unit: UnitFile, reloading: Bool, _ programs: Programs) -> [Sourced<NixExpression>]
+  {
     guard let index = services[unit.name] else { return [] }
     let service = node.services[index]
     // The packages of its command are in the unit already.
     let words = service.command.map(\.content.value)
     var packages = Set(
       service.programs.filter { words.contains(.program($0.name.value)) }.compactMap(\.nix?.value))
-    return inputs[service].flatMap { path -> [Sourced<NixExpression>] in
+    let reloaded = service.reloadedPaths ?? []
+    return inputs[service].filter { reloaded.contains($0) == reloading }.flatMap {
+      path -> [Sourced<NixExpression>] in
       if let package = programs.package(at: path) {
         return packages.insert(package.attribute).inserted ? [package.expression] : []
       }

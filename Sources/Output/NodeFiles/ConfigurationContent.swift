@@ -1,3 +1,4 @@
+import Bundles
 import Diagnostics
 import FleetModel
 import Encodings
@@ -27,6 +28,42 @@ enum ConfigurationContent {
         help: "put the value under a key")
       return Checked(nil, Report(found))
     }
+  }
+
+  /// How a node makes a file of these bytes, which have markers for its secrets. Each line is a part, for `diff`.
+  static func recipe(of file: ConfigurationFile, with bytes: [UInt8]) -> FileRecipe {
+    let markers: [[UInt8]] = file.secrets.map { Array($0.marker.utf8) }
+    var (parts, start, place): ([FileRecipe.Part], Int, Int) = ([], 0, 0)
+    func endText() {
+      if start < place { parts.append(.text(String(decoding: bytes[start..<place], as: UTF8.self))) }
+    }
+    while place < bytes.count {
+      if let index = markers.firstIndex(where: { bytes[place...].starts(with: $0) }) {
+        let secret: ConfigurationFile.Secret = file.secrets[index]
+        endText()
+        parts.append(
+          .secret(
+            .init(
+              path: secret.path.relative, isLine: secret.isLine, isPercentEncoded: secret.encoding == .url)))
+        place += markers[index].count
+        start = place
+        continue
+      }
+      place += 1
+      guard bytes[place - 1] == 10 else { continue }
+      endText()
+      start = place
+    }
+    endText()
+    let quoting: FileRecipe.Quoting =
+      switch file.content {
+      case .text: .text
+      case .json, .toml: .string
+      case .environment: .variable
+      }
+    return FileRecipe(
+      owner: file.owner.value.description, mode: file.mode.value.bits, quoting: quoting, parts: parts,
+      keep: file.keep.map(\.value))
   }
 
   /// Lines for `EnvironmentFile=` (systemd.exec(5)).

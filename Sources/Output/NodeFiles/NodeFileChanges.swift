@@ -7,6 +7,9 @@ extension NodeFiles {
   /// What a change of a file in `units/`, `files/`, `extra-files/` or `disk-keys/` means; `nil` for others.
   public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {
     if let unit = change.path(below: "units") {
+      if change.kind == .removed, change.former.bytes(of: change.path)?.isEmpty == true {
+        return ChangeMeaning(.restart, "no longer masks \(unit)")
+      }
       return onlyComments(change) ?? NodeUnits.meaning(ofUnit: unit, change.kind, on: node)
     }
     if let path = change.path(below: "files").flatMap({ TargetPath("/" + $0) }) {

@@ -1,3 +1,4 @@
+import Bundles
 public import Artifacts
 public import Diagnostics
 public import FleetModel
@@ -57,6 +58,17 @@ private struct Collector {
         "units", "/" + unit.name, kind: .unit, .bytes(Array(unit.text.utf8)),
         start?.origin ?? .standard("units"))
     }
+    guard !node.target.isNixOS else { return }
+    let dropIns: Checked<[UnitFile]> = NodeUnits.dropIns(for: node)
+    report.merge(dropIns.report)
+    for (unit, dropIn) in zip(node.services.compactMap(\.existingUnit), dropIns.value ?? []) {
+      add("units", "/" + dropIn.name, kind: .unit, .bytes(Array(dropIn.text.utf8)), unit.origin)
+    }
+    // An empty file masks a unit, as a link to /dev/null does.
+    var masked: Set<String> = []
+    for unit in node.services.flatMap(\.replacedUnits) where masked.insert(unit.value).inserted {
+      add("units", "/" + unit.value, kind: .unit, .bytes([]), unit.origin)
+    }
   }
 
   mutating func addConfiguration() {
@@ -65,6 +77,13 @@ private struct Collector {
         let content = ConfigurationContent.bytes(of: file.content)
         report.merge(content.report)
         guard let bytes = content.value else { continue }
+        guard !file.isMadeOnNode else {
+          let recipe: [UInt8] = ConfigurationContent.recipe(of: file, with: bytes).bytes
+          add(
+            "files", "/" + FileRecipe.path(of: file.path.value.relative), mode: 0o600, kind: .configuration,
+            .bytes(recipe), file.path.origin)
+          continue
+        }
         add(
           "files", file.path.description, mode: file.mode.bits, kind: kind(of: file.content), .bytes(bytes),
           file.path.origin)
@@ -87,7 +106,7 @@ private struct Collector {
     }
     for file in SystemFiles(node: node).files(&report) {
       let text = ConfigurationContent.comment + file.lines.joined(separator: "\n") + "\n"
-      add("files", file.path, kind: .configuration, .bytes(Array(text.utf8)), file.origin)
+      add("files", file.path, mode: file.mode, kind: .configuration, .bytes(Array(text.utf8)), file.origin)
     }
   }
 

@@ -1,3 +1,4 @@
+import Bundles
 import Artifacts
 import Diagnostics
 import FleetModel
@@ -13,6 +14,7 @@ struct SystemFiles {
     let origin: Origin
     /// What another content means for the running node.
     let meaning: ChangeMeaning
+    var mode: UInt16 = 0o644
   }
 
   let node: Node
@@ -31,7 +33,8 @@ struct SystemFiles {
   }
 
   private func all(_ report: inout Report) -> [File] {
-    [hosts, modules, sysctl(&report), accounts, directories, firewall(&report)] + networks
+    [hosts, modules, sysctl(&report), accounts, directories, firewall(&report)] + networks + aptFiles
+      + loginFiles + stamps
   }
 
   /// hosts(5), with the two lines that every system needs.
@@ -86,11 +89,11 @@ struct SystemFiles {
       return "\(setting.key) = \(setting.value.value)"
     }
     return File(
-      path: "/etc/sysctl.d/60-imagegen.conf", lines: lines,
+      path: "/" + BundleManifest.HostChanges.kernelSettings, lines: lines,
       origin: node.sysctl.first?.value.origin ?? .standard("sysctl"),
       meaning: node.target.isNixOS
         ? ChangeMeaning(.restart, "restarts systemd-sysctl.service")
-        : ChangeMeaning(.reboot, "takes effect at the next boot"))
+        : ChangeMeaning(.content, "sets the kernel's settings"))
   }
 
   /// sysusers.d(5): an account and its group, without a login shell.

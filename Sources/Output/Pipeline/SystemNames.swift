@@ -62,6 +62,20 @@ enum SystemNames {
     let services = node.target.isNixOS ? nixosServices : debianServices
     var owners: [String: (name: Name, span: Span?)] = [:]
     for service in node.services {
+      for task in service.tasks {
+        let unit = service.unitName(of: task) + ".service"
+        guard let span = task.schedule?.span,
+          owners.updateValue((service.name.value, span), forKey: unit) != nil
+            || node.services.contains(where: { $0.unit == unit })
+        else { continue }
+        report.add(
+          Diagnostic(
+            PipelineRules.unitNameTaken, "\(unit) is already another unit", at: span, help: "rename the task")
+        )
+      }
+    }
+    owners = [:]
+    for service in node.services where !service.isFilesOnly {
       let unit = service.unitFileName
       let isStock =
         service.existingUnit == nil

@@ -81,9 +81,12 @@ struct NodePageRows {
   var services: [[HTML.Cell]] {
     node.services.map { service in
       [
-        .code(service.name.value.description), .code(service.startedUnit),
+        .code(service.name.value.description),
+        service.isFilesOnly ? .words("none") : .code(service.startedUnit),
         .words(
-          "\(service.existingUnit == nil ? service.start.kind.value.rawValue : "existing unit"), about \(service.start.estimate.value)"
+          service.isFilesOnly
+            ? "only files and tasks"
+            : "\(service.existingUnit == nil ? service.start.kind.value.rawValue : "existing unit"), about \(service.start.estimate.value)"
         ),
         .words(
           service.dependencies.map {

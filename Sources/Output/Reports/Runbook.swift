@@ -97,7 +97,7 @@ struct RunbookOverview {
       ["Service", "Unit", "Ports", "Needs"],
       facts.services.map { service, _ in
         [
-          service.name.value.description, "`\(service.startedUnit)`",
+          service.name.value.description, service.isFilesOnly ? "none" : "`\(service.startedUnit)`",
           service.ports.map { "\($0.name.value) \($0.transport.rawValue)/\($0.number.value)" }
             .joined(separator: ", "),
           service.dependencies.map { "\($0.service.value) \($0.point.rawValue)" }

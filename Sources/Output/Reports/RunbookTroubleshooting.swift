@@ -9,7 +9,9 @@ struct RunbookTroubleshooting {
     page.heading(2, "Troubleshooting")
     guard let node = facts.founders.first ?? facts.nodes.first else { return }
     let fleet = facts.fleet.name.value
-    let units = node.services.prefix(1).flatMap { [$0.startedUnit] + ($0.join == nil ? [] : [$0.joinUnit]) }
+    let units = node.services.filter { !$0.isFilesOnly }.prefix(1).flatMap {
+      [$0.startedUnit] + ($0.join == nil ? [] : [$0.joinUnit])
+    }
     page.commands([
       "imagegen secrets \(fleet) --check", node.run("systemctl --failed"),
       node.run("journalctl -b -n 50" + units.map { " -u " + shellWord($0) }.joined()),

@@ -71,7 +71,7 @@ public enum EnclosedFiles {
       files.append(File(path: path, place: path.span, isConfiguration: false, owner: .root))
     }
     for service in node.services {
-      files += service.files.map {
+      files += service.files.filter { !$0.isMadeOnNode }.map {
         File(path: $0.path, place: $0.path.span ?? $0.name.span, isConfiguration: true, owner: $0.owner.value)
       }
       if let file = service.environmentFile {

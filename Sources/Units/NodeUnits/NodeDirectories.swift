@@ -24,11 +24,14 @@ public struct TemporaryFileLine: Hashable, Sendable {
   /// Why.
   public let origin: Origin
 
+  /// Whether a directory that is there keeps its mode and owner.
+  var isLeftAlone: Bool = true
+
   /// The line, without line feed.
   public var text: String {
     // A target path holds no control character, so that there is always a spelling.
     let path = UnitQuoting.listWord(path.description) ?? path.description
-    let prefix = kind == .directory ? ":" : ""
+    let prefix = kind == .directory && isLeftAlone ? ":" : ""
     let owner = owner.map { prefix + $0.description } ?? "-"
     return "\(kind.rawValue) \(path) \(mode.map { prefix + $0.description } ?? "-") \(owner) \(owner) -"
   }
@@ -60,8 +63,17 @@ extension NodeUnits {
     for directory in written.all where written.usesTemporaryFiles {
       add(.directory, directory.path, WrittenDirectories.mode, directory.owner)
     }
+    for admin in node.access.admins where node.target.hasApt {
+      guard let home = TargetPath("/home/\(admin.name.value)") else { continue }
+      add(.directory, Sourced(home, admin.name.origin), FileMode(0o700), admin.name.value)
+      lines[home]?.isLeftAlone = written.usesTemporaryFiles
+    }
     for service in node.services {
-      for file in service.files where file.owner.value != .root {
+      for path in service.ownedDirectories {
+        add(.directory, path, FileMode(0o700), service.user ?? .root)
+        lines[path.value]?.isLeftAlone = false
+      }
+      for file in service.files where file.owner.value != .root && !file.isMadeOnNode {
         add(.rights, file.path, file.mode.value, file.owner.value)
       }
       if let file = service.environmentFile, file.owner.value != .root {

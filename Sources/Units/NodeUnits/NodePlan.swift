@@ -55,7 +55,9 @@ struct NodePlan {
   /// The units that stand for a dependency, the join unit last. Requiring the service as well keeps
   /// stop and restart flowing once the join unit is skipped for its marker.
   func units(of dependency: Dependency) -> [String] {
-    guard let service = service(dependency.service.value) else { return [dependency.unit] }
+    guard let service = service(dependency.service.value) else {
+      return dependency.isRemote ? [] : [dependency.unit]
+    }
     let isJoined = dependency.point == .joined && join(of: service) != nil
     return service.startedUnits + (isJoined ? [service.joinUnit] : [])
   }

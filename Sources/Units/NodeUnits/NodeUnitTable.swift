@@ -31,12 +31,28 @@ private struct UnitRows {
   private let services: [String: Int]
   /// Unit files, by the names that dependencies have for them.
   private var files: [String: String] = [:]
+  /// The units of scheduled tasks.
+  private var scheduled: [String: BundleManifest.Unit.Role] = [:]
   /// By unit file, those that say `Before=` of it.
   private var predecessors: [String: [String]] = [:]
 
   init(_ node: Node, _ units: [UnitFile]) {
+    let places = node.services.indices.filter { !node.services[$0].isFilesOnly }
+    services = Dictionary(places.map { (node.services[$0].unitFileName, $0) }) { first, _ in first }
+    // A drop-in stands for its unit: the rest is the package's.
+    let units =
+      units
+      + zip(node.existingUnits, NodeUnits.dropIns(for: node).value ?? []).map { name, dropIn in
+        UnitFile(name: name, comments: [], sections: dropIn.sections)
+      }
     (self.node, self.units, inputs) = (node, units, ServiceInputs(node))
-    services = Dictionary(zip(node.services.map(\.unitFileName), 0...)) { first, _ in first }
+    for service in node.services {
+      for task in service.tasks where task.schedule != nil {
+        (
+          scheduled[service.unitName(of: task) + ".timer"], scheduled[service.unitName(of: task) + ".service"]
+        ) = (.timer, .job)
+      }
+    }
     for unit in units { files[unit.name] = unit.name }
     for service in node.generatedServices {
       for name in service.startedUnits { files[name] = service.unitFileName }
@@ -54,17 +70,20 @@ private struct UnitRows {
         node.target.isNixOS ? UnitEscaping.escape($0.value) : $0.value
       }
       var row = BundleManifest.Unit(
-        name: unit.name, isEnabled: true, instances: instances ?? [], live: nil, ready: nil)
+        name: unit.name, isEnabled: scheduled[unit.name] != .job, instances: instances ?? [], live: nil,
+        ready: nil)
+      row.isExisting = service?.existingUnit != nil
       row.conduct = conduct(of: unit, service)
       return row
     }
   }
 
   private func conduct(of unit: UnitFile, _ service: Service?) -> Conduct {
-    var conduct = Conduct(.step)
+    var conduct = Conduct(scheduled[unit.name] ?? .step)
     if let service {
       conduct.role = unit.values("Type", in: "Service").last == "oneshot" ? .job : .daemon
       conduct.reads = inputs[service].map(\.relative)
+      conduct.reloads = service.reloadedPaths?.map(\.relative)
     } else if unit.name == BundleManifest.Unit.firewall {
       conduct.role = .firewall
       conduct.reads = [BundleManifest.Unit.firewallRules]

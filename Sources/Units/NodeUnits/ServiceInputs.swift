@@ -1,3 +1,4 @@
+import Bundles
 internal import Diagnostics
 public import FleetModel
 
@@ -6,24 +7,25 @@ public import FleetModel
 /// A service reads the files, programs and secrets that it declares. It also reads another one's if a command or a variable of
 /// its own has the exact path, which never takes the file from its owner.
 public struct ServiceInputs: Sendable {
-  /// By the name of the service's unit file, in order.
-  private var paths: [String: [TargetPath]] = [:]
+  /// By service, in order.
+  private var paths: [Name: [TargetPath]] = [:]
 
   public init(_ node: Node) {
     let owned = node.services.map(Self.declared)
     let others = [node.clusterConfig?.path.value].compactMap(\.self)
-    let known = Dictionary((owned.joined() + others).map { ($0.description, $0) }) { first, _ in first }
+    var known = Dictionary((owned.joined() + others).map { ($0.description, $0) }) { first, _ in first }
+    for file in node.services.flatMap(\.files) { known[file.path.value.description] = file.pathInRelease }
     for (service, own) in zip(node.services, owned) {
       let named = Self.commandsAndVariables(of: service).flatMap(Self.paths).compactMap { known[$0] }
-      paths[service.unitFileName] = Set(own + named).sorted()
+      paths[service.name.value] = Set(own + named).sorted()
     }
   }
 
   /// What a service reads, in order.
-  public subscript(service: Service) -> [TargetPath] { paths[service.unitFileName] ?? [] }
+  public subscript(service: Service) -> [TargetPath] { paths[service.name.value] ?? [] }
 
   private static func declared(by service: Service) -> [TargetPath] {
-    service.files.map(\.path.value) + [service.environmentFile?.path.value].compactMap(\.self)
+    service.files.map(\.pathInRelease) + [service.environmentFile?.path.value].compactMap(\.self)
       + service.secretPaths
       + service.programs.flatMap(\.paths)
   }
@@ -64,4 +66,18 @@ public struct ServiceInputs: Sendable {
 extension Program {
   /// Where a host without NixOS has it, and what comes with it.
   public var paths: [TargetPath] { [path.value] + companions.compactMap(path(of:)) }
+}
+
+extension ConfigurationFile {
+  /// Its own path, or that of its recipe.
+  public var pathInRelease: TargetPath {
+    isMadeOnNode ? TargetPath("/" + FileRecipe.path(of: path.value.relative)) ?? path.value : path.value
+  }
+}
+
+extension Service {
+  /// What it reads again on a reload; `nil` if it has none.
+  public var reloadedPaths: [TargetPath]? {
+    reload.map { _ in files.filter { !$0.restarts }.map(\.pathInRelease) }
+  }
 }

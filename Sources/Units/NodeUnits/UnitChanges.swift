@@ -12,6 +12,16 @@ extension NodeUnits {
     let isDropIn = parts.count > 1 && parts[0].hasSuffix(".d")
     let name = isDropIn ? String(parts[0].dropLast(2)) : file
     let units = running(name, on: node)
+    if node.services.contains(where: { $0.replacedUnits.contains { $0.value == name } }) {
+      return ChangeMeaning(.restart, "stops and masks \(name)")
+    }
+    for service in node.services {
+      for task in service.tasks
+      where [".service", ".timer"].contains(where: { service.unitName(of: task) + $0 == name }) {
+        guard let schedule = task.schedule else { continue }
+        return ChangeMeaning(.content, "runs task \(service.name.value).\(task.name) at \(schedule.value)")
+      }
+    }
     let meaning: ChangeMeaning? =
       switch kind {
       case .changed where name == BundleManifest.Unit.firewall: .units(reloads: units)
@@ -54,8 +64,16 @@ extension NodeUnits {
     ofFile path: TargetPath, _ kind: FileChange.Kind, on node: Node
   ) -> ChangeMeaning {
     let inputs = ServiceInputs(node)
-    let readers = node.services.filter { inputs[$0].contains(path) }.flatMap(\.startedUnits)
-    if let meaning = restarting(readers, on: node) { return meaning }
+    let readers = node.services.filter { inputs[$0].contains(path) }
+    let reloads = { (service: Service) in service.reloadedPaths?.contains(path) == true }
+    let meanings = [
+      restarting(readers.filter { !reloads($0) }.flatMap(\.startedUnits), on: node),
+      .units(reloads: readers.filter(reloads).flatMap(\.startedUnits)),
+    ]
+    if let meaning = ChangeMeaning.all(meanings.compactMap(\.self)) { return meaning }
+    if let owner = readers.first {
+      return ChangeMeaning(.content, "a file of \(owner.name.value), which has no unit")
+    }
     if path.description == firstBootFile || path == node.clusterConfig?.path.value {
       return ChangeMeaning(.content, "changes what first-boot steps do, which run once")
     }
@@ -66,9 +84,14 @@ extension NodeUnits {
   /// Whether imagegen begins a file of the node with comments of its own. It adds none to users' text, and JSON has none.
   public static func hasHeader(_ path: TargetPath, on node: Node) -> Bool {
     for service in node.services {
-      for file in service.files where file.path.value == path {
+      if service.replacedUnits.contains(where: {
+        "/" + ReleaseChange.unitFolder + $0.value == path.description
+      }) {
+        return false
+      }
+      for file in service.files where file.pathInRelease == path {
         switch file.content {
-        case .toml, .environment: return true
+        case .toml, .environment: return !file.isMadeOnNode
         case .json, .text: return false
         }
       }

@@ -42,6 +42,12 @@ struct UnitLines {
     add("Environment", value, entry.value.origin)
   }
 
+  mutating func addCredentials(_ credentials: [Credential]) {
+    for credential in credentials {
+      addText("LoadCredential", credential.id.value + ":" + credential.path.description, credential.id.origin)
+    }
+  }
+
   /// A directive that a person wrote: as it is, in one line.
   mutating func addRaw(_ directive: RawDirective) {
     guard !directive.value.value.utf8.contains(where: { $0 < 0x20 || $0 == 0x7f }) else {

@@ -18,7 +18,10 @@ struct ServiceCheck {
     check.checkReaders()
     check.checkPosture()
     check.checkSteps()
-    for probe in ["live", "ready"] { if let node = tree["health"]?[probe] { check.checkProbe(node, probe) } }
+    check.checkTasks()
+    for probe in ["live", "ready", "leader"] {
+      if let node = tree["health"]?[probe] { check.checkProbe(node, probe) }
+    }
     return check.report
   }
 
@@ -149,7 +152,8 @@ struct ServiceCheck {
   /// Who may read what: a file that the service itself opens must be its own or everybody's.
   private mutating func checkReaders() {
     let account = tree["user"]?.scalarText
-    guard account != "root" else { return }
+    // Who reads the files of the others is the package's business.
+    guard account != "root", tree["command"] != nil else { return }
     for (_, node) in tree.named("credentials") where account == nil {
       guard let path = node["path"] ?? node["paths"] else { continue }
       add(
@@ -160,7 +164,8 @@ struct ServiceCheck {
     }
     for (file, node) in tree.named("files") {
       guard let mode = node.sourced("mode", FileMode.init), mode.value.bits & 0o004 == 0 else { continue }
-      let owner = node["owner"]?.scalarText ?? "root"
+      let owner =
+        node["owner"]?.scalarText ?? (node["keep"] != nil || node.hasSecretValue ? account : nil) ?? "root"
       if owner == account, mode.value.bits & 0o400 != 0 { continue }
       add(
         ProfileRules.unreadableFile,
@@ -168,6 +173,26 @@ struct ServiceCheck {
         at: mode.span ?? node.span,
         help: account.map { "set `owner: \($0)`, or make the file world-readable" }
           ?? "make the file world-readable, or set the service's `user` to its owner")
+    }
+  }
+
+  // MARK: Tasks
+
+  private mutating func checkTasks() {
+    for (task, node) in tree.named("tasks") {
+      let trigger: ServiceTask.Trigger? = node["when"]?.scalarText.flatMap(ServiceTask.Trigger.init)
+      if node.sourced("one-way", Grammar.truth)?.value == true, trigger != .beforeRollout {
+        add(
+          ProfileRules.contradiction, "one-way only works with when: before-rollout",
+          at: node["one-way"]?.span,
+          help: "set `when: before-rollout`, or remove one-way")
+      }
+      if trigger == .stepDown, tree["health"]?["leader"] == nil {
+        add(
+          ProfileRules.contradiction,
+          "task \(task.value) runs on the leader, but \(name) has no check for it",
+          at: node["when"]?.span, help: "add health.leader")
+      }
     }
   }
 
@@ -239,6 +264,11 @@ struct ServiceCheck {
   }
 
   private mutating func checkProbe(_ node: YAMLNode, _ probe: String) {
+    if probe == "leader", let quorum = node["quorum"] {
+      add(
+        ProfileRules.contradiction, "the leader check takes no quorum", at: quorum.span,
+        help: "move quorum to ready")
+    }
     if probe == "live", let quorum = node["quorum"] {
       add(
         ProfileRules.contradiction, "the liveness check waits for a quorum", at: quorum.span,

@@ -18,7 +18,7 @@ struct Completeness {
       if let entry = entries.first(where: { $0.key == field.key }) {
         visit(entry.value, as: field.type, key: field.key)
       } else if field.isRequired {
-        let ways = [field] + [field.alternative.flatMap(schema.field)].compactMap(\.self)
+        let ways = [field] + field.alternatives.compactMap(schema.field)
         if ways.contains(where: { node[$0.key] != nil || Self.isMisspelt($0, entries, schema.fields) }) {
           continue
         }

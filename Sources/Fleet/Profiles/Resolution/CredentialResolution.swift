@@ -98,9 +98,18 @@ extension ServiceResolution {
       delivered: path(own, or: "\(name)")?.value)
   }
 
+  /// Whether the service reads files of its own, and not systemd's copies. It has no unit, or a package's unit that may start
+  /// as root, whose credentials its user could not read.
+  private var readsDirectly: Bool {
+    guard case .account = evaluation.service.identity else { return evaluation.service.isFilesOnly }
+    return !evaluation.service.isGenerated
+  }
+
   private func path(_ own: YAMLNode?, or file: String) -> Sourced<TargetPath>? {
     own?.sourced(TargetPath.init)
-      ?? secretsDirectory.appending(file).map { Sourced($0, Origin.standard("secrets-directory")) }
+      ?? secretsDirectory.appending(readsDirectly ? "\(evaluation.service.name.value).\(file)" : file).map {
+        Sourced($0, Origin.standard("secrets-directory"))
+      }
   }
 
   /// Delivers a file and returns the path by which the service reads it: its own, or systemd's copy.
@@ -111,12 +120,13 @@ extension ServiceResolution {
   ) -> String? {
     guard let path = path(own, or: file) else { return nil }
     var owner = AccountName.root
-    if own != nil, case .account(let account) = evaluation.service.identity { owner = account.value }
+    let isDirect = own != nil || readsDirectly
+    if isDirect, case .account(let account) = evaluation.service.identity { owner = account.value }
     deliver(reference, to: path, owner: owner)
-    if own != nil { return path.value.description }
+    if isDirect { return path.value.description }
     let id = entry.name.map { $0.description + suffix }
     evaluation.service.credentials.append(Credential(id: id, path: path.value))
-    return "/run/credentials/\(evaluation.service.unit)/\(id.value)"
+    return Credential.directory(of: evaluation.service.unit) + id.value
   }
 
   /// Delivers a file whose change restarts the service.

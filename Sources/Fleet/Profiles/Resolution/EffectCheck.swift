@@ -101,7 +101,7 @@ struct EffectCheck {
       overridden[service.value].map(Self.readsRole) ?? roleReaders.contains(service.value)
     }
     return Effect.Circumstances(
-      isNixOS: node.isNixOS, outputs: outputs,
+      isNixOS: node.isNixOS, hasApt: settings.target.hasApt, outputs: outputs,
       installsItself: settings.target.known?.installsItself == true && node.tree["disk"] != nil
         && outputs.contains(.netboot),
       hasNetworkFiles: node.tree.sourced("networkd", Grammar.truth)?.value ?? false,

@@ -23,6 +23,8 @@ struct Evaluation {
   var peerNetworks: [Name: Sourced<Name>] = [:]
   /// Whether the node runs NixOS.
   var isNixOS = false
+  /// The secrets in the file that is being evaluated; `nil` anywhere else.
+  var fileSecrets: [ConfigurationFile.Secret]?
   private(set) var report = Report()
 
   /// Where a service finds what was delivered for it.
@@ -185,7 +187,7 @@ struct Evaluation {
       guard let state else {
         return unknown(leading, "state directory", word, service.state.map(\.name.value.description))
       }
-      return text("/var/lib/" + state.path.value)
+      return text(path("/var/lib/" + state.path.value, in: node))
     case "env":
       report.add(
         Diagnostic(
@@ -194,20 +196,18 @@ struct Evaluation {
           help: "write the value itself: systemd expands variables only in commands"))
       return nil
     case "secret", "certificate", "key", "authority": return credential(leading, word)
-    case "secret-value":
-      report.add(
-        Diagnostic(
-          SecretValueRules.misplaced,
-          "{secret-value: \(word)} only works in a variable of a service or a task",
-          at: node.span,
-          help:
-            "move it to `environment`, or write {secret: \(word)} where the program takes the path of a file")
-      )
-      return nil
+    case "secret-value": return secretValue(node, word)
     case "address" where node["as"] != nil: return ownAddress(node, word)
     case "port", "listen", "address": return endpoint(leading, word, node.origin)
     default: return nil
     }
+  }
+
+  /// A path, in the form that `as` gives it.
+  private mutating func path(_ path: String, in node: YAMLNode) -> String {
+    guard let form = node["as"] else { return path }
+    checkTypedReferences(in: form)
+    return (form.scalarText ?? "").replacing("{path}", with: path)
   }
 
   private func fact(_ word: String) -> String? {

@@ -83,9 +83,11 @@ extension Evaluation {
         Diagnostic(
           IntentRules.referenceInText, "{\(typed.key): \(typed.word)} is not replaced inside a text",
           at: node.span,
-          help: isOfPort
-            ? "write the whole text as {address: \(typed.word), as: \"…\"}, with {address} and {port} in it"
-            : "write the value itself; a reference only works in place of a whole value"))
+          help: fileSecrets != nil && node.scalarText?.contains("\n") == true
+            ? "put a marker such as @VALUE@ there, and add `fill: {\"@VALUE@\": {\(typed.key): \(typed.word)}}` to the file"
+            : isOfPort
+              ? "write the whole text as {address: \(typed.word), as: \"…\"}, with {address} and {port} in it"
+              : "write the value itself; a reference only works in place of a whole value"))
     }
   }
 

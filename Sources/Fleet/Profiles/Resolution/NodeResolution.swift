@@ -102,6 +102,7 @@ public struct NodeResolution {
     let secretsDirectory = settings.secretsDirectory(isNixOS: composed.isNixOS)
     node.access.consolePassword = consolePassword(in: secretsDirectory)
     for service in composed.services { add(service, to: &node, secretsDirectory) }
+    if node.target.hasApt { node.repositories = repositories() }
     let promised = promises(of: node)
     node.disk?.state = promised
     node.memberships = memberships()
@@ -162,6 +163,15 @@ public struct NodeResolution {
     }
   }
 
+  private mutating func repositories() -> [Repository] {
+    context.profiles.fleet.named("repositories").compactMap { name, tree in
+      guard let path = tree.text("key"), let key = include(path, as: "key") else { return nil }
+      let decoded: Checked<Repository> = RepositoryKeys.repository(name, tree, key: key)
+      report.merge(decoded.report)
+      return decoded.value
+    }
+  }
+
   private mutating func hardware(_ path: Sourced<String>) -> HardwareReport? {
     guard let span = path.span, let bytes = include(path, as: "hardware report") else { return nil }
     let prefix = folder(of: path).prefix
@@ -186,7 +196,7 @@ public struct NodeResolution {
     // Where nothing is overridden, the fleet pass has reported what the template is wrong in.
     if composed.changes(name.value) { report.merge(checked.report) }
     let parameters = ParameterResolution.resolve(template, settings: tree)
-    let unfit = ExistingUnit.report(on: template.fixed, of: node)
+    let unfit = ServiceShape.report(on: template, of: node)
     guard !unfit.hasErrors else { return report.merge(unfit) }
     checkPrograms(template.fixed.programs, on: node.target)
     var resolution = ServiceResolution(
@@ -347,7 +357,8 @@ public struct NodeResolution {
 
   private func accounts(of node: Node) -> [Account] {
     var accounts: [AccountName: Account] = [:]
-    for service in node.services {
+    // The user of an existing unit comes with its package.
+    for service in node.services where service.existingUnit == nil {
       if case .account(let name) = service.identity, name.value != .root {
         accounts[name.value] = Account(name: name, home: service.workingDirectory?.value)
       }

@@ -7,6 +7,14 @@ extension YAMLEntry {
   var isSecretValue: Bool { value["secret-value"] != nil }
 }
 
+extension YAMLNode {
+  /// Whether a secret's value is anywhere below it.
+  var hasSecretValue: Bool {
+    self["secret-value"] != nil || elements.contains(where: \.hasSecretValue)
+      || entries.contains(where: \.value.hasSecretValue)
+  }
+}
+
 /// `{secret-value: CREDENTIAL}`.
 extension ServiceResolution {
   /// The service's variables that are written so.
@@ -22,10 +30,23 @@ extension ServiceResolution {
     let entries = secretEntries.sorted { $0.key < $1.key }
     guard let first = entries.first else { return }
     let variables = secretVariables(entries)
-    let file = "\(evaluation.service.name.value).\(Self.digest(of: variables)).env"
-    guard let path = secretsDirectory.appending(file).map({ Sourced($0, first.origin) }) else { return }
+    guard let path = environmentFile(of: variables, named: "\(evaluation.service.name.value)", first.origin)
+    else { return }
     evaluation.service.secretEnvironment = SecretEnvironment(path: path, variables: variables)
-    deliver(.variables(variables), to: path, owner: .root)
+    evaluation.service.secretPaths.append(path.value)
+  }
+
+  /// Delivers the file from which systemd reads such variables.
+  mutating func environmentFile(of variables: [SecretVariable], named name: String, _ origin: Origin)
+    -> Sourced<TargetPath>?
+  {
+    guard let path = secretsDirectory.appending("\(name).\(Self.digest(of: variables)).env") else {
+      return nil
+    }
+    deliveries.append(
+      Delivery(
+        reference: .variables(variables), path: Sourced(path, origin), mode: FileMode(0o600), owner: .root))
+    return Sourced(path, origin)
   }
 
   /// The names of variables and the text around secrets belong to a release, but a rollback leaves secret files as they
@@ -45,57 +66,11 @@ extension ServiceResolution {
 
   mutating func secretVariables(_ entries: [YAMLEntry]) -> [SecretVariable] {
     entries.compactMap { entry in
-      guard let name = VariableName(entry.key), let word = entry.value.sourced("secret-value", Name.init),
-        let credential = textCredential(word), let declaration = credential.declaration,
-        let path = credential.delivered
-      else { return nil }
-      if let form = entry.value["as"] { evaluation.checkTypedReferences(in: form) }
-      let parts = Self.parts(
-        of: entry.value.text("as")?.value ?? "{value}",
-        encoding: entry.value.sourced("encode", SecretVariable.Encoding.init(rawValue:))?.value)
-      return SecretVariable(name, of: declaration, at: path, parts: parts)
+      guard let name = VariableName(entry.key), let text = evaluation.secretText(entry.value) else {
+        return nil
+      }
+      return SecretVariable(name, of: text.declaration, at: text.path, parts: text.parts)
     }
-  }
-
-  private mutating func textCredential(_ word: Sourced<Name>) -> Evaluation.CredentialPaths? {
-    let name = word.value
-    guard let credential = evaluation.credentialPaths[name] else {
-      evaluation.add(
-        Diagnostic(
-          ProfileRules.unknownReference, "\(evaluation.service.name.value) has no credential named \(name)",
-          at: word.span,
-          help: evaluation.context.fleet.secrets[name] != nil
-            ? "add `\(name): {secret: \(name)}` to the service's credentials"
-            : Evaluation.suggestion(for: "\(name)", among: evaluation.credentialPaths.keys.map(\.description))
-        ))
-      return nil
-    }
-    if credential.secret == nil {
-      evaluation.add(
-        Diagnostic(
-          SecretValueRules.notText, "\(name) is a certificate, which has no single value", at: word.span,
-          help: "give the program the paths {certificate: \(name)} and {key: \(name)}"))
-    } else if credential.declaration?.kind.value == .key32 {
-      evaluation.add(
-        Diagnostic(
-          SecretValueRules.notText, "\(name) is a key32, and a variable cannot contain raw bytes",
-          at: word.span,
-          help: "give the program the path {secret: \(name)}, or declare another secret of kind hex32"))
-    }
-    return credential
-  }
-
-  /// Without an encoding, a secret is percent-encoded inside a URL: after `://`, up to a space, a quote or a semicolon.
-  private static func parts(of form: String, encoding: SecretVariable.Encoding?) -> [SecretVariable.Part] {
-    var parts: [SecretVariable.Part] = []
-    var before: [UInt8] = []
-    for text in Array(form.utf8).split(separator: Array("{value}".utf8), omittingEmptySubsequences: false) {
-      if !text.isEmpty { parts.append(.text(String(decoding: text, as: UTF8.self))) }
-      before += text
-      let word = before[(before.lastIndex(where: " \"';".utf8.contains) ?? 0)...]
-      parts.append(.secret(encoding ?? (word.contains(Array("://".utf8)) ? .url : .unchanged)))
-    }
-    return parts.dropLast()
   }
 
   // MARK: Command lines
@@ -131,5 +106,90 @@ extension ServiceResolution {
           let the program read a variable of `environment` itself, or pass {secret: \(credential)} to an option \
           that takes a file
           """))
+  }
+}
+
+extension Evaluation {
+  fileprivate mutating func secretText(_ node: YAMLNode) -> (
+    declaration: SecretDeclaration, path: TargetPath, parts: [SecretVariable.Part]
+  )? {
+    guard let word = node.sourced("secret-value", Name.init), let credential = textCredential(word),
+      let declaration = credential.declaration, let path = credential.delivered
+    else { return nil }
+    if let form = node["as"] { checkTypedReferences(in: form) }
+    let parts = Self.parts(
+      of: node.text("as")?.value ?? "{value}",
+      encoding: node.sourced("encode", SecretVariable.Encoding.init(rawValue:))?.value)
+    return (declaration, path, parts)
+  }
+
+  /// In a file, a text with a marker where the node puts the secret.
+  mutating func secretValue(_ node: YAMLNode, _ word: String) -> ConfigurationValue? {
+    guard fileSecrets != nil, !isNixOS else {
+      let instead: String =
+        "move it to `environment`, or write {secret: \(word)} where the program takes the path of a file"
+      add(
+        fileSecrets == nil
+          ? Diagnostic(
+            SecretValueRules.misplaced, "{secret-value: \(word)} only works in variables and files",
+            at: node.span, help: instead)
+          : Diagnostic(
+            OwnSystemRules.notOnNixOS, "{secret-value: \(word)} does not work in a file on NixOS",
+            at: node.span, help: instead))
+      return nil
+    }
+    guard let (declaration, path, parts) = secretText(node) else { return nil }
+    let pieces: [String] = parts.map { part in
+      switch part {
+      case .text(let text): return text
+      case .secret(let encoding):
+        let secret: ConfigurationFile.Secret = .init(
+          path: path, isLine: !declaration.kind.value.isGiven, encoding: encoding)
+        if fileSecrets?.contains(secret) == false { fileSecrets?.append(secret) }
+        return secret.marker
+      }
+    }
+    return .text(Sourced(pieces.joined(), node.origin))
+  }
+
+  private mutating func textCredential(_ word: Sourced<Name>) -> CredentialPaths? {
+    let name = word.value
+    guard let credential = credentialPaths[name] else {
+      add(
+        Diagnostic(
+          ProfileRules.unknownReference, "\(service.name.value) has no credential named \(name)",
+          at: word.span,
+          help: context.fleet.secrets[name] != nil
+            ? "add `\(name): {secret: \(name)}` to the service's credentials"
+            : Evaluation.suggestion(for: "\(name)", among: credentialPaths.keys.map(\.description))
+        ))
+      return nil
+    }
+    if credential.secret == nil {
+      add(
+        Diagnostic(
+          SecretValueRules.notText, "\(name) is a certificate, which has no single value", at: word.span,
+          help: "give the program the paths {certificate: \(name)} and {key: \(name)}"))
+    } else if credential.declaration?.kind.value == .key32 {
+      add(
+        Diagnostic(
+          SecretValueRules.notText, "\(name) is a key32, and a variable cannot contain raw bytes",
+          at: word.span,
+          help: "give the program the path {secret: \(name)}, or declare another secret of kind hex32"))
+    }
+    return credential
+  }
+
+  /// Without an encoding, a secret is percent-encoded inside a URL: after `://`, up to a space, a quote or a semicolon.
+  private static func parts(of form: String, encoding: SecretVariable.Encoding?) -> [SecretVariable.Part] {
+    var parts: [SecretVariable.Part] = []
+    var before: [UInt8] = []
+    for text in Array(form.utf8).split(separator: Array("{value}".utf8), omittingEmptySubsequences: false) {
+      if !text.isEmpty { parts.append(.text(String(decoding: text, as: UTF8.self))) }
+      before += text
+      let word = before[(before.lastIndex(where: " \"';".utf8.contains) ?? 0)...]
+      parts.append(.secret(encoding ?? (word.contains(Array("://".utf8)) ? .url : .unchanged)))
+    }
+    return parts.dropLast()
   }
 }

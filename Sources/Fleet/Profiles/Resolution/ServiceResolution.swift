@@ -39,6 +39,8 @@ struct ServiceResolution {
     secretEnvironment()
     checkRawCommands()
     evaluation.service.command = command()
+    evaluation.service.validation = validation()
+    evaluation.service.reload = reload()
     evaluation.service.health = health()
     evaluation.service.join = join()
     evaluation.service.setup = setup()
@@ -49,6 +51,9 @@ struct ServiceResolution {
     evaluation.service.dependencies = template.fixed.dependencies.map { dependency in
       var dependency = dependency
       let other = dependency.service.value
+      dependency.isRemote =
+        dependency.strength == .requires && !evaluation.entry.services.contains(other)
+        && evaluation.context.runners[other]?.isEmpty == false
       dependency.unit =
         dependency.point == .joined
         ? Service.joinUnit(of: other)

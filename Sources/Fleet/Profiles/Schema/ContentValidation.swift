@@ -21,6 +21,13 @@ extension SchemaValidation {
     report.merge(Completeness.report(on: node, as: schema))
     guard let form = node["as"] else { return }
     if leading.key == "secret-value" { return validateSecretForm(form) }
+    if leading.key == "state" {
+      guard form.scalarText.map({ Reference.form($0, has: "path") }) == false else { return }
+      return report.add(
+        Diagnostic(
+          ProfileRules.unknownPlaceholder, "the text does not contain {path}", at: form.span,
+          help: "write it as \"{path}/main\""))
+    }
     validateForm(form, hasOtherBraces: leading.key == "address")
   }
 

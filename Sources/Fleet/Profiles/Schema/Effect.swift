@@ -10,6 +10,12 @@ enum Effect: Sendable {
   case nixos(instead: String)
   /// The same, for a key beside which a profile may have another one for other systems.
   case nixosAlternative
+  /// In a bundle.
+  case withoutNixOS(instead: String)
+  /// In a bundle for Debian or Ubuntu.
+  case apt(instead: String)
+  /// The same, and on other nodes as far as this goes.
+  indirect case withApt(otherwise: Effect)
   /// In a fleet with `flake`.
   case ownFlake
   /// On NixOS; elsewhere only in a Debian that installs itself, and perhaps in the boot image.
@@ -42,6 +48,7 @@ enum Effect: Sendable {
   /// What decides, of one node, whether a key has an effect.
   struct Circumstances: Hashable {
     var isNixOS: Bool
+    var hasApt: Bool
     var outputs: Set<Output>
     var installsItself: Bool
     var hasNetworkFiles: Bool
@@ -65,6 +72,9 @@ enum Effect: Sendable {
     switch self {
     case .outputs(let outputs): "Only with the output \(Self.words(outputs, quote: "`"))."
     case .nixos, .nixosAlternative: "Only on NixOS."
+    case .withoutNixOS: "Not on NixOS."
+    case .apt: "On Debian and Ubuntu."
+    case .withApt: "On Debian, Ubuntu and NixOS."
     case .ownFlake: "Only with `flake`."
     case .installation(let isInBootImage, _):
       "On NixOS. Elsewhere only \(isInBootImage ? "in the boot image and " : "")when an armed Debian installs "
@@ -98,6 +108,18 @@ enum Effect: Sendable {
       guard !node.isNixOS else { return Self.lack(of: [.nixos], on: node) }
       return Lack(
         reason: "it only works on NixOS", help: "remove it, unless NixOS nodes need it", isExpected: true)
+    case .withoutNixOS(let instead):
+      return node.isNixOS
+        ? Lack(reason: "it does not work on NixOS", help: instead) : Self.lack(of: [.units], on: node)
+    case .apt(let instead):
+      return node.hasApt ? Self.lack(of: [.files], on: node) : Lack(reason: "it needs apt", help: instead)
+    case .withApt(let other):
+      if node.hasApt, node.outputs.contains(.bundle) { return Self.lack(of: [.files], on: node) }
+      guard case .nixos(let instead) = other, !node.isNixOS else {
+        return other.lack(on: node, siblings: siblings)
+      }
+      return node.hasApt
+        ? Self.lack(of: [.bundle], on: node) : Lack(reason: "it needs Debian, Ubuntu or NixOS", help: instead)
     case .installation(let isInBootImage, let instead):
       return Self.lackOfInstallation(on: node, isInBootImage: isInBootImage, instead: instead)
     case .boot(let instead):

@@ -87,11 +87,9 @@ private struct SchemaDefinitions {
       }
     }
     let needed = object.fields.filter { $0.isRequired && (!isComposed || isDocument) }
-    let required = needed.filter { $0.alternative == nil }.map(\.key)
-    let choices = needed.compactMap { field in
-      field.alternative.map { other in
-        anyOf([field.key, other].map { .object(["required": .strings([$0])]) })
-      }
+    let required = needed.filter { $0.alternatives.isEmpty }.map(\.key)
+    let choices = needed.filter { !$0.alternatives.isEmpty }.map { field in
+      anyOf(([field.key] + field.alternatives).map { .object(["required": .strings([$0])]) })
     }
     return .object([
       "type": .string("object"),

@@ -5,10 +5,16 @@ internal import YAMLSources
 struct KeySelection: Sendable {
   typealias Other = (path: String, span: Span)
 
-  private let paths: [[Substring]]
+  private var paths: [[Substring]]
 
   /// - Parameter paths: Such as `ports.*.tcp`. Each stands for all keys below it, too.
   init(_ paths: String...) { self.paths = paths.map { $0.split(separator: ".") } }
+
+  func adding(_ more: String...) -> KeySelection {
+    var selection: KeySelection = self
+    selection.paths += more.map { $0.split(separator: ".") }
+    return selection
+  }
 
   /// The tree with these keys alone, and the other keys that it had.
   func split(_ tree: YAMLNode, at path: [String] = []) -> (kept: YAMLNode, others: [Other]) {

@@ -3,7 +3,7 @@ internal import Diagnostics
 /// What is checked where the user's own configuration brings units or whole systems.
 enum OwnSystemRules {
   /// All of them, in order of code.
-  static let all = [noFlake, generatedService, existingUnitWithoutNixOS]
+  static let all = [noFlake, generatedService, notOnNixOS]
 
   static let noFlake = Rule(
     "PR120", "flake-not-found",
@@ -17,11 +17,10 @@ enum OwnSystemRules {
     why: "imagegen adds nothing to the systems of your flake, so no node would get the unit.",
     example: "command: [{program: etcd}]",
     instead: "existing-unit: etcd.service  # and services.etcd in the flake")
-  static let existingUnitWithoutNixOS = Rule(
-    "PR122", "existing-unit-needs-nixos",
-    finds: "A service with `existing-unit` on a node that does not run NixOS.",
-    why:
-      "A bundle only checks the units that it brings, so a rollout would not notice that this one is down.",
-    example: "existing-unit: etcd.service  # on Debian",
-    instead: "program: {etcd: {path: /usr/bin/etcd}}\ncommand: [{program: etcd}]")
+  static let notOnNixOS = Rule(
+    "PR123", "not-on-nixos",
+    finds: "A key that needs a bundle's installer, in a service of a node that runs NixOS.",
+    why: "The node would run the service without the file, the check or the step that the profile promises.",
+    example: "tasks: {migrate: {when: before-rollout, script: ./migrate}}  # on NixOS",
+    instead: "start: {type: oneshot}  # in a service `migrate` that the app requires")
 }

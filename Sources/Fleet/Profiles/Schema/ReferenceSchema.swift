@@ -24,7 +24,12 @@ enum ReferenceSchema {
     reference("posture", Grammar.name, "A fact of the posture.", example: "tls"),
     reference("program", Grammar.name, "Path of a program.", example: "server"),
     reference("file", Grammar.name, "Path of one of this service's files.", example: "config"),
-    reference("state", Grammar.name, "Path of a state directory.", example: "data"),
+    ObjectSchema(
+      "a `state` reference",
+      [
+        Field("state", .scalar(Grammar.name), required: true, "Path of a state directory.", example: "data"),
+        Field("as", .scalar(Grammar.text), "Text in which {path} is replaced.", example: "\"{path}/main\""),
+      ]),
     reference("env", Grammar.variable, "A variable of the unit, written as ${NAME}.", example: "LOG_LEVEL"),
     privatePath("secret", "Path of a delivered secret, by credential name.", example: "admin"),
     ObjectSchema(
@@ -32,7 +37,7 @@ enum ReferenceSchema {
       [
         Field(
           "secret-value", .scalar(Grammar.name), required: true,
-          "The secret itself, by credential name. Only in variables of services and tasks.", example: "admin"),
+          "The secret itself, by credential name. Only in variables and files.", example: "admin"),
         Field(
           "as", .scalar(Grammar.text), "Text in which {value} is replaced.",
           example: "\"postgres://app:{value}@db/app\""),

@@ -80,7 +80,7 @@ struct Field: Sendable {
   /// Whether it must be there once everything is composed.
   let isRequired: Bool
   /// A key of the same mapping beside which it is not required.
-  let alternative: String?
+  let alternatives: [String]
   /// Whether `key+` and `key-` have something to add to.
   let isAdded: Bool
   /// What it sets, in a sentence or two.
@@ -109,14 +109,14 @@ struct Field: Sendable {
   }
 
   init(
-    _ key: String, _ type: SchemaType, required: Bool = false, unless alternative: String? = nil,
+    _ key: String, _ type: SchemaType, required: Bool = false, unless alternatives: [String] = [],
     added: Bool = true, _ summary: String,
     default standard: Default? = nil, effect: Effect? = nil, example: String
   ) {
     self.key = key
     self.type = type
     isRequired = required
-    self.alternative = alternative
+    self.alternatives = alternatives
     isAdded = added
     self.summary = summary
     self.standard = standard

@@ -7,9 +7,9 @@ enum SecretValueRules {
 
   static let misplaced = Rule(
     "PR106", "misplaced-secret-value",
-    finds: "A secret's value in a command line, a file, a probe or anywhere else outside a variable.",
+    finds: "A secret's value in a command line, a probe or anywhere else outside a variable or a file.",
     why: """
-      Every user on the node can read command lines and units, and files are part of bundles and of the Nix store.
+      Every user on the node can read command lines and units, and those are part of bundles and of the Nix store.
       """,
     example: "command: [{program: server}, --token, {secret-value: mail}]",
     instead: "environment: {MAIL_TOKEN: {secret-value: mail}}")

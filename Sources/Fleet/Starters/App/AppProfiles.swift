@@ -57,7 +57,7 @@ struct AppProfiles {
         server: {source: \(ProfileText.scalar(source)), executable: \(ProfileText.scalar(program.executable))}
       command: [{program: server}]
       working-directory: /opt/\(fleet.name)
-
+      \(package.map { "packages: [\($0)]\n" } ?? "")
       ports:
         web: {tcp: \(settings.port), from: [clients]}
       \(credentials)\(environment)
@@ -91,7 +91,7 @@ struct AppProfiles {
     if let address = host.address, hosts.count(where: { $0.address == address }) == 1 {
       lines.append("addresses: {main: \(ProfileText.scalar(address.description))}")
     }
-    return (lines + packageLines).joined(separator: "\n") + "\n"
+    return lines.joined(separator: "\n") + "\n"
   }
 
   private var labNodeText: String {
@@ -100,18 +100,16 @@ struct AppProfiles {
       "node: web1",
       "target: " + HostSystem().text, "addresses: {main: 10.10.0.11}",
     ]
-    return (lines + packageLines).joined(separator: "\n") + "\n"
+    return lines.joined(separator: "\n") + "\n"
   }
 
-  /// The package with the interpreter, unless the lab's hosts have it anyway.
-  var labPackage: String? {
-    program.interpreter?.package.flatMap { ["bash", "perl", "python3"].contains($0) ? nil : $0 }
-  }
-
-  /// A comment, since `check` warns that `deploy` does not apply the key.
-  private var packageLines: [String] {
-    labPackage.map { ["# For `imagegen lab`; `deploy` does not install packages:", "# packages: [\($0)]"] }
-      ?? []
+  /// The package with the interpreter, if a host lacks that and all can install it. The lab's hosts have three anyway.
+  var package: String? {
+    guard let package = program.interpreter?.package, hosts.allSatisfy(\.system.hasApt) else { return nil }
+    let isLacking: Bool =
+      hosts.isEmpty
+      ? !["bash", "perl", "python3"].contains(package) : hosts.contains(where: \.lacksInterpreter)
+    return isLacking ? package : nil
   }
 
   /// A key and its entries after an empty line; nothing without entries.

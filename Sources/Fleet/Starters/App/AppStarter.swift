@@ -99,13 +99,7 @@ public struct AppStarter {
 
   /// What the hosts lack to run the program.
   public var warnings: [String] {
-    guard let interpreter = profiles.program.interpreter else { return [] }
-    if profiles.hosts.isEmpty, let package = profiles.labPackage {
-      return [
-        "the lab's node lacks \(interpreter.program), which starts \(profiles.program.executable);\n"
-          + "  write `packages: [\(package)]` in \(profiles.fleet.folder)/nodes/web1.yaml"
-      ]
-    }
+    guard let interpreter = profiles.program.interpreter, profiles.package == nil else { return [] }
     return profiles.hosts.filter(\.lacksInterpreter).map { host in
       let lack =
         "\(host.remote.node) lacks \(interpreter.program), which starts \(profiles.program.executable)"

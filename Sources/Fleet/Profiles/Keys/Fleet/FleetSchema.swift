@@ -17,7 +17,7 @@ enum FleetSchema {
         "Directory of your own flake, relative to this file. The nodes are its `nixosConfigurations`, and imagegen generates nothing for them.",
         effect: .command("deploy"), example: "../.."),
       Field(
-        "release", .object(release), required: true, unless: "flake",
+        "release", .object(release), required: true, unless: ["flake"],
         "Version, sequence and date of the release, unless the fleet has `flake`.",
         example: "{version: 0.1.0, sequence: 1, epoch: 2025-12-12}"),
       Field(
@@ -26,6 +26,11 @@ enum FleetSchema {
       Field(
         "networks", .map(key: Grammar.name, value: .object(network)), "Networks, by name.",
         example: "{lan: {cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1]}}"),
+      Field(
+        "repositories", .map(key: Grammar.name, value: .object(RepositoryKeys.schema)),
+        "Sources of packages for apt, by name.",
+        effect: .apt(instead: "remove it; NixOS takes packages from `inputs`"),
+        example: "{own: {url: \"https://apt.my.example/debian\", suite: bookworm, key: keys/apt.asc}}"),
       Field(
         "authorities", .map(key: Grammar.name, value: .object(authority)),
         "Certificate authorities, by name.", effect: .command("secrets"),
@@ -80,14 +85,15 @@ enum FleetSchema {
         "Take version, sequence and date from the checked-out commit.",
         example: "git"),
       Field(
-        "version", .scalar(Grammar.version), required: true, unless: "from", "Version number, such as 0.1.0.",
+        "version", .scalar(Grammar.version), required: true, unless: ["from"],
+        "Version number, such as 0.1.0.",
         example: "0.1.0"),
       Field(
         "sequence", .scalar(Grammar.integer(1...999_999_999, "a number from 1 to 999999999")), required: true,
-        unless: "from",
+        unless: ["from"],
         "Release number that grows with every release; nodes refuse a lower one.", example: "1"),
       Field(
-        "epoch", .scalar(Grammar.date), required: true, unless: "from",
+        "epoch", .scalar(Grammar.date), required: true, unless: ["from"],
         "Date used for all timestamps in the outputs.",
         example: "2025-12-12"),
       Field(

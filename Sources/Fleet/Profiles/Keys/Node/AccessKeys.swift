@@ -24,12 +24,17 @@ extension NodeSchema {
         "user", .scalar(Grammar.account), "User to log in as.", default: .value("root"),
         effect: .command("deploy"), example: "operator"),
       Field(
-        "authorized-keys", .list(.scalar(publicKey), minimum: 0), "SSH public keys that may log in.",
-        effect: .installation(
-          isInBootImage: true, instead: "add and remove keys in ~/.ssh/authorized_keys on the node"),
-        example:
-          "[ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4 operator@example]"
-      ),
+        "authorized-keys", .list(.scalar(publicKey), minimum: 0),
+        "SSH public keys that may log in as `user`.",
+        effect: .withApt(
+          otherwise: .installation(
+            isInBootImage: true, instead: "add and remove keys in ~/.ssh/authorized_keys on the node")),
+        example: "[ssh-ed25519 \(Admin.exampleKey) operator@example]"),
+      Field(
+        "admins", .map(key: adminName, value: .list(.scalar(publicKey), minimum: 1)),
+        "People with an account of their own, their SSH public keys, and sudo without a password.",
+        effect: .withApt(otherwise: .nixos(instead: "create the accounts on the node")),
+        example: "{operator: [ssh-ed25519 \(Admin.exampleKey) operator@example]}"),
       Field(
         "password-hash", .scalar(passwordHash),
         """
@@ -41,6 +46,12 @@ extension NodeSchema {
           "\"$6$example$bkUYAcL9mhzNB6xw4MTZWgZAtIe5MCoytvHYwFlJzYe7Z.6Tk3YU6ENCd5eyDZQ50VwZ0DCGqfvxKYPJ0Hb2l/\""
       ),
     ])
+
+  private static let adminName: ScalarType = ScalarType(
+    "a user name other than root", pattern: "^[a-z_][a-z0-9_-]*$"
+  ) {
+    AccountName($0).map { $0 != .root } ?? false
+  }
 
   private static let jumpHosts = ScalarType("a jump host as [USER@]HOST[:PORT]") { text in
     text.split(separator: ",", omittingEmptySubsequences: false).allSatisfy(isJumpHost)
@@ -92,6 +103,11 @@ extension NodeSettings {
       authorizedKeys: node?.list("authorized-keys") { $0 } ?? [])
     access.namesHost = node?.text("ssh") != nil
     access.port = node?.sourced("port") { Grammar.decimal($0).flatMap { PortNumber($0) } }
+    access.admins = (node?["admins"]?.entries ?? []).sorted { $0.key < $1.key }.compactMap { entry in
+      AccountName(entry.key).map { name in
+        Admin(name: Sourced(name, entry.origin), keys: entry.value.elements.compactMap { $0.sourced { $0 } })
+      }
+    }
     access.jump = node?.text("jump")
     return access
   }

@@ -97,17 +97,18 @@ enum NodeSchema {
       "How the boot server identifies the node, and what it boots.", effect: .outputs([.netboot]),
       example: "{serial: CZ1234567A}"),
     Field(
-      "sysctl", .map(key: sysctlKey, value: .scalar(sysctlValue)), "sysctl settings.",
-      effect: .boot(
-        instead: "after a change, run `systemctl restart systemd-sysctl` on the node, or reboot it"),
-      example: "{vm.swappiness: 10}"),
+      "sysctl", .map(key: sysctlKey, value: .scalar(sysctlValue)),
+      "sysctl settings. One that is removed keeps its value until the next boot.",
+      effect: .outputs([.nixos, .files]), example: "{vm.swappiness: 10}"),
     Field(
       "kernel", .object(kernel), "Kernel modules and arguments.",
       example: "{modules: [br_netfilter], arguments: [console=ttyS0]}"),
     Field(
       "packages", .list(.scalar(package), minimum: 0),
-      "Packages to install.",
-      effect: .installation(isInBootImage: false, instead: "install them with the node's package manager"),
+      "Packages to install. With apt they stay when they leave the list.",
+      effect: .withApt(
+        otherwise: .installation(
+          isInBootImage: false, instead: "install them with the node's package manager")),
       example: "[htop, curl]"),
     Field(
       "secrets-directory", .scalar(Grammar.path),
@@ -247,7 +248,7 @@ enum NodeSchema {
   ) { text in Grammar.fileName.accepts(text) && !text.contains(".") && !text.contains("+") }
 
   /// An attribute of nixpkgs, or a package of a distribution.
-  private static let package = ScalarType(
+  static let package = ScalarType(
     "a package such as curl or python3Packages.requests", pattern: "^[A-Za-z0-9_][A-Za-z0-9_.+-]*$",
     isUnique: true
   ) { text in

@@ -28,6 +28,18 @@ extension ServiceSchema {
         "source", .scalar(Grammar.sourcePath),
         "Text file in the git repository to copy, relative to the fleet's directory.",
         example: "../../shop.ini"),
+      Field(
+        "fill", .map(key: FileFilling.marker, value: .content),
+        "Values for markers of your choice in `text` or `source`. A list repeats the marker's line, and an empty one drops it.",
+        example: "{\"@PORT@\": {port: api}}"),
+      Field(
+        "keep", .list(.scalar(FileFilling.marker), minimum: 0),
+        "Beginnings of the lines that belong to a daemon which rewrites the file. Only the first file has the profile's.",
+        example: "[replicaof]"),
+      Field(
+        "restart", .scalar(Grammar.boolean),
+        "Whether a change restarts the service although it has `reload`.",
+        default: .value("false"), example: "true"),
     ])
 
   static let environmentFile = ObjectSchema(
@@ -65,10 +77,44 @@ extension ServiceResolution {
           owner: node.sourced("owner", AccountName.init, default: .root, named: "file.owner")))
     }
     for (index, (name, node)) in files.enumerated() {
+      evaluation.fileSecrets = []
+      defer { evaluation.fileSecrets = nil }
       guard let content = fileContent(name: name, node) else { continue }
-      evaluation.service.files[index].content = content
+      var file: ConfigurationFile = evaluation.service.files[index]
+      file.content = FileFilling.fill(content, of: node, &evaluation)
+      (file.secrets, file.keep) = (evaluation.fileSecrets ?? [], node.list("keep") { $0 })
+      file.restarts = node.sourced("restart", Grammar.truth)?.value ?? false
+      if file.restarts, template.tree["reload"] == nil {
+        evaluation.add(
+          Diagnostic(
+            ProfileRules.contradiction, "restart only works with reload", at: node["restart"]?.span,
+            help: "remove it: without `reload`, every changed file restarts the service"))
+      }
+      if file.isMadeOnNode { entrust(&file, node) }
+      evaluation.service.files[index] = file
     }
     evaluation.service.files.sort { $0.name.value < $1.name.value }
+  }
+
+  /// A file that the node makes is for the service's user alone.
+  private mutating func entrust(_ file: inout ConfigurationFile, _ node: YAMLNode) {
+    if node["mode"] == nil { file.mode.value = FileMode(file.mode.value.bits & 0o700) }
+    if case .account(let user) = evaluation.service.identity {
+      if node["owner"] == nil { file.owner = user }
+    } else if evaluation.service.isGenerated {
+      evaluation.add(
+        Diagnostic(
+          ProfileRules.unreadableFile,
+          "\(evaluation.service.name.value) runs as a dynamic user, which cannot own file \(file.name.value)",
+          at: file.name.span, help: "set a user for the service"))
+    }
+    if !file.secrets.isEmpty, file.mode.value.bits & 0o007 != 0 {
+      evaluation.add(
+        Diagnostic(
+          SecretValueRules.misplaced, "every user could read the secret in file \(file.name.value)",
+          at: file.mode.span,
+          help: "remove `mode`, or set \"0640\""))
+    }
   }
 
   /// Programs tell the format by it.

@@ -71,6 +71,7 @@ extension ServiceResolution {
     let node = template.tree["health"]
     health.live = node?["live"].flatMap { probe($0) }
     health.ready = node?["ready"].flatMap { probe($0) }
+    health.leader = node?["leader"].flatMap { probe($0) }
     if let steady = node?.sourced("steady", TimeSpan.init) { health.steady = steady.value }
     return health
   }

@@ -31,21 +31,32 @@ enum ServiceSchema {
       "Values that the fleet, a role or a node can set.", example: "{replicas: {type: integer, default: 3}}"),
     Field(
       "existing-unit", .scalar(ExistingUnit.grammar),
-      "Unit of a NixOS module, in place of `program` and `command`. imagegen watches it and generates no unit.",
+      "Unit of a package or a NixOS module, in place of `program` and `command`. A package's unit gets a drop-in.",
       example: "etcd.service"),
     Field(
-      "program", .map(key: Grammar.name, value: .object(program)), required: true, unless: "existing-unit",
-      "Executables, by name, unless the service has `existing-unit`.",
+      "packages", .list(.scalar(NodeSchema.package), minimum: 0),
+      "Packages to install, besides those of the node.",
+      effect: .withApt(otherwise: .nixos(instead: "install them with the node's package manager")),
+      example: "[nginx]"),
+    Field(
+      "replaces", .list(.scalar(ExistingUnit.grammar), minimum: 0),
+      "Units of packages that must not run. They are stopped and masked.",
+      effect: .withoutNixOS(instead: "remove it: a package starts nothing there"), example: "[postgresql]"),
+    Field(
+      "program", .map(key: Grammar.name, value: .object(program)), required: true,
+      unless: ServiceShape.alternatives,
+      "Executables, by name, unless the service has `existing-unit` or only files.",
       example: "{server: {path: /usr/bin/store}}"),
     Field(
-      "command", .list(word, minimum: 1), required: true, unless: "existing-unit",
-      "Command line, one argument per item, unless the service has `existing-unit`.",
+      "command", .list(word, minimum: 1), required: true, unless: ServiceShape.alternatives,
+      "Command line, one argument per item, unless the service has `existing-unit` or only files.",
       example: "[{program: server}, --config, {file: config}]"),
     Field(
       "start", .object(start), "How the service starts and restarts.",
       example: "{type: notify, timeout: 2min}"),
     Field(
-      "requires", .list(.scalar(Grammar.dependency), minimum: 0), "Services it cannot start without.",
+      "requires", .list(.scalar(Grammar.dependency), minimum: 0),
+      "Services it cannot start without. One that only other nodes run is deployed first.",
       example: "[network-agent.ready]"),
     Field(
       "wants", .list(.scalar(Grammar.dependency), minimum: 0), "Services it uses if they are available.",
@@ -88,6 +99,14 @@ enum ServiceSchema {
       "files", .map(key: Grammar.name, value: .object(file)), "Configuration files, by name.",
       effect: .outputs([.files]), example: "{config: {toml: {listen: {listen: api}}}}"),
     Field(
+      "validate", .list(word, minimum: 1),
+      "Command that sees the next release at its final paths, on every node before any switches. It runs like a task.",
+      effect: .command("deploy"), example: "[/usr/sbin/nginx, -t]"),
+    Field(
+      "reload", .either(.scalar(reload), .list(word, minimum: 1)),
+      "How the service reads changed `files` without a restart: `true` for the unit's own ExecReload=, a signal, or a command.",
+      default: .value("false"), example: "SIGHUP"),
+    Field(
       "health",
       .object(
         ObjectSchema(
@@ -99,6 +118,9 @@ enum ServiceSchema {
             Field(
               "ready", .variants(probes), "Checks that the service can do its work.",
               example: "{http: api, path: /health}"),
+            Field(
+              "leader", .variants(probes), "Holds on the node that leads. A rollout changes that one last.",
+              effect: .outputs([.bundle]), example: "{http: api, path: /primary}"),
             Field(
               "steady", .scalar(Grammar.steadiness),
               "How long the service has to stay ready before a node keeps a release. Rounded up to seconds.",

@@ -63,6 +63,9 @@ struct ServiceDecoder {
       sandbox: sandbox())
     service.documentation = tree.list("documentation") { $0 }
     service.existingUnit = tree.sourced("existing-unit", ExistingUnit.name)
+    service.isFilesOnly = ServiceShape.isFilesOnly(tree)
+    service.packages = tree.list("packages") { $0 }
+    service.replacedUnits = tree.list("replaces", ExistingUnit.name)
     service.programs = programs(of: name.value)
     service.runtimeDirectory = tree.text("runtime-directory")
     service.workingDirectory = tree.sourced("working-directory", TargetPath.init)
@@ -74,7 +77,7 @@ struct ServiceDecoder {
     service.dependencies = dependencies()
     service.rawDirectives = rawDirectives()
     service.instances = tree.list("instances") { $0 }
-    let excluded = ExistingUnit.report(on: tree)
+    let excluded = ServiceShape.report(on: tree)
     report.merge(excluded.hasErrors ? excluded : ServiceCheck.report(on: tree))
     return ServiceTemplate(
       fixed: service, tree: tree, parameters: parameters(), credentials: tree.named("credentials"),

@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import FleetModel
+internal import SystemdUnits
 internal import YAMLSources
 
 /// `tasks`.
@@ -16,9 +17,17 @@ extension ServiceSchema {
       Field(
         "when", .scalar(Grammar.choice(ServiceTask.Trigger.self)),
         """
-        When `imagegen deploy` runs it: on each node before its update, on one node after a rollout, or on another \
-        voter to remove the node $MEMBER. The runbook's chaos drill uses a drill task to write and read.
+        When `imagegen deploy` runs it: on each node before its update; on one node before or after a rollout; on the \
+        leader $MEMBER to hand over to $SUCCESSOR; or on another voter to remove the node $MEMBER. The runbook's chaos \
+        drill uses a drill task to write and read.
         """, default: .value("manual"), example: "before-update"),
+      Field(
+        "one-way", .scalar(Grammar.boolean),
+        "With `when: before-rollout`: earlier releases cannot work with its result, so a rollback past it is refused.",
+        default: .value("false"), example: "true"),
+      Field(
+        "schedule", .scalar(schedule), "When a timer runs it on each node, as in OnCalendar=.",
+        example: "\"03:00\""),
       Field("description", .scalar(Grammar.text), "One-line description.", example: "Write a backup"),
       Field(
         "environment", .map(key: Grammar.variable, value: word), "More variables for the script.",
@@ -30,6 +39,12 @@ extension ServiceSchema {
         "timeout", .scalar(Grammar.limit), "Time after which the script is killed.", default: .value("5min"),
         example: "30min"),
     ])
+
+  private static let schedule: ScalarType = ScalarType(
+    "a time as systemd.time(7) writes it, such as daily or Mon 03:00"
+  ) {
+    Grammar.text.accepts($0) && CalendarEvent($0) != nil
+  }
 }
 
 extension ServiceResolution {
@@ -48,6 +63,12 @@ extension ServiceResolution {
       task.example = node.list("example") { $0 }.map(\.value)
       let variables = node["environment"]?.entries ?? []
       task.secretVariables = secretVariables(variables.filter(\.isSecretValue))
+      task.isOneWay = node.sourced("one-way", Grammar.truth)?.value ?? false
+      task.schedule = node.text("schedule")
+      if let schedule = task.schedule, !task.secretVariables.isEmpty {
+        task.secretEnvironment = environmentFile(
+          of: task.secretVariables, named: "\(evaluation.service.name.value).\(task.name)", schedule.origin)
+      }
       task.environment = variables.filter { !$0.isSecretValue }.compactMap { entry in
         evaluation.checkSecretPath(entry.value, named: entry.key, .variable)
         guard let name = VariableName(entry.key), let value = evaluation.text(entry.value) else { return nil }

@@ -1,0 +1,89 @@
+import Artifacts
+import Bundles
+import Diagnostics
+import Digests
+import FleetModel
+import NodeUnits
+
+/// The files with which a release takes part in its distribution: apt, logins, and the tasks before a rollout.
+extension SystemFiles {
+  /// The repositories. And nothing but a rollout may upgrade or restart a service: only that keeps its group's majority.
+  var aptFiles: [File] {
+    guard node.target.hasApt else { return [] }
+    let services: [Service] = node.services.filter { !$0.isFilesOnly && !$0.packages.isEmpty }
+    let origin: Origin = services.first?.packages.first?.origin ?? .standard("packages")
+    let packages: [String] = Set(services.flatMap(\.packages).map(\.value)).sorted()
+    let meaning: ChangeMeaning = ChangeMeaning(
+      .content, "leaves the packages of services to `deploy --upgrade`")
+    return node.repositories.map {
+      File(
+        path: $0.path, lines: $0.lines, origin: $0.url.origin,
+        meaning: ChangeMeaning(.content, "changes where apt finds packages"))
+    } + [
+      File(
+        path: "/etc/apt/apt.conf.d/52imagegen",
+        lines: packages.map {
+          "Unattended-Upgrade::Package-Blacklist:: \"\($0.map { ".+".contains($0) ? "[\($0)]" : "\($0)" }.joined())$\";"
+        },
+        origin: origin, meaning: meaning),
+      File(
+        path: "/etc/needrestart/conf.d/imagegen.conf",
+        lines: services.flatMap(\.startedUnits).map {
+          "$nrconf{override_rc}{'^' . quotemeta('\($0)') . '$'} = 0;"
+        },
+        origin: origin, meaning: meaning),
+    ]
+  }
+
+  /// The keys are root's files, so a rollback takes them back and no user can keep one.
+  var loginFiles: [File] {
+    let logins: [Admin] = node.logins
+    guard let first = logins.first else { return [] }
+    let (admins, keys): ([Sourced<AccountName>], String) = (
+      node.access.admins.map(\.name), BundleManifest.HostChanges.keyDirectory
+    )
+    let origin: Origin = first.keys.first?.origin ?? first.name.origin
+    return logins.map {
+      File(
+        path: "\(keys)/\($0.name.value)", lines: $0.keys.map(\.value),
+        origin: $0.keys.first?.origin ?? origin,
+        meaning: ChangeMeaning(.port, "changes who can log in as \($0.name.value)"))
+    } + [
+      File(
+        path: "/" + BundleManifest.HostChanges.sshSettings,
+        lines: [
+          "Match User " + logins.map(\.name.value.description).joined(separator: ","),
+          "  AuthorizedKeysFile .ssh/authorized_keys .ssh/authorized_keys2 \(keys)/%u",
+        ], origin: origin, meaning: ChangeMeaning(.port, "changes who can log in")),
+      File(
+        path: "/etc/sysusers.d/imagegen-admins.conf",
+        lines: admins.map { "u \($0.value) - \"\($0.value)\" /home/\($0.value) /bin/bash" },
+        origin: admins.first?.origin ?? origin, meaning: ChangeMeaning(.content, "creates accounts")),
+      File(
+        path: "/etc/sudoers.d/imagegen", lines: admins.map { "\($0.value) ALL=(ALL:ALL) NOPASSWD: ALL" },
+        origin: admins.first?.origin ?? origin, meaning: ChangeMeaning(.port, "changes who can become root"),
+        mode: 0o440),
+    ]
+  }
+
+  /// A digest of each such task and of its service's programs. A rollout runs the task if no node has this file yet.
+  var stamps: [File] {
+    node.services.flatMap { service in
+      service.tasks.filter { $0.trigger == .beforeRollout }.map { task in
+        let programs: [String] = service.programs.flatMap { program in
+          ["\(program.path.value) \(program.payload?.digest.value.description ?? "")"]
+            + program.companions.map { "\($0.name) \($0.digest)" }
+        }
+        let digest: SHA256Digest = SHA256.digest(
+          of: Array(([task.script] + programs).joined(separator: "\0").utf8))
+        return File(
+          path: "/" + service.stamp(of: task), lines: [digest.description],
+          origin: task.span.map(Origin.profile) ?? service.name.origin,
+          meaning: ChangeMeaning(
+            .restart,
+            "runs \(task.isOneWay ? "the one-way " : "")task \(service.name.value).\(task.name) before the rollout"
+          ))
+      }
+    }
+  }
+}

@@ -1,0 +1,79 @@
+import Diagnostics
+import FleetModel
+import SystemdUnits
+
+/// The timer of a task with a schedule, and the job that it starts: with the user, directory and variables that the task has
+/// when an operator runs it.
+struct ScheduledUnits {
+  private let service: Service
+  private let task: ServiceTask
+  private let schedule: Sourced<String>
+  private let isNixOS: Bool
+
+  private var name: String { service.unitName(of: task) }
+
+  static func all(of node: Node, _ report: inout Report) -> [UnitFile] {
+    node.services.flatMap { service in
+      service.tasks.flatMap { task -> [UnitFile] in
+        guard let schedule = task.schedule else { return [] }
+        let units: ScheduledUnits = ScheduledUnits(
+          service: service, task: task, schedule: schedule, isNixOS: node.target.isNixOS)
+        return [units.job(&report), units.timer]
+      }
+    }
+  }
+
+  private var timer: UnitFile {
+    var (timer, install): (UnitLines, UnitLines) = (UnitLines(), UnitLines())
+    timer.add("OnCalendar", schedule.value, schedule.origin)
+    timer.add("Persistent", "yes", schedule.origin)
+    install.add("WantedBy", "timers.target", schedule.origin)
+    return file(name + ".timer", [("Unit", description), ("Timer", timer), ("Install", install)])
+  }
+
+  private var description: UnitLines {
+    var lines: UnitLines = UnitLines()
+    lines.addText(
+      "Description", task.description ?? "Task \(task.name) of \(service.name.value)", schedule.origin)
+    return lines
+  }
+
+  private func job(_ report: inout Report) -> UnitFile {
+    var (unit, lines): (UnitLines, UnitLines) = (description, UnitLines())
+    let origin: Origin = schedule.origin
+    // A run that was missed is made up for during the boot.
+    unit.add("Wants", "network-online.target", origin)
+    for earlier in ["network-online.target"] + service.startedUnits { unit.add("After", earlier, origin) }
+    lines.add("Type", "oneshot", origin)
+    lines.add(
+      "ExecStart",
+      UnitQuoting.execLine(["/bin/sh", "-euc", task.script, "\(service.name.value).\(task.name)"]),
+      task.span.map(Origin.profile) ?? origin)
+    if let user = service.user { lines.add("User", user.description, origin) }
+    if let path = service.workingDirectory {
+      lines.addText("WorkingDirectory", path.value.description, path.origin)
+    }
+    if isNixOS { lines.add("Environment", "PATH=/run/wrappers/bin:/run/current-system/sw/bin", origin) }
+    let own: Set<VariableName> = Set(task.environment.map(\.name.value))
+    let inherited: [EnvironmentEntry] = service.environment + (service.environmentFile?.entries ?? [])
+    for var entry in inherited.filter({ !own.contains($0.name.value) }) + task.environment {
+      // The job gets copies of its own: the service's are gone while it is down.
+      entry.value.value.replace(
+        Credential.directory(of: service.unit), with: Credential.directory(of: name + ".service"))
+      lines.addVariable(entry)
+    }
+    for path in [service.secretEnvironment?.path, task.secretEnvironment].compactMap(\.self) {
+      lines.addText("EnvironmentFile", path.value.description, path.origin)
+    }
+    lines.addCredentials(service.credentials)
+    lines.add("TimeoutStartSec", task.timeout.description, origin)
+    report.merge(lines.report)
+    return file(name + ".service", [("Unit", unit), ("Service", lines)])
+  }
+
+  private func file(_ name: String, _ sections: [(String, UnitLines)]) -> UnitFile {
+    UnitFile(
+      name: name, comments: [NodeUnits.comment],
+      sections: sections.map { UnitFile.Section($0, $1.directives) })
+  }
+}
