@@ -95,6 +95,15 @@ public struct FleetDeployment: Sendable {
       help: nearest.map { "did you mean \($0)?" } ?? "run `\(next.command("list"))` to see its nodes")
   }
 
+  /// The service of a word of the command line.
+  public func restartable(_ word: String) throws(CommandFailure) -> Name {
+    let names: Set<Name> = Set(nodes.flatMap(\.services).filter { !$0.units.isEmpty }.map(\.name))
+    if let name = Name(word), names.contains(name) { return name }
+    throw CommandFailure(
+      status: .findings, message: "\(fleet.name.value) has no service \(word) with a unit",
+      help: names.isEmpty ? "remove --restart" : "use one of: \(names.sorted().listed)")
+  }
+
   /// Asks all nodes what they run.
   public func survey() async -> FleetSurvey { await FleetSurvey(nodes, shell) }
 

@@ -117,7 +117,7 @@ public struct MemberRemoval: Sendable {
     ) {
       var report = Report()
       for (task, voter) in tasks where !report.hasErrors {
-        report = await context.run(task, member: node.name, on: voter)
+        report = await context.run(task, .init(member: node.name), on: voter)
       }
       guard isAlive, !report.hasErrors else { return report }
       context.tell(node, "stops its cluster services")

@@ -18,14 +18,14 @@ extension NodeShell {
     return Outcome(try await perform(call, on: host))
   }
 
-  /// Has the node check and write the release that was brought; nothing that runs changes.
+  /// Has the node install the packages of the release that was brought, check it and write it; nothing that runs changes.
   ///
   /// - Parameter secrets: A tar archive with the secrets at their paths. It goes through standard input into memory.
   public func stage(_ copy: BundleCopy, secrets: [UInt8], options: [String], on host: RemoteHost)
     async throws(ConnectionFailure) -> Outcome
   {
     try await command(
-      Resource.stageBundle, [copy.cached, copy.digest] + options, input: secrets, on: host, seconds: 600)
+      Resource.stageBundle, [copy.cached, copy.digest] + options, input: secrets, on: host, seconds: 4200)
   }
 
   /// Begins to install the release that was staged, as a unit of the node.

@@ -63,13 +63,21 @@ extension NodeShell {
 
   /// Runs a task of a service.
   ///
-  /// - Parameter variables: `NAME=VALUE`.
+  /// - Parameters:
+  ///   - variables: `NAME=VALUE`.
+  ///   - isApart: Whether it gets a mount namespace of its own.
   public func runTask(
     _ name: String, script: String, arguments: [String], variables: [String], directory: String,
     user: String?,
-    seconds: Int, on host: RemoteHost
+    seconds: Int, isApart: Bool = false, on host: RemoteHost
   ) async throws(ConnectionFailure) -> HostProgram.Result {
     let words = [name, script, directory, user ?? "", "\(seconds)"] + variables + ["--"] + arguments
+    guard !isApart else {
+      // Through a descriptor, so that the process list shows none of the words.
+      let text: String = Self.setting(words) + "\n" + Resource.runTask
+      let call: String = "exec 3<&0 </dev/null; exec unshare --mount sh -c 'eval \"$(cat <&3)\"'\n"
+      return try await run(call, input: Array(text.utf8), on: host, seconds: seconds + 30)
+    }
     return try await run(Resource.runTask, words, on: host, seconds: seconds + 30)
   }
 

@@ -31,6 +31,9 @@ public struct RolloutNode: Hashable, Sendable {
   let stopped: Set<Name>
   /// The services that its change restarts; `nil` if that is not known, so all of them count.
   let restarts: Set<Name>?
+  /// Whether it is the elected leader of one of them.
+  public var leads: Bool = false
+
   var isJoining: Bool { joins && state == .bare }
 
   /// Describes a node.

@@ -74,6 +74,8 @@ public struct RolloutPlan: Hashable, Sendable {
   /// In order of wave.
   public private(set) var lastNodes: [LastNode] = []
 
+  private let elected: Set<Name>
+
   /// What decides the order besides the nodes themselves.
   public struct Choices: Sendable {
     /// The node that goes first, if it is up.
@@ -89,6 +91,9 @@ public struct RolloutPlan: Hashable, Sendable {
     /// How many voters each running group has; without an entry as many as its profile names.
     public var sizes: [Name: Int] = [:]
 
+    /// See `Tiers`; 0 without an entry.
+    public var tiers: [Name: Int] = [:]
+
     /// Makes the default choices.
     public init() {}
   }
@@ -102,6 +107,24 @@ public struct RolloutPlan: Hashable, Sendable {
   public init(
     _ nodes: [RolloutNode], groups: [QuorumGroup], services: [Name: [Name]] = [:], starts: [[Name]],
     choices: Choices = Choices()
+  ) {
+    elected = Set(nodes.filter(\.leads).map(\.name))
+    arrange(nodes, groups: groups, services: services, starts: starts, choices: choices)
+    guard !choices.tiers.isEmpty else { return }
+    // A part of a wave takes less away than the wave. The voters of a group share a tier, and so keep their order.
+    let whole: [Wave] = waves
+    waves = Set(whole.flatMap(\.nodes).map { choices.tiers[$0] ?? 0 }).sorted().flatMap { tier in
+      whole.compactMap { wave in
+        var part: Wave = wave
+        part.nodes.removeAll { choices.tiers[$0] ?? 0 != tier }
+        return part.nodes.isEmpty ? nil : part
+      }
+    }
+  }
+
+  private mutating func arrange(
+    _ nodes: [RolloutNode], groups: [QuorumGroup], services: [Name: [Name]], starts: [[Name]],
+    choices: Choices
   ) {
     var stale = nodes.filter { $0.isStale && $0.state != .silent }
     guard !stale.isEmpty else { return }
@@ -202,7 +225,11 @@ public struct RolloutPlan: Hashable, Sendable {
     for group in groups { for voter in group.restarting { memberships[voter, default: []].append(group) } }
     let leaders = Set(groups.map(\.leader))
     var open = names.map { name in
-      (rank: name == choices.canary ? 0 : leaders.contains(name) ? 3 : limits.isWeakened(name) ? 1 : 2, name)
+      (
+        rank: name == choices.canary
+          ? 0 : elected.contains(name) ? 4 : leaders.contains(name) ? 3 : limits.isWeakened(name) ? 1 : 2,
+        name
+      )
     }.sorted(by: <).map { (name: $0.1, groups: memberships[$0.1] ?? []) }
     open.removeAll { node in
       let group = node.groups.first { !$0.spares([node.name]) && !choices.interrupted.contains($0.name) }

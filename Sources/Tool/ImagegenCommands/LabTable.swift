@@ -37,7 +37,11 @@ extension ToolTable {
       OptionSpec("from", .one("REV"), help: "deploy this commit first, so that the next deploy is an update"),
       OptionSpec(
         "latency", .one("TIME"), help: "round trip between you and the hosts, such as 50ms; 0ms ends it"),
-      OptionSpec("package", .many("NAME"), help: "fetch this package, so that the hosts' apt can install it"),
+      OptionSpec(
+        "package", .many("NAME"), help: "fetch this package too, so that the hosts' apt can install it"),
+      OptionSpec(
+        "preinstall", .many("NAME"),
+        help: "let new hosts start with this package, as your provider's image does"),
       OptionSpec("mirror", .one("URL"), help: "mirror of the distribution, or file of apt sources"),
     ],
     examples: [

@@ -57,6 +57,11 @@ extension ToolTable {
       OptionSpec(
         "secrets-only", help: "keep the releases, and send the secrets and certificates that exist now"),
       OptionSpec(
+        "upgrade",
+        help: "keep the releases, upgrade the packages node by node, and restart what runs old ones"),
+      OptionSpec(
+        "restart", .many("SERVICE"), help: "keep the releases, and restart this service node by node"),
+      OptionSpec(
         "reboot", .choice(["never", "needed", "always"]), standard: "never",
         help:
           "reboot the nodes, in the same order; needed: those with a new kernel, /run/reboot-required or an inhibited switch"

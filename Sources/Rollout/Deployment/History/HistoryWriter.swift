@@ -18,7 +18,10 @@ struct HistoryWriter: Sendable {
     }
     let report = await work()
     // The other findings are about nodes that wait for their turn, or that cannot be reached.
-    let failures = [RolloutRules.failed, RolloutRules.refused, RolloutRules.task, RolloutRules.unhealthy].map(
+    let failures = [
+      RolloutRules.failed, RolloutRules.refused, RolloutRules.task, RolloutRules.unhealthy,
+      StackRules.invalid,
+    ].map(
       \.code)
     let causes = report.errors.diagnostics.filter { failures.contains($0.code) }
     await record(on: changing) { node in
@@ -48,6 +51,10 @@ struct HistoryWriter: Sendable {
     let action: NodeChange.Action =
       if step.rollback != nil {
         .rollback
+      } else if step.action == .upgrade {
+        .upgrade
+      } else if case .restart = step.action {
+        .restart
       } else if step.bringsOtherRelease {
         .deploy
       } else {
@@ -71,7 +78,7 @@ struct HistoryWriter: Sendable {
 extension DeploymentPlan {
   /// Where a step's release comes from. What was built before is not of the commit that is checked out now.
   func commit(of step: DeploymentStep) -> NodeChange.Commit? {
-    guard step.rollback != nil || choices.resumes || choices.goal == .secrets else { return checkout.commit }
+    guard choices.resumes || choices.goal != .release else { return checkout.commit }
     return step.answer?.history.changes.last { $0.action == .deploy && $0.to.isSame(as: step.next) }?.commit
   }
 }

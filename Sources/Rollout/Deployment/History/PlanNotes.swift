@@ -6,7 +6,7 @@ extension DeploymentPlan {
   /// Lines below the steps: the files that change, where the releases come from, and what a rollback does to secrets.
   var notes: [String] {
     let steps = orderedSteps
-    var lines = ChangedFiles(steps.filter { $0.former != nil }.compactMap(\.effect)).lines
+    var lines = ChangedFiles(steps.filter { $0.former != nil }.compactMap(\.effect)).lines + lastingChanges
     lines += Self.credits("now", steps.compactMap { $0.answer?.history.activation })
     if let commit = checkout.commit, !choices.resumes, survey != nil,
       steps.contains(where: \.bringsOtherRelease)

@@ -35,6 +35,8 @@ extension FleetDeployment {
       case .release: "deploy"
       case .secrets: "secrets"
       case .rollback: "rollback"
+      case .upgrade: "upgrade"
+      case .restart: "restart"
       }
     let versions = Set(steps.compactMap(\.next?.version))
     let commits = Set(steps.map(plan.commit))

@@ -15,6 +15,8 @@ public struct DeploymentNode: Sendable {
     /// Its data, and the markers that say that the node is a member.
     let memberFiles: [String]
     let tasks: [NodeTask]
+    let validation: NodeTask?
+    let profile: FleetModel.Service
   }
 
   /// The node.
@@ -66,7 +68,8 @@ public struct DeploymentNode: Sendable {
         name: service.name.value, units: service.startedUnits,
         joinUnit: service.join != nil && node.firstBoot.isEnabled.value ? service.joinUnit : nil,
         memberFiles: (service.state.map(\.path.value) + markers).map { "/var/lib/" + $0 },
-        tasks: service.tasks.map { NodeTask($0, of: service, on: node.target) })
+        tasks: service.tasks.map { NodeTask($0, of: service, on: node.target) },
+        validation: NodeTask(validating: service, on: node.target), profile: service)
     }
     secrets = DeliveredSecrets(node, declared: declared, directory: "\(results)/\(name)/extra-files")
     startSeconds = (node.services.map(\.start.timeout.value.milliseconds).max() ?? 0) / 1000
@@ -97,9 +100,39 @@ public struct DeploymentNode: Sendable {
       ? [] : NodeUnits.table(for: profile).effect(ofChanging: paths.map { String($0.dropFirst()) }).restarts
   }
 
+  /// Units that restart with these services.
+  func restarts(of names: Set<Name>) -> [String] {
+    let chosen: [FleetModel.Service] = profile.services.filter {
+      names.contains($0.name.value) && !$0.isFilesOnly
+    }
+    let effect: [String] = NodeUnits.table(for: profile).effect(on: chosen.map(\.unitFileName)).restarts
+    return Set(effect + chosen.flatMap(\.startedUnits)).sorted()
+  }
+
+  /// The services that it requires of other nodes.
+  var needs: [Name] { profile.services.flatMap(\.dependencies).filter(\.isRemote).map(\.service.value) }
+
+  var upkeepQuestion: NodeUpkeep.Question {
+    var question: NodeUpkeep.Question = .init()
+    question.tasks = profile.services.flatMap { service in
+      service.tasks.filter { $0.schedule != nil }.map(service.unitName)
+    }
+    guard profile.target.hasApt else { return question }
+    question.units = profile.services.flatMap { service in
+      service.startedUnits.map { ($0, service.packages.map(\.value)) }
+    }
+    question.packages = profile.allPackages.map(\.value)
+    return question
+  }
+
   /// The services that have one of these units.
   func services(withUnits units: [String]) -> Set<Name> {
     Set(services.filter { $0.units.contains(where: units.contains) }.map(\.name))
+  }
+
+  /// The services whose elected leader it is.
+  func services(ledIn status: NodeStatus?) -> Set<Name> {
+    services(withUnits: (status?.services ?? []).filter { $0.leads == true }.map(\.unit))
   }
 
   /// `nil` for a unit that is not a service's own.
@@ -126,9 +159,15 @@ public struct DeploymentNode: Sendable {
     var question = shortQuestion
     question.secrets = secrets.paths
     question.certificates = secrets.certificates
-    question.units = services.flatMap { service in service.units.map { "\(service.name):\($0)" } }
+    // A machine is not set up just because it runs sshd, whose settings the profile has.
+    let serving = services.filter { service in
+      let own = service.profile
+      return profile.target.isNixOS || own.isGenerated || !own.ports.isEmpty || own.health.live != nil
+        || own.health.ready != nil
+    }
+    question.units = serving.flatMap { service in service.units.map { "\(service.name):\($0)" } }
     question.votingUnits = groups.compactMap(service).flatMap(\.units)
-    for service in profile.services where service.existingUnit != nil {
+    for service in profile.services where service.existingUnit != nil && profile.target.isNixOS {
       question.checks[service.name.value.description] = [service.health.live, service.health.ready].compactMap
       {
         $0.map { ScriptProbe($0) }

@@ -85,10 +85,12 @@ public struct FleetSurvey: Sendable {
       node.groups.isEmpty
       ? !status.broken.isEmpty && status.doubted.isEmpty && !status.services.contains(where: \.isReady)
       : !down.isEmpty && node.groups.allSatisfy { down.union(interrupted).contains($0.name.value) }
-    return RolloutNode(
+    var state = RolloutNode(
       node.name, isDown ? .unready : .ready, isStale: isStale, joins: node.joins,
       downIn: Set(uncounted.map(\.name.value)), stopped: node.services(withUnits: status.down),
-      restarts: step?.restartingServices)
+      restarts: step?.affectedServices)
+    state.leads = step?.interrupts(any: node.services(ledIn: status)) == true
+    return state
   }
 
   /// How many voters each running group has. Releases name a new voter before it has joined, so the oldest one counts.

@@ -1,3 +1,4 @@
+internal import Encodings
 internal import FleetModel
 internal import Host
 internal import NodeConnections
@@ -11,12 +12,19 @@ struct NodeTask: Sendable {
   private let user: String?
   /// As run-task.sh takes them.
   private let variables: [String]
+  /// What the service has while it runs, and a task of a staged release needs in its place.
+  private let places: [String]
 
   init(_ task: ServiceTask, of service: Service, on target: Target) {
     name = "\(service.name.value).\(task.name)"
     declared = task
     directory = service.workingDirectory?.value.description ?? "/"
-    user = if case .account(let account) = service.identity { account.value.description } else { nil }
+    user = service.user?.description
+    places =
+      service.state.flatMap { ["--state", "/var/lib/" + $0.path.value] }
+      + service.credentials.flatMap {
+        ["--credential", "\($0.path)", Credential.directory(of: service.unit) + $0.id.value]
+      }
     let own = Set(task.environment.map(\.name.value) + task.secretVariables.map(\.name))
     let secret =
       (service.secretEnvironment?.variables ?? []).filter { !own.contains($0.name) } + task.secretVariables
@@ -26,6 +34,13 @@ struct NodeTask: Sendable {
     variables =
       (target.isNixOS ? Self.preparation(of: service) : []) + secret.flatMap(Self.words)
       + plain.map { "\($0.name.value)=\($0.value.value)" }
+  }
+
+  /// A service's `validate`, which runs as its tasks do.
+  init?(validating service: Service, on target: Target) {
+    guard !service.validation.isEmpty, let name = Name("validate") else { return nil }
+    let line: String = service.validation.map { shellWord($0.value) }.joined(separator: " ")
+    self.init(ServiceTask(name: name, script: "exec " + line), of: service, on: target)
   }
 
   /// A task runs on the system that the node has now. One that an earlier version generated has no links to programs, and
@@ -52,14 +67,25 @@ struct NodeTask: Sendable {
     ] + parts
   }
 
-  /// - Parameter member: The node that leaves the cluster.
+  /// What a rollout tells a task.
+  struct Occasion: Sendable {
+    /// The node that leaves the cluster, or steps down.
+    var member: Name?
+    var successor: Name?
+    /// The digest of the release that it sees, staged or active.
+    var release: String?
+  }
+
   func run(
-    _ arguments: [String] = [], member: Name? = nil, on host: RemoteHost, _ shell: NodeShell
+    _ arguments: [String] = [], _ occasion: Occasion = Occasion(), on host: RemoteHost, _ shell: NodeShell
   ) async throws(ConnectionFailure) -> HostProgram.Result {
-    let values = variables + (member.map { ["MEMBER=\($0)"] } ?? [])
+    let names: [String] = [
+      occasion.member.map { "MEMBER=\($0)" }, occasion.successor.map { "SUCCESSOR=\($0)" },
+    ].compactMap(\.self)
+    let values = (occasion.release.map { ["--view", $0] + places } ?? []) + variables + names
     return try await shell.runTask(
       name, script: declared.script, arguments: arguments, variables: values, directory: directory,
       user: user,
-      seconds: max(1, declared.timeout.milliseconds / 1000), on: host)
+      seconds: max(1, declared.timeout.milliseconds / 1000), isApart: occasion.release != nil, on: host)
   }
 }

@@ -5,13 +5,17 @@ internal import RolloutPlanning
 /// What an operator decides about a rollout.
 public struct DeploymentChoices: Sendable {
   /// What the nodes should have afterwards.
-  public enum Goal: Sendable {
+  public enum Goal: Hashable, Sendable {
     /// The release that was built, and the secrets that exist now.
     case release
     /// The release that they have, and the secrets that exist now.
     case secrets
     /// A release that they had before, and the secrets that they have.
     case rollback
+    /// The release that they have, on the newest packages.
+    case upgrade
+    /// What they have, with new processes of these services.
+    case restart(Set<Name>)
   }
 
   /// Where a rollback leads.

@@ -19,15 +19,19 @@ public struct DeploymentPlan: Sendable {
   /// What decided the order, and the order.
   let order: RolloutPlan.Choices
   let rollout: RolloutPlan
+  /// The tasks that run once in the rollout, in order.
+  private(set) var tasks: [PlannedTask] = []
   /// What speaks against it.
   public internal(set) var report = Report()
 
   /// - Parameters:
   ///   - services: The services of each node of the fleet.
+  ///   - tiers: See `Tiers`.
   ///   - removed: Nodes that were taken out of their clusters since the last rollout, with their groups.
   ///   - starts: The steps in which a new fleet starts.
   init(
-    _ nodes: [DeploymentNode], groups: [QuorumGroup], services: [Name: [Name]], steps: [Name: DeploymentStep],
+    _ nodes: [DeploymentNode], groups: [QuorumGroup], services: [Name: [Name]], tiers: [Name: Int] = [:],
+    steps: [Name: DeploymentStep],
     survey: FleetSurvey?,
     earlier: RunRecord?, checkout: Checkout, removed: [Name: [Name]], choices: DeploymentChoices,
     starts: () -> [[Name]]
@@ -41,9 +45,12 @@ public struct DeploymentPlan: Sendable {
         ?? RolloutNode(node.name, .ready, isStale: steps[node.name] != nil)
     }
     let isNew = states.allSatisfy { $0.state == .bare || $0.state == .silent }
-    order = choices.order(sizes: survey?.sizes(of: groups, removed: removed) ?? [:])
+    var order = choices.order(sizes: survey?.sizes(of: groups, removed: removed) ?? [:])
+    order.tiers = tiers
+    self.order = order
     rollout = RolloutPlan(
       states, groups: groups, services: services, starts: isNew ? starts() : [], choices: order)
+    tasks = PlannedTask.all(of: self)
   }
 
   var orderedSteps: [DeploymentStep] { nodes.compactMap { steps[$0.name] } }
@@ -51,7 +58,7 @@ public struct DeploymentPlan: Sendable {
   /// Chosen nodes that are as they should be, in order of name.
   var unchanged: [Name] { choices.nodes.filter { steps[$0] == nil }.sorted() }
 
-  /// Tasks that follow the last wave, each with the node that runs it. A rollout that stopped still owes them.
+  /// Tasks that follow the last node of their service, each with the node that runs it. A rollout that stopped still owes them.
   var finalTasks: [(task: NodeTask, node: DeploymentNode)] {
     guard choices.goal == .release else { return [] }
     let owed = Set(earlier?.isComplete == false ? earlier?.nodes.map(\.name) ?? [] : [])

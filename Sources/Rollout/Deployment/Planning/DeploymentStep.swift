@@ -14,6 +14,9 @@ struct DeploymentStep: Sendable {
     case rollback(to: RollbackTarget)
     /// It only reboots.
     case reboot
+    /// It upgrades its packages, and restarts the services that run what those have replaced.
+    case upgrade
+    case restart(units: [String])
   }
 
   let node: DeploymentNode
@@ -51,6 +54,16 @@ struct DeploymentStep: Sendable {
     case .rollback:
       secrets = []
       action = target.map(Action.rollback)
+    case .upgrade:
+      secrets = []
+      action = answer == nil || status?.release != nil && answer?.isRemoved == false ? .upgrade : nil
+    case .restart(let services):
+      secrets = []
+      let units: [String] = node.restarts(of: services).filter { unit in
+        // Only what its active release has.
+        status.map { $0.services.contains { $0.unit == unit } || $0.idle.contains(unit) } ?? (answer == nil)
+      }
+      action = units.isEmpty || answer?.isRemoved == true ? nil : .restart(units: units)
     }
     let reboots = choices.reboot == .always || choices.reboot == .needed && answer?.needsReboot == true
     guard let action = action ?? (reboots ? .reboot : nil) else { return nil }
@@ -82,7 +95,7 @@ struct DeploymentStep: Sendable {
   var next: NodeStatus.Release? {
     switch action {
     case .install: node.release?.identity
-    case .secrets, .reboot: former
+    case .secrets, .reboot, .upgrade, .restart: former
     case .rollback(let target): target.release
     }
   }
@@ -110,7 +123,8 @@ struct DeploymentStep: Sendable {
 
   /// Units that are known to restart.
   var restarts: [String] {
-    isFirst
+    if case .restart(let units) = action { return units }
+    return isFirst
       ? []
       : Set((effect?.restarts ?? activation?.restarts ?? []) + node.restarts(forSecrets: secrets)).sorted()
   }
@@ -127,12 +141,13 @@ struct DeploymentStep: Sendable {
     else { return false }
     // A new version often leaves the system of a node as it is. A dry run does not tell what stops with a unit,
     // or what an activation script or a new network does to the others.
+    if case .restart = action { return true }
     if node.system.isWholeSystem { return former?.digest == target && secrets.isEmpty }
     switch action {
     case .install, .rollback: return effect != nil
     // Who reads a secret is known of the release that this version has built, not of an earlier one.
     case .secrets: return node.release?.isActive(in: status) == true && former?.builder == ToolVersion.number
-    case .reboot: return false
+    case .reboot, .upgrade, .restart: return false
     }
   }
 
@@ -140,6 +155,13 @@ struct DeploymentStep: Sendable {
   /// unit that stops for good: the profile no longer says whose that was.
   var restartingServices: Set<Name>? {
     knowsRestarts && stops.isEmpty ? node.services(withUnits: restarts + (answer?.status?.broken ?? [])) : nil
+  }
+
+  /// The same with those that reload: their new files may be as wrong, so they change node by node as well.
+  var affectedServices: Set<Name>? { restartingServices?.union(node.services(withUnits: reloads)) }
+
+  func interrupts(any services: Set<Name>) -> Bool {
+    !(restartingServices ?? services).isDisjoint(with: services)
   }
 
   /// The groups that lose the node's vote meanwhile.

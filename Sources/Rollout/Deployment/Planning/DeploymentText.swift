@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Diagnostics
 public import Encodings
 internal import FleetModel
@@ -14,6 +15,8 @@ extension DeploymentPlan {
       case .release:
         return "nothing to do: the release that was built runs on \(Self.count(unchanged.count, "node"))\n"
       case .secrets: return "nothing to do: no running node has other secrets\n"
+      case .upgrade: return "nothing to do: no node has a release\n"
+      case .restart: return "nothing to do: no node runs that service\n"
       case .rollback where choices.destination == .beforeLastRollout:
         return
           "nothing to take back: no node runs an update of the last rollout; `\(next.command("rollback"))` goes further back\n"
@@ -21,7 +24,9 @@ extension DeploymentPlan {
       }
     }
     var text = "\(Self.count(steps.count, "node")) in \(Self.count(waves.count, "step"))\n"
+    var open = tasks
     for (index, wave) in waves.enumerated() {
+      for planned in open.take(before: wave) { text += "task \(planned.task.name) on \(planned.node.name)\n" }
       text += "\(index + 1). \(title(of: wave))\n"
       for step in wave.nodes.compactMap({ steps[$0] }) { text += "     \(line(step))\n" }
     }
@@ -33,14 +38,17 @@ extension DeploymentPlan {
     if steps.values.contains(where: { !$0.dueBootChanges.isEmpty }) {
       text += "no node reboots unless you add --reboot needed\n"
     }
-    for (task, node) in finalTasks { text += "then: task \(task.name) on \(node.name)\n" }
+    for planned in open where planned.units == nil {
+      text += "then: task \(planned.task.name) on \(planned.node.name)\n"
+    }
     if !unchanged.isEmpty { text += "unchanged: \(unchanged.listed)\n" }
     return text + notes.map { $0 + "\n" }.joined() + secretCosts.map { "cost: \($0)\n" }.joined()
   }
 
   /// What was done, once it was carried out.
   public var summary: String {
-    Self.count(steps.count, "node") + (choices.goal == .rollback ? " returned" : " updated")
+    Self.count(steps.count, "node")
+      + (choices.goal == .rollback ? " returned" : choices.goal == .upgrade ? " upgraded" : " updated")
   }
 
   static func count(_ number: Int, _ noun: String) -> String {
@@ -59,7 +67,7 @@ extension DeploymentPlan {
       return "not serving, so nothing is interrupted"
     case .repair: return "down or unconfirmed, so no group loses a voter"
     case .update where !wave.interrupts.isEmpty: return "update; interrupts \(wave.interrupts.listed)"
-    case .update where steps.allSatisfy { $0.restartingServices == [] }: return "update; no service restarts"
+    case .update where steps.allSatisfy { $0.affectedServices == [] }: return "update; no service restarts"
     case .update where steps.contains { !$0.restartingGroups.isEmpty }:
       return "update; all groups keep their majority"
     case .update: return wave.tries.isEmpty ? "update" : "update; first node of \(wave.tries.listed)"
@@ -85,6 +93,11 @@ extension DeploymentPlan {
       cells.append("its dry run restarts nothing")
     }
     cells += tasks(before: step).map { "after task \($0.name)" }
+    cells += tasks.filter { $0.units != nil && $0.node.name == step.node.name }.map {
+      "with task \($0.task.name)"
+    }
+    let led = step.node.services(ledIn: step.answer?.status).filter { step.interrupts(any: [$0]) }
+    if !led.isEmpty { cells.append("leads \(led.sorted().listed) now") }
     if step.mayReboot, step.action != .reboot {
       cells.append(choices.reboot == .always ? "reboots" : "reboots if needed")
     }
@@ -103,7 +116,7 @@ extension DeploymentPlan {
           ])
         }),
       "nodes": .array(steps.sorted { $0.key < $1.key }.map { value(of: $0.value) }),
-      "tasks": .strings(finalTasks.map(\.task.name)), "unchanged": .strings(unchanged.map(\.description)),
+      "tasks": .strings(tasks.map(\.task.name)), "unchanged": .strings(unchanged.map(\.description)),
       "costs": secretCosts.isEmpty ? nil : .strings(secretCosts),
     ])
   }
@@ -115,7 +128,12 @@ extension DeploymentPlan {
       case .secrets: "secrets"
       case .rollback: "rollback"
       case .reboot: "reboot"
+      case .upgrade: "upgrade"
+      case .restart: "restart"
       }
+    let list = { (texts: [String]?) -> JSONValue? in
+      texts?.isEmpty == false ? texts.map(JSONValue.strings) : nil
+    }
     let version = step.action == .install || step.rollback != nil ? step.next?.version : nil
     return .object([
       "name": .string(step.node.name.description), "action": .string(action),
@@ -124,6 +142,9 @@ extension DeploymentPlan {
       "reloads": .strings(step.reloads), "stops": .strings(step.stops),
       "restartsKnown": .bool(step.knowsRestarts), "files": .strings(step.files),
       "adds": step.system.map { .strings($0.addedUnits) }, "boot": step.bootValue,
+      "packages": list(step.effect?.packages), "dependencies": list(step.effect?.dependencies),
+      "stayingPackages": list(step.effect?.stayingPackages), "granted": list(step.effect?.granted),
+      "revoked": list(step.effect?.revoked),
       "deployed": step.answer?.history.activation?.json,
       "stayingSecrets": step.rollback == nil ? nil : .strings(step.stayingSecrets),
       "restoredSecrets": step.rollback == nil ? nil : .strings(step.restoredSecrets),
@@ -143,6 +164,8 @@ extension DeploymentStep {
     case .secrets: return "\(from)with new secrets"
     case .rollback(let target): return "\(from)-> \(target.release.version)"
     case .reboot: return "reboots"
+    case .upgrade: return "\(from)with the newest packages"
+    case .restart: return former?.version ?? "as it is"
     }
   }
 }

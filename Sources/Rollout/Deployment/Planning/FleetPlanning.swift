@@ -55,9 +55,21 @@ extension FleetDeployment {
       OwnFlakeCheck(checkout: checkout, skipped: choices.skipped, next: next).report(on: steps.values))
     for (name, preview) in await previews(of: steps, choices) { steps[name]?.preview = preview }
     let services = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.services.map(\.name) }
+    let needs = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.needs }
+    let tiers = Tiers.of(services: services, needs: needs, groups: groups)
+    if tiers == nil, !steps.isEmpty {
+      report.add(
+        Diagnostic(
+          StackRules.circle, "nodes require each other's services, so the rollout cannot follow `requires`",
+          at: nil,
+          help: "move a service to another node, or name the nodes that should change first"))
+    }
+    // Going back, an app leaves before the database does.
+    let order = (tiers ?? [:]).mapValues { choices.goal == .rollback ? -$0 : $0 }
     func assembled() -> DeploymentPlan {
       var plan = DeploymentPlan(
-        nodes, groups: groups, services: services, steps: steps, survey: survey, earlier: earlier,
+        nodes, groups: groups, services: services, tiers: order, steps: steps, survey: survey,
+        earlier: earlier,
         checkout: checkout, removed: removals.groups(stillCountedIn: survey), choices: choices
       ) {
         BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)
@@ -65,6 +77,9 @@ extension FleetDeployment {
       let check = PlanCheck(plan: plan, fleet: fleet, next: next, run: runName.text)
       plan.report = report
       if isAdmitted { plan.report.merge(check.report) }
+      if isAdmitted {
+        plan.report.merge(DistributionCheck(plan: plan, isInLab: secrets.isOfLab, next: next).report)
+      }
       return plan
     }
     // Nothing is built or copied for a plan that is refused anyway.

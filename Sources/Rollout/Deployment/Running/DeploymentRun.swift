@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Diagnostics
 internal import FleetModel
 internal import Host
@@ -23,11 +24,13 @@ struct DeploymentRun: Sendable {
         let isWithoutMajority =
           wave.kind == .repair || !wave.interrupts.isEmpty
           || step.node.groups.contains { plan.order.sizes[$0.name.value] ?? .max < $0.voters.count }
+        let interlude = plan.tasks.filter { $0.units != nil && $0.node.name == step.node.name }
         let order = UpdateOrder(
-          step: step, secrets: delivery.archive, isWithoutMajority: isWithoutMajority, context: context)
+          step: step, secrets: delivery.archive, isWithoutMajority: isWithoutMajority, context: context,
+          firstUnits: interlude.first?.units ?? [])
         switches[step.node.name] = NodeSwitch(
           step: step, updater: step.node.system.updater(for: order), watch: UnitWatch(step, context),
-          context: context)
+          context: context, interlude: interlude)
       }
     }
   }
@@ -42,8 +45,19 @@ struct DeploymentRun: Sendable {
       return staged
     }
     if !report.hasErrors { report.merge(await keepSecrets(of: nodes)) }
-    let waves = plan.rollout.waves
-    for (index, wave) in waves.enumerated() where !report.hasErrors {
+    let handover = Handover(plan: plan, context: context)
+    var (waves, tasks, postponed) = (plan.rollout.waves, plan.tasks, Set<[Name]>())
+    for index in waves.indices where !report.hasErrors {
+      while !postponed.contains(waves[index].nodes),
+        let place = await handover.laterPlace(of: waves[index], among: Array(waves[(index + 1)...]))
+      {
+        context.talk.tell("\(waves[index].nodes.abridged) leads now, and changes later")
+        postponed.insert(waves[index].nodes)
+        waves.insert(waves.remove(at: index), at: index + place)
+      }
+      let wave = waves[index]
+      report.merge(await run(tasks.take(before: wave)))
+      guard !report.hasErrors else { break }
       if waves.count > 1 { context.talk.tell("step \(index + 1) of \(waves.count): \(wave.nodes.abridged)") }
       let staging = Task { index == 0 ? await stage(nodes.filter { later.contains($0.name) }) : Report() }
       report.merge(await change(wave, after: waves[..<index]))
@@ -52,10 +66,21 @@ struct DeploymentRun: Sendable {
       if !report.hasErrors { report.merge(staged) }
     }
     if !report.hasErrors { report.merge(await relapses(in: waves.dropLast())) }
-    for (task, node) in plan.finalTasks where !report.hasErrors {
-      report.merge(await context.run(task, on: node))
-    }
+    if !report.hasErrors { report.merge(await run(tasks.filter { $0.units == nil })) }
     return report
+  }
+
+  /// One after the other, up to the first that fails.
+  private func run(_ tasks: [PlannedTask]) async -> Report {
+    for planned in tasks {
+      let isStaged = planned.task.declared.trigger == .beforeRollout
+      // After Ctrl-C, the wave says where the run has stopped.
+      guard !HostInterruption.isWanted || !isStaged else { break }
+      let release = isStaged ? plan.steps[planned.node.name]?.target : nil
+      let report = await context.run(planned.task, .init(release: release), on: planned.node)
+      guard !report.hasErrors else { return report }
+    }
+    return Report()
   }
 
   /// How many nodes get their release at a time.
@@ -65,6 +90,13 @@ struct DeploymentRun: Sendable {
   /// comes after the first wave, so this is not for quorum groups or new nodes, which should not be left half changed.
   private var stagedLater: Set<Name> {
     guard plan.steps.values.allSatisfy({ $0.node.groups.isEmpty && !$0.isFirst }) else { return [] }
+    // Nor for what has to succeed on every node before any switches.
+    let isChecked = plan.steps.values.contains { step in
+      step.effect?.packages.isEmpty == false || step.node.services.contains { $0.validation != nil }
+    }
+    guard !isChecked, !plan.tasks.contains(where: { $0.task.declared.trigger == .beforeRollout }) else {
+      return []
+    }
     return Set(plan.rollout.waves.dropFirst().flatMap(\.nodes)).filter {
       plan.steps[$0]?.preview?.plan != nil && switches[$0]?.updater.stagedBytes ?? 0 > 1 << 20
     }
@@ -108,7 +140,17 @@ struct DeploymentRun: Sendable {
     }
     guard !report.hasErrors else { return report }
     report = await relapses(in: earlier)
+    if !report.hasErrors, !HostInterruption.isWanted, plan.choices.goal == .upgrade {
+      report = await context.each(nodes) { node throws(ConnectionFailure) in
+        try await switches[node.name]?.upgrade() ?? Report()
+      }
+    }
     report.merge(await gate(nodes, waits: !report.hasErrors))
+    let unchanged = Set(plan.steps.keys).subtracting(earlier.flatMap(\.nodes))
+    // Where all voters change at once, nobody is left to take over.
+    for step in steps where !report.hasErrors && wave.interrupts.isEmpty {
+      report.merge(await Handover(plan: plan, context: context).stepDown(step, unchanged: unchanged))
+    }
     guard !report.hasErrors else { return report }
     // Nodes of one wave may wait for each other, so none waits for its turn.
     report = await context.each(nodes, width: 256) { node throws(ConnectionFailure) in

@@ -1,6 +1,9 @@
+internal import Bundles
 internal import Diagnostics
 internal import FleetModel
+internal import Host
 internal import NodeConnections
+internal import RolloutPlanning
 
 /// Takes one node to its next release.
 ///
@@ -11,13 +14,19 @@ struct NodeSwitch: Sendable {
   let updater: any NodeUpdater
   let watch: UnitWatch
   let context: RunContext
+  /// Tasks between the start of some units and that of the others.
+  var interlude: [PlannedTask] = []
 
   var node: DeploymentNode { step.node }
   var shell: NodeShell { context.shell }
   /// Seconds for which the services that restart must stay ready.
-  private var steadiness: Int { node.steadySeconds(of: step.restartingServices) }
+  private var steadiness: Int { node.steadySeconds(of: step.affectedServices) }
   /// Seconds in which the node has to be confirmed. A long steadiness does not shorten the time to become ready.
-  var window: Int { min(context.choices.confirmation(of: node) + max(0, steadiness - Self.margin), 86_400) }
+  var window: Int {
+    let tasks = interlude.reduce(0) { $0 + $1.task.declared.timeout.milliseconds / 1000 }
+    let starts = context.choices.confirmation(of: node) * (interlude.isEmpty ? 1 : 2)
+    return min(starts + tasks + max(0, steadiness - Self.margin), 86_400)
+  }
   /// Seconds in which a node that nobody confirms is back.
   var wayBack: Int {
     window + 60 + node.stopSeconds
@@ -30,12 +39,46 @@ struct NodeSwitch: Sendable {
   /// Brings the release. A copy that was cut off goes on where it was.
   func stage() async throws(ConnectionFailure) -> Report {
     if step.action == .install { context.tell(node, "gets release \(node.release?.version ?? "")") }
-    let outcome = try await context.talk.waiting(node.name, for: "its release") {
+    let packages = step.effect?.packages ?? []
+    if !packages.isEmpty { context.tell(node, "installs \(packages.joined(separator: ", "))") }
+    let outcome = try await context.talk.waiting(node.name, for: packages.isEmpty ? "its release" : "apt") {
       () throws(ConnectionFailure) in
       for _ in 0..<2 { if let outcome = try? await updater.stage(), !outcome.isBusy { return outcome } }
       return try await updater.stage()
     }
-    return context.refusal(outcome, node, "cannot take the release")
+    let report = context.refusal(outcome, node, "cannot take the release")
+    return report.hasErrors || step.action != .install ? report : try await validate()
+  }
+
+  /// Has each service's own program judge the staged release.
+  private func validate() async throws(ConnectionFailure) -> Report {
+    for service in node.services {
+      guard let check = service.validation else { continue }
+      let result = try await check.run([], .init(release: step.target), on: node.host, shell)
+      guard result.status != 0 else { continue }
+      context.quote(result.output + [10] + result.errors, of: node)
+      let said = (result.errors + [10] + result.output).split(separator: 10).prefix(3).map {
+        String(decoding: $0, as: UTF8.self)
+      }
+      return node.finding(
+        StackRules.invalid,
+        "cannot take the release: \(service.name) refuses it: "
+          + RolloutTalk.printable(
+            said.isEmpty ? "exit status \(result.status)" : said.joined(separator: "; ")),
+        help: "correct the profile, then run `\(context.next.again)`")
+    }
+    return Report()
+  }
+
+  /// The first part of an upgrade, which interrupts nothing. `run` restarts what has to.
+  func upgrade() async throws(ConnectionFailure) -> Report {
+    let held = try await context.hold(node)
+    guard !held.hasErrors else { return held }
+    context.tell(node, "upgrades its packages")
+    let outcome = try await context.talk.waiting(node.name, for: "apt") { () throws(ConnectionFailure) in
+      try await shell.installer(["upgrade", "--run", context.name.text], on: node.host, seconds: 4200)
+    }
+    return context.refusal(outcome, node, "cannot upgrade")
   }
 
   func run() async throws(ConnectionFailure) -> Report {
@@ -61,12 +104,35 @@ struct NodeSwitch: Sendable {
         }
         waited = seconds
       }
+      if !interlude.isEmpty, let problem = await playInterlude() { return await failure(problem) }
       if let problem = await (step.isFirst ? keepFirst(waited) : keep(waited)) {
         return await failure(problem)
       }
       context.tell(node, "all services ready after \(clock.seconds) s")
       return Report()
     }
+  }
+
+  /// Runs the tasks once their units are ready, which may take other nodes, and then starts the rest.
+  private func playInterlude() async -> SwitchProblem? {
+    let units = interlude.flatMap { $0.units ?? [] }
+    let isReady = await Deadline(seconds: context.choices.confirmation(of: node)).poll(isEager: true) {
+      () -> Bool? in
+      let status = try? await shell.ask(node.host, node.shortQuestion).status
+      return status?.broken.contains(where: units.contains) == false ? true : nil
+    }
+    guard isReady != nil else { return SwitchProblem("\(PlanCheck.some(units)) did not become ready") }
+    for planned in interlude
+    where await context.run(planned.task, .init(release: step.target), on: node).hasErrors {
+      return SwitchProblem("task \(planned.task.name) has failed")
+    }
+    guard (try? await shell.begin(installer: ["recover"], on: node.host))?.isDone == true,
+      let (state, _) = await end()
+    else {
+      return SwitchProblem("its other services could not be started")
+    }
+    guard let outcome = state.outcome, !outcome.isSwitched else { return nil }
+    return SwitchProblem(outcome, failedSwitch: state)
   }
 
   /// Waits for the end of the switch, and tells how many seconds of it went by waiting for services to start. `nil` if the node

@@ -33,21 +33,27 @@ struct RunContext: Sendable {
   }
 
   /// Runs a task, and passes on what it prints.
-  func run(_ task: NodeTask, member: Name? = nil, on node: DeploymentNode) async -> Report {
+  func run(_ task: NodeTask, _ occasion: NodeTask.Occasion = .init(), on node: DeploymentNode) async -> Report
+  {
     tell(node, "runs task \(task.name)")
     return await node.attempt(next) { () async throws(ConnectionFailure) in
       let result = try await talk.waiting(node.name, for: "task \(task.name)") {
         () throws(ConnectionFailure) in
-        try await task.run(member: member, on: node.host, shell)
+        try await task.run([], occasion, on: node.host, shell)
       }
       let shown = result.status == 0 ? result.output : result.output + [10] + result.errors
-      for line in shown.split(separator: 10).suffix(20) {
-        tell(node, "| " + String(decoding: line, as: UTF8.self))
-      }
+      quote(shown, of: node)
       guard result.status != 0 else { return Report() }
       return node.finding(
         RolloutRules.task, "failed in task \(task.name): \(NodeShell.Outcome(result).message)",
         help: "fix the cause, then run `\(next.again)`")
+    }
+  }
+
+  /// Passes on the end of what a program of a node has printed.
+  func quote(_ output: [UInt8], of node: DeploymentNode) {
+    for line in output.split(separator: 10).suffix(20) {
+      tell(node, "| " + String(decoding: line, as: UTF8.self))
     }
   }
 

@@ -1,6 +1,7 @@
 public import Diagnostics
 public import Encodings
 internal import FleetModel
+internal import NodeConnections
 internal import RolloutPlanning
 
 /// What a fleet runs, in a few lines, and what needs attention.
@@ -14,16 +15,21 @@ public struct FleetOverview: Sendable {
   /// The nodes and the quorum groups, for programs.
   public let members: [JSONValue.Member]
 
-  /// Describes the answers of a fleet.
+  /// Asks a fleet, and describes its answers.
   ///
   /// - Parameter now: Seconds since 1970.
-  public init(_ deployment: FleetDeployment, _ survey: FleetSurvey, now: Int) {
+  public init(asking deployment: FleetDeployment, now: Int) async {
+    let survey: FleetSurvey = await deployment.survey()
+    self.init(deployment, survey, upkeep: await deployment.upkeep(of: survey), now: now)
+  }
+
+  init(_ deployment: FleetDeployment, _ survey: FleetSurvey, upkeep: [Name: NodeUpkeep] = [:], now: Int) {
     let store = StoreComparison(deployment, survey)
     let nodes = store.nodes.map { node in
       NodeOverview(
         node, survey.answers[node.name],
         secrets: { SecretOverview(node, $0, keys: store.keys, deployment, now: now) },
-        next: deployment.next)
+        upkeep: upkeep[node.name], next: deployment.next)
     }
     report = nodes.reduce(into: store.report) { $0.merge($1.report) }
     rows = nodes.map(\.cells)
@@ -54,6 +60,7 @@ public struct FleetOverview: Sendable {
           "majority": .integer(group.majority),
         ]))
     }
+    for line in UpkeepOverview.differences(upkeep) { text += "  \(line)\n" }
     members = [.init("nodes", .array(nodes.map { .object($0.members) })), .init("groups", .array(groups))]
   }
 }

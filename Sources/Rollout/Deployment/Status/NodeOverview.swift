@@ -19,7 +19,7 @@ struct NodeOverview {
 
   init(
     _ node: DeploymentNode, _ answer: FleetSurvey.Answer?, secrets: (NodeAnswer) -> SecretOverview,
-    next: NextCommands
+    upkeep: NodeUpkeep? = nil, next: NextCommands
   ) {
     self.node = node
     self.next = next
@@ -44,7 +44,12 @@ struct NodeOverview {
         return
       }
       describeHealth(status)
-      describe(failing: answer.failingUnits.filter { !status.broken.contains($0) })
+      let jobs = (upkeep?.runs.keys).map { $0.map { $0 + ".service" } } ?? []
+      describe(failing: answer.failingUnits.filter { !status.broken.contains($0) && !jobs.contains($0) })
+      let wear = UpkeepOverview(node, status, upkeep, next: next)
+      members += wear.members
+      notes += wear.notes
+      report.merge(wear.report)
       let secrets = secrets(answer)
       members += secrets.members
       notes += secrets.notes
@@ -119,7 +124,9 @@ struct NodeOverview {
   }
 
   private mutating func describeHealth(_ status: NodeStatus) {
-    let missing = node.profile.existingUnits.filter { unit in !status.services.contains { $0.unit == unit } }
+    let missing = node.profile.existingUnits.filter { unit in
+      node.system.isWholeSystem && !status.services.contains { $0.unit == unit }
+    }
     let unready = status.broken + missing
     health = unready.isEmpty ? "ready" : "not ready"
     add("ready", .bool(unready.isEmpty))

@@ -51,7 +51,12 @@ struct BundleUpdater: NodeUpdater {
     // The units of a removed node start once it has a release that joins.
     if step.answer?.isRemoved == true { options.append("--no-start") }
     switch step.action {
-    case .install: return try await shell.begin(installing: step.target, options: options, on: host)
+    case .install:
+      return try await shell.begin(
+        installing: step.target, options: options + order.firstUnits.flatMap { ["--only", $0] }, on: host)
+    case .restart(let units): return try await restart(units)
+    case .upgrade:
+      return try await restart(try await shell.upkeep(step.node.upkeepQuestion, on: host).outdated)
     case .secrets where !step.secrets.isEmpty:
       return try await shell.begin(
         installer: ["secrets", "--from", NodeShell.secretsDirectory] + options, secrets: order.secrets,
@@ -65,6 +70,13 @@ struct BundleUpdater: NodeUpdater {
         installer: ["rollback", "--to", step.target] + (isDown ? self.options + ["--for-good"] : options),
         on: host)
     }
+  }
+
+  private func restart(_ units: [String]) async throws(ConnectionFailure) -> Outcome {
+    let known: [String] = units.filter { unit in
+      step.answer?.status?.services.contains { $0.unit == unit } == true
+    }
+    return try await shell.begin(installer: known.isEmpty ? ["recover"] : ["restart"] + known + run, on: host)
   }
 
   func health(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {

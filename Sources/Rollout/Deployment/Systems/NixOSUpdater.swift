@@ -21,8 +21,10 @@ struct NixOSUpdater: NodeUpdater {
       step.isTrialBoot
       ? ["try_boot", step.target, "\(seconds)", step.system?.bootsOnce == true ? "once" : "default"]
       : ["switch", step.target, "\(seconds)", patience, "\(step.node.activationSeconds)"]
+    var restarts = step.node.restarts(forSecrets: step.secrets)
+    if case .restart(let units) = step.action { restarts = units }
     return try await shell.begin(
-      nixos: call + [NodeShell.secretsDirectory] + step.node.restarts(forSecrets: step.secrets),
+      nixos: call + [NodeShell.secretsDirectory] + restarts,
       secrets: order.secrets, on: host)
   }
 

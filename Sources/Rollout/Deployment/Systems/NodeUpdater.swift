@@ -26,4 +26,6 @@ struct UpdateOrder: Sendable {
   /// Whether the plan has accepted that a group has no majority meanwhile.
   let isWithoutMajority: Bool
   let context: RunContext
+  /// The units that start before the others do; none if all start at once.
+  var firstUnits: [String] = []
 }

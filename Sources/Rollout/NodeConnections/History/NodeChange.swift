@@ -10,6 +10,9 @@ public struct NodeChange: Hashable, Sendable {
     /// The same release once more.
     case repair
     case rollback
+    /// The same release, with newer packages.
+    case upgrade
+    case restart
   }
 
   public enum Result: String, Sendable {

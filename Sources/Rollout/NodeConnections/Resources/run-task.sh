@@ -1,6 +1,7 @@
 #!/bin/sh
 # run-task NAME SCRIPT DIRECTORY USER SECONDS [PLACE]… [VARIABLE]… -- [ARGUMENT]…: runs a task of a service. USER may be empty.
-# A PLACE is `--directory PATH` or `--link TARGET PATH`, and is made if it is missing.
+# A PLACE is `--directory PATH`, `--state PATH` for the user, or `--link TARGET PATH`, and is made if it is missing. In a mount
+# namespace of its own, `--view RELEASE` shows a staged release, and then `--credential FILE PATH` is what systemd would pass.
 # A VARIABLE is NAME=VALUE, or `--secret COUNT NAME FILE line|exact PART…` with COUNT parts: +TEXT, or the encoding in which the
 # secret follows (none, url). Only builtins get a secret as an argument, so it is in no command line.
 # The task may have variables of any name, and a PATH of its own: so these have a prefix, and programs are looked up first.
@@ -12,6 +13,12 @@ while :; do
   case $1 in
     --directory) (umask 022 && mkdir -p "$2"); shift 2 ;;
     --link) [ -e "$3" ] || [ ! -e "$2" ] || (umask 022 && mkdir -p "${3%/*}/" && ln -sfn "$2" "$3"); shift 3 ;;
+    --state) [ -e "$2" ] || install -d -m 700 -o "${imagegen_user:-root}" -g "$imagegen_group" "$2" || exit; shift 2 ;;
+    --view)
+      imagegen-install view "$2" && mkdir -p /run/credentials && mount -t tmpfs -o mode=755 none /run/credentials || exit
+      shift 2
+      ;;
+    --credential) install -D -m 400 -o "${imagegen_user:-root}" "$2" "$3" || exit; shift 3 ;;
     *) break ;;
   esac
 done

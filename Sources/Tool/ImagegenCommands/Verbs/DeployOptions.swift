@@ -23,7 +23,8 @@ struct DeployOptions {
   var removed: String? { arguments.value("remove") }
   /// Whether the results are written again first.
   var builds: Bool {
-    !isRollback && !["offline", "resume", "remove"].contains(where: arguments.flag) && !secrets.recovers
+    !isRollback && !["offline", "resume", "remove", "upgrade", "restart"].contains(where: arguments.flag)
+      && !secrets.recovers
   }
   /// Whether it is a rollout or a rollback, whose result the hook gets.
   var rollsOut: Bool { removed == nil && !secrets.recovers }
@@ -33,10 +34,11 @@ struct DeployOptions {
   func words(for fleet: Fleet) -> [String] {
     let operands =
       (nodes.isImplied ? [fleet.name.value.description] : nodes.words) + [version].compactMap(\.self)
-    return operands + arguments.words(of: "canary", "remove") + secrets.words
-      + ["allow-downgrade", "secrets-only", "resume", "rollback", "yes"].filter(arguments.flag).map {
-        "--" + $0
-      }
+    return operands + arguments.words(of: "canary", "remove", "restart") + secrets.words
+      + ["allow-downgrade", "secrets-only", "upgrade", "resume", "rollback", "yes"].filter(arguments.flag).map
+    {
+      "--" + $0
+    }
   }
 
   /// Options that hold for the next rollout as well.
@@ -45,8 +47,13 @@ struct DeployOptions {
       of: "without", "interrupt", "together", "at-once", "skip", "allow-failed", "reboot", "confirm-within")
   }
 
+  private static let otherGoals: [String] =
+    ["resume", "rollback", "secrets-only", "remove", "allow-downgrade", "install"]
+    + SecretOptions.options.map(\.long)
+
   /// Options, and those that have no effect beside them.
   private static let conflicts = [
+    ("upgrade", otherGoals + ["restart"]), ("restart", otherGoals),
     ("offline", ["yes", "resume", "rollback", "pin", "remove"]), ("resume", ["rollback", "secrets-only"]),
     ("rollback", ["secrets-only"]), ("allow-downgrade", ["rollback", "secrets-only", "remove"]),
     (
@@ -138,7 +145,8 @@ struct DeployOptions {
   /// Names of nodes and groups are one fleet's: another would refuse them after the first has changed.
   func check(fleets: Int) throws(CommandFailure) {
     let named =
-      (["canary", "without", "interrupt", "together", "pin", "remove"] + SecretOptions.options.map(\.long))
+      (["canary", "without", "interrupt", "together", "pin", "remove", "restart"]
+      + SecretOptions.options.map(\.long))
       .first(where: arguments.flag)
     guard fleets > 1, let named else { return }
     throw .usage("--\(named) cannot be used with several fleets", help: "deploy one fleet at a time")
@@ -151,6 +159,14 @@ struct DeployOptions {
     var choices = DeploymentChoices()
     choices.goal =
       isRollback ? .rollback : arguments.flag("secrets-only") ? .secrets : .release
+    if arguments.flag("upgrade") { choices.goal = .upgrade }
+    if arguments.flag("restart") {
+      choices.goal = .restart(
+        Set(
+          try arguments.values("restart").map { word throws(CommandFailure) in
+            try deployment.restartable(word)
+          }))
+    }
     choices.secrets = try secrets.choices(for: deployment.fleet)
     if !choices.secrets.restored.isEmpty { choices.goal = .secrets }
     if arguments.verb == "rollback" { choices.destination = version.map { .version($0) } ?? .previous }

@@ -47,7 +47,22 @@ enum LabCommand {
         "`\(verb)` works on a boot server, which must not get the lab's keys, and a lab's hosts do not boot from the network",
         help: "to try a boot, see docs/network-boot.md")
     }
-    if Session.lab == nil { throw try enter(session.ownLab) }
+    guard Session.lab == nil else { return }
+    if verb == "deploy" { try offerPackages(session) }
+    throw try enter(session.ownLab)
+  }
+
+  /// Nothing can be fetched from inside. What is wrong in the profiles, the command says there.
+  private static func offerPackages(_ session: Session) throws(CommandFailure) {
+    let lab: Lab = session.ownLab
+    guard let part = try? FleetSelection(profiles: session.profiles, fleet: lab.requireUp()).parts.first
+    else { return }
+    let nodes: [Node] = lab.hosts.compactMap { FleetLoading.node($0, in: part.context).value?.node }
+    try LabStart(
+      lab, fleet: part.context.fleet, nodes: nodes, chosen: lab.hosts, profiles: part.context.profiles.folder,
+      tell: session.tell
+    )
+    .offerPackages()
   }
 
   /// Goes on with the same command line in the lab's network; returns only where that fails.
@@ -93,7 +108,10 @@ enum LabCommand {
     -> ExitStatus
   {
     let lab: Lab = session.ownLab
-    guard Session.lab != nil else { throw try enter(lab) }
+    guard Session.lab != nil else {
+      try offerPackages(session)
+      throw try enter(lab)
+    }
     let selection: FleetSelection = try FleetSelection(profiles: session.profiles, fleet: lab.requireUp())
     guard let (part, nodes) = try nodes(of: selection, session) else { return .findings }
     let named: [Drill] = session.arguments.operands.compactMap(Drill.init)

@@ -12,7 +12,9 @@ internal import Profiles
 enum LabUpCommand {
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let (arguments, lab): (ParsedArguments, Lab) = (session.arguments, session.ownLab)
-    let (latency, packages): (TimeSpan?, [String]) = (try latency(arguments), try packages(arguments))
+    let (latency, packages): (TimeSpan?, [String]) = (
+      try latency(arguments), try packages("package", arguments)
+    )
     let selection: FleetSelection = try NodeOperands(arguments.operands, arguments).select(
       in: session.profiles, places: session.places)
     guard selection.parts.count < 2 else {
@@ -21,14 +23,15 @@ enum LabUpCommand {
     guard let (part, nodes) = try LabCommand.nodes(of: selection, session) else { return .findings }
     let (fleet, profiles): (Fleet, String) = (part.context.fleet, part.context.profiles.folder)
     var start: LabStart = try LabStart(
-      lab, fleet: fleet, nodes: nodes, chosen: part.nodes, profiles: profiles, tell: session.tell)
+      lab, fleet: fleet, nodes: nodes, chosen: part.nodes, profiles: profiles,
+      preinstalled: try self.packages("preinstall", arguments), tell: session.tell)
     (start.latency, start.packages) = (latency, packages)
     // mmdebstrap works in another directory.
     start.mirror = arguments.value("mirror").map { (try? HostFile.resolved($0)) ?? $0 }
     if let revision = arguments.value("from") {
       try EarlierCommit(revision, fleet: "\(fleet.name.value)", profiles: profiles).deploy(
         part.isWhole ? ["\(fleet.name.value)"] : part.nodes.map(\.description), out: session.out,
-        options: arguments.words(of: "mirror"), tell: session.tell)
+        options: arguments.words(of: "mirror", "preinstall"), tell: session.tell)
     }
     let report: Report = try start.run()
     if !report.hasErrors, session.format == .text {
@@ -48,13 +51,15 @@ enum LabUpCommand {
     return time
   }
 
-  private static func packages(_ arguments: ParsedArguments) throws(CommandFailure) -> [String] {
+  private static func packages(_ option: String, _ arguments: ParsedArguments) throws(CommandFailure)
+    -> [String]
+  {
     let isName = { (word: String) -> Bool in
       word.first?.isLetter == true || word.first?.isNumber == true
     }
-    if let word = arguments.values("package").first(where: { !isName($0) }) {
-      throw .usage("--package needs the name of a package, not `\(word)`", help: "use, for example: nginx")
+    if let word = arguments.values(option).first(where: { !isName($0) }) {
+      throw .usage("--\(option) needs the name of a package, not `\(word)`", help: "use, for example: nginx")
     }
-    return arguments.values("package")
+    return arguments.values(option)
   }
 }

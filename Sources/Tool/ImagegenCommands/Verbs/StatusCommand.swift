@@ -15,7 +15,7 @@ enum StatusCommand {
     var members: [JSONValue.Member] = []
     if let part = selection.parts.first, !report.hasErrors {
       report = try await session.withNodes(of: part, words: operands) { deployment throws(CommandFailure) in
-        let overview = FleetOverview(deployment, await deployment.survey(), now: HostClock.secondsSince1970)
+        let overview = await FleetOverview(asking: deployment, now: HostClock.secondsSince1970)
         if session.format == .text { try Console.print(rows: overview.text + TextTable.text(overview.rows)) }
         members = overview.members
         return overview.report

@@ -1,0 +1,50 @@
+internal import Bundles
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// What speaks against a plan in the things that do not go back with a release: logins, packages and data.
+struct DistributionCheck {
+  let plan: DeploymentPlan
+  let isInLab: Bool
+  let next: NextCommands
+
+  var report: Report {
+    let steps: [DeploymentStep] = plan.orderedSteps
+    var report: Report = exampleKeys(of: steps.filter { $0.action == .install }.map(\.node.profile))
+    for step in steps where step.action == .upgrade && !step.node.profile.target.hasApt {
+      report.merge(
+        step.node.finding(
+          RolloutRules.unsupported, "has no apt to upgrade with",
+          help: step.node.profile.target.isNixOS
+            ? "run `\(next.command("pin"))`, then `\(next.command("deploy"))`"
+            : "leave it out with --without \(step.node.name)"))
+    }
+    let rule: String = NodeRule.oneWay.rawValue
+    for step in steps where !plan.choices.skipped.contains(rule) {
+      guard let target = step.rollback, let task = target.details?.oneWayTasks.first else { continue }
+      report.merge(
+        step.node.finding(
+          RolloutRules.refused,
+          "refuses the rollback: \(rule): the one-way task \(task) has run since \(target.release.version)",
+          help:
+            "fix the release and run `\(next.command("deploy"))`; if the earlier one works with today's data, run `\(next.again) --skip \(rule)`"
+        ))
+    }
+    return report
+  }
+
+  private func exampleKeys(of nodes: [Node]) -> Report {
+    guard !isInLab else { return Report() }
+    let keys: [Sourced<String>] = nodes.flatMap { $0.target.isNixOS ? $0.access.admins : $0.logins }.flatMap(
+      \.keys)
+    return Set(keys.filter { $0.value.contains(Admin.exampleKey) }.map(\.span)).reduce(into: Report()) {
+      report, span in
+      report.add(
+        Diagnostic(
+          StackRules.exampleKey, "this is the key of the examples", at: span,
+          help: "replace it with your own public key"))
+    }
+  }
+}

@@ -1,0 +1,37 @@
+internal import Bundles
+internal import FleetModel
+
+extension DeploymentPlan {
+  /// Lines about what the nodes gain or lose besides files and units. Most of it does not go back with a release.
+  var lastingChanges: [String] {
+    var lines: [String] = told { effect in
+      let more: String = effect.dependencies.isEmpty ? "" : " (with \(PlanCheck.some(effect.dependencies)))"
+      return effect.packages.isEmpty ? [] : ["installs " + effect.packages.joined(separator: ", ") + more]
+    }
+    if !lines.isEmpty {
+      lines.append("packages are installed before any node switches, and stay if it goes back")
+    }
+    if choices.goal == .upgrade { lines.append("an upgrade is not taken back") }
+    lines += told {
+      $0.stayingPackages.isEmpty ? [] : ["packages stay: " + $0.stayingPackages.joined(separator: ", ")]
+    }
+    lines += told { $0.stayingSettings.map { "\($0) keeps its value until the next boot" } }
+    lines += told { $0.granted.map { "gains access as " + $0 } + $0.revoked.map { "loses access as " + $0 } }
+    return lines
+      + tasks.filter(\.task.declared.isOneWay).map {
+        "task \($0.task.name) is one-way: a node that goes back by itself meets the new data"
+      }
+  }
+
+  /// Each line once, behind the nodes that it holds for.
+  private func told(_ lines: (ReleasePlan) -> [String]) -> [String] {
+    var (order, nodes): ([String], [String: [Name]]) = ([], [:])
+    for step in orderedSteps {
+      for line in step.effect.map(lines) ?? [] {
+        if nodes[line] == nil { order.append(line) }
+        nodes[line, default: []].append(step.node.name)
+      }
+    }
+    return order.map { "\((nodes[$0] ?? []).abridged): \(RolloutTalk.printable($0))" }
+  }
+}

@@ -1,0 +1,130 @@
+internal import Bundles
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// A task that runs once in a rollout, and its place there.
+struct PlannedTask: Sendable {
+  enum Moment: Hashable, Sendable {
+    /// Before the first of these nodes changes.
+    case before(Set<Name>)
+    /// In the switch of its node: once these units run, and before the others start. An app and its new database share that node.
+    case within(units: [String])
+    case last
+  }
+
+  let task: NodeTask
+  let node: DeploymentNode
+  let moment: Moment
+
+  /// The units that it waits for in a switch.
+  var units: [String]? { if case .within(let units) = moment { units } else { nil } }
+
+  /// Those after the rollout come first: they make the accounts that a migration needs.
+  static func all(of plan: DeploymentPlan) -> [PlannedTask] {
+    let changing: [DeploymentStep] = plan.rollout.waves.flatMap(\.nodes).compactMap { plan.steps[$0] }.filter
+    { $0.action == .install }
+    let due: [(task: NodeTask, service: DeploymentNode.Service, step: DeploymentStep)] = dueBeforeRollout(
+      plan, changing)
+    let owed: [(task: NodeTask, node: DeploymentNode)] = plan.finalTasks
+    // A node starts in two parts if a task has to come between a new service and one that requires it.
+    var early: [Name: [DeploymentNode.Service]] = [:]
+    for step in changing
+    where due.contains(where: { $0.step.node.name == step.node.name })
+      || owed.contains(where: { $0.node.name == step.node.name })
+    {
+      early[step.node.name] = step.node.services.flatMap { service in
+        let migrates: Bool = due.contains {
+          $0.step.node.name == step.node.name && $0.service.name == service.name
+        }
+        return step.newRequirements(of: service).filter { required in
+          migrates
+            || required.profile.existingUnit != nil
+              && required.tasks.contains { $0.declared.trigger == .afterRollout }
+        }
+      }
+    }
+    let within = { (node: DeploymentNode) in
+      Moment.within(units: Set((early[node.name] ?? []).flatMap(\.units)).sorted())
+    }
+    let after: [PlannedTask] = owed.map { task, node in
+      guard let service = node.services.first(where: { $0.tasks.contains { $0.name == task.name } })?.name
+      else {
+        return PlannedTask(task: task, node: node, moment: .last)
+      }
+      if early[node.name]?.contains(where: { $0.name == service }) == true {
+        return PlannedTask(task: task, node: node, moment: within(node))
+      }
+      let tier: Int = plan.order.tiers[node.name] ?? 0
+      let waiting: [Name] = changing.map(\.node).filter {
+        $0.needs.contains(service) && plan.order.tiers[$0.name] ?? 0 > tier
+      }.map(\.name)
+      return PlannedTask(task: task, node: node, moment: waiting.isEmpty ? .last : .before(Set(waiting)))
+    }
+    return after
+      + due.map { task, service, step in
+        let nodes: [Name] = changing.map(\.node).filter { $0.services.contains { $0.name == service.name } }
+          .map(\.name)
+        return PlannedTask(
+          task: task, node: step.node,
+          moment: step.newRequirements(of: service).isEmpty ? .before(Set(nodes)) : within(step.node))
+      }
+  }
+
+  /// Each for the first node of its service, unless a node has had it for this program already.
+  private static func dueBeforeRollout(_ plan: DeploymentPlan, _ changing: [DeploymentStep])
+    -> [(task: NodeTask, service: DeploymentNode.Service, step: DeploymentStep)]
+  {
+    let tasks = { (node: DeploymentNode) in
+      node.services.flatMap { service in
+        service.tasks.filter { $0.declared.trigger == .beforeRollout }.map { (task: $0, service: service) }
+      }
+    }
+    var seen: Set<String> = []
+    for node in plan.nodes {
+      let status: NodeStatus? = plan.survey?[node.name]?.status
+      guard status?.release != nil, status?.unconfirmed == nil else { continue }
+      let effect: ReleasePlan? = plan.steps[node.name]?.effect
+      for (task, service) in tasks(node) {
+        let isKept: Bool =
+          effect.map { !($0.added + $0.changed).contains(service.profile.stamp(of: task.declared)) } ?? false
+        if isKept || node.release?.isActive(in: status) == true { seen.insert(task.name) }
+      }
+    }
+    return changing.flatMap { step in
+      tasks(step.node).filter { seen.insert($0.task.name).inserted }.map { ($0.task, $0.service, step) }
+    }
+  }
+}
+
+extension DeploymentStep {
+  /// The services of its node that a service requires, also through others, and that do not run there yet.
+  fileprivate func newRequirements(of service: DeploymentNode.Service) -> [DeploymentNode.Service] {
+    guard let answer else { return [] }
+    let running: [String] = (answer.status?.services.map(\.unit) ?? []) + answer.unmanagedUnits
+    var (found, open): ([DeploymentNode.Service], [DeploymentNode.Service]) = ([], [service])
+    while let next = open.popLast() {
+      let names: [Name] = next.profile.dependencies.filter { $0.strength == .requires }.map(\.service.value)
+      let more: [DeploymentNode.Service] = node.services.filter { other in
+        names.contains(other.name) && !found.contains { $0.name == other.name }
+      }
+      (found, open) = (found + more, open + more)
+    }
+    return found.filter { !$0.units.allSatisfy(running.contains) }
+  }
+}
+
+extension [PlannedTask] {
+  /// Removes and returns those that have to run before a wave.
+  mutating func take(before wave: RolloutPlan.Wave) -> [PlannedTask] {
+    let isDue = { (planned: PlannedTask) -> Bool in
+      if case .before(let nodes) = planned.moment {
+        wave.nodes.contains(where: nodes.contains)
+      } else {
+        false
+      }
+    }
+    defer { removeAll(where: isDue) }
+    return filter(isDue)
+  }
+}

@@ -1,0 +1,105 @@
+internal import Bundles
+internal import Diagnostics
+internal import FleetModel
+internal import Host
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// Spares services their failovers: the elected leader changes last, and hands over first. Leaders change during a rollout,
+/// so the nodes are asked before each step.
+struct Handover: Sendable {
+  let plan: DeploymentPlan
+  let context: RunContext
+
+  /// Where among the waves that are still to come this one belongs instead, because one of its nodes leads.
+  func laterPlace(of wave: RolloutPlan.Wave, among later: [RolloutPlan.Wave]) async -> Int? {
+    guard wave.kind == .update, !later.isEmpty else { return nil }
+    var led: Set<Name> = []
+    for step in wave.nodes.compactMap({ plan.steps[$0] }) where step.node.name != plan.choices.canary {
+      led.formUnion(await ledServices(of: step))
+    }
+    let tier = { (wave: RolloutPlan.Wave) -> Int? in wave.nodes.first.flatMap { plan.order.tiers[$0] } }
+    return later.lastIndex { other in
+      other.kind == .update && tier(other) == tier(wave)
+        && other.nodes.compactMap { plan.steps[$0] }.contains {
+          $0.node.services.contains { led.contains($0.name) }
+        }
+    }.map { $0 + 1 }
+  }
+
+  /// Runs the step-down tasks of what the node leads, and waits for the next leader.
+  ///
+  /// - Parameter unchanged: Nodes that still have their change before them.
+  func stepDown(_ step: DeploymentStep, unchanged: Set<Name>) async -> Report {
+    let node: DeploymentNode = step.node
+    guard node.tasks.contains(where: { $0.declared.trigger == .stepDown }) else { return Report() }
+    var led: Set<Name> = await ledServices(of: step)
+    if step.action == .upgrade, plan.choices.reboot == .never,
+      let upkeep = try? await context.shell.upkeep(node.upkeepQuestion, on: node.host)
+    {
+      led.formIntersection(
+        node.services(withUnits: node.restarts(of: node.services(withUnits: upkeep.outdated))))
+    }
+    for service in node.services where led.contains(service.name) {
+      let report: Report = await stepDown(node, in: service, unchanged: unchanged)
+      guard !report.hasErrors else { return report }
+    }
+    return Report()
+  }
+
+  private func stepDown(_ node: DeploymentNode, in service: DeploymentNode.Service, unchanged: Set<Name>)
+    async -> Report
+  {
+    let tasks: [NodeTask] = service.tasks.filter { $0.declared.trigger == .stepDown }
+    guard !tasks.isEmpty else { return Report() }
+    let peers: [DeploymentNode] = plan.nodes.filter {
+      plan.survey?[$0.name] != nil && $0.services.contains { $0.name == service.name }
+    }
+    let voters: [Name]? = node.groups.first { $0.service.value == service.name }?.voters.map(\.value)
+    let state = { (survey: FleetSurvey, name: Name) -> InstallerStatus.Service? in
+      survey[name]?.status?.services.first { service.units.contains($0.unit) }
+    }
+    let survey: FleetSurvey = await FleetSurvey(peers, context.shell)
+    let ready: [Name] = peers.map(\.name).filter {
+      $0 != node.name && voters?.contains($0) != false && state(survey, $0)?.isReady == true
+    }
+    // One that is done would not have to hand over again.
+    guard let successor = ready.first(where: { !unchanged.contains($0) }) ?? ready.first else {
+      context.tell(node, "leads \(service.name), and no other node is ready to take over")
+      return Report()
+    }
+    for task in tasks {
+      let report: Report = await context.run(task, .init(member: node.name, successor: successor), on: node)
+      guard !report.hasErrors else { return report }
+    }
+    let seconds: Int = context.choices.confirmation(of: node)
+    let leader: Name? = await context.talk.waiting(node.name, for: "another leader of \(service.name)") {
+      await Deadline(seconds: seconds).poll(isEager: true) { () -> Name? in
+        let now: FleetSurvey = await FleetSurvey(peers, context.shell)
+        // A restart in the middle of its demotion could leave it behind the new leader.
+        guard let own = state(now, node.name), own.leads == false, own.isReady else { return nil }
+        return peers.map(\.name).first { state(now, $0)?.leads == true }
+      }
+    }
+    guard let leader else {
+      return node.finding(
+        StackRules.handover, "has not handed \(service.name) over after \(seconds) s",
+        help:
+          "run `\(context.next.command("status"))`, fix the task or the cause, then run `\(context.next.again)`"
+      )
+    }
+    context.tell(node, "has handed \(service.name) over to \(leader)")
+    return Report()
+  }
+
+  /// Those that its step interrupts.
+  private func ledServices(of step: DeploymentStep) async -> Set<Name> {
+    let checked: Set<Name> = Set(step.node.services.filter { $0.profile.health.leader != nil }.map(\.name))
+      .filter {
+        step.interrupts(any: [$0])
+      }
+    guard !checked.isEmpty, !step.isFirst else { return [] }
+    let status: NodeStatus? = try? await context.shell.ask(step.node.host, step.node.shortQuestion).status
+    return checked.intersection(step.node.services(ledIn: status))
+  }
+}

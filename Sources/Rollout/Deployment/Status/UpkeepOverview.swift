@@ -1,0 +1,96 @@
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// What `status` says of a node's leaders, packages, outdated processes and scheduled tasks.
+struct UpkeepOverview {
+  private(set) var report: Report = Report()
+  private(set) var members: [JSONValue.Member] = []
+  private(set) var notes: [String] = []
+
+  init(_ node: DeploymentNode, _ status: NodeStatus, _ upkeep: NodeUpkeep?, next: NextCommands) {
+    let led: [Name] = node.services(ledIn: status).sorted()
+    if !led.isEmpty { add("leads", .strings(led.map(\.description)), note: "leads \(led.listed)") }
+    guard let upkeep else { return }
+    if !upkeep.versions.isEmpty {
+      add(
+        "packages",
+        JSONValue.object(upkeep.versions.map { JSONValue.Member($0.key, .string($0.value)) }).sorted)
+    }
+    let outdated: [Name] = node.services(withUnits: upkeep.outdated).sorted()
+    if !outdated.isEmpty {
+      add("outdated", .strings(upkeep.outdated), note: "restart due: \(outdated.listed)")
+    }
+    for service in outdated {
+      report.merge(
+        node.finding(
+          StackRules.outdated, "runs \(service) with a program or library that has been deleted or replaced",
+          help: "run `\(next.command("deploy", "--restart", service.description, "--yes"))`"))
+    }
+    var rows: [JSONValue] = []
+    for service in node.profile.services {
+      for task in service.tasks {
+        guard let run = upkeep.runs[service.unitName(of: task)] else { continue }
+        rows.append(
+          describe(run, of: "\(service.name.value).\(task.name)", unit: service.unitName(of: task), on: node))
+      }
+    }
+    if !rows.isEmpty { add("tasks", .array(rows)) }
+  }
+
+  private mutating func add(_ key: String, _ value: JSONValue, note: String? = nil) {
+    members.append(.init(key, value))
+    if let note { notes.append(note) }
+  }
+
+  private mutating func describe(
+    _ run: NodeUpkeep.Run, of task: String, unit: String, on node: DeploymentNode
+  ) -> JSONValue {
+    let time: String = run.time ?? "an unknown time"
+    let words: String =
+      switch run.result {
+      case .never: "has not run yet"
+      case .running: "runs since \(time)"
+      case .done: "succeeded at \(time)"
+      case .failed: "failed at \(time)"
+      case .unknown: "ran at \(time), before the last boot"
+      }
+    notes.append(RolloutTalk.printable("\(task) \(words)"))
+    if run.result == .failed {
+      report.merge(
+        node.finding(
+          StackRules.failedSchedule, "has failed in the scheduled task \(task)",
+          help:
+            "run `journalctl -u \(unit).service` on the node, and `systemctl start \(unit).service` once it is mended"
+        ))
+    }
+    return .object([
+      "name": .string(task), "result": .string(run.result.rawValue), "time": run.time.map { .string($0) },
+      "next": run.next.map { .string($0) },
+    ])
+  }
+
+  /// A line for each package of which the nodes have several versions.
+  static func differences(_ upkeep: [Name: NodeUpkeep]) -> [String] {
+    Set(upkeep.values.flatMap(\.versions.keys)).sorted().compactMap { package in
+      let nodes: [String?: [Name]] = Dictionary(grouping: upkeep.keys.sorted()) {
+        upkeep[$0]?.versions[package]
+      }
+      let parts: [String] = nodes.compactMap { version, names in version.map { "\($0) on \(names.abridged)" }
+      }.sorted()
+      return parts.count < 2
+        ? nil : RolloutTalk.printable("package \(package): " + parts.joined(separator: "; "))
+    }
+  }
+}
+
+extension FleetDeployment {
+  /// Asks the nodes that have a release.
+  func upkeep(of survey: FleetSurvey) async -> [Name: NodeUpkeep] {
+    await FleetSurvey.each(nodes.filter { survey[$0.name]?.status?.release != nil }) { node in
+      try? await shell.upkeep(node.upkeepQuestion, on: node.host)
+    }.compactMapValues(\.self)
+  }
+}

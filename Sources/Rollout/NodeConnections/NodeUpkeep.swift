@@ -1,0 +1,72 @@
+internal import Host
+
+/// What wears on a node under one release: programs that were replaced, versions of packages, and scheduled tasks.
+public struct NodeUpkeep: Sendable {
+  /// What a node is asked about.
+  public struct Question: Sendable {
+    /// The units of services, each with the packages of its service.
+    public var units: [(name: String, packages: [String])] = []
+    public var packages: [String] = []
+    /// The units of scheduled tasks, without their suffixes.
+    public var tasks: [String] = []
+
+    public init() {}
+  }
+
+  /// The last run of a scheduled task.
+  public struct Run: Sendable {
+    public enum Result: String, Sendable {
+      case never, running, done, failed
+      /// It was before the last boot, of which systemd keeps the time alone.
+      case unknown
+    }
+
+    public let result: Result
+    /// As systemd writes them, in UTC.
+    public let time: String?
+    public let next: String?
+  }
+
+  /// Units that run a program or a library which has been replaced since they started.
+  public let outdated: [String]
+  /// By package.
+  public let versions: [String: String]
+  /// By the unit of the task; none where the node has no such timer.
+  public let runs: [String: Run]
+
+  init(_ output: [UInt8], to question: Question) {
+    let lines: AnswerLines = AnswerLines(output)
+    let values: [String: String] = lines.values
+    outdated = lines.lists["outdated"] ?? []
+    versions = (lines.lists["package"] ?? []).reduce(into: [:]) { versions, line in
+      let words: [Substring] = line.split(separator: " ")
+      if words.count == 2 { versions[String(words[0])] = String(words[1]) }
+    }
+    runs = question.tasks.reduce(into: [:]) { runs, task in
+      // The service's lines follow the timer's.
+      let value = { (key: String) -> String? in values["\(task):\(key)"].flatMap { $0 == "n/a" ? nil : $0 } }
+      guard lines.lists["\(task):ActiveState"]?.first == "active" else { return }
+      let (start, trigger): (String?, String?) = (value("ExecMainStartTimestamp"), value("LastTriggerUSec"))
+      let result: Run.Result =
+        if value("ActiveState") == "activating" { .running } else if value("Result") != "success" {
+          .failed
+        } else if start != nil {
+          .done
+        } else { trigger == nil ? .never : .unknown }
+      runs[task] = Run(result: result, time: start ?? trigger, next: value("NextElapseUSecRealtime"))
+    }
+  }
+}
+
+extension NodeShell {
+  public func upkeep(_ question: NodeUpkeep.Question, on host: RemoteHost) async throws(ConnectionFailure)
+    -> NodeUpkeep
+  {
+    let words: [String] =
+      question.units.map { "unit:" + ([$0.name] + $0.packages).joined(separator: ",") }
+      + question.packages.map { "package:" + $0 } + question.tasks.map { "task:" + $0 }
+    guard !words.isEmpty else { return NodeUpkeep([], to: question) }
+    return NodeUpkeep(
+      try await step(Resource.describeUpkeep, words, on: host, seconds: 120).output, to: question)
+  }
+}

@@ -1,0 +1,41 @@
+#!/bin/sh
+# describe-upkeep [unit:UNIT[,PACKAGE]… | package:NAME | task:UNIT-WITHOUT-SUFFIX]…: prints lines of `KEY VALUE`, and changes nothing.
+property() { systemctl show --value --property="$2" -- "$1"; }
+
+# A release that was removed is no reason: its services would have restarted if their programs had changed.
+maps_deleted() {
+  group=$(property "$1" ControlGroup) && [ -n "$group" ] || return
+  find "/sys/fs/cgroup$group" "/sys/fs/cgroup/systemd$group" -name cgroup.procs -exec cat {} + 2>/dev/null | while read -r process; do
+    cat "/proc/$process/maps" 2>/dev/null
+  done | grep -qE '^[^ ]+ ..x. .* /(usr|opt|s?bin|lib|lib64)/.* \(deleted\)$'
+}
+
+# predates UNIT PACKAGE…: the package of a script leaves no trace in memory. dpkg writes its list with every unpacking.
+predates() {
+  began=$(LC_ALL=C TZ=UTC property "$1" InactiveExitTimestamp) && [ -n "$began" ] && began=$(date -d "$began" +%s) || return
+  shift
+  for name; do
+    [ -z "$(find /var/lib/dpkg/info \( -name "$name.list" -o -name "$name:*.list" \) -newermt "@$((began + 1))" 2>/dev/null)" ] || return 0
+  done
+  return 1
+}
+
+for word; do
+  name=${word#*:}
+  case $word in
+    unit:*)
+      unit=${name%%,*}
+      systemctl is-active --quiet -- "$unit" || continue
+      # shellcheck disable=SC2046
+      if maps_deleted "$unit" || predates $(echo "$name" | tr , ' '); then printf 'outdated %s\n' "$unit"; fi
+      ;;
+    package:*)
+      # shellcheck disable=SC2016
+      dpkg-query -W -f '${db:Status-Status} package ${Package} ${Version}\n' -- "$name" 2>/dev/null | sed -n 's/^installed //p'
+      ;;
+    task:*)
+      LC_ALL=C TZ=UTC systemctl show --property=ActiveState,Result,ExecMainStatus,ExecMainStartTimestamp,LastTriggerUSec,NextElapseUSecRealtime \
+        -- "$name.timer" "$name.service" | sed -n "s/^\([A-Za-z]*\)=\(..*\)/$name:\1 \2/p"
+      ;;
+  esac
+done
