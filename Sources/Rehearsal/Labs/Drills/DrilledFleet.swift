@@ -13,7 +13,7 @@ struct DrilledFleet: Sendable {
 
     var name: Name { service.name.value }
     /// Whether imagegen writes its unit, and that keeps a process running.
-    var isOwnDaemon: Bool { service.existingUnit == nil && service.start.kind.value != .oneshot }
+    var isOwnDaemon: Bool { service.isGenerated && service.start.kind.value != .oneshot }
   }
 
   let lab: Lab

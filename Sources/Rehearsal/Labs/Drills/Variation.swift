@@ -33,7 +33,7 @@ public enum Variation: Hashable, Sendable, CustomStringConvertible {
   /// Changes a node's services.
   public func apply(to node: inout Node) {
     let origin: Origin = .standard("lab.drill")
-    for index in node.services.indices where node.services[index].existingUnit == nil {
+    for index in node.services.indices where !node.services[index].isFilesOnly {
       switch self {
       case .changed:
         guard let name = VariableName("IMAGEGEN_DRILL") else { return }

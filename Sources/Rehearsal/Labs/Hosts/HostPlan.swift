@@ -10,9 +10,9 @@ struct HostPlan {
   var name: Name { node.name.value }
   var user: String { node.access.user.value.description }
 
-  init(_ node: Node, of fleet: Fleet) throws(CommandFailure) {
+  init(_ node: Node, of fleet: Fleet, preinstalled: [String] = []) throws(CommandFailure) {
     (self.node, self.fleet) = (node, fleet)
-    system = try LabSystem(of: node)
+    system = try LabSystem(of: node, preinstalled: preinstalled)
   }
 
   /// All that a running host cannot change, for people and for comparison.
@@ -34,7 +34,7 @@ struct HostPlan {
     let names: [String] = [name.description, hostName, node.fullName, node.access.sshHost.value]
     return [
       "number": "\(number)", "addresses": addresses.map { $0 + "\n" }.joined(), "hostname": hostName + "\n",
-      "system": system.summary,
+      "system": system.summary, "preinstalled": system.packages.joined(separator: " "),
       "names": Set(names.filter { IPAddress($0) == nil }).sorted().joined(separator: " "),
       "hosts": "127.0.0.1\tlocalhost\n::1\tlocalhost\n127.0.1.1\t\(hostName)\n" + namesOfDNS,
     ]

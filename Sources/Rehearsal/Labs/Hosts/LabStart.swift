@@ -9,7 +9,7 @@ public struct LabStart {
   /// Each takes about 30 MB of memory, and the kernel's table of neighbours has room for few more.
   public static let hostLimit: Int = 50
 
-  /// Packages that the hosts' apt can install.
+  /// Packages that the hosts' apt can install, besides those of the profiles.
   public var packages: [String] = []
   /// A URL, or a file of apt sources.
   public var mirror: String?
@@ -26,8 +26,9 @@ public struct LabStart {
   ///   - nodes: All nodes of the fleet, as the secrets are for all.
   ///   - chosen: Those that get a host.
   ///   - profiles: The directory of fleet.yaml.
+  ///   - preinstalled: Packages that new hosts start with.
   public init(
-    _ lab: Lab, fleet: Fleet, nodes: [Node], chosen: [Name], profiles: String,
+    _ lab: Lab, fleet: Fleet, nodes: [Node], chosen: [Name], profiles: String, preinstalled: [String] = [],
     tell: @escaping (String) -> Void
   ) throws(CommandFailure) {
     (self.lab, self.fleet, self.tell) = (lab, fleet, tell)
@@ -35,7 +36,12 @@ public struct LabStart {
     for node in nodes { secrets.add(node) }
     let wanted: Set<Name> = Set(chosen)
     plans = try nodes.filter { wanted.contains($0.name.value) }.map { node throws(CommandFailure) in
-      try HostPlan(node, of: fleet)
+      // A host keeps what it has started with.
+      let former: [String]? = lab.text(of: "hosts/\(node.name.value)/preinstalled").map {
+        $0.split(separator: " ").map(String.init)
+      }
+      return try HostPlan(
+        node, of: fleet, preinstalled: preinstalled.isEmpty && lab.fleet != nil ? former ?? [] : preinstalled)
     }
   }
 
@@ -45,21 +51,21 @@ public struct LabStart {
     try lab.locked { () throws(CommandFailure) in
       let isUp: Bool = try check()
       if !isUp { try prepare() }
+      if let mirror { try lab.write("mirror", mirror) }
       let present: [Name] = lab.hosts
-      var sources: [LabSystem: (archive: String, repository: String?)] = [:]
-      for plan in plans
-      where sources[plan.system] == nil && (!present.contains(plan.name) || !packages.isEmpty) {
-        sources[plan.system] = try fetch(plan.system)
+      var archives: [LabSystem: String] = [:]
+      for plan in plans where archives[plan.system] == nil && !present.contains(plan.name) {
+        if !plan.system.isTested { tell("note: labs with \(plan.system.summary) are untested") }
+        archives[plan.system] = try plan.system.archive(mirror: mirror ?? lab.text(of: "mirror"), tell: tell)
       }
+      let repositories: [Name: String] = try fetchPackages(retries: true)
       report = try completeSecrets()
       guard !report.hasErrors else { return }
       if !isUp { try lab.call("start", toDo: "start the lab") }
-      for plan in plans {
-        guard let source = sources[plan.system] else { continue }
-        if !present.contains(plan.name) { try add(plan, from: source.archive) }
-        guard let repository = source.repository else { continue }
-        try lab.call("in_keeper", "offer", "\(plan.name)", repository, toDo: "give \(plan.name) the packages")
+      for plan in plans where !present.contains(plan.name) {
+        try add(plan, from: archives[plan.system] ?? "")
       }
+      try offer(repositories)
       try OperatorFiles.write(in: lab)
       if latency != nil || lab.latency.milliseconds > 0 { try lab.setLatency(latency ?? lab.latency) }
       try lab.mend(plans.map(\.name).filter(lab.isCut))
@@ -123,10 +129,39 @@ public struct LabStart {
     try makeKey("ssh/lab_key")
   }
 
-  private func fetch(_ system: LabSystem) throws(CommandFailure) -> (archive: String, repository: String?) {
-    if !system.isTested { tell("note: labs with \(system.summary) are untested") }
-    let archive: String = try system.archive(mirror: mirror, tell: tell)
-    return (archive, packages.isEmpty ? nil : try system.repository(of: packages, for: archive, tell: tell))
+  /// Lets the hosts that are there install what their profiles have gained since `lab up`.
+  public func offerPackages() throws(CommandFailure) {
+    let repositories: [Name: String] = try fetchPackages(retries: false)
+    if !repositories.isEmpty { try lab.locked { () throws(CommandFailure) in try offer(repositories) } }
+  }
+
+  /// The directory with the packages of each host that needs any.
+  private func fetchPackages(retries: Bool) throws(CommandFailure) -> [Name: String] {
+    var (paths, tried): ([Name: String], Set<[String]>) = ([:], [])
+    for plan in plans {
+      let wanted: [String] = plan.system.packages(wantedBy: plan.node) + packages
+      guard !wanted.isEmpty else { continue }
+      let archive: String = try plan.system.archive(mirror: mirror ?? lab.text(of: "mirror"), tell: tell)
+      let (path, lacking): (String, [String]) = try plan.system.repository(
+        of: wanted, from: plan.node.repositories, for: archive,
+        retries: tried.insert(wanted + [archive]).inserted && retries, tell: tell)
+      if let name = lacking.first(where: packages.contains) {
+        throw CommandFailure(
+          status: .environment, message: "cannot fetch \(name) for \(plan.system.summary)",
+          help: "check the names after --package")
+      }
+      if !lacking.isEmpty {
+        tell("note: cannot fetch \(lacking.joined(separator: ", ")); `imagegen lab up` tries again")
+      }
+      paths[plan.name] = path
+    }
+    return paths
+  }
+
+  private func offer(_ repositories: [Name: String]) throws(CommandFailure) {
+    for (name, path) in repositories.sorted(by: { $0.key < $1.key }) {
+      try lab.call("in_keeper", "offer", "\(name)", path, toDo: "give \(name) the packages")
+    }
   }
 
   private var store: SecretFolder { SecretStores(lab.secrets, isOfLab: true).folder(of: fleet.name.value) }

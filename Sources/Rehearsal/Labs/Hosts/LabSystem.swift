@@ -1,4 +1,5 @@
 internal import BundleEmission
+internal import Bundles
 internal import Diagnostics
 internal import Digests
 internal import FleetModel
@@ -15,12 +16,14 @@ struct LabSystem: Hashable {
   private let suite: String
   private let components: String
   /// Beyond the base, in order of name.
-  private let packages: [String]
+  let packages: [String]
   /// Whether the project's tests run it.
   let isTested: Bool
 
   /// A refusal if a lab cannot stand in for the node's machine.
-  init(of node: Node) throws(CommandFailure) {
+  ///
+  /// - Parameter preinstalled: Packages that it has besides those of a bare one.
+  init(of node: Node, preinstalled: [String]) throws(CommandFailure) {
     let name: Name = node.name.value
     let refusal = { (reason: String, help: String) -> CommandFailure in
       CommandFailure(status: .findings, message: "\(name) \(reason)", help: help)
@@ -44,9 +47,7 @@ struct LabSystem: Hashable {
     }
     (title, suite, isTested) = (known.title, apt.suite, apt.kernels == .debian)
     components = apt.kernels == .debian ? "main" : "main,universe"
-    // deploy refuses a real node that lacks it, before anything changes.
-    let curl: [String] = node.requiredCommands.filter { $0 == "curl" }
-    packages = Set(node.packages.map(\.value) + curl).subtracting(Self.basePackages).sorted()
+    packages = Set(preinstalled).subtracting(Self.basePackages).sorted()
   }
 
   /// `Debian 12 with curl, jq`.
@@ -63,22 +64,47 @@ struct LabSystem: Hashable {
       try DownloadCache.run(
         ["bash", "-c", Resource.makeSystem, "make-system"] + words, in: stage,
         failure: "cannot make \(summary)",
-        help: "check `packages` in the profiles, and use --mirror if this machine cannot reach the archive")
+        help: "check the names after --preinstall, and use --mirror if this machine cannot reach the archive")
     }
     return directory + "/system.tar"
   }
 
-  /// The path of an apt repository with packages and what the system in the archive lacks for them.
-  func repository(of wanted: [String], for archive: String, tell: (String) -> Void) throws(CommandFailure)
-    -> String
+  /// What a node's releases would fetch that the system lacks.
+  func packages(wantedBy node: Node) -> [String] {
+    let tools: [String] = node.requiredCommands.compactMap { BundleManifest.HostChanges.tools[$0] }
+    return Set(node.allPackages.map(\.value) + tools).subtracting(Self.basePackages + packages).sorted()
+  }
+
+  /// The path of an apt repository with packages and what the system in the archive lacks for them. One that cannot be
+  /// fetched is left out, as the host may find it in the lab.
+  ///
+  /// - Parameter retries: Whether packages that were left out before are tried again.
+  func repository(
+    of wanted: [String], from sources: [Repository], for archive: String, retries: Bool,
+    tell: (String) -> Void
+  )
+    throws(CommandFailure) -> (path: String, lacking: [String])
   {
-    let words: [String] = [archive] + Set(wanted).sorted()
-    return try DownloadCache.entry(entryName(Resource.fetchPackages, words)) { stage throws(CommandFailure) in
+    let words: [String] =
+      [archive, sources.flatMap { $0.lines + [""] }.joined(separator: "\n")] + Set(wanted).sorted()
+    var isNew: Bool = false
+    let path: String = try DownloadCache.entry(entryName(Resource.fetchPackages, words)) {
+      stage throws(CommandFailure) in
+      isNew = true
       tell("fetching \(wanted.joined(separator: ", ")) for \(title)")
       try DownloadCache.run(
         ["bash", "-c", Resource.fetchPackages, "fetch-packages"] + words, in: stage,
-        failure: "cannot fetch packages for \(title)", help: "check the names after --package")
+        failure: "cannot fetch packages for \(title)",
+        help: "use --mirror if this machine cannot reach the archive")
     }
+    let lacking: [String] = ((try? HostFile.read(path + "/lacking", limit: 1 << 20)) ?? []).split(
+      separator: 10
+    ).map {
+      String(decoding: $0, as: UTF8.self)
+    }
+    guard retries, !isNew, !lacking.isEmpty else { return (path, isNew ? lacking : []) }
+    do throws(HostError) { try HostFile.removeTree(path) } catch { throw .environment(error) }
+    return try repository(of: wanted, from: sources, for: archive, retries: false, tell: tell)
   }
 
   private func entryName(_ script: String, _ words: [String]) -> String {

@@ -1,10 +1,12 @@
 #!/bin/bash
-# fetch-packages SYSTEM.tar PACKAGE…: makes the working directory an apt repository with what the system lacks of the packages.
-# apt checks their signatures here, with the system's own sources and keys.
+# fetch-packages SYSTEM.tar SOURCES PACKAGE…: makes the working directory an apt repository with what the system lacks of the
+# packages, and names those that it cannot fetch in the file `lacking`. apt checks their signatures here, with the system's
+# own sources and keys, and with SOURCES, a text in the format deb822.
 set -euo pipefail
 mkdir -p apt/var/{lib/apt/lists,cache/apt/archives}/partial
 tar -C apt -xf "$1" ./etc/apt ./usr/share/keyrings ./var/lib/dpkg/status
-shift
+sources=$2
+shift 2
 # Its keys may be links with absolute paths, which would lead to this machine's.
 rm -rf apt/etc/apt/trusted.gpg.d
 find apt/etc/apt/sources.list* -type f -exec sed -i "s|\(signed-by=\"\?\)/|\1$PWD/apt/|" {} +
@@ -15,7 +17,12 @@ apt=(apt-get -qq -o "Dir=$PWD/apt" -o "Dir::State::status=$PWD/apt/var/lib/dpkg/
 printf '#clear APT::Update;\n#clear DPkg;\n' >apt/no-hooks.conf
 apt+=(-c apt/no-hooks.conf)
 "${apt[@]}" update --error-on=any
-"${apt[@]}" install --download-only --no-install-recommends -- "$@"
+if [[ -n $sources ]]; then
+  mkdir -p apt/etc/apt/sources.list.d && echo "$sources" >apt/etc/apt/sources.list.d/imagegen.sources
+  "${apt[@]}" -o Acquire::Retries=0 update || true
+fi
+apt+=(-o APT::Cmd::Pattern-Only=true install --download-only --no-install-recommends --)
+"${apt[@]}" "$@" || for name; do "${apt[@]}" "$name" || echo "$name" >>lacking; done
 : >Packages
 for file in apt/var/cache/apt/archives/*.deb; do
   [[ -e $file ]] || continue

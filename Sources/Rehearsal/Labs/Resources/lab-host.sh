@@ -20,6 +20,8 @@ unpack() {
   printf '[Unit]\nDefaultDependencies=no\nBefore=sysinit.target\n[Service]\nType=oneshot\nExecStart=mount --make-rshared /\n' \
     >"$units/lab-mounts.service"
   mkdir -p "$units/sysinit.target.wants" && ln -s ../lab-mounts.service "$units/sysinit.target.wants/"
+  # The packages of a repository that no host can reach come from the lab.
+  printf 'APT::Update::Error-Mode "persistent";\nAcquire::Retries "0";\n' >"$2.new/etc/apt/apt.conf.d/99lab"
   # The default takes ten times as long, and nobody can listen here.
   echo 'KexAlgorithms curve25519-sha256,curve25519-sha256@libssh.org' >"$2.new/etc/ssh/sshd_config.d/lab.conf"
   mv "$2.new" "$2"
@@ -78,6 +80,7 @@ remove() {
 offer() {
   local root=$lab/memory/hosts/$1/root name=${2##*/}
   umask 022
+  ! cmp -s "$2/Packages" "$root/var/cache/lab/$name/Packages" || [[ ! -e $root/etc/apt/sources.list.d/$name.list ]] || return 0
   mkdir -p "$root/var/cache/lab/$name"
   cp -R "$2/." "$root/var/cache/lab/$name"
   echo "deb [trusted=yes] file:/var/cache/lab/$name ./" >"$root/etc/apt/sources.list.d/$name.list"
