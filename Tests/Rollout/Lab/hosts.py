@@ -21,7 +21,8 @@ class Hosts:
         (self.nodes.parent / "fleet.yaml").write_text(json.dumps({
             "fleet": {"schema": 1, "name": "hosts"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": NETWORK, "names": "hosts-file"}},
-            "defaults": {"target": {"distribution": "debian", "version": "12"}, "packages": packages}}))
+            "defaults": {"target": {"distribution": "debian", "version": "12"}}}))
+        self.preinstalled = [word for name in packages for word in ("--preinstall", name)]
 
     def __call__(self, *words: str, check: bool = True, text: str = "") -> str:
         """Runs a verb of `imagegen lab`. $HOSTS_IMAGEGEN is for an $IMAGEGEN that is too old to have one."""
@@ -35,7 +36,7 @@ class Hosts:
         """Starts new hosts, and returns the process that holds their network."""
         for node, address in addresses.items():
             (self.nodes / f"{node}.yaml").write_text(json.dumps({"node": node, "addresses": {"lan": address}}))
-        return json.loads(self("up", *addresses, "--format", "json"))["process"]
+        return json.loads(self("up", *addresses, *self.preinstalled, "--format", "json"))["process"]
 
     def root(self, node: str) -> str:
         """Where this machine sees the files of a host, until that boots again."""
