@@ -1,2 +1,0 @@
-service: web
-existing-unit: nginx
