@@ -23,6 +23,12 @@ extension Session {
     return [active] + others.kept(beside: active.manifest)
   }
 
+  /// Those that have run for any later release, even if the active one has dropped them.
+  func oneWayTasks(since release: InstalledRelease, among all: [InstalledRelease]) -> [String] {
+    let later: [InstalledRelease] = all.filter { $0.manifest.sequence > release.manifest.sequence }
+    return Set(later.flatMap { $0.manifest.oneWayTasks(since: release.manifest) }).sorted()
+  }
+
   /// The secrets of a release that were replaced since it ran, as the node last had them.
   func replacedSecrets(of release: InstalledRelease, among all: [InstalledRelease]) throws(Refusal)
     -> [String: [UInt8]]
@@ -89,7 +95,7 @@ extension Session {
     let change = all[0].change(
       to: release.manifest, brought: brought, texts: { release.text(of: $0, in: tree) }, in: tree)
     describe(change, from: all[0], to: release.manifest, in: &row.plan)
-    row.oneWayTasks = all[0].manifest.oneWayTasks(since: release.manifest)
+    row.oneWayTasks = oneWayTasks(since: release, among: all)
     do throws(Refusal) { try guardReturn(to: release) } catch {
       row.problem = (error.subject.map { $0 + ": " } ?? "") + error.message
     }

@@ -63,6 +63,27 @@ import Testing
     }
   }
 
+  @Test func `a one-way task bars the way back, also once the profile has dropped it`() throws {
+    try Demo.with { demo in
+      for version in 1...4 {
+        var draft = Demo.draft(version)
+        if (2...3).contains(version) {
+          draft.add("etc/imagegen/tasks/demo.migrate", "the same\n")
+          draft.manifest.host.oneWayTasks = ["etc/imagegen/tasks/demo.migrate"]
+        }
+        let bundle = try demo.write(draft.bytes(demo.signer), "release")
+        try #require(demo.run("install", bundle, "--secrets", demo.secrets, "--no-start").status == 0)
+      }
+      #expect(try kept(demo).map(\.oneWayTasks) == [[], [], ["demo.migrate"]])
+      let refused = demo.run("rollback", "--to", "0.1.0", "--no-start")
+      #expect(refused.status != 0 && refused.errors.contains("ND049"), "\(refused)")
+      #expect(try sequences(demo).first == 4)
+      for words in [["0.2.0"], ["0.1.0", "--skip", "ND049"], ["0.3.0"]] {
+        #expect(demo.run(["rollback", "--no-start", "--to"] + words).status == 0, "\(words)")
+      }
+    }
+  }
+
   @Test func `what is not confirmed costs no kept release`() throws {
     try Demo.with { demo in
       try install(1...4, demo)
