@@ -23,6 +23,10 @@ while :; do
   esac
 done
 cd "$imagegen_directory" || exit
+if [ -n "$imagegen_user" ]; then
+  HOME=$(getent passwd "$imagegen_user" | cut -d : -f 6)
+  export HOME USER="$imagegen_user" LOGNAME="$imagegen_user"
+fi
 
 percent_encoded() {
   for byte in $(od -An -v -tx1 | tr a-f A-F); do
