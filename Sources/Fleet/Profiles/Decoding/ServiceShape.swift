@@ -8,6 +8,9 @@ enum ServiceShape {
   /// Keys with which a service needs no `program` and `command`.
   static let alternatives: [String] = ["existing-unit", "files", "packages", "replaces", "tasks"]
 
+  /// Keys that can run a `program`.
+  static let programRunners: [String] = ["command", "tasks"]
+
   private static let ofModule: KeySelection = KeySelection(
     "service", "existing-unit", "description", "parameters", "ports", "health", "tasks", "posture",
     "start.timeout", "start.stop-timeout", "start.estimate")
@@ -33,9 +36,8 @@ enum ServiceShape {
       return refusals(
         ofPackage, in: service, help: "and set what the unit needs below `unit`, or in its NixOS module")
     }
-    // A program without a task has nobody to run it.
-    let isDaemon: Bool =
-      !withoutUnit.split(service).others.isEmpty || service["program"] != nil && service["tasks"] == nil
+    let isUnused: Bool = service["program"] != nil && programRunners.allSatisfy { service[$0] == nil }
+    let isDaemon: Bool = !withoutUnit.split(service).others.isEmpty || isUnused
     guard isDaemon, alternatives.contains(where: { service[$0] != nil }) else { return Report() }
     return ["program", "command"].filter { service[$0] == nil }.compactMap(ServiceSchema.document.field)
       .reduce(into: Report()) {

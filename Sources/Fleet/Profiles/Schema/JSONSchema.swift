@@ -88,14 +88,16 @@ private struct SchemaDefinitions {
     }
     let needed = object.fields.filter { $0.isRequired && (!isComposed || isDocument) }
     let required = needed.filter { $0.alternatives.isEmpty }.map(\.key)
-    let choices = needed.filter { !$0.alternatives.isEmpty }.map { field in
-      anyOf(([field.key] + field.alternatives).map { .object(["required": .strings([$0])]) })
+    let choices = needed.filter { !$0.alternatives.isEmpty }.map { anyKey([$0.key] + $0.alternatives) }
+    let pairs: [JSONValue.Member] = needed.filter { !$0.companions.isEmpty }.map {
+      JSONValue.Member($0.key, anyKey($0.companions))
     }
     return .object([
       "type": .string("object"),
       "properties": .object(properties),
       "required": required.isEmpty ? nil : .strings(required),
       "allOf": choices.isEmpty ? nil : .array(choices),
+      "dependentSchemas": pairs.isEmpty ? nil : .object(pairs),
       "additionalProperties": .bool(false),
     ])
   }
@@ -141,6 +143,10 @@ private struct SchemaDefinitions {
   }
 
   private func anyOf(_ schemas: [JSONValue]) -> JSONValue { .object(["anyOf": .array(schemas)]) }
+
+  private func anyKey(_ keys: [String]) -> JSONValue {
+    anyOf(keys.map { .object(["required": .strings([$0])]) })
+  }
 
   /// Editors read `2380` as a number and `0.1.0` as a string; profiles take both as text.
   private func schema(of scalar: ScalarType) -> JSONValue {

@@ -79,8 +79,10 @@ struct Field: Sendable {
   let type: SchemaType
   /// Whether it must be there once everything is composed.
   let isRequired: Bool
-  /// A key of the same mapping beside which it is not required.
+  /// Keys of the same mapping beside which it is not required.
   let alternatives: [String]
+  /// Keys of the same mapping of which it needs one.
+  let companions: [String]
   /// Whether `key+` and `key-` have something to add to.
   let isAdded: Bool
   /// What it sets, in a sentence or two.
@@ -110,13 +112,14 @@ struct Field: Sendable {
 
   init(
     _ key: String, _ type: SchemaType, required: Bool = false, unless alternatives: [String] = [],
-    added: Bool = true, _ summary: String,
+    beside companions: [String] = [], added: Bool = true, _ summary: String,
     default standard: Default? = nil, effect: Effect? = nil, example: String
   ) {
     self.key = key
     self.type = type
     isRequired = required
     self.alternatives = alternatives
+    self.companions = companions
     isAdded = added
     self.summary = summary
     self.standard = standard

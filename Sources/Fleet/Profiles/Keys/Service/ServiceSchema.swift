@@ -44,7 +44,7 @@ enum ServiceSchema {
       effect: .withoutNixOS(instead: "remove it: a package starts nothing there"), example: "[postgresql]"),
     Field(
       "program", .map(key: Grammar.name, value: .object(program)), required: true,
-      unless: ServiceShape.alternatives,
+      unless: ServiceShape.alternatives, beside: ServiceShape.programRunners,
       "Executables, by name, unless the service has `existing-unit` or only files.",
       example: "{server: {path: /usr/bin/store}}"),
     Field(
