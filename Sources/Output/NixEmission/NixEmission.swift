@@ -121,10 +121,12 @@ public enum NixEmission {
   private static func checkNode(_ node: Node, plan: DiskPlan?, units: [UnitFile]) -> Report {
     var report = Report()
     let name = node.name
-    if node.access.authorizedKeys.isEmpty {
+    let (user, admins) = (node.access.user.value, node.access.admins)
+    if node.access.authorizedKeys.isEmpty, !admins.contains(where: { $0.name.value == user }) {
+      let whom: String = admins.isEmpty ? "" : " as \(user)"
       report.add(
         Diagnostic(
-          .noAuthorizedKey, "\(name.value) has no ssh key that may log in", at: name.span,
+          .noAuthorizedKey, "\(name.value) has no ssh key that may log in\(whom)", at: name.span,
           help: "add an operator's public key to `authorized-keys` under `access`",
           node: name.value.description))
     }
