@@ -46,6 +46,13 @@ struct FuzzedBundle {
     signatures = members[2].bytes
   }
 
+  static let recipe = FileRecipe(
+    owner: "demo", mode: 0o600, quoting: .string,
+    parts: [
+      .text("follow a\nkey "), .secret(.init(path: "opt/demo/key", isLine: true, isPercentEncoded: false)),
+    ],
+    keep: ["follow", " "])
+
   static let draft: BundleDraft = {
     var manifest = BundleManifest(
       version: "0.1.0", sequence: 1, epoch: 1_765_497_600, toolVersion: "0.1.0",
@@ -70,7 +77,13 @@ struct FuzzedBundle {
     ]
     manifest.peers = [.init(node: "homer", host: "homer.example", transport: "tcp", port: 8080)]
     manifest.quorums = [.init(group: "g", unit: "demo.service", size: 3, need: 2, votes: true)]
+    manifest.host.packages = ["jq"]
+    manifest.host.masks = ["other.service"]
+    manifest.host.madeFiles = ["etc/demo.conf"]
+    manifest.host.logins = [.init(user: "demo", key: "AAAA", label: "laptop")]
     var draft = BundleDraft(manifest: manifest)
+    draft.add("etc/systemd/system/other.service", "", .unit)
+    draft.add(FileRecipe.path(of: "etc/demo.conf"), recipe.bytes, .configuration)
     draft.add("opt/demo/demo", "#!/usr/bin/env bash\n", .program, mode: 0o755)
     draft.add("opt/demo/demo.env", "PORT=80\n", .environment)
     draft.add(

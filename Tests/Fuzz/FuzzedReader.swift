@@ -12,8 +12,8 @@ enum FuzzedReader: String, CaseIterable {
   // What the tool reads.
   case profiles, units
   // What the installer reads on a node.
-  case accounts, archive, certificate, cluster, dns, elf, json, keys, log, manifest, node, plan, response,
-    unitText, zstd
+  case accounts, archive, certificate, cluster, dns, elf, json, keys, log, manifest, node, plan, recipe,
+    response, unitText, zstd
 
   func check(_ bytes: [UInt8]) {
     switch self {
@@ -55,6 +55,10 @@ enum FuzzedReader: String, CaseIterable {
       }
     case .node: Self.node(bytes)
     case .plan: _ = try? FirstBootPlan(reading: bytes).encoded
+    case .recipe:
+      guard let recipe = FileRecipe(reading: bytes) else { return }
+      precondition(FileRecipe(reading: recipe.bytes) == recipe, "what is written is read as it was")
+      _ = try? recipe.content(replacing: bytes) { _ in Array(bytes.suffix(40)) }
     case .response:
       var reader = ResponseReader()
       guard case .status(let status, let body) = reader.take(bytes[...]) ?? reader.answerAtEnd else { return }
@@ -116,6 +120,7 @@ enum FuzzedReader: String, CaseIterable {
       ["confirm", "0123456789ab"],
       ["rollback", "--for-good", "--unless-confirmed"], ["rollback", "--for-good"],
       ["rollback", "--if-unconfirmed"], ["secrets", "--from", "/"],
+      ["upgrade"], ["restart", "demo.service"], ["fill", "/etc/demo.conf"], ["view", "0123456789ab"],
       ["recover"], ["gc"], ["detect"],
     ] {
       var said: [UInt8] = []

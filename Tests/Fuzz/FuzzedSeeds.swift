@@ -97,6 +97,11 @@ extension FuzzedReader {
         run 1765497600 900000
         #=== run/imagegen/last-run
         {"operation":"install"}
+        #=== usr/bin/apt-get
+        #=== var/lib/imagegen/packages/units
+        etc/systemd/system/multi-user.target.wants/x.service /lib/systemd/system/x.service jq
+        #=== etc/ssh/sshd_config
+        Include /etc/ssh/sshd_config.d/*.conf
         #=== etc/imagegen/sets/a/secrets
         opt/x
         """.utf8
@@ -109,6 +114,7 @@ extension FuzzedReader {
         "health":{"ready":{"http":"http://127.0.0.1:1/","fields":{"a":"b"}},"live":{"tcp":80}}}}}
         """.utf8
       ].map { Array($0) }
+    case .recipe: return [FuzzedBundle.recipe.bytes]
     case .response:
       return [
         Array(

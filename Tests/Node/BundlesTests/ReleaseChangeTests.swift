@@ -86,6 +86,25 @@ import Testing
     #expect(change.reloads == [BundleManifest.Unit.firewall])
   }
 
+  @Test func `a reload is enough only while nothing else of the unit changes`() {
+    let reloading = { (changes: [String: String?], port: Int) in
+      var made = manifest(changes)
+      made.units[0].conduct?.reloads = ["etc/db.conf"]
+      made.ports = [.init(transport: "tcp", number: port, address: nil, unit: "db.service")]
+      return made
+    }
+    let (old, new) = (reloading([:], 1), reloading(["etc/db.conf": "new"], 1))
+    for (from, to) in [(old, new), (new, old)] {
+      #expect(change(from: from, to: to).reloads == ["db.service"])
+      #expect(change(from: from, to: to).restarts.isEmpty)
+    }
+    for restart in [
+      change(from: old, to: new, secrets: ["etc/db.key"]),
+      change(from: old, to: reloading(["etc/db.conf": "new"], 2)),
+      change(from: old, to: reloading(["etc/db.conf": "new", Self.units + "db.service": "[Unit]\n"], 1)),
+    ] { #expect(restart.restarts == Self.db && restart.reloads.isEmpty) }
+  }
+
   @Test func `another list of instances starts and stops them`() {
     var new = manifest()
     new.units[2].instances = ["a", "c"]
