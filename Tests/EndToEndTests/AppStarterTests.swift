@@ -31,7 +31,8 @@ import Testing
       grep -E '^(ExecStart|Environment|WorkingDirectory)=' out/\(fleet)/web1/units/\(fleet).service
       """, in: directory)
     #expect(said.status == 0 && said.errors == "", "\(said.errors)")
-    for part in ["/opt/\(fleet)/server.py", "PORT=80", "WorkingDirectory=/opt/\(fleet)\n"] {
+    let directory = "WorkingDirectory=/etc/imagegen/current/files/opt/\(fleet)\n"
+    for part in ["/opt/\(fleet)/server.py", "PORT=80", directory] {
       #expect(said.output.contains(part), "\(said.output)")
     }
   }

@@ -101,7 +101,7 @@ import Testing
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
     together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
-    dry-run install kexec variation wipe
+    dry-run install kexec variation wipe upgrade restart
     """,
     "rollback": """
     NODE all allow-failed at-once canary confirm-within fleet interrupt out pin reboot secrets skip together without yes \
@@ -120,7 +120,7 @@ import Testing
     sign-cert sign-key to uki yes
     """,
     // A lab writes to its own directory in the results, and to the cache.
-    "lab": "out secrets", "lab up": "NODE from latency mirror out package secrets",
+    "lab": "out secrets", "lab up": "NODE from latency mirror out package preinstall secrets",
     "lab drill": "DRILL out secrets", "lab exec": "COMMAND on out secrets",
     "lab forward": "PORT NODE:PORT out secrets", "lab off": "NODE out secrets", "lab on": "NODE out secrets",
     "lab cut": "NODE out secrets", "lab mend": "NODE out secrets", "lab down": "NODE out secrets",

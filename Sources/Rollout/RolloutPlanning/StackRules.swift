@@ -24,16 +24,17 @@ public enum StackRules {
     "RO102", "leader-stays",
     finds: "A service whose `step-down` task has succeeded, and that has no other leader afterwards.",
     why: "Its restart would cause the failover that the task is there to avoid. The node has not switched.",
-    example: "script: patronictl switchover --candidate pg2 --force",
-    instead: "script: patronictl switchover --candidate \"$SUCCESSOR\" --force")
+    example: "tasks: {yield: {when: step-down, script: patronictl switchover --candidate pg2 --force}}",
+    instead: "tasks: {yield: {when: step-down, script: patronictl switchover --candidate $SUCCESSOR --force}}"
+  )
 
   /// A key from the manual.
   public static let exampleKey: Rule = Rule(
     "RO103", "example-key",
     finds: "The ssh key of the examples in a rollout outside the lab.",
     why: "The node would let in whoever has its private half, with sudo.",
-    example: "admins: {operator: [ssh-ed25519 AAAA…DZZ4 operator@example]}",
-    instead: "admins: {operator: [ssh-ed25519 AAAA…]}  # from ~/.ssh/id_ed25519.pub")
+    example: "access: {admins: {operator: [ssh-ed25519 AAAA…DZZ4 operator@example]}}",
+    instead: "access: {admins: {operator: [ssh-ed25519 AAAA…]}}  # from ~/.ssh/id_ed25519.pub")
 
   /// A process that is older than its files.
   public static let outdated: Rule = Rule(

@@ -143,7 +143,7 @@ enum ToolTable {
     "diff", summary: "show what build would change and the effect on each node",
     discussion: """
       Compares what build would write with out/, or with another tree. Each changed file has a class, from \
-      lightest to heaviest: content, restart, port, reboot, wipe. Exits with 1 if a change is of the \
+      lightest to heaviest: content, reload, restart, port, reboot, wipe. Exits with 1 if a change is of the \
       --fail-on class or heavier.
       """,
     operands: [nodes],

@@ -53,7 +53,7 @@ struct ScheduledUnits {
     if let path = service.workingDirectory {
       lines.addText("WorkingDirectory", path.value.description, path.origin)
     }
-    if isNixOS { lines.add("Environment", "PATH=/run/wrappers/bin:/run/current-system/sw/bin", origin) }
+    if isNixOS { lines.add("Environment", "PATH=/run/wrappers/bin:/run/current-system/sw/bin:/bin", origin) }
     let own: Set<VariableName> = Set(task.environment.map(\.name.value))
     let inherited: [EnvironmentEntry] = service.environment + (service.environmentFile?.entries ?? [])
     for var entry in inherited.filter({ !own.contains($0.name.value) }) + task.environment {

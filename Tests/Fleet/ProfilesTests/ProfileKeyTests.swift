@@ -73,7 +73,7 @@ import Testing
     credentials: {tls: {certificate: cluster}}
     environment-file: {path: /etc/store/env, entries: {LOG_LEVEL: info}}
     files: {config: {toml: {a: 1}}}
-    health: {live: {http: api}, ready: {http: api}}
+    health: {live: {http: api}, ready: {http: api}, leader: {http: api}}
     join: {post: /members, json: {}}
     setup: {post: /setup, json: {}}
     tasks: {backup: {script: 'store backup "$@"'}}

@@ -66,3 +66,37 @@ class Units(FleetCase):
             config = f'system [ web-services {{ environment.etc."systemd/system".source = {units}; }} ]'
             result = self.nix("build", f"builtins.head ({config}).system.checks", status)
             self.assertEqual("the system has no queue@first.service" in result.stderr, bool(status))
+
+
+class Stacks(FleetCase):
+    def test_a_schedule_is_a_timer_and_a_job_that_no_switch_starts(self) -> None:
+        self.edit("services/store.yaml", "backup: {", 'backup: {schedule: "03:00", ')
+        timer, job = self.ask(SYSTEM, "{ inherit (systemd.timers.store-backup) timerConfig wantedBy; }",
+                              "with systemd.services; { inherit (store-backup) serviceConfig; "
+                              "wantedBy = store-backup.wantedBy or [ ]; }")
+        self.assertIn("03:00", timer["timerConfig"]["OnCalendar"])
+        self.assertEqual((timer["wantedBy"], job["wantedBy"]), (["timers.target"], []))
+        self.assertEqual(job["serviceConfig"]["User"], "store")
+        self.assertIn("./server backup", job["serviceConfig"]["ExecStart"])
+
+    def test_a_filled_file_reloads_its_service_unless_it_says_restart(self) -> None:
+        self.edit("services/shell.yaml", "command:", """reload: SIGHUP
+files:
+  soft: {text: "peer @PEER@", fill: {"@PEER@": {each: store, port: api, as: "{address}"}}}
+  hard: {text: fixed, restart: true}
+command:""")
+        sources = "".join(f'environment.etc."shell/{name}.conf".source = lib.mkForce "/{name}";' for name in ("soft", "hard"))
+        text, reloads, restarts, command = self.ask(
+            f"system [ root web-services {{ {sources} }} ]", 'environment.etc."shell/soft.conf".text',
+            *(f"systemd.services.shell.{option}" for option in ("reloadTriggers", "restartTriggers", "serviceConfig.ExecReload")))
+        self.assertEqual((text, reloads, restarts), ("peer 10.20.0.11", ["/soft"], ["/hard"]))
+        self.assertRegex(command, "kill.*HUP")
+
+    def test_admins_have_keys_and_sudo_and_a_service_brings_its_packages(self) -> None:
+        self.edit("fleet.yaml", "    authorized-keys:\n", "    user: operator\n    admins:\n     operator:\n")
+        self.edit("services/shell.yaml", "command:", "packages: [curl]\ncommand:")
+        groups, keys, asks, packages = self.ask(
+            "fleet.nixosConfigurations.web.config", "users.users.operator.extraGroups", "users.users.operator.openssh.authorizedKeys.keys",
+            "security.sudo.wheelNeedsPassword", "toString environment.systemPackages")
+        self.assertEqual((groups, [key.split()[-1] for key in keys], asks), (["wheel"], ["operator@example"], False))
+        self.assertIn("curl", packages)

@@ -51,7 +51,8 @@ import Testing
     if let error = with.findings.first(where: { $0.severity == .error }) {
       // Some keys contradict the target, and some of a disk's any one layout. What is refused is not ignored.
       let isRefused =
-        [ProfileRules.exclusiveKeys, ProfileRules.contradiction].map(\.code).contains(error.code)
+        [ProfileRules.exclusiveKeys, ProfileRules.contradiction, OwnSystemRules.notOnNixOS].map(\.code)
+        .contains(error.code)
         || key.path[0] == "disk" || fixed.contains(key.description)
       return isRefused ? nil : "its example needs a context or a value in KeyFleet: \(error.message)"
     }
@@ -83,14 +84,18 @@ import Testing
   }
 
   @Test(arguments: [
-    ("packages: [jq]", "PR100"), ("kernel: {arguments: [quiet]}", "PR100"),
-    ("access: {authorized-keys: [\(KeyFleet.publicKey)]}", "PR100"),
-    ("sysctl: {net.core.somaxconn: 1234}", "PR101"), ("kernel: {modules: [br_netfilter]}", "PR101"),
+    ("kernel: {arguments: [quiet]}", "PR100"), ("kernel: {modules: [br_netfilter]}", "PR101"),
   ])
   func `what deploy does not apply on a running Debian is a warning`(line: String, code: String) throws {
     let fleet = try TextFleet(service: "", node: line)
     #expect(fleet.codes == [code])
     #expect(fleet.findings.map(\.severity) == [.warning])
+  }
+
+  @Test(arguments: ["packages: [jq]", "access: {authorized-keys: [\(KeyFleet.publicKey)]}"])
+  func `packages and keys reach a running Debian through its bundle alone`(line: String) throws {
+    #expect(try TextFleet(service: "", node: line).codes == ["PR100"])
+    #expect(try TextFleet(service: "", node: line + "\noutputs+: [bundle]").codes == [])
   }
 
   @Test(arguments: ["packages: []", "networkd: false", "sysctl: {}", "packages: null"])

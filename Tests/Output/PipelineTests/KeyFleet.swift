@@ -55,6 +55,10 @@ struct KeyFleet {
     nar-hash: sha256-CNzzBsRhq7gg4BMBuTDObiWDH/rFYHEuDRVOwCcwXw4=
     """
 
+  private static func armour(_ text: String) -> String {
+    "-----BEGIN PGP PUBLIC KEY BLOCK-----\n\n\(text)\n-----END PGP PUBLIC KEY BLOCK-----"
+  }
+
   private static let base: [String: String] = [
     "base/fleet.yaml": """
     fleet: {schema: 1, name: base, imagegen: 0.1.0}
@@ -68,6 +72,7 @@ struct KeyFleet {
       nixpkgs: {github: NixOS/own, ref: nixos-25.11-small, \(pin)}
       disko: {github: nix-community/disko, \(pin)}
     cluster-config: {primary: store, groups: [store]}
+    repositories: {own: {url: "https://old.example/debian", suite: stable, key: keys/old.asc}}
     """,
     "base/roles/all.yaml": """
     role: all
@@ -112,6 +117,7 @@ struct KeyFleet {
     """,
     "own/app/server": program, "own/app/tests/a": "a", "own/other/server": program + " -e",
     "own/shop.ini": "[shop]",
+    "base/keys/old.asc": armour("b2xk"), "own/keys/apt.asc": armour("bmV3"),
     "own/nix/postgresql.nix": "{ }", "own/nix/node01.nix": "{ }",
   ]
 
@@ -318,6 +324,10 @@ struct KeyFleet {
     "health.ready.dns": "override: {store: {health: {ready: {dns: dns, name: a.example}}}}",
     "health.ready.name": "override: {store: {health: {ready: {dns: dns, name: a.example}}}}",
     "health.ready.answer": "override: {store: {health: {ready: {dns: dns, name: a.example}}}}",
+    "health.leader": "override: {store: {health: {leader: {http: admin}}}}",
+    "health.leader.dns": "override: {store: {health: {leader: {dns: dns, name: a.example}}}}",
+    "health.leader.name": "override: {store: {health: {leader: {dns: dns, name: a.example}}}}",
+    "health.leader.answer": "override: {store: {health: {leader: {dns: dns, name: a.example}}}}",
   ]
 
   /// Values in place of examples that do not fit the base, or that it already has.
@@ -346,6 +356,7 @@ struct KeyFleet {
     "sandbox": "{preset: application}",
     "health.live.dns": "admin",
     "health.ready.dns": "admin",
+    "health.leader.dns": "admin",
     "initial-peers": "{store: [node03, node02, node01]}",
   ]
 }

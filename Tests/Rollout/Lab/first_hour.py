@@ -179,10 +179,9 @@ class Hosts(SiteCase):
         know(self.lab, {"node01": SECOND})
         self.refuses(f"root@{SECOND}", "your known_hosts has another")
 
-    def test_a_missing_interpreter_is_named_with_the_command_that_installs_it(self) -> None:
-        said = self.lab.run(f"sed -i '1s/python3/-S php -n/' server.py; {INIT} root@{FIRST}")
-        self.assertIn("web1 lacks php", said)
-        self.assertIn("apt-get install -y php-cli", said)
+    def test_a_missing_interpreter_becomes_a_package_of_the_service(self) -> None:
+        self.lab.run(f"sed -i '1s/python3/-S php -n/' server.py; {INIT} root@{FIRST}")
+        self.assertIn("packages: [php-cli]\n", (self.lab.project / "profiles/shop/services/shop.yaml").read_text())
 
     def test_the_starter_answers_outside_a_repository(self) -> None:
         lab = self.lab

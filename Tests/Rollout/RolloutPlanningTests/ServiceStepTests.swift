@@ -11,7 +11,7 @@ private func name(_ text: String) -> Name {
 
 /// A node by short names. Unless it says otherwise, it runs the service that its name begins with, and restarts it.
 private struct Server {
-  let node: RolloutNode
+  var node: RolloutNode
   let services: [Name]
 
   init(
@@ -60,6 +60,31 @@ struct ServiceStepTests {
     let idle = ["db1", "db2"].map { Server($0, restarts: []) }
     #expect(steps(web(1...2) + idle, voters: ["db1", "db2"]) == ["web1", "db1 db2 web2"])
     #expect(steps(idle, voters: ["db1", "db2"]) == ["db1 db2"])
+  }
+
+  @Test func `the elected leader goes last, whichever the profile names`() {
+    var servers = ["db1", "db2", "db3"].map { Server($0) }
+    #expect(steps(servers, voters: ["db1", "db2", "db3"]) == ["db2", "db3", "db1"])
+    servers[1].node.leads = true
+    #expect(steps(servers, voters: ["db1", "db2", "db3"]) == ["db3", "db1", "db2"])
+  }
+
+  private func tiers(_ servers: [Server], _ needs: [String: String]) -> [Name: Int]? {
+    let services = Dictionary(uniqueKeysWithValues: servers.map { ($0.node.name, $0.services) })
+    let required = services.mapValues { $0.compactMap { needs[$0.description] }.map(name) }
+    return Tiers.of(services: services, needs: required, groups: [])
+  }
+
+  @Test mutating func `all nodes of a service change before any that requires it`() throws {
+    let servers = ["app1", "app2", "lb1", "store1", "store2"].map { Server($0) }
+    choices.tiers = try #require(tiers(servers, ["lb": "app", "app": "store"]))
+    #expect(steps(servers) == ["store1", "store2", "app1", "app2", "lb1"])
+  }
+
+  @Test func `nodes that require each other have no order`() {
+    let servers = [Server("a1", runs: ["app", "queue"]), Server("b1", runs: ["db", "worker"])]
+    #expect(tiers(servers, ["app": "db"]) == [name("a1"): 1])
+    #expect(tiers(servers, ["app": "db", "worker": "queue"]) == nil)
   }
 
   @Test func `a group of one is not interrupted by another service of its voter`() {

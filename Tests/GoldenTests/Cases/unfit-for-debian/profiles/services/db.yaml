@@ -1,0 +1,4 @@
+service: db
+existing-unit: mariadb
+user: mysql
+replaces: [mariadb]
