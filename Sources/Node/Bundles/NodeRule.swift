@@ -50,6 +50,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   case package = "ND048"
   case oneWay = "ND049"
   case unfitSecret = "ND050"
+  case formerKey = "ND051"
 
   /// The status that the installer ends with where the rule refuses.
   public var code: ExitCode {
@@ -70,7 +71,8 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .clockSource, .date: .clock
     case .peerName, .quorum, .otherSet: .peers
     case .ownFolder: .hostile
-    case .foreignFile, .edit, .missingContent, .diskLayout, .unconfirmed, .oneWay, .unfitSecret: .layout
+    case .foreignFile, .edit, .missingContent, .diskLayout, .unconfirmed, .oneWay, .unfitSecret, .formerKey:
+      .layout
     }
   }
 
@@ -81,7 +83,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   public var isWaivable: Bool {
     switch self {
     case .address, .clockSource, .peerName, .quorum, .otherSet, .foreignFile, .edit, .diskLayout, .memory,
-      .oneWay:
+      .oneWay, .formerKey:
       true
     default: false
     }

@@ -45,6 +45,11 @@ extension Session {
         rule: .oneWay, "the one-way task \(task) has run since \(kept.title)",
         help: "install a later release instead")
     }
+    if let login = kept.manifest.logins(notIn: old.manifest).first, !options.skipped.contains(.formerKey) {
+      throw Refusal(
+        rule: .formerKey, "\(kept.title) admits a removed key as \(login.user): \(login.label)",
+        help: "install a later release instead")
+    }
     let replaced = try replacedSecrets(of: kept, among: all)
     let earlier = Array(all.dropFirst(options.isForGood ? 1 : 0)).kept(beside: kept.manifest).map { $0.id }
     // A set never changes, so other secrets or another list take a copy, made of hard links.

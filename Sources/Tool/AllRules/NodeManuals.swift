@@ -444,6 +444,14 @@ extension NodeRule {
         why: "The rest of the secret would become a setting of its own.",
         example: "/etc/imagegen/secrets/token contains a line break",
         instead: "printf %s TOKEN | imagegen secrets set token")
+    case .formerKey:
+      NodeManual(
+        "ND051", "rollback-admits-former-key",
+        finds: "A rollback to a release with an ssh key that the active release lacks.",
+        why: "Whoever has left, or has the lost laptop, could log in again.",
+        example: "release 0.1.0 admits a key as operator",
+        instead: "revert the other changes, and deploy that",
+        skipWhen: "The key was removed by mistake.")
     }
   }
 }

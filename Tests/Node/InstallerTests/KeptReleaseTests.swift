@@ -84,6 +84,21 @@ import Testing
     }
   }
 
+  @Test func `a removed key returns only with a waiver, or when its removal is not confirmed`() throws {
+    try Demo.with { demo in
+      var first = Demo.draft(1)
+      first.manifest.host.logins = [.init(user: "demo", key: "AAAA", label: "laptop")]
+      let bundle = try demo.write(first.bytes(demo.signer), "release")
+      try #require(demo.run("install", bundle, "--secrets", demo.secrets, "--no-start").status == 0)
+      try install(2...2, demo, "--confirm-within", "60")
+      #expect(demo.run("rollback", "--if-unconfirmed", "--no-start").status == 0)
+      try install(2...2, demo)
+      #expect(demo.run("rollback", "--no-start").errors.contains("ND051"))
+      #expect(try sequences(demo).first == 2)
+      #expect(demo.run("rollback", "--no-start", "--skip", "ND051").status == 0)
+    }
+  }
+
   @Test func `what is not confirmed costs no kept release`() throws {
     try Demo.with { demo in
       try install(1...4, demo)

@@ -21,18 +21,30 @@ struct DistributionCheck {
             ? "run `\(next.command("pin"))`, then `\(next.command("deploy"))`"
             : "leave it out with --without \(step.node.name)"))
     }
-    let rule: String = NodeRule.oneWay.rawValue
-    for step in steps where !plan.choices.skipped.contains(rule) {
-      guard let target = step.rollback, let task = target.details?.oneWayTasks.first else { continue }
-      report.merge(
-        step.node.finding(
-          RolloutRules.refused,
-          "refuses the rollback: \(rule): the one-way task \(task) has run since \(target.release.version)",
-          help:
-            "fix the release and run `\(next.command("deploy"))`; if the earlier one works with today's data, run `\(next.again) --skip \(rule)`"
-        ))
+    for step in steps {
+      guard let target = step.rollback, let details = target.details else { continue }
+      if let task = details.oneWayTasks.first {
+        let cause: String = "the one-way task \(task) has run since \(target.release.version)"
+        report.merge(refusal(.oneWay, cause, unless: "the earlier one works with today's data", step))
+      }
+      if let login = details.plan.granted.first {
+        let cause: String =
+          "\(target.release.version) admits a removed key as \(RolloutTalk.printable(login))"
+        report.merge(refusal(.formerKey, cause, unless: "the key may log in again", step))
+      }
     }
     return report
+  }
+
+  private func refusal(_ rule: NodeRule, _ cause: String, unless exception: String, _ step: DeploymentStep)
+    -> Report
+  {
+    guard !plan.choices.skipped.contains(rule.rawValue) else { return Report() }
+    return step.node.finding(
+      RolloutRules.refused, "refuses the rollback: \(rule.rawValue): \(cause)",
+      help:
+        "fix the release and run `\(next.command("deploy"))`; if \(exception), run `\(next.again) --skip \(rule.rawValue)`"
+    )
   }
 
   private func exampleKeys(of nodes: [Node]) -> Report {
