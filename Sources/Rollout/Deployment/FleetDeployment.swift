@@ -118,8 +118,7 @@ public struct FleetDeployment: Sendable {
     let (context, supplies) = try begin(
       plan.choices, talk: talk, recordedRun: recorded.id, opener: plan.opener(in: fleet))
     let run = DeploymentRun(plan, context)
-    // New secrets and reboots do not hide which release can be taken back.
-    let isRecorded = plan.steps.values.contains { $0.action == .install } || !plan.finalTasks.isEmpty
+    let isRecorded = plan.isRollout
     if isRecorded { try write(record) }
     if plan.choices.goal == .rollback, var earlier = plan.earlier {
       earlier.isTakenBack = true

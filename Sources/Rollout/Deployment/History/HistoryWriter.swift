@@ -70,7 +70,7 @@ struct HistoryWriter: Sendable {
       let names = declared.filter { $0.stored.map { sources.contains($0) } == true }.names
       if !names.isEmpty { change.secretFiles[file.path] = names }
     }
-    change.owesTasks = hasTasks && step.action == .install
+    change.owesTasks = hasTasks && step.sendsSecrets
     return change
   }
 }

@@ -59,23 +59,32 @@ public struct DeploymentPlan: Sendable {
   var unchanged: [Name] { choices.nodes.filter { steps[$0] == nil }.sorted() }
 
   /// Tasks that follow the last node of their service, each with the node that runs it. A rollout that stopped still owes them.
+  /// They also follow new secrets: a database knows its password from such a task.
   var finalTasks: [(task: NodeTask, node: DeploymentNode)] {
-    guard choices.goal == .release else { return [] }
+    guard choices.goal == .release || choices.goal == .secrets else { return [] }
+    let installing: Set<Name> = choices.goal == .release ? choices.nodes : []
     let owed = Set(earlier?.isComplete == false ? earlier?.nodes.map(\.name) ?? [] : [])
     // What they do may need the new release on every node of the service.
     let behind = nodes.filter {
-      !choices.nodes.contains($0.name) && $0.release?.isActive(in: survey?[$0.name]?.status) != true
+      !installing.contains($0.name) && $0.release?.isActive(in: survey?[$0.name]?.status) != true
     }
     var seen = Set(behind.flatMap(\.tasks).map(\.name))
-    return nodes.filter {
-      steps[$0.name]?.action == .install || owed.contains($0.name.description)
-        || survey?[$0.name]?.history.owesTasks == true
-    }.flatMap {
-      node in
-      node.tasks.filter { $0.declared.trigger == .afterRollout && seen.insert($0.name).inserted }.map {
-        ($0, node)
-      }
+    return nodes.flatMap { node in
+      let step: DeploymentStep? = steps[node.name]
+      let isOwing: Bool =
+        step?.action == .install || choices.goal == .release && owed.contains(node.name.description)
+        || survey?[node.name]?.history.owesTasks == true
+      let renewed: Set<Name> = node.services(withUnits: node.restarts(forSecrets: step?.secrets ?? []))
+      return node.services.filter { isOwing || renewed.contains($0.name) }.flatMap(\.tasks)
+        .filter { $0.declared.trigger == .afterRollout && seen.insert($0.name).inserted }.map { ($0, node) }
     }
+  }
+
+  /// Whether it begins or finishes a rollout. New secrets and reboots do not hide which release can be taken back.
+  var isRollout: Bool {
+    steps.values.contains { $0.action == .install }
+      || choices.goal == .release && !finalTasks.isEmpty
+        && (earlier?.isComplete == false || !steps.values.contains { $0.action == .secrets })
   }
 
   /// Tasks that a node runs before it gets another release. A service that is down has nothing to save, and a

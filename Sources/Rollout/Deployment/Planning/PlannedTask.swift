@@ -22,8 +22,8 @@ struct PlannedTask: Sendable {
 
   /// Those after the rollout come first: they make the accounts that a migration needs.
   static func all(of plan: DeploymentPlan) -> [PlannedTask] {
-    let changing: [DeploymentStep] = plan.rollout.waves.flatMap(\.nodes).compactMap { plan.steps[$0] }.filter
-    { $0.action == .install }
+    let steps: [DeploymentStep] = plan.rollout.waves.flatMap(\.nodes).compactMap { plan.steps[$0] }
+    let changing: [DeploymentStep] = steps.filter { $0.action == .install }
     let due: [(task: NodeTask, service: DeploymentNode.Service, step: DeploymentStep)] = dueBeforeRollout(
       plan, changing)
     let owed: [(task: NodeTask, node: DeploymentNode)] = plan.finalTasks
@@ -56,7 +56,7 @@ struct PlannedTask: Sendable {
         return PlannedTask(task: task, node: node, moment: within(node))
       }
       let tier: Int = plan.order.tiers[node.name] ?? 0
-      let waiting: [Name] = changing.map(\.node).filter {
+      let waiting: [Name] = steps.map(\.node).filter {
         $0.needs.contains(service) && plan.order.tiers[$0.name] ?? 0 > tier
       }.map(\.name)
       return PlannedTask(task: task, node: node, moment: waiting.isEmpty ? .last : .before(Set(waiting)))
