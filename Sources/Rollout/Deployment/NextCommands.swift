@@ -54,6 +54,9 @@ public struct NextCommands: Sendable {
   /// A verb for the whole fleet.
   public func command(_ verb: String, _ options: String...) -> String { line([verb, fleet] + options) }
 
+  /// Runs a shell command on a node.
+  func run(_ command: String, on node: String) -> String { line(["run", "\(fleet)/\(node)", "-c", command]) }
+
   /// Another command of the tool, with the operator's directories.
   func placed(_ command: String) -> String { ([command] + places.map(shellWord)).joined(separator: " ") }
 

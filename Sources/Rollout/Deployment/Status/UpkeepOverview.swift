@@ -34,7 +34,8 @@ struct UpkeepOverview {
       for task in service.tasks {
         guard let run = upkeep.runs[service.unitName(of: task)] else { continue }
         rows.append(
-          describe(run, of: "\(service.name.value).\(task.name)", unit: service.unitName(of: task), on: node))
+          describe(
+            run, of: "\(service.name.value).\(task.name)", unit: service.unitName(of: task), on: node, next))
       }
     }
     if !rows.isEmpty { add("tasks", .array(rows)) }
@@ -46,7 +47,7 @@ struct UpkeepOverview {
   }
 
   private mutating func describe(
-    _ run: NodeUpkeep.Run, of task: String, unit: String, on node: DeploymentNode
+    _ run: NodeUpkeep.Run, of task: String, unit: String, on node: DeploymentNode, _ next: NextCommands
   ) -> JSONValue {
     let time: String = run.time ?? "an unknown time"
     let words: String =
@@ -59,11 +60,12 @@ struct UpkeepOverview {
       }
     notes.append(RolloutTalk.printable("\(task) \(words)"))
     if run.result == .failed {
+      let there = { (command: String) in next.run("\(command) \(unit).service", on: node.name.description) }
       report.merge(
         node.finding(
           StackRules.failedSchedule, "has failed in the scheduled task \(task)",
           help:
-            "run `journalctl -u \(unit).service` on the node, and `systemctl start \(unit).service` once it is mended"
+            "run `\(there("journalctl -n 30 -u"))`, and `\(there("systemctl start"))` once it is mended"
         ))
     }
     return .object([
