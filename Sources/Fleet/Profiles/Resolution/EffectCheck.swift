@@ -73,7 +73,11 @@ struct EffectCheck {
 
   var report: Report {
     var report = Report()
-    let found = nodes.filter { !fleetWide.contains($0.key) || $0.value.count == count }
+    // Each node may lack a key for another reason.
+    let lacking: [String: Int] = fleetWide.reduce(into: [:]) {
+      $0[$1.path, default: 0] += nodes[$1]?.count ?? 0
+    }
+    let found = nodes.filter { !fleetWide.contains($0.key) || lacking[$0.key.path] == count }
     for (finding, nodes) in found.sorted(by: {
       ($0.value.span, $0.value.first) < ($1.value.span, $1.value.first)
     }
