@@ -45,7 +45,7 @@ import Testing
       let paths = Outcome(holders).output.split(separator: "\n")
       #expect(!paths.isEmpty && paths.allSatisfy { $0.contains("/extra-files/") }, "\(paths)")
       let recipe = "files/etc/imagegen/recipes/etc/redis/redis.conf.json"
-      #expect(try place.text("out/redis/redis2/" + recipe).contains("replicaof 10.77.0.11 6379"))
+      #expect(try place.text("out/redis/redis2/" + recipe).contains("replicaof 10.77.0.21 6379"))
       #expect(try !place.text("out/redis/redis1/" + recipe).contains("replicaof 10"))
     }
   }

@@ -73,7 +73,7 @@ import Testing
     credentials: {tls: {certificate: cluster}}
     environment-file: {path: /etc/store/env, entries: {LOG_LEVEL: info}}
     files: {config: {toml: {a: 1}}}
-    health: {live: {http: api}, ready: {http: api}, leader: {http: api}}
+    health: {live: {http: api}, ready: {http: api}}
     join: {post: /members, json: {}}
     setup: {post: /setup, json: {}}
     tasks: {backup: {script: 'store backup "$@"'}}
@@ -81,20 +81,26 @@ import Testing
   ]
 
   @Test func `a default is what holds without the key`() throws {
-    let without = try #require(try model(of: nil, value: ""))
+    let plain = try #require(try model(of: nil, value: ""))
+    let leading = try #require(try model(of: nil, value: "", hasLeader: true))
     var count = 0
     for key in ProfileManual.keys {
       guard case .value(let standard) = key.field.standard else { continue }
       count += 1
-      #expect(try model(of: key, value: standard) == without, "\(key.description): \(standard)")
+      let hasLeader = key.path.starts(with: ["health", "leader"])
+      let without = hasLeader ? leading : plain
       #expect(
-        try model(of: key, value: key.field.example) != without, "\(key.description) has no effect here")
+        try model(of: key, value: standard, hasLeader: hasLeader) == without,
+        "\(key.description): \(standard)")
+      #expect(
+        try model(of: key, value: key.field.example, hasLeader: hasLeader) != without,
+        "\(key.description) has no effect here")
     }
     #expect(count > 40)
   }
 
   /// The fleet and its node with one key set, as text without origins.
-  private func model(of key: ProfileKey?, value: String) throws -> String? {
+  private func model(of key: ProfileKey?, value: String, hasLeader: Bool = false) throws -> String? {
     let work = try HostFile.makeTemporaryDirectory(prefix: "imagegen-profiles")
     defer { try? HostFile.removeTree(work) }
     var fleet = "uses: ../base\n"
@@ -113,7 +119,11 @@ import Testing
     // An override, even an empty one, leaves a mark of its own.
     if key?.place != .service { node += "\noverride: {store: {}}" }
     if key?.path.first != "fleet" { fleet += "\nfleet: {schema: 1}" }
-    let files = Self.base.merging(["own/fleet.yaml": fleet, "own/nodes/node01.yaml": node]) { _, new in new }
+    var files = Self.base.merging(["own/fleet.yaml": fleet, "own/nodes/node01.yaml": node]) { _, new in new }
+    if hasLeader {
+      files["base/roles/all.yaml"]? += "\ntarget: {distribution: debian, version: '12'}"
+      files["base/services/store.yaml"]?.replace("health: {", with: "health: {leader: {http: api}, ")
+    }
     for (path, text) in files {
       let folder = path.split(separator: "/").dropLast().joined(separator: "/")
       try HostFile.makeDirectories(work + "/" + folder, mode: 0o755)

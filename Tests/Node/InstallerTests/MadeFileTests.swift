@@ -40,14 +40,25 @@ import Testing
     return found
   }
 
+  /// The same once the unit has made them again, as it does before each start.
+  private func filesAfterStart(_ version: Int, _ root: String, _ demo: Demo) throws -> [String: String] {
+    #expect(demo.run("fill", "/etc/demo/db.conf", "/etc/demo/\(version).conf", root: root).status == 0)
+    return try files(root)
+  }
+
+  private var second: [String: String] {
+    ["db.conf": content(2, follows: "b"), "2.conf": content(2, follows: "a")]
+  }
+
   /// Release 1 runs, and its daemon has changed whom it follows. Returns its files.
   private func run(_ demo: Demo) throws -> [String: String] {
-    for words in [try install(1, demo), ["fill", "/etc/demo/db.conf", "/etc/demo/1.conf"]] {
-      let outcome = demo.run(words)
-      try #require(outcome.status == 0, "\(outcome.errors)")
-    }
+    let outcome = demo.run(try install(1, demo))
+    try #require(outcome.status == 0, "\(outcome.errors)")
     try #require(files(demo.root)["db.conf"] == content(1, follows: "a"))
-    try HostFile.write(Array(content(1, follows: "b").utf8), to: demo.root + "/etc/demo/db.conf", mode: 0o600)
+    for name in ["db.conf", "1.conf"] {
+      try HostFile.write(
+        Array(content(1, follows: "b").utf8), to: "\(demo.root)/etc/demo/\(name)", mode: 0o600)
+    }
     return try files(demo.root)
   }
 
@@ -73,11 +84,14 @@ import Testing
     try Demo.with { demo in
       let before = try run(demo)
       try #require(demo.run(try install(2, demo)).status == 0)
-      let (fill, new) = (["fill", "/etc/demo/db.conf"], content(2, follows: "b"))
-      try kill(fill, demo) { root, label in
-        #expect([before["db.conf"], new].contains(try files(root)["db.conf"]), "\(label)")
+      let fill = ["fill", "/etc/demo/db.conf"]
+      // The old daemon writes its file once more when it stops.
+      try HostFile.write(
+        Array(content(1, follows: "b").utf8), to: demo.root + "/etc/demo/db.conf", mode: 0o600)
+      try kill(fill, demo) { root, label throws in
+        #expect(try [before["db.conf"], second["db.conf"]].contains(files(root)["db.conf"]), "\(label)")
         #expect(demo.run(fill, root: root).status == 0, "\(label)")
-        #expect(try files(root) == ["db.conf": new], "\(label)")
+        #expect(try files(root) == second, "\(label)")
       }
     }
   }
@@ -85,10 +99,10 @@ import Testing
   @Test func `a file that the next release lacks goes with the switch, and not before`() throws {
     try Demo.with { demo in
       let before = try run(demo)
-      try kill(try install(2, demo), demo) { root, label in
+      try kill(try install(2, demo), demo) { root, label throws in
         _ = demo.run("recover", root: root)
         let isOld = demo.run("status", "--json", root: root).output.contains("\"version\":\"0.1.0\"")
-        #expect(try files(root) == before.filter { isOld || $0.key == "db.conf" }, "\(label)")
+        #expect(try filesAfterStart(isOld ? 1 : 2, root, demo) == (isOld ? before : second), "\(label)")
       }
     }
   }
@@ -96,14 +110,12 @@ import Testing
   @Test func `a release that is not confirmed gives back the former files, and takes its own along`() throws {
     try Demo.with { demo in
       let before = try run(demo)
-      for words in [try install(2, demo) + ["--confirm-within", "60"], ["fill", "/etc/demo/2.conf"]] {
-        try #require(demo.run(words).status == 0)
-      }
+      try #require(demo.run(try install(2, demo) + ["--confirm-within", "60"]).status == 0)
       let back = ["rollback", "--if-unconfirmed", "--no-start"]
-      try kill(back, demo) { root, label in
+      try kill(back, demo) { root, label throws in
         _ = demo.run("recover", root: root)
         #expect(demo.run(back, root: root).status == 0, "\(label)")
-        #expect(try files(root) == before, "\(label)")
+        #expect(try filesAfterStart(1, root, demo) == before, "\(label)")
       }
     }
   }

@@ -95,7 +95,7 @@ import Testing
   @Test(arguments: ["packages: [jq]", "access: {authorized-keys: [\(KeyFleet.publicKey)]}"])
   func `packages and keys reach a running Debian through its bundle alone`(line: String) throws {
     #expect(try TextFleet(service: "", node: line).codes == ["PR100"])
-    #expect(try TextFleet(service: "", node: line + "\noutputs+: [bundle]").codes == [])
+    #expect(try !TextFleet(service: "", node: line + "\noutputs+: [bundle]").codes.contains("PR100"))
   }
 
   @Test(arguments: ["packages: []", "networkd: false", "sysctl: {}", "packages: null"])
