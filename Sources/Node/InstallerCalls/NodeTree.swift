@@ -70,7 +70,10 @@ public struct NodeTree {
     guard let status = try status(path), status.kind == .link else { return nil }
     switch calls.readLink(root, path) {
     case .success(let target): return target
-    case .failure(let reason): throw failure("read the link", path, reason)
+    case .failure(let reason):
+      // The countdown and `status` take no lock, so a switch may have removed it meanwhile.
+      if reason == .missing { return nil }
+      throw failure("read the link", path, reason)
     }
   }
 
