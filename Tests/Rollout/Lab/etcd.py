@@ -1,11 +1,12 @@
 """The life of a real etcd cluster, under writes."""
 
+import re
 import shutil
 import socket
 import ssl
 
 from hosts import EQUIPPED
-from lab import NODES, LabCase, figure
+from lab import NODES, LabCase, eventually, figure
 from leaks import LeakWatch
 from witness import Etcd, Witness, works
 
@@ -53,32 +54,44 @@ class EtcdCase(LabCase):
 
 
 class Basics(EtcdCase):
+    elects = True
+
+    def leader(self):
+        return eventually(lambda: next((node for node, address in NODES.items() if self.etcd.leads(address)), None))
+
     def test_a_cluster_forms_and_a_value_written_on_one_node_is_read_on_another(self):
         self.etcd.put(FIRST, 1, 30)
         self.assertIn(1, self.etcd.numbers(SECOND))
         self.assertIn("nothing to do", self.lab.deploy())
 
-    def test_a_release_restarts_every_node_after_its_backup(self):
+    def test_a_release_restarts_every_node_after_its_backup_and_the_leader_last(self):
+        # Without an election, node02 would be first.
+        self.etcd.hand_over(NODES[self.leader()], SECOND)
         before, version = self.starts(), self.lab.release()
-        self.lab.follow(self.lab.run("imagegen deploy etcd"))
+        said = self.lab.follow(self.lab.run("imagegen deploy etcd"))
+        self.assertEqual(re.findall(r"(\w+): (switches|has handed)", said)[-2:], [("node02", "has handed"), ("node02", "switches")])
         self.assertEqual(self.lab.versions(), [version] * 3)
         self.assert_all_restarted(before)
         self.lab.on("node03", "test -s /var/backups/etcd.db")
 
     def test_a_release_that_never_lives_goes_back_and_shows_its_journal(self):
         versions, before = self.lab.versions(), self.starts()
+        first = "node03" if self.leader() == "node02" else "node02"
         self.lab.release()
         self.lab.edit("services/etcd.yaml", "restart: always", "restart: always, restart-delay: 1s")
         self.lab.edit("services/etcd.yaml", "initial-cluster-state: .*", "initial-cluster-state: nonsense")
         said = self.lab.deploy(status=1)
-        self.assertIn("RO020]: node02 failed", said)
-        self.assertRegex(said, r"node02: \| .*nonsense")
-        self.assertEqual((self.lab.versions(), self.starts()[::2]), (versions, before[::2]))
+        self.assertIn(f"RO020]: {first} failed", said)
+        self.assertRegex(said, rf"{first}: \| .*nonsense")
+        self.assertEqual(self.lab.versions(), versions)
+        self.assertEqual([node for node, start in zip(NODES, self.starts(), strict=True) if start not in before], [first])
         self.assertNotIn("--rollback", said)
         self.assertIn("nothing to take back", self.lab.deploy("--rollback"))
 
 
 class Life(EtcdCase):
+    elects = True
+
     def test_every_command_of_the_runbook_works(self):
         self.fewest = 1
         self.lab.release()

@@ -208,6 +208,9 @@ class LabCase(unittest.TestCase):
     example, nodes = "profiles/examples/clusters/etcd", NODES
     fleet = None  # Default: the name of the example's directory.
     packages = BARE
+    # Whether etcd's election decides the order. Without it node02 changes first and node01 last, and the profile also
+    # suits NixOS and earlier versions.
+    elects = False
 
     @classmethod
     def setUpClass(cls):
@@ -215,3 +218,6 @@ class LabCase(unittest.TestCase):
         atexit.register(cls.doClassCleanups)
         signal.signal(signal.SIGTERM, signal.default_int_handler)
         cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet, cls.packages)
+        if cls.example == LabCase.example and not cls.elects:
+            for key in ("leader", "step-down"):
+                cls.lab.edit("services/etcd.yaml", rf"\n  {key}:(\n    .*)+", "")

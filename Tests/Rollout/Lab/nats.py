@@ -1,5 +1,9 @@
 """A real NATS cluster with JetStream."""
 
+import json
+import re
+import urllib.request
+
 from lab import NODES, LabCase, eventually
 from witness import JetStream, works
 
@@ -7,11 +11,23 @@ from witness import JetStream, works
 class Basics(LabCase):
     example = "profiles/examples/clusters/nats"
 
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.lab.pin()
+        cls.lab.deploy()
+
     def test_a_cluster_forms_and_a_message_written_on_one_node_is_read_on_another(self):
-        self.lab.pin()
-        self.lab.deploy()
         client = JetStream(self.lab, 4222, "NUMBERS", "numbers")
         stream = {"name": "NUMBERS", "subjects": ["numbers.*"], "num_replicas": 3}
         eventually(lambda: works(client.ask, NODES["node01"], "$JS.API.STREAM.CREATE.NUMBERS", stream))
         eventually(lambda: works(client.put, NODES["node01"], 1))
         self.assertEqual(client.numbers(NODES["node02"]), {1})
+
+    def test_a_release_restarts_the_leader_last(self):
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{NODES['node01']}:8222/jsz") as answer:
+            leader = json.load(answer)["meta_cluster"]["leader"]
+        self.lab.release()
+        said = self.lab.deploy()
+        self.assertEqual(re.findall(r"(\w+) .*leads nats now", said), [leader])
+        self.assertEqual(re.findall(r"(\w+): switches", said)[2:], [leader])

@@ -29,7 +29,8 @@ class Etcd:
         return http.client.HTTPSConnection(address, 2379, timeout=seconds, context=self.context)
 
     def call(self, address, path, seconds=1, **fields):
-        body = json.dumps({name: base64.b64encode(value.encode()).decode() for name, value in fields.items()})
+        body = json.dumps({name: value if isinstance(value, int) else base64.b64encode(value.encode()).decode()
+                           for name, value in fields.items()})
         with contextlib.closing(self.connect(address, seconds)) as server:
             server.request("POST", "/v3/" + path, body)
             answer = server.getresponse()
@@ -43,6 +44,14 @@ class Etcd:
     def numbers(self, address):
         found = self.call(address, "kv/range", 30, key=self.prefix, range_end=self.prefix + "~")
         return {int(base64.b64decode(entry["value"])) for entry in found.get("kvs", [])}
+
+    def leads(self, address):
+        status = self.call(address, "maintenance/status", 30)
+        return status.get("leader") == status["header"]["member_id"]
+
+    def hand_over(self, leader, successor):
+        member = self.call(successor, "maintenance/status", 30)["header"]["member_id"]
+        self.call(leader, "maintenance/transfer-leadership", 30, targetID=int(member))
 
     def members(self, address):
         return sorted(member.get("name", "") for member in self.call(address, "cluster/member/list", 30)["members"])

@@ -34,6 +34,11 @@ sandbox: {preset: network-daemon}
 health:
   live: {tcp: client}
   ready: {https: client, path: /health, json: {health: "true"}, quorum: etcd}
+  # The leader restarts last, after the task step-down. On NixOS, remove both.
+  leader:
+    command: [/bin/sh, -c, '"$@" endpoint status | grep -q ", true, false,"', sh, {program: client},   # is leader, is learner
+              --endpoints, {address: client, as: "https://{address}:{port}"},
+              --cacert, {authority: client}, --cert, {certificate: client}, --key, {key: client}]
 join:
   when: before-start
   post: /v3/cluster/member/add
@@ -57,6 +62,10 @@ tasks:
     description: Write a value and read it.
     when: drill
     script: ./etcdctl put /drill $$ && test "$(./etcdctl get --print-value-only /drill)" = $$
+  step-down:
+    when: step-down
+    script: |
+      ./etcdctl move-leader "$(./etcdctl member list | awk -F ', ' -v name="$SUCCESSOR" '$3 == name { print $1 }')"
   leave:
     when: remove-member
     environment:

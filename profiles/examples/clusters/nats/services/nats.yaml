@@ -30,3 +30,5 @@ sandbox: {preset: network-daemon}
 health:
   live: {tcp: client}
   ready: {http: monitor, path: /healthz, json: {status: ok}, quorum: nats}
+  # JetStream's leader restarts last; the others answer this with an error. Each stream elects its own besides.
+  leader: {http: monitor, path: "/jsz?leader-only=true"}
