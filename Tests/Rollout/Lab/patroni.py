@@ -94,3 +94,13 @@ class Cluster(StackCase):
         said = run.signal(signal.SIGCONT).end()
         self.assertEqual(re.findall(r"(\w+): switches", said), [first, third, second])
         self.assertEqual(re.findall(r"(\w+): has handed", said), [second])
+
+    def test_6_a_primary_that_cannot_hand_over_is_left_alone(self):
+        self.stack.release(("services/db.yaml", "nofile: 8192", "nofile: 4096"), ("services/db.yaml", "--force", "--no-such-option"))
+        before, starts = self.primary(), self.starts("patroni")
+        said = self.stack.deploy(status=1)
+        self.assertRegex(said, r"error.*db\.step-down")
+        self.assertEqual((self.primary(), len(self.starts("patroni") & starts)), (before, 1))
+        self.stack.release(("services/db.yaml", "--no-such-option", "--force"))
+        self.stack.follow(said, "deploy")
+        self.assertEqual((self.primary()[1], self.starts("patroni") & starts), (before[1] + 1, set()))
