@@ -40,7 +40,7 @@ extension Session {
   {
     try guardReturn(to: kept)
     let old = all[0]
-    if let task = old.manifest.oneWayTasks(since: kept.manifest).first, !options.skipped.contains(.oneWay) {
+    if let task = all.oneWayTasks(since: kept).first, !options.skipped.contains(.oneWay) {
       throw Refusal(
         rule: .oneWay, "the one-way task \(task) has run since \(kept.title)",
         help: "install a later release instead")

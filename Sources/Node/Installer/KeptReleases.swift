@@ -89,7 +89,7 @@ extension Session {
     let change = all[0].change(
       to: release.manifest, brought: brought, texts: { release.text(of: $0, in: tree) }, in: tree)
     describe(change, from: all[0], to: release.manifest, in: &row.plan)
-    row.oneWayTasks = all[0].manifest.oneWayTasks(since: release.manifest)
+    row.oneWayTasks = all.oneWayTasks(since: release)
     do throws(Refusal) { try guardReturn(to: release) } catch {
       row.problem = (error.subject.map { $0 + ": " } ?? "") + error.message
     }
@@ -98,6 +98,16 @@ extension Session {
 }
 
 extension [InstalledRelease] {
+  /// Those of all releases that have run after one: a task may have left the profile since it changed the data.
+  func oneWayTasks(since release: InstalledRelease) -> [String] {
+    var names: Set<String> = []
+    for later in self {
+      if later.manifest.content == release.manifest.content { break }
+      names.formUnion(later.manifest.oneWayTasks(since: release.manifest))
+    }
+    return names.sorted()
+  }
+
   /// Those that stay while a release is active. One that came again with other secrets or certificates counts once.
   func kept(beside active: BundleManifest) -> [InstalledRelease] {
     guard !isEmpty else { return [] }
