@@ -1,5 +1,4 @@
 internal import BundleReading
-internal import BundleReading
 internal import Bundles
 internal import InstallerCalls
 

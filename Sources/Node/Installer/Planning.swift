@@ -10,13 +10,14 @@ extension Session {
     let old = try current()
     var plan = ReleasePlan()
     var before: [String: SHA256Digest] = [:]
-    for file in old?.manifest.files ?? [] { before[file.path] = file.digest }
+    if let old { for file in old.manifest.files { before[old.manifest.place(of: file)] = file.digest } }
     for file in bundle.manifest.files {
-      let digest = before.removeValue(forKey: file.path)
+      let path: String = bundle.manifest.place(of: file)
+      let digest = before.removeValue(forKey: path)
       if digest == nil {
-        plan.added.append(file.path)
+        plan.added.append(path)
       } else if digest != file.digest {
-        plan.changed.append(file.path)
+        plan.changed.append(path)
       }
     }
     plan.removed = before.keys.sorted()
@@ -54,5 +55,12 @@ extension Session {
       do throws(Refusal) { return try bundle.text(of: file, limit: UnitText.limit) } catch { return nil }
     }
     return old.change(to: manifest, brought: try brought(bundle, try staged(bundle)), texts: texts, in: tree)
+  }
+}
+
+extension BundleManifest {
+  /// The path that the profile gives a file: a recipe stands for the file that is made from it.
+  fileprivate func place(of file: File) -> String {
+    host.madeFiles.first { FileRecipe.path(of: $0) == file.path } ?? file.path
   }
 }
