@@ -86,7 +86,7 @@ struct NodePackages {
     let cause: String = String(decoding: result.output.prefix { $0 != 10 }, as: UTF8.self)
     throw Refusal(
       rule: .package, "apt cannot \(what): \(cause.isEmpty ? "status \(result.status)" : cause)",
-      help: "correct the profile or the node; apt's output is in /\(Self.work)/log there")
+      help: "correct the profile or the node (its /\(Self.work)/log has apt's output)")
   }
 
   private func lines(_ verb: String, _ words: [String]) -> [String] {

@@ -1,6 +1,8 @@
 #!/bin/sh
 # packages VERB [WORD]…: all that the installer asks of apt and dpkg. A verb that fails prints the cause.
 state=/var/lib/imagegen/packages work=/run/imagegen/apt unit=imagegen-packages.service
+# apt only warns of a signature by another key, and then calls the repository unsigned, or uses its former lists.
+unverified='^[WE]: .*(GPG error|signature verification)'
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 APT_LISTCHANGES_FRONTEND=none UCF_FORCE_CONFFOLD=1
 
 # Without Pattern-Only, a name with a dot that apt does not know is a regular expression.
@@ -48,7 +50,8 @@ in_unit() {
   status=$?
   [ -s $policy ] || [ -x $policy ] || rm -f $policy
   [ $status != 0 ] || return 0
-  causes=$(sed -n 's/^E: //p; /^dpkg: .*error/{N; s/\n */ /; p}' $work/log | tail -n 3 | paste -s -d ' ')
+  causes=$(grep -E -m 1 "$unverified" $work/log | cut -c 4- | grep . ||
+    sed -n 's/^E: //p; /^dpkg: .*error/{N; s/\n */ /; p}' $work/log | tail -n 3 | paste -s -d ' ')
   echo "${causes:-$(tail -n 1 $work/log | grep . || echo "$said")}"
   return 1
 }
@@ -88,7 +91,7 @@ fetch() {
     mode=any
     eval "$(apt-config shell mode APT::Update::Error-Mode)"
     refresh -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=$work/sources -o APT::Get::List-Cleanup=0 \
-      -o "APT::Update::Error-Mode=$mode" && ln -s $work/sources/* $work/parts || return
+      -o "APT::Update::Error-Mode=$mode" && ! grep -E "$unverified" $work/update && ln -s $work/sources/* $work/parts || return
   fi
   add -o "$parts" -- "$@"
 }
