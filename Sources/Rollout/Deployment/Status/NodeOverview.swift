@@ -107,6 +107,10 @@ struct NodeOverview {
     guard let last = history.changes.last else { return }
     let note = "\(last.action.rawValue) \(last.to.version) \(last.author): \(last.result.text)"
     add("lastChange", last.json, note: last.result == .done ? nil : RolloutTalk.printable(note))
+    // That run may have been killed, or still go on, so this is no finding, and the command only plans.
+    if last.action == .deploy, last.result == .notStarted {
+      notes.append("`\(next.command("deploy"))` shows what is left")
+    }
   }
 
   private mutating func describe(unmanaged units: [String]) {
