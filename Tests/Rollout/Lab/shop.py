@@ -93,6 +93,17 @@ class Shop(ShopCase):
         self.assertEqual(self.sql("select sum(i) from generate_series(1, 9000000) i"), "40500004500000")
         self.assertIn("nothing to do", self.stack.deploy())
 
+    def test_1_then_a_new_password_reaches_the_database_before_the_app(self):
+        ask = "select rolpassword from pg_authid where rolname = 'shop'"
+        before = self.sql(ask)
+        self.stack.type("imagegen lab secrets replace shop/db-password")
+        said = self.stack.deploy("--secrets-only")
+        self.assertRegex(said, r"(?s)db1: all services ready.*task postgresql.accounts.*web1: all services ready")
+        self.assertNotEqual(self.sql(ask), before)
+        for node in WEB:
+            self.assertIn("\n1 items", self.page(node))
+        self.assertIn("nothing to do", self.stack.deploy())
+
     def test_2_the_dump_runs_twice_and_restores(self):
         self.assertIn("postgresql.dump has not run yet", self.stack.type("imagegen lab status"))
         self.assertEqual(self.stack.on("db1", "systemctl is-active postgresql-dump.timer"), "active")
@@ -142,6 +153,7 @@ class Shop(ShopCase):
         said = self.stack.type("imagegen lab deploy web1 --yes")
         self.assertSays(said, f"loses access as keeper: {self.fingerprint('first')} first@my.example",
                         f"gains access as keeper: {self.fingerprint('second')} second@my.example")
+        self.assertSays(self.stack.deploy("--rollback", 1), "ND051", self.fingerprint("first"))
         self.assertIn("Permission denied", self.login("first", "true", 255))
         self.assertIn("uid=0", self.login("second", "sudo -n id"))
         self.assertEqual(self.stack.on("web1", "cat /proc/sys/net/core/somaxconn"), "2048")
