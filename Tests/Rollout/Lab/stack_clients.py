@@ -14,7 +14,7 @@ import threading
 import time
 import urllib.request
 from collections.abc import Callable, Iterable
-from typing import Any
+from typing import Any, Self
 
 from lab import Lab, eventually
 from stack import Stack
@@ -119,7 +119,7 @@ class Writer:
         self.stopped = threading.Event()
         self.thread = threading.Thread(target=self.write, daemon=True)
 
-    def __enter__(self) -> "Writer":
+    def __enter__(self) -> Self:
         self.thread.start()
         self.wait_for_a_write()
         return self
