@@ -5,7 +5,7 @@ import json
 import re
 import unittest
 
-from lab import HERE
+from lab import HERE, eventually
 from stack import Stack
 
 SITE = "/etc/nginx/sites-available/default"
@@ -37,7 +37,7 @@ class ShopCase(unittest.TestCase):
         return process
 
     def release_of(self, node):
-        return json.loads(self.stack.on(node, "imagegen-install status --json")).get("version")
+        return json.loads(self.stack.on(node, "imagegen-install status --json 2>/dev/null")).get("version")
 
     def assertSays(self, said, *texts):
         """Wherever its lines are broken."""
@@ -94,6 +94,9 @@ class Shop(ShopCase):
         self.assertIn("nothing to do", self.stack.deploy())
 
     def test_2_the_dump_runs_twice_and_restores(self):
+        # After a boot, systemd says that a timer has fired when it was first started.
+        self.stack.type("imagegen lab off db1; imagegen lab on db1")
+        eventually(lambda: self.stack.type("imagegen lab status", None).count("  ready  ") == 3)
         self.assertIn("postgresql.dump has not run yet", self.stack.type("imagegen lab status"))
         self.assertEqual(self.stack.on("db1", "systemctl is-active postgresql-dump.timer"), "active")
         for title in "milk", "rice":
@@ -123,6 +126,7 @@ class Shop(ShopCase):
         with self.no_request_fails(*WEB):
             said = self.stack.deploy()
         token = self.stack.type("cat $(find out/.lab/secrets -name till-token)").strip()
+        self.assertSays(said, "+ /etc/nginx/conf.d/help.conf ~ /etc/nginx/conf.d/till.conf")
         self.assertRegex(said, r"(?s)web1 .* reloads nginx.service.*web1: all services ready.*web2: switches")
         for node in WEB:
             self.assertIn("X-Shop: open", self.page(node))

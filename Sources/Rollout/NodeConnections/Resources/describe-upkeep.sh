@@ -20,6 +20,12 @@ predates() {
   return 1
 }
 
+# is_untriggered TIMER: systemd makes the stamp when a timer first starts, and after a boot takes its time for that of a run.
+is_untriggered() {
+  times=$(stat -c '%W %Y' "/var/lib/systemd/timers/stamp-$1" 2>/dev/null) && [ "${times% *}" -gt 0 ] &&
+    [ "${times#* }" -le $((${times% *} + 1)) ]
+}
+
 for word; do
   name=${word#*:}
   case $word in
@@ -36,6 +42,7 @@ for word; do
     task:*)
       LC_ALL=C TZ=UTC systemctl show --property=ActiveState,Result,ExecMainStatus,ExecMainStartTimestamp,LastTriggerUSec,NextElapseUSecRealtime \
         -- "$name.timer" "$name.service" | sed -n "s/^\([A-Za-z]*\)=\(..*\)/$name:\1 \2/p"
+      ! is_untriggered "$name.timer" || echo "$name:LastTriggerUSec n/a"
       ;;
   esac
 done
