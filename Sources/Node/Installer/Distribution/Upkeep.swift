@@ -28,9 +28,8 @@ extension Session {
   /// Without the lock: a unit runs this while the installer waits for it.
   func fill(_ paths: [String]) throws(Refusal) -> ExitCode {
     let release: InstalledRelease = try active()
-    if let path = paths.first(where: { path in !release.manifest.host.madeFiles.contains { "/" + $0 == path }
-      })
-    {
+    let made: [String] = release.manifest.host.madeFiles.map { "/" + $0 }
+    if let path = paths.first(where: { !made.contains($0) }) {
       throw Refusal(.layout, "\(release.title) does not make \(path)")
     }
     try MadeFiles(tree: tree, release: release).make(paths.map { String($0.dropFirst()) })
