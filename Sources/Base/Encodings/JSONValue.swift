@@ -38,6 +38,9 @@ public enum JSONValue: Hashable, Sendable {
     .array(texts.map(JSONValue.string))
   }
 
+  /// The same, or `nil` for none, which leaves the member out of an object.
+  public static func strings(ifAny texts: [String]) -> JSONValue? { texts.isEmpty ? nil : .strings(texts) }
+
   /// The value of a key; `nil` when this is no object or has no such key.
   public subscript(key: String) -> JSONValue? {
     guard case .object(let members) = self else { return nil }

@@ -117,6 +117,9 @@ public struct Service: Sendable {
   /// Whether imagegen writes its unit.
   public var isGenerated: Bool { existingUnit == nil && !isFilesOnly }
 
+  /// The file that holds the unit: `chainfire.service`, or the template `worker@.service`.
+  public var unitFileName: String { instances.isEmpty ? unit : unitName.value + "@.service" }
+
   /// The unit that others order themselves after.
   public var unit: String { existingUnit?.value ?? unitName.value + ".service" }
 

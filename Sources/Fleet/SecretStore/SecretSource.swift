@@ -1,3 +1,4 @@
+internal import Encodings
 public import FleetModel
 
 /// How a file that is delivered to a node is made of files of the store.
@@ -56,9 +57,6 @@ public struct SecretSource: Hashable, Sendable {
 }
 
 extension SecretVariable {
-  private static let unreserved = Set(
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~".utf8)
-
   /// For tasks, run-task.sh does the same on the node.
   fileprivate func value(with content: [UInt8]) -> [UInt8] {
     var secret = content
@@ -68,13 +66,8 @@ extension SecretVariable {
       switch part {
       case .text(let text): Array(text.utf8)
       case .secret(.unchanged): secret
-      case .secret(.url): secret.flatMap(Self.percentEncoded)
+      case .secret(.url): PercentEncoding.encode(secret)
       }
     }
-  }
-
-  private static func percentEncoded(_ byte: UInt8) -> [UInt8] {
-    if unreserved.contains(byte) { return [byte] }
-    return Array("%\(byte < 16 ? "0" : "")\(String(byte, radix: 16, uppercase: true))".utf8)
   }
 }

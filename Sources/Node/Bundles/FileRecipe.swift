@@ -116,13 +116,12 @@ public struct FileRecipe: Hashable, Sendable {
   private func written(_ secret: Secret, _ file: [UInt8]) throws(Flaw) -> [UInt8] {
     var value: ArraySlice<UInt8> = file[...]
     if secret.isLine { while value.last == 10 || value.last == 13 { value = value.dropLast() } }
+    // No place has to escape what that leaves.
+    if secret.isPercentEncoded { return PercentEncoding.encode(value) }
     var bytes: [UInt8] = []
     for byte in value {
-      let digits: [UInt8] = [byte >> 4, byte & 15].map { $0 < 10 ? 48 + $0 : 55 + $0 }
-      if secret.isPercentEncoded, !Self.isUnreserved(byte) {
-        bytes += [37] + digits
-      } else if quoting == .string, byte < 32 || byte == 127 {
-        bytes += Array("\\u00".utf8) + digits
+      if quoting == .string, byte < 32 || byte == 127 {
+        bytes += Array("\\u00".utf8) + [byte >> 4, byte & 15].map { $0 < 10 ? 48 + $0 : 55 + $0 }
       } else if byte == 0 || quoting == .text && (byte == 10 || byte == 13) {
         throw Flaw(secret: secret.path, reason: byte == 0 ? "contains a NUL byte" : "contains a line break")
       } else if quoting != .text && (byte == 34 || byte == 92)
@@ -137,14 +136,6 @@ public struct FileRecipe: Hashable, Sendable {
       throw Flaw(secret: secret.path, reason: "is not valid UTF-8")
     }
     return bytes
-  }
-
-  /// RFC 3986.
-  private static func isUnreserved(_ byte: UInt8) -> Bool {
-    switch byte {
-    case 45, 46, 48...57, 65...90, 95, 97...122, 126: true
-    default: false
-    }
   }
 
   /// The daemon's lines take the place of the first one with the same beginning, and otherwise come last. Where it has

@@ -28,7 +28,7 @@ extension BundleManifest {
 
     /// `nil` if it is empty, so that such a manifest is the same as before there were any.
     var json: JSONValue? {
-      let list = { (texts: [String]) -> JSONValue? in texts.isEmpty ? nil : .strings(texts.sorted()) }
+      let list = { (texts: [String]) -> JSONValue? in .strings(ifAny: texts.sorted()) }
       let value: JSONValue = .object([
         "packages": list(packages), "masks": list(masks), "made": list(madeFiles),
         "one_way": list(oneWayTasks),

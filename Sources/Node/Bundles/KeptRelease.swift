@@ -31,9 +31,9 @@ public struct KeptRelease: Hashable, Sendable {
       "content": .string(content), "restart": .strings(plan.restarts), "reload": .strings(plan.reloads),
       "stop": .strings(plan.stops), "replacedSecrets": .strings(replacedSecrets),
       "restoredSecrets": .strings(restoredSecrets), "problem": problem.map { .string($0) },
-      "oneWayTasks": ReleasePlan.list(oneWayTasks), "stayingPackages": ReleasePlan.list(plan.stayingPackages),
-      "stayingSettings": ReleasePlan.list(plan.stayingSettings), "granted": ReleasePlan.list(plan.granted),
-      "revoked": ReleasePlan.list(plan.revoked),
+      "oneWayTasks": .strings(ifAny: oneWayTasks), "stayingPackages": .strings(ifAny: plan.stayingPackages),
+      "stayingSettings": .strings(ifAny: plan.stayingSettings), "granted": .strings(ifAny: plan.granted),
+      "revoked": .strings(ifAny: plan.revoked),
     ])
   }
 

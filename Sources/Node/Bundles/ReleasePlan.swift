@@ -37,13 +37,12 @@ public struct ReleasePlan: Hashable, Sendable {
       "changed": .bool(isChanged), "add": .strings(added), "change": .strings(changed),
       "remove": .strings(removed), "restart": .strings(restarts), "reload": .strings(reloads),
       "stop": .strings(stops), "bytes": .integer(bytes), "missing": missing.map { .strings($0) },
-      "packages": Self.list(packages), "dependencies": Self.list(dependencies),
-      "stayingPackages": Self.list(stayingPackages), "stayingSettings": Self.list(stayingSettings),
-      "granted": Self.list(granted), "revoked": Self.list(revoked),
+      "packages": .strings(ifAny: packages), "dependencies": .strings(ifAny: dependencies),
+      "stayingPackages": .strings(ifAny: stayingPackages),
+      "stayingSettings": .strings(ifAny: stayingSettings),
+      "granted": .strings(ifAny: granted), "revoked": .strings(ifAny: revoked),
     ])
   }
-
-  static func list(_ texts: [String]) -> JSONValue? { texts.isEmpty ? nil : .strings(texts) }
 
   /// `nil` for what is not a plan.
   public init?(_ json: JSONValue) {

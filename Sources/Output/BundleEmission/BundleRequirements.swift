@@ -151,7 +151,7 @@ struct BundleRequirements {
         \.value.description))
     var named = Set<String>()
     for service in node.services {
-      if case .account(let account) = service.identity { named.insert(account.value.description) }
+      if let user = service.user { named.insert(user.description) }
       for file in service.files { named.insert(file.owner.value.description) }
       if let file = service.environmentFile { named.insert(file.owner.value.description) }
     }

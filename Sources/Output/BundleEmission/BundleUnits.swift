@@ -11,7 +11,7 @@ struct BundleUnits {
     let paths = Set(manifest.files.map(\.path) + manifest.secrets.map(\.path))
     let sizes = Self.sizes(of: paths)
     var services: [String: Service] = [:]
-    for service in node.services where !service.isFilesOnly { services[Self.fileName(of: service)] = service }
+    for service in node.services where !service.isFilesOnly { services[service.unitFileName] = service }
     return table.units.filter { row in
       paths.contains(
         ReleaseChange.unitFolder + (row.isExisting ? BundleManifest.Unit.dropIn(of: row.name) : row.name))
@@ -24,11 +24,6 @@ struct BundleUnits {
       row.leader = (services[row.name]?.health.leader).map(BundleManifest.Probe.init)
       return row
     }
-  }
-
-  /// The file that holds a service's unit: a template's has an at sign.
-  private static func fileName(of service: Service) -> String {
-    service.instances.isEmpty ? service.unit : service.unitName.value + "@.service"
   }
 
   /// Names a directory in place of its files if a unit reads all of them and they are many: a manifest's size is limited, and

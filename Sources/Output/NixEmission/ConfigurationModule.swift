@@ -252,15 +252,9 @@ struct ConfigurationModule {
     }
     accounts.add("root", set: root)
     let operatorName = node.access.user.value
-    if operatorName != .root {
-      var account = NixSet()
-      account.add("isNormalUser", to: .boolean(true), node.access.user.origin)
-      account.add("extraGroups", to: .literals(["wheel"]), node.access.user.origin)
-      let own = node.access.admins.filter { $0.name.value == operatorName }.flatMap(\.keys)
-      account.add("openssh", "authorizedKeys", "keys", list: keys + own)
-      accounts.add(operatorName.description, set: account)
-    }
-    for admin in node.access.admins where admin.name.value != operatorName {
+    let own: [Sourced<String>] = node.access.admins.filter { $0.name.value == operatorName }.flatMap(\.keys)
+    let deployer: [Admin] = operatorName == .root ? [] : [Admin(name: node.access.user, keys: keys + own)]
+    for admin in deployer + node.access.admins.filter({ $0.name.value != operatorName }) {
       var account = NixSet()
       account.add("isNormalUser", to: .boolean(true), admin.name.origin)
       account.add("extraGroups", to: .literals(["wheel"]), admin.name.origin)

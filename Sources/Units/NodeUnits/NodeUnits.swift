@@ -73,9 +73,6 @@ public enum NodeUnits {
 }
 
 extension Service {
-  /// The file that holds the unit: `chainfire.service`, or the template `worker@.service`.
-  public var unitFileName: String { instances.isEmpty ? unit : unitName.value + "@.service" }
-
   /// The file that holds its additions to an existing unit.
   public var dropInName: String { BundleManifest.Unit.dropIn(of: unit) }
 

@@ -101,8 +101,7 @@ extension ServiceResolution {
   /// Whether the service reads files of its own, and not systemd's copies. It has no unit, or a package's unit that may start
   /// as root, whose credentials its user could not read.
   private var readsDirectly: Bool {
-    guard case .account = evaluation.service.identity else { return evaluation.service.isFilesOnly }
-    return !evaluation.service.isGenerated
+    evaluation.service.user == nil ? evaluation.service.isFilesOnly : !evaluation.service.isGenerated
   }
 
   private func path(_ own: YAMLNode?, or file: String) -> Sourced<TargetPath>? {
@@ -119,10 +118,8 @@ extension ServiceResolution {
     _ reference: SecretReference, to own: YAMLNode?, or file: String, _ entry: Entry, _ suffix: String
   ) -> String? {
     guard let path = path(own, or: file) else { return nil }
-    var owner = AccountName.root
     let isDirect = own != nil || readsDirectly
-    if isDirect, case .account(let account) = evaluation.service.identity { owner = account.value }
-    deliver(reference, to: path, owner: owner)
+    deliver(reference, to: path, owner: isDirect ? evaluation.service.user ?? .root : .root)
     if isDirect { return path.value.description }
     let id = entry.name.map { $0.description + suffix }
     evaluation.service.credentials.append(Credential(id: id, path: path.value))

@@ -12,7 +12,7 @@ struct HistoryWriter: Sendable {
 
   /// Records the plan before the work, and its failures afterwards. The switches record themselves.
   func recording(_ work: () async -> Report) async -> Report {
-    let (hasTasks, changing) = (!plan.finalTasks.isEmpty, plan.steps.values.map(\.node))
+    let (hasTasks, changing) = (plan.hasFinalTasks, plan.steps.values.map(\.node))
     await record(on: changing) { node in
       plan.steps[node.name].flatMap { change(of: $0, hasTasks: hasTasks) }.map(HistoryEvent.planned)
     }

@@ -58,9 +58,12 @@ public struct DeploymentPlan: Sendable {
   /// Chosen nodes that are as they should be, in order of name.
   var unchanged: [Name] { choices.nodes.filter { steps[$0] == nil }.sorted() }
 
-  /// Tasks that follow the last node of their service, each with the node that runs it. A rollout that stopped still owes them.
-  /// They also follow new secrets: a database knows its password from such a task.
-  var finalTasks: [(task: NodeTask, node: DeploymentNode)] {
+  /// Whether any of the tasks follows the last node of its service.
+  var hasFinalTasks: Bool { tasks.contains { $0.task.declared.trigger == .afterRollout } }
+
+  /// Finds those, each with the node that runs it. A rollout that stopped still owes them. They also follow new secrets: a
+  /// database knows its password from such a task.
+  func finalTasks() -> [(task: NodeTask, service: Name, node: DeploymentNode)] {
     guard choices.goal == .release || choices.goal == .secrets else { return [] }
     let installing: Set<Name> = choices.goal == .release ? choices.nodes : []
     let owed = Set(earlier?.isComplete == false ? earlier?.nodes.map(\.name) ?? [] : [])
@@ -75,15 +78,18 @@ public struct DeploymentPlan: Sendable {
         step?.action == .install || choices.goal == .release && owed.contains(node.name.description)
         || survey?[node.name]?.history.owesTasks == true
       let renewed: Set<Name> = node.services(withUnits: node.restarts(forSecrets: step?.secrets ?? []))
-      return node.services.filter { isOwing || renewed.contains($0.name) }.flatMap(\.tasks)
-        .filter { $0.declared.trigger == .afterRollout && seen.insert($0.name).inserted }.map { ($0, node) }
+      return node.services.filter { isOwing || renewed.contains($0.name) }.flatMap { service in
+        service.tasks.filter { $0.declared.trigger == .afterRollout && seen.insert($0.name).inserted }.map {
+          ($0, service.name, node)
+        }
+      }
     }
   }
 
   /// Whether it begins or finishes a rollout. New secrets and reboots do not hide which release can be taken back.
   var isRollout: Bool {
     steps.values.contains { $0.action == .install }
-      || choices.goal == .release && !finalTasks.isEmpty
+      || choices.goal == .release && hasFinalTasks
         && (earlier?.isComplete == false || !steps.values.contains { $0.action == .secrets })
   }
 
@@ -118,5 +124,5 @@ public struct DeploymentPlan: Sendable {
   }
 
   /// Whether there is nothing to do.
-  public var isEmpty: Bool { steps.isEmpty && finalTasks.isEmpty }
+  public var isEmpty: Bool { steps.isEmpty && !hasFinalTasks }
 }

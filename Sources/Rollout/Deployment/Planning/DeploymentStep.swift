@@ -139,9 +139,9 @@ struct DeploymentStep: Sendable {
   var knowsRestarts: Bool {
     guard let status = answer?.status, status.unconfirmed == nil, !status.isInterrupted, !isFirst, !mayReboot
     else { return false }
+    if case .restart = action { return true }
     // A new version often leaves the system of a node as it is. A dry run does not tell what stops with a unit,
     // or what an activation script or a new network does to the others.
-    if case .restart = action { return true }
     if node.system.isWholeSystem { return former?.digest == target && secrets.isEmpty }
     switch action {
     case .install, .rollback: return effect != nil

@@ -131,9 +131,6 @@ extension DeploymentPlan {
       case .upgrade: "upgrade"
       case .restart: "restart"
       }
-    let list = { (texts: [String]?) -> JSONValue? in
-      texts?.isEmpty == false ? texts.map(JSONValue.strings) : nil
-    }
     let version = step.action == .install || step.rollback != nil ? step.next?.version : nil
     return .object([
       "name": .string(step.node.name.description), "action": .string(action),
@@ -142,9 +139,11 @@ extension DeploymentPlan {
       "reloads": .strings(step.reloads), "stops": .strings(step.stops),
       "restartsKnown": .bool(step.knowsRestarts), "files": .strings(step.files),
       "adds": step.system.map { .strings($0.addedUnits) }, "boot": step.bootValue,
-      "packages": list(step.effect?.packages), "dependencies": list(step.effect?.dependencies),
-      "stayingPackages": list(step.effect?.stayingPackages), "granted": list(step.effect?.granted),
-      "revoked": list(step.effect?.revoked),
+      "packages": .strings(ifAny: step.effect?.packages ?? []),
+      "dependencies": .strings(ifAny: step.effect?.dependencies ?? []),
+      "stayingPackages": .strings(ifAny: step.effect?.stayingPackages ?? []),
+      "granted": .strings(ifAny: step.effect?.granted ?? []),
+      "revoked": .strings(ifAny: step.effect?.revoked ?? []),
       "deployed": step.answer?.history.activation?.json,
       "stayingSecrets": step.rollback == nil ? nil : .strings(step.stayingSecrets),
       "restoredSecrets": step.rollback == nil ? nil : .strings(step.restoredSecrets),

@@ -76,8 +76,8 @@ extension FleetDeployment {
       }
       let check = PlanCheck(plan: plan, fleet: fleet, next: next, run: runName.text)
       plan.report = report
-      if isAdmitted { plan.report.merge(check.report) }
       if isAdmitted {
+        plan.report.merge(check.report)
         plan.report.merge(DistributionCheck(plan: plan, isInLab: secrets.isOfLab, next: next).report)
       }
       return plan

@@ -26,7 +26,7 @@ struct PlannedTask: Sendable {
     let changing: [DeploymentStep] = steps.filter { $0.action == .install }
     let due: [(task: NodeTask, service: DeploymentNode.Service, step: DeploymentStep)] = dueBeforeRollout(
       plan, changing)
-    let owed: [(task: NodeTask, node: DeploymentNode)] = plan.finalTasks
+    let owed: [(task: NodeTask, service: Name, node: DeploymentNode)] = plan.finalTasks()
     // A node starts in two parts if a task has to come between a new service and one that requires it.
     var early: [Name: [DeploymentNode.Service]] = [:]
     for step in changing
@@ -47,11 +47,7 @@ struct PlannedTask: Sendable {
     let within = { (node: DeploymentNode) in
       Moment.within(units: Set((early[node.name] ?? []).flatMap(\.units)).sorted())
     }
-    let after: [PlannedTask] = owed.map { task, node in
-      guard let service = node.services.first(where: { $0.tasks.contains { $0.name == task.name } })?.name
-      else {
-        return PlannedTask(task: task, node: node, moment: .last)
-      }
+    let after: [PlannedTask] = owed.map { task, service, node in
       if early[node.name]?.contains(where: { $0.name == service }) == true {
         return PlannedTask(task: task, node: node, moment: within(node))
       }
