@@ -75,6 +75,32 @@ import Testing
     }
   }
 
+  @Test func `a scheduled task's plain variable replaces the service's secret one`() throws {
+    try withStack("shop") { place in
+      let service = "profiles/shop/services/app.yaml"
+      try place.edit(service, "environment:\n", "environment:\n  TOKEN: {secret-value: db}\n")
+      try place.edit(
+        service, "tasks:\n",
+        """
+        tasks:
+          same: {schedule: daily, script: "true"}
+          plain: {schedule: daily, script: "true", environment: {TOKEN: none}}
+
+        """)
+      try place.require("build", "--all")
+      let units = try #require(
+        place.files("out/shop").first { $0.hasSuffix("/units/app-same.service") }?.split(separator: "/").first
+      )
+      let (same, plain) = try (
+        place.text("out/shop/\(units)/units/app-same.service"),
+        place.text("out/shop/\(units)/units/app-plain.service")
+      )
+      // systemd lets a file's variables win over those of Environment=.
+      #expect(same.contains("EnvironmentFile=") && !plain.contains("EnvironmentFile="))
+      #expect(plain.contains("TOKEN=none"))
+    }
+  }
+
   @Test func `a scheduled script reaches the shell as it was written`() throws {
     try withStack("shop") { place in
       let job = try place.text("out/shop/db1/units/postgresql-dump.service")

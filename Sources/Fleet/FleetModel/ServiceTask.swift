@@ -32,7 +32,7 @@ public struct ServiceTask: Sendable {
   public var description: String?
   /// Variables besides those of the service.
   public var environment: [EnvironmentEntry] = []
-  /// Those that contain secrets.
+  /// Those that contain secrets, with those of the service that it does not set itself.
   public var secretVariables: [SecretVariable] = []
   /// Arguments that the runbook shows.
   public var example: [String] = []

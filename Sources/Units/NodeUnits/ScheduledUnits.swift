@@ -62,7 +62,7 @@ struct ScheduledUnits {
         Credential.directory(of: service.unit), with: Credential.directory(of: name + ".service"))
       lines.addVariable(entry)
     }
-    for path in [service.secretEnvironment?.path, task.secretEnvironment].compactMap(\.self) {
+    if let path = task.secretEnvironment {
       lines.addText("EnvironmentFile", path.value.description, path.origin)
     }
     lines.addCredentials(service.credentials)

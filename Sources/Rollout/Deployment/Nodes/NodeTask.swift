@@ -26,13 +26,11 @@ struct NodeTask: Sendable {
         ["--credential", "\($0.path)", Credential.directory(of: service.unit) + $0.id.value]
       }
     let own = Set(task.environment.map(\.name.value) + task.secretVariables.map(\.name))
-    let secret =
-      (service.secretEnvironment?.variables ?? []).filter { !own.contains($0.name) } + task.secretVariables
     let inherited = service.environment + (service.environmentFile?.entries ?? [])
     let plain = inherited.filter { !own.contains($0.name.value) } + task.environment
     // Secrets first: reading them takes programs that a PATH of the task's own may lack.
     variables =
-      (target.isNixOS ? Self.preparation(of: service) : []) + secret.flatMap(Self.words)
+      (target.isNixOS ? Self.preparation(of: service) : []) + task.secretVariables.flatMap(Self.words)
       + plain.map { "\($0.name.value)=\($0.value.value)" }
   }
 
@@ -40,7 +38,9 @@ struct NodeTask: Sendable {
   init?(validating service: Service, on target: Target) {
     guard !service.validation.isEmpty, let name = Name("validate") else { return nil }
     let line: String = service.validation.map { shellWord($0.value) }.joined(separator: " ")
-    self.init(ServiceTask(name: name, script: "exec " + line), of: service, on: target)
+    var task: ServiceTask = ServiceTask(name: name, script: "exec " + line)
+    task.secretVariables = service.secretEnvironment?.variables ?? []
+    self.init(task, of: service, on: target)
   }
 
   /// A task runs on the system that the node has now. One that an earlier version generated has no links to programs, and

@@ -62,12 +62,17 @@ extension ServiceResolution {
       task.description = node.text("description")?.value
       task.example = node.list("example") { $0 }.map(\.value)
       let variables = node["environment"]?.entries ?? []
-      task.secretVariables = secretVariables(variables.filter(\.isSecretValue))
+      let shared = evaluation.service.secretEnvironment
+      let inherited = (shared?.variables ?? []).filter { node["environment"]?["\($0.name)"] == nil }
+      let own = secretVariables(variables.filter(\.isSecretValue))
+      task.secretVariables = inherited + own
       task.isOneWay = node.sourced("one-way", Grammar.truth)?.value ?? false
       task.schedule = node.text("schedule")
       if let schedule = task.schedule, !task.secretVariables.isEmpty {
-        task.secretEnvironment = environmentFile(
-          of: task.secretVariables, named: "\(evaluation.service.name.value).\(task.name)", schedule.origin)
+        let file = "\(evaluation.service.name.value).\(task.name)"
+        task.secretEnvironment =
+          own.isEmpty && inherited.count == shared?.variables.count
+          ? shared?.path : environmentFile(of: task.secretVariables, named: file, schedule.origin)
       }
       task.environment = variables.filter { !$0.isSecretValue }.compactMap { entry in
         evaluation.checkSecretPath(entry.value, named: entry.key, .variable)
