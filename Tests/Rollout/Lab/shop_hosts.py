@@ -245,7 +245,7 @@ class Faults(OneHost):
         version = self.add("no-such-package")
         said = self.refused("ND048", "Unable to locate package no-such-package")
         self.stack.edit("fleet.yaml", "no-such-package, ", "")
-        self.stack.follow(said)
+        self.stack.follow(said, "deploy")
         self.assertServes(version)
 
     def test_5_the_disk_is_full(self):
