@@ -44,6 +44,8 @@ public enum HostFile {
   ///
   /// EFBIG when there are more than `limit`, EISDIR for a folder, EINVAL for a pipe or a device.
   public static func read(_ path: String, limit: Int) throws(HostError) -> [UInt8] {
+    try HostWorkspace.admit(path)
+    if let bytes = try HostWorkspace.unsaved(at: path, limit: limit) { return bytes }
     let number = unsafe try path.check("open") { name in unsafe linux_open_file(LINUX_HERE, name, true) }
     return try HostFolder.read(HostDescriptor(number), limit: limit, path: path)
   }
@@ -144,7 +146,7 @@ public enum HostFile {
 
   /// What is known of a file; `nil` when there is none. A link is not followed.
   public static func status(_ path: String) throws(HostError) -> FileStatus? {
-    try HostFolder.status(LINUX_HERE, path, path: path)
+    try HostFolder.status(LINUX_HERE, path, path: path) ?? HostWorkspace.status(ofUnsaved: path)
   }
 
   /// Makes a folder and those above it; folders that are there are left as they are.

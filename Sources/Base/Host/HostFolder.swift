@@ -9,6 +9,7 @@ public struct HostFolder: ~Copyable, Sendable {
 
   /// Opens a folder; a link to one is followed.
   public init(_ path: String) throws(HostError) {
+    try HostWorkspace.admit(path)
     let number = unsafe try path.check("open") { name in unsafe linux_open_folder(LINUX_HERE, name, true) }
     self.init(HostDescriptor(number), path: path)
   }
@@ -77,6 +78,7 @@ public struct HostFolder: ~Copyable, Sendable {
       }
       entries.append(DirectoryEntry(name: name, kind: FileKind(kind)))
     }
+    entries += HostWorkspace.unsaved(in: path, beside: entries)
     // Swift orders strings by their normal form, not by their bytes.
     return entries.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
   }
@@ -91,6 +93,7 @@ public struct HostFolder: ~Copyable, Sendable {
 
   /// The bytes of a regular file in it; a link is not followed (ELOOP).
   public func read(_ name: String, limit: Int) throws(HostError) -> [UInt8] {
+    if let bytes = try HostWorkspace.unsaved(at: path + "/" + name, limit: limit) { return bytes }
     let number = unsafe try call("open", name) { unsafe linux_open_file(descriptor.number, $0, false) }
     return try Self.read(HostDescriptor(number), limit: limit, path: path + "/" + name)
   }

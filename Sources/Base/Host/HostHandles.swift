@@ -10,6 +10,7 @@ public struct HostReader: ~Copyable, Sendable {
 
   /// Opens a regular file; links are followed.
   public init(_ path: String) throws(HostError) {
+    try HostWorkspace.admit(path)
     let number = unsafe try path.check("open") { name in unsafe linux_open_file(LINUX_HERE, name, true) }
     try self.init(HostDescriptor(number), path: path)
   }

@@ -25,7 +25,7 @@ public enum HostProgram {
   /// The path of a program as execvp(3) finds it; `nil` when `PATH` has none. A name with a slash is
   /// a path already.
   public static func find(_ name: String) -> String? {
-    guard !name.isEmpty else { return nil }
+    guard !name.isEmpty, HostWorkspace.admits(program: name) else { return nil }
     if name.utf8.contains(UInt8(ascii: "/")) { return isProgram(name) ? name : nil }
     let folders = HostEnvironment.value("PATH") ?? "/usr/local/bin:/usr/bin:/bin"
     for folder in folders.split(separator: ":", omittingEmptySubsequences: false) {
