@@ -48,12 +48,21 @@ public struct Code: Hashable, Comparable, Sendable, CustomStringConvertible {
 /// Rules are static members beside the check that uses them; each room lists its rules in one
 /// catalogue, and a test holds that codes and names are unique.
 public struct Rule: Hashable, Sendable {
+  public enum Need: Sendable {
+    /// All of a system: `--root`, `--node` or `--closed`.
+    case root
+  }
+
   /// For example `FL031`. Never reused.
   public let code: Code
   /// A slug, for example `duplicate-address`.
   public let name: String
   /// What a finding weighs unless the check says otherwise.
   public let severity: Severity
+  /// The rule that used to find this too. Settings, comments and baselines with its code also mean this one.
+  public let splitFrom: Code?
+  /// What has to be known beyond the file for the rule to run.
+  public let needs: Need?
   /// What the rule finds, in a sentence or two.
   public let finds: String
   /// What goes wrong when nobody finds it.
@@ -67,9 +76,11 @@ public struct Rule: Hashable, Sendable {
 
   /// Makes a rule with its manual.
   public init(
-    _ code: StaticString, _ name: String, _ severity: Severity = .error, finds: String, why: String,
-    example: String, instead: String, ignoreWhen: String = ""
+    _ code: StaticString, _ name: String, _ severity: Severity = .error, splitFrom: StaticString? = nil,
+    needs: Need? = nil, finds: String, why: String, example: String, instead: String, ignoreWhen: String = ""
   ) {
+    self.splitFrom = splitFrom.map { Code($0) }
+    self.needs = needs
     self.code = Code(code)
     self.name = name
     self.severity = severity
