@@ -2,6 +2,7 @@
 
 import concurrent.futures
 import os
+import re
 
 from places import HERE, VERSIONS
 from shapes import shape
@@ -39,6 +40,8 @@ def run_part(places, lines):
 def result(status, output, errors):
     """What is recorded of a command line."""
     forms, facts = {}, []
+    # What lint says that it has read is talk, and follows whatever else it writes.
+    errors = re.sub(r"(?m)^read \d+ unit.*\n\Z", "", errors)
     for stream, text in (("output", output), ("errors", errors)):
         forms[stream], found = shape(text)
         facts += sorted(f"{stream}: {fact}" for fact in found)

@@ -58,7 +58,7 @@ import Testing
   }
 
   /// Codes that stand for a rule that does not exist.
-  private static let examples = ["Sources/Units/UnitLint/LintRunRules.swift": ["SY999"]]
+  private static let examples = ["Sources/Units/UnitLint/Rules/SY/LintRunRules.swift": ["SY999"]]
 
   // MARK: Options
 

@@ -41,7 +41,7 @@ import Testing
       #expect(difference.output.hasPrefix("--- a/u/a.service\n+++ b/u/a.service\n@@ "))
       try place.copy(place.folder + "/u", to: place.folder + "/v")
       let fixed = try place.run("lint", "--fix", "u")
-      #expect(fixed.status == 0 && fixed.errors.contains("fixed "), "\(fixed.errors)")
+      #expect(fixed.status == 1 && fixed.errors.contains("fixed "), "\(fixed.errors)")
       let text = try place.text("u/a.service")
       #expect(text.contains("# kept\nRestart=always\n") && text.contains("Foo=1\n"))
       #expect(text.contains("After=time-sync.target\n") && text.contains("Wants=network-online.target\n"))
@@ -158,7 +158,8 @@ import Testing
       #expect(own.status == 1)
       #expect(try codes(place.run("lint", "--format", "json", "p/vendor/u")) == ["SY001"])
       #expect(try codes(place.run("lint", "--format", "json", "--select", "SY003", "p/u")) == ["SY003"])
-      #expect(try place.run("lint", "--fail-on", "error", "p/u").status == 0)
+      #expect(try place.run("lint", "--select", "GR024", "p/u").status == 1)
+      #expect(try place.run("lint", "--select", "GR024", "--fail-on", "error", "p/u").status == 0)
       // A repository ends the search.
       try HostFile.makeDirectories(place.folder + "/p/u/.git", mode: 0o755)
       #expect(try codes(place.run("lint", "--format", "json", "p/u")).contains("GR024"))

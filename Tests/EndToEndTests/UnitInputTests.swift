@@ -55,7 +55,7 @@ import Testing
       let text = verb == ["lint"] ? outcome.output : outcome.errors
       for line in [
         "u/web.SERVICE:1:1: warning[SY035]: systemd does not read web.SERVICE",
-        "u/app.socket.txt:1:1: warning[SY035]", "u/old.service~:1:1: note[SY035]",
+        "u/app.socket.txt:1:1: warning[SY035]", "u/old.service~:1:1: note[SY038]",
       ] {
         #expect(text.contains(line), "\(text)")
       }

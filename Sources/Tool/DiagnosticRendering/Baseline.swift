@@ -121,12 +121,19 @@ public struct Baseline: Sendable {
     var left: [Entry: Int] = [:]
     for item in entries { left[item.entry, default: 0] += 1 }
     var kept = Report()
-    var fingerprints = Fingerprints(sources)
+    var (fingerprints, formerPrints): (Fingerprints, Fingerprints) = (
+      Fingerprints(sources), Fingerprints(sources)
+    )
     for finding in report.sorted {
-      let entry = Entry(
-        file: finding.span.map { name($0.source) } ?? "", code: finding.code,
-        fingerprint: fingerprints.next(finding))
-      if let count = left[entry], count > 0 { left[entry] = count - 1 } else { kept.add(finding) }
+      let file: String = finding.span.map { name($0.source) } ?? ""
+      // A baseline may be older than the split of a rule.
+      var former: Diagnostic = finding
+      former.code = finding.formerCode ?? finding.code
+      let known: Entry? = [
+        Entry(file: file, code: finding.code, fingerprint: fingerprints.next(finding)),
+        Entry(file: file, code: former.code, fingerprint: formerPrints.next(former)),
+      ].first { left[$0, default: 0] > 0 }
+      if let known { left[known, default: 0] -= 1 } else { kept.add(finding) }
     }
     for item in entries where left[item.entry] ?? 0 > 0 {
       left[item.entry] = (left[item.entry] ?? 0) - 1

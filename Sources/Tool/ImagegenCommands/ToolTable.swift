@@ -161,17 +161,20 @@ enum ToolTable {
   private static let lint = CommandSpec(
     "lint", summary: "find mistakes in systemd units",
     discussion: """
-      Lints unit files, directories of units, a root file system (--root), the units generated for a node \
-      (--node), or the root of a boot server. Reports only on the files you name, but also reads the files \
-      they refer to. Reads settings from the nearest .imagegen.yaml, from the directory of PATH up to the \
-      repository root.
+      Lints unit files, directories with all units below them, a whole system (--root), a package's files \
+      (--package), the units generated for a node (--node), or the root of a boot server. An error is what \
+      systemd rejects, a warning does not do what it says, and a note is advice. Reports only on the files you \
+      name, but also reads the files they refer to. Reads settings from the nearest .imagegen.yaml, from the \
+      directory of PATH up to the repository root.
       """,
     operands: [
       OperandSpec("PATH", .any, help: "a unit file, a directory of units, or - for a unit on standard input")
     ],
     options: [
       OptionSpec("node", .many("NODE"), help: "lint the units generated for this node"),
-      OptionSpec("root", .one("DIR"), help: "treat DIR as a root file system"),
+      OptionSpec("root", .one("DIR"), help: "lint the whole system in DIR"),
+      OptionSpec("package", .one("DIR"), help: "lint a package's staging directory"),
+      OptionSpec("name", .one("UNIT"), help: "lint the file or standard input under this name"),
       OptionSpec("select", .many("CODE"), help: "run only this rule or rule family, such as GR"),
       OptionSpec("ignore", .many("CODE"), help: "skip this rule or rule family"),
       OptionSpec(

@@ -68,6 +68,10 @@ extension StockKnowledge {
     "graphical", "local-fs", "multi-user", "network-online", "remote-fs", "sysinit",
   ]
 
+  private static let bootTargets: Set<String> = onlyTargets.union([
+    "basic", "default", "graphical-session", "paths", "sockets", "timers",
+  ])
+
   /// Targets of well-known packages whose names are like those of systemd's: greenboot has redboot.target.
   private static let lookalikes: Set = ["redboot.target"]
 
@@ -80,6 +84,15 @@ extension StockKnowledge {
   /// Whether the units are a user's, whose manager has no such target.
   public func isOfSystemOnly(_ name: UnitName) -> Bool {
     manager == .user && name.type == .target && !has(name) && Self.standard.has(name)
+  }
+
+  /// The targets that units are installed into are few, so a plain edit distance tells a slip from another name.
+  private func bootTarget(near name: UnitName) -> UnitName? {
+    guard !has(name), !isOfSystemOnly(name), name.instance == nil else { return nil }
+    let own: [UnitName] = targets.filter { Self.bootTargets.contains($0.withoutType) }
+    let meant: String? = SpellingHints.nearest(
+      to: name.withoutType.lowercased(), among: own.map(\.withoutType))
+    return own.first { $0.withoutType == meant }
   }
 
   /// The unit that a name was meant to be which no unit at hand has: one of the set's own, or a target that every
@@ -97,7 +110,9 @@ extension StockKnowledge {
       }
       for alias in unit.aliases where NameLikeness.isMisspelt(name, for: alias) { return alias }
     }
-    if name.type == .target { return targets.first { NameLikeness.isMisspelt(name, for: $0) } }
+    if name.type == .target {
+      return bootTarget(near: name) ?? targets.first { NameLikeness.isMisspelt(name, for: $0) }
+    }
     return Self.onlyTargets.contains(name.withoutType)
       ? targets.first { $0.withoutType == name.withoutType } : nil
   }

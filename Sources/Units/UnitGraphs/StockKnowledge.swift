@@ -8,15 +8,6 @@ public struct StockKnowledge: Sendable {
     case system, user
   }
 
-  /// How far the files that were read may be from those that systemd will read.
-  public enum Origin: Comparable, Sendable {
-    case installed
-    /// The user named them as units, in a project without a build.
-    case project
-    /// A build or an installation may rename and complete them.
-    case sources
-  }
-
   /// A whole system: the units of systemd 252, with the names that later versions add, and no others.
   public static let standard = StockKnowledge(table: table, .system)
   /// The same for the manager of a user.
@@ -38,21 +29,10 @@ public struct StockKnowledge: Sendable {
     return StockKnowledge(table: ([source] + names).joined(separator: "\n"), manager)
   }
 
-  /// The same for a directory: outside an installation, files beside the units may start them, or become units.
-  public func forDirectory(_ origin: Origin) -> StockKnowledge {
-    var knowledge = amongOthers
-    if knowledge.isOpen { knowledge.origin = origin }
-    return knowledge
-  }
-
   /// Which manager starts the units.
   public let manager: Manager
   /// Whether units that nobody read may be installed as well.
   public private(set) var isOpen = false
-  /// Where the units were read.
-  public private(set) var origin = Origin.installed
-  /// Whether other files of a repository may start the units, or become units.
-  public var isPart: Bool { origin != .installed }
   /// Names of the units in all directories of the repository.
   public var projectUnits: Set<String> = []
 

@@ -24,21 +24,27 @@ public struct UnitFolderEntry: Sendable {
   public let layer: Int
   /// Whether a build may have to fill something in before systemd reads the file.
   public let isTemplate: Bool
+  /// Whether it has a template's suffix, such as `.in`.
+  public let isBuilt: Bool
 
   /// Makes an entry.
   public init(
-    path: String, content: Content, source: SourceID, layer: Int = 0, isTemplate: Bool = false
+    path: String, content: Content, source: SourceID, layer: Int = 0, isTemplate: Bool = false,
+    isBuilt: Bool = false
   ) {
     self.path = path
     self.content = content
     self.source = source
     self.layer = layer
     self.isTemplate = isTemplate
+    self.isBuilt = isBuilt
   }
 
   /// The same file after an edit.
   public func withText(_ bytes: [UInt8]) -> UnitFolderEntry {
-    UnitFolderEntry(path: path, content: .file(bytes), source: source, layer: layer, isTemplate: isTemplate)
+    UnitFolderEntry(
+      path: path, content: .file(bytes), source: source, layer: layer, isTemplate: isTemplate,
+      isBuilt: isBuilt)
   }
 }
 
@@ -108,6 +114,8 @@ public struct UnitSet: Sendable {
   public let hidden: [HiddenFile]
   /// In order of name.
   public let dropInFolders: [DropInFolder]
+  /// The files with a template's suffix.
+  public let built: Set<SourceID>
   private let byName: [String: Int]
 
   /// Loads what a unit folder, or several in order of precedence, and the generator have to say.
@@ -117,6 +125,7 @@ public struct UnitSet: Sendable {
     for file in generated { loader.add(generated: file) }
     units = loader.finish()
     links = loader.links
+    built = Set(entries.lazy.filter(\.isBuilt).map(\.source))
     leftOver = loader.leftOver
     danglingLinks = loader.danglingLinks
     aliasLinks = loader.aliasLinks.sorted { $0.name < $1.name }

@@ -8,6 +8,7 @@ internal import UnitLint
 /// so that none leads out of it.
 struct RootSurvey {
   private var paths: RootPaths
+  /// A package lacks what other packages bring: programs, interpreters, accounts and units.
   private var isWhole = true
 
   /// More paths than the units of a host name.
@@ -20,9 +21,9 @@ struct RootSurvey {
   private static let headLength = 256
 
   /// What is known of a root that units were read from.
-  static func files(of root: String, _ selection: UnitSelection) -> KnownFiles {
+  static func files(of root: String, isWhole: Bool, _ selection: UnitSelection) -> KnownFiles {
     var survey = RootSurvey(root: root)
-    survey.isWhole = survey.hasSystem
+    survey.isWhole = isWhole
     let entries = selection.hosts.flatMap(\.files.entries)
     var files = survey.files(for: UnitSet(entries: entries))
     for host in selection.hosts { files.unitFiles.merge(modes(of: host)) { $1 } }
@@ -47,26 +48,10 @@ struct RootSurvey {
 
   private init(root: String) { paths = RootPaths(root: root) }
 
-  /// Whether a tree is a whole system. One that a package is made of lacks what other packages bring: programs,
-  /// interpreters, accounts and units.
-  static func isWhole(_ root: String) -> Bool {
-    var survey = RootSurvey(root: root)
-    return survey.hasSystem
-  }
-
-  /// A system says what it is (os-release(5)) and has a shell, or it has accounts, or a target to boot. systemd's own
-  /// package has that target too.
-  private var hasSystem: Bool {
-    mutating get {
-      func has(_ places: [String]) -> Bool {
-        places.contains { if case .success = paths.place(of: $0) { true } else { false } }
-      }
-      let hasShell = has(["/bin/sh", "/usr/bin/sh", "/etc/static"])
-      if hasShell, has(["/etc/os-release", "/usr/lib/os-release"]) { return true }
-      if has(["/etc/passwd", "/usr/lib/passwd"]) { return true }
-      return has(["/etc/systemd/system/default.target", "/usr/lib/systemd/system/default.target"])
-        && (hasShell || !has(["/usr/lib/systemd/systemd", "/lib/systemd/systemd"]))
-    }
+  /// Before its first boot, NixOS has /etc/static in its place.
+  static func hasShell(_ root: String) -> Bool {
+    var paths: RootPaths = RootPaths(root: root)
+    return ["/bin/sh", "/usr/bin/sh", "/etc/static"].contains { (try? paths.place(of: $0).get()) != nil }
   }
 
   /// What is at the paths that units name, and who has an account.

@@ -24,17 +24,19 @@ struct UnitFolders {
   private var foreign: Set<String> = []
   /// Whether all units are a user's.
   private let isOfUsers: Bool
+  private let places: UnitPlaces
+  private var installedAs: [String: String]
+  private var passed: [LeftOut] = []
+  /// The entries of folders that are asked about as a whole.
+  private var whole: Set<Range<Int>> = []
 
   private struct Folder {
     let range: Range<Int>
     let isOfUsers: Bool
     /// Whether it was found in a repository, whose directories may be of hosts that have nothing in common.
     let isApart: Bool
-    var origin = StockKnowledge.Origin.installed
     /// Set for another one's units with one of them from a different source.
     var alternative: Alternative?
-    /// Why its findings are notes.
-    var sideReason: String?
   }
 
   private struct Alternative {
@@ -50,17 +52,30 @@ struct UnitFolders {
     /// The only file asked about, where there are several for one unit.
     let source: SourceID?
     let isOfUsers: Bool
-    /// The least certain of its folders, in whatever order they are named.
-    var origin: StockKnowledge.Origin
-    /// Why its findings are notes.
-    let sideReason: String?
     fileprivate let isApart: Bool
     fileprivate var names: Set<String>
   }
 
-  init(_ registry: SourceRegistry = SourceRegistry(), isOfUsers: Bool = false) {
+  init(_ registry: SourceRegistry, _ places: UnitPlaces) {
     self.registry = registry
-    self.isOfUsers = isOfUsers
+    self.places = places
+    (isOfUsers, installedAs) = (places.isOfUsers, places.installedAs)
+    // Before any folder is read, because each is read once.
+    for path in places.paths where path != UnitPlaces.input {
+      let place: String = UnitPlaces.place(of: path)
+      installedAs[place] =
+        places.name ?? installedAs[place] ?? UnitSourceNames.name(ofNameless: WorkingFolder().absolute(path))
+    }
+  }
+
+  /// What a search or a folder has, and nobody lints.
+  var leftOut: [LeftOut] {
+    let linted: Set<String> = Set(asked.compactMap { registry.path(of: $0) })
+    let built: [LeftOut] = folders.compactMap(\.alternative).compactMap { alternative in
+      guard alternative.isBuilt, whole.contains(alternative.original) else { return nil }
+      return registry.path(of: alternative.source).map { LeftOut($0, .built) }
+    }
+    return Set(passed + built).filter { !linted.contains($0.path) }.sorted { $0.path < $1.path }
   }
 
   /// The folders by host: together as long as no two of them have a unit of one name, for then one would hide
@@ -78,12 +93,11 @@ struct UnitFolders {
       if let host {
         hosts[host].entries += entries[folder.range]
         hosts[host].names.formUnion(names)
-        hosts[host].origin = max(hosts[host].origin, folder.origin)
       } else {
         hosts.append(
           Host(
             entries: Array(entries[folder.range]), source: folder.alternative?.source,
-            isOfUsers: folder.isOfUsers, origin: folder.origin, sideReason: folder.sideReason,
+            isOfUsers: folder.isOfUsers,
             isApart: folder.isApart, names: names))
       }
     }
@@ -100,6 +114,9 @@ struct UnitFolders {
   /// Adds a file or a folder that is asked about. A file is read with its neighbours.
   mutating func add(_ path: String) throws(CommandFailure) {
     if path == UnitPlaces.input { return try addInput() }
+    if places.name != nil, (try? HostFile.status(path))?.kind == .directory {
+      throw .usage("--name needs a file, and \(path) is a directory")
+    }
     let range: Range<Int>
     do throws(HostError) {
       var paths = RootPaths()
@@ -107,10 +124,14 @@ struct UnitFolders {
       case .success(let place) where place.kind == .directory:
         if try addDropIns(path) { return }
         range = try folder(path)
-        if askAll(of: range) { return }
-        let below = try UnitSearch.directories(below: WorkingFolder.trimmed(path))
-        try addFound(below, in: WorkingFolder.trimmed(path))
-        if !below.isEmpty || foreign.contains(where: { $0.hasPrefix(place.path + "/") }) { return }
+        let hasUnits: Bool = askAll(of: range)
+        if hasUnits, places.isOneHost { return }
+        let search: UnitSearch = try UnitSearch(
+          WorkingFolder.trimmed(path), installedAs: Set(installedAs.keys))
+        passed += search.leftOut
+        for directory in search.directories { _ = askAll(of: try folder(directory, isFound: true)) }
+        if hasUnits || !search.directories.isEmpty { return }
+        if foreign.contains(where: { $0.hasPrefix(place.path + "/") }) { return }
       case .success:
         range = 0..<0
         if try addFile(path) { return }
@@ -126,18 +147,6 @@ struct UnitFolders {
       in: path, range,
       help: path.split(separator: "/").last.map(String.init).flatMap(Self.renaming)
         ?? "name unit files NAME.service, NAME.socket and so on, or use another directory")
-  }
-
-  /// Adds the directories that a search of `top` found.
-  private mutating func addFound(_ directories: [String], in top: String) throws(HostError) {
-    let reasons = directories.map { SideDirectories.reason($0.dropFirst(top == "." ? 0 : top.count)) }
-    for (directory, reason) in zip(directories, reasons) {
-      let first = folders.count
-      _ = askAll(of: try folder(directory, isFound: true))
-      // Where there are no other units, these are the ones that were meant.
-      guard reasons.contains(nil) else { continue }
-      for index in folders.indices[first...] { folders[index].sideReason = reason }
-    }
   }
 
   /// Adds a unit's directory of drop-ins, which belongs to the directory of the unit; `false` for any other.
@@ -159,7 +168,7 @@ struct UnitFolders {
     let range = entries.count..<entries.count + 1
     entries.append(
       UnitFolderEntry(
-        path: FileContents.unitName(for: bytes), content: .file(bytes), source: source,
+        path: places.name ?? FileContents.unitName(for: bytes), content: .file(bytes), source: source,
         isTemplate: TemplateText.isTemplate(bytes)))
     folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: true))
     asked.insert(source)
@@ -173,10 +182,12 @@ struct UnitFolders {
   private mutating func addFile(_ path: String) throws(HostError) -> Bool {
     var parts = path.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     var name = parts.removeLast()
-    if let last = parts.last, last.hasSuffix(".d"), UnitSourceNames.isDropIn(name) {
+    let isRenamed: Bool = installedAs[UnitPlaces.place(of: path)] != nil
+    if let last = parts.last, UnitSearch.isPartOfUnit(last), isRenamed || UnitSourceNames.isDropIn(name) {
       parts.removeLast()
       name = last + "/" + name
-    } else if UnitName(name) == nil, UnitSourceNames.variant(name) == nil, !GeneratedUnits.mayBeQuadlet(name)
+    } else if !isRenamed, UnitName(name) == nil, UnitSourceNames.variant(name) == nil,
+      !GeneratedUnits.mayBeQuadlet(name)
     {
       return false
     }
@@ -186,6 +197,7 @@ struct UnitFolders {
     if case .success(let place) = paths.place(of: Self.absolute(parent)),
       foreign.contains(place.path + "/" + name)
     {
+      passed.append(LeftOut(path, .foreign))
       return true
     }
     for case let alternative? in folders.map(\.alternative)
@@ -205,6 +217,7 @@ struct UnitFolders {
 
   /// Asks about all units of a directory, and about each source of theirs that no build has made a unit of.
   private mutating func askAll(of range: Range<Int>) -> Bool {
+    whole.insert(range)
     for case let alternative? in folders.map(\.alternative)
     where alternative.original == range && !alternative.isBuilt {
       asked.insert(alternative.source)
@@ -245,15 +258,13 @@ struct UnitFolders {
     guard case .success(let place) = paths.place(of: Self.absolute(path)) else { return 0..<0 }
     if let number = read[place.path] { return folders[number].range }
     read[place.path] = folders.count
-    var reader = UnitReader(registry)
+    var reader = UnitReader(registry, installedAs: installedAs)
     try reader.read(WorkingFolder.trimmed(path), place: place.path)
-    let origin = isFound || reader.hasBuild ? .sources : UnitSearch.origin(place.path)
-    return take(
-      reader, isOfUsers: isOfUsers || UnitSearch.isOfUsers(place.path), isFound: isFound, origin: origin)
+    return take(reader, isOfUsers: isOfUsers || UnitSearch.isOfUsers(place.path), isFound: isFound)
   }
 
   private mutating func take(
-    _ reader: UnitReader, isOfUsers: Bool, isFound: Bool = false, origin: StockKnowledge.Origin = .installed
+    _ reader: UnitReader, isOfUsers: Bool, isFound: Bool = false
   ) -> Range<Int> {
     let range = entries.count..<entries.count + reader.entries.count
     entries += reader.entries
@@ -262,13 +273,13 @@ struct UnitFolders {
     foreign.formUnion(reader.foreign)
     made.formUnion(reader.made)
     converted.formUnion(reader.converted)
-    folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: isFound, origin: origin))
+    folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: isFound))
     for alternative in reader.alternatives {
       let first = entries.count
       entries += entries[range].filter { $0.path != alternative.entry.path } + [alternative.entry]
       folders.append(
         Folder(
-          range: first..<entries.count, isOfUsers: isOfUsers, isApart: true, origin: origin,
+          range: first..<entries.count, isOfUsers: isOfUsers, isApart: true,
           alternative: .init(
             original: range, source: alternative.entry.source, isBuilt: alternative.isBuilt)))
     }
@@ -277,20 +288,24 @@ struct UnitFolders {
 
   /// Adds the unit directories of a file system root, all of whose units are asked about.
   mutating func addRoot(_ root: String) throws(CommandFailure) {
+    let option: String = places.isPackage ? "--package" : "--root"
     var paths = RootPaths()
     if case .success(let place) = paths.place(of: Self.absolute(root)), place.kind != .directory {
-      throw .usage("--root needs a directory, and \(root) is a file")
+      throw .usage("\(option) needs a directory, and \(root) is a file")
     }
     var found = try reader(ofRoot: root, isOfUsers: isOfUsers)
     // Packages for the desktop have user units alone.
     let lacksSystemUnits = !isOfUsers && found.entries.isEmpty
     if lacksSystemUnits { found = try reader(ofRoot: root, isOfUsers: true) }
+    if !isOfUsers, !lacksSystemUnits, try !reader(ofRoot: root, isOfUsers: true).entries.isEmpty {
+      passed.append(LeftOut("the units of users", .otherManager))
+    }
     let range = take(found, isOfUsers: isOfUsers || lacksSystemUnits)
     guard !ask(about: range, where: { _ in true }) else { return }
     throw noUnits(
       in: root, range,
       help: """
-        --root needs a directory with etc/systemd/system or usr/lib/systemd/system; omit it to name a directory \
+        \(option) needs a directory with etc/systemd/system or usr/lib/systemd/system; omit it to name a directory \
         of units
         """)
   }
@@ -310,7 +325,7 @@ struct UnitFolders {
   /// is worth a finding.
   private static func isUnit(_ name: String) -> Bool {
     if let slash = name.firstIndex(of: "/") { return UnitSearch.isPartOfUnit(String(name[..<slash])) }
-    return UnitType(rawValue: String(name.split(separator: ".").last ?? "")) != nil
+    return UnitSourceNames.endsLikeUnit(name)
   }
 
   private static func mayBeUnit(_ name: String) -> Bool {

@@ -10,6 +10,14 @@ public struct UnitPlaces: Sendable {
   public var paths: [String] = []
   /// The root of a file system, whose unit directories are read.
   public var root: String?
+  /// Whether the root has the files of one package, and not those of a whole system.
+  public var isPackage: Bool = false
+  /// The name under which the only path is installed.
+  public var name: String?
+  /// The same for other files, by `place(of:)`.
+  var installedAs: [String: String] = [:]
+  /// Whether a directory with units stands for these alone, and not for those below it as well.
+  private(set) var isOneHost: Bool = false
   /// Nodes as `NODE` or `FLEET/NODE`: their units are generated from profiles.
   public var nodes: [String] = []
   /// Whether a node is one because no file has its name.
@@ -25,9 +33,17 @@ public struct UnitPlaces: Sendable {
     self.profiles = profiles
   }
 
+  /// A file's absolute path, without links in its directories.
+  static func place(of path: String) -> String {
+    let absolute: String = WorkingFolder().absolute(path)
+    return HostFile.real(WorkingFolder.parent(of: absolute)) + "/"
+      + (absolute.split(separator: "/").last ?? "")
+  }
+
   /// Takes a word that may name either: what exists in the file system is a path, everything else is a node.
   public init(_ word: String, profiles: String) throws(CommandFailure) {
     self.init(profiles: profiles)
+    isOneHost = true
     if word == Self.input {
       paths = [word]
       return

@@ -18,8 +18,8 @@ struct UnitReader {
   private(set) var converted: Set<SourceID> = []
   /// Further sources of units that there is a source of already.
   private(set) var alternatives: [Alternative] = []
-  /// Whether files of a build are beside the units.
-  private(set) var hasBuild = false
+  /// The names under which files are installed, by their place.
+  private let installedAs: [String: String]
   private let root: String?
   private let searchPath: [String]
   private var paths: RootPaths
@@ -28,11 +28,22 @@ struct UnitReader {
   /// Units of other directories that links of this one name.
   private var linkedUnits: [(name: String, path: String)] = []
 
+  private var waiting: [(file: Source, shown: String)] = []
+
   /// One of several files that may become the same unit.
   struct Alternative {
     let entry: UnitFolderEntry
     /// Whether the unit that a build made of it is there.
     let isBuilt: Bool
+  }
+
+  /// A file that becomes a unit or a drop-in of another name.
+  private struct Source {
+    let name: String
+    let installed: String
+    let bytes: [UInt8]
+    var isTemplate: Bool = true
+    var isBuilt: Bool
   }
 
   private struct Directory {
@@ -72,8 +83,12 @@ struct UnitReader {
   private static let madeLayer = linkedLayer - 1
 
   /// With a root, links are followed inside it.
-  init(_ registry: SourceRegistry, root: String? = nil, isOfUsers: Bool = false) {
+  init(
+    _ registry: SourceRegistry, root: String? = nil, isOfUsers: Bool = false,
+    installedAs: [String: String] = [:]
+  ) {
     self.registry = registry
+    self.installedAs = installedAs
     searchPath = isOfUsers ? Self.userPath : Self.systemPath
     self.root = root.map(WorkingFolder.trimmed)
     paths = RootPaths(root: root ?? "/")
@@ -147,7 +162,7 @@ struct UnitReader {
 
   private mutating func read(_ directory: Directory) throws(HostError) {
     let open = try HostFolder(root == nil ? directory.shown : paths.host(directory.place))
-    var sources: [(variant: UnitSourceNames.Variant, name: String, bytes: [UInt8])] = []
+    var sources: [Source] = []
     let listed = try open.list()
     for entry in listed {
       guard entries.count < Self.maximum else {
@@ -159,16 +174,24 @@ struct UnitReader {
       case .link:
         try readLink(entry.name, target: open.target(of: entry.name), in: directory)
       case .file:
-        if root == nil, UnitSourceNames.isOfBuild(entry.name) { hasBuild = true }
         let isTop = directory.part.isEmpty
         // What is beside units may be anything, also too large or unreadable.
         func optionalText() -> [UInt8] { (try? open.read(entry.name, limit: Self.maximumBytes)) ?? [] }
-        if root == nil, isTop, let variant = UnitSourceNames.variant(entry.name) {
+        if let installed = installedAs[directory.place + "/" + entry.name] {
+          let text: [UInt8] = try open.read(entry.name, limit: Self.maximumBytes)
+          let isBuilt: Bool = UnitSourceNames.hasTemplateSuffix(entry.name)
+          sources.append(
+            Source(
+              name: entry.name, installed: installed, bytes: text,
+              isTemplate: isBuilt || TemplateText.isTemplate(text), isBuilt: isBuilt))
+        } else if root == nil, isTop, let variant = UnitSourceNames.variant(entry.name) {
           // Code, logs and texts about units have such names too.
           let text = optionalText()
           if FileContents.startsUnit(text), variant.isBuilt || !FileContents.isDropIn(text, for: variant.unit)
           {
-            sources.append((variant, entry.name, text))
+            let installed: String = directory.names.installed(variant.unit.description)
+            sources.append(
+              Source(name: entry.name, installed: installed, bytes: text, isBuilt: variant.isBuilt))
           }
         } else if root == nil, directory.part.hasSuffix(".d/"),
           let name = UnitSourceNames.dropIn(ofTemplate: entry.name)
@@ -179,7 +202,8 @@ struct UnitReader {
           let source = registry.register(directory.shown(entry.name))
           entries.append(
             UnitFolderEntry(
-              path: directory.part + name, content: .file(text), source: source, isTemplate: true))
+              path: directory.part + name, content: .file(text), source: source, isTemplate: true,
+              isBuilt: true))
         } else if isTop, GeneratedUnits.mayBeQuadlet(entry.name),
           let service = GeneratedUnits.service(ofQuadlet: entry.name, optionalText())
         {
@@ -199,19 +223,26 @@ struct UnitReader {
       case .other: break
       }
     }
-    guard !sources.isEmpty else { return }
-    let units = Set(entries.map(\.path))
-    var known = units
-    for (variant, name, bytes) in sources.sorted(by: { $0.name < $1.name }) {
-      let unit = directory.names.installed(variant.unit.description)
-      let source = registry.register(directory.shown(name))
-      let entry = UnitFolderEntry(path: unit, content: .file(bytes), source: source, isTemplate: true)
-      if known.insert(unit).inserted {
+    // Those of a drop-in directory wait for its parent's, so that a file of the same name is known by then.
+    waiting += sources.map { ($0, directory.shown($0.name)) }
+    if directory.part.isEmpty { takeSources() }
+  }
+
+  private mutating func takeSources() {
+    guard !waiting.isEmpty else { return }
+    let units: Set<String> = Set(entries.map(\.path))
+    var known: Set<String> = units
+    for (file, shown) in waiting.sorted(by: { $0.shown < $1.shown }) {
+      let entry: UnitFolderEntry = UnitFolderEntry(
+        path: file.installed, content: .file(file.bytes), source: registry.register(shown),
+        isTemplate: file.isTemplate, isBuilt: file.isBuilt)
+      if known.insert(file.installed).inserted {
         entries.append(entry)
       } else {
-        alternatives.append(.init(entry: entry, isBuilt: variant.isBuilt && units.contains(unit)))
+        alternatives.append(.init(entry: entry, isBuilt: file.isBuilt && units.contains(file.installed)))
       }
     }
+    waiting = []
   }
 
   /// Reads a directory in a unit directory if it belongs to a unit.

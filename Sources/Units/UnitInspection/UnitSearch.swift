@@ -1,72 +1,91 @@
 internal import Host
 internal import SystemdUnits
-internal import UnitGraphs
 
-/// Finds directories of units in a repository, and tells whose they are.
-enum UnitSearch {
+/// Finds the directories of units below one, and notes what it does not look into.
+struct UnitSearch {
+  /// In order of path, without the directory that was searched.
+  private(set) var directories: [String] = []
+  private(set) var leftOut: [LeftOut] = []
+  /// Files that are units whatever their names, by their place.
+  private let installedAs: Set<String>
+  private var open: [(path: String, depth: Int)]
+
   /// Deeper and larger trees are no repositories of units.
-  private static let deepest = 16
-  private static let most = 50_000
-  /// Where version control and package managers keep what others wrote.
-  private static let copies: Set = [".git", ".hg", ".svn", ".cache", ".tox", ".venv"]
-  /// Units there are often wrong on purpose.
-  private static let testData = [
-    "/fixtures", "/test/data", "/test-data", "/test_data", "/testdata", "/testfiles", "/tests/data",
-  ]
+  private static let deepest: Int = 32
+  private static let most: Int = 50_000
+  private static let histories: Set<String> = [".git", ".hg", ".jj", ".svn"]
+  /// Where package managers keep what others wrote.
+  private static let packages: Set<String> = [".cache", ".tox", ".venv", "node_modules"]
 
-  /// The directories below one that have units, in order of path. Links are not followed, so that the search ends.
-  /// Hidden ones and test data count where there are no others.
-  static func directories(below path: String) throws(HostError) -> [String] {
-    let found = try directories(below: path, includingAll: false)
-    return found.isEmpty ? try directories(below: path, includingAll: true) : found
-  }
-
-  private static func directories(
-    below path: String, includingAll: Bool
-  ) throws(HostError) -> [String] {
-    var found: [String] = []
-    var open = [(path: path, depth: 0)]
-    var next = 0
-    while next < open.count, next < most {
+  /// Links to directories are not followed, so that the search ends.
+  init(_ top: String, installedAs: Set<String>) throws(HostError) {
+    self.installedAs = installedAs
+    open = [(top, 0)]
+    var next: Int = 0
+    while next < min(open.count, Self.most) {
       let (directory, depth) = open[next]
       next += 1
-      var hasUnits = false
-      for entry in try entries(of: directory, isFirst: depth == 0) {
-        let place = (directory == "." ? "" : directory == "/" ? "/" : directory + "/") + entry.name
-        switch entry.kind {
-        case .directory where depth < deepest && isSearched(entry.name, includingAll):
-          if includingAll || !testData.contains(where: ("/" + place).hasSuffix) {
-            open.append((place, depth + 1))
-          }
-        case .directory
-        where depth > 0 && !hasUnits && entry.name.hasSuffix(".d") && isPartOfUnit(entry.name):
-          let dropIns = try entries(of: place, isFirst: false).filter { UnitSourceNames.isDropIn($0.name) }
-          hasUnits = dropIns.contains { FileContents.hasUnitSection(text(at: place + "/" + $0.name)) }
-        case .file where depth > 0 && !hasUnits: hasUnits = isUnit(entry.name, at: place)
-        default: break
-        }
+      do throws(HostError) {
+        if try visit(directory, depth: depth), depth > 0 { directories.append(directory) }
+      } catch {
+        if depth == 0 { throw error }
+        leftOut.append(LeftOut(directory, .unreadable))
       }
-      if hasUnits { found.append(directory) }
     }
-    return found.sorted()
+    leftOut += open[next...].map { LeftOut($0.path, .beyondLimit) }
+    directories.sort()
   }
 
-  /// What nobody may read is none of the units that somebody asks about.
-  private static func entries(of directory: String, isFirst: Bool) throws(HostError) -> [DirectoryEntry] {
-    do throws(HostError) {
-      return try HostFile.list(directory)
-    } catch {
-      if isFirst { throw error }
-      return []
+  /// Whether a directory has units.
+  private mutating func visit(_ directory: String, depth: Int) throws(HostError) -> Bool {
+    let real: String = installedAs.isEmpty ? "" : HostFile.real(directory)
+    var hasUnits: Bool = false
+    for entry in try HostFile.list(directory) where !Self.histories.contains(entry.name) {
+      let path: String = (directory == "." ? "" : directory == "/" ? "/" : directory + "/") + entry.name
+      switch entry.kind {
+      case .directory where Self.packages.contains(entry.name): leftOut.append(LeftOut(path, .packages))
+      case .directory where Self.isPartOfUnit(entry.name): hasUnits = hasUnits || Self.hasDropIns(path)
+      case .directory where depth >= Self.deepest: leftOut.append(LeftOut(path, .beyondLimit))
+      case .directory: open.append((path, depth + 1))
+      case .link where UnitName(entry.name) != nil:
+        hasUnits = hasUnits || FileContents.hasUnitSection(Self.text(at: path))
+      case .link where !Self.isPartOfUnit(entry.name):
+        // One that stays in the tree leads to what is searched anyway.
+        let target: String = HostFile.real(path)
+        if (try? HostFile.status(target))?.kind == .directory,
+          WorkingFolder.relative(target, to: HostFile.real(open[0].path)) == nil
+        {
+          leftOut.append(LeftOut(path, .link))
+        }
+      case .file:
+        hasUnits = installedAs.contains(real + "/" + entry.name) || isUnit(entry.name, at: path) || hasUnits
+      case .link, .other: break
+      }
+    }
+    return hasUnits
+  }
+
+  private static func hasDropIns(_ directory: String) -> Bool {
+    ((try? HostFile.list(directory)) ?? []).contains { file in
+      file.kind == .file && FileContents(text(at: directory + "/" + file.name)) == .unit
     }
   }
 
-  /// Of the directories that are hidden a home's have units.
-  private static func isSearched(_ name: String, _ includingAll: Bool) -> Bool {
-    if name == ".config" || name == ".local" { return true }
-    let isHidden = name.hasPrefix(".") && !(includingAll && !copies.contains(name))
-    return !isHidden && name != "node_modules"
-      && !isPartOfUnit(name)
+  private mutating func isUnit(_ name: String, at path: String) -> Bool {
+    if UnitName(name) != nil {
+      guard let bytes = try? HostFile.read(path, limit: 1 << 20) else {
+        // Swap files have the suffix of their units.
+        if !name.hasSuffix(".swap") { leftOut.append(LeftOut(path, .unreadable)) }
+        return false
+      }
+      if FileContents(bytes) == .foreign { leftOut.append(LeftOut(path, .foreign)) }
+      return !bytes.isEmpty && FileContents(bytes) == .unit
+    }
+    if GeneratedUnits.mayBeQuadlet(name) {
+      return GeneratedUnits.service(ofQuadlet: name, Self.text(at: path)) != nil
+    }
+    return (UnitName.resembled(by: name) != nil || UnitSourceNames.endsLikeUnit(name))
+      && FileContents.startsUnit(Self.text(at: path))
   }
 
   /// Whether a directory has the drop-ins or dependencies of a unit, or the drop-ins of a type.
@@ -78,28 +97,7 @@ enum UnitSearch {
     return UnitName(owner) != nil || UnitType(rawValue: owner) != nil
   }
 
-  private static func isUnit(_ name: String, at path: String) -> Bool {
-    if UnitName(name) != nil { return FileContents.hasUnitSection(text(at: path)) }
-    if UnitSourceNames.variant(name) != nil { return FileContents.startsUnit(text(at: path)) }
-    return GeneratedUnits.mayBeQuadlet(name) && GeneratedUnits.service(ofQuadlet: name, text(at: path)) != nil
-  }
-
   private static func text(at path: String) -> [UInt8] { (try? HostFile.read(path, limit: 1 << 20)) ?? [] }
-
-  /// What the place of an absolute directory says of its units.
-  static func origin(_ path: String) -> StockKnowledge.Origin {
-    let marks = [".git", ".hg", ".jj", ".svn", "COPYING", "LICENSE", "LICENSE.md", "LICENSE.txt"]
-    // etckeeper's /etc is no project, nor is a place where somebody left such a file.
-    guard let top = WorkingFolder.nearest(from: path, containing: marks),
-      !["/", "/etc", "/tmp"].contains(top)
-    else { return .installed }
-    // Ansible, Puppet, Salt, BitBake and Portage say elsewhere under which name they install a file.
-    let isOfRecipe = path.dropFirst(top.count).split(separator: "/").contains {
-      $0 == "files" || $0 == "templates" || $0.hasPrefix("recipes-")
-    }
-    let hasBuild = ((try? HostFile.list(top)) ?? []).contains { UnitSourceNames.isOfBuild($0.name) }
-    return isOfRecipe || hasBuild ? .sources : .project
-  }
 
   /// Whether a directory is one for the units of users: `systemd/user` and its like (systemd.unit(5), "User Unit Search
   /// Path").

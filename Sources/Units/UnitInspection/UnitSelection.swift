@@ -29,8 +29,6 @@ public struct HostUnits: Sendable {
   var linkedFiles: [SourceID: String] = [:]
   /// Quadlets and init scripts among the files.
   var converted: Set<SourceID> = []
-  /// Why its findings are notes: a search found it in a side directory.
-  var sideReason: String?
   /// The names of all texts that units point into.
   fileprivate(set) var registry = SourceRegistry()
 
@@ -61,6 +59,8 @@ public struct UnitSelection: Sendable {
   /// What is wrong with the profiles of nodes.
   public private(set) var report = Report()
   public private(set) var registry: SourceRegistry
+  /// What may be or contain units, and was not read.
+  private(set) var leftOut: [LeftOut] = []
 
   /// Reads units. Their sources are added to `registry`.
   public init(_ places: UnitPlaces, registry: SourceRegistry = SourceRegistry()) throws(CommandFailure) {
@@ -116,25 +116,26 @@ public struct UnitSelection: Sendable {
   }
 
   private mutating func addFiles(_ places: UnitPlaces) throws(CommandFailure) {
-    var folders = UnitFolders(registry, isOfUsers: places.isOfUsers)
+    var folders = UnitFolders(registry, places)
     if let root = places.root { try folders.addRoot(root) }
     for path in places.paths { try folders.add(path) }
     registry = folders.registry
     let asked = places.paths.isEmpty ? nil : folders.asked
-    let isWhole = places.root.map(RootSurvey.isWhole) ?? false
+    let isWhole: Bool = places.root != nil && !places.isPackage
+    leftOut = folders.leftOut
     let found = folders.hosts
     let projectUnits = found.count > 1 ? Set(folders.entries.lazy.map(\.path)) : []
     for host in found {
       let entries = host.entries.filter { !places.isClosed || $0.layer < UnitReader.linkedLayer }
       var stock = host.isOfUsers ? StockKnowledge.user : .standard
-      if host.origin != .installed { stock.projectUnits = projectUnits }
+      stock.projectUnits = projectUnits
       hosts.append(
         HostUnits(
           title: places.root ?? places.paths[0],
           files: LintTarget(entries, asked: host.source.map { [$0] } ?? asked), root: places.root,
           isAlternative: host.source != nil,
-          stock: isWhole ? stock : stock.forDirectory(host.origin),
-          linkedFiles: folders.linkedFiles, converted: folders.converted, sideReason: host.sideReason))
+          stock: isWhole ? stock : stock.amongOthers,
+          linkedFiles: folders.linkedFiles, converted: folders.converted))
     }
   }
 }

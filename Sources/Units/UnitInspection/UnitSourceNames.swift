@@ -18,7 +18,6 @@ struct UnitSourceNames {
     "in", "template", "tmpl", "tpl", "gotmpl", "cmake", "m4", "j2", "jinja", "jinja2", "erb", "epp",
     "mustache", "mako", "tftpl", "ftl", "hbs", "ejs", "eex", "tt", "ctmpl", "tera", "twig", "liquid",
   ]
-  private static let recipes = built.union(["am", "mk", "bb", "spec"])
   /// Copies of editors and package managers, and what an administrator switched off.
   private static let copies: Set = [
     "backup", "bak", "disabled", "off", "old", "orig", "pacnew", "pacsave", "rej", "rpmnew", "rpmorig",
@@ -65,13 +64,30 @@ struct UnitSourceNames {
     self.init(packages: packages.sorted { ($1.utf8.count, $0) < ($0.utf8.count, $1) })
   }
 
-  /// Whether a file shows that its directory has sources, and is not one that systemd reads.
-  static func isOfBuild(_ file: String) -> Bool {
-    [
-      "Makefile", "Makefile.am", "Makefile.in", "meson.build", "CMakeLists.txt", "PKGBUILD", "control",
-      "install.sh", "go.mod", "Cargo.toml", "package.json", "pyproject.toml", "setup.py", "pom.xml",
-    ].contains(file)
-      || file.lastIndex(of: ".").map { recipes.contains(String(file[$0...].dropFirst())) } ?? false
+  static func hasTemplateSuffix(_ file: String) -> Bool {
+    file.split(separator: ".").dropFirst().contains { built.contains(String($0)) }
+  }
+
+  /// What to lint a file as that was named, although its name is not one that systemd reads: a temporary file of
+  /// `systemctl edit`, such as `.#override.conf0123456789abcdef`, or any other that starts as a unit does.
+  static func name(ofNameless place: String) -> String? {
+    let parts: [String] = place.split(separator: "/").suffix(2).map(String.init)
+    guard let file = parts.last, UnitName(file) == nil else { return nil }
+    let folder: String = UnitSearch.isPartOfUnit(parts[0]) ? parts[0] + "/" : ""
+    if file.hasPrefix(".#"), file.count > 18, file.suffix(16).allSatisfy(\.isHexDigit) {
+      return folder + file.dropFirst(2).dropLast(16)
+    }
+    guard folder.isEmpty, UnitName.resembled(by: file) == nil, !GeneratedUnits.mayBeQuadlet(file),
+      !endsLikeUnit(file),
+      let bytes = try? HostFile.read(place, limit: 1 << 20), FileContents.startsUnit(bytes)
+    else { return nil }
+    let unit: String = FileContents.unitName(for: bytes)
+    return file.hasSuffix(".conf") ? unit + ".d/" + file : unit
+  }
+
+  /// Whether a name ends like a unit's. One that systemd refuses is worth a finding.
+  static func endsLikeUnit(_ name: String) -> Bool {
+    name.contains(".") && UnitType(rawValue: String(name.split(separator: ".").last ?? "")) != nil
   }
 
   /// The name under which a file is installed: `debian/PACKAGE.NAME.service` becomes `NAME.service`

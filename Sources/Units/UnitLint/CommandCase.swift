@@ -58,17 +58,17 @@ struct CommandCase: Sendable {
 
   /// A finding at the program.
   func atProgram(
-    _ rule: Rule, _ message: String, help: String? = nil, severity: Severity? = nil, fix: Fix? = nil
+    _ rule: Rule, _ message: String, help: String? = nil, fix: Fix? = nil
   ) -> Diagnostic {
-    setting.atValue(rule, message, command.programRange, help: help, severity: severity, fix: fix)
+    setting.atValue(rule, message, command.programRange, help: help, fix: fix)
   }
 
   /// A finding at an argument.
   func at(
-    _ word: UnitWords.Word, _ rule: Rule, _ message: String, help: String? = nil, severity: Severity? = nil,
+    _ word: UnitWords.Word, _ rule: Rule, _ message: String, help: String? = nil,
     fix: Fix? = nil
   ) -> Diagnostic {
-    setting.atValue(rule, message, word.range, help: help, severity: severity, fix: fix)
+    setting.atValue(rule, message, word.range, help: help, fix: fix)
   }
 
   static let shells: Set<Substring> = ["sh", "bash", "dash", "zsh", "ash", "ksh"]

@@ -66,20 +66,14 @@ struct LintChecks {
       for number in index..<end {
         let setting = unit.settings[number]
         let one = SettingCase(owner: item, index: number, setting: setting)
-        if BuildPlaces.isFilledIn(one, ofTemplate: fragment.source?.isTemplate == true) {
-          var found = Report()
-          run(one, &found)
-          if setting.kind == .exec, commands < Self.maximum {
-            run(ExecCommand.parse(TemplateLines.masked(setting.value)).commands, of: one, &found)
-            commands += 1
-          }
-          report.merge(BuildPlaces.certain(found, ofFilledIn: setting))
-          continue
-        }
         run(one, &report)
-        guard one.setting.kind == .exec, commands < Self.maximum, !one.setting.value.isEmpty else { continue }
-        run(one.commands, of: one, &report)
-        commands += one.commands.count
+        guard setting.kind == .exec, commands < Self.maximum, !setting.value.isEmpty else { continue }
+        let isFilledIn: Bool =
+          fragment.source.map { context.placeholders.areIn(setting.name, setting.value, of: $0) } ?? false
+        let parsed: [ExecCommand] =
+          isFilledIn ? ExecCommand.parse(TemplateLines.masked(setting.value)).commands : one.commands
+        run(parsed, of: one, &report)
+        commands += max(parsed.count, 1)
       }
     }
     for check in self.unit { check.run(item, &report) }

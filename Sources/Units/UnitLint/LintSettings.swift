@@ -13,16 +13,21 @@ public struct LintSettings: Sendable {
   public var systemdVersion = 252
   /// Whether somebody said which systemd the units are for. Otherwise what is newer is worth a note only.
   public var isVersionGiven = false
-  /// Whether findings have the severities that they had before `FormerSeverities` changed.
-  public var hasFormerSeverities = false
+  /// The severities that the project has chosen.
+  public var severities: [Code: Severity] = [:]
+  /// What the project's build replaces, besides the forms that every project may use.
+  public var placeholders: [String] = []
+  /// Whether the files are as systemd will read them, so that nothing in them is a placeholder.
+  public var isInstalled: Bool = false
+  /// What the project's settings call a file; `nil` where there are no settings to point to.
+  public var pathInProject: @Sendable (SourceID) -> String? = { _ in nil }
   /// The files of the host that are known, for rules that follow paths.
   public var files = KnownFiles()
 
   /// Whether every setting of the sandbox that a service lacks is a note (SE013).
   public var reportsHardening = false
 
-  /// Whether a line that systemd ignores is an error. In a unit of others it may be meant for another version; in one
-  /// that is generated it does nothing, and nobody would notice before the sandbox is missed.
+  /// Whether a word that systemd ignores without a message is an error, as it is in a sandbox that imagegen generates.
   public var refusesIgnoredLines = false
 
   /// Makes settings that report everything.
@@ -30,10 +35,38 @@ public struct LintSettings: Sendable {
 
   /// Whether a rule is switched on.
   public func isReported(_ code: Code) -> Bool {
-    let text = code.description
-    return (selected.isEmpty || selected.contains { text.hasPrefix($0) })
-      && !ignored.contains { text.hasPrefix($0) }
+    let former: Code? = UnitLintRules.byCode[code]?.rule.splitFrom
+    let isNamed: (String) -> Bool = { Code.isNamed(code, former, by: $0) }
+    return (selected.isEmpty || selected.contains(where: isNamed)) && !ignored.contains(where: isNamed)
   }
+
+  /// A finding with the severity that the project has chosen, or else with the setting that would choose one.
+  public func weighed(_ finding: Diagnostic, of rule: Rule?) -> Diagnostic {
+    weighed(finding, of: rule, hint: nil)
+  }
+
+  func weighed(_ finding: Diagnostic, of rule: Rule?, hint: SettingHint?) -> Diagnostic {
+    var finding: Diagnostic = finding
+    if let chosen = severities[finding.code] {
+      finding.severity = chosen
+    } else if finding.span.flatMap({ pathInProject($0.source) }) != nil,
+      let hint = hint ?? rule.flatMap(SettingHint.init(lowering:))
+    {
+      finding.help = [finding.help, hint.text].compactMap(\.self).joined(separator: "; ")
+    }
+    return finding
+  }
+}
+
+extension Code {
+  /// Whether a code or a family in a setting means a rule. A code also means the rules that were split from it.
+  static func isNamed(_ code: Code, _ former: Code?, by word: String) -> Bool {
+    code.description.hasPrefix(word) || former?.description == word
+  }
+}
+
+extension Diagnostic {
+  public func isNamed(by word: String) -> Bool { Code.isNamed(code, formerCode, by: word) }
 }
 
 /// What is linted: the units of one host, and which of their files findings are wanted for.

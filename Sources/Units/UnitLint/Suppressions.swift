@@ -22,7 +22,7 @@ struct Suppressions {
   private var malformed: [Range<Int>] = []
 
   /// Takes away what comments and settings say to ignore, and adds notes on comments in vain.
-  static func apply(to report: Report, _ context: LintContext) -> Report {
+  static func apply(to findings: [Diagnostic], _ context: LintContext) -> [Diagnostic] {
     var bySource: [SourceID: Suppressions] = [:]
     for unit in context.set.units {
       for fragment in unit.fragments where context.isAsked(fragment) {
@@ -32,15 +32,19 @@ struct Suppressions {
       }
     }
     let byUnit = context.settings.ignoredByUnit
-    if bySource.isEmpty, byUnit.isEmpty { return report }
+    if bySource.isEmpty, byUnit.isEmpty { return findings }
     var kept = Report()
-    for finding in report.diagnostics {
-      if let unit = finding.unit, byUnit[unit]?.contains(finding.code) == true { continue }
+    for finding in findings {
+      if let unit = finding.unit,
+        byUnit[unit]?.contains(where: { finding.isNamed(by: $0.description) }) == true
+      {
+        continue
+      }
       if let source = finding.span?.source, bySource[source]?.takes(finding) == true { continue }
       kept.add(finding)
     }
-    for source in bySource.keys.sorted() { bySource[source]?.addNotes(context.settings, to: &kept) }
-    return kept
+    for source in bySource.keys.sorted() { bySource[source]?.addNotes(context, to: &kept) }
+    return kept.diagnostics
   }
 
   private init(_ source: UnitSource, unit: String) {
@@ -102,14 +106,16 @@ struct Suppressions {
     guard let span = finding.span else { return false }
     var isTaken = false
     for index in items.indices where items[index].range.contains(Int(span.start)) {
-      guard let which = items[index].codes.firstIndex(of: finding.code.description) else { continue }
-      items[index].isUsed[which] = true
-      isTaken = true
+      for (which, code) in items[index].codes.enumerated() where finding.isNamed(by: code) {
+        items[index].isUsed[which] = true
+        isTaken = true
+      }
     }
     return isTaken
   }
 
-  private func addNotes(_ settings: LintSettings, to report: inout Report) {
+  private func addNotes(_ context: LintContext, to report: inout Report) {
+    let settings: LintSettings = context.settings
     for comment in malformed where settings.isReported(MalformedSuppression.rule.code) {
       report.add(
         Diagnostic(
@@ -121,7 +127,9 @@ struct Suppressions {
     for item in items {
       for (code, isUsed) in zip(item.codes, item.isUsed) where !isUsed {
         // A rule that is switched off finds nothing, which is not the comment's fault.
-        guard let parsed = Code(parsing: code), settings.isReported(parsed) else { continue }
+        guard let parsed = Code(parsing: code), settings.isReported(parsed),
+          UnitLintRules.byCode[parsed].map({ context.runs($0.rule) }) ?? true
+        else { continue }
         report.add(
           Diagnostic(
             UnusedSuppression.rule, "unused suppression: \(code) finds nothing here",

@@ -33,19 +33,13 @@ public enum UnitLint {
   ) -> Report {
     let context = LintContext(graph, asked: asked, settings, stock: stock)
     var report = Report()
-    let active = UnitLintRules.rules.filter { settings.isReported($0.rule.code) }
-    let checks = LintChecks(active)
+    let checks = LintChecks(UnitLintRules.rules.filter { $0.rules.contains(where: context.runs) })
     var seen = Set<SourceID>()
     for unit in context.set.units where context.isAsked(unit) && !unit.isMasked {
       checks.run(unit, context, &seen, &report)
     }
     for check in checks.host { check(context, &report) }
-    report = BuildPlaces(context.set, active).certain(report)
-    report = SourceDoubts.applied(to: report, context)
-    if settings.hasFormerSeverities { report = FormerSeverities.applied(to: report) }
-    if settings.refusesIgnoredLines { report = refusingIgnoredLines(report, active) }
-    // Last, because a mistake that is ignored explains nothing.
-    return Consequences.lowered(in: Suppressions.apply(to: report, context), context)
+    return Verdicts.of(report, context)
   }
 
   /// Files and links that systemd does not read as units although their names say that they are meant to be some.
@@ -53,15 +47,5 @@ public enum UnitLint {
     var report = FileNames.unreadFiles(of: set, asked: nil)
     report.merge(LinkRules.danglingLinks(of: set, asked: nil, stock))
     return report
-  }
-
-  private static func refusingIgnoredLines(_ report: Report, _ rules: [UnitRule]) -> Report {
-    let codes = Set(rules.lazy.filter(\.isLineIgnored).map(\.rule.code))
-    var refusing = Report()
-    for var finding in report.diagnostics {
-      if codes.contains(finding.code) { finding.severity = .error }
-      refusing.add(finding)
-    }
-    return refusing
   }
 }

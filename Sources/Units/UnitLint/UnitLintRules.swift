@@ -3,10 +3,17 @@ public import Diagnostics
 /// All rules of the linter. Each family has its folder below Rules, where its list stands.
 public enum UnitLintRules {
   /// Their manuals, each code once, in order of code.
-  public static let all: [Rule] = {
-    var seen = Set<Code>()
-    return rules.map(\.rule).filter { seen.insert($0.code).inserted }.sorted { $0.code < $1.code }
-  }()
+  public static let all: [Rule] = byCode.values.map(\.rule).sorted { $0.code < $1.code }
+
+  /// The errors that `severities: former` keeps as warnings.
+  public static let formerWarnings: [Code] = rules.filter { $0.traits.contains(.wasWarning) }.flatMap(\.rules)
+    .filter { $0.severity == .error }.map(\.code).sorted()
+
+  /// Each rule with the check that reports it.
+  static let byCode: [Code: (rule: Rule, entry: UnitRule)] = Dictionary(
+    rules.map { ($0.rule.code, ($0.rule, $0)) }
+      + rules.flatMap { entry in entry.splits.map { ($0.code, ($0, entry)) } }
+  ) { first, _ in first }
 
   static let rules: [UnitRule] =
     syntax + graph + install + commands + lifeCycle + variables + security + templates + dropIns

@@ -16,9 +16,6 @@ extension UnitCase {
   /// What others ask of the unit.
   var dependants: [DependencyEdge] { node.map { context.index.dependants(on: $0) } ?? [] }
 
-  /// Whether other packages may start the unit by a name that enabling it makes.
-  var hasPublicAlias: Bool { context.isOpen && unit.has(.alias) }
-
   /// Whether a device wants the unit, by a rule of udev.
   var isWantedByDevice: Bool { context.settings.files.startedByDevices.contains(unit.name.description) }
 
@@ -76,10 +73,10 @@ extension String {
 extension SettingCase {
   /// A finding at a word of a list of units.
   func atWord(
-    _ text: String, _ rule: Rule, _ message: String, help: String? = nil, severity: Severity? = nil,
+    _ text: String, _ rule: Rule, _ message: String, help: String? = nil,
     fix: Fix? = nil
   ) -> Diagnostic {
     let word = UnitWords.split(setting.value, .names).words.first { $0.text == text }
-    return atValue(rule, message, word?.range, help: help, severity: severity, fix: fix)
+    return atValue(rule, message, word?.range, help: help, fix: fix)
   }
 }

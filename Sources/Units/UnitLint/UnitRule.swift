@@ -25,8 +25,9 @@ struct UnitRule: Sendable {
   }
 
   let rule: Rule
-  /// Whether systemd ignores the line that the rule finds, and starts the unit without it.
-  let isLineIgnored: Bool
+  /// Rules of another severity that the same check reports.
+  let splits: [Rule]
+  let traits: [Trait]
   let check: Check
   /// Texts like those of the manual that look alike and are right: the tests hold that the rule
   /// stays silent.
@@ -38,12 +39,13 @@ struct UnitRule: Sendable {
   private let makeFires: @Sendable () -> [String]
 
   init(
-    _ rule: Rule, isLineIgnored: Bool = false,
+    _ rule: Rule, splits: [Rule] = [], traits: [Trait] = [],
     nearMisses: @autoclosure @escaping @Sendable () -> [String] = [],
     fires: @autoclosure @escaping @Sendable () -> [String] = [], _ check: Check
   ) {
     self.rule = rule
-    self.isLineIgnored = isLineIgnored
+    self.splits = splits
+    self.traits = traits
     makeNearMisses = nearMisses
     makeFires = fires
     self.check = check
@@ -57,6 +59,7 @@ final class LintContext: Sendable {
   let graph: UnitGraph
   let stock: StockKnowledge
   let settings: LintSettings
+  let placeholders: Placeholders
   let asked: Set<SourceID>?
   /// Answers about the graph.
   let index: GraphIndex
@@ -83,6 +86,7 @@ final class LintContext: Sendable {
     self.stock = stock
     self.settings = settings
     self.asked = asked
+    placeholders = Placeholders(settings, graph.set)
     index = GraphIndex(graph)
     let version = settings.systemdVersion
     isNewer = DirectiveCatalogue.standard.directives.map { $0.since > version }
@@ -116,6 +120,9 @@ final class LintContext: Sendable {
 
   /// Whether packages that nobody read may be installed as well. Only what holds whatever they bring is said then.
   var isOpen: Bool { stock.isOpen }
+
+  /// Whether a rule is switched on, and has what it needs.
+  func runs(_ rule: Rule) -> Bool { settings.isReported(rule.code) && !(rule.needs == .root && isOpen) }
 
   /// Whether a user's manager starts the units.
   var isUser: Bool { stock.manager == .user }
@@ -171,11 +178,11 @@ final class UnitCase: Sendable {
   /// A finding at a setting of the unit.
   func finding(
     _ rule: Rule, _ message: String, at setting: Int? = nil, related: [Label] = [], help: String? = nil,
-    severity: Severity? = nil, fix: Fix? = nil
+    fix: Fix? = nil
   ) -> Diagnostic {
     Diagnostic(
       rule, message, at: setting.flatMap { unit.span(of: $0) } ?? unit.span, related: related, help: help,
-      severity: severity, fix: fix, unit: unit.name.description)
+      fix: fix, unit: unit.name.description)
   }
 
   /// Adds a line behind a setting, in the same file.
@@ -214,26 +221,25 @@ struct SettingCase: Sendable {
 
   /// A finding at the setting's name.
   func atName(
-    _ rule: Rule, _ message: String, help: String? = nil, severity: Severity? = nil, fix: Fix? = nil
+    _ rule: Rule, _ message: String, help: String? = nil, fix: Fix? = nil
   ) -> Diagnostic {
-    finding(rule, message, at: fragment.nameSpan(setting), help: help, severity: severity, fix: fix)
+    finding(rule, message, at: fragment.nameSpan(setting), help: help, fix: fix)
   }
 
   /// A finding at the setting's value, or at a range of offsets in it.
   func atValue(
     _ rule: Rule, _ message: String, _ range: Range<Int>? = nil, help: String? = nil,
-    severity: Severity? = nil,
     fix: Fix? = nil
   ) -> Diagnostic {
     let span = range.map { fragment.span(setting, $0) } ?? fragment.valueSpan(setting)
-    return finding(rule, message, at: span, help: help, severity: severity, fix: fix)
+    return finding(rule, message, at: span, help: help, fix: fix)
   }
 
   private func finding(
-    _ rule: Rule, _ message: String, at span: Span?, help: String?, severity: Severity? = nil, fix: Fix?
+    _ rule: Rule, _ message: String, at span: Span?, help: String?, fix: Fix?
   ) -> Diagnostic {
     Diagnostic(
-      rule, message, at: span ?? unit.span, help: help, severity: severity, fix: fix,
+      rule, message, at: span ?? unit.span, help: help, fix: fix,
       unit: unit.name.description)
   }
 
@@ -259,11 +265,11 @@ struct FileCase: Sendable {
 
   /// A finding at a range of bytes.
   func finding(
-    _ rule: Rule, _ message: String, at range: Range<Int>, help: String? = nil, severity: Severity? = nil,
+    _ rule: Rule, _ message: String, at range: Range<Int>, help: String? = nil,
     fix: Fix? = nil
   ) -> Diagnostic {
     Diagnostic(
-      rule, message, at: source.span(range), help: help, severity: severity, fix: fix,
+      rule, message, at: source.span(range), help: help, fix: fix,
       unit: unit.name.description)
   }
 }

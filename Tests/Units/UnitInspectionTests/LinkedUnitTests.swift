@@ -106,7 +106,7 @@ import UnitGraphs
     ]
     #expect(
       try findings(files, "u").sorted() == [
-        "IN001 ", "IN001 ", "IN001 b.service", "IN001 c.service", "IN002 a.target",
+        "IN001 ", "IN001 ", "IN001 b.service", "IN001 c.service",
       ])
   }
 

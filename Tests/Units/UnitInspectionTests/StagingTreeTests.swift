@@ -14,7 +14,7 @@ import Testing
     try UnitTree.with(files.merging(isWhole ? ["etc/passwd": "root:x:0:0::/:/bin/sh\n"] : [:]) { $1 }) {
       tree in
       var places = UnitPlaces(profiles: "")
-      places.root = tree.folder
+      (places.root, places.isPackage) = (tree.folder, !isWhole)
       return try LintRequest(places).answer().report.sorted.filter { $0.severity > .note }.map(
         \.code.description)
     }
@@ -59,10 +59,10 @@ import Testing
     #expect(try codes([Self.unit: text, "usr/bin/clusterd": ""]) == expected)
   }
 
-  @Test func `a package need not enable all its units`() throws {
+  @Test func `units that conflict and start at boot are found in both`() throws {
     let text = Self.service + Self.install
     let files = [Self.unit: "[Unit]\nConflicts=b.service\n" + text, "usr/lib/systemd/system/b.service": text]
-    #expect(try codes(files) == [])
+    #expect(try codes(files) == ["GR031"])
     #expect(try codes(files, isWhole: true) == ["GR031"])
   }
 
@@ -71,12 +71,6 @@ import Testing
     #expect(try codes([Self.unit: text, "etc/default/a": "#ADDRESS=\n"]) == [])
     #expect(try codes([Self.unit: text, "etc/default/a": "#ADDRESS=\n"], isWhole: true) == ["EN002"])
     #expect(try codes([Self.unit: text, "etc/default/a": "ADRESS=a\n"]) == ["EN002"])
-  }
-
-  @Test(arguments: [("start", ["EX032"]), ("systemd-start", [])])
-  func `an init script may have an action for systemd`(action: String, expected: [String]) throws {
-    #expect(
-      try codes([Self.unit: "[Service]\nExecStart=/etc/init.d/a \(action)\n" + Self.install]) == expected)
   }
 
   @Test(arguments: [("b.service", ["GR020"]), ("b.timer", [])])

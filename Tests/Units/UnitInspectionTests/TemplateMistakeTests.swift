@@ -26,8 +26,8 @@ import Testing
 
   @Test(
     arguments: [
-      ("--a\n  --b={{ b }}", ["SY001 warning"]), ("--a\n{% if b %}\n  --b=1\n{% endif %}", ["SY001 warning"]),
-      ("--a\n{% for b in all %}\n  -v {{ b }} \\\n{% endfor %}\n  image", ["SY011 warning"]),
+      ("--a\n  --b={{ b }}", ["SY001 error"]), ("--a\n{% if b %}\n  --b=1\n{% endif %}", ["SY001 error"]),
+      ("--a\n{% for b in all %}\n  -v {{ b }} \\\n{% endfor %}\n  image", ["SY011 error"]),
       ("--a\n{%- if b %}\n  --b=1\n{% endif %}", []),
       ("\\\n{% if b %}\n  --b=1\n{% else %}\n  --c=1 \\\n  --d\n{% endif %}", []),
       ("--a {% if b %}\\{% endif %}\n{% if b %}\n  -b\n{% endif %}", []),
@@ -41,7 +41,7 @@ import Testing
 
   @Test(
     arguments: [
-      ("\"{{ a }}", ["SY012 warning"]), ("{{ a | default(\"'\") }}", []),
+      ("\"{{ a }}", ["SY012 error"]), ("{{ a | default(\"'\") }}", []),
       ("{% if a %}'a{% else %}'b{% endif %}'", []), ("\"{{\n a }}\"", []),
       ("${a == \"\" ? \"\" : \"--a=${a}\"} --b=\"$${B}\"", []),
       ("-c 'date +%s > {{ file }}'", ["SY019 warning"]), ("-c 'echo {{ \"%s\" % a }}'", []),
@@ -52,7 +52,7 @@ import Testing
 
   @Test(
     arguments: [
-      ("[unit]\nDescription=A", ["SY005 error"]), ("Description={{ a }}\nAfter=b.service", ["SY010 warning"]),
+      ("[unit]\nDescription=A", ["SY005 error"]), ("Description={{ a }}\nAfter=b.service", ["SY010 error"]),
       ("{{ header }}\nDescription=A", []),
     ] as [(String, [String])])
   func `a template with a wrong first header is still a unit`(start: String, found: [String]) throws {

@@ -53,14 +53,14 @@ import UnitGraphs
   }
 
   /// Codes of what the linter finds in the row's line.
-  private func findings(_ value: (Row) -> String) -> [String: Set<String>] {
+  private func findings(from least: Severity = .note, _ value: (Row) -> String) -> [String: Set<String>] {
     let texts = Self.rows.map { $0.text(value($0)) }
     let entries = zip(Self.rows, texts).enumerated().map { index, row in
       UnitFolderEntry(
         path: row.0.unit, content: .file(Array(row.1.utf8)), source: SourceID(index: UInt32(index)))
     }
     var found: [String: Set<String>] = [:]
-    for finding in UnitLint.run(LintTarget(entries)).diagnostics {
+    for finding in UnitLint.run(LintTarget(entries)).diagnostics where finding.severity >= least {
       guard let span = finding.span else { continue }
       let index = Int(span.source.index)
       let start = Self.rows[index].section.rawValue.utf8.count + 3
@@ -73,7 +73,7 @@ import UnitGraphs
 
   /// Rules about values: of a right one they have nothing to say.
   private static let valueRules: Set<String> = [
-    "SY013", "SY014", "SY015", "SY018", "SY034", "SY001", "SY003", "SY021",
+    "SY013", "SY014", "SY015", "SY018", "SY034", "SY001", "SY003", "SY021", "SY040", "SY041", "SY044",
   ]
 
   @Test func `a right value is taken by both`() throws {
@@ -100,6 +100,18 @@ import UnitGraphs
     }
   }
 
+  @Test(arguments: WrongValues.others)
+  func `no line that systemd drops passes in silence`(value: String) throws {
+    let told = try complaints { _ in value }
+    let found = findings(from: .warning) { _ in value }
+    #expect(told.count > 400)
+    let advice = ["deprecated", "has been removed", "compile time", "Accepting", "instead", "obsolete"]
+    let silent = Self.rows.filter { row in
+      found[row.unit] == nil && told[row.unit, default: []].contains { !advice.contains(where: $0.contains) }
+    }
+    #expect(silent.map { "[\($0.section.rawValue)] \($0.directive.name): \(told[$0.unit] ?? [])" } == [])
+  }
+
   @Test func `what never is a value is told by both`() throws {
     let told = try complaints { _ in WrongValues.never }
     let found = findings { _ in WrongValues.never }
@@ -109,9 +121,7 @@ import UnitGraphs
       let (theirs, ours) = (told[row.unit] ?? [], found[row.unit] ?? [])
       if WrongValues.elsewhere.contains(name) { continue }
       if !theirs.isEmpty {
-        #expect(
-          !ours.isEmpty || WrongValues.leftToSystemd.contains(name),
-          "[\(row.section.rawValue)] \(name): systemd says \(theirs), we \(ours)")
+        #expect(!ours.isEmpty, "[\(row.section.rawValue)] \(name): systemd says \(theirs), we \(ours)")
       } else if !ours.isEmpty {
         #expect(WrongValues.toldByUs.contains(name), "[\(row.section.rawValue)] \(name): only we say \(ours)")
       }

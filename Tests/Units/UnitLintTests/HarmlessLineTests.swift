@@ -8,14 +8,18 @@ import UnitGraphs
 @Suite struct HarmlessLineTests {
   private static let install = "\n[Install]\nWantedBy=multi-user.target\n"
 
-  /// Errors and warnings, by default for a directory of sources.
+  /// Errors and warnings, by default among units of other packages.
   private func codes(
-    _ text: String, _ stock: StockKnowledge = .standard.forDirectory(.sources), isTemplate: Bool = false
+    _ text: String, _ stock: StockKnowledge = .standard.amongOthers, isTemplate: Bool = false,
+    placeholders: [String] = []
   ) -> [String] {
     let entries = LintHarness.entries(text).map {
-      UnitFolderEntry(path: $0.path, content: $0.content, source: $0.source, isTemplate: isTemplate)
+      UnitFolderEntry(
+        path: $0.path, content: $0.content, source: $0.source, isTemplate: isTemplate, isBuilt: isTemplate)
     }
-    return UnitLint.run(LintTarget(entries), stock: stock).sorted
+    var settings = LintSettings()
+    (settings.isInstalled, settings.placeholders) = (!stock.isOpen, placeholders)
+    return UnitLint.run(LintTarget(entries), settings, stock: stock).sorted
       .filter { $0.severity > .note }.map { "\($0.code) \($0.severity.rawValue)" }
   }
 
@@ -25,24 +29,20 @@ import UnitGraphs
 
   @Test(
     arguments: [
-      ("LimitDATA=unlimited", []), ("TimeoutStopSec=default", []),
-      ("LimitNOFILE=unlimited", ["SY013 warning"]),
-      ("StartLimitIntervalSec=10s", []), ("TimeoutSec=%v", []),
-      ("Environment=DIRS=/a:$DIRS", []), ("Environment=PATH=/a:$PATH", ["EN005 warning"]),
-      ("RuntimeDirectory=a # for the socket, see below", ["SY006 warning"]),
-      ("Capabilities=CAP_IPC_LOCK+ep\nAmbientCapabilities=CAP_IPC_LOCK", []),
-      ("Capabilities=CAP_IPC_LOCK+ep", ["SY001 warning"]),
-      ("User=a\nNoNewPrivileges=yes\nCapabilityBoundingSet=CAP_SET_UID", []),
-      ("User=a\nCapabilityBoundingSet=CAP_SET_UID", ["SY014 warning"]),
-      ("NoNewPrivileges=yes\nCapabilityBoundingSet=CAP_SET_UID", ["SY014 warning"]),
-      ("Restart=always\nRestartSec=10\nStartLimitIntervalSec=0", []),
-      ("Restart=always\nRestartSec=10\nStartLimitIntervalSec=300", ["SY004 warning"]),
-      ("Restart=always\nStartLimitIntervalSec=0", ["SY004 warning"]),
-      ("RestartSec=10\nStartLimitIntervalSec=0", ["SY004 warning"]),
-      ("StartLimitBurst=0\nStartLimitIntervalSec=0", []),
-      ("LimitNOFILE=9\nLimitNOFILESoft=9", []), ("LimitNOFILE=9\nLimitNOFILESoft=5", ["SY001 warning"]),
+      ("LimitDATA=unlimited", ["SY013 error"]), ("TimeoutStopSec=default", ["SY013 error"]),
+      ("StartLimitIntervalSec=10s", ["SY004 error"]), ("StartLimitBurst=3", []),
+      ("TimeoutSec=%v", ["SY013 error"]),
+      ("RuntimeDirectory=a # for the socket, see below", ["SY039 warning"]),
+      ("Capabilities=CAP_IPC_LOCK+ep\nAmbientCapabilities=CAP_IPC_LOCK", ["SY001 error"]),
+      ("LimitNOFILE=9\nLimitNOFILESoft=9", ["SY001 error"]), ("[Unit]\nNice=0", ["SY003 error"]),
+      (".include /lib/systemd/system/b.service", ["SY011 error"]), ("EOF", ["SY011 error"]),
+      ("PrivateTmp=\"no\"", ["SY013 error"]), ("Restart=once", ["SY013 error"]),
+      ("PrivateDevices=no # for the TPM", ["SY006 error"]),
+      ("User=a\nNoNewPrivileges=yes\nCapabilityBoundingSet=CAP_SET_UID", ["SY044 warning"]),
     ] as [(String, [String])])
-  func `an ignored line is a note if the unit does the same without it`(lines: String, found: [String]) {
+  func `an ignored line is a finding even if the unit does the same without it`(
+    lines: String, found: [String]
+  ) {
     #expect(codes(service(lines)) == found)
   }
 
@@ -83,27 +83,14 @@ import UnitGraphs
     )
   }
 
-  @Test(arguments: [("a", []), ("b", ["SY013 warning"])])
-  func `a timer starts the service of its own name anyway`(name: String, found: [String]) {
+  @Test(arguments: [("a.service", []), ("a", ["SY013 error"])])
+  func `a timer names its unit with the suffix`(name: String, found: [String]) {
     let timer = "# a.timer\n[Timer]\nOnCalendar=daily\nUnit=\(name)" + Self.install
     #expect(codes(timer + "# a.service\n[Service]\nExecStart=/bin/a\n") == found)
   }
 
-  @Test(arguments: [("a_socket", false), ("a", true)])
-  func `a source that calls itself a socket is installed as one`(name: String, isWrong: Bool) {
-    let text = "# \(name).service\n[Socket]\nListenStream=80\n[Install]\nWantedBy=sockets.target\n"
-    #expect(codes(text).isEmpty != isWrong)
-    #expect(codes(text, .standard.amongOthers).contains("SY002 error"))
-  }
-
-  @Test(arguments: [("a.override", []), ("a", ["SE017 warning"])])
-  func `a drop-in adds to the lists of its unit`(name: String, found: [String]) {
-    let lines = "User=a\nAmbientCapabilities=CAP_NET_RAW CAP_CHOWN\nCapabilityBoundingSet=CAP_CHOWN"
-    #expect(codes("# \(name).service\n" + service(lines)) == found)
-  }
-
   @Test(arguments: [
-    ("Type=dbus", "EX013 error"), ("ExecStart=\nExecStart=/usr/bin/docker run -d app", "EX010 error"),
+    ("Type=dbus", "EX013 error"), ("ExecStart=\nExecStart=/usr/bin/docker run -d app", "EX010 warning"),
     ("ExecStart=\nExecStart=/bin/a ; /bin/b", "EX020 error"), ("ExecStop=/bin/a ${HOME}", "EN013 warning"),
     ("Type=notify\nRestrictAddressFamilies=AF_INET", "SE019 warning"),
   ])
@@ -123,10 +110,6 @@ import UnitGraphs
   {
     let lines = "ExecStartPre=/sbin/modprobe tun\nProtectKernelModules=yes\nPermissionsStartOnly=" + value
     #expect(codes(service(lines)) == found)
-  }
-
-  @Test func `a file that resets a command completes another`() {
-    #expect(codes("[Service]\nExecStartPre=" + Self.install) == [])
   }
 
   @Test(arguments: [
@@ -150,7 +133,7 @@ import UnitGraphs
       ("ExecStartPre=/bin/a --token {{ token_file }}", []),
       ("ExecStartPre=/usr/bin/docker run -e A_TOKEN={{ a }} -e B_TOKEN={{ b }} c", ["SE001 warning"]),
       ("ExecStartPre=/usr/bin/docker run -d -e TOKEN={{ a }} c", []),
-      ("ExecStartPre=/bin/rm -f @dir@/*.pid", ["EX021 warning"]), ("ExecStartPre=/bin/rm @dir@/*.pid", []),
+      ("ExecStartPre=/bin/rm -f @dir@/*.pid", ["EX021 warning"]),
       ("Environment=DB=postgres://{{ user }}:{{ pass }}@db/a", ["SE002 warning"]),
       ("Environment=DB=postgres://{{ a | default('b:c') }}@db/a", []),
       ("Environment=PASSWORD={{ password_hash }}", []),
@@ -161,51 +144,25 @@ import UnitGraphs
 
   @Test(
     arguments: [
-      ("Environment=PASSWORD=admin", "SE003"), ("ExecStartPre=/bin/a --password admin", "SE001"),
-      ("MemoryLimit=1G", "SY020"), ("Environment=PATH=/usr/bin:~/bin", "EN005"),
-      ("ExecStop=/bin/b 1 # red", "SY006"), ("UMask=0000", "SE014"),
-      (".include /lib/systemd/system/b.service", "SY011"), ("EOF", "SY011"), ("```", "SY011"),
-      ("Environment=API_KEY=REDACTED", "SE003"), ("Environment=URL=db://app:***@db/app", "SE002"),
-      ("ExecStartPre=/bin/rm -rf /run/a.lock || true", "EX005"), ("PrivateTmp=\"no\"", "SY013"),
-    ])
-  func `a line that may be harmless in sources is a warning once installed`(line: String, code: String) {
-    #expect(codes(service(line)) == [])
-    #expect(codes(service(line), .standard.amongOthers) == [code + " warning"])
-  }
-
-  @Test(
-    arguments: [
-      ("one\ntwo\n\n# a\nthree", ["SY011 warning"]), ("Environment=PATH=/opt/bin:/usr/bin:$PATH", []),
-      ("Restart=once", []), ("Restart=sometimes", ["SY013 warning"]), ("LimitCPU=25%", ["SY013 warning"]),
-      ("SystemCallFilter=~@clock ~@debug ~@mount", ["SY014 warning"]),
-      ("Type=oneshot\nWatchdogSec=30", ["LC013 warning"]),
+      ("one\ntwo\n\n# a\nthree", ["SY011 error"]), ("Environment=PATH=/opt/bin:$PATH", ["EN005 warning"]),
+      ("LimitCPU=25%", ["SY013 error"]), ("SystemCallFilter=~@clock ~@debug ~@mount", ["SY014 error"]),
+      ("Type=oneshot\nWatchdogSec=30", ["LC030 warning"]),
       ("Type=oneshot\nWatchdogSec=30\nTimeoutSec=60", []),
       ("ExecStartPre=/usr/bin/autossh -i ~/.ssh/key a", []), ("ExecStartPre=/bin/cat ~/a", ["EX005 warning"]),
-      ("ExecStartPre=/bin/mkdir -p /run/a || true", ["EX005 warning"]),
-      ("PrivateDevices=no # for the TPM", []),
-      ("PrivateDevices=yes\nPrivateDevices=no # for the TPM", ["SY006 warning"]),
-      ("DynamicUser=yes\nPrivateTmp=no # shared", ["SY006 warning"]),
-      ("User=root # for port 80", ["SY006 warning"]), ("---\n  --port 80", ["SY011 warning"]),
-      ("Restart=always # NEVER less than <5> times", ["SY006 warning"]),
-      ("TimeoutSec=5 ; at most", ["SY006 warning"]),
-      ("ExecStop=/usr/bin/docker run -e A_TOKEN=admin -e B_TOKEN=${B} -e C_TOKEN=${C} a", ["SE001 warning"]),
-      ("Environment=\u{2019}OPTS=-a -b\u{2019}", ["SY029 warning"]),
-      ("Environment=A-B=1 # why", ["EN004 warning", "SY006 warning"]),
-      ("Restart=sometimes\nNice=5 # why", ["SY013 warning", "SY006 warning"]),
-      ("[Unit]\nNice=0", []), ("[Unit]\nNice=5", ["SY003 warning"]),
+      ("ExecStartPre=/bin/rm -rf /run/a.lock || true", ["EX005 warning"]),
+      ("User=root # for port 80", ["SY039 warning"]),
+      ("Restart=always # NEVER less than <5> times", ["SY006 error"]),
+      ("TimeoutSec=5 ; at most", ["SY006 error"]),
+      ("ExecStop=/usr/bin/docker run -e A_TOKEN=admin -e B_TOKEN=${B} a\nEnvironment=B=1", ["SE001 warning"]),
+      ("Restart=sometimes\nNice=5 # why", ["SY013 error", "SY006 error"]),
     ] as [(String, [String])])
-  func `a mistake is one warning, if it changes what the unit does`(lines: String, found: [String]) {
+  func `a mistake is one finding`(lines: String, found: [String]) {
     #expect(codes(service(lines)) == found)
   }
 
-  @Test(arguments: [("", ["EX031 warning"]), ("User=%i", [])])
+  @Test(arguments: [("", ["EX067 warning"]), ("User=%i", [])])
   func `killall in a template hits the other instances of its user`(line: String, found: [String]) {
     #expect(codes("# a@.service\n" + service("ExecStopPost=/usr/bin/killall a\n" + line)) == found)
-  }
-
-  @Test(arguments: [("", ["IN006 warning"]), ("# a.timer\n[Timer]\nOnCalendar=daily\n", [])])
-  func `a timer's service needs no valid WantedBy`(timer: String, found: [String]) {
-    #expect(codes("# a.service\n" + service("Type=oneshot") + timer, .user.forDirectory(.sources)) == found)
   }
 
   @Test(arguments: [("ExecStop=/bin/b", []), ("", ["IN014 warning"])])
@@ -221,13 +178,8 @@ import UnitGraphs
     let session = "# session.target\n[Unit]\nBindsTo=graphical-session.target\n" + install
     let job = "# a.service\n[Service]\nExecStart=/bin/a\n"
     #expect(
-      codes(timer + "WantedBy=graphical-session.target\n" + job + session, .user.forDirectory(.sources))
+      codes(timer + "WantedBy=graphical-session.target\n" + job + session, .user.amongOthers)
         == found)
-  }
-
-  @Test(arguments: [("[Service]\nUser=a" + install, ["EX008 warning"]), (install + "[Service]\nUser=a", [])])
-  func `a script may append the command to a file that ends with its section`(text: String, found: [String]) {
-    #expect(codes(text) == found)
   }
 
   @Test(arguments: [("", []), ("DefaultInstance=all\n", ["GR002 error"])])
@@ -244,31 +196,17 @@ import UnitGraphs
     #expect(codes(text, .standard.amongOthers) == found)
   }
 
-  @Test(arguments: [(true, []), (false, ["GR010 error"])])
-  func `a template may be installed with other separators in its name`(isTemplate: Bool, found: [String]) {
-    let text =
-      "# a.service\n" + service(unit: "Requires=web_cron.service") + "# web.cron.service\n" + service()
-    #expect(codes(text, isTemplate: isTemplate) == found)
-  }
-
   @Test(
-    arguments: ["After=network.target@more@", "Wants=a@suffix@ b.service", "Requires=a-@kind@.service@x@"],
-    [true, false])
-  func `a build may fill in a place that follows a name`(line: String, isTemplate: Bool) {
-    #expect(codes(service(unit: line), isTemplate: isTemplate) == [])
-  }
-
-  @Test(arguments: [("worker", []), ("web", ["GR011 warning"])])
-  func `a unit loses nothing by misspelling its own name`(name: String, found: [String]) {
-    let text = "# \(name).service\n" + service(unit: "Wants=wroker.service")
-    #expect(codes(name == "worker" ? text : text + "# worker.service\n" + service()) == found)
+    arguments: ["After=network.target@more@", "Wants=a@suffix@ b.service", "Requires=a-@kind@.service@x@"])
+  func `a build may fill in a place that follows a name`(line: String) {
+    #expect(codes(service(unit: line), isTemplate: true) == [])
   }
 
   @Test(arguments: ["#more#", "((more))", "[more]", "^more^", "::more::"])
-  func `a template may have marks of its own`(place: String) {
+  func `a project may have marks of its own`(place: String) {
     let text = service(unit: "After=network.target" + place)
-    #expect(codes(text, isTemplate: true) == [])
-    #expect(codes(text, .standard.amongOthers) == ["GR013 error"])
+    #expect(codes(text, placeholders: [place]) == [])
+    #expect(codes(text) == ["GR013 error"])
   }
 
   @Test(arguments: ["__PREFIX__/web", "DIR_PLACEHOLDER", "<DATA_DIR>/web"])
@@ -302,7 +240,7 @@ import UnitGraphs
       ("LC012", "a.service", "[Service]\nType=%\nExecStart=/a\nKillMode=none", "oneshot", "exec"),
       ("SE039", "a.socket", "[Socket]\nListenStream=/tmp/a\n[Install]\nWantedBy=%.target", "sockets", "app"),
     ])
-  func `a warning is a note where the unit shows that no harm is done`(
+  func `there is no warning where the unit shows that no harm is done`(
     code: String, name: String, text: String, harmless: String, harmful: String
   ) {
     for word in [harmless, harmful] {
@@ -311,7 +249,7 @@ import UnitGraphs
     }
   }
 
-  @Test(arguments: [("", ["EX007 warning"]), ("ExecStop=/bin/web-dns stop\n", [])] as [(String, [String])])
+  @Test(arguments: [("", ["EX064 warning"]), ("ExecStop=/bin/web-dns stop\n", [])] as [(String, [String])])
   func `a drop-in may add a pair of steps`(stop: String, found: [String]) {
     #expect(codes("# web.service.d/a.conf\n[Service]\nExecStart=/bin/web-dns start\n" + stop) == found)
   }
@@ -321,54 +259,29 @@ import UnitGraphs
     #expect(codes(service().replacing("multi-user", with: target)) == found)
   }
 
-  @Test func `a cycle that needs a timer and its service enabled is no error in a project`() {
-    let timer =
-      "# a.timer\n[Unit]\nAfter=multi-user.target\n[Timer]\nOnBootSec=1min\n[Install]\nWantedBy=timers.target\n"
-    let both = timer + "# a.service\n" + service()
-    #expect(codes(both) == [])
-    #expect(codes(both, .standard).contains("GR004 error"))
-    #expect(codes(both + "Also=a.timer\n") == ["GR004 error"])
-    #expect(codes(timer + "# a.service\n" + service(unit: "Wants=a.timer")) == ["GR004 error"])
+  @Test(arguments: [
+    ("k3s --token K10a::b", ["SE001 warning"]), ("k3s --token ${A}", []),
+    ("a --token ${A}", ["SE001 warning"]),
+  ])
+  func `a program that overwrites its arguments hides only what the unit does not show`(
+    command: String, found: [String]
+  ) {
+    #expect(codes(service("EnvironmentFile=/etc/a\nExecStartPre=/bin/" + command)) == found)
   }
 
   @Test func `a target may stand for one run of a service`() {
     let text =
       "# a.service\n[Service]\nType=oneshot\nExecStart=/bin/a\n# a.target\n[Unit]\nBindsTo=a.service\nAfter=a.service"
     #expect(codes(text) == [])
-    #expect(codes(text + Self.install) == ["GR032 error"])
+    #expect(codes(text + Self.install) == ["GR032 warning"])
   }
 
-  @Test func `a value with a comment is a warning of its own if SY006 is off`() {
+  @Test func `a value with a comment is a finding of its own if SY006 is off`() {
     var settings = LintSettings()
     settings.ignored = ["SY006"]
     let found = UnitLint.run(
       LintTarget(LintHarness.entries(service("Restart=always # keep it up"))), settings,
-      stock: .standard.forDirectory(.sources))
+      stock: .standard.amongOthers)
     #expect(found.sorted.filter { $0.severity > .note }.map(\.code) == [Code("SY013")])
-  }
-
-  @Test(arguments: [
-    ("k3s --token K10a::b", "warning", "with `systemctl show`"),
-    ("k3s --token ${A}", "note", "in the process list"),
-    ("mysqldump --password=${A}", "warning", "in the process list"),
-    ("a --token ${A}", "warning", "in the process list"),
-  ])
-  func `a program that overwrites its arguments hides only what the unit does not show`(
-    command: String, severity: String, place: String
-  ) throws {
-    let found = UnitLint.run(LintTarget(LintHarness.entries(service("ExecStartPre=/bin/" + command))))
-    let finding = try #require(found.sorted.first { $0.code == Code("SE001") })
-    #expect(finding.severity.rawValue == severity)
-    #expect(finding.message.hasSuffix(place))
-  }
-
-  @Test(arguments: [("/home/__USER__/b", "warning"), ("/bin/b", "error")])
-  func `a script that edits start commands may choose one`(program: String, severity: String) {
-    #expect(codes(service("ExecStart=" + program)) == ["EX006 " + severity])
-  }
-
-  @Test func `an installed unit has a warning for the comment and one for the value`() {
-    #expect(
-      codes(service("Restart=always # why"), .standard.amongOthers) == ["SY013 warning", "SY006 warning"])
   }
 }

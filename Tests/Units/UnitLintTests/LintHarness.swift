@@ -105,6 +105,7 @@ enum LintHarness {
   /// The same, with what a rule must be asked for.
   static func settings(for code: Code) -> LintSettings {
     var settings = settings
+    settings.isVersionGiven = ["SY021", "SY034"].contains(code.description)
     settings.reportsHardening = code.description == "SE013"
     return settings
   }

@@ -7,15 +7,12 @@ import UnitGraphs
 
 /// The manuals of rules about single files against the reader of systemd itself.
 @Suite struct ManualOracleTests {
-  /// The rules whose example `systemd-analyze verify` of systemd 252 complains of.
+  /// Besides the errors of the family SY, the rules whose example `systemd-analyze verify` of systemd 252 complains of.
   private static let told: Set<String> = [
-    "SY001", "SY002", "SY003", "SY004", "SY005", "SY006", "SY007", "SY009", "SY010", "SY011", "SY012",
-    "SY013",
-    "SY015", "SY017", "SY018", "SY020", "SY021", "SY022", "SY023", "SY024", "SY025", "SY027", "SY034",
-    "SY035", "SY089",
+    "SY007", "SY020", "SY024", "SY037", "SY038", "SY040", "SY041", "SY035",
     "EX004", "EX006", "EX007", "EX008", "EX013", "EX020", "EX022", "EX023", "EX024", "EX025", "EX026",
     "EX047",
-    "EN003", "EN004", "EN014", "SE008",
+    "EX060", "EN003", "EN004", "EN014", "SE008",
   ]
 
   /// What a manual shows as wrong systemd calls wrong, where it can see it; of what it shows as right
@@ -23,8 +20,11 @@ import UnitGraphs
   @Test func `systemd agrees with the manuals`() throws {
     for rule in UnitLintRules.all where ["SY", "EX", "EN", "SE"].contains(rule.code.family) {
       let code = rule.code.description
-      let complaints = rule.example.contains("…") ? [] : try Self.verify(rule.example)
-      #expect(complaints.isEmpty != Self.told.contains(code), "\(code): \(complaints)")
+      // What is too long to print stands in full among the texts that fire.
+      let whole = UnitLintRules.byCode[rule.code]?.entry.fires.first ?? ""
+      let complaints = try Self.verify(rule.example.contains("…") ? whole : rule.example)
+      let isRejected = rule.code.family == "SY" && rule.severity == .error || Self.told.contains(code)
+      #expect(complaints.isEmpty != isRejected, "\(code): \(complaints)")
       #expect(try Self.verify(rule.instead) == [], "\(code)")
     }
   }
@@ -42,6 +42,7 @@ import UnitGraphs
       try HostFile.write(bytes, to: path, mode: 0o644)
       if !entry.path.contains("/") { units.append(path) }
     }
+    guard !units.isEmpty else { return [] }
     let result = try HostProgram.run(
       ["env", "SYSTEMD_UNIT_PATH=", "systemd-analyze", "verify", "--man=no", "--recursive-errors=no"] + units,
       directory: "/")
@@ -59,6 +60,18 @@ import UnitGraphs
 /// Values against systemd's reader: what it leaves out with a warning, SY013 finds, and nothing else.
 @Suite struct ValueOracleTests {
   private static let values: [(section: String, name: String, values: [String])] = [
+    ("Service", "SuccessExitStatus", ["0,143", "SIGTREM", "0 143", "SIGTERM", "TEMPFAIL", "256", "0x10"]),
+    ("Service", "IPAddressDeny", ["all", "any", "10.0.0.0/33", "::/0 localhost", "fe80::1/64"]),
+    (
+      "Service", "IPAddressAllow",
+      ["10.0.0.0/8,192.168.0.0/16", "10.0.0.0/8 192.168.0.0/16", "10.1", "::ffff:1.2.3.4"]
+    ),
+    ("Service", "Delegate", ["cpu,memory", "cpu memory", "yes"]),
+    ("Service", "BusName", ["web", "org.web", "org.1web", "org.a-b.C_d"]),
+    ("Service", "SocketBindDeny", ["any", "tcp:80", "ipv6:udp:1-9", "tcp:0", "sctp"]),
+    ("Service", "LimitCPU", ["1min", "10:20", "25%"]), ("Service", "LimitNICE", ["-20", "+19", "40", "41"]),
+    ("Service", "CoredumpFilter", ["all", "0x33", "none"]),
+    ("Service", "LogExtraFields", ["A=1 B=2", "a=1"]),
     ("Service", "UMask", ["0x7", "7777", "17777", "077", "99", "rwx"]),
     ("Service", "Nice", ["x", "-20", "20", "19"]),
     ("Service", "OOMScoreAdjust", ["x", "-1000", "1001"]),

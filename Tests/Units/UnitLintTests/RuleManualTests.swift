@@ -11,8 +11,9 @@ import UnitGraphs
     #expect(Set(rules.map(\.name)).count == rules.count)
     #expect(rules.map(\.code) == rules.map(\.code).sorted())
     for rule in UnitLintRules.rules {
-      #expect(rules.contains(rule.rule), "two manuals for \(rule.rule.code)")
+      #expect(rule.rules.allSatisfy(rules.contains), "two manuals for \(rule.rule.code)")
     }
+    for case let former? in rules.map(\.splitFrom) { #expect(rules.contains { $0.code == former }) }
   }
 
   /// What the manual shows is run: the example is found, the text beside it and the near misses are not.
@@ -41,6 +42,7 @@ import UnitGraphs
     }
     for finding in found where finding.code == rule.code {
       #expect(finding.span != nil && finding.unit != nil)
+      #expect(finding.severity == rule.severity)
       #expect(!finding.message.hasSuffix("."))
     }
   }

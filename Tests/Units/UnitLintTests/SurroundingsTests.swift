@@ -25,8 +25,7 @@ import UnitGraphs
     let text =
       "# a.service\n[Unit]\nRequires=databse.service\nAfter=databse.service\n\(Self.service)"
       + "# database.service\n\(Self.service)"
-    #expect(codes(text) == ["GR010 error", "GR012 warning"].filter { codes(text).contains($0) })
-    #expect(codes(text).contains("GR010 error"))
+    #expect(codes(text) == ["GR010 error"])
   }
 
   @Test(arguments: [
@@ -64,7 +63,7 @@ import UnitGraphs
     name: String, command: String, isWrong: Bool
   ) {
     let text = "# \(name).service.d/x.conf\n[Service]\nExecStart=\(command)\n"
-    #expect(codes(text) == (isWrong ? ["EX007 warning"] : []))
+    #expect(codes(text) == (isWrong ? ["EX064 warning"] : []))
     #expect(codes(text.replacing("ExecStart=", with: "ExecStart=\nExecStart=")) == [])
   }
 
@@ -82,8 +81,8 @@ import UnitGraphs
   func `what a build fills in is not judged`(place: String) {
     let text =
       "[Unit]\nRequires=\(place)\n[Service]\nExecStart=\(place)/a\nUMask=\(place)\n[Install]\nWantedBy=\(place)\n"
-    #expect(codes(text).allSatisfy { $0.hasPrefix("GR035") }, "\(codes(text))")
-    #expect(codes(text.replacing(place, with: "x y@z@")).contains("SY013 warning"))
+    #expect(codes(text) == [])
+    #expect(codes(text.replacing(place, with: "x y@z@")).contains("SY013 error"))
   }
 
   /// Orders that no host can keep, though no unit at hand starts the targets.
@@ -115,7 +114,7 @@ import UnitGraphs
     let text =
       "[Unit]\nRequires=multi-user.target\nAfter=multi-user.target network-online.target\n" + Self.service
     let user = StockKnowledge.user.amongOthers
-    #expect(codes(text, user) == ["GR010 error", "IN006 warning"])
+    #expect(codes(text, user) == ["GR010 error", "IN006 error"])
     let right =
       "[Unit]\nRequires=pipewire.service dbus.socket\nAfter=pipewire.service dbus.socket graphical-session.target\n"
       + "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=default.target\n"
@@ -163,13 +162,6 @@ import UnitGraphs
     #expect(codes(text.replacing("Requires=docker.service\n", with: "")) == ["GR025 warning"])
   }
 
-  @Test(arguments: [("oneshot", []), ("forking", ["EX032 warning"])])
-  func `an init script that ends may well be called`(type: String, found: [String]) {
-    let text =
-      "[Service]\nType=\(type)\nRemainAfterExit=yes\nExecStart=/etc/init.d/a start\nExecStop=/etc/init.d/a stop\n"
-    #expect(codes(text + "[Install]\nWantedBy=multi-user.target\n") == found)
-  }
-
   @Test(arguments: [("/usr/lib/systemd/system/modem.service", []), ("modem.service", ["IN001 warning"])])
   func `a link may lead to a unit of another package`(target: String, found: [String]) {
     let text = "# dbus-org.modem.service -> \(target)\n# a.service\n\(Self.service)"
@@ -190,25 +182,10 @@ import UnitGraphs
     #expect(codes(text + "[Install]\nWantedBy=multi-user.target\n") == [found].compactMap(\.self))
   }
 
-  @Test(arguments: [("noauto", []), ("x-systemd.automount,noauto", ["MT007 warning"])])
-  func `a mount unit needs no noauto`(options: String, found: [String]) {
-    let text = "# srv.mount\n[Mount]\nWhat=/dev/vdb\nWhere=/srv\nOptions=\(options)\n"
-    #expect(codes(text + "[Install]\nWantedBy=local-fs.target\n") == found)
-  }
-
   @Test(arguments: [("\n# For mail.\n", []), ("\n", ["SY016 warning"]), ("# For mail.\n", ["SY016 warning"])])
   func `a later value with a paragraph of its own is meant`(between: String, found: [String]) {
     let text = "[Service]\nExecStart=/bin/a\nNoNewPrivileges=yes\n\(between)NoNewPrivileges=no\n"
     #expect(codes(text + "[Install]\nWantedBy=multi-user.target\n") == found)
-  }
-
-  @Test(arguments: ["", "PartOf=app.target\n"])
-  func `other packages may start a unit by its alias`(line: String) {
-    let text = "[Unit]\nDescription=A\n\(line)[Service]\nExecStart=/bin/web\n"
-    for (install, isFound) in [("", true), ("[Install]\nAlias=b.service\n", false)] {
-      let found = UnitLint.run(LintTarget(LintHarness.entries(text + install)), stock: .standard.amongOthers)
-      #expect(found.diagnostics.contains { $0.code == Code(line.isEmpty ? "GR035" : "GR034") } == isFound)
-    }
   }
 
   @Test(arguments: [
@@ -242,57 +219,22 @@ import UnitGraphs
     #expect(codes("# reboot.target\n\(reboot)# ctrl-alt-del.target\n\(reboot)", .standard) == [])
   }
 
-  @Test func `the former severities can be had`() {
-    var settings = LintSettings()
-    settings.hasFormerSeverities = true
-    let text = "[Service]\nExecStart=/bin/true\nRestrat=always\n[Install]\nWantedBy=multi-user.target\n"
-    #expect(codes(text) == ["SY001 error"])
-    let found = UnitLint.run(LintTarget(LintHarness.entries(text)), settings).diagnostics
-    #expect(found.map(\.severity) == [.warning])
-  }
-
   @Test(
     arguments: [
-      ("[Service]\nNice=5\n", "EX008 error", nil),
-      ("[Service]\nNice=5\n[Install]\nWantedBy=multi-user.target\n", "EX008 error", "EX008 warning"),
-      ("[Unit]\nWants=network-online.target\n" + service, "GR025 warning", nil),
-      (service.replacing("true", with: "true >/dev/null 2>&1"), "EX005 warning", nil),
-      (service.replacing("true", with: "true > /run/a"), "EX005 warning", "EX005 warning"),
-      ("[Unit]\nDescription=On %i\n" + service, "TP001 warning", nil),
-      (service.replacing("true", with: "a ${ARGS}"), "EN002 warning", nil),
-      (service.replacing("/bin", with: "__prefix__"), "EX004 error", nil),
-      (service.replacing("/bin", with: "<directory>"), "EX004 error", nil),
-      ("[Service]\nEnvironment=A=1\n" + service.replacing("/bin", with: "$TOP"), "EX004 error", nil),
-      (
-        "[Service]\nEnvironment=TOP=/a\n" + service.replacing("/bin", with: "${TOP}"), "EX004 error",
-        "EX004 error"
-      ),
-      ("[Service]\nEnvironment=A=${TOP}/a PORT=$PORT\n" + service, "EN005 warning", nil),
-      ("[Service]\nEnvironment=PATH=/a:$PATH\n" + service, "EN005 warning", "EN005 warning"),
-      ("[Service]\nEnvironment=PATH=<path>\n" + service, "EN020 warning", nil),
-      (
-        "# a.socket\n[Socket]\nListenStream=22\nAccept=yes\n[Install]\nWantedBy=sockets.target\n# a.service\n"
-          + service,
-        "TI002 error", nil
-      ),
-      (service.replacing("true", with: "a --name=x --in <dir> # replaced"), "SY006 warning", nil),
-      (
-        "[Unit]\nAfter=network-online.target\n" + service,
-        "GR024 warning", nil
-      ),
-      ("[Service]\nKillMode=none\n" + service, "LC012 warning", nil),
-      (service.replacing("true", with: "grep a\\.b /a"), "SY012 warning", nil),
-      ("[Service]\nRestart=always\nRestart=no\n" + service, "SY016 warning", nil),
-      (service.replacing("/bin", with: "bin"), "EX004 error", "EX004 error"),
-      ("[Unit]\nAfter=DATABASE\n" + service, "GR013 error", nil),
-      ("[Unit]\nAfter=database\n" + service, "GR013 error", "GR013 error"),
-      ("[Unit]\nAftre=a.service\n" + service, "SY001 error", "SY001 error"),
-    ] as [(String, String, String?)])
-  func `in sources a finding weighs less if the installation can mend it`(
-    text: String, installed: String, source: String?
-  ) {
-    #expect(codes(text).contains(installed))
-    #expect(codes(text, .standard.forDirectory(.sources)) == [source].compactMap(\.self))
+      ("[Service]\nNice=5\n", "EX008 error"),
+      ("[Unit]\nWants=network-online.target\n" + service, "GR025 warning"),
+      (service.replacing("true", with: "true >/dev/null 2>&1"), "EX005 warning"),
+      ("[Unit]\nDescription=On %i\n" + service, "TP001 warning"),
+      (service.replacing("true", with: "a ${ARGS}"), "EN002 warning"),
+      (service.replacing("/bin", with: "$TOP"), "EX004 error"),
+      ("[Service]\nEnvironment=A=${TOP}/a\n" + service, "EN005 warning"),
+      ("[Unit]\nAfter=network-online.target\n" + service, "GR024 warning"),
+      ("[Service]\nRestart=always\nRestart=no\n" + service, "SY016 warning"),
+      ("[Unit]\nAfter=DATABASE\n" + service, "GR013 error"),
+    ])
+  func `a finding weighs the same with and without other packages`(text: String, found: String) {
+    #expect(codes(text) == [found])
+    #expect(codes(text, .standard).contains(found))
   }
 
   @Test(arguments: [
@@ -320,30 +262,15 @@ import UnitGraphs
     #expect(codes(text + Self.service) == ["GR020 warning"])
   }
 
-  @Test func `every rule in doubt exists`() {
-    let codes = LoneDropIns.lists.union(LoneDropIns.defaults.keys).union(SourceDoubts.reasons.keys).union(
-      SourceDoubts.evident)
-    #expect(codes.subtracting(UnitLintRules.all.map(\.code.description)) == [])
-  }
-
   @Test(arguments: [("-t", []), ("-it", ["EX033 warning"]), ("-t -i", ["EX033 warning"])])
   func `docker refuses a terminal only with an input`(options: String, found: [String]) {
     #expect(codes(Self.service.replacing("true", with: "docker exec \(options) a b")) == found)
-  }
-
-  @Test func `a deprecated limit beside its successor is meant`() {
-    #expect(codes("[Service]\nCPUShares=100\n" + Self.service) == ["SY020 warning"])
-    #expect(codes("[Service]\nCPUShares=100\nCPUWeight=10\n" + Self.service) == [])
   }
 
   @Test(arguments: ["systemd-tmpfiles-setup-dev-early.service", "systemd-tpm2-setup.service"])
   func `a unit of a later systemd brings no default dependencies`(name: String) {
     let early = "[Unit]\nDefaultDependencies=no\nWants=\(name)\nAfter=\(name)\nBefore=sysinit.target\n"
     #expect(codes(early + Self.service) == [])
-  }
-
-  @Test func `a file that calls itself a drop-in needs no command`() {
-    #expect(codes("# rsyslog-drop-in.service\n[Service]\nNice=5\n") == [])
   }
 
   @Test(arguments: [
@@ -356,17 +283,20 @@ import UnitGraphs
     #expect(codes("# a.socket\n" + socket + "# a.service\n" + Self.service) == found)
   }
 
-  @Test(
-    arguments: [
-      (nil, .installed, .error), (nil, .sources, .warning), (247, .installed, .note), (251, .sources, .error),
-    ] as [(Int?, StockKnowledge.Origin, Severity)])
-  func `a cycle through systemd-resolved depends on the version`(
-    version: Int?, origin: StockKnowledge.Origin, severity: Severity
-  ) {
+  @Test(arguments: [(247, "GR006"), (251, "GR003")])
+  func `systemd-resolved starts early only since 251`(version: Int, code: String) {
     var settings = LintSettings()
-    if let version { (settings.systemdVersion, settings.isVersionGiven) = (version, true) }
+    (settings.systemdVersion, settings.isVersionGiven) = (version, true)
     let target = LintTarget(LintHarness.entries("[Unit]\nBefore=systemd-resolved.service\n" + Self.service))
-    let found = UnitLint.run(target, settings, stock: .standard.forDirectory(origin)).diagnostics
-    #expect(found.filter { $0.code == Code("GR003") }.map(\.severity) == [severity])
+    let found = UnitLint.run(target, settings, stock: .standard.amongOthers).diagnostics
+    #expect(found.map(\.code.description).filter { $0.hasPrefix("GR00") } == [code])
+  }
+
+  @Test(arguments: [
+    ("multi-usr", true), ("timer", true), ("Multi-user", true), ("graphic", true), ("multiuser", true),
+    ("multi-user", false), ("docker", false), ("multi-node", false), ("app", false),
+  ])
+  func `a slip in a target of the boot is an error`(name: String, isSlip: Bool) {
+    #expect(codes(Self.service.replacing("multi-user", with: name)) == (isSlip ? ["IN006 error"] : []))
   }
 }

@@ -2,15 +2,8 @@
 enum WrongValues {
   static let never = "!bad value"
 
-  /// Directives whose values systemd refuses and the linter leaves to it: what is right depends on the host,
-  /// or the form is a language of its own.
-  static let leftToSystemd: Set<String> = [
-    "BPFProgram", "BusName", "CoredumpFilter", "Delegate", "DisableControllers", "ExtensionImages",
-    "IPAddressDeny",
-    "LimitCPU", "LimitNICE", "LimitRTTIME", "ListenNetlink", "LogExtraFields", "LogNamespace", "MountImages",
-    "Personality", "RestartForceExitStatus", "RestartPreventExitStatus", "RootHash", "RootHashSignature",
-    "SocketBindDeny", "StandardInputData", "SuccessExitStatus", "SystemCallLog",
-  ]
+  /// Values of other directives: none takes them all.
+  static let others = ["true", "nonsense", "-7", "12 apples"]
 
   /// Told by a rule of another family, whose business it is when to tell.
   static let elsewhere: Set<String> = ["OnCalendar"]

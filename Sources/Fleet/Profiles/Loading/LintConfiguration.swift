@@ -1,5 +1,6 @@
 public import Diagnostics
 public import FleetModel
+internal import SystemdUnits
 internal import YAMLSources
 
 /// What `.imagegen.yaml` says to the linter. Read as strictly as profiles are, and reported on alike.
@@ -12,6 +13,11 @@ public struct LintConfiguration: Sendable {
   /// Which severities findings have.
   public enum Severities: String, CaseIterable, Sendable {
     case current, former
+  }
+
+  /// What `severity` may make of a rule.
+  public enum Weight: String, CaseIterable, Sendable {
+    case off, note, warning, error
   }
 
   /// Rules that are left out of some files.
@@ -35,12 +41,30 @@ public struct LintConfiguration: Sendable {
   public var exceptions: [Exception] = []
   /// The severity that fails the run.
   public var failOn: Level?
-  /// Which severities findings have; the current ones when `nil`.
-  public var severities: Severities?
+  /// Where it says `severities: former`.
+  public var formerSeverities: Span?
+  /// By code.
+  public var weights: [(rule: Sourced<String>, weight: Weight)] = []
+  public var placeholders: [String] = []
+  /// Files, relative to the folder of the settings, and their names in a directory of units.
+  public var installedAs: [(path: Sourced<String>, name: String)] = []
   /// The systemd that the units are for.
   public var systemdVersion: Int?
   /// The baseline, relative to the folder of the settings.
   public var baseline: String?
+
+  /// The word of an exception for every rule.
+  public static let everyRule: String = "all"
+
+  /// Whether systemd reads a file of this name in a directory of units.
+  public static func isInstalledName(_ name: String) -> Bool {
+    let parts: [String] = name.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+    guard parts.count == 2, parts[0].hasSuffix(".d"), parts[1].hasSuffix(".conf") else {
+      return UnitName(name) != nil
+    }
+    let owner: String = String(parts[0].dropLast(2))
+    return UnitName(owner) != nil || UnitType(rawValue: owner) != nil
+  }
 
   /// Settings that change nothing.
   public init() {}
@@ -64,7 +88,16 @@ public struct LintConfiguration: Sendable {
       }
     }
     configuration.failOn = lint.text("fail-on").flatMap { Level(rawValue: $0.value) }
-    configuration.severities = lint.text("severities").flatMap { Severities(rawValue: $0.value) }
+    configuration.formerSeverities = lint.text("severities").flatMap {
+      Severities(rawValue: $0.value) == .former ? $0.span : nil
+    }
+    configuration.weights = (lint["severity"]?.entries ?? []).compactMap { entry in
+      entry.value.sourced(Weight.init(rawValue:)).map { (Sourced(entry.key, entry.origin), $0.value) }
+    }
+    configuration.placeholders = lint.list("placeholders") { $0 }.map(\.value)
+    configuration.installedAs = (lint["installed-as"]?.entries ?? []).compactMap { entry in
+      entry.value.sourced { $0 }.map { (Sourced(entry.key, entry.origin), $0.value) }
+    }
     configuration.systemdVersion = lint.integer("systemd-version")?.value
     configuration.baseline = lint.text("baseline")?.value
     return Checked(configuration, report)

@@ -83,6 +83,13 @@ private enum RuleManual {
       ("Use instead", indented(rule.instead)),
     ]
     if !rule.ignoreWhen.isEmpty { sections.append(("When to ignore it", rule.ignoreWhen)) }
+    if rule.needs == .root {
+      sections.append(("Needs a root", "It runs only with --root, --node or --closed."))
+    }
+    if let former = rule.splitFrom {
+      sections.append(
+        ("Split from", "\(former), which in settings, comments and baselines also means this rule."))
+    }
     return ImagegenCommands.page("\(rule.code) \(rule.name) (\(rule.severity.rawValue))", sections)
   }
 
@@ -93,6 +100,8 @@ private enum RuleManual {
       "finds": .string(rule.finds), "why": .string(rule.why), "example": .string(rule.example),
       "instead": .string(rule.instead),
       "ignoreWhen": rule.ignoreWhen.isEmpty ? nil : .string(rule.ignoreWhen),
+      "needs": rule.needs == .root ? .string("root") : nil,
+      "splitFrom": rule.splitFrom.map { .string($0.description) },
     ])
   }
 }

@@ -19,6 +19,8 @@ enum LintCommand {
       members: answer.members)
     if session.format == .text { try Console.print(answer.exposure) }
     if let deeds = answer.deeds { session.tell(deeds) }
+    // JSON has the same. Beside the other formats, the log of a CI job shows nothing else.
+    if !session.isQuiet, session.format != .json { Console.say(HarmlessText.of(answer.lastLine) + "\n") }
     return answer.isFailed ? .findings : .done
   }
 }
@@ -29,7 +31,9 @@ extension LintRequest {
     let (fixes, showsFixes) = (arguments.flag("fix"), arguments.flag("diff"))
     var units = UnitPlaces(profiles: session.profiles)
     units.paths = arguments.operands
-    units.root = arguments.value("root")
+    units.root = arguments.value("root") ?? arguments.value("package")
+    units.isPackage = arguments.value("package") != nil
+    units.name = arguments.value("name")
     units.nodes = arguments.values("node")
     units.isClosed = arguments.flag("closed")
     units.isOfUsers = arguments.flag("user")
@@ -37,7 +41,18 @@ extension LintRequest {
     guard !units.paths.isEmpty || units.root != nil || !units.nodes.isEmpty else {
       throw .usage(
         "lint needs a path",
-        help: "run `imagegen lint PATH`, or use --root DIR or --node NODE")
+        help: "run `imagegen lint PATH`, or use --root DIR, --package DIR or --node NODE")
+    }
+    if units.isPackage, arguments.value("root") != nil {
+      throw .usage(
+        "--package cannot be combined with --root",
+        help: "use --root for a whole system, --package for a staging directory")
+    }
+    if let name = units.name, units.paths.count != 1 || !Self.isInstalledName(name) {
+      throw .usage(
+        units.paths.count == 1
+          ? "--name \(name) is not the name of a unit or drop-in" : "--name needs exactly one file",
+        help: "run `imagegen lint --name web.service FILE`, or use a name such as web.service.d/limits.conf")
     }
     if !units.nodes.isEmpty, fixes || showsFixes {
       throw .usage(

@@ -16,6 +16,9 @@ public struct LintAnswer {
   var fixed: LintRepair.Outcome?
   var baseline: WrittenBaseline?
   var security: SecurityTable?
+  var leftOut: [LeftOut] = []
+  /// Set where `--root` may have been meant for the files of a package.
+  var rootWithoutShell: String?
 
   /// What fixes would change, as `patch -p1` and `git apply` take it.
   public internal(set) var difference: [UInt8] = []
@@ -38,16 +41,23 @@ public struct LintAnswer {
   /// Counts for a program's summary.
   public var summary: [(String, Int)] {
     if baseline != nil { return [] }
-    // Other files of their directories are known too, and hosts may share some.
-    let files = hosts.flatMap { host in
-      host.files.entries.filter { UnitName($0.path) != nil && host.files.asked?.contains($0.source) ?? true }
-    }
-    let units = hosts.reduce(Set(files.map(\.source)).count) { $0 + $1.generated.count }
-    return [("units", units)] + (fixed.map { [("fixed", $0.count)] } ?? [])
+    return [("units", coverage.units)] + (fixed.map { [("fixed", $0.count)] } ?? [])
   }
 
   /// What else programs are told.
-  public var members: [JSONValue.Member] { security.map { [.init("security", $0.json)] } ?? [] }
+  public var members: [JSONValue.Member] {
+    (security.map { [.init("security", $0.json)] } ?? []) + coverage.members
+  }
+
+  private var coverage: LintCoverage { LintCoverage(hosts, leftOut: leftOut, registry) }
+
+  /// What was read and what was left out, for people.
+  public var lastLine: String {
+    let hint: String? = rootWithoutShell.map {
+      "; \($0) has no shell: if it is a package's staging directory, use --package instead of --root"
+    }
+    return coverage.text + (hint ?? "")
+  }
 
   /// How exposed each service is, for people; empty where nobody asked.
   public var exposure: String { security?.text ?? "" }
@@ -55,14 +65,9 @@ public struct LintAnswer {
   /// What was written, for people.
   public var deeds: String? {
     if let baseline {
-      return "wrote \(Self.counted(baseline.count, "known finding")) to \(baseline.path)"
+      return "wrote \(counted(baseline.count, "known finding")) to \(baseline.path)"
     }
     guard let fixed, fixed.count > 0 else { return nil }
-    return "fixed \(Self.counted(fixed.count, "finding")) in \(Self.counted(fixed.files, "file"))"
-  }
-
-  /// "1 file", "2 files".
-  private static func counted(_ number: Int, _ word: String) -> String {
-    "\(number) \(word)\(number == 1 ? "" : "s")"
+    return "fixed \(counted(fixed.count, "finding")) in \(counted(fixed.files, "file"))"
   }
 }

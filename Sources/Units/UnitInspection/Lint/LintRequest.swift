@@ -35,6 +35,8 @@ public struct LintRequest: Sendable {
   /// Versions of systemd that there is something to say about.
   public static let systemdVersions = LintConfiguration.versions
 
+  public static func isInstalledName(_ name: String) -> Bool { LintConfiguration.isInstalledName(name) }
+
   public init(_ units: UnitPlaces) {
     self.units = units
   }
@@ -43,12 +45,17 @@ public struct LintRequest: Sendable {
   public func answer() throws(CommandFailure) -> LintAnswer {
     var registry = SourceRegistry()
     var setup = try LintSetup(self, &registry)
-    let selection = try UnitSelection(units, registry: registry)
+    var places: UnitPlaces = units
+    places.installedAs = setup.installedAs
+    let selection = try UnitSelection(places, registry: registry)
     registry = selection.registry
-    if let root = units.root { setup.know(RootSurvey.files(of: root, selection)) }
+    setup.point(into: registry, from: units.paths.first ?? units.root ?? ".")
+    if let root = units.root { setup.know(RootSurvey.files(of: root, isWhole: !units.isPackage, selection)) }
     let baseline = try task == .writeBaseline ? Checked(nil) : readBaseline(setup, &registry)
     let run = LintRun(setup: setup, registry: registry)
     var answer = LintAnswer(hosts: selection.hosts, registry: registry)
+    answer.leftOut = selection.leftOut
+    if let root = units.root, !units.isPackage, !RootSurvey.hasShell(root) { answer.rootWithoutShell = root }
     let repair = LintRepair(run)
     switch task {
     case .report, .writeBaseline: break
@@ -59,15 +66,15 @@ public struct LintRequest: Sendable {
     for host in answer.hosts { found.merge(run.findings(in: host)) }
     if task == .writeBaseline {
       answer.baseline = try writeBaseline(found, setup, registry)
-      answer.report = setup.report
-      answer.isFailed = setup.report.hasErrors
+      answer.report = setup.findings
+      answer.isFailed = setup.findings.hasErrors
       return answer
     }
     if let baseline = baseline.value {
       found = run.unknown(found, baseline, asked: try scope(setup, answer.hosts))
     }
     answer.report.merge(selection.report)
-    answer.report.merge(setup.report)
+    answer.report.merge(setup.findings)
     answer.report.merge(baseline.report)
     answer.report.merge(found)
     answer.report.merge(run.unusedExceptions(in: answer.hosts))

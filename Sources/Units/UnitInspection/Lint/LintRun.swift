@@ -27,11 +27,12 @@ struct LintRun {
   private func lint(_ host: HostUnits) -> Report {
     var settings = setup.settings
     // Findings on generated units point into profiles.
-    if let node = host.node { settings.files = NodeKnowledge.files(of: node) }
+    if let node = host.node {
+      settings.files = NodeKnowledge.files(of: node)
+      settings.pathInProject = { _ in nil }
+    }
     let report = UnitLint.run(host.set, asked: host.files.asked, settings, stock: host.stock)
-    let judged = GeneratedUnits.judged(report, in: host.converted)
-    guard let reason = host.sideReason, !settings.hasFormerSeverities else { return judged }
-    return SideDirectories.judged(judged, reason: reason)
+    return GeneratedUnits.judged(report, in: host.converted)
   }
 
   /// A host's files once nothing is left to fix.
@@ -92,7 +93,9 @@ private final class Matches {
     var isCovered = false
     for (index, exception) in exceptions.enumerated() {
       for (number, rule) in exception.rules.enumerated()
-      where finding.code.description.hasPrefix(rule.value) && exception.pattern.matches(name) {
+      where (rule.value == LintConfiguration.everyRule || finding.isNamed(by: rule.value))
+        && exception.pattern.matches(name)
+      {
         used[index][number] = true
         isCovered = true
       }

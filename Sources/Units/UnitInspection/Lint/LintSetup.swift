@@ -18,8 +18,9 @@ struct LintSetup {
   private(set) var folder: String?
   /// The baseline's file, as it is opened.
   private(set) var baseline: String?
-  /// What is wrong with the settings.
-  private(set) var report = Report()
+  /// The names under which files are installed, by their absolute path without links.
+  private(set) var installedAs: [String: String] = [:]
+  private var report = Report()
   let place: WorkingFolder
 
   /// Settings are small.
@@ -35,8 +36,7 @@ struct LintSetup {
     }
     if !request.selected.isEmpty { settings.selected = request.selected }
     settings.ignored += request.ignored
-    // A unit on standard input has neither a name nor neighbours: nothing can name it, and it names nothing.
-    if units.paths == [UnitPlaces.input] { settings.ignored += ["GR034", "GR035", "TI001", "TI006"] }
+    settings.isInstalled = units.root != nil && units.paths.isEmpty
     settings.reportsHardening = request.showsSecurity
     for word in request.selected + request.ignored where !Self.isKnown(word) {
       throw .usage("no rule or rule family named \(word)", help: "families: " + Self.families)
@@ -52,6 +52,15 @@ struct LintSetup {
   private mutating func target(_ version: Int) {
     settings.systemdVersion = version
     settings.isVersionGiven = true
+  }
+
+  /// Lets findings name their files as the settings would, also where there are none yet.
+  mutating func point(into registry: SourceRegistry, from path: String) {
+    let top: String =
+      folder ?? WorkingFolder.nearest(from: place.absolute(path), containing: [".git"]) ?? place.absolute(".")
+    settings.pathInProject = { [place] source in
+      registry.path(of: source).map { WorkingFolder.relative(place.absolute($0), to: top) ?? $0 }
+    }
   }
 
   /// Adds what is known of the host's files.
@@ -94,11 +103,52 @@ struct LintSetup {
     settings.selected = known(configuration.selected)
     settings.ignored = known(configuration.ignored)
     exceptions = configuration.exceptions
-    for exception in exceptions { _ = known(exception.rules) }
+    for exception in exceptions {
+      _ = known(exception.rules.filter { $0.value != LintConfiguration.everyRule })
+    }
     if let version = configuration.systemdVersion { target(version) }
-    settings.hasFormerSeverities = configuration.severities == .former
+    weigh(by: configuration)
+    settings.placeholders = configuration.placeholders
+    for (path, name) in configuration.installedAs {
+      let found: String = UnitPlaces.place(of: WorkingFolder.parent(of: file) + "/" + path.value)
+      installedAs[found] = name
+      guard (try? HostFile.status(found))?.kind != .file else { continue }
+      report.add(
+        Diagnostic(
+          LintRunRules.missingFile, "\(path.value) is not a file", at: path.span,
+          help: "correct the path, which starts at the directory of these settings, or remove the entry"))
+    }
     if let level = configuration.failOn.flatMap({ Severity(rawValue: $0.rawValue) }) { failOn = level }
     baseline = configuration.baseline.flatMap { name in folder.map { place.shown($0 + "/" + name) } }
+  }
+
+  private mutating func weigh(by configuration: LintConfiguration) {
+    if let span = configuration.formerSeverities {
+      for code in UnitLintRules.formerWarnings { settings.severities[code] = .warning }
+      report.add(
+        Diagnostic(
+          LintRunRules.formerSeverities, "`severities: former` keeps lines that systemd drops as warnings",
+          at: span,
+          help: "remove it, and name the rules that are to be warnings: severity: {SY001: warning}"))
+    }
+    for (rule, weight) in configuration.weights {
+      guard let code = Code(parsing: known([rule])[0]) else { continue }
+      settings.severities[code] = Severity(rawValue: weight.rawValue)
+      if weight == .off { settings.ignored.append(rule.value) }
+    }
+  }
+
+  /// What is wrong with the settings, less what they leave out.
+  var findings: Report {
+    var kept: Report = Report()
+    for finding in report.diagnostics {
+      if finding.severity == .error {
+        kept.add(finding)
+      } else if !settings.ignored.contains(where: finding.isNamed) {
+        kept.add(settings.weighed(finding, of: nil))
+      }
+    }
+    return kept
   }
 
   /// The words that name rules or families; what the others were meant to be is asked.

@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// DR001, DR002, DR003, DR005, DR008
+/// DR001, DR002, DR003, DR005, DR008, DR010
 enum DropInFiles {
   static let orphan = Rule(
     "DR001", "drop-in-for-no-unit", .warning,
@@ -10,6 +10,13 @@ enum DropInFiles {
     why: "systemd never reads its files. Usually the name has a typo, or a template's @ is missing.",
     example: "# getty.service\n[Service]\nExecStart=/bin/a\n# gety.service.d/x.conf\n[Service]\nNice=5",
     instead: "# getty.service\n[Service]\nExecStart=/bin/a\n# getty.service.d/x.conf\n[Service]\nNice=5",
+    ignoreWhen: "The unit comes from a package that is not installed here.")
+  static let absent = Rule(
+    "DR010", "drop-in-for-absent-unit", .note, splitFrom: "DR001",
+    finds: "A drop-in directory for a unit that the system lacks, and that resembles none of its units.",
+    why: "systemd reads the files only once the unit is installed.",
+    example: "# web.service.d/x.conf\n[Service]\nNice=5",
+    instead: "# web.service\n[Service]\nExecStart=/bin/a\n# web.service.d/x.conf\n[Service]\nNice=5",
     ignoreWhen: "The unit comes from a package that is not installed here.")
 
   static let suffix = Rule(
@@ -50,7 +57,7 @@ enum DropInFiles {
 
   static let rules = [
     UnitRule(
-      orphan,
+      orphan, splits: [absent],
       nearMisses: [
         "# a-b.service\n[Service]\nExecStart=/bin/a\n# a-.service.d/x.conf\n[Service]\nNice=5",
         "# service.d/x.conf\n[Service]\nNice=5", "# getty@tty1.service.d/x.conf\n[Service]\nNice=5",
@@ -148,9 +155,10 @@ enum DropInFiles {
         ? template : context.nearestUnit(to: name)
       report.add(
         Diagnostic(
-          orphan, "\(folder.owner).d is for a unit that does not exist", at: fragment.span,
+          meant == nil ? absent : orphan, "\(folder.owner).d is for a unit that does not exist",
+          at: fragment.span,
           help: meant.map { "did you mean \($0).d?" } ?? "rename the directory, or add the unit",
-          severity: meant == nil ? .note : nil, unit: folder.owner))
+          unit: folder.owner))
     }
   }
 }
@@ -179,11 +187,10 @@ extension LintContext {
 
   /// A finding about a whole file.
   func finding(
-    _ rule: Rule, _ message: String, at source: SourceID, unit: String, related: [Label] = [], help: String,
-    severity: Severity? = nil
+    _ rule: Rule, _ message: String, at source: SourceID, unit: String, related: [Label] = [], help: String
   ) -> Diagnostic {
     Diagnostic(
       rule, message, at: Span(source: source, start: 0, end: 0), related: related, help: help,
-      severity: severity, unit: unit)
+      unit: unit)
   }
 }

@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// DR004, DR006, DR007, DR009
+/// DR004, DR006, DR007, DR009, DR011
 enum DropInSettings {
   static let reset = Rule(
     "DR004", "dependency-reset", .warning,
@@ -11,6 +11,12 @@ enum DropInSettings {
     example:
       "# a.service\n[Unit]\nAfter=b.service\n[Service]\nExecStart=/bin/a\n# a.service.d/x.conf\n[Unit]\nAfter=",
     instead: "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/x.conf\n[Unit]\nAfter=c.service")
+  static let empty = Rule(
+    "DR011", "empty-dependency", .note, splitFrom: "DR004",
+    finds: "An empty assignment to a dependency that the unit does not have.",
+    why: "The line has no effect.",
+    example: "[Unit]\nWants=\n[Service]\nExecStart=/bin/a\n",
+    instead: "[Service]\nExecStart=/bin/a\n")
 
   static let masked = Rule(
     "DR006", "drop-in-for-masked-unit", .note,
@@ -46,14 +52,14 @@ enum DropInSettings {
 
   static let rules = [
     UnitRule(
-      schedule,
+      schedule, traits: [.restsOnName],
       nearMisses: [
         "# a.timer.d/x.conf\n[Timer]\nOnCalendar=monthly", timer + "OnBootSec=\nOnCalendar=monthly",
       ],
       fires: ["# fstrim.timer.d/x.conf\n[Timer]\nOnCalendar=monthly"],
       .units(having: [.onCalendar], checkSchedule)),
     UnitRule(
-      reset,
+      reset, splits: [empty],
       nearMisses: [
         "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/x.conf\n[Service]\nExecStart=\nExecStart=/bin/b"
       ],
@@ -65,9 +71,8 @@ enum DropInSettings {
           && !item.unit.settings[..<item.index].contains { $0.key == key && !$0.value.isEmpty }
         report.add(
           item.atName(
-            reset, "an empty \(key.rawValue)= does not remove dependencies",
+            isFirst ? empty : reset, "an empty \(key.rawValue)= does not remove dependencies",
             help: isFirst ? "remove the line" : "copy the unit to /etc/systemd/system and edit the copy",
-            severity: isFirst ? .note : nil,
             fix: item.owner.removal(of: item.index)))
       }),
     UnitRule(
@@ -107,12 +112,10 @@ enum DropInSettings {
       !unit.settings.contains(where: { $0.name.hasPrefix("On") && $0.value.isEmpty })
     else { return }
     let item = SettingCase(owner: owner, index: index, setting: unit.settings[index])
-    // Among frequent runs, those of the original schedule do not matter.
-    let isFrequent = CalendarEvent(item.setting.value)?.shortestPeriod.map { $0 <= 6 * 3600 } ?? false
     report.add(
       item.atName(
         schedule, "this adds a time to the timer's schedule instead of replacing it",
-        help: "add an empty OnCalendar= line above it", severity: isFrequent ? .note : nil))
+        help: "add an empty OnCalendar= line above it"))
   }
 
   /// The path of a fragment when it lies in the unit's own folder.

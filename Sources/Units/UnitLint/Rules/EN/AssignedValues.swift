@@ -56,7 +56,7 @@ enum AssignedValues {
     ignoreWhen: "The program starts no programs outside these directories.")
 
   static let expansionRule = UnitRule(
-    expansion,
+    expansion, traits: [.judgesValue],
     nearMisses: [
       "[Service]\nEnvironment=PRICE=5$ A=a$1 B=~ 'C=${lower}x$'\nExecStart=/bin/true",
       "[Service]\nEnvironment=HOME=%h\nExecStart=/bin/sh -c 'echo $HOME $(date)'",
@@ -64,18 +64,10 @@ enum AssignedValues {
     .settings(of: [.environment]) { item, report in
       guard item.setting.value.utf8.contains(where: { [0x24, 0x60, 0x7e].contains($0) }) else { return }
       for (word, name, value) in assignments(item.setting.value) where expects(value) {
-        // A service inherits no list but PATH, so the others only get an entry that does not exist.
-        let inheritsNothing = name != "PATH" || value.split(separator: ":").contains("/usr/bin")
-        let onlyExtends =
-          value.count { $0 == "$" } == 1 && [":$\(name)", ":${\(name)}"].contains(where: value.hasSuffix)
-        // In a project that works, the other entries of a search path are evidently enough.
-        let hasOthers = item.context.stock.isPart && name.hasSuffix("PATH") && value.contains(":")
-        let losesNothing = inheritsNothing && (onlyExtends || hasOthers)
         report.add(
           item.atValue(
             expansion, "systemd does not expand '\(word.text)'", word.range,
-            help: "write the value itself, or use a specifier such as %t or %S",
-            severity: item.context.note(if: losesNothing)))
+            help: "write the value itself, or use a specifier such as %t or %S"))
       }
     })
 
@@ -143,7 +135,7 @@ enum AssignedValues {
     })
 
   static let searchPathRule = UnitRule(
-    searchPath,
+    searchPath, traits: [.judgesValue],
     nearMisses: ["[Service]\nEnvironment=PATH=/a:/usr/bin LIBS=:a PYTHONPATH=%S/x\nExecStart=/bin/true"],
     .settings(of: [.environment]) { item, report in
       guard ["PATH=", "LD_PRELOAD=", "PERL5LIB="].contains(where: { item.setting.value.contains($0) }) else {
@@ -168,11 +160,11 @@ enum AssignedValues {
           ["PYTHONPATH", "PERL5LIB"].contains(name) && !parts.contains(where: \.isEmpty)
           && directory.hasPrefix("/")
           && !["/tmp", "/var/tmp", "/dev/shm"].contains(where: directory.isBelow)
+        guard !isOwn else { continue }
         report.add(
           item.atValue(
             searchPath, "\(name) contains the working directory or a path relative to it", word.range,
-            help: "use absolute paths, without a leading or trailing colon",
-            severity: item.context.note(if: isOwn)))
+            help: "use absolute paths, without a leading or trailing colon"))
       }
     })
 

@@ -26,7 +26,7 @@ enum Credentials {
     instead: "[Service]\nUnsetEnvironment=LANG\nExecStart=/bin/true")
 
   static let badName = Rule(
-    "EN014", "invalid-name-to-pass", .warning,
+    "EN014", "invalid-name-to-pass", .error,
     finds: """
       An invalid name in PassEnvironment= or UnsetEnvironment=, such as `$NAME`, or NAME=value in \
       PassEnvironment=.
@@ -81,7 +81,7 @@ enum Credentials {
     })
 
   static let badNameRule = UnitRule(
-    badName,
+    badName, traits: [.judgesValue, .wasWarning],
     nearMisses: ["[Service]\nPassEnvironment=LANG LC_ALL\nUnsetEnvironment=A=1\nExecStart=/bin/true"],
     .settings(of: [.passEnvironment, .unsetEnvironment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words

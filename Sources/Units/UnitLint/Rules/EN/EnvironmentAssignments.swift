@@ -6,21 +6,22 @@ enum EnvironmentAssignments {
   static let rules = [unquotedRule, badNameRule]
 
   static let unquoted = Rule(
-    "EN003", "unquoted-blank", .warning,
+    "EN003", "unquoted-blank", .error,
     finds: "An Environment= value that contains spaces but is not quoted.",
     why: "The value ends at the first space, and systemd ignores the rest.",
     example: "[Service]\nEnvironment=JAVA_OPTS=-Xmx1g -Xms1g\nExecStart=/bin/true",
     instead: "[Service]\nEnvironment=\"JAVA_OPTS=-Xmx1g -Xms1g\"\nExecStart=/bin/true")
 
   static let badName = Rule(
-    "EN004", "invalid-variable-name", .warning,
+    "EN004", "invalid-variable-name", .error,
     finds: "An invalid variable name in Environment=: one with dots or hyphens, or with a leading digit.",
     why: "systemd ignores the assignment.",
     example: "[Service]\nEnvironment=app.port=80\nExecStart=/bin/true",
     instead: "[Service]\nEnvironment=APP_PORT=80\nExecStart=/bin/true")
 
   static let unquotedRule = UnitRule(
-    unquoted, nearMisses: ["[Service]\nEnvironment=A=1 B=2 'C=3 4'\nExecStart=/bin/true"],
+    unquoted, traits: [.judgesValue, .wasWarning],
+    nearMisses: ["[Service]\nEnvironment=A=1 B=2 'C=3 4'\nExecStart=/bin/true"],
     .settings(of: [.environment]) { item, report in
       let words = UnitWords.split(item.setting.value, .command).words
       guard let first = words.firstIndex(where: { !$0.text.utf8.contains(UInt8(ascii: "=")) }) else { return }
@@ -42,7 +43,8 @@ enum EnvironmentAssignments {
     })
 
   static let badNameRule = UnitRule(
-    badName, nearMisses: ["[Service]\nEnvironment=_A1=x.y-z\nExecStart=/bin/true"],
+    badName, traits: [.judgesValue, .wasWarning],
+    nearMisses: ["[Service]\nEnvironment=_A1=x.y-z\nExecStart=/bin/true"],
     .settings(of: [.environment]) { item, report in
       for word in UnitWords.split(item.setting.value, .command).words {
         guard let equals = word.text.utf8.firstIndex(of: UInt8(ascii: "=")),

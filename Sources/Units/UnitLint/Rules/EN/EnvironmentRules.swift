@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EN001, EN002
+/// EN001, EN002, EN025
 enum EnvironmentRules {
   static let rules = [missingFileRule, undefinedRule]
 
@@ -19,6 +19,14 @@ enum EnvironmentRules {
     why: "systemd replaces it with an empty argument, or with none.",
     example: "[Service]\nEnvironment=PORT=80\nExecStart=/bin/serverd --port ${PROT}",
     instead: "[Service]\nEnvironment=PORT=80\nExecStart=/bin/serverd --port ${PORT}")
+  static let optional = Rule(
+    "EN025", "variable-may-be-unset", .note, splitFrom: "EN002",
+    finds: "A variable in a command line that only an administrator or an optional file may set.",
+    why: "While it is not set, systemd replaces it with an empty argument, or with none.",
+    example: "[Service]\nEnvironmentFile=-/etc/default/app\nExecStart=/bin/serverd --port ${PORT}",
+    instead:
+      "[Service]\nEnvironment=PORT=80\nEnvironmentFile=-/etc/default/app\nExecStart=/bin/serverd --port ${PORT}",
+    ignoreWhen: "The program accepts an empty value.")
 
   static let missingFileRule = UnitRule(
     missingFile, nearMisses: ["[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/true"],
@@ -39,7 +47,7 @@ enum EnvironmentRules {
     })
 
   static let undefinedRule = UnitRule(
-    undefined,
+    undefined, splits: [optional], traits: [.missesEntry],
     nearMisses: [
       "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/serverd --port ${PORT} $MAINPID",
       "[Service]\nExecStart=/bin/sh -c 'echo $$HOME'", "[Service]\nExecStart=:/bin/serverd ${PORT}",
@@ -84,19 +92,18 @@ enum EnvironmentRules {
     case .optional where !reference.isBraced: return nil
     case .optional:
       return item.finding(
-        undefined, "\(name) is undefined unless an optional file sets it", at: index,
-        help: "set a default with Environment=", severity: .note)
+        optional, "\(name) is undefined unless an optional file sets it", at: index,
+        help: "set a default with Environment=")
     case .none:
       let meant = SpellingHints.nearest(to: name, among: known)
-      var unlessMisspelt = item.unit.has(.environmentFile) ? item.context.noteInPackage : nil
-      // `$OPTIONS` is the way to optional arguments, which an administrator may set.
-      if !reference.isBraced { unlessMisspelt = .note }
+      // `$OPTIONS` is the way to optional arguments, and an administrator completes a package's file.
+      let isOptional: Bool =
+        !reference.isBraced || item.unit.has(.environmentFile) && item.context.settings.files.isOfPackage
       return item.finding(
-        undefined,
+        isOptional && meant == nil ? optional : undefined,
         "\(name) is not defined; it becomes \(reference.isBraced ? "an empty argument" : "no argument")",
         at: index,
-        help: meant.map { "did you mean \($0)?" } ?? "set it with Environment= or EnvironmentFile=",
-        severity: meant == nil ? unlessMisspelt : nil)
+        help: meant.map { "did you mean \($0)?" } ?? "set it with Environment= or EnvironmentFile=")
     }
   }
 }

@@ -47,7 +47,7 @@ enum VariablesInCommands {
     ignoreWhen: "The program splits the value itself.")
 
   static let optionsRule = UnitRule(
-    options,
+    options, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/mount -o ${MOUNT_OPTIONS} /a --x ${ARGS}",
       "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/sh -c 'a ${OPTIONS}' \"${ARGS}\"",
@@ -117,7 +117,7 @@ enum VariablesInCommands {
     })
 
   static let loginRule = UnitRule(
-    login,
+    login, traits: [.misses(.user)],
     nearMisses: [
       "[Service]\nUser=app\nExecStart=/bin/serverd ${HOME}",
       "[Service]\nEnvironment=HOME=/x\nExecStart=/bin/serverd ${HOME}",

@@ -45,9 +45,7 @@ enum VariablesInWords {
         guard known.contains(name) || mayBeInFile else { continue }
         report.add(
           item.at(
-            word, rule, "systemd does not expand $\(name) inside a word", help: "write ${\(name)}",
-            // A build may fill it in.
-            severity: !known.contains(name) && item.setting.context.stock.isPart ? .note : nil))
+            word, rule, "systemd does not expand $\(name) inside a word", help: "write ${\(name)}"))
         return
       }
     })

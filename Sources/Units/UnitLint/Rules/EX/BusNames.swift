@@ -2,19 +2,30 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EX013
+/// EX013, EX060
 enum BusNames {
   static let rules = [unitRule, sharedRule]
 
   static let rule = Rule(
     "EX013", "bus-name", .error,
-    finds: "Type=dbus without BusName=, or two services with the same BusName=.",
-    why: "systemd refuses Type=dbus without BusName=, and the second of two services with the same bus name.",
+    finds: "Type=dbus without BusName=.",
+    why: "systemd refuses the unit.",
     example: "[Service]\nType=dbus\nExecStart=/bin/serverd",
     instead: "[Service]\nType=dbus\nBusName=org.example.App\nExecStart=/bin/serverd")
 
+  static let shared = Rule(
+    "EX060", "shared-bus-name", .warning, splitFrom: "EX013",
+    finds: "Two services with the same BusName=.",
+    why: "Where both are installed, systemd refuses the second one.",
+    example: pair("org.a"), instead: pair("org.b"), ignoreWhen: "Only one of the two is installed.")
+
+  private static func pair(_ name: String) -> String {
+    "# a.service\n[Service]\nBusName=org.a\nExecStart=/a\n# b.service\n[Service]\nBusName=\(name)\nExecStart=/b"
+  }
+
   static let unitRule = UnitRule(
-    rule, nearMisses: ["[Service]\nBusName=org.example.App\nExecStart=/bin/serverd"],
+    rule, traits: [.misses(.busName)],
+    nearMisses: ["[Service]\nBusName=org.example.App\nExecStart=/bin/serverd"],
     .units(having: [.type]) { item, report in
       guard let index = item.unit.index(of: .type), item.unit.settings[index].value == "dbus",
         item.unit.name.type == .service, item.unit.value(.busName) == nil
@@ -25,12 +36,9 @@ enum BusNames {
     })
 
   static let sharedRule = UnitRule(
-    rule,
+    shared,
     nearMisses: [
       "# a.service\n[Unit]\nConflicts=b.service\n[Service]\nBusName=org.a\nExecStart=/a\n# b.service\n[Service]\nBusName=org.a\nExecStart=/b"
-    ],
-    fires: [
-      "# a.service\n[Service]\nBusName=org.a\nExecStart=/a\n# b.service\n[Service]\nBusName=org.a\nExecStart=/b"
     ],
     .host { context, report in
       var owners: [String: LoadedUnit] = [:]
@@ -48,9 +56,9 @@ enum BusNames {
         let place = first.index(of: .busName).flatMap { first.span(of: $0) }
         report.add(
           Diagnostic(
-            rule, "\(first.name) already uses the bus name \(name)", at: unit.span(of: index),
+            shared, "\(first.name) already uses the bus name \(name)", at: unit.span(of: index),
             related: place.map { [Label("set here", at: $0)] } ?? [],
-            help: "use different names, or install only one of the two services", severity: .warning,
+            help: "use different names, or install only one of the two services",
             unit: unit.name.description))
       }
     })

@@ -71,7 +71,7 @@ enum CommandForms {
     })
 
   static let severalRule = UnitRule(
-    several,
+    several, traits: [.misses(.type)],
     nearMisses: [
       "[Service]\nType=oneshot\nExecStart=/bin/a ; /bin/b",
       "[Service]\nExecStartPre=/bin/a ; /bin/b\nExecStart=/bin/c ';' d",

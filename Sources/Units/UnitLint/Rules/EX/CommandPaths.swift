@@ -17,7 +17,7 @@ enum CommandPaths {
     instead: "[Service]\nExecStart=/opt/app/server --port 80")
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["[Service]\nExecStart=-!/bin/true\nExecStop=kill $MAINPID"],
+    rule, traits: [.judgesValue], nearMisses: ["[Service]\nExecStart=-!/bin/true\nExecStop=kill $MAINPID"],
     .values(of: [.exec]) { item, report in
       guard !item.setting.value.isEmpty else { return }
       let value = item.setting.value.utf8
@@ -47,7 +47,7 @@ enum CommandPaths {
     instead: "[Service]\nExecStart=/usr/bin/serverd")
 
   static let misspeltRule = UnitRule(
-    misspelt,
+    misspelt, traits: [.restsOnKeptWords],
     nearMisses: ["[Service]\nExecStartPre=/user/app/setup\nExecStart=/usr/lib64/a\nExecStop=/usr/shared/b"],
     fires: ["[Service]\nExecStart=/usr/usr/share/a", "[Service]\nExecStart=/usr/libecec/a"],
     .command { item, report in

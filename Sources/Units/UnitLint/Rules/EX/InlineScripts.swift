@@ -24,7 +24,7 @@ enum InlineScripts {
     instead: "[Service]\nExecStartPre=/bin/sh -c 'pkill -f \"[w]orker.py\" || true'\nExecStart=/bin/serverd")
 
   static let asFileRule = UnitRule(
-    asFile,
+    asFile, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nExecStart=/bin/sh '/opt/My App/run' 'a b'", "[Service]\nExecStart=/bin/sh '%h/run - it.sh'",
     ],
@@ -40,7 +40,7 @@ enum InlineScripts {
     })
 
   static let suicideRule = UnitRule(
-    suicide,
+    suicide, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nExecStart=/a\nExecStop=/bin/sh -c 'pkill -f \"a|b\" >/dev/null 2>&1; '",
       "[Service]\nExecStart=/a\nExecStop=/bin/sh -c 'pkill -f ^/bin/worker; pkill -x -f a; pkill worker; sleep 1'",

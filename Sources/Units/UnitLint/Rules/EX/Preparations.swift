@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EX034, EX039, EX040, EX043, EX047: what commands do that settings do better.
+/// EX034, EX039, EX040, EX043, EX047, EX061, EX062: what commands do that settings do better.
 enum Preparations {
   static let rules = [sleepRule, directoryRule, removalRule, filesRule, lookupRule]
 
@@ -21,8 +21,26 @@ enum Preparations {
       With User= the command has no permission to create it. Without User= the directory belongs to root and \
       is never removed.
       """,
+    example: "[Service]\nExecStartPre=/bin/mkdir -p /run/app\nExecStart=/bin/serverd",
+    instead: "[Service]\nRuntimeDirectory=app\nExecStart=/bin/serverd")
+  static let confined = Rule(
+    "EX062", "directory-made-in-sandbox", .warning, splitFrom: "EX039",
+    finds: "mkdir in ExecStartPre= for a path that ReadWritePaths= or ReadOnlyPaths= needs.",
+    why: """
+      systemd sets up the sandbox before the command runs. Unless the path exists already, the start fails \
+      with 226/NAMESPACE.
+      """,
+    example:
+      "[Service]\nReadWritePaths=/var/cache/app\nExecStartPre=/bin/mkdir -p /var/cache/app\nExecStart=/bin/serverd",
+    instead: "[Service]\nCacheDirectory=app\nExecStart=/bin/serverd",
+    ignoreWhen: "The package creates the directory too.")
+  static let forbidden = Rule(
+    "EX061", "directory-without-permission", .warning, splitFrom: "EX039",
+    finds: "mkdir in ExecStartPre= for a directory in /run, in a service with User=.",
+    why: "Only root may create it, so the command fails and the service does not start.",
     example: "[Service]\nUser=app\nExecStartPre=/bin/mkdir -p /run/app\nExecStart=/bin/serverd",
-    instead: "[Service]\nUser=app\nRuntimeDirectory=app\nExecStart=/bin/serverd")
+    instead: "[Service]\nUser=app\nRuntimeDirectory=app\nExecStart=/bin/serverd",
+    ignoreWhen: "tmpfiles.d creates the directory first.")
 
   static let removal = Rule(
     "EX040", "removal-with-variable", .warning,
@@ -65,7 +83,7 @@ enum Preparations {
     })
 
   static let directoryRule = UnitRule(
-    directory,
+    directory, splits: [forbidden, confined], traits: [.missesEntry],
     nearMisses: [
       "[Service]\nExecStartPre=/bin/mkdir -p /srv/app\nExecStart=/a",
       "[Service]\nUser=app\nExecStartPre=/bin/mkdir -p /var/lib/app/x\nStateDirectory=app\nExecStart=/a",
@@ -75,6 +93,20 @@ enum Preparations {
         item.program == "mkdir" || item.hasArgument("-d", "--directory")
       else { return }
       let own = ServiceDirectories.paths(of: item.unit)
+      let needed: [String] = [SettingKey.readWritePaths, .readOnlyPaths].flatMap { key in
+        item.owner.paths(key).compactMap { _, path, isOptional in isOptional ? nil : path }
+      }
+      if !item.isPrivileged, !item.unit.flag(.permissionsStartOnly, false),
+        let word = item.arguments.first(where: {
+          needed.contains($0.text) && !own.contains(where: $0.text.isBelow)
+        })
+      {
+        let made: String? = ServiceDirectories.directive(for: word.text).map { "set \($0.name)=\($0.value)" }
+        return report.add(
+          item.at(
+            word, confined, "the sandbox needs \(word.text) before this command can create it",
+            help: made ?? "put + before the program, or create the directory with tmpfiles.d"))
+      }
       guard
         let word = item.arguments.first(where: { word in
           word.text.utf8.first == UInt8(ascii: "/") && !own.contains(where: word.text.isBelow)
@@ -88,11 +120,11 @@ enum Preparations {
       }
       report.add(
         item.at(
-          word, directory,
+          word, isForbidden ? forbidden : directory,
           isForbidden
             ? "\(item.unit.value(.user) ?? "the user") has no permission to create \(word.text)"
             : "systemd can create this directory itself",
-          help: "set \(made.name)=\(made.value)", severity: isForbidden ? .warning : nil))
+          help: "set \(made.name)=\(made.value)"))
     })
 
   static let removalRule = UnitRule(

@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EX001, EX002, EX003: what `lint --root` knows of programs.
+/// EX001, EX002, EX003, EX063: what `lint --root` knows of programs.
 enum ProgramFiles {
   static let rules = [missingRule, notExecutableRule, interpreterRule]
 
@@ -13,6 +13,13 @@ enum ProgramFiles {
     example: "[Service]\nExecStart=/opt/known/missing",
     instead: "[Service]\nExecStart=/opt/known/server",
     ignoreWhen: "Another unit or command installs the program before the service starts.")
+  static let conditional = Rule(
+    "EX063", "program-missing-behind-condition", .warning, splitFrom: "EX001",
+    finds: "A missing program in a unit with a condition that does not test for it.",
+    why: "The service fails with 203/EXEC whenever the condition holds.",
+    example: "[Unit]\nConditionVirtualization=kvm\n[Service]\nExecStart=/opt/known/missing",
+    instead: "[Unit]\nConditionFileIsExecutable=/opt/known/missing\n[Service]\nExecStart=/opt/known/missing",
+    ignoreWhen: "The condition holds only where the program is installed.")
 
   static let notExecutable = Rule(
     "EX002", "program-not-executable", .error,
@@ -29,7 +36,7 @@ enum ProgramFiles {
     instead: "[Service]\nExecStart=/opt/known/script.sh")
 
   static let missingRule = UnitRule(
-    missing,
+    missing, splits: [conditional],
     nearMisses: [
       "[Service]\nExecStart=-/opt/known/missing", "[Service]\nExecStart=/opt/never/looked/at",
       "[Unit]\nConditionFileIsExecutable=/opt/known/missing\n[Service]\nExecStart=/opt/known/missing",
@@ -45,13 +52,11 @@ enum ProgramFiles {
       }
       report.add(
         item.atProgram(
-          missing,
+          item.unit.settings.contains { $0.kind == .condition } ? conditional : missing,
           places.count > 1
             ? "program \(item.command.program) does not exist in the root file system"
             : "\(first) does not exist in the root file system",
-          help: "install it, or put - before the command if it is optional",
-          // A condition may well keep the unit from starting where the program is not installed.
-          severity: item.unit.settings.contains { $0.kind == .condition } ? .warning : nil))
+          help: "install it, or put - before the command if it is optional"))
     })
 
   static let notExecutableRule = UnitRule(
@@ -66,9 +71,7 @@ enum ProgramFiles {
       report.add(
         item.atProgram(
           notExecutable, file.kind == .directory ? "\(path) is a directory" : "\(path) is not executable",
-          help: file.kind == .directory ? "write the path of a program in it" : "set its mode to 0755",
-          // The scripts of a package may set modes when it is installed.
-          severity: item.setting.context.settings.files.isComplete || file.kind == .directory ? nil : .warning
+          help: file.kind == .directory ? "write the path of a program in it" : "set its mode to 0755"
         ))
     })
 

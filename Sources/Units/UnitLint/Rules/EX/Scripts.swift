@@ -119,7 +119,7 @@ enum Scripts {
     })
 
   static let relativeRule = UnitRule(
-    relative,
+    relative, traits: [.misses(.workingDirectory)],
     nearMisses: [
       "[Service]\nWorkingDirectory=/srv\nExecStart=/usr/bin/node app.js",
       "[Service]\nExecStart=/usr/bin/python3 -m app.py",

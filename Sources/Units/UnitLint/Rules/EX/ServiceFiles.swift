@@ -35,7 +35,7 @@ enum ServiceFiles {
     ignoreWhen: "The program removes the path when it ends.")
 
   static let logRule = UnitRule(
-    log,
+    log, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nType=oneshot\nExecStart=/bin/a\nStandardOutput=file:/etc/a.conf",
       "[Service]\nExecStart=/bin/a\nRestart=always\nStandardOutput=file:/dev/kmsg",
@@ -69,13 +69,10 @@ enum ServiceFiles {
         guard !isTemplate || instancesUse(name, item.unit),
           let users = isTemplate ? "other instances" : companion(using: name, item)
         else { continue }
-        // Where no line names a file there, the directory may be unused.
-        let isUsed = item.unit.settings.contains { isPath($0.value, in: name) }
         report.add(
           item.finding(
             directory, "stopping this unit deletes the runtime directory \(name), with the files of \(users)",
-            at: setting, help: "give each its own directory, or set RuntimeDirectoryPreserve=yes",
-            severity: isUsed ? nil : .note))
+            at: setting, help: "give each its own directory, or set RuntimeDirectoryPreserve=yes"))
       }
     })
 

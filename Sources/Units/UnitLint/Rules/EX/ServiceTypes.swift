@@ -7,14 +7,14 @@ enum ServiceTypes {
   static let rules = [foregroundRule, backgroundRule, noPIDFileRule, notifyingChildRule]
 
   static let foreground = Rule(
-    "EX009", "forking-in-foreground", .error,
+    "EX009", "forking-in-foreground", .warning,
     finds: "Type=forking with an option that keeps the program in the foreground.",
     why: "systemd waits for the program to fork into the background, then kills it when the start times out.",
     example: "[Service]\nType=forking\nExecStart=/usr/sbin/sshd -D",
     instead: "[Service]\nType=exec\nExecStart=/usr/sbin/sshd -D")
 
   static let background = Rule(
-    "EX010", "daemonizing-main-process", .error,
+    "EX010", "daemonizing-main-process", .warning,
     finds: "Type=simple, exec or notify with an option that sends the program to the background.",
     why:
       "The main process exits at once. systemd considers the service stopped and kills its other processes.",
@@ -67,7 +67,7 @@ enum ServiceTypes {
     })
 
   static let backgroundRule = UnitRule(
-    background,
+    background, traits: [.misses(.type)],
     nearMisses: [
       "[Service]\nType=forking\nExecStart=/usr/sbin/appd --daemonize",
       "[Service]\nExecStart=/usr/sbin/appd --daemonize=no",
@@ -102,7 +102,7 @@ enum ServiceTypes {
       report.add(
         item.at(
           word, background, "'\(word.text)' probably sends the program to the background",
-          help: "remove it, or use Type=forking", severity: .warning))
+          help: "remove it, or use Type=forking"))
     })
 
   static let noPIDFileRule = UnitRule(
@@ -123,7 +123,7 @@ enum ServiceTypes {
     })
 
   static let notifyingChildRule = UnitRule(
-    notifyingChild,
+    notifyingChild, traits: [.misses(.notifyAccess)],
     nearMisses: [
       "[Service]\nType=notify\nExecStart=/bin/sh -c 'exec /bin/serverd'",
       "[Service]\nType=notify\nExecStart=/bin/sh -c '/bin/serverd --x'",

@@ -22,7 +22,7 @@ enum ShellSyntax {
     instead: "[Service]\nType=oneshot\nExecStart=/bin/mkdir /srv/a ; /bin/true")
 
   static let glob = Rule(
-    "EX021", "glob-in-arguments", .note,
+    "EX021", "glob-in-arguments", .warning,
     finds: "A `*` in a path passed to a program that is not a shell.",
     why: "systemd does not expand it, so the program looks for a file with an asterisk in its name.",
     example: "[Service]\nType=oneshot\nExecStart=/bin/rm -f /srv/cache/*.tmp",
@@ -30,7 +30,7 @@ enum ShellSyntax {
     ignoreWhen: "The program expands patterns itself.")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nExecStart=/bin/expr 1 '>' 2", "[Service]\nExecStart=/bin/sh -c 'a | b && c $(d)'",
       "[Service]\nExecStart=/bin/serverd --home '~/x' ~ a~b $$(x",
@@ -43,12 +43,8 @@ enum ShellSyntax {
           !$0.isQuoted && isSyntax($0.text) && !($0.text.hasPrefix("~") && expandsHome.contains(item.program))
         })
       else { return }
-      // In the sources of a working project, the program evidently ignores these words.
       let rest = item.arguments.drop { $0.range != word.range }.map(\.text)
       let onlyForgives = rest == ["||", "true"] || rest == ["||", ":"]
-      let isHarmless =
-        rest.allSatisfy { [">", "2>", "&>", "2>&1", "&"].contains($0) || $0.hasSuffix("/dev/null") }
-        || onlyForgives && item.program == "rm" && item.hasOption("f", "--force")
       report.add(
         item.at(
           word, rule,
@@ -57,8 +53,7 @@ enum ShellSyntax {
             : "'\(item.written(word))' is passed to the program as is: no shell runs this line",
           help: onlyForgives
             ? "to ignore a failure, put - before the program instead"
-            : "run the line with /bin/sh -c '…', or quote the word if you mean it literally",
-          severity: item.setting.context.note(if: isHarmless && item.setting.context.stock.isPart)))
+            : "run the line with /bin/sh -c '…', or quote the word if you mean it literally"))
     })
 
   static let semicolonRule = UnitRule(
@@ -82,7 +77,7 @@ enum ShellSyntax {
     })
 
   static let globRule = UnitRule(
-    glob,
+    glob, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nExecStart=/bin/sh -c 'rm /srv/cache/*.tmp'",
       "[Service]\nExecStart=/usr/bin/find /srv -name '*.tmp'",
@@ -100,13 +95,10 @@ enum ShellSyntax {
             && !$0.text.hasPrefix("-")
         })
       else { return }
-      // Otherwise the command fails, and somebody notices.
-      let isSilent = item.command.ignoresFailure || item.program == "rm" && item.hasOption("f", "--force")
       report.add(
         item.at(
           word, glob, "systemd does not expand '\(item.written(word))'",
-          help: "run the line with /bin/sh -c '…'",
-          severity: item.setting.context.warning(if: isSilent)))
+          help: "run the line with /bin/sh -c '…'"))
     })
 
   /// Programs that join their arguments and run them in a shell.

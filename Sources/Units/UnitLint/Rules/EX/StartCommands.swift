@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EX006, EX007, EX008
+/// EX006, EX007, EX008, EX064
 enum StartCommands {
   static let rules = [severalRule, addedRule, noneRule]
 
@@ -22,6 +22,15 @@ enum StartCommands {
     instead:
       "# a.service\n[Service]\nExecStart=/bin/a\n# a.service.d/override.conf\n[Service]\nExecStart=\nExecStart=/bin/b"
   )
+  static let repeated = Rule(
+    "EX064", "drop-in-repeats-start-command", .warning, splitFrom: "EX007",
+    finds: """
+      A drop-in that runs the program of a unit that was not read, without resetting ExecStart= first.
+      """,
+    why: "It adds a second command, and systemd refuses the unit unless it is Type=oneshot.",
+    example: "# web.service.d/x.conf\n[Service]\nExecStart=/bin/web --quiet",
+    instead: "# web.service.d/x.conf\n[Service]\nExecStart=\nExecStart=/bin/web --quiet",
+    ignoreWhen: "The unit is Type=oneshot.")
 
   static let none = Rule(
     "EX008", "no-start-command", .error,
@@ -45,7 +54,7 @@ enum StartCommands {
     })
 
   static let addedRule = UnitRule(
-    added,
+    added, splits: [repeated],
     .unit { item, report in
       guard let second = item.surplusCommand, !item.unit.fragment(of: second).isUnitFile else { return }
       let fragment = item.unit.fragment(of: second)
@@ -56,14 +65,14 @@ enum StartCommands {
       }
       report.add(
         item.finding(
-          added, "this adds a command to the unit instead of replacing the existing one", at: second,
+          item.unit.hasFile ? added : repeated,
+          "this adds a command to the unit instead of replacing the existing one", at: second,
           help: "add an empty ExecStart= line above it",
-          // Nobody read whether the unit is a oneshot, which may have several.
-          severity: item.unit.hasFile ? nil : .warning, fix: fix))
+          fix: fix))
     })
 
   static let noneRule = UnitRule(
-    none,
+    none, traits: [.restsOnFileName(.dropIn)],
     nearMisses: [
       "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStop=/bin/true",
       "# a.service.d/x.conf\n[Service]\nUser=a",

@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EX015, EX041, EX042, EX044, EX045, EX054: commands around the main process.
+/// EX015, EX041, EX042, EX044, EX045, EX054, EX065: commands around the main process.
 enum StopCommands {
   static let rules = [noPIDRule, needlessRule, oneshotRule, conditionRule, ignoredRule, overtakenRule]
 
@@ -33,6 +33,15 @@ enum StopCommands {
     instead:
       "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/setup up\nExecStop=/bin/setup down",
     ignoreWhen: "The command cleans up after each run.")
+  static let asleep = Rule(
+    "EX065", "stop-command-before-sleep", .warning, splitFrom: "EX042",
+    finds: "ExecStop= in a oneshot that sleep.target wants, without RemainAfterExit=yes.",
+    why: "The stop command runs before the machine sleeps, not after it wakes up.",
+    example:
+      "[Service]\nType=oneshot\nExecStart=/bin/a down\nExecStop=/bin/a up\n[Install]\nWantedBy=sleep.target",
+    instead:
+      "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/a down\nExecStop=/bin/a up\n[Install]\nWantedBy=sleep.target"
+  )
 
   static let condition = Rule(
     "EX044", "condition-that-holds-always", .warning,
@@ -132,7 +141,7 @@ enum StopCommands {
     })
 
   static let oneshotRule = UnitRule(
-    oneshot,
+    oneshot, splits: [asleep],
     nearMisses: [
       "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/a\nExecStop=/b",
       "[Service]\nExecStart=/a\nExecStop=/b",
@@ -143,10 +152,9 @@ enum StopCommands {
       else { return }
       report.add(
         item.finding(
-          oneshot, "this command runs as soon as the start has finished", at: index,
-          help: "set RemainAfterExit=yes, or use ExecStartPost= instead",
-          // Such a unit is meant to stay until the machine wakes up.
-          severity: item.context.warning(if: item.unit.values(.wantedBy).contains("sleep.target"))))
+          item.lists("sleep.target", in: .wantedBy) ? asleep : oneshot,
+          "this command runs as soon as the start has finished", at: index,
+          help: "set RemainAfterExit=yes, or use ExecStartPost= instead"))
     })
 
   static let conditionRule = UnitRule(

@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// EX014, EX030, EX031, EX032, EX033, EX038: programs that do what systemd does.
+/// EX014, EX030, EX031, EX032, EX033, EX038, EX066, EX067, EX068: programs that do what systemd does.
 enum Wrappers {
   static let rules = [
     accountRule, systemctlRule, killByNameRule, initScriptRule, terminalRule, daemonizerRule,
@@ -26,6 +26,12 @@ enum Wrappers {
     example: "[Service]\nType=oneshot\nExecStart=/usr/bin/systemctl restart other.service",
     instead: "[Service]\nType=oneshot\nExecStart=/usr/bin/systemctl --no-block restart other.service",
     ignoreWhen: "The unit's purpose is to control others, and none of them is ordered against it.")
+  static let ownJob = Rule(
+    "EX066", "systemctl-on-own-unit", .warning, splitFrom: "EX030",
+    finds: "A command that runs systemctl start, stop or restart for its own unit and waits for the result.",
+    why: "The job waits for the command, and the command for the job, until a timeout ends both.",
+    example: "[Service]\nExecStart=/bin/a\nExecStopPost=/bin/systemctl start %n",
+    instead: "[Service]\nExecStart=/bin/a\nRestart=always")
 
   static let killByName = Rule(
     "EX031", "kill-by-name", .note,
@@ -37,9 +43,15 @@ enum Wrappers {
     example: "[Service]\nExecStart=/bin/serverd\nExecStop=/usr/bin/killall serverd",
     instead: "[Service]\nExecStart=/bin/serverd",
     ignoreWhen: "You mean processes outside the service.")
+  static let killsInstances = Rule(
+    "EX067", "kill-of-other-instances", .warning, splitFrom: "EX031",
+    finds: "killall or pkill in the stop command of a template whose instances have the same user.",
+    why: "Stopping one instance kills the processes of all others.",
+    example: "# a@.service\n[Service]\nExecStart=/bin/a %i\nExecStop=/usr/bin/killall a",
+    instead: "# a@.service\n[Service]\nExecStart=/bin/a %i")
 
   static let initScript = Rule(
-    "EX032", "wrapped-init-script", .warning,
+    "EX032", "wrapped-init-script", .note,
     finds: "A unit that starts a script in /etc/init.d or calls service(8).",
     why:
       "Many scripts call systemctl themselves and deadlock. systemd also cannot identify the main process.",
@@ -48,10 +60,16 @@ enum Wrappers {
 
   static let terminal = Rule(
     "EX033", "terminal-for-container", .warning,
-    finds: "docker run or podman run with -t in a service, which has no terminal.",
+    finds: "docker run or podman run with -i and -t in a service, which has no terminal.",
     why:
       "docker fails with \"the input device is not a TTY\", and podman adds control characters to the log.",
     example: "[Service]\nExecStart=/usr/bin/docker run -it app:1",
+    instead: "[Service]\nExecStart=/usr/bin/docker run app:1")
+  static let colours = Rule(
+    "EX068", "terminal-without-input", .note, splitFrom: "EX033",
+    finds: "docker run or podman run with -t, but without -i, in a service.",
+    why: "The program sees a terminal, and may write control characters to the log.",
+    example: "[Service]\nExecStart=/usr/bin/docker run -t app:1",
     instead: "[Service]\nExecStart=/usr/bin/docker run app:1")
 
   static let daemonizer = Rule(
@@ -87,7 +105,7 @@ enum Wrappers {
     })
 
   static let systemctlRule = UnitRule(
-    systemctl,
+    systemctl, splits: [ownJob],
     nearMisses: [
       "[Service]\nType=oneshot\nExecStart=/usr/bin/systemctl is-active a.service",
       "[Service]\nType=oneshot\nExecStart=/bin/systemctl --no-block start a.service",
@@ -105,14 +123,13 @@ enum Wrappers {
       }
       report.add(
         item.at(
-          verb, systemctl,
+          verb, isSelf ? ownJob : systemctl,
           isSelf ? "the unit waits for its own job" : "the command waits for another unit's job",
-          help: isSelf ? "add --no-block, or use Restart=" : "add --no-block, or declare the dependency",
-          severity: isSelf ? .warning : nil))
+          help: isSelf ? "add --no-block, or use Restart=" : "add --no-block, or declare the dependency"))
     })
 
   static let killByNameRule = UnitRule(
-    killByName,
+    killByName, splits: [killsInstances],
     nearMisses: [
       "[Service]\nExecStart=/bin/serverd\nExecReload=/bin/kill -HUP $MAINPID",
       "[Service]\nExecStart=/bin/serverd\nExecStop=/usr/bin/pkill --pidfile /run/a.pid",
@@ -127,12 +144,11 @@ enum Wrappers {
         && !item.setting.setting.value.contains("%")
       report.add(
         item.atProgram(
-          killByName,
+          hitsOthers ? killsInstances : killByName,
           hitsOthers
             ? "\(item.program) also kills the processes of all other instances"
             : "\(item.program) cannot tell which processes belong to this service",
-          help: "let systemd stop the service, or use kill with $MAINPID",
-          severity: item.setting.context.warning(if: hitsOthers)))
+          help: "let systemd stop the service, or use kill with $MAINPID"))
     })
 
   static let initScriptRule = UnitRule(
@@ -144,18 +160,13 @@ enum Wrappers {
           || item.arguments.first?.text.isBelow("/etc/init.d") == true
             && CommandCase.shells.contains(item.program)
       else { return }
-      // Some scripts have an action of their own for systemd, which stays in the foreground.
-      let hasOwnAction = !item.arguments.contains { ["start", "restart"].contains($0.text) }
       report.add(
         item.atProgram(
-          initScript, "the unit wraps an init script", help: "start the program that the init script starts",
-          // A command that ends has no main process to find.
-          severity: item.unit.value(.type) == "oneshot" || !item.isMain
-            ? .note : item.setting.context.note(if: hasOwnAction)))
+          initScript, "the unit wraps an init script", help: "start the program that the init script starts"))
     })
 
   static let terminalRule = UnitRule(
-    terminal,
+    terminal, splits: [colours],
     nearMisses: [
       "[Service]\nExecStart=/usr/bin/docker run -i app:1",
       "[Service]\nType=forking\nExecStart=/usr/bin/podman run -d -it app:1",
@@ -173,11 +184,9 @@ enum Wrappers {
         guard ["-t", "-it", "-ti", "--tty"].contains(word.text) else { continue }
         report.add(
           item.at(
-            word, terminal, "'\(word.text)' requests a terminal, but a service has none",
-            help: "run the container without -t",
-            // docker refuses a terminal only together with an input.
-            severity: item.arguments.contains { ["-i", "-it", "-ti", "--interactive"].contains($0.text) }
-              ? nil : .note))
+            word, item.hasArgument("-i", "-it", "-ti", "--interactive") ? terminal : colours,
+            "'\(word.text)' requests a terminal, but a service has none",
+            help: "run the container without -t"))
         return
       }
     })

@@ -83,9 +83,7 @@ enum ConflictRules {
           report.add(
             item.finding(
               enabled, "conflicts with \(name), but both start at boot", at: setting,
-              related: reasons(item, other), help: "disable one of the two",
-              // Its scripts decide which of its units a package enables.
-              severity: item.context.noteInPackage))
+              related: reasons(item, other), help: "disable one of the two"))
         }
       }),
     UnitRule(
@@ -108,8 +106,7 @@ enum ConflictRules {
               edge.kind == .upholds
                 ? "this unit upholds \(name) but conflicts with it, so they keep stopping each other"
                 : "this unit wants \(name) but conflicts with it, so \(name) does not start",
-              at: setting, help: "remove one of the two lines",
-              severity: edge.kind == .upholds ? .error : nil))
+              at: setting, help: "remove one of the two lines"))
         }
       }),
     UnitRule(

@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// GR037
+/// GR037, GR052
 enum EarlyShutdown {
   static let rule = Rule(
     "GR037", "no-shutdown-order", .warning,
@@ -18,12 +18,24 @@ enum EarlyShutdown {
     instead: "[Unit]\nDefaultDependencies=no\nConflicts=shutdown.target\nBefore=shutdown.target\n[Service]\n"
       + commands,
     ignoreWhen: "The service is short-lived, or must run until the very end.")
+  static let idle = Rule(
+    "GR052", "killed-at-shutdown", .note, splitFrom: "GR037",
+    finds: """
+      A service with DefaultDependencies=no that no shutdown stops, and that has no stop command or files \
+      of its own.
+      """,
+    why: "systemd kills it at the very end of the shutdown.",
+    example:
+      "[Unit]\nDefaultDependencies=no\n[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=sysinit.target",
+    instead:
+      "[Unit]\nDefaultDependencies=no\nConflicts=shutdown.target\nBefore=shutdown.target\n[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=sysinit.target",
+    ignoreWhen: "The service has nothing to lose, or must run until the very end.")
 
   private static let install = "[Install]\nWantedBy=sysinit.target"
   private static let commands = "ExecStart=/bin/a\nExecStop=/bin/a --flush\n" + install
 
   static let unitRule = UnitRule(
-    rule,
+    rule, splits: [idle],
     nearMisses: [
       "[Unit]\nDefaultDependencies=no\n[Service]\nType=oneshot\nExecStart=/bin/true",
       "[Unit]\nDefaultDependencies=no\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",
@@ -66,11 +78,11 @@ enum EarlyShutdown {
       let lines = lacking.map { "\($0.rawValue)=shutdown.target" }
       report.add(
         item.finding(
-          rule,
+          isMissed ? rule : idle,
           lacking.contains(.conflicts)
             ? "nothing stops this service at shutdown: it has no default dependencies"
             : "the shutdown does not wait until this service has stopped", at: index,
-          help: "add \(lines.joined(separator: " and "))", severity: isMissed ? nil : .note,
+          help: "add \(lines.joined(separator: " and "))",
           // Some must run until the very end, as what keeps a RAID array in order.
           fix: item.insertion(lines.joined(separator: "\n"), after: index, .unsafe)))
     })

@@ -28,13 +28,13 @@ enum MisnamedUnits {
       let context = item.context
       for text in item.names where context.set.index(of: text) == nil {
         guard let name = UnitName(text), !context.stock.has(name), let meant = meant(by: name, item),
-          !context.stock.projectUnits.contains(text), !isReported(name, as: meant, item)
+          !context.stock.projectUnits.contains(text), !isReported(name, as: meant, item),
+          !item.owner.lists(meant, in: item.setting.key)
         else { continue }
         report.add(
           item.atWord(
             text, rule, "\(text) in \(item.setting.name)= is probably not the name of a unit",
-            help: "did you mean \(meant)?",
-            severity: item.owner.lists(meant, in: item.setting.key) || mistakes[text] != nil ? .note : nil))
+            help: "did you mean \(meant)?"))
       }
     })
 

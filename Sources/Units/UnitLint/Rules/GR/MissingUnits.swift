@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// GR010, GR011, GR012
+/// GR010, GR011, GR012, GR053, GR054
 enum MissingUnits {
   static let rules = [requiredRule, wantedRule, misspeltRule]
 
@@ -17,26 +17,43 @@ enum MissingUnits {
 
   static let wanted = Rule(
     "GR011", "wanted-unit-missing", .warning,
-    finds: "A unit in Wants=, Upholds=, OnFailure= or OnSuccess= that does not exist.",
+    finds: "A unit in Upholds=, OnFailure= or OnSuccess= that does not exist, or a misspelt one in Wants=.",
     why: "systemd silently continues without it.",
-    example: "[Unit]\nWants=exporter.service\n[Service]\nExecStart=/bin/true",
-    instead: "[Unit]\nWants=exporter.service\n[Service]\nExecStart=/bin/true\n"
+    example: "[Unit]\nOnFailure=exporter.service\n[Service]\nExecStart=/bin/true",
+    instead: "[Unit]\nOnFailure=exporter.service\n[Service]\nExecStart=/bin/true\n"
       + "# exporter.service\n[Service]\nExecStart=/bin/true",
+    ignoreWhen: "The unit is optional and comes from a package that may be missing.")
+  static let absent = Rule(
+    "GR053", "wanted-unit-absent", .note, splitFrom: "GR011",
+    finds: "A unit in Wants= that the system lacks, and that resembles none of its units.",
+    why: "systemd silently continues without it.",
+    example: "[Unit]\nWants=exporter.service\n[Service]\nExecStart=/bin/a\n",
+    instead:
+      "[Unit]\nWants=exporter.service\n[Service]\nExecStart=/bin/a\n# exporter.service\n[Service]\nExecStart=/bin/a\n",
     ignoreWhen: "The unit is optional and comes from a package that may be missing.")
 
   static let misspelt = Rule(
     "GR012", "order-on-misspelt-unit", .warning,
-    finds: """
-      A unit in Before= or After= that does not exist, although one with a similar name does. In a user's unit: a \
-      target that only the system has, such as network-online.target.
-      """,
+    finds: "A unit in Before= or After= whose name is nearly that of one of systemd's units.",
     why: "The order has no effect.",
     example: "[Unit]\nAfter=network-onlin.target\n[Service]\nExecStart=/bin/true",
     instead: "[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true",
     ignoreWhen: "Both units exist, but on different hosts.")
+  static let unknown = Rule(
+    "GR054", "order-on-absent-unit", .note, splitFrom: "GR012",
+    finds: """
+      A unit in Before= or After= that is missing and resembles one of the project's. In a user's unit: a \
+      target that only the system has, such as network-online.target.
+      """,
+    why: "The order has no effect.",
+    example:
+      "[Unit]\nAfter=databse.service\n[Service]\nExecStart=/bin/a\n# database.service\n[Service]\nExecStart=/bin/a\n",
+    instead:
+      "[Unit]\nAfter=database.service\n[Service]\nExecStart=/bin/a\n# database.service\n[Service]\nExecStart=/bin/a\n",
+    ignoreWhen: "Another package has a unit of that name.")
 
   static let requiredRule = UnitRule(
-    required,
+    required, traits: [.judgesValue],
     nearMisses: [
       "[Unit]\nRequires=getty@tty1.service dev-vda.device a-b.slice\nAfter=getty@tty1.service dev-vda.device a-b.slice\n[Service]\nExecStart=/bin/true"
     ],
@@ -58,7 +75,7 @@ enum MissingUnits {
     })
 
   static let wantedRule = UnitRule(
-    wanted,
+    wanted, splits: [absent],
     nearMisses: [
       "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/true"
     ],
@@ -70,38 +87,36 @@ enum MissingUnits {
         let meant = item.context.nearestUnit(to: name)
         report.add(
           item.atValue(
-            wanted, "\(name) in \(kind.rawValue)= does not exist", word.range,
+            kind == .wants && meant == nil ? absent : wanted,
+            "\(name) in \(kind.rawValue)= does not exist", word.range,
             help: meant.map { "did you mean \($0)?" } ?? "add the unit, or remove the name",
-            // What is wanted is often a package that is not installed, and meant to be left out then.
-            severity: kind == .wants && meant == nil
-              ? .note : item.context.note(if: meant == item.unit.name.description),
             fix: meant.flatMap { item.replacing(word.range, by: $0, .unsafe) }))
       }
     })
 
   static let misspeltRule = UnitRule(
-    misspelt, nearMisses: ["[Unit]\nAfter=postgresql.service\n[Service]\nExecStart=/bin/true"],
+    misspelt, splits: [unknown],
+    nearMisses: ["[Unit]\nAfter=postgresql.service\n[Service]\nExecStart=/bin/true"],
     .settings(of: SettingKey.dependencies) { item, report in
       guard let kind = item.setting.key?.dependency, kind.isOrdering else { return }
       for (word, name) in item.missingUnits() {
         if item.context.stock.isOfSystemOnly(name) {
           report.add(
             item.atValue(
-              misspelt, "\(name) only exists in the system manager, not in that of a user", word.range,
-              help: "remove it: users' units start after the system has booted", severity: .note))
+              unknown, "\(name) only exists in the system manager, not in that of a user", word.range,
+              help: "remove it: users' units start after the system has booted"))
           continue
         }
         guard let meant = item.context.nearestUnit(to: name) else { continue }
+        // Packages that nobody installed have names like others': of Debian's, all but one were right.
+        let isLost: Bool =
+          UnitName(meant).map(item.context.stock.has) == true
+          && !item.owner.lists(meant, in: item.setting.key)
+          && !(item.unit.name.type == .mount && meant.hasPrefix("network"))
         report.add(
           item.atValue(
-            misspelt, "\(name) in \(kind.rawValue)= does not exist", word.range,
+            isLost ? misspelt : unknown, "\(name) in \(kind.rawValue)= does not exist", word.range,
             help: "did you mean \(meant)?",
-            // Packages that nobody installed have names like others': of Debian's, all but one were right.
-            severity: UnitName(meant).map(item.context.stock.has) == true
-              ? item.context.note(
-                if: item.owner.lists(meant, in: item.setting.key)
-                  || item.unit.name.type == .mount && meant.hasPrefix("network"))
-              : .note,
             fix: item.replacing(word.range, by: meant, .unsafe)))
       }
     })

@@ -29,13 +29,12 @@ enum NetworkOnline {
       guard !item.context.isUser,
         let after = item.unit.indices(of: .after).first(where: { item.names($0, target) }),
         let own = item.node, let online = item.context.graph.node(named: target),
-        !item.context.index.pullsIn(own, online)
+        !item.context.index.pullsIn(own, online), !item.onlyTriggers, !item.lists(target, in: .wantedBy)
       else { return }
       report.add(
         item.finding(
           notPulledIn, "this unit is ordered after \(target) but does not pull it in", at: after,
           help: "add Wants=\(target)",
-          severity: item.context.note(if: item.onlyTriggers || item.lists(target, in: .wantedBy)),
           fix: item.insertion("Wants=\(target)", after: after)))
     })
 
@@ -46,12 +45,14 @@ enum NetworkOnline {
       "[Unit]\nWants=network-online.target\nBefore=network-online.target\n[Service]\nExecStart=/bin/true",
     ],
     .unit { item, report in
-      if item.context.isUser { return }
+      if item.context.isUser || item.onlyTriggers { return }
       for key in [SettingKey.wants, .requires, .bindsTo] {
         guard let index = item.unit.indices(of: key).first(where: { item.names($0, target) }),
           let own = item.node,
           let online = item.context.graph.node(named: target), own != online,
           !item.context.index.isOrdered(online, before: own),
+          // Another package's service may wait for the network, as docker.service does.
+          !item.isAfterUnknownRequirement,
           // Whoever brings the network up pulls the target in, and starts before it.
           !item.unit.indices(of: .before).contains(where: { item.names($0, target) })
         else { continue }
@@ -59,8 +60,6 @@ enum NetworkOnline {
           item.finding(
             notOrdered, "this unit pulls in \(target) but is not ordered after it", at: index,
             help: "add After=\(target)",
-            // Another package's service may wait for the network, as docker.service does.
-            severity: item.isAfterUnknownRequirement ? .note : item.context.note(if: item.onlyTriggers),
             fix: item.insertion("After=\(target)", after: index)))
         return
       }

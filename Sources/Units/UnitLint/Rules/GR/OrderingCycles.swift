@@ -92,7 +92,7 @@ enum OrderingCycleRules {
 
   static let rules = [
     UnitRule(
-      unbreakable,
+      unbreakable, splits: [latent],
       nearMisses: [
         "# a.service\n[Unit]\nRequires=b.service\nAfter=b.service\n[Service]\nExecStart=/bin/true\n"
           + "# b.service\n[Unit]\nPartOf=a.service\n[Service]\nExecStart=/bin/true",
@@ -100,27 +100,27 @@ enum OrderingCycleRules {
           + "# b.service\n[Unit]\nWants=a.service\nAfter=a.service\n[Service]\nExecStart=/bin/true",
       ], check(unbreakable)),
     UnitRule(
-      breakable,
+      breakable, splits: [latent],
       nearMisses: [
         "# t.target\n[Unit]\nDescription=target\n# a.service\n[Unit]\nAfter=t.target\n[Service]\n"
           + "ExecStart=/bin/true\n[Install]\nWantedBy=t.target"
       ], check(breakable)),
     UnitRule(
-      standard,
+      standard, splits: [latent],
       nearMisses: [
         "[Unit]\nBefore=multi-user.target\n[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target",
         "# a.socket\n[Unit]\nBefore=sockets.target\n[Socket]\nListenStream=80\n[Install]\n"
           + "WantedBy=sockets.target\n# a.service\n[Service]\nExecStart=/bin/true",
       ], check(standard)),
     UnitRule(
-      implied,
+      implied, splits: [latent],
       nearMisses: [
         "# a.socket\n[Unit]\nBefore=a.service\n[Socket]\nListenStream=80\n[Install]\nWantedBy=sockets.target\n"
           + "# a.service\n[Unit]\nAfter=a.socket\n[Service]\nExecStart=/bin/true",
         "[Service]\nExecStart=/bin/true\nPrivateTmp=yes\nStateDirectory=a\n[Install]\nWantedBy=multi-user.target",
       ], check(implied)),
     UnitRule(
-      early,
+      early, splits: [latent],
       nearMisses: [
         "# seed.service\n[Unit]\nDefaultDependencies=no\nConflicts=shutdown.target\nBefore=network-pre.target "
           + "sysinit.target shutdown.target\nWants=network-pre.target\n[Service]\nType=oneshot\n"
@@ -179,30 +179,24 @@ extension Report {
     let related = zip(cycle.edges, spans).compactMap { edge, span in
       (span ?? fallback).map { Label(graph.describe(edge), at: $0) }
     }
-    let isApart = spansLogin(text, context) || needsInstance(cycle, context)
-    let choice = triggerAndService(cycle, context)
-    let effect =
-      rule == OrderingCycleRules.latent || isApart
-      ? "nothing starts all of them together yet"
-      : choice.map { "if both \($0) are enabled, \(text.effect)" } ?? text.effect
+    let isLatent: Bool =
+      rule == OrderingCycleRules.latent || spansLogin(text, context) || needsInstance(cycle, context)
+      || leavesInitrd(cycle, context) || needsLaterSystemd(text, context)
+    let effect: String = isLatent ? "nothing starts all of them together yet" : text.effect
     var finding = Diagnostic(
-      rule, "ordering cycle: \(text.ring) (each starts before the next); \(effect)", at: fallback,
-      related: related, help: text.help,
-      severity: context.note(if: isApart || choice != nil || leavesInitrd(cycle, context))
-        ?? severityForVersion(text, context),
-      unit: owner?.name.description ?? text.names[0])
+      isLatent ? OrderingCycleRules.latent : rule,
+      "ordering cycle: \(text.ring) (each starts before the next); \(effect)", at: fallback, related: related,
+      help: text.help, unit: owner?.name.description ?? text.names[0])
     finding.isPath = related.count > 1
     add(finding)
   }
 
-  /// systemd-resolved starts before sysinit.target since systemd 251, and sources may be for an earlier one.
-  private func severityForVersion(_ cycle: CycleText, _ context: LintContext) -> Severity? {
+  /// systemd-resolved starts before sysinit.target only since systemd 251.
+  private func needsLaterSystemd(_ cycle: CycleText, _ context: LintContext) -> Bool {
     let pairs = zip(cycle.names, cycle.names.dropFirst() + cycle.names.prefix(1))
-    guard pairs.contains(where: { Set([$0, $1]) == ["systemd-resolved.service", "sysinit.target"] }),
-      context.set.index(of: "systemd-resolved.service").map({ context.set.units[$0].hasFile }) != true
-    else { return nil }
-    if context.settings.isVersionGiven { return context.note(if: context.settings.systemdVersion < 251) }
-    return context.warning(if: context.stock.origin == .sources)
+    return context.settings.systemdVersion < 251
+      && pairs.contains { Set([$0, $1]) == ["systemd-resolved.service", "sysinit.target"] }
+      && context.set.index(of: "systemd-resolved.service").map({ context.set.units[$0].hasFile }) != true
   }
 
   /// Whether a cycle only closes if somebody enables an instance that is no more than mentioned.
@@ -214,20 +208,6 @@ extension Report {
         }
         return unit.name.isTemplate && unit.value(.defaultInstance) != context.graph.nodes[node].name.instance
       }
-  }
-
-  /// A timer or path unit in a cycle and its service, if each has to be enabled: projects enable one of the two.
-  private func triggerAndService(_ cycle: OrderingCycle, _ context: LintContext) -> String? {
-    guard context.stock.isPart else { return nil }
-    for node in cycle.units where [.timer, .path].contains(context.graph.nodes[node].name.type) {
-      guard context.needsEnabling(node), context.unit(at: Int32(node))?.unit.has(.also) == false,
-        let service = context.index.dependencies(of: node).first(where: { $0.kind == .triggers })?.to,
-        cycle.units.contains(Int(service)), context.needsEnabling(Int(service)),
-        context.unit(at: service)?.unit.has(.also) == false
-      else { continue }
-      return "\(context.name(of: Int32(node))) and \(context.name(of: service))"
-    }
-    return nil
   }
 
   /// Whether a cycle joins the start of a user's manager with the graphical session, which begins when that is over.

@@ -120,6 +120,8 @@ enum Readiness {
       ],
       .unit { item, report in
         guard item.unit.name.type == .service, item.isKnown, item.startTimeout == nil,
+          // `infinity` says that the boot is to wait.
+          !item.unit.has(.timeoutStartSec), !item.unit.has(.timeoutSec),
           let index = item.unit.indices(of: .before).first(where: { index in
             item.unit.names(at: index).contains {
               ["multi-user.target", "graphical.target", "default.target", "getty.target"].contains($0)
@@ -129,9 +131,7 @@ enum Readiness {
         report.add(
           item.finding(
             unbounded, "the boot waits for this unit without a timeout", at: index,
-            help: "set TimeoutStartSec=",
-            // `infinity` says that the boot is to wait.
-            severity: item.unit.has(.timeoutStartSec) || item.unit.has(.timeoutSec) ? .note : nil))
+            help: "set TimeoutStartSec="))
       }),
   ]
 

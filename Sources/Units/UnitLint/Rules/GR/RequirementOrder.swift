@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// GR020 and GR021
+/// GR020 and GR021, GR055
 enum RequirementOrder {
   static let rules = [requiresRule, bindsToRule]
 
@@ -18,15 +18,22 @@ enum RequirementOrder {
 
   static let bindsTo = Rule(
     "GR021", "binds-without-order", .warning,
-    finds: "Requisite= or BindsTo= without Before= or After=.",
-    why: """
-      systemd checks the other unit while it may still be starting, so with Requisite= the result depends on timing. \
-      With BindsTo= this unit may start before the other one and notice its end too late.
-      """,
-    example: "[Unit]\nBindsTo=database.service\n[Service]\nExecStart=/bin/true\n"
-      + "# database.service\n[Service]\nExecStart=/bin/true",
-    instead: "[Unit]\nBindsTo=database.service\nAfter=database.service\n[Service]\nExecStart=/bin/true\n"
-      + "# database.service\n[Service]\nExecStart=/bin/true")
+    finds: "Requisite= without Before= or After=.",
+    why: "systemd checks the other unit while it may still be starting, so the result depends on timing.",
+    example:
+      "[Unit]\nRequisite=database.service\n[Service]\nExecStart=/bin/a\n# database.service\n[Service]\nExecStart=/bin/a\n",
+    instead:
+      "[Unit]\nRequisite=database.service\nAfter=database.service\n[Service]\nExecStart=/bin/a\n# database.service\n[Service]\nExecStart=/bin/a\n"
+  )
+  static let bound = Rule(
+    "GR055", "bound-without-order", .note, splitFrom: "GR021",
+    finds: "BindsTo= without Before= or After=.",
+    why: "This unit may start before the other one, and notice its end too late.",
+    example:
+      "[Unit]\nBindsTo=database.service\n[Service]\nExecStart=/bin/a\n# database.service\n[Service]\nExecStart=/bin/a\n",
+    instead:
+      "[Unit]\nBindsTo=database.service\nAfter=database.service\n[Service]\nExecStart=/bin/a\n# database.service\n[Service]\nExecStart=/bin/a\n"
+  )
 
   static let requiresRule = UnitRule(
     requires,
@@ -45,7 +52,7 @@ enum RequirementOrder {
     .unit { item, report in check(item, .requires, requires, &report) })
 
   static let bindsToRule = UnitRule(
-    bindsTo,
+    bindsTo, splits: [bound],
     nearMisses: [
       "[Unit]\nBindsTo=dev-vda.device\nAfter=dev-vda.device\n[Service]\nExecStart=/bin/true",
       "# a.service\n[Unit]\nBindsTo=b.service\n[Service]\nExecStart=/bin/a\n"
@@ -58,12 +65,12 @@ enum RequirementOrder {
       "# a.service\n[Unit]\nRequisite=b.service\n[Service]\nExecStart=/bin/a\n# b.service\n[Service]\nExecStart=/bin/b"
     ],
     .unit { item, report in
-      check(item, .bindsTo, bindsTo, &report, severity: .note)
+      check(item, .bindsTo, bound, &report)
       check(item, .requisite, bindsTo, &report)
     })
 
   private static func check(
-    _ item: UnitCase, _ key: SettingKey, _ rule: Rule, _ report: inout Report, severity: Severity? = nil
+    _ item: UnitCase, _ key: SettingKey, _ rule: Rule, _ report: inout Report
   ) {
     guard let own = item.node else { return }
     let graph = item.context.graph
@@ -86,7 +93,7 @@ enum RequirementOrder {
         else { continue }
         // A unit in another directory may have the Before=, and local file systems are mounted before ordinary services.
         let mayBeOrdered =
-          item.context.stock.isPart && item.context.set.index(providing: graph.nodes[other].name) == nil
+          item.context.isOpen && item.context.set.index(providing: graph.nodes[other].name) == nil
           && (item.context.stock.projectUnits.contains(name) || graph.nodes[other].name.type == .mount)
         // Nothing is known of the order of another package's unit, so no cycle through it can be ruled out.
         let mayCloseCycle =
@@ -101,14 +108,13 @@ enum RequirementOrder {
         let runsNothing =
           [.timer, .path, .target].contains(item.unit.name.type)
           && item.lists(name, in: .wantedBy)
+        guard !mayBeOrdered, !offersNothing, !followsAnyway, !runsNothing else { continue }
         report.add(
           item.finding(
             rule, "\(key.rawValue)=\(name) does not define an order", at: index, help: "add After=\(name)",
-            severity: mayBeOrdered
-              ? .note : item.context.note(if: offersNothing || followsAnyway || runsNothing) ?? severity,
             fix: item.insertion(
               "After=\(name)", after: index,
-              key == .bindsTo || mayBeOrdered || mayCloseCycle ? .unsafe : .safe)))
+              key == .bindsTo || mayCloseCycle ? .unsafe : .safe)))
       }
     }
   }

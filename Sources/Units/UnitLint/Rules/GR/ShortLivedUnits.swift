@@ -5,7 +5,7 @@ import UnitGraphs
 /// GR032, GR033
 enum ShortLivedUnits {
   static let bound = Rule(
-    "GR032", "bound-to-short-lived-unit", .error,
+    "GR032", "bound-to-short-lived-unit", .warning,
     finds: "A oneshot service in BindsTo= that lacks RemainAfterExit=yes.",
     why: "The oneshot becomes inactive when it finishes, which stops this unit too.",
     example: "# a.service\n[Unit]\nBindsTo=b.service\nAfter=b.service\n[Service]\nExecStart=/bin/true\n"
@@ -35,7 +35,10 @@ enum ShortLivedUnits {
         "# a.service\n[Unit]\nBindsTo=b.mount\nAfter=b.mount\n[Service]\nExecStart=/bin/true",
       ],
       .unit { item, report in
-        guard item.unit.has(.bindsTo) else { return }
+        // Such a target stands for one run of the service, as suspend.target did.
+        let isRun: Bool =
+          item.unit.name.type == .target && !item.unit.has(.wantedBy) && !item.unit.has(.wants)
+        guard item.unit.has(.bindsTo), !isRun else { return }
         for edge in item.dependencies where edge.kind == .bindsTo {
           guard case .file(let setting) = edge.origin, let other = item.context.unit(at: edge.to),
             other.isPassing
@@ -45,10 +48,7 @@ enum ShortLivedUnits {
               bound, "\(other.unit.name) becomes inactive when it finishes, which stops this unit",
               at: Int(setting),
               related: other.label("oneshot without RemainAfterExit=yes", at: other.unit.index(of: .type)),
-              help: "set RemainAfterExit=yes in \(other.unit.name), or use Requires=",
-              // Such a target stands for one run of the service, as suspend.target did.
-              severity: item.context.note(
-                if: item.unit.name.type == .target && !item.unit.has(.wantedBy) && !item.unit.has(.wants))))
+              help: "set RemainAfterExit=yes in \(other.unit.name), or use Requires="))
         }
       }),
     UnitRule(

@@ -5,7 +5,7 @@ import UnitGraphs
 /// GR035
 enum UnreachableUnit {
   static let rule = Rule(
-    "GR035", "unreachable-unit", .warning,
+    "GR035", "unreachable-unit", .warning, needs: .root,
     finds: "A service, socket or path unit that has no [Install], dependent unit, trigger or bus name.",
     why: "It only runs if someone starts it by hand.",
     example: "[Service]\nExecStart=/bin/true",
@@ -28,21 +28,17 @@ enum UnreachableUnit {
       guard unit.hasFile, !unit.name.isTemplate, !item.context.stock.has(unit.name),
         [.service, .socket, .path].contains(unit.name.type),
         let node = item.node, !item.context.index.isStarted(node), !unit.has(.busName),
-        !item.context.isAlso(unit.name), !unit.has(.partOf), !unit.isOfInitrd, !item.hasPublicAlias,
+        !item.context.isAlso(unit.name), !unit.has(.partOf), !unit.isOfInitrd,
         !item.isWantedByDevice,
         // Others use it to be stopped and restarted together.
         !item.dependants.contains(where: { $0.kind == .partOf })
       else { return }
-      // Of a project's units those for single jobs and for the early boot are often started by udev, generators or
-      // other packages.
-      if item.context.isOpen, !item.isDaemon || !unit.flag(.defaultDependencies, true) { return }
       let target =
         item.context.isUser && unit.name.type == .service ? "default.target" : unit.name.type.usualTarget
       report.add(
         item.finding(
           rule, "nothing starts \(unit.name)",
-          help: "add [Install] with WantedBy=\(target), or Wants=\(unit.name) to another unit",
-          severity: item.context.noteIfOpen))
+          help: "add [Install] with WantedBy=\(target), or Wants=\(unit.name) to another unit"))
     })
 }
 

@@ -5,7 +5,7 @@ import UnitGraphs
 /// GR041, GR045, GR046, GR048
 enum UnstartableUnits {
   static let refused = Rule(
-    "GR041", "nobody-may-start", .warning,
+    "GR041", "nobody-may-start", .warning, needs: .root,
     finds: "RefuseManualStart=yes in a unit that nothing else starts.",
     why: "It can never run: RefuseManualStart= forbids starting it by hand, and no unit starts it.",
     example: "[Unit]\nRefuseManualStart=yes\n[Service]\nExecStart=/bin/true",
@@ -22,7 +22,7 @@ enum UnstartableUnits {
       + other)
 
   static let unneeded = Rule(
-    "GR046", "stops-when-started", .warning,
+    "GR046", "stops-when-started", .warning, needs: .root,
     finds: "StopWhenUnneeded=yes in a service that no other unit wants or requires.",
     why: """
       systemd stops it as soon as it has started. Being started by a timer, path or socket does not count as \
@@ -59,8 +59,7 @@ enum UnstartableUnits {
         report.add(
           item.finding(
             refused, "RefuseManualStart= forbids a manual start, and no unit starts this one", at: index,
-            help: "add Wants=\(item.unit.name) to another unit, or remove RefuseManualStart=",
-            severity: item.context.noteInPackage))
+            help: "add Wants=\(item.unit.name) to another unit, or remove RefuseManualStart="))
       }),
     UnitRule(
       namespace,
@@ -96,8 +95,7 @@ enum UnstartableUnits {
         report.add(
           item.finding(
             unneeded, "no unit needs this one, so systemd stops it as soon as it has started", at: index,
-            help: "remove StopWhenUnneeded=, or add Wants=\(item.unit.name) to another unit",
-            severity: item.context.noteInPackage))
+            help: "remove StopWhenUnneeded=, or add Wants=\(item.unit.name) to another unit"))
       }),
     UnitRule(
       deepSlice, nearMisses: ["[Service]\nExecStart=/bin/true\nSlice=a-b-c-d.slice"],

@@ -13,7 +13,7 @@ enum WeakLinks {
     ignoreWhen: "The unit can work without these services at first.")
 
   static let partOf = Rule(
-    "GR034", "part-of-starts-nothing", .warning,
+    "GR034", "part-of-starts-nothing", .warning, needs: .root,
     finds: "A unit with PartOf= that nothing starts.",
     why: "PartOf= passes on stops and restarts, but not starts, so the unit never runs.",
     example:
@@ -70,14 +70,13 @@ enum WeakLinks {
       .unit { item, report in
         guard let index = item.unit.indices(of: .partOf).first, item.unit.hasFile, let node = item.node,
           !item.unit.name.isTemplate, !item.unit.has(.busName), !item.context.index.isStarted(node),
-          !item.context.isAlso(item.unit.name), !item.hasPublicAlias, !item.isWantedByDevice
+          !item.context.isAlso(item.unit.name), !item.isWantedByDevice
         else { return }
         let owner = item.unit.settings[index].value
         report.add(
           item.finding(
             partOf, "nothing starts \(item.unit.name): PartOf=\(owner) only stops and restarts it", at: index,
-            help: "add [Install] with WantedBy=\(owner), or Wants=\(item.unit.name) to \(owner)",
-            severity: item.context.noteIfOpen))
+            help: "add [Install] with WantedBy=\(owner), or Wants=\(item.unit.name) to \(owner)"))
       }),
     UnitRule(
       unpulled,

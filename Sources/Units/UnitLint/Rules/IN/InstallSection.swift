@@ -2,33 +2,42 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// IN006, IN007, IN008, IN013, IN014, IN015
+/// IN006, IN007, IN008, IN013, IN014, IN015, IN016, IN017
 enum InstallSection {
   static let target = Rule(
-    "IN006", "wanted-by-nothing", .warning,
+    "IN006", "wanted-by-nothing", .error,
     finds:
-      "A unit in WantedBy=, RequiredBy= or UpheldBy= that does not exist, or whose name lacks its suffix.",
+      "A boot target in WantedBy=, RequiredBy= or UpheldBy= that does not exist, or a name without its suffix.",
     why: "Enabling the unit fails or creates a link with no effect, so the unit never starts.",
     example: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user",
-    instead: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user.target",
+    instead: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user.target")
+  static let absent = Rule(
+    "IN016", "wanted-by-absent-unit", .warning, splitFrom: "IN006",
+    finds: "A unit in WantedBy=, RequiredBy= or UpheldBy= that is missing, and is not a target of the boot.",
+    why: "Enabling the unit creates a link with no effect, so the unit never starts.",
+    example: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=database.service",
+    instead:
+      "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=database.service\n# database.service\n[Service]\nExecStart=/bin/a\n",
     ignoreWhen: "The other unit comes from a package that may be missing.")
 
   static let unusual = Rule(
     "IN007", "wanted-by-unusual-target", .warning,
-    finds: """
-      A target in WantedBy= that is not meant for ordinary services: network-online.target, default.target, \
-      network.target, basic.target.
-      """,
-    why: """
-      Everything that network-online.target wants delays all units that wait for the network, and \
-      default.target may later point to the rescue target.
-      """,
+    finds: "network-online.target or network.target in WantedBy= of an ordinary service.",
+    why: "Everything that network-online.target wants delays all units that wait for the network.",
     example: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=network-online.target",
     instead: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user.target",
     ignoreWhen: "The service itself detects whether the network is online.")
+  static let general = Rule(
+    "IN017", "wanted-by-general-target", .note, splitFrom: "IN007",
+    finds: """
+      default.target or basic.target in WantedBy= of a service, or a network target that it starts after.
+      """,
+    why: "The service also starts in a rescue boot, or not at all if nothing pulls the target in.",
+    example: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=default.target",
+    instead: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user.target")
 
   static let template = Rule(
-    "IN008", "template-without-instance", .note,
+    "IN008", "template-without-instance", .warning,
     finds: "A link in .wants or .requires that enables a template without an instance.",
     why: "systemd starts an instance that is named after the unit with the link.",
     example: "# multi-user.target.wants/a@.service -> ../a@.service\n" + instances,
@@ -69,14 +78,14 @@ enum InstallSection {
 
   static let rules = [
     UnitRule(
-      target,
+      target, splits: [absent], traits: [.judgesValue, .wasWarning],
       nearMisses: [
         "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=multi-user.target dev-vda.device",
         "# a@.service\n[Service]\nExecStart=/bin/a %i\n[Install]\nWantedBy=b@%i.target\n# b@.target\n[Unit]\n"
           + "Description=b",
       ], .settings(of: [.wantedBy, .requiredBy, .upheldBy], checkTarget)),
     UnitRule(
-      unusual,
+      unusual, splits: [general],
       nearMisses: [
         "[Unit]\nBefore=network-online.target\n[Service]\nType=oneshot\nExecStart=/bin/wait-online\n[Install]\n"
           + "WantedBy=network-online.target",
@@ -107,7 +116,7 @@ enum InstallSection {
             empty, "[Install] does not define when to start the unit", at: index, help: "add WantedBy="))
       }),
     UnitRule(
-      shutdown,
+      shutdown, traits: [.misses(.defaultDependencies)],
       nearMisses: [
         "[Unit]\nDefaultDependencies=no\nBefore=shutdown.target\n[Service]\nType=oneshot\nExecStart=/bin/a\n[Install]\n"
           + "WantedBy=shutdown.target",
@@ -118,15 +127,15 @@ enum InstallSection {
           let name = item.names.first(where: \.isShutdownTarget)
         else { return }
         let startsAtBoot = item.owner.words(.wantedBy).contains { !$0.word.isShutdownTarget }
+        // Then the stop does the work.
+        if startsAtBoot, item.unit.has(.execStop) { return }
         report.add(
           item.atWord(
             name, shutdown, "\(name) stops this service instead of starting it",
             help: """
               set DefaultDependencies=no and Before=shutdown.target, or use ExecStop= in a oneshot that \
               multi-user.target wants
-              """,
-            // Then the stop does the work.
-            severity: item.context.note(if: startsAtBoot && item.unit.has(.execStop))))
+              """))
       }),
     UnitRule(
       required,
@@ -159,29 +168,24 @@ enum InstallSection {
           item.atWord(
             text, target, "\(text) is not a unit name",
             help: isTarget ? "write \(guess)" : "add the suffix, such as .target",
-            severity: .error,
             fix: isTarget ? word.flatMap { item.replacing($0.range, by: guess, .safe) } : nil))
         continue
       }
       guard !item.context.mayExist(name) else { continue }
       let meant = item.context.nearestUnit(to: name)
       let isOfSystem = item.context.stock.isOfSystemOnly(name)
-      // A service that a timer or socket starts is not enabled itself, and users start instances by name.
-      let isTriggered = item.owner.dependants.contains { $0.kind == .triggers }
       let usual = item.context.isUser ? "default.target" : "multi-user.target"
       // With a slip in the name of one of systemd's targets, the unit starts on no system.
-      let isSlip =
-        !isOfSystem
-        && item.context.stock.meant(by: name, in: item.context.set).map(item.context.stock.has) == true
+      let isOfBoot: Bool =
+        isOfSystem
+        || item.context.stock.meant(by: name, in: item.context.set).map(item.context.stock.has) == true
       report.add(
         item.atWord(
-          text, target,
+          text, isOfBoot ? target : absent,
           isOfSystem
             ? "\(name) only exists in the system manager, so it never starts this user's unit"
             : "\(name) does not exist, so it never starts this unit",
-          help: meant.map { "did you mean \($0)?" } ?? "use an existing unit, such as \(usual)",
-          severity: item.context.note(if: isTriggered || isOfSystem && item.unit.name.isTemplate)
-            ?? item.context.error(if: isSlip)))
+          help: meant.map { "did you mean \($0)?" } ?? "use an existing unit, such as \(usual)"))
     }
   }
 
@@ -201,13 +205,13 @@ enum InstallSection {
       else {
         continue
       }
+      // These start the service in any boot but the smallest, and who starts after a target does not delay it.
+      let isHarmless: Bool =
+        ["default.target", "basic.target"].contains(name) || item.owner.lists(name, in: .after)
       report.add(
         item.atWord(
-          name, unusual, "\(name) is not meant to start ordinary services",
-          help: "use WantedBy=multi-user.target",
-          // These start the service in any boot but the smallest, and who starts after a target does not delay it.
-          severity: ["default.target", "basic.target"].contains(name)
-            ? .note : item.context.note(if: item.owner.lists(name, in: .after))))
+          name, isHarmless ? general : unusual, "\(name) is not meant to start ordinary services",
+          help: "use WantedBy=multi-user.target"))
     }
   }
 
@@ -218,8 +222,7 @@ enum InstallSection {
       report.add(
         context.finding(
           template, "\(link.path) names no instance, so systemd starts \(made)", at: link.source,
-          unit: link.dependent.description, help: "rename the link to include the instance",
-          severity: .error))
+          unit: link.dependent.description, help: "rename the link to include the instance"))
     }
   }
 }

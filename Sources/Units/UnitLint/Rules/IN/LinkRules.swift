@@ -12,7 +12,7 @@ enum LinkRules {
     instead: "# web.service -> nginx.service\n# nginx.service\n[Service]\nExecStart=/bin/nginx")
 
   static let leftover = Rule(
-    "IN002", "enabled-unit-missing", .warning,
+    "IN002", "enabled-unit-missing", .warning, needs: .root,
     finds: "A link in .wants or .requires for a unit that does not exist.",
     why: "systemd silently ignores a link in .wants. With a link in .requires the start fails.",
     example: "# multi-user.target.wants/web.service -> ../web.service",
@@ -28,7 +28,7 @@ enum LinkRules {
       "# multi-user.target.wants/web.service -> ../web.service\n# web.service\n[Service]\nExecStart=/bin/web")
 
   static let name = Rule(
-    "IN004", "link-named-otherwise", .error,
+    "IN004", "link-named-otherwise", .warning,
     finds: "A link in .wants or .requires whose name differs from the unit it points to.",
     why: "systemd uses the link's name, so it starts a different unit, or none.",
     example: "# multi-user.target.wants/web.service -> ../nginx.service\n" + units,
@@ -108,12 +108,11 @@ enum LinkRules {
             context.finding(
               name, "\(link.path) starts \(link.dependency), not \(target), which it points to",
               at: link.source,
-              unit: link.dependent.description, help: "rename the link to \(target)",
-              severity: context.mayExist(link.dependency) ? nil : .warning))
+              unit: link.dependent.description, help: "rename the link to \(target)"))
         }
       }),
     UnitRule(
-      kind,
+      kind, traits: [.judgesValue],
       nearMisses: [
         "# web@.service\n[Service]\nExecStart=/bin/web %i\n[Install]\nAlias=http@.service",
         "# web@.service\n[Service]\nExecStart=/bin/web %i\n# http@1.service -> web@.service",

@@ -49,7 +49,7 @@ enum NameRules {
         "# 90-site.preset\n; enable nothing.service\n\ndisable foo-*.service",
       ], .host(checkPresets)),
     UnitRule(
-      also,
+      also, traits: [.judgesValue],
       nearMisses: [
         "# a.service\n[Service]\nExecStart=/bin/a\n[Install]\nAlso=a.socket\n# a.socket\n[Socket]\nListenStream=80",
         "[Service]\nExecStart=/bin/a\n[Install]\nAlso=systemd-networkd.socket",

@@ -62,7 +62,7 @@ enum ExitRules {
 
   static let rules = [
     UnitRule(
-      watchdog,
+      watchdog, traits: [.misses(.notifyAccess)],
       nearMisses: [
         "[Service]\nType=notify\nNotifyAccess=all\nExecStart=/bin/sh -c 'prepare; serverd'\nWatchdogSec=30s",
         "[Service]\nType=notify\nExecStart=/bin/serverd -c 'a; b'\nWatchdogSec=30s",

@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// LC013
+/// LC013, LC030
 enum IdleSettings {
   static let rule = Rule(
     "LC013", "setting-without-effect", .note,
@@ -14,9 +14,15 @@ enum IdleSettings {
     why: "It misleads readers, who expect it to work.",
     example: "[Service]\nExecStart=/bin/serverd\nRestartSec=5s",
     instead: "[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=5s")
+  static let limit = Rule(
+    "LC030", "oneshot-without-limit", .warning, splitFrom: "LC013",
+    finds: "RuntimeMaxSec= or WatchdogSec= in a oneshot without TimeoutStartSec=.",
+    why: "systemd applies neither to a oneshot, so a job that hangs runs forever.",
+    example: "[Service]\nExecStart=/bin/a\nType=oneshot\nRuntimeMaxSec=1h",
+    instead: "[Service]\nExecStart=/bin/a\nType=oneshot\nTimeoutStartSec=1h")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, splits: [limit],
     nearMisses: [
       "# a.timer\n[Timer]\nOnCalendar=daily\nPersistent=yes\nRandomizedDelaySec=1h\nFixedRandomDelay=yes",
       "[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=1s\nRestartSteps=5\nRestartMaxDelaySec=1min\n"
@@ -28,9 +34,8 @@ enum IdleSettings {
         let lacksLimit = [.runtimeMaxSec, .watchdogSec].contains(key) && item.startTimeout == nil
         report.add(
           item.finding(
-            rule, "\(key.rawValue)= has no effect: \(reason)", at: index,
+            lacksLimit ? limit : rule, "\(key.rawValue)= has no effect: \(reason)", at: index,
             help: lacksLimit ? "set TimeoutStartSec= to limit the run time" : "remove the line",
-            severity: item.context.warning(if: lacksLimit),
             fix: lacksLimit ? nil : item.removal(of: index)))
       }
     })

@@ -40,7 +40,7 @@ enum QuorumGates {
               item.finding(
                 rule, "the start waits for \(later.unit.name), which starts after this unit", at: index,
                 related: later.label("serves \(place)", at: later.unit.indices(of: .execStart).first),
-                help: "move the check into the program, or into a unit ordered after both", severity: .error))
+                help: "move the check into the program, or into a unit ordered after both"))
           } else if let member = member(item, isOwn: key == .execStartPost) {
             report.add(
               item.finding(

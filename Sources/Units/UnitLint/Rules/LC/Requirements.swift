@@ -19,7 +19,7 @@ enum FailedRequirements {
     ignoreWhen: "The required service never fails to start, or an operator must check it first.")
 
   static let deadlock = Rule(
-    "LC026", "start-waits-for-later-unit", .error,
+    "LC026", "start-waits-for-later-unit", .warning,
     finds: "A command that runs systemctl start for a unit ordered after this one.",
     why: "systemctl waits for the other unit, which waits for this one. Both hang until a timeout.",
     example: "# a.service\n[Service]\nType=oneshot\nExecStart=/bin/systemctl start b.service\n[Install]\n"

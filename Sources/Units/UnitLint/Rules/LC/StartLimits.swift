@@ -107,7 +107,7 @@ enum StartLimits {
             help: "set StartLimitBurst=, and a StartLimitIntervalSec= longer than that many attempts take"))
       }),
     UnitRule(
-      storm,
+      storm, traits: [.misses(.restartSec)],
       nearMisses: [
         "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd",
         "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=1s",
@@ -126,7 +126,7 @@ enum StartLimits {
         report.add(
           item.finding(
             storm, "nothing slows down the restarts", at: index, help: "set RestartSec= to a few seconds",
-            severity: item.context.note(if: item.unit.has(.restartSec)), fix: fix))
+            fix: fix))
       }),
     UnitRule(
       handler,

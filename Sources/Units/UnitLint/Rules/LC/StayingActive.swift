@@ -3,10 +3,10 @@ import Encodings
 import SystemdUnits
 import UnitGraphs
 
-/// LC004, LC005, LC008
+/// LC004, LC005, LC008, LC031
 enum StayingActive {
   static let timed = Rule(
-    "LC004", "timer-on-unit-that-stays", .error,
+    "LC004", "timer-on-unit-that-stays", .warning,
     finds: "A repeating timer for a service with RemainAfterExit=yes.",
     why: """
       The service stays active after its first run, and starting an active unit does nothing. The timer has \
@@ -17,7 +17,7 @@ enum StayingActive {
 
   static let daemon = Rule(
     "LC005", "daemon-remains-after-exit", .warning,
-    finds: "RemainAfterExit=yes in a service that is not a oneshot.",
+    finds: "RemainAfterExit=yes in a daemon with Restart=always or on-success.",
     why: """
       When the daemon exits without an error, the unit stays active, so the exit goes unnoticed and not even \
       Restart=always restarts the daemon.
@@ -25,6 +25,12 @@ enum StayingActive {
     example: "[Service]\nType=notify\nExecStart=/bin/serverd\nRestart=always\nRemainAfterExit=yes",
     instead: "[Service]\nType=notify\nExecStart=/bin/serverd\nRestart=always",
     ignoreWhen: "The command ends when its work is done. Use Type=oneshot for that.")
+  static let ending = Rule(
+    "LC031", "ending-service-remains", .note, splitFrom: "LC005",
+    finds: "RemainAfterExit=yes in a service that is not a oneshot, and that has a stop command or may end.",
+    why: "The unit stays active when its program exits, and counts as started before the work is done.",
+    example: "[Service]\nExecStart=/bin/a\nRemainAfterExit=yes",
+    instead: "[Service]\nExecStart=/bin/a\nType=oneshot\nRemainAfterExit=yes")
 
   static let endless = Rule(
     "LC008", "endless-oneshot", .warning,
@@ -70,7 +76,7 @@ enum StayingActive {
         }
       }),
     UnitRule(
-      daemon,
+      daemon, splits: [ending],
       nearMisses: [
         "[Service]\nType=oneshot\nExecStart=/bin/true\nRemainAfterExit=yes",
         "[Service]\nType=forking\nExecStart=/etc/init.d/a start\nRemainAfterExit=yes",
@@ -87,13 +93,12 @@ enum StayingActive {
         let mayEnd = hasStop || !["always", "on-success"].contains(item.unit.value(.restart))
         report.add(
           item.finding(
-            daemon, "the unit stays active after the daemon exits", at: index,
+            mayEnd ? ending : daemon, "the unit stays active after the daemon exits", at: index,
             help: hasStop ? "use Type=oneshot" : "remove RemainAfterExit=yes",
-            severity: mayEnd ? .note : nil,
             fix: item.replacingValue(of: index, by: "no", mayEnd ? .unsafe : .safe)))
       }),
     UnitRule(
-      endless,
+      endless, traits: [.misses(.timeoutStartSec)],
       nearMisses: [
         "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'for i in $(seq 9); do sleep 1; done'",
         "[Service]\nExecStart=/bin/sh -c 'while true; do probe; sleep 60; done'",

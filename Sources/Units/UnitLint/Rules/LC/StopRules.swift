@@ -2,17 +2,24 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// LC012, LC016, LC020, LC024
+/// LC012, LC016, LC020, LC024, LC032
 enum StopRules {
   static let killMode = Rule(
     "LC012", "processes-left-behind", .warning,
-    finds: "KillMode=none or KillMode=process.",
+    finds: "KillMode=none in a daemon without a stop command.",
     why: """
       Processes that outlive the unit keep ports and files open, are never restarted, and keep file systems \
       busy at shutdown. systemd itself calls KillMode=none unsafe.
       """,
     example: "[Service]\nExecStart=/bin/serverd\nKillMode=none",
     instead: "[Service]\nExecStart=/bin/serverd\nKillMode=mixed",
+    ignoreWhen: "The processes belong to something else, such as login sessions or containers.")
+  static let children = Rule(
+    "LC032", "children-left-behind", .note, splitFrom: "LC012",
+    finds: "KillMode=process, or KillMode=none in a service that ends its processes itself.",
+    why: "Processes that outlive the unit keep ports and files open.",
+    example: "[Service]\nExecStart=/bin/a\nKillMode=process",
+    instead: "[Service]\nExecStart=/bin/a\nKillMode=mixed",
     ignoreWhen: "The processes belong to something else, such as login sessions or containers.")
 
   static let drain = Rule(
@@ -45,7 +52,7 @@ enum StopRules {
 
   static let rules = [
     UnitRule(
-      killMode,
+      killMode, splits: [children],
       nearMisses: [
         "[Service]\nExecStart=/bin/serverd\nKillMode=mixed",
         "[Service]\nExecStart=/bin/serverd\nKillMode=control-group",
@@ -56,14 +63,13 @@ enum StopRules {
           item.setting.value == "none" || !item.unit.isDelegated
         else { return }
         let isNone = item.setting.value == "none"
+        // A stop command may end the processes itself, and a oneshot's are over by then.
+        let staysAlive: Bool = isNone && !item.unit.has(.execStop) && item.unit.value(.type) != "oneshot"
         report.add(
           item.atValue(
-            killMode, "\(isNone ? "no process is" : "only the main process is") stopped with the unit",
+            staysAlive ? killMode : children,
+            "\(isNone ? "no process is" : "only the main process is") stopped with the unit",
             help: "use KillMode=mixed",
-            // A stop command may end the processes itself, and a oneshot's are over by then.
-            severity: isNone
-              ? item.context.note(if: item.unit.has(.execStop) || item.unit.value(.type) == "oneshot")
-              : .note,
             fix: item.replacing(0..<item.setting.value.utf8.count, by: "mixed", .unsafe)))
       }),
     UnitRule(

@@ -12,7 +12,7 @@ enum MountNames {
     instead: "# srv-data.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv/data")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.restsOnFileName(.mount)],
     nearMisses: [
       "# dev-vdb1.swap\n[Swap]\nWhat=/dev/vdb1",
       "# srv-my\\x2ddata.mount\n[Mount]\nWhat=/dev/vdb1\nWhere=/srv/my-data/",
@@ -32,13 +32,6 @@ enum MountNames {
         item.finding(
           rule, "the \(type.rawValue) unit for \(path) cannot be named \(item.unit.name)", at: index,
           help: name.map { "rename the file to \($0)" }
-            ?? "set \(item.unit.settings[index].name)= to an absolute path",
-          severity: item.context.stock.isPart && isUnescaped(item.unit.name, path) ? .note : nil))
+            ?? "set \(item.unit.settings[index].name)= to an absolute path"))
     })
-
-  /// Whether a name lacks only the escapes of its path. Backslashes are awkward in repositories, and the installation adds
-  /// them.
-  private static func isUnescaped(_ name: UnitName, _ path: String) -> Bool {
-    name.withoutType == path.split(separator: "/").joined(separator: "-")
-  }
 }

@@ -31,7 +31,7 @@ enum MountSettings {
     instead: "# srv-proc.mount\n[Mount]\nWhat=proc\nWhere=/srv/proc\nType=proc")
 
   static let table = Rule(
-    "MT007", "fstab-option-in-unit", .warning,
+    "MT007", "fstab-option-in-unit", .note,
     finds: "Options in a mount unit that only work in fstab: x-systemd.*, auto, noauto.",
     why: """
       systemd reads these options only when it generates units from fstab. In a mount unit they have no \
@@ -54,7 +54,7 @@ enum MountSettings {
 
   static let rules = [
     UnitRule(
-      what,
+      what, traits: [.restsOnFileName(.dropIn)],
       nearMisses: [
         "# srv.mount\n[Mount]\nWhat=tmpfs\nType=tmpfs",
         "# srv.mount\n[Mount]\nWhat=/dev/vdb\n# srv.mount.d/x.conf\n[Mount]\nOptions=ro",
@@ -113,8 +113,6 @@ enum MountSettings {
           item.atValue(
             table, "only fstab supports \(idle.joined(separator: ","))",
             help: "use unit settings instead: TimeoutSec=, After=, [Install]",
-            // A unit is mounted when something starts it, with or without these.
-            severity: idle.allSatisfy { $0 == "noauto" || $0 == "auto" } ? .note : nil,
             fix: rest.isEmpty
               ? item.owner.removal(of: item.index)
               : item.replacing(0..<item.setting.value.utf8.count, by: rest, .safe)))

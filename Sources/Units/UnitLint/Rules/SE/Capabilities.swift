@@ -62,7 +62,7 @@ enum Capabilities {
     instead: "[Service]\nCapabilityBoundingSet=\nExecStart=/bin/serverd")
 
   static let lowPortRule = UnitRule(
-    lowPort,
+    lowPort, traits: [.missesEntry],
     nearMisses: [
       "[Service]\nExecStart=/bin/serverd --port 80",
       "[Service]\nUser=app\nExecStart=/bin/serverd --port 8080 --peer-port 80",
@@ -92,7 +92,7 @@ enum Capabilities {
     })
 
   static let outsideRule = UnitRule(
-    outside,
+    outside, traits: [.missesEntry],
     nearMisses: [
       "[Service]\nUser=a\nCapabilityBoundingSet=CAP_NET_RAW\nCapabilityBoundingSet=CAP_CHOWN\nAmbientCapabilities=CAP_CHOWN\nExecStart=/a",
       "[Service]\nUser=a\nCapabilityBoundingSet=~CAP_SYS_ADMIN\nAmbientCapabilities=CAP_CHOWN\nExecStart=/a",

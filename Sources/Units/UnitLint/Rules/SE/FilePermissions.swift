@@ -14,7 +14,7 @@ enum FilePermissions {
     instead: "[Service]\nEnvironmentFile=/etc/app/known.env\nExecStart=/bin/true")
 
   static let exposedProgram = Rule(
-    "SE006", "program-others-may-change", .error,
+    "SE006", "program-others-may-change", .warning,
     finds: """
       A program that any user can modify or replace, or a program in /tmp or a home directory that runs as \
       root.
@@ -97,7 +97,7 @@ enum FilePermissions {
           isShared
             ? "a program in a world-writable directory runs as root"
             : "a program in a home directory runs as root",
-          help: "install it in /usr/local or /opt, or set User=", severity: .warning))
+          help: "install it in /usr/local or /opt, or set User="))
     })
 
   static let noPathRule = UnitRule(
@@ -121,9 +121,7 @@ enum FilePermissions {
         report.add(
           item.finding(
             noPath, "nothing creates \(path)", at: index,
-            help: "write -\(path) if it is optional, or create it with StateDirectory= or tmpfiles.d",
-            // The scripts of packages make folders there, which a tree that was only unpacked lacks.
-            severity: path.isBelow("/var") ? .warning : nil))
+            help: "write -\(path) if it is optional, or create it with StateDirectory= or tmpfiles.d"))
       }
       let lists: [SettingKey] = [
         .readWritePaths, .readOnlyPaths, .inaccessiblePaths, .execPaths, .noExecPaths,

@@ -219,8 +219,7 @@ enum IneffectiveSandbox {
         report.add(
           item.finding(
             undone, "this makes \(path) writable, which ProtectSystem= protects", at: index,
-            help: "list only the directories that the service writes to",
-            severity: path == "/etc" ? .note : nil))
+            help: "list only the directories that the service writes to"))
       }
     })
 

@@ -47,7 +47,7 @@ enum Sandboxes {
       "[Service]\nType=notify\nRestrictAddressFamilies=AF_UNIX AF_INET AF_INET6\nExecStart=/bin/serverd")
 
   static let readOnlyRule = UnitRule(
-    readOnly,
+    readOnly, traits: [.missesEntry],
     nearMisses: [
       "[Service]\nProtectSystem=strict\nStateDirectory=app\nExecStart=/bin/serverd --data-dir=/var/lib/app",
       "[Service]\nProtectSystem=full\nExecStart=/bin/serverd --data-dir /srv/app",
@@ -141,7 +141,7 @@ enum Sandboxes {
     })
 
   static let noUnixSocketsRule = UnitRule(
-    noUnixSockets,
+    noUnixSockets, traits: [.missesEntry],
     nearMisses: [
       "[Service]\nType=notify\nRestrictAddressFamilies=AF_INET\nRestrictAddressFamilies=AF_UNIX\nExecStart=/a",
       "[Service]\nType=notify\nRestrictAddressFamilies=~AF_PACKET\nExecStart=/a",

@@ -30,7 +30,7 @@ enum SecretArguments {
     instead: "[Service]\nLoadCredential=db-password:/etc/app/db-password\nExecStart=/bin/true")
 
   static let argumentRule = UnitRule(
-    argument,
+    argument, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nExecStart=/bin/serverd --token-file /run/token --password-file=/x --secret=${SECRET_FILE} --key %d/key",
       "[Service]\nExecStart=/bin/serverd --initial-cluster-token a --keyspace a --token-ttl 5m --password-policy strict",
@@ -66,24 +66,23 @@ enum SecretArguments {
         // k3s overwrites its arguments. systemd still shows the command as the unit has it, with the names of variables.
         let isWiped = isFlag && item.program == "k3s"
         let isVariable = value.hasPrefix("$")
-        let isStandIn = Secrets.isStandIn(value, item.setting.context)
-        let isHarmless = isWiped && isVariable || !isFlag && isBrief || isStandIn
+        if isWiped && isVariable || !isFlag && isBrief { continue }
         report.add(
           item.at(
             word, argument,
             "every user can read the value of \(name) "
-              + (isWiped && !isVariable ? "with `systemctl show`" : "in the process list"),
+              + (isWiped ? "with `systemctl show`" : "in the process list"),
             help: isFlag
               ? "pass a file instead, with LoadCredential= and ${CREDENTIALS_DIRECTORY}"
-              : "set it in an EnvironmentFile= that only root can read, and pass only the name, or use --env-file",
-            severity: item.setting.context.note(if: isHarmless)))
+              : "set it in an EnvironmentFile= that only root can read, and pass only the name, or use --env-file"
+          ))
         // One file takes all variables.
-        if !isFlag, !isStandIn { return }
+        if !isFlag { return }
       }
     })
 
   static let urlRule = UnitRule(
-    url,
+    url, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nExecStart=/bin/serverd --db postgres://app@db:5432/app --other nats://${NODE}:4222@x",
       "[Service]\nExecStart=/bin/serverd --api http://@host@:@port@/v1",
@@ -107,13 +106,11 @@ enum SecretArguments {
       report.add(
         item.atValue(
           url, "the URL contains a password", start..<start + authority.utf8.count,
-          help: "pass the password in a file or credential",
-          severity: item.context.note(
-            if: Secrets.isStandIn(String(login[colon...].dropFirst()), item.context))))
+          help: "pass the password in a file or credential"))
     })
 
   static let environmentRule = UnitRule(
-    environment,
+    environment, traits: [.restsOnSecretName],
     nearMisses: [
       "[Service]\nEnvironment=DB_PASSWORD_FILE=/run/pw TOKEN_TTL=5 S3_ACCESS_KEY=app PUBLIC_API_KEY=a SECRET=\nExecStart=/bin/true",
       "[Service]\nEnvironment=USE_TOKEN=a PASSWORD=none PROXY_PASS=http://127.0.0.1\nExecStart=/bin/true",
@@ -129,15 +126,13 @@ enum SecretArguments {
         guard parts.count == 2, Secrets.isNamed(by: parts[0]), Secrets.mayBe(String(parts[1])) else {
           continue
         }
-        // systemd expands no variable here: it is no secret, unless a project's build puts one in its place.
+        // systemd expands no variable here: it is no secret, unless a build puts one in its place.
         let isVariable = parts[1].hasPrefix("${") || parts[1] == "$" + parts[0]
-        guard !isVariable || item.context.stock.isPart else { continue }
+        guard !isVariable || item.context.placeholders.isBuilt(item.fragment) else { continue }
         report.add(
           item.atValue(
             environment, "every user can read the secret \(parts[0]) with `systemctl show`", word.range,
-            help: "use LoadCredential=, or an EnvironmentFile= that only root can read",
-            severity: item.context.note(
-              if: isVariable || Secrets.isStandIn(String(parts[1]), item.context))))
+            help: "use LoadCredential=, or an EnvironmentFile= that only root can read"))
       }
     })
 }

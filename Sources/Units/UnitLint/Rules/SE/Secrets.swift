@@ -41,13 +41,6 @@ enum Secrets {
     "without",
   ]
 
-  /// Whether a value in a project's sources is blanked out, or a word such as `admin` that everybody can read anyway.
-  static func isStandIn(_ value: String, _ context: LintContext) -> Bool {
-    context.stock.isPart
-      && (value.allSatisfy { $0 == "*" } || value.lowercased() == "redacted"
-        || value.utf8.count <= 15 && value.allSatisfy { $0.isLowercase || $0.isNumber || $0 == "-" })
-  }
-
   private static let placeEndings = [
     ".age", ".conf", ".enc", ".env", ".gpg", ".hex", ".json", ".key", ".p12", ".pem", ".txt", ".yaml", ".yml",
   ]

@@ -27,7 +27,7 @@ enum SharedPlaces {
       "# a.socket\n[Socket]\nListenStream=/run/app.sock\n# a.service\n[Service]\nExecStart=/bin/serverd")
 
   static let output = Rule(
-    "SE040", "log-in-shared-folder", .warning,
+    "SE040", "log-in-shared-folder", .note,
     finds: "StandardOutput= or StandardError= to a file in /tmp, /var/tmp, /dev/shm or /home.",
     why: "systemd opens the file as root, so another user can redirect the log to any file with a link.",
     example: "[Service]\nStandardOutput=append:/tmp/app.log\nExecStart=/bin/serverd",
@@ -70,12 +70,9 @@ enum SharedPlaces {
     .settings(of: [.listenStream, .listenDatagram, .listenSequentialPacket, .listenFIFO]) { item, report in
       let path = item.setting.value
       guard path.isBelow("/tmp") || path.isBelow("/var/tmp"), !path.hasPrefix("/tmp/.") else { return }
-      report.add(
-        item.atValue(
-          socket, "another user can create this name first", help: "move it to /run",
-          // The boot creates it before anybody can log in.
-          severity: item.context.note(
-            if: !item.context.isUser && item.owner.lists("sockets.target", in: .wantedBy))))
+      // The boot creates it before anybody can log in.
+      if !item.context.isUser, item.owner.lists("sockets.target", in: .wantedBy) { return }
+      report.add(item.atValue(socket, "another user can create this name first", help: "move it to /run"))
     })
 
   static let outputRule = UnitRule(
@@ -91,9 +88,7 @@ enum SharedPlaces {
       report.add(
         item.atValue(
           output, "systemd opens \(path) as root, and other users can place a link there",
-          help: "log to the journal, or to a file in /var/log",
-          // Only its owner can write to a home directory.
-          severity: item.context.note(if: path.isBelow("/home"))))
+          help: "log to the journal, or to a file in /var/log"))
     })
 
   static let modeRule = UnitRule(

@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// SY012
+/// SY012, SY037
 enum CommandQuoting {
   static let rule = Rule(
     "SY012", "unbalanced-quotes", .error,
@@ -10,9 +10,15 @@ enum CommandQuoting {
     why: "systemd ignores the whole setting, and refuses a service without a command.",
     example: "[Service]\nExecStart=/bin/sh -c 'echo it's on'",
     instead: "[Service]\nExecStart=/bin/sh -c \"echo it's on\"")
+  static let escape = Rule(
+    "SY037", "unknown-escape", .note, splitFrom: "SY012",
+    finds: "A backslash in a command line that starts no escape sequence.",
+    why: "systemd logs a warning and keeps the backslash.",
+    example: "[Service]\nExecStart=/bin/grep a\\.b /srv/list",
+    instead: "[Service]\nExecStart=/bin/grep a\\\\.b /srv/list")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, splits: [escape], traits: [.restsOnKeptWords, .restsOnContinuedLines],
     nearMisses: [
       "[Service]\nExecStart=/bin/echo \"a\\tb\" 'c\"d'",
       "[Service]\nType=oneshot\nExecStart=/usr/bin/find /srv/x -exec rm {} \\; -print",
@@ -43,10 +49,10 @@ enum CommandQuoting {
           }
           report.add(
             item.atValue(
-              rule, "invalid escape sequence; systemd keeps the backslash", at..<at + 2,
-              help: "write \\\\ for a backslash",
-              // In a project that works, a pattern such as `a\.b` gets the backslash that it needs.
-              severity: item.context.note(if: item.context.stock.isPart) ?? .warning))
+              kind == .exec ? escape : rule,
+              "invalid escape sequence; systemd "
+                + (kind == .exec ? "keeps the backslash" : "ignores the setting"),
+              at..<at + 2, help: "write \\\\ for a backslash"))
         }
       }
     })

@@ -5,7 +5,7 @@ import UnitGraphs
 /// SY020
 enum DeprecatedDirectives {
   static let rule = Rule(
-    "SY020", "deprecated-directive", .warning,
+    "SY020", "deprecated-directive", .note,
     finds: "A deprecated directive or value.",
     why: """
       Later versions of systemd ignore the setting, and some versions log a warning or interpret the value \
@@ -16,7 +16,7 @@ enum DeprecatedDirectives {
     ignoreWhen: "The unit must also work with older versions of systemd that lack the replacement.")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.restsOnName],
     nearMisses: [
       "[Unit]\nStartLimitIntervalSec=5\n[Service]\nExecStart=/bin/true\nStandardOutput=journal",
       "[Service]\nExecStart=/bin/true\nIOWeight=100\nReadOnlyPaths=/etc",
@@ -29,8 +29,6 @@ enum DeprecatedDirectives {
           item.atValue(
             rule, "'\(item.setting.value)' is deprecated; the new name is \(new)",
             help: "write \(new), or remove the line",
-            // Every version of systemd translates it.
-            severity: item.context.note(if: true),
             fix: item.replacing(0..<item.setting.value.utf8.count, by: new, .safe)))
         return
       }
@@ -51,8 +49,6 @@ enum DeprecatedDirectives {
             ? "\(item.setting.name)= belongs in [Unit]"
             : "\(item.setting.name)= is deprecated" + gone,
           help: isOldHome ? "move the line to [Unit]" : new.advice,
-          severity: told.contains(item.setting.name) && !isKept
-            ? item.context.note(if: item.setting.name == "BlockIOAccounting") : .note,
           fix: isOldHome
             ? item.move(to: .unit)
             : new.name.flatMap {

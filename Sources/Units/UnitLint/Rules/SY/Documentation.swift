@@ -4,14 +4,14 @@ import SystemdUnits
 /// SY023
 enum Documentation {
   static let rule = Rule(
-    "SY023", "documentation-uri", .note,
+    "SY023", "documentation-uri", .error,
     finds: "A Documentation= entry that does not start with http://, https://, file:/, info: or man:.",
     why: "systemd ignores it, so `systemctl status` does not show it.",
     example: "[Unit]\nDocumentation=www.example.org/doc\n[Service]\nExecStart=/bin/true",
     instead: "[Unit]\nDocumentation=https://www.example.org/doc\n[Service]\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.wasWarning],
     nearMisses: [
       "[Unit]\nDocumentation=man:a(8) https://example.org file:///usr/share/doc/a file:/usr/a info:a\n[Service]\nExecStart=/bin/true",
       "[Unit]\nDocumentation=\n[Service]\nExecStart=/bin/true",

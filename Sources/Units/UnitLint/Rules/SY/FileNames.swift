@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// SY017, SY035
+/// SY017, SY035, SY038
 enum FileNames {
   static let rules = [unitRule, unreadRule]
 
@@ -23,9 +23,15 @@ enum FileNames {
     example: "# app.SERVICE\n[Service]\nExecStart=/bin/true",
     instead: "# app.service\n[Service]\nExecStart=/bin/true",
     ignoreWhen: "The file is a template or a copy, and is not meant to be read.")
+  static let copy = Rule(
+    "SY038", "copy-of-unit", .note, splitFrom: "SY035",
+    finds: "A copy of a unit file, such as web.service.bak.",
+    why: "systemd does not read it, so a change to it has no effect.",
+    example: "# app.service.bak\n[Service]\nExecStart=/bin/a\n",
+    instead: "# app.service\n[Service]\nExecStart=/bin/a\n")
 
   static let unreadRule = UnitRule(
-    unread, nearMisses: ["# app.service\n[Service]\nExecStart=/bin/true"],
+    unread, splits: [copy], nearMisses: ["# app.service\n[Service]\nExecStart=/bin/true"],
     .host { context, report in report.merge(unreadFiles(of: context.set, asked: context.asked)) })
 
   /// Copies and templates are made by programs and on purpose; what an editor added was meant to be a unit.
@@ -37,8 +43,9 @@ enum FileNames {
         entry.path.utf8.count == unit.description.utf8.count || entry.path.lowercased().hasSuffix(".txt")
       report.add(
         Diagnostic(
-          unread, "systemd does not read \(entry.path)", at: Span(source: entry.source, start: 0, end: 0),
-          help: "rename it to \(unit)", severity: isMeant ? nil : .note, unit: entry.path))
+          isMeant ? unread : copy, "systemd does not read \(entry.path)",
+          at: Span(source: entry.source, start: 0, end: 0),
+          help: "rename it to \(unit)", unit: entry.path))
     }
     return report
   }

@@ -2,20 +2,24 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// SY006
+/// SY006, SY039
 enum InlineComment {
   static let rule = Rule(
-    "SY006", "inline-comment", .warning,
+    "SY006", "inline-comment", .error,
     finds: "A `#` or `;` after a value. In unit files only whole lines can be comments.",
-    why: """
-      The comment becomes part of the value: it makes the value invalid, or is passed to the program as \
-      arguments.
-      """,
+    why: "The comment becomes part of the value, which systemd then rejects.",
     example: "[Service]\nExecStart=/bin/true\nRestart=always # keep it up",
     instead: "[Service]\nExecStart=/bin/true\n# keep it up\nRestart=always")
+  static let kept = Rule(
+    "SY039", "comment-as-value", .warning, splitFrom: "SY006",
+    finds: "A `#` or `;` after a command, path or name. In unit files only whole lines can be comments.",
+    why: "The comment becomes part of the path or name, or is passed to the program as arguments.",
+    example: "[Service]\nExecStart=/bin/serverd # the daemon",
+    instead: "[Service]\n# the daemon\nExecStart=/bin/serverd",
+    ignoreWhen: "The program takes `#` as an argument.")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, splits: [kept], traits: [.spoilsValue, .wasWarning],
     nearMisses: [
       "[Unit]\nDescription=Worker # 3\n[Service]\nExecStart=/bin/sh -c 'echo a # b'",
       "[Service]\nExecStart=/bin/true a ; /bin/true b\nType=oneshot",
@@ -31,13 +35,18 @@ enum InlineComment {
       while cut > 0, bytes[cut - 1] == 0x20 || bytes[cut - 1] == 0x09 { cut -= 1 }
       report.add(
         item.atValue(
-          rule, "the text from '\(Character(Unicode.Scalar(bytes[start])))' on becomes part of the value",
+          isRejected(item, kind) ? rule : kept,
+          "the text from '\(Character(Unicode.Scalar(bytes[start])))' on becomes part of the value",
           start..<end,
           help: "move the comment to its own line",
-          // In a project that works, the program evidently ignores these words.
-          severity: item.context.note(if: kind == .exec && item.context.stock.isPart),
           fix: item.replacing(cut..<end, by: "", .safe)))
     })
+
+  /// Whether systemd drops the value, or the comment's words of a list.
+  private static func isRejected(_ item: SettingCase, _ kind: DirectiveKind) -> Bool {
+    [.units, .environ, .paths, .bindPaths, .syscalls, .families, .namespaces, .archs].contains(kind)
+      || item.setting.key == .onCalendar || InvalidValue.finding(in: item) != nil
+  }
 
   /// Where a comment seems to start: behind a blank, outside of quotes. In command lines `;` separates
   /// commands and `#fff` may be meant, so only a `#` that stands alone counts there.

@@ -2,12 +2,12 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// SY013, SY034
+/// SY013, SY034, SY040
 enum InvalidValue {
   static let rules = [unitRule, newerRule]
 
   static let rule = Rule(
-    "SY013", "invalid-directive-value", .warning,
+    "SY013", "invalid-directive-value", .error,
     finds: """
       A value that the directive does not accept: booleans, time spans, enumerations, numbers, sizes, modes, \
       signals, limits and addresses.
@@ -17,14 +17,23 @@ enum InvalidValue {
     instead: "[Service]\nExecStart=/bin/true\nRestart=always\nTimeoutStartSec=5 minutes\nMemoryMax=1G")
 
   static let newer = Rule(
-    "SY034", "newer-value", .warning,
-    finds: "A value that needs a newer systemd than the one the unit targets.",
+    "SY034", "newer-value", .error,
+    finds: "A value that needs a newer systemd than `systemd-version` names.",
     why: "Older versions log a warning and use the default: Type=notify-reload becomes Type=simple.",
     example: "[Service]\nType=notify-reload\nExecStart=/bin/serverd",
     instead: "[Service]\nType=notify\nExecStart=/bin/serverd\nExecReload=/bin/kill -HUP $MAINPID")
+  static let recent = Rule(
+    "SY040", "recent-value", .note, splitFrom: "SY034",
+    finds: """
+      A value that systemd 252 does not know, in a project that does not say which version it targets.
+      """,
+    why: "Older versions log a warning and use the default.",
+    example: "[Service]\nType=notify-reload\nExecStart=/bin/serverd",
+    instead: "[Service]\nType=notify\nExecStart=/bin/serverd",
+    ignoreWhen: "All hosts have a later systemd. Say so with `systemd-version`.")
 
   static let unitRule = UnitRule(
-    rule, isLineIgnored: true,
+    rule, traits: [.judgesValue, .wasWarning],
     nearMisses: [
       "[Service]\nExecStart=/bin/true\nRemainAfterExit=on\nTimeoutStopSec=infinity\nRestartSec=1min 30s",
       "[Service]\nExecStart=/bin/true\nMemoryMax=50%\nMemoryHigh=1.5G\nTasksMax=10%\nCPUQuota=12.5%\nUMask=077",
@@ -34,60 +43,46 @@ enum InvalidValue {
     ],
     fires: ["[Service]\nExecStart=/bin/true\nUMask=0899", "[Service]\nExecStart=/bin/true\nKillSignal=FOO"],
     .setting { item, report in
-      guard let kind = item.setting.kind, !item.setting.value.isEmpty else { return }
-      let value = item.setting.value
-      let severity = { item.context.note(if: meansDefault(item)) }
-      switch kind {
-      case .boolean:
-        guard ValueReading.boolean(value) == nil else { return }
-        report.add(item.atValue(rule, "'\(value)' is not a boolean", help: "write yes or no"))
-      case .seconds:
-        guard ValueReading.seconds(value) == nil else { return }
-        report.add(
-          item.atValue(
-            rule, "'\(value)' is not a time span",
-            help: "write a number with a unit, such as 90s or 1min 30s", severity: severity()))
-      default:
-        if let finding = choice(kind, item) {
-          report.add(finding)
-        } else if let wanted = ValueGrammar.expectation(kind, item.setting.name, value)
-          ?? NamedValues.expectation(kind, item.setting.name, value)
-        {
-          report.add(
-            item.atValue(
-              rule, "\(item.setting.name)= does not accept '\(value)'", help: "write \(wanted)",
-              severity: severity()))
-        }
-      }
+      if let finding = finding(in: item) { report.add(finding) }
     })
 
+  /// Why systemd rejects the value of a setting.
+  static func finding(in item: SettingCase) -> Diagnostic? {
+    guard let kind = item.setting.kind, !item.setting.value.isEmpty else { return nil }
+    let (name, value): (String, String) = (item.setting.name, item.setting.value)
+    switch kind {
+    case .boolean:
+      guard ValueReading.boolean(value) == nil else { return nil }
+      return item.atValue(rule, "'\(value)' is not a boolean", help: "write yes or no")
+    case .seconds:
+      guard ValueReading.seconds(value) == nil else { return nil }
+      return item.atValue(
+        rule, "'\(value)' is not a time span", help: "write a number with a unit, such as 90s or 1min 30s")
+    default:
+      if let finding = choice(kind, item) { return finding }
+      let wanted: String? =
+        ValueGrammar.expectation(kind, name, value) ?? NamedValues.expectation(kind, name, value)
+        ?? CompoundValues.expectation(name, value)
+      return wanted.map { item.atValue(rule, "\(name)= does not accept '\(value)'", help: "write \($0)") }
+    }
+  }
+
   static let newerRule = UnitRule(
-    newer, nearMisses: ["[Service]\nType=notify\nExecStart=/a\nPrivateTmp=yes"],
+    newer, splits: [recent], traits: [.wasWarning],
+    nearMisses: ["[Service]\nType=notify\nExecStart=/a\nPrivateTmp=yes"],
     .values(of: [.other, .servicetype, .action, .cpuschedpolicy, .exec]) { item, report in
       guard let since = version(of: item),
         since > item.context.settings.systemdVersion
       else { return }
       report.add(
         item.atValue(
-          newer,
+          item.context.settings.isVersionGiven ? newer : recent,
           """
           \(item.setting.name)=\(item.setting.kind == .exec ? "|" : item.setting.value) needs systemd \(since) or later, but the unit targets \
           \(item.context.settings.systemdVersion)
           """,
-          help: "use a value that the older version supports, or raise --systemd-version",
-          severity: item.context.settings.isVersionGiven ? nil : .note))
+          help: "use a value that the older version supports, or raise --systemd-version"))
     })
-
-  /// Whether a value asks for what applies anyway once systemd has ignored it.
-  private static func meansDefault(_ item: SettingCase) -> Bool {
-    let setting = item.setting
-    if setting.name == "Unit" { return setting.value == item.unit.name.withoutType }
-    if setting.key == .restart { return ["false", "never", "none", "off", "once"].contains(setting.value) }
-    let unlimited = [
-      "LimitAS", "LimitDATA", "LimitFSIZE", "LimitLOCKS", "LimitRSS", "MemoryHigh", "MemoryMax",
-    ]
-    return setting.value == "default" || setting.value == "unlimited" && unlimited.contains(setting.name)
-  }
 
   /// The version that brought a value.
   private static func version(of item: SettingCase) -> Int? {
@@ -110,8 +105,6 @@ enum InvalidValue {
     return item.atValue(
       rule, "\(item.setting.name)= does not accept '\(value)'",
       help: meant.map { "did you mean \($0)?" } ?? "use one of \(all.joined(separator: ", "))",
-      // A mistyped word is as good as none, like a mistyped directive.
-      severity: meant == nil ? item.context.note(if: meansDefault(item)) : .error,
       fix: meant.flatMap { item.replacing(0..<value.utf8.count, by: $0, .unsafe) })
   }
 

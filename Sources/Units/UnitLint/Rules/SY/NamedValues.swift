@@ -27,7 +27,7 @@ enum NamedValues {
     case .timer where name != "OnCalendar":
       return ValueReading.seconds(value) == nil ? "a number and a unit such as 15min" : nil
     case .tos:
-      return tos.contains(value) || isNumber(value)
+      return tos.contains(value) || isUnsigned(value)
         ? nil : "a number, or one of " + tos.joined(separator: ", ")
     case .listen: return listen(name, value)
     case .path where name == "ExecSearchPath":
@@ -43,7 +43,8 @@ enum NamedValues {
     case "AllowedCPUs", "StartupAllowedCPUs", "AllowedMemoryNodes", "StartupAllowedMemoryNodes":
       return isSet(value, or: "") ? nil : "numbers and ranges such as 0-3 5"
     case "NUMAMask": return isSet(value, or: "all") ? nil : "numbers and ranges such as 0-3, or all"
-    case "TTYColumns", "TTYRows", "Priority": return isNumber(value) ? nil : "a number"
+    case "TTYColumns", "TTYRows": return isUnsigned(value) ? nil : "a number from 0"
+    case "Priority": return isUnsigned(value) || value == "-1" ? nil : "a number from -1"
     case "FailureActionExitStatus", "SuccessActionExitStatus":
       return Int(value).map { (0...255).contains($0) } == true ? nil : "a number from 0 to 255"
     case "CPUQuotaPeriodSec", "TimeoutIdleSec":
@@ -77,8 +78,10 @@ enum NamedValues {
     let words = value.split { $0 == " " || $0 == "\t" }.map(String.init)
     if kind == .device {
       guard let first = words.first else { return nil }
-      return first.hasPrefix("/") || first.hasPrefix("char-") || first.hasPrefix("block-")
-        ? nil : "a path in /dev, char-NAME or block-NAME"
+      let isDevice: Bool = ["/dev/", "/run/systemd/inaccessible/", "char-", "block-"].contains(
+        where: first.hasPrefix)
+      return isDevice && words.dropFirst().joined().allSatisfy("rwm".contains)
+        ? nil : "a path in /dev, char-NAME or block-NAME, then optionally r, w and m"
     }
     let wanted = "a device or path, followed by a space and its value"
     guard words.count == 2 else { return wanted }
@@ -119,7 +122,7 @@ enum NamedValues {
 
   /// Names are many, and the kernel's: anything that looks like one is taken.
   private static func isErrorNumber(_ value: String) -> Bool {
-    if value == "kill" || isNumber(value) { return true }
+    if value == "kill" || isUnsigned(value) { return true }
     return value.lowercased().hasPrefix("e")
       && value.utf8.allSatisfy { isLetter($0) || (48...57).contains($0) }
   }
@@ -135,6 +138,8 @@ enum NamedValues {
   private static func isInterface(_ value: String) -> Bool {
     value.utf8.count <= 127 && value.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7f && $0 != 0x2f && $0 != 0x3a }
   }
+
+  private static func isUnsigned(_ value: String) -> Bool { isNumber(value) && !value.hasPrefix("-") }
 
   private static func isNumber(_ value: String) -> Bool {
     let digits = value.hasPrefix("-") || value.hasPrefix("+") ? value.dropFirst() : value[...]

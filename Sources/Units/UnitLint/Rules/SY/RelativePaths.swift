@@ -5,7 +5,7 @@ import UnitGraphs
 /// SY015
 enum RelativePaths {
   static let rule = Rule(
-    "SY015", "relative-path", .warning,
+    "SY015", "relative-path", .error,
     finds: "A relative path, a quoted path or a path with `~` where systemd requires an absolute one.",
     why:
       "systemd ignores the path. If it is the service's working or root directory, systemd refuses the unit.",
@@ -13,7 +13,7 @@ enum RelativePaths {
     instead: "[Service]\nExecStart=/bin/true\nWorkingDirectory=/srv/app")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.judgesValue, .wasWarning],
     nearMisses: [
       "[Service]\nExecStart=/bin/true\nWorkingDirectory=-/srv/app\nReadWritePaths=-/a +/b \"/c d\" %h/x",
       "[Service]\nExecStart=/bin/true\nWorkingDirectory=~\nBindPaths=/a:/b -/c\nEnvironmentFile=-/etc/default/x",
@@ -39,16 +39,15 @@ enum RelativePaths {
     }
     if item.setting.key == .workingDirectory, value == "~" { return }
     guard isRelative(value), !(item.setting.name == "What" && value.contains("=")) else { return }
-    let isFatal = ["WorkingDirectory", "RootDirectory", "RootImage"].contains(item.setting.name)
     let unquoted = value.utf8.count > 2 ? String(value.dropFirst().dropLast()) : ""
     let isQuoted = value.hasPrefix("\"") && value.hasSuffix("\"") && !isRelative(unquoted)
     let end = item.setting.value.utf8.count
     let range = end - value.utf8.count..<end
     report.add(
       item.atValue(
-        rule, isQuoted ? "the quotes become part of the path" : "'\(value)' is not an absolute path", range,
+        rule,
+        isQuoted ? "the quotes become part of the path" : "'\(value)' is not an absolute path", range,
         help: isQuoted ? "remove the quotes" : advice(value),
-        severity: isFatal ? .error : nil,
         fix: isQuoted ? item.replacing(range, by: unquoted, .safe) : nil))
   }
 
@@ -90,7 +89,7 @@ enum RelativePaths {
 /// SY025
 enum AbsoluteDirectories {
   static let rule = Rule(
-    "SY025", "absolute-directory", .warning,
+    "SY025", "absolute-directory", .error,
     finds: "StateDirectory= or a similar directive with an absolute path, or with `..`.",
     why: """
       These directives take names relative to a fixed directory. systemd ignores the path and creates no \
@@ -100,7 +99,8 @@ enum AbsoluteDirectories {
     instead: "[Service]\nExecStart=/bin/true\nStateDirectory=app")
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["[Service]\nExecStart=/bin/true\nStateDirectory=app app/data\nLogsDirectory=%N"],
+    rule, traits: [.judgesValue, .wasWarning],
+    nearMisses: ["[Service]\nExecStart=/bin/true\nStateDirectory=app app/data\nLogsDirectory=%N"],
     .settings(of: [
       .stateDirectory, .cacheDirectory, .logsDirectory, .runtimeDirectory, .configurationDirectory,
     ]) { item, report in

@@ -4,7 +4,7 @@ import SystemdUnits
 /// SY089
 enum RemovedDirective {
   static let rule = Rule(
-    "SY089", "removed-directive", .warning,
+    "SY089", "removed-directive", .error,
     finds: "A directive that the targeted systemd version no longer supports.",
     why: "systemd ignores the setting, so any limit it set no longer applies.",
     example: "[Service]\nManagedOOMMemoryPressureLimitPercent=60%\nExecStart=/bin/true",
@@ -12,7 +12,7 @@ enum RemovedDirective {
     ignoreWhen: "The unit also supports hosts with an older systemd, and contains the replacement too.")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.restsOnName, .wasWarning],
     nearMisses: [
       "[Service]\nMemoryMax=1G\nExecStart=/bin/true", "[Service]\nCPUWeight=10\nExecStart=/bin/true",
     ],

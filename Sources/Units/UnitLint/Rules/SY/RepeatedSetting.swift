@@ -34,7 +34,8 @@ enum RepeatedSetting {
           else { continue }
           if let former = last.updateValue(index, forKey: row),
             !isSame(fragment.settings[former].value, setting.value, as: setting.kind),
-            !fragment.settings[former].value.isEmpty, !setting.value.isEmpty
+            !fragment.settings[former].value.isEmpty, !setting.value.isEmpty,
+            !isExplained(setting, after: fragment.settings[former], in: fragment)
           {
             report.add(finding(item, fragment, setting, fragment.settings[former]))
           }
@@ -63,7 +64,6 @@ enum RepeatedSetting {
       rule, "\(setting.name)= is set twice, to different values", at: fragment.nameSpan(setting),
       related: related,
       help: "remove one of the two lines",
-      severity: isExplained(setting, after: former, in: fragment) ? .note : nil,
       unit: item.unit.name.description)
   }
 

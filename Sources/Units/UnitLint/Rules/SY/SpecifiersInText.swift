@@ -29,7 +29,7 @@ enum SpecifiersInText {
     ignoreWhen: "You mean root's own values.")
 
   static let formatRule = UnitRule(
-    format,
+    format, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nExecStart=/bin/sh -c 'date +%%Y; printf \"%%s\" a'",
       "[Service]\nExecStart=/bin/serverd --name %H --id %m",

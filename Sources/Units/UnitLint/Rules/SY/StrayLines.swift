@@ -31,14 +31,14 @@ enum MalformedSection {
 /// SY010
 enum SettingBeforeSection {
   static let rule = Rule(
-    "SY010", "setting-before-section", .warning,
+    "SY010", "setting-before-section", .error,
     finds: "A setting before the first section header.",
     why: "systemd ignores it. A drop-in without a section header has no effect at all.",
     example: "MemoryMax=1G\n[Service]\nExecStart=/bin/true",
     instead: "[Service]\nMemoryMax=1G\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.restsOnName, .restsOnFileStart, .wasWarning],
     nearMisses: [
       "# comment\n\n[Service]\nExecStart=/bin/true", "[Unit\nDescription=a\n[Service]\nExecStart=/bin/true",
     ],
@@ -48,7 +48,8 @@ enum SettingBeforeSection {
       // Below a malformed header, SY009 says what is wrong.
       let header =
         item.source.elements.first { $0.kind == .stray(.malformedSection) }?.text.lowerBound ?? .max
-      for (index, assignment) in item.source.assignments.enumerated()
+      // One missing header is one mistake.
+      for assignment in item.source.assignments.prefix(1)
       where assignment.section == nil && assignment.keyRange.lowerBound < header {
         let homes = DirectiveCatalogue.standard.directives(named: assignment.key).flatMap(\.sections)
         let home = homes.first { $0.isTaken(by: item.unit.name.type) }
@@ -57,8 +58,6 @@ enum SettingBeforeSection {
           item.finding(
             rule, "\(assignment.key)= is set before the first section header", at: assignment.keyRange,
             help: home.map { "add [\($0.rawValue)] above it" } ?? "move it into a section",
-            // One missing header is one mistake.
-            severity: item.context.note(if: index > 0),
             fix: home.map { Fix(.unsafe, [.init(item.source.span(start..<start), "[\($0.rawValue)]\n")]) }))
       }
     })
@@ -67,7 +66,7 @@ enum SettingBeforeSection {
 /// SY011
 enum LineWithoutEquals {
   static let rule = Rule(
-    "SY011", "line-without-equals", .warning,
+    "SY011", "line-without-equals", .error,
     finds: "A line that is not a section header, comment or NAME=value setting.",
     why: "systemd ignores it. Often the previous line has lost its trailing backslash.",
     example: "[Service]\nExecStart=/bin/echo one\n  two",
@@ -77,7 +76,7 @@ enum LineWithoutEquals {
   private static let leftovers = ["EOF", "EOL", "EOT", "```", "---", "// "]
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["[Service]\n; two\n\nExecStart=/bin/true"],
+    rule, traits: [.restsOnLineAbove, .wasWarning], nearMisses: ["[Service]\n; two\n\nExecStart=/bin/true"],
     .file { item, report in
       var former: UnitSource.Element?
       for element in item.source.elements {
@@ -93,16 +92,14 @@ enum LineWithoutEquals {
           report.add(
             item.finding(
               rule, "systemd 246 and later ignore .include", at: element.text,
-              help: "put your changes in a drop-in of the other unit",
-              severity: item.context.note(if: item.context.stock.isPart)))
+              help: "put your changes in a drop-in of the other unit"))
         case .stray(.missingEquals):
           report.add(
             item.finding(
               rule, "this line has no '='", at: element.text,
               help: isLeftover
                 ? "remove the line"
-                : "add a backslash to the end of the previous line, or turn this one into a comment",
-              severity: item.context.note(if: isLeftover && item.context.stock.isPart)))
+                : "add a backslash to the end of the previous line, or turn this one into a comment"))
         case .stray(.missingKey):
           report.add(item.finding(rule, "this line has no name before '='", at: element.text))
         default: break

@@ -13,7 +13,7 @@ enum SwallowedSetting {
     ignoreWhen: "The program really takes an argument that looks like a directive.")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.restsOnKeptWords, .restsOnContinuedLines],
     nearMisses: [
       "[Service]\nExecStart=/bin/serverd \\\n  --restart=always \\\n  Restarts=3",
       "[Service]\nExecStart=/bin/serverd Restart=always",

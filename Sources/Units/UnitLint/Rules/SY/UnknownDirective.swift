@@ -14,7 +14,7 @@ enum UnknownDirective {
       "Another program reads the key. In that case name it X-…, which systemd ignores without a warning.")
 
   static let unitRule = UnitRule(
-    rule, isLineIgnored: true,
+    rule, traits: [.restsOnName, .wasWarning],
     nearMisses: [
       "[Service]\nExecStart=/bin/true\nX-Owner=ops", "[X-Own]\nAnything=1\n[Unit]\nDescription=a",
     ],
@@ -30,13 +30,6 @@ enum UnknownDirective {
       let meant =
         item.setting.name.hasPrefix("--")
         ? nil : SpellingHints.nearest(to: item.setting.name, among: candidates)
-      // `systemctl show` has LimitNOFILESoft= and its like, and LimitNOFILE= sets both limits.
-      let isReplaced =
-        item.setting.name == "Capabilities" && item.unit.has(.ambientCapabilities)
-        || item.setting.name.hasSuffix("Soft")
-          && item.unit.settings.prefix(LintChecks.maximum).contains {
-            $0.name + "Soft" == item.setting.name && $0.value == item.setting.value
-          }
       report.add(
         item.atName(
           rule, "unknown directive \(item.setting.name)= in [\(section.rawValue)]",
@@ -44,16 +37,8 @@ enum UnknownDirective {
             ?? (item.setting.name.hasPrefix("-")
               ? "add a backslash to the end of the previous line"
               : "remove the line, or rename the key to X-… if another program reads it"),
-          // A later systemd or another program may know what is like nothing that we know.
-          severity: meant == nil
-            ? item.context.note(if: isReplaced || obsolete.contains(item.setting.name)) ?? .warning : nil,
           fix: meant.flatMap { item.renaming(to: $0, .unsafe) }))
     })
-
-  /// Removed before the first version that the catalogue knows, and needed by none since.
-  private static let obsolete: Set = [
-    "SysVStartPriority", "FsckPassNo", "IgnoreOnSnapshot", "BusPolicy", "Names", "ControlGroup",
-  ]
 }
 
 extension UnitSection {

@@ -2,17 +2,23 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// SY014
+/// SY014, SY044
 enum UnknownNames {
   static let rule = Rule(
-    "SY014", "unknown-name", .warning,
-    finds: "An unknown capability, system call group, address family, namespace type or architecture.",
-    why: "systemd ignores the word, and for capabilities it does not even log a warning.",
-    example: "[Service]\nExecStart=/bin/true\nUser=app\nAmbientCapabilities=NET_BIND_SERVICE",
-    instead: "[Service]\nExecStart=/bin/true\nUser=app\nAmbientCapabilities=CAP_NET_BIND_SERVICE")
+    "SY014", "unknown-name", .error,
+    finds: "An unknown system call, group of system calls, address family, namespace type or architecture.",
+    why: "systemd logs a warning and ignores the word.",
+    example: "[Service]\nExecStart=/bin/true\nSystemCallFilter=system-service",
+    instead: "[Service]\nExecStart=/bin/true\nSystemCallFilter=@system-service")
+  static let capability = Rule(
+    "SY044", "unknown-capability", .warning, splitFrom: "SY014",
+    finds: "An unknown capability.",
+    why: "systemd ignores the word without a message.",
+    example: "[Service]\nExecStart=/bin/a\nUser=app\nAmbientCapabilities=NET_BIND_SERVICE",
+    instead: "[Service]\nExecStart=/bin/a\nUser=app\nAmbientCapabilities=CAP_NET_BIND_SERVICE")
 
   static let unitRule = UnitRule(
-    rule, isLineIgnored: true,
+    rule, splits: [capability], traits: [.judgesValue, .dropsWord, .wasWarning],
     nearMisses: [
       "[Service]\nExecStart=/bin/true\nCapabilityBoundingSet=~cap_sys_admin CAP_NET_RAW 12",
       "[Service]\nExecStart=/bin/true\nSystemCallFilter=~@mount:EPERM @obsolete open:ENOSYS",
@@ -32,10 +38,7 @@ enum UnknownNames {
         }
         if name.isEmpty || name.utf8.contains(UInt8(ascii: ",")) { continue }
         if kind == .syscalls {
-          let number = name.prefix { $0 != ":" }
-          // A call that no table of ours has may well be one of the kernel's.
-          guard name.utf8.first == UInt8(ascii: "@") || name.utf8.first == UInt8(ascii: "~") else { continue }
-          name = String(number)
+          name = String(name.prefix { $0 != ":" })
         }
         guard !isKnown(name, kind, known, isOnly: words.count == 1) else { continue }
         if name.hasPrefix("~") {
@@ -49,6 +52,7 @@ enum UnknownNames {
   private static func finding(
     _ item: SettingCase, _ name: String, _ range: Range<Int>, _ kind: DirectiveKind, _ known: Set<String>
   ) -> Diagnostic {
+    let rule: Rule = kind == .boundingset ? capability : Self.rule
     if name.utf8.first == UInt8(ascii: "~") {
       return item.atValue(
         rule, "'~' only works at the start of the value; '\(name)' is ignored", range,
@@ -65,14 +69,7 @@ enum UnknownNames {
     return item.atValue(
       rule, "\(item.setting.name)= does not support '\(name)'", range,
       help: spelt.map { "did you mean \($0)?" } ?? "see systemd.exec(5) for the valid names",
-      severity: item.context.note(if: kind == .boundingset && hasNoCapabilities(item)),
       fix: spelt.flatMap { item.replacing(range, by: $0, .unsafe) })
-  }
-
-  /// Whether a service gets no capability whatever its bounding set has: it is not root, and can gain none.
-  private static func hasNoCapabilities(_ item: SettingCase) -> Bool {
-    item.owner.account != .root && !item.unit.has(.ambientCapabilities)
-      && item.unit.flag(.noNewPrivileges, false)
   }
 
   private static func isKnown(_ name: String, _ kind: DirectiveKind, _ known: Set<String>, isOnly: Bool)
@@ -82,10 +79,7 @@ enum UnknownNames {
     case .boundingset:
       return known.contains(name.lowercased()) || name.utf8.allSatisfy { (0x30...0x39).contains($0) }
     case .families:
-      // Families come with the kernel: of those that look like one, only near misses of known ones count.
-      if isOnly, name == "none" { return true }
-      guard name.hasPrefix("AF_") else { return false }
-      return known.contains(name) || SpellingHints.nearest(to: name, among: known.sorted()) == nil
+      return isOnly && name == "none" || known.contains { $0.lowercased() == name.lowercased() }
     case .namespaces: return (isOnly && ValueReading.boolean(name) != nil) || known.contains(name)
     default: return known.contains(name)
     }
@@ -94,7 +88,7 @@ enum UnknownNames {
   private static func known(_ kind: DirectiveKind) -> Set<String>? {
     switch kind {
     case .boundingset: capabilities
-    case .syscalls: groups
+    case .syscalls: calls
     case .families: families
     case .namespaces: ["cgroup", "ipc", "mnt", "net", "pid", "time", "user", "uts"]
     case .archs: architectures
@@ -112,6 +106,16 @@ enum UnknownNames {
     sys_resource sys_time sys_tty_config syslog wake_alarm
     """.split(whereSeparator: { $0 == " " || $0 == "\n" }).map { "cap_" + $0 })
 
+  private static let calls: Set<String> = groups.union(
+    (SystemCallNames.known + " " + laterCalls).split(whereSeparator: \.isWhitespace).map(String.init))
+
+  /// Those that Linux has gained since systemd 252.
+  private static let laterCalls: String = """
+    cachestat fchmodat2 file_getattr file_setattr futex_requeue futex_wait futex_wake getxattrat listmount listns
+    listxattrat lsm_get_self_attr lsm_list_modules lsm_set_self_attr map_shadow_stack mseal open_tree_attr
+    removexattrat riscv_hwprobe setxattrat statmount uprobe uretprobe
+    """
+
   /// `systemd-analyze syscall-filter`; `@sandbox` came with 254.
   private static let groups: Set<String> = [
     "@default", "@aio", "@basic-io", "@chown", "@clock", "@cpu-emulation", "@debug", "@file-system",
@@ -122,11 +126,12 @@ enum UnknownNames {
   ]
 
   /// address_families(7)
-  private static let families: Set<String> = [
-    "AF_UNIX", "AF_LOCAL", "AF_INET", "AF_INET6", "AF_NETLINK", "AF_PACKET", "AF_VSOCK", "AF_BLUETOOTH",
-    "AF_CAN",
-    "AF_ALG", "AF_XDP", "AF_KEY", "AF_TIPC", "AF_QIPCRTR", "AF_RDS", "AF_ISDN", "AF_NFC", "AF_KCM", "AF_SMC",
-  ]
+  private static let families: Set<String> = Set(
+    """
+    ALG APPLETALK ASH ATMPVC ATMSVC AX25 BLUETOOTH BRIDGE CAIF CAN DECnet ECONET FILE IB IEEE802154 INET INET6 IPX
+    IRDA ISDN IUCV KCM KEY LLC LOCAL MCTP MPLS NETBEUI NETLINK NETROM NFC PACKET PHONET PPPOX QIPCRTR RDS ROSE
+    ROUTE RXRPC SECURITY SMC SNA TIPC UNIX VSOCK WANPIPE X25 XDP
+    """.split(whereSeparator: \.isWhitespace).map { "AF_" + $0 })
 
   /// systemd.unit(5), ConditionArchitecture=, and systemd.exec(5), SystemCallArchitectures=.
   private static let architectures: Set<String> = [

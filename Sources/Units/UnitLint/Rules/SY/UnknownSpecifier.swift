@@ -11,7 +11,7 @@ enum UnknownSpecifier {
     instead: "[Service]\nExecStart=/bin/curl -w %%Q")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.restsOnKeptWords, .judgesValue],
     nearMisses: [
       "[Service]\nExecStart=/bin/echo %n 100%% %%Q\nCPUQuota=50%",
       "[Service]\nExecStart=/bin/echo 5% off\nMemoryMax=80%", "[Service]\nExecStart=/bin/cat %D/web/motd",
@@ -38,7 +38,6 @@ enum UnknownSpecifier {
           item.atValue(
             rule, "%\(letter) is not a specifier", offset..<offset + 2,
             help: "write %%\(letter) for the literal text",
-            severity: kind == .exec ? .error : .warning,
             fix: item.replacing(offset..<offset + 1, by: "%%", mayBePlaceholder ? .unsafe : .safe)))
       }
     })

@@ -38,7 +38,7 @@ enum ValueGrammar {
       guard let number = value.utf8.last == UInt8(ascii: "%") ? value.dropLast() : nil else {
         return "a percentage such as 150%"
       }
-      return isDecimal(number) ? nil : "a percentage such as 150%"
+      return isDecimal(number) && Double(number) != 0 ? nil : "a percentage such as 150%"
     case "TasksMax":
       if value == "infinity" { return nil }
       return isNumber(

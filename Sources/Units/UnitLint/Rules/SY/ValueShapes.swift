@@ -1,7 +1,7 @@
 import Diagnostics
 import SystemdUnits
 
-/// SY024, SY026, SY027, SY029, SY033
+/// SY024, SY026, SY027, SY029, SY033, SY045, SY046, SY047
 enum ValueShapes {
   static let rules = [quotedRule, commaRule, emptyRule, typographicRule, bareNumberRule]
 
@@ -11,6 +11,18 @@ enum ValueShapes {
     why: "The quotes become part of the value: systemd looks for a user named \"app\", quotes included.",
     example: "[Service]\nUser=\"app\"\nExecStart=/bin/true",
     instead: "[Service]\nUser=app\nExecStart=/bin/true")
+  static let quotedText = Rule(
+    "SY046", "quoted-description", .note, splitFrom: "SY024",
+    finds: "Quotes around Description=.",
+    why: "systemd shows the quotes in every message about the unit.",
+    example: "[Unit]\nDescription=\"Web server\"\n[Service]\nExecStart=/bin/a\n",
+    instead: "[Unit]\nDescription=Web server\n[Service]\nExecStart=/bin/a\n")
+  static let quotedName = Rule(
+    "SY045", "quoted-name", .error, splitFrom: "SY024",
+    finds: "Quotes around a word in a list of units, system calls or namespaces.",
+    why: "systemd takes the quotes for a part of the name, and ignores it.",
+    example: "[Service]\nExecStart=/bin/a\nSystemCallFilter=\"@system-service\"",
+    instead: "[Service]\nExecStart=/bin/a\nSystemCallFilter=@system-service")
 
   static let comma = Rule(
     "SY026", "comma-in-list", .warning,
@@ -19,9 +31,15 @@ enum ValueShapes {
     example: "[Service]\nExecStart=/bin/true\nReadWritePaths=/srv/a, /srv/b",
     instead: "[Service]\nExecStart=/bin/true\nReadWritePaths=/srv/a /srv/b",
     ignoreWhen: "The path really ends with a comma.")
+  static let commaInNames = Rule(
+    "SY047", "comma-in-names", .error, splitFrom: "SY026",
+    finds: "A comma in a list of system calls, address families, namespaces, architectures or variables.",
+    why: "systemd takes the comma for a part of the name, and ignores it.",
+    example: "[Service]\nExecStart=/bin/a\nRestrictAddressFamilies=AF_INET,AF_UNIX",
+    instead: "[Service]\nExecStart=/bin/a\nRestrictAddressFamilies=AF_INET AF_UNIX")
 
   static let empty = Rule(
-    "SY027", "empty-choice", .warning,
+    "SY027", "empty-choice", .error,
     finds: "An empty value for an enumeration directive such as Type= or Restart=.",
     why: "Only lists can be reset this way. systemd logs a warning and keeps the previous value.",
     example: "[Service]\nExecStart=/bin/true\nRestart=",
@@ -50,16 +68,12 @@ enum ValueShapes {
     ignoreWhen: "You mean seconds. Add the unit anyway.")
 
   static let quotedRule = UnitRule(
-    quoted,
+    quoted, splits: [quotedName, quotedText],
     nearMisses: [
       "[Service]\nExecStart=/bin/true\nCPUAffinity=\"0\"\nRestrictAddressFamilies=\"AF_UNIX\"\n[Install]\n"
         + "WantedBy=\"multi-user.target\"",
       "[Unit]\nDescription=the \"best\" app\n[Service]\nExecStart=/bin/true",
       "[Service]\nEnvironment=\"A=b c\"\nExecStart=\"/bin/true\"\nReadWritePaths=\"/a b\"",
-    ],
-    fires: [
-      "[Unit]\nRequires=\"dbus.socket\"\n[Service]\nExecStart=/bin/true",
-      "[Service]\nExecStart=/bin/true\nSystemCallFilter=\"@system-service\"",
     ],
     .setting { item, report in
       let value = item.setting.value
@@ -72,16 +86,17 @@ enum ValueShapes {
         else { return }
         report.add(
           item.atValue(
-            quoted, "the quotes become part of the value", help: "remove them",
-            severity: item.setting.key == .description ? .note : nil,
+            item.setting.key == .description ? quotedText : quoted,
+            "the quotes become part of the value", help: "remove them",
             fix: item.replacing(0..<value.utf8.count, by: String(value.dropFirst().dropLast()), .safe)))
       } else if isPlainList(kind, item) {
         for word in UnitWords.split(value, .names).words where word.isQuoted && !word.text.isEmpty {
           report.add(
             item.atValue(
-              quoted, "the quotes become part of the name, so systemd ignores it", word.range,
+              item.setting.key == .supplementaryGroups ? quoted : quotedName,
+              "the quotes become part of the name, so systemd ignores it", word.range,
               help: "remove them",
-              severity: kind == .units ? .error : nil, fix: item.replacing(word.range, by: word.text, .safe)))
+              fix: item.replacing(word.range, by: word.text, .safe)))
         }
       }
     })
@@ -105,7 +120,7 @@ enum ValueShapes {
   }
 
   static let commaRule = UnitRule(
-    comma,
+    comma, splits: [commaInNames], traits: [.judgesValue, .wasWarning],
     nearMisses: [
       "[Service]\nExecStart=/bin/true\nReadWritePaths=/srv/a,b /srv/c",
       "[Service]\nExecStart=/bin/serverd a, b",
@@ -134,17 +149,18 @@ enum ValueShapes {
         else {
           continue
         }
+        let isDropped: Bool = isName && kind != .boundingset && item.setting.key != .supplementaryGroups
         let text = word.text.split(separator: ",").joined(separator: " ")
         report.add(
           item.atValue(
-            comma, "the comma becomes part of '\(word.text)'", word.range,
+            isDropped ? commaInNames : comma, "the comma becomes part of '\(word.text)'", word.range,
             help: "separate the items with spaces",
             fix: item.replacing(word.range, by: text, .safe)))
       }
     })
 
   static let emptyRule = UnitRule(
-    empty, nearMisses: ["[Service]\nExecStart=\nExecStart=/bin/true\nEnvironment="],
+    empty, traits: [.wasWarning], nearMisses: ["[Service]\nExecStart=\nExecStart=/bin/true\nEnvironment="],
     .values(
       of: [.servicetype, .servicerestart, .killmode, .access, .serviceexittype, .timeoutmode]
     ) { item, report in

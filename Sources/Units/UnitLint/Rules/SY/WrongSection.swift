@@ -5,14 +5,15 @@ import UnitGraphs
 /// SY003
 enum WrongSection {
   static let rule = Rule(
-    "SY003", "wrong-section", .warning,
+    "SY003", "wrong-section", .error,
     finds: "A directive in the wrong section, or in a unit type that does not support it.",
     why: "systemd ignores the setting.",
     example: "[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true\nAfter=network.target",
     instead: "[Unit]\nDescription=a\nAfter=network.target\n[Service]\nExecStart=/bin/true")
 
   static let unitRule = UnitRule(
-    rule, nearMisses: ["[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true\nType=simple\nDelegate=yes"],
+    rule, traits: [.restsOnName, .wasWarning],
+    nearMisses: ["[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true\nType=simple\nDelegate=yes"],
     fires: ["# a.slice\n[Slice]\nDelegate=yes", "# a.slice\n[Slice]\nDelegateSubgroup=main"],
     .setting { item, report in
       // systemd knows these keys in all units with a control group, and rejects them when it reads the value.
@@ -33,9 +34,6 @@ enum WrongSection {
         return
       }
       let fits = home.isTaken(by: item.unit.name.type)
-      let isAlsoThere = item.unit.settings.prefix(LintChecks.maximum).contains {
-        $0.directive != nil && $0.name == item.setting.name && $0.value == item.setting.value
-      }
       report.add(
         item.atName(
           rule,
@@ -47,7 +45,7 @@ enum WrongSection {
               item.unit.name.type == $0.type ? "use \($0.name)=" : nil
             }
               ?? "remove the line: \(item.unit.name.type.rawValue) units do not support it",
-          severity: item.context.note(if: isAlsoThere), fix: fits ? item.move(to: home) : nil))
+          fix: fits ? item.move(to: home) : nil))
     })
 
   /// What people mean who take a directive from another type of unit.

@@ -15,14 +15,15 @@ enum SocketRules {
       + "# a@.service\n[Service]\nExecStart=/bin/a")
 
   static let overlap = Rule(
-    "TI007", "address-in-use", .error,
+    "TI007", "address-in-use", .warning,
     finds: """
       Two sockets with the same listen address, possibly through a wildcard, or a service that listens on an \
       address used by another unit's socket.
       """,
     why: "The second to start fails: \"Address already in use\".",
     example: socket("a", "0.0.0.0:80") + socket("b", "127.0.0.1:80"),
-    instead: socket("a", "0.0.0.0:80") + socket("b", "127.0.0.1:81"))
+    instead: socket("a", "0.0.0.0:80") + socket("b", "127.0.0.1:81"),
+    ignoreWhen: "Only one of the two units is enabled on a host.")
 
   private static func socket(_ name: String, _ address: String) -> String {
     "# \(name).socket\n[Socket]\nListenStream=\(address)\n[Install]\nWantedBy=sockets.target\n"
@@ -69,14 +70,15 @@ enum SocketRules {
           help: "remove Service=, and name the template \(template)",
           fix: item.removal(of: service)))
     } else if set.index(of: template) == nil, !item.unit.name.isTemplate,
-      UnitName(template).map({ !item.context.stock.has($0) }) ?? true
+      UnitName(template).map({ !item.context.stock.has($0) }) ?? true,
+      // Another package may have the template.
+      !item.context.isOpen || set.index(of: "\(base).service") != nil
     {
       report.add(
         item.finding(
           accept, "Accept=yes starts instances of \(template), which does not exist", at: index,
           help: set.index(of: "\(base).service") == nil
-            ? "add \(template)" : "rename \(base).service to \(template), or set Accept=no",
-          severity: item.context.isOpen && set.index(of: "\(base).service") == nil ? .warning : nil))
+            ? "add \(template)" : "rename \(base).service to \(template), or set Accept=no"))
     }
   }
 
@@ -109,18 +111,14 @@ enum SocketRules {
             && !excludes($0.unit, later.unit)
         }
         guard let earlier else { continue }
-        // Of a project's units an administrator enables those that go together.
-        let isCertain =
-          !context.isOpen
-          && [earlier, later].allSatisfy { listener in
-            listener.unit.node.map { context.index.isStartedAtBoot($0) } ?? false
-          }
         let other = earlier.unit.unit.name
         report.add(
           later.unit.finding(
             overlap, "\(other) already listens on \(earlier.address.text)", at: later.setting,
             related: earlier.unit.label("here", at: earlier.setting),
-            help: "change one of the two addresses", severity: isCertain ? nil : .warning))
+            help: other == later.unit.unit.name
+              ? "to replace the address, add an empty \(later.unit.unit.settings[later.setting].name)= line above it"
+              : "change one of the two addresses"))
       }
     }
     checkServices(context, byPlace, &report)
@@ -154,7 +152,7 @@ enum SocketRules {
             item.finding(
               overlap, "\(holder.unit.unit.name) already listens on \(holder.address.text)", at: index,
               related: holder.unit.label("here", at: holder.setting),
-              help: "change one of the two addresses", severity: .warning))
+              help: "change one of the two addresses"))
         }
       }
     }

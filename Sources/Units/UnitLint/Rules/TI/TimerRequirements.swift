@@ -38,13 +38,13 @@ enum TimerRequirements {
           edges.contains(where: { $0.kind == .triggers && $0.to == edge.to })
         else { continue }
         let runsAtBoot = item.context.unit(at: edge.to)?.unit.has(.wantedBy) == true
+        // One more run of a frequent job does not matter.
+        if runsAtBoot || (item.timerPeriod ?? .infinity) <= 3600 { continue }
         let service = item.context.name(of: edge.to)
         report.add(
           item.finding(
             rule, "\(service) also runs whenever the timer starts, as at every boot", at: Int(setting),
-            help: "remove \(service) from \(edge.kind.rawValue)=: the timer starts it anyway",
-            // One more run of a frequent job does not matter.
-            severity: runsAtBoot || (item.timerPeriod ?? .infinity) <= 3600 ? .note : nil))
+            help: "remove \(service) from \(edge.kind.rawValue)=: the timer starts it anyway"))
       }
     })
 }

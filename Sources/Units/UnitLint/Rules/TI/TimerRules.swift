@@ -3,30 +3,40 @@ import Encodings
 import SystemdUnits
 import UnitGraphs
 
-/// TI004, TI005, TI006, TI008, TI012, TI013, TI014
+/// TI004, TI005, TI006, TI008, TI012, TI013, TI014, TI016, TI017
 enum TimerRules {
   static let calendar = Rule(
     "TI004", "calendar-event", .error,
-    finds: "An OnCalendar= that systemd rejects, or that never occurs.",
+    finds: "An OnCalendar= that systemd rejects.",
     why: "The timer never fires, and a job that does not run is easy to overlook.",
     example: unit("OnCalendar=every day") + job, instead: unit("OnCalendar=daily") + job)
+  static let never = Rule(
+    "TI016", "calendar-event-never-occurs", .warning, splitFrom: "TI004",
+    finds: "An OnCalendar= that never occurs, or only in the past.",
+    why: "The timer never fires, and a job that does not run is easy to overlook.",
+    example: unit("OnCalendar=*-02-30") + job,
+    instead: unit("OnCalendar=*-02-28") + job)
 
   static let neverFirst = Rule(
-    "TI005", "timer-never-starts", .error,
+    "TI005", "timer-never-starts", .warning,
     finds: "A timer with only OnUnitActiveSec= or OnUnitInactiveSec=, for a unit that nothing else starts.",
     why: "Both are relative to the unit's last run, so without a first run the timer never fires.",
     example: unit("OnUnitActiveSec=1h") + job, instead: unit("OnBootSec=5min\nOnUnitActiveSec=1h") + job)
 
   static let enabled = Rule(
     "TI006", "timer-and-enablement", .warning,
-    finds: "A timer that nothing starts, or a service that is enabled in addition to its timer.",
-    why: """
-      A timer that is not started never fires. A job that a target wants also runs at every boot, and may \
-      delay the boot.
-      """,
+    finds: "A timer that nothing starts.",
+    why: "A timer that is not started never fires.",
     example: "# a.timer\n[Timer]\nOnCalendar=daily\n" + job,
     instead: unit("OnCalendar=daily") + job,
-    ignoreWhen: "The job should also run at boot, or someone starts the timer by hand.")
+    ignoreWhen: "A script or another package starts the timer.")
+  static let twice = Rule(
+    "TI017", "job-also-at-boot", .note, splitFrom: "TI006",
+    finds: "A service that is enabled in addition to its timer.",
+    why: "The job also runs at every boot, and may delay the boot.",
+    example: unit("OnCalendar=daily") + job + "[Install]\nWantedBy=multi-user.target",
+    instead: unit("OnCalendar=daily") + job,
+    ignoreWhen: "The job should also run at boot.")
 
   static let accuracy = Rule(
     "TI008", "timer-finer-than-accuracy", .warning,
@@ -79,7 +89,7 @@ enum TimerRules {
 
   static let rules = [
     UnitRule(
-      calendar,
+      calendar, splits: [never], traits: [.judgesValue],
       nearMisses: [
         unit("OnCalendar=Mon..Fri *-*-1..7 08:00 Europe/Berlin") + job, unit("OnCalendar=*-02-29") + job,
       ], .settings(of: [.onCalendar], checkCalendar)),
@@ -97,7 +107,7 @@ enum TimerRules {
           + unit("OnBootSec=5min\nOnUnitActiveSec=1d").dropFirst(10) + job,
       ], .unit(checkOnce)),
     UnitRule(
-      enabled,
+      enabled, splits: [twice],
       nearMisses: [
         unit("OnCalendar=daily") + job,
         "# a.timer\n[Timer]\nOnCalendar=daily\n" + job + "# b.service\n[Unit]\nWants=a.timer\n[Service]\n"
@@ -184,8 +194,7 @@ enum TimerRules {
     guard event.next(after: CalendarEvent.earliest) == nil else { return }
     report.add(
       item.atValue(
-        calendar, "\(event.normalForm) never occurs, or only in the past", help: "correct the date",
-        severity: .warning))
+        never, "\(event.normalForm) never occurs, or only in the past", help: "correct the date"))
   }
 
   @Sendable private static func checkFirst(_ item: UnitCase, _ report: inout Report) {
@@ -227,12 +236,12 @@ enum TimerRules {
       guard let edge, !other.isDaemon else { continue }
       report.add(
         item.finding(
-          enabled,
+          twice,
           "once enabled, \(other.unit.name) also starts with \(item.context.name(of: edge.from)), in addition to its timer",
           related: item.context.graph.span(of: edge).map {
             [Label(item.context.graph.describe(edge), at: $0)]
           } ?? [],
-          help: "enable only the timer", severity: .note))
+          help: "enable only the timer"))
     }
   }
 

@@ -2,6 +2,6 @@ extension UnitLintRules {
   /// TI: timers, sockets and paths.
   static let triggers: [UnitRule] = [
     CalendarHabits.rules, SocketRules.rules, TimerRules.rules, Triggers.rules,
-    [PathRules.unitRule, TimerRequirements.unitRule],
+    [PathRules.unitRule, SocketDirectories.unitRule, TimerRequirements.unitRule],
   ].flatMap { $0 }
 }

@@ -2,17 +2,26 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// TI001, TI003
+/// TI001, TI003, TI018
 enum Triggers {
   static let rules = [noUnitRule, noSpecificationRule]
 
   static let noUnit = Rule(
-    "TI001", "nothing-to-trigger", .error,
+    "TI001", "nothing-to-trigger", .error, needs: .root,
     finds: "A timer, path, socket or automount whose unit does not exist.",
     why: "systemd refuses the unit, or the unit triggers nothing.",
     example: "# backup.timer\n[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=timers.target",
     instead: "# backup.timer\n[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=timers.target\n"
       + "# backup.service\n[Service]\nType=oneshot\nExecStart=/bin/true")
+  static let misspelt = Rule(
+    "TI018", "trigger-of-misspelt-unit", .error, splitFrom: "TI001",
+    finds: "A timer, path or socket whose unit is missing, although one with nearly that name exists.",
+    why: "systemd refuses to start the timer, path or socket.",
+    example:
+      "# a.timer\n[Timer]\nOnCalendar=daily\nUnit=claenup.service\n[Install]\nWantedBy=timers.target\n# cleanup.service\n[Service]\nExecStart=/bin/a\n",
+    instead:
+      "# a.timer\n[Timer]\nOnCalendar=daily\nUnit=cleanup.service\n[Install]\nWantedBy=timers.target\n# cleanup.service\n[Service]\nExecStart=/bin/a\n",
+    ignoreWhen: "Another package has a unit of that name.")
 
   static let noSpecification = Rule(
     "TI003", "trigger-without-event", .error,
@@ -24,7 +33,7 @@ enum Triggers {
       + "# a.service\n[Service]\nExecStart=/bin/true")
 
   static let noUnitRule = UnitRule(
-    noUnit,
+    noUnit, splits: [misspelt],
     nearMisses: [
       "# a.socket\n[Socket]\nListenStream=80\nAccept=yes\n[Install]\nWantedBy=sockets.target\n# a@.service\n[Service]\nExecStart=/bin/true"
     ],
@@ -33,7 +42,7 @@ enum Triggers {
       let graph = item.context.graph
       for edge in item.context.index.outgoing[node] where edge.kind == .triggers {
         let state = graph.nodes[Int(edge.to)].state
-        guard state == .missing || state == .assumed else { continue }
+        guard state == .missing else { continue }
         var setting: Int?
         if case .implied(let index) = edge.origin, index >= 0 { setting = Int(index) }
         let name = graph.nodes[Int(edge.to)].name
@@ -43,19 +52,16 @@ enum Triggers {
         {
           continue
         }
+        let meant: UnitName? = item.context.stock.meant(by: name, in: item.context.set)
         report.add(
           item.finding(
-            noUnit,
-            state == .assumed
-              ? "starts \(name), which is not among these units" : "starts \(name), which does not exist",
-            at: setting,
-            help: "create \(name), or choose another unit",
-            severity: state == .assumed ? item.context.noteIfOpen ?? .warning : nil))
+            meant == nil ? noUnit : misspelt, "starts \(name), which does not exist", at: setting,
+            help: meant.map { "did you mean \($0)?" } ?? "create \(name), or choose another unit"))
       }
     })
 
   static let noSpecificationRule = UnitRule(
-    noSpecification,
+    noSpecification, traits: [.restsOnFileName(.dropIn)],
     .unit { item, report in
       guard item.unit.hasFile, item.unit.fragments.first?.isKnown == true,
         let wanted = events(of: item.unit.name.type),

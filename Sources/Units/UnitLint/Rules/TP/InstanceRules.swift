@@ -60,7 +60,7 @@ enum InstanceRules {
 
   static let rules = [
     UnitRule(
-      plain,
+      plain, traits: [.restsOnFileName(.template)],
       nearMisses: [
         "# a-b.service\n[Service]\nExecStart=/bin/a --name %j --date %%i",
         "# a@b.service\n[Service]\nExecStart=/bin/a --name %i",
@@ -142,16 +142,14 @@ enum InstanceRules {
         guard item.unit.name.instance == nil else { return }
         for name in item.names where name.utf8.contains(UInt8(ascii: "@")) {
           guard let other = UnitName(name), other.isTemplate,
-            let made = other.instantiated(item.unit.name.prefix)
+            let made = other.instantiated(item.unit.name.prefix),
+            // One handler for many units gets the name of each this way.
+            !["OnFailure", "OnSuccess"].contains(item.setting.name), !isOrderedByTemplate(other, item)
           else { continue }
           report.add(
             item.atWord(
               name, bare, "\(name) has no instance, so systemd uses \(made)",
-              help: "add the name of the instance that you mean",
-              // One handler for many units gets the name of each this way.
-              severity: item.context.note(
-                if: ["OnFailure", "OnSuccess"].contains(item.setting.name) || isOrderedByTemplate(other, item)
-              )))
+              help: "add the name of the instance that you mean"))
         }
       }),
   ]

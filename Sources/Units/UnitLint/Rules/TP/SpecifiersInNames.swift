@@ -12,7 +12,7 @@ enum SpecifiersInNames {
     instead: "# a@.service\n[Unit]\nAfter=b@%i.service\n[Service]\nExecStart=/bin/a %i")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.restsOnName],
     nearMisses: [
       "# a@.service\n[Unit]\nAfter=%p-setup@%i.service b@%H.service\nRequiresMountsFor=/srv/%I\n[Service]\nExecStart=/bin/a %I"
     ],

@@ -1,0 +1,17 @@
+/// A file or directory that may be or contain units, and was not read.
+struct LeftOut: Hashable, Sendable {
+  enum Reason: String, CaseIterable, Sendable {
+    case unreadable = "cannot be read"
+    case beyondLimit = "beyond 32 levels or 50,000 directories"
+    case link = "link out of the tree"
+    case packages = "packages of others"
+    case otherManager = "add --user"
+    case built = "its result is beside it"
+    case foreign = "not for systemd"
+  }
+
+  let path: String
+  let reason: Reason
+
+  init(_ path: String, _ reason: Reason) { (self.path, self.reason) = (path, reason) }
+}

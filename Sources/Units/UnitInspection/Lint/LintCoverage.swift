@@ -1,0 +1,67 @@
+internal import DiagnosticRendering
+internal import Diagnostics
+internal import Encodings
+internal import Host
+internal import SystemdUnits
+internal import UnitGraphs
+internal import UnitLint
+
+/// What a run has read and what it has left out, so that a run without findings means something.
+struct LintCoverage {
+  let units: Int
+  let dropIns: Int
+  let directories: Int
+  private let nodes: Int
+  private let leftOut: [LeftOut]
+
+  /// So many paths are named for each reason; programs get all.
+  private static let named: Int = 3
+
+  init(_ hosts: [HostUnits], leftOut: [LeftOut], _ registry: SourceRegistry) {
+    // Other files of their directories are known too, and hosts may share some.
+    let asked: [UnitFolderEntry] = hosts.flatMap { host in
+      host.files.entries.filter { host.files.asked?.contains($0.source) ?? true }
+    }
+    let unitFiles: Set<SourceID> = Set(asked.filter { UnitName($0.path) != nil }.map(\.source))
+    let dropInFiles: Set<SourceID> = Set(
+      asked.filter { $0.path.contains(".d/") && $0.path.hasSuffix(".conf") }.map(\.source))
+    units = hosts.reduce(unitFiles.count) { $0 + $1.generated.count }
+    dropIns = dropInFiles.count
+    directories =
+      Set(unitFiles.union(dropInFiles).compactMap { registry.path(of: $0) }.compactMap(Self.directory)).count
+    nodes = hosts.count { $0.node != nil }
+    self.leftOut = leftOut
+  }
+
+  /// Drop-ins count for the directory of their unit.
+  private static func directory(of path: String) -> [Substring]? {
+    guard path != UnitPlaces.input else { return nil }
+    let parts: [Substring] = path.split(separator: "/").dropLast()
+    return parts.last.map { UnitSearch.isPartOfUnit(String($0)) } == true ? parts.dropLast() : parts
+  }
+
+  /// For example "read 12 units in 3 directories; left out node_modules (packages of others)".
+  var text: String {
+    var read: String =
+      "read " + counted(units, "unit") + (dropIns == 0 ? "" : " and " + counted(dropIns, "drop-in"))
+    if directories > 0 { read += " in \(directories) director\(directories == 1 ? "y" : "ies")" }
+    if nodes > 0 { read += (directories > 0 ? " and" : "") + " of " + counted(nodes, "node") }
+    let groups: [String] = LeftOut.Reason.allCases.compactMap { reason in
+      let paths: [String] = leftOut.filter { $0.reason == reason }.map(\.path)
+      guard !paths.isEmpty else { return nil }
+      let more: String = paths.count > Self.named ? " and \(paths.count - Self.named) more" : ""
+      return paths.prefix(Self.named).joined(separator: ", ") + more + " (\(reason.rawValue))"
+    }
+    return groups.isEmpty ? read : read + "; left out " + groups.joined(separator: ", ")
+  }
+
+  var members: [JSONValue.Member] {
+    let rows: [JSONValue] = leftOut.map {
+      .object(["path": .string($0.path), "reason": .string($0.reason.rawValue)])
+    }
+    return rows.isEmpty ? [] : [.init("leftOut", .array(rows))]
+  }
+}
+
+/// "1 file", "2 files".
+func counted(_ number: Int, _ word: String) -> String { "\(number) \(word)\(number == 1 ? "" : "s")" }

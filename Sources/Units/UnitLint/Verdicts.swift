@@ -1,0 +1,76 @@
+import Diagnostics
+import SystemdUnits
+import UnitGraphs
+
+/// What becomes of the findings of the rules. A finding holds or it does not; only the project's settings change its severity.
+struct Verdicts {
+  private let context: LintContext
+  private var files: [SourceID: (source: UnitSource, unit: LoadedUnit)] = [:]
+
+  static func of(_ found: Report, _ context: LintContext) -> Report {
+    let verdicts: Verdicts = Verdicts(context)
+    // Suppressions come before consequences, because a mistake that is ignored explains nothing.
+    let held: [Diagnostic] = Suppressions.apply(to: found.diagnostics.filter(verdicts.holds), context)
+    var report: Report = Report()
+    for finding in verdicts.withoutConsequences(held) { report.add(verdicts.weighed(finding)) }
+    return report
+  }
+
+  private init(_ context: LintContext) {
+    self.context = context
+    for unit in context.set.units {
+      for case let source? in unit.fragments.map(\.source) { files[source.source] = (source, unit) }
+    }
+  }
+
+  private func holds(_ finding: Diagnostic) -> Bool {
+    guard let (rule, entry) = UnitLintRules.byCode[finding.code], context.runs(rule) else { return false }
+    guard let span = finding.span, let (source, unit) = files[span.source] else { return true }
+    if context.isOpen, !unit.hasFile, Self.mayBeInUnitFile(entry, unit) { return false }
+    return context.placeholders.leave(span, of: entry, in: source)
+  }
+
+  private static func mayBeInUnitFile(_ entry: UnitRule, _ unit: LoadedUnit) -> Bool {
+    entry.traits.contains { trait in
+      guard case .misses(let key) = trait else { return trait == .missesEntry }
+      return !unit.settings.contains { $0.key == key }
+    }
+  }
+
+  /// One mistake is one finding, and the one that stays is no less severe.
+  private func withoutConsequences(_ findings: [Diagnostic]) -> [Diagnostic] {
+    var causes: [Span: Diagnostic] = [:]
+    for finding in findings where has(finding, .spoilsValue) {
+      if let line = line(of: finding) { causes[line] = finding }
+    }
+    guard !causes.isEmpty else { return findings }
+    return findings.filter { finding in
+      guard has(finding, .judgesValue), let cause = line(of: finding).flatMap({ causes[$0] }),
+        let start = cause.span?.start, let end = finding.span?.end
+      else { return true }
+      return end <= start || finding.severity > cause.severity
+    }
+  }
+
+  private func weighed(_ finding: Diagnostic) -> Diagnostic {
+    var finding: Diagnostic = finding
+    if context.settings.refusesIgnoredLines, has(finding, .dropsWord) { finding.severity = .error }
+    guard let (rule, entry) = UnitLintRules.byCode[finding.code], let span = finding.span,
+      let (source, unit) = files[span.source]
+    else { return context.settings.weighed(finding, of: UnitLintRules.byCode[finding.code]?.rule) }
+    let setting: SettingHint? =
+      context.settings.isInstalled
+      ? nil
+      : SettingHint(finding, of: entry, in: source, unit, path: context.settings.pathInProject(span.source))
+    return context.settings.weighed(finding, of: rule, hint: setting)
+  }
+
+  private func has(_ finding: Diagnostic, _ trait: UnitRule.Trait) -> Bool {
+    UnitLintRules.byCode[finding.code]?.entry.traits.contains(trait) == true
+  }
+
+  private func line(of finding: Diagnostic) -> Span? {
+    guard let span = finding.span, let source = files[span.source]?.source else { return nil }
+    return source.assignment(at: span).map { source.span($0.keyRange) }
+  }
+}
