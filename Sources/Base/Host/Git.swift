@@ -35,18 +35,45 @@ public struct Git: Sendable {
 
   /// The parts of the answer.
   public func records(_ words: [String], separator: UInt8 = 0) throws(Failure) -> [String] {
-    guard let program = HostProgram.find("git") else { throw Failure(message: "git is not installed") }
-    let prefix = Self.unset.contains { HostEnvironment.value($0) != nil } ? ["env"] + Self.unset : []
-    let result: HostProgram.Result
-    do throws(HostError) {
-      result = try HostProgram.run(
-        prefix + [program, "--no-optional-locks", "-C", directory] + words, seconds: 60)
-    } catch {
+    let output = try HostWorkspace.current == nil ? answer(to: words) : confinedAnswer(to: words)
+    return output.split(separator: separator).map { String(decoding: $0, as: UTF8.self) }
+  }
+
+  /// A stranger's repository may configure programs that git runs even for a question: a file system monitor, hooks,
+  /// filters, and transports that fetch missing objects.
+  private func confinedAnswer(to words: [String]) throws(Failure) -> [UInt8] {
+    do throws(HostError) { try HostWorkspace.admit(directory) } catch {
       throw Failure(message: error.message)
     }
-    guard result.status == 0 else {
+    let variables = ["GIT_ALLOW_PROTOCOL=", "GIT_NO_LAZY_FETCH=1"]
+    var settings = ["core.fsmonitor=", "core.hooksPath=/dev/null", "log.showSignature=false"]
+    let keys = try answer(to: ["config", "--list", "--name-only", "-z"], variables: variables)
+    for key in keys.split(separator: 0) where key.starts(with: "filter.".utf8) {
+      guard let name = String(validating: key, as: UTF8.self), !key.contains(UInt8(ascii: "=")) else {
+        throw Failure(message: "the name of a filter in git's configuration has = or is not UTF-8")
+      }
+      // An empty value is no program, and false for `required`.
+      settings.append(name + "=")
+    }
+    return try answer(to: settings.flatMap { ["-c", $0] } + words, variables: variables)
+  }
+
+  private func answer(to words: [String], variables: [String] = []) throws(Failure) -> [UInt8] {
+    let needsEnv = !variables.isEmpty || Self.unset.contains { HostEnvironment.value($0) != nil }
+    let prefix = needsEnv ? ["env"] + Self.unset + variables : []
+    let outcome = HostWorkspace.$current.withValue(nil) {
+      HostProgram.find("git").map { program in
+        Result { () throws(HostError) in
+          try HostProgram.run(prefix + [program, "--no-optional-locks", "-C", directory] + words, seconds: 60)
+        }
+      }
+    }
+    switch outcome {
+    case nil: throw Failure(message: "git is not installed")
+    case .failure(let error): throw Failure(message: error.message)
+    case .success(let result) where result.status == 0: return result.output
+    case .success(let result):
       throw Failure(message: String(decoding: result.errors.prefix { $0 != 10 }, as: UTF8.self))
     }
-    return result.output.split(separator: separator).map { String(decoding: $0, as: UTF8.self) }
   }
 }

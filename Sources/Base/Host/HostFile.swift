@@ -52,6 +52,7 @@ public enum HostFile {
 
   /// The bytes of a file or a pipe that a user has named, such as `<(pass show key)`; EFBIG beyond `limit`.
   public static func readStream(_ path: String, limit: Int) throws(HostError) -> [UInt8] {
+    try HostWorkspace.admit(path)
     let number = unsafe try path.check("open") { name in unsafe linux_open_stream(name) }
     return try HostDescriptor(number).read(limit: limit, expecting: 0, path: path)
   }
@@ -119,16 +120,25 @@ public enum HostFile {
   }
 
   /// The absolute path without a link in any part. What does not exist stays as it is written, and so does a circle of links.
-  public static func real(_ path: String) -> String {
+  public static func real(_ path: String) -> String { follow(path).path }
+
+  /// The same, and whether every link on the way could be read. The system also follows those that this program cannot.
+  static func follow(_ path: String) -> (path: String, isCertain: Bool) {
     let parts = { (text: String) in
       text.utf8.split(separator: 47).reversed().map { String(decoding: $0, as: UTF8.self) }
     }
     var waiting = parts(path.utf8.first == 47 ? path : (WorkingFolder().path ?? "") + "/" + path)
-    var (done, links) = ([String](), 0)
+    var (done, links, isCertain) = ([String](), 0, true)
+    func link(_ parts: [String]) -> String? {
+      do throws(HostError) { return try target(of: "/" + parts.joined(separator: "/")) } catch {
+        if ![linux_EINVAL, linux_ENOENT, linux_ENOTDIR].contains(error.errno) { isCertain = false }
+        return nil
+      }
+    }
     while let part = waiting.popLast() {
       if part == ".." {
         _ = done.popLast()
-      } else if links < 40, let text = try? target(of: "/" + (done + [part]).joined(separator: "/")) {
+      } else if links < 40, let text = link(done + [part]) {
         links += 1
         if text.utf8.first == 47 { done = [] }
         waiting += parts(text)
@@ -136,7 +146,7 @@ public enum HostFile {
         done.append(part)
       }
     }
-    return "/" + done.joined(separator: "/")
+    return ("/" + done.joined(separator: "/"), isCertain)
   }
 
   /// The names in a folder, in order of their bytes.
@@ -146,7 +156,8 @@ public enum HostFile {
 
   /// What is known of a file; `nil` when there is none. A link is not followed.
   public static func status(_ path: String) throws(HostError) -> FileStatus? {
-    try HostFolder.status(LINUX_HERE, path, path: path) ?? HostWorkspace.status(ofUnsaved: path)
+    guard HostWorkspace.shows(path) else { return nil }
+    return try HostFolder.status(LINUX_HERE, path, path: path) ?? HostWorkspace.status(ofUnsaved: path)
   }
 
   /// Makes a folder and those above it; folders that are there are left as they are.

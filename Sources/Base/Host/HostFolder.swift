@@ -7,10 +7,15 @@ public struct HostFolder: ~Copyable, Sendable {
   /// The path it was opened by, for messages.
   public let path: String
 
+  /// In place of a descriptor, for a folder that has only an editor's unsaved files and does not exist yet.
+  private static let unsaved: Int32 = -1
+
   /// Opens a folder; a link to one is followed.
   public init(_ path: String) throws(HostError) {
     try HostWorkspace.admit(path)
-    let number = unsafe try path.check("open") { name in unsafe linux_open_folder(LINUX_HERE, name, true) }
+    let result = unsafe try path.call("open") { name in unsafe linux_open_folder(LINUX_HERE, name, true) }
+    let isUnsaved = result == -linux_ENOENT && !HostWorkspace.unsaved(in: path).isEmpty
+    let number = try isUnsaved ? Self.unsaved : HostError.check("open", path, result)
     self.init(HostDescriptor(number), path: path)
   }
 
@@ -62,6 +67,13 @@ public struct HostFolder: ~Copyable, Sendable {
 
   /// The names in it, in order of their bytes. EILSEQ when one is no UTF-8.
   public func list() throws(HostError) -> [DirectoryEntry] {
+    let saved = try descriptor.number == Self.unsaved ? [] : savedEntries()
+    let added = HostWorkspace.unsaved(in: path).filter { entry in !saved.contains { $0.name == entry.name } }
+    // Swift orders strings by their normal form, not by their bytes.
+    return (saved + added).sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
+  }
+
+  private func savedEntries() throws(HostError) -> [DirectoryEntry] {
     var error: Int32 = 0
     // Its own descriptor: reading moves a position that copies of a descriptor share.
     let number = unsafe try HostError.check("list", path, linux_open_folder(descriptor.number, ".", false))
@@ -78,9 +90,7 @@ public struct HostFolder: ~Copyable, Sendable {
       }
       entries.append(DirectoryEntry(name: name, kind: FileKind(kind)))
     }
-    entries += HostWorkspace.unsaved(in: path, beside: entries)
-    // Swift orders strings by their normal form, not by their bytes.
-    return entries.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
+    return entries
   }
 
   /// What is known of a file in it; `nil` when there is none. A link is not followed.

@@ -33,6 +33,23 @@ public enum HostStream: Int32, Sendable {
   public static func readStandardInput(limit: Int) throws(HostError) -> [UInt8] {
     try HostDescriptor(linux_copy_descriptor(0)).read(limit: limit, expecting: 0, path: "standard input")
   }
+
+  /// The next bytes of standard input, as soon as there are any; none at its end.
+  public static func readStandardInput(atMost count: Int) throws(HostError) -> [UInt8] {
+    while true {
+      if let bytes = try HostDescriptor.readAvailable(0, count, path: "standard input") { return bytes }
+      _ = isInputReady(within: -1)
+    }
+  }
+
+  /// Whether standard input has bytes or has ended, so that reading does not wait.
+  public static var isInputReady: Bool { isInputReady(within: 0) }
+
+  private static func isInputReady(within milliseconds: Int32) -> Bool {
+    let input: [Int32] = [0]
+    var ready: UInt64 = 0
+    return unsafe linux_wait_readable(input, 1, milliseconds, &ready) < 0 || ready != 0
+  }
 }
 
 /// What this program is connected to.

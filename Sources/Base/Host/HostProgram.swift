@@ -23,9 +23,9 @@ public enum HostProgram {
   public static func ownPath() throws(HostError) -> String { try HostFile.target(of: "/proc/self/exe") }
 
   /// The path of a program as execvp(3) finds it; `nil` when `PATH` has none. A name with a slash is
-  /// a path already.
+  /// a path already. A workspace has no programs.
   public static func find(_ name: String) -> String? {
-    guard !name.isEmpty, HostWorkspace.admits(program: name) else { return nil }
+    guard !name.isEmpty, HostWorkspace.current == nil else { return nil }
     if name.utf8.contains(UInt8(ascii: "/")) { return isProgram(name) ? name : nil }
     let folders = HostEnvironment.value("PATH") ?? "/usr/local/bin:/usr/bin:/bin"
     for folder in folders.split(separator: ":", omittingEmptySubsequences: false) {

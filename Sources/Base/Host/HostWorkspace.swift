@@ -1,7 +1,7 @@
 private import CHost
 
-/// A directory of files that strangers wrote. While a task is in one, it reads nothing outside, wherever links lead,
-/// and finds no program but git. An editor's unsaved texts take the place of their files.
+/// A directory of files that strangers wrote. While a task is in one, it sees nothing outside, wherever links lead,
+/// and runs no program but `Git`. An editor's unsaved texts take the place of their files.
 public struct HostWorkspace: Sendable {
   @TaskLocal static var current: HostWorkspace?
 
@@ -12,7 +12,7 @@ public struct HostWorkspace: Sendable {
 
   public init(_ top: String) { self.top = HostFile.real(top) }
 
-  /// Lets a file have these bytes, also one that does not exist yet; `nil` for those on the disk.
+  /// Lets a file have these bytes, even if it or its directory does not exist yet; `nil` for those on the disk.
   public mutating func overlay(_ path: String, with bytes: [UInt8]?) { unsaved[HostFile.real(path)] = bytes }
 
   public func enter<Value, Failure: Error>(_ body: () throws(Failure) -> Value) throws(Failure) -> Value {
@@ -28,16 +28,28 @@ public struct HostWorkspace: Sendable {
     return try result.get()
   }
 
-  /// Throws if the task is in a workspace that the path leads out of.
-  static func admit(_ path: String) throws(HostError) {
-    guard let top = current?.top, WorkingFolder.relative(HostFile.real(path), to: top) == nil,
-      HostFile.real(path) != top
-    else { return }
-    throw HostError(operation: "leave \(top) for", path: path, errno: linux_EXDEV)
+  /// Whether a path is the top or below it, once all links are followed.
+  public func contains(_ path: String) -> Bool {
+    let found = HostFile.follow(path)
+    return found.isCertain && Self.parts(of: found.path, below: top) != nil
   }
 
-  static func admits(program name: String) -> Bool {
-    current == nil || ["git", "env"].contains(name.split(separator: "/").last)
+  /// Throws if the task is in a workspace that the path leads out of.
+  static func admit(_ path: String) throws(HostError) {
+    guard let current, !current.contains(path) else { return }
+    throw HostError(operation: "leave \(current.top) for", path: path, errno: linux_EXDEV)
+  }
+
+  /// Whether the task may learn that a name exists: in the workspace, and on the way to it.
+  static func shows(_ path: String) -> Bool {
+    guard let current else { return true }
+    // A link inside is shown as a link, wherever it leads.
+    let name = path.utf8.reversed().prefix { $0 != 47 }
+    let isName = !name.isEmpty && !name.elementsEqual("..".utf8)
+    if isName, current.contains(String(decoding: path.utf8.dropLast(name.count), as: UTF8.self) + ".") {
+      return true
+    }
+    return current.contains(path) || parts(of: current.top, below: HostFile.real(path)) != nil
   }
 
   /// The text that takes the place of a file.
@@ -49,19 +61,30 @@ public struct HostWorkspace: Sendable {
     return bytes
   }
 
-  /// What is known of a file that only the editor has.
+  /// What is known of a file that only the editor has, or of a directory that saving it would create.
   static func status(ofUnsaved path: String) -> FileStatus? {
-    (try? unsaved(at: path, limit: .max)).map {
-      FileStatus(kind: .file, size: $0.count, mode: 0o644, owner: 0, links: 1, inode: 0, changed: 0)
+    if let bytes = try? unsaved(at: path, limit: .max) {
+      return FileStatus(kind: .file, size: bytes.count, mode: 0o644, owner: 0, links: 1, inode: 0, changed: 0)
     }
+    guard !unsaved(in: path).isEmpty else { return nil }
+    return FileStatus(kind: .directory, size: 0, mode: 0o755, owner: 0, links: 1, inode: 0, changed: 0)
   }
 
-  /// The files of a directory that only the editor has.
-  static func unsaved(in directory: String, beside entries: [DirectoryEntry]) -> [DirectoryEntry] {
+  /// The names in a directory that lead to unsaved texts.
+  static func unsaved(in directory: String) -> Set<DirectoryEntry> {
     guard let unsaved = current?.unsaved, !unsaved.isEmpty else { return [] }
     let place = HostFile.real(directory)
-    return unsaved.keys.filter { WorkingFolder.parent(of: $0) == place }.compactMap { path in
-      path.split(separator: "/").last.map { DirectoryEntry(name: String($0), kind: .file) }
-    }.filter { file in !entries.contains { $0.name == file.name } }
+    return Set(
+      unsaved.keys.compactMap { path in
+        guard let parts = parts(of: path, below: place), let name = parts.first else { return nil }
+        return DirectoryEntry(name: name, kind: parts.count == 1 ? .file : .directory)
+      })
+  }
+
+  /// Compares bytes: equal strings may be the names of two directories.
+  private static func parts(of path: String, below directory: String) -> [String]? {
+    let (parts, start) = (path.utf8.split(separator: 47), directory.utf8.split(separator: 47))
+    guard parts.starts(with: start, by: { $0.elementsEqual($1) }) else { return nil }
+    return parts.dropFirst(start.count).map { String(decoding: $0, as: UTF8.self) }
   }
 }

@@ -33,15 +33,9 @@ struct InputDirectory {
   private init(_ input: FlakeInput, _ folder: ProfileFolder) {
     (self.input, self.folder) = (input, folder)
     // Without git or a repository, nothing is ignored.
-    let listed = try? HostProgram.run(
-      [
-        "git", "ls-files", "-z", "--others", "--ignored", "--directory", "--exclude-per-directory=.gitignore",
-      ],
-      directory: folder.path)
-    ignored = Set(
-      (listed?.output ?? []).split(separator: 0).map {
-        WorkingFolder.trimmed(String(decoding: $0, as: UTF8.self))
-      })
+    let listed = Git(directory: folder.path).files(
+      "--others", "--ignored", "--directory", "--exclude-per-directory=.gitignore")
+    ignored = Set((listed ?? []).map(WorkingFolder.trimmed))
   }
 
   private mutating func read(for fleet: ProfileFolder) throws(Diagnostic) -> FlakeInput.Copy {

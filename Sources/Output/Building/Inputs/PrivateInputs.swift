@@ -33,8 +33,7 @@ public enum PrivateInputs {
   }
 
   private static func tracked(in root: String) -> [String] {
-    let listed = try? HostProgram.run(["git", "ls-files", "-z"], directory: root)
-    return (listed?.output ?? []).split(separator: 0).map { root + "/" + String(decoding: $0, as: UTF8.self) }
+    (Git(directory: root).files() ?? []).map { root + "/" + $0 }
   }
 
   private static func exposed(in root: String, of input: FlakeInput, _ files: PrivateFiles) -> String? {
