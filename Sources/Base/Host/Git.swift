@@ -64,7 +64,8 @@ public struct Git: Sendable {
     let outcome = HostWorkspace.$current.withValue(nil) {
       HostProgram.find("git").map { program in
         Result { () throws(HostError) in
-          try HostProgram.run(prefix + [program, "--no-optional-locks", "-C", directory] + words, seconds: 60)
+          try HostProgram.run(
+            prefix + [program, "--no-optional-locks", "-C", directory] + words, seconds: 60)
         }
       }
     }
