@@ -1,13 +1,13 @@
-import Diagnostics
+public import Diagnostics
 
 /// Findings that say the same of the same place for several nodes: a line of a service is wrong once,
 /// however many nodes run it.
-struct SameFindings {
+public struct SameFindings {
   /// Most nodes named one by one.
   private static let named = 3
 
   /// The first of them.
-  let first: Diagnostic
+  public let first: Diagnostic
   private var nodes: [String] = []
 
   /// What a reader sees of a finding.
@@ -21,7 +21,7 @@ struct SameFindings {
   }
 
   /// Groups in the order their first findings have; findings without a place stay alone.
-  static func groups(of findings: [Diagnostic]) -> [SameFindings] {
+  public static func groups(of findings: [Diagnostic]) -> [SameFindings] {
     var groups: [SameFindings] = []
     var places: [Key: Int] = [:]
     for finding in findings {
@@ -56,7 +56,7 @@ struct SameFindings {
   }
 
   /// "the same on node02, node03 and 7 other nodes"; `nil` when there are none.
-  var others: String? {
+  public var others: String? {
     guard !nodes.isEmpty else { return nil }
     let rest = nodes.count - Self.named
     guard rest > 0 else { return "same on " + nodes.joined(separator: ", ") }

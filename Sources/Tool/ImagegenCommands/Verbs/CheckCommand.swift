@@ -15,20 +15,8 @@ enum CheckCommand {
     let selection = try FleetSelection(
       profiles: session.profiles, operands: session.arguments.operands, places: session.places,
       takesFleets: true)
-    var report = selection.report
-    // The end of support can wait until the profiles load.
-    let today = report.hasErrors ? nil : try FleetChecking.today()
-    var count = 0
-    for part in selection.parts {
-      report.merge(FleetChecking.report(on: part.nodes, in: part.context, today: today))
-      report.merge(
-        PrivateInputs.report(on: part.context.fleet, secrets: session.secrets.path, out: session.out))
-      if !part.context.fleet.hasOwnFlake {
-        report.merge(
-          session.secrets.folder(of: part.context.fleet.name.value).findings(of: part.context.fleet))
-      }
-      count += part.nodes.count
-    }
+    let report = try selection.findings(secrets: session.secrets, out: session.out)
+    let count = selection.parts.reduce(0) { $0 + $1.nodes.count }
     try session.show(
       report, sources: selection.registry, summary: [("nodes", count), ("fleets", selection.parts.count)])
     if report.hasErrors { return .findings }

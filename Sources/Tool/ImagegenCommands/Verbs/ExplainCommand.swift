@@ -18,7 +18,7 @@ enum ExplainCommand {
     var keys: [JSONValue] = []
     for word in session.arguments.operands {
       if let rule = RuleCatalogue.rule(word) {
-        pages.append(RuleManual.page(rule))
+        pages.append(ManualEntry(rule).text)
         rules.append(RuleManual.json(rule))
         continue
       }
@@ -67,32 +67,7 @@ enum ExplainCommand {
   }
 }
 
-/// A page of a manual: a title, then sections.
-private func page(_ title: String, _ sections: [(title: String, text: String)]) -> String {
-  title + "\n" + sections.map { "\n\($0.title)\n\($0.text)\n" }.joined()
-}
-
-private func indented(_ text: String) -> String {
-  text.split(separator: "\n", omittingEmptySubsequences: false).map { "    " + $0 }.joined(separator: "\n")
-}
-
 private enum RuleManual {
-  static func page(_ rule: Rule) -> String {
-    var sections = [
-      ("What it finds", rule.finds), ("Why it matters", rule.why), ("Example", indented(rule.example)),
-      ("Use instead", indented(rule.instead)),
-    ]
-    if !rule.ignoreWhen.isEmpty { sections.append(("When to ignore it", rule.ignoreWhen)) }
-    if rule.needs == .root {
-      sections.append(("Needs a root", "It runs only with --root, --node or --closed."))
-    }
-    if let former = rule.splitFrom {
-      sections.append(
-        ("Split from", "\(former), which in settings, comments and baselines also means this rule."))
-    }
-    return ImagegenCommands.page("\(rule.code) \(rule.name) (\(rule.severity.rawValue))", sections)
-  }
-
   static func json(_ rule: Rule) -> JSONValue {
     .object([
       "code": .string(rule.code.description), "name": .string(rule.name),
@@ -119,17 +94,7 @@ private enum KeyManual {
     return answer.meant.map(page) + [title + "\n" + rows.map { $0 + "\n" }.joined()]
   }
 
-  private static func page(_ key: ProfileKey) -> String {
-    var sections = [
-      ("What it sets", key.summary), ("Where", key.files),
-      ("Value", key.value + (key.isRequired ? " (required)" : "")),
-    ]
-    if !key.keys.isEmpty { sections.append(("Keys", key.keys.joined(separator: ", "))) }
-    if let standard = key.standard { sections.append(("Default", standard.replacing("`", with: ""))) }
-    if let effect = key.effect { sections.append(("Effect", effect.replacing("`", with: ""))) }
-    sections.append(("Example", indented(key.snippet)))
-    return ImagegenCommands.page(key.description, sections)
-  }
+  private static func page(_ key: ProfileKey) -> String { ManualEntry(key).text }
 
   static func json(_ key: ProfileKey) -> JSONValue {
     .object([
