@@ -304,11 +304,17 @@ let package = Package(
         "YAMLSources",
       ]),
     module(
+      "Tool/LanguageServer",
+      [
+        "AllRules", "Building", "DiagnosticRendering", "Diagnostics", "Encodings", "Host", "Pipeline",
+        "Profiles", "SecretStore", "SystemdUnits", "UnitInspection", "UnitLint",
+      ]),
+    module(
       "Tool/ImagegenCommands",
       [
         "AllRules", "Building", "CommandLineKit", "Deployment", "DiagnosticRendering",
-        "Diagnostics", "Encodings", "FleetModel", "Host", "Labs", "NetbootPublishing", "Pipeline",
-        "Profiles", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
+        "Diagnostics", "Encodings", "FleetModel", "Host", "Labs", "LanguageServer", "NetbootPublishing",
+        "Pipeline", "Profiles", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",

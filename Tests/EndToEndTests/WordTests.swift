@@ -11,7 +11,7 @@ import Testing
     "operators", "prove",
     "publish", "boot",
     "serve", "deploy", "rollback", "status", "history", "logs", "ssh", "run", "lab",
-    "schema",
+    "lsp", "schema",
     "completions", "man",
   ]
 

@@ -72,6 +72,7 @@ public enum Tool {
     case "history": return try await HistoryCommand.run(session)
     case "logs": return try await LogsCommand.run(session)
     case "run": return try await RunCommand.run(session)
+    case "lsp": return try LSPCommand.run()
     case "schema": return try SchemaCommand.run(session)
     case "completions": return try CompletionsCommand.run(session)
     default: return try ManCommand.run(session)

@@ -1,0 +1,67 @@
+internal import Building
+internal import DiagnosticRendering
+internal import Diagnostics
+internal import Host
+internal import Pipeline
+internal import Profiles
+internal import SecretStore
+internal import UnitInspection
+
+/// What `imagegen check` says of an open text's fleet, or `imagegen lint` of any other open text.
+struct Examination {
+  private(set) var findings: [Finding] = []
+  /// Why `lint` does not take the file. Editors send all files of a type, so this is not a finding.
+  private(set) var refusal: String?
+
+  init(_ around: Surroundings) {
+    self = around.enter {
+      var examination = Examination()
+      do throws(CommandFailure) { try examination.run(around) } catch {
+        if error.status == .usage, around.document.place.profile == nil {
+          examination.refusal = error.message
+        } else {
+          examination.findings = [Finding(error, at: around.location(0..<0))]
+        }
+      }
+      return examination
+    }
+  }
+
+  private init() {}
+
+  private mutating func run(_ around: Surroundings) throws(CommandFailure) {
+    let place = around.document.place
+    if case .profile(_, let fleet)? = place.profile {
+      let folders = ProjectFolders(of: fleet, top: place.tree.top)
+      let selection = try FleetSelection(profiles: fleet, operands: [], places: folders.places)
+      let report = try selection.findings(secrets: SecretStores(folders.secrets), out: folders.out)
+      take(report, around, file: selection.registry.path(of:))
+    } else {
+      var units = UnitPlaces(profiles: place.tree.top)
+      units.paths = [place.path]
+      let request = LintRequest(units)
+      let answer = try place.profile == .settings ? request.answerForSettings() : request.answer()
+      take(answer.report, around, file: answer.file(of:))
+      if let note = Self.note(onLink: place.path + ".d", around) { findings.append(note) }
+    }
+  }
+
+  private mutating func take(_ report: Report, _ around: Surroundings, file: (SourceID) -> String?) {
+    findings = SameFindings.groups(of: report.sorted).map { same in
+      // The linter takes it for a link to nothing, and would advise to delete it.
+      if let link = same.first.span.flatMap({ file($0.source) }), let note = Self.note(onLink: link, around) {
+        return note
+      }
+      return Finding(same, top: around.location(0..<0)) { span in
+        file(span.source).flatMap { around.location(Int(span.start)..<Int(span.end), in: $0) }
+      }
+    }
+  }
+
+  /// `nil` unless the path leads out of the tree.
+  private static func note(onLink path: String, _ around: Surroundings) -> Finding? {
+    let tree = around.document.place.tree
+    guard !tree.contains(path) else { return nil }
+    return Finding(note: "not read: \(path) leads out of \(tree.top)", at: around.location(0..<0))
+  }
+}
