@@ -9,6 +9,8 @@ public struct HostError: Error, Hashable, Sendable {
   public let path: String
   /// The system's number, see errno(3).
   public let errno: Int32
+  /// Why, where this program refuses and the system would not.
+  var refusal: String?
 
   /// Makes an error.
   public init(operation: String, path: String, errno: Int32) {
@@ -19,7 +21,7 @@ public struct HostError: Error, Hashable, Sendable {
 
   /// For example `cannot open a.yaml: No such file or directory`. Never translated.
   public var message: String {
-    let text = unsafe String(cString: linux_error_text(errno))
+    let text: String = unsafe refusal ?? String(cString: linux_error_text(errno))
     return "cannot \(operation) \(path): \(text)"
   }
 

@@ -37,7 +37,9 @@ public struct HostWorkspace: Sendable {
   /// Throws if the task is in a workspace that the path leads out of.
   static func admit(_ path: String) throws(HostError) {
     guard let current, !current.contains(path) else { return }
-    throw HostError(operation: "leave \(current.top) for", path: path, errno: linux_EXDEV)
+    var error = HostError(operation: "read", path: path, errno: linux_EXDEV)
+    error.refusal = "it leads out of \(current.top)"
+    throw error
   }
 
   /// Whether the task may learn that a name exists: in the workspace, and on the way to it.
