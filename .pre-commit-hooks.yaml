@@ -6,12 +6,12 @@
   description: Finds what is wrong with systemd units.
   entry: scripts/pre-commit-hook lint
   language: script
-  files: '\.(service|socket|target|mount|automount|swap|timer|path|slice)(\.d/[^/]+\.conf)?(\.(in|j2|erb|template|tmpl|tpl))?$|\.container$'
+  files: '\.(service|socket|target|mount|automount|swap|timer|path|slice)(\.d/[^/]+\.conf)?(\.(in|j2|erb|template|tmpl|tpl))?$|\.(container|pod|kube|volume|network|netdev|link)(\.d/[^/]+\.conf)?(\.(in|j2))?$|(tmpfiles|sysusers)(\.d/[^/]+\.conf|\.conf)?(\.in)?$'
   require_serial: true
 - id: imagegen-lint-fix
   name: systemd units, with safe fixes
   description: Finds what is wrong with systemd units and mends what can be mended safely.
   entry: scripts/pre-commit-hook lint --fix
   language: script
-  files: '\.(service|socket|target|mount|automount|swap|timer|path|slice)(\.d/[^/]+\.conf)?(\.(in|j2|erb|template|tmpl|tpl))?$|\.container$'
+  files: '\.(service|socket|target|mount|automount|swap|timer|path|slice)(\.d/[^/]+\.conf)?(\.(in|j2|erb|template|tmpl|tpl))?$|\.(container|pod|kube|volume|network|netdev|link)(\.d/[^/]+\.conf)?(\.(in|j2))?$|(tmpfiles|sysusers)(\.d/[^/]+\.conf|\.conf)?(\.in)?$'
   require_serial: true

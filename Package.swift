@@ -150,6 +150,7 @@ let package = Package(
     module("Units/SystemdUnits", ["Diagnostics", "Encodings"]),
     module("Units/UnitGraphs", ["Diagnostics", "Encodings", "SystemdUnits"]),
     module("Units/UnitLint", ["Diagnostics", "Encodings", "Hardening", "SystemdUnits", "UnitGraphs"]),
+    module("Units/CompanionLint", ["Diagnostics", "SystemdUnits", "UnitGraphs", "UnitLint"]),
     module("Units/Hardening", ["Diagnostics", "FleetModel", "SystemdUnits"]),
     module("Units/BootSimulation", ["Encodings", "SystemdUnits", "UnitGraphs"]),
     module(
@@ -157,7 +158,8 @@ let package = Package(
     module(
       "Units/UnitInspection",
       [
-        "AllRules", "BootSimulation", "DiagnosticRendering", "Diagnostics", "Encodings", "FleetModel",
+        "AllRules", "BootSimulation", "CompanionLint", "DiagnosticRendering", "Diagnostics", "Encodings",
+        "FleetModel",
         "Hardening", "Host", "NodeUnits", "Pictures", "Pipeline", "Profiles", "SystemdUnits", "UnitGraphs",
         "UnitLint",
       ]),
@@ -228,7 +230,8 @@ let package = Package(
     module(
       "Output/Pipeline",
       [
-        "Artifacts", "BootSimulation", "BringUp", "BundleEmission", "Diagnostics", "Digests", "DiskPlanning",
+        "Artifacts", "BootSimulation", "BringUp", "BundleEmission", "CompanionLint", "Diagnostics", "Digests",
+        "DiskPlanning",
         "Encodings", "FleetModel", "FleetRules", "Hardening", "Host", "NetbootEmission", "NixEmission",
         "NodeFiles", "NodeUnits", "Pictures", "Profiles", "Reports", "SystemdUnits", "UnitGraphs", "UnitLint",
       ]),
@@ -298,7 +301,8 @@ let package = Package(
     module(
       "Tool/AllRules",
       [
-        "BringUp", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics", "DiskPlanning",
+        "BringUp", "BundleEmission", "Bundles", "CompanionLint", "DiagnosticRendering", "Diagnostics",
+        "DiskPlanning",
         "FleetRules", "Hardening", "NetbootCheck", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits",
         "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration", "SecretStore", "UnitLint",
         "YAMLSources",
@@ -346,7 +350,8 @@ let package = Package(
     tests(
       of: "Units/UnitLint",
       [
-        "DiagnosticRendering", "Diagnostics", "Host", "Repository", "SeededRandom", "SystemdUnits",
+        "CompanionLint", "DiagnosticRendering", "Diagnostics", "Host", "Repository", "SeededRandom",
+        "SystemdUnits",
         "UnitGraphs",
       ]),
     tests(

@@ -80,6 +80,7 @@ public enum NodeBuilding {
       let emitted = entry.emit(draft)
       report.merge(emitted.report)
       draft.artifacts += emitted.value ?? []
+      if let files = emitted.value { report.merge(NodeCompanions(files, of: node).findings()) }
     }
     guard !report.hasErrors else { return Checked(nil, report) }
     return assemble(draft, source: resolvedNode.source, report)

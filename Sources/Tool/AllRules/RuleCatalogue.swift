@@ -3,6 +3,7 @@ internal import NetbootCheck
 internal import BringUp
 internal import BundleEmission
 internal import Bundles
+internal import CompanionLint
 internal import SecretGeneration
 public import Diagnostics
 internal import DiskPlanning
@@ -32,7 +33,7 @@ public enum RuleCatalogue {
     + NixRules.all + NodeFileRules.all + PipelineRules.all + UnitLintRules.all
     + LintRunRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all + RolloutRules.all
     + StoreRules.all + SecretRules.all + HistoryRules.all + ActivationRules.all + OwnFlakeRules.all
-    + HookRules.all + StackRules.all
+    + HookRules.all + StackRules.all + CompanionRules.all
 
   /// The rule of a code, in any case, or of a name.
   public static func rule(_ word: String) -> Rule? {

@@ -1,3 +1,4 @@
+internal import CompanionLint
 internal import Diagnostics
 internal import Host
 internal import SystemdUnits
@@ -18,8 +19,8 @@ struct UnitFolders {
   private var read: [String: Int] = [:]
   /// Services that are made of other files.
   private var made: Set<SourceID> = []
-  /// Quadlets and init scripts.
-  private(set) var converted: Set<SourceID> = []
+  /// Init scripts.
+  private(set) var scripts: Set<SourceID> = []
   /// Files that are no units although their names end so, by their place.
   private var foreign: Set<String> = []
   /// Whether all units are a user's.
@@ -37,6 +38,9 @@ struct UnitFolders {
     let isApart: Bool
     /// Set for another one's units with one of them from a different source.
     var alternative: Alternative?
+    var companions: [CompanionFile] = []
+    /// Files that only have the name of a companion, or cannot be read.
+    var others: [LeftOut] = []
   }
 
   private struct Alternative {
@@ -49,6 +53,7 @@ struct UnitFolders {
   /// Units that one manager may start together.
   struct Host {
     var entries: [UnitFolderEntry]
+    var companions: [CompanionFile]
     /// The only file asked about, where there are several for one unit.
     let source: SourceID?
     let isOfUsers: Bool
@@ -86,17 +91,19 @@ struct UnitFolders {
       let own = entries[folder.range].lazy.filter {
         $0.layer < UnitReader.linkedLayer && UnitName($0.path) != nil
       }
-      let names = Set(own.map(\.path))
+      let names = Set(own.map(\.path)).union(folder.companions.filter(\.isQuadlet).map(\.name))
       let host = hosts.firstIndex {
         !$0.isApart && !folder.isApart && $0.isOfUsers == folder.isOfUsers && $0.names.isDisjoint(with: names)
       }
       if let host {
         hosts[host].entries += entries[folder.range]
+        hosts[host].companions += folder.companions
         hosts[host].names.formUnion(names)
       } else {
         hosts.append(
           Host(
-            entries: Array(entries[folder.range]), source: folder.alternative?.source,
+            entries: Array(entries[folder.range]), companions: folder.companions,
+            source: folder.alternative?.source,
             isOfUsers: folder.isOfUsers,
             isApart: folder.isApart, names: names))
       }
@@ -109,6 +116,7 @@ struct UnitFolders {
     if let alternative = folder.alternative { return asked.contains(alternative.source) }
     return !folders.contains { $0.alternative?.original == folder.range && isShown($0) }
       || entries[folder.range].contains { asked.contains($0.source) }
+      || folder.companions.contains { asked.contains($0.source) }
   }
 
   /// Adds a file or a folder that is asked about. A file is read with its neighbours.
@@ -123,17 +131,23 @@ struct UnitFolders {
       switch paths.place(of: Self.absolute(path)) {
       case .success(let place) where place.kind == .directory:
         if try addDropIns(path) { return }
+        if try addCompanions(in: path, place: place.path) { return }
         range = try folder(path)
-        let hasUnits: Bool = askAll(of: range)
+        let hasUnits: Bool = [askAll(of: range), try askAllCompanions(in: path)].contains(true)
         if hasUnits, places.isOneHost { return }
         let search: UnitSearch = try UnitSearch(
-          WorkingFolder.trimmed(path), installedAs: Set(installedAs.keys))
+          WorkingFolder.trimmed(path), installedAs: Set(installedAs.keys),
+          wantsCompanions: places.wantsCompanions)
         passed += search.leftOut
-        for directory in search.directories { _ = askAll(of: try folder(directory, isFound: true)) }
+        for directory in search.directories {
+          _ = askAll(of: try folder(directory, isFound: true))
+          _ = try askAllCompanions(in: directory)
+        }
         if hasUnits || !search.directories.isEmpty { return }
         if foreign.contains(where: { $0.hasPrefix(place.path + "/") }) { return }
       case .success:
         range = 0..<0
+        if try addCompanion(path) { return }
         if try addFile(path) { return }
       // The system says why it cannot be opened.
       case .failure:
@@ -186,9 +200,7 @@ struct UnitFolders {
     if let last = parts.last, UnitSearch.isPartOfUnit(last), isRenamed || UnitSourceNames.isDropIn(name) {
       parts.removeLast()
       name = last + "/" + name
-    } else if !isRenamed, UnitName(name) == nil, UnitSourceNames.variant(name) == nil,
-      !GeneratedUnits.mayBeQuadlet(name)
-    {
+    } else if !isRenamed, UnitName(name) == nil, UnitSourceNames.variant(name) == nil {
       return false
     }
     let parent = parts.isEmpty ? "." : parts == [""] ? "/" : parts.joined(separator: "/")
@@ -258,13 +270,15 @@ struct UnitFolders {
     guard case .success(let place) = paths.place(of: Self.absolute(path)) else { return 0..<0 }
     if let number = read[place.path] { return folders[number].range }
     read[place.path] = folders.count
-    var reader = UnitReader(registry, installedAs: installedAs)
+    var beside = CompanionReader(registry, wantsAll: places.wantsCompanions, units: Set(installedAs.keys))
+    beside.read(WorkingFolder.trimmed(path), place: place.path)
+    var reader = UnitReader(beside.registry, installedAs: installedAs, taken: beside.taken)
     try reader.read(WorkingFolder.trimmed(path), place: place.path)
-    return take(reader, isOfUsers: isOfUsers || UnitSearch.isOfUsers(place.path), isFound: isFound)
+    return take(reader, beside, isOfUsers: isOfUsers || UnitSearch.isOfUsers(place.path), isFound: isFound)
   }
 
   private mutating func take(
-    _ reader: UnitReader, isOfUsers: Bool, isFound: Bool = false
+    _ reader: UnitReader, _ beside: CompanionReader, isOfUsers: Bool, isFound: Bool = false
   ) -> Range<Int> {
     let range = entries.count..<entries.count + reader.entries.count
     entries += reader.entries
@@ -272,8 +286,12 @@ struct UnitFolders {
     linkedFiles.merge(reader.linkedFiles) { $1 }
     foreign.formUnion(reader.foreign)
     made.formUnion(reader.made)
-    converted.formUnion(reader.converted)
-    folders.append(Folder(range: range, isOfUsers: isOfUsers, isApart: isFound))
+    scripts.formUnion(reader.scripts)
+    linkedFiles.merge(beside.linkedFiles) { $1 }
+    folders.append(
+      Folder(
+        range: range, isOfUsers: isOfUsers, isApart: isFound, companions: beside.files, others: beside.leftOut
+      ))
     for alternative in reader.alternatives {
       let first = entries.count
       entries += entries[range].filter { $0.path != alternative.entry.path } + [alternative.entry]
@@ -281,7 +299,8 @@ struct UnitFolders {
         Folder(
           range: first..<entries.count, isOfUsers: isOfUsers, isApart: true,
           alternative: .init(
-            original: range, source: alternative.entry.source, isBuilt: alternative.isBuilt)))
+            original: range, source: alternative.entry.source, isBuilt: alternative.isBuilt),
+          companions: beside.files))
     }
     return range
   }
@@ -293,15 +312,20 @@ struct UnitFolders {
     if case .success(let place) = paths.place(of: Self.absolute(root)), place.kind != .directory {
       throw .usage("\(option) needs a directory, and \(root) is a file")
     }
+    var beside = CompanionReader(registry, wantsAll: places.wantsCompanions, root: root)
+    beside.readRoot(isOfUsers: isOfUsers)
+    registry = beside.registry
+    asked.formUnion(beside.files.map(\.source))
+    passed += beside.leftOut
     var found = try reader(ofRoot: root, isOfUsers: isOfUsers)
     // Packages for the desktop have user units alone.
-    let lacksSystemUnits = !isOfUsers && found.entries.isEmpty
+    let lacksSystemUnits = !isOfUsers && found.entries.isEmpty && !beside.files.contains(where: \.isQuadlet)
     if lacksSystemUnits { found = try reader(ofRoot: root, isOfUsers: true) }
     if !isOfUsers, !lacksSystemUnits, try !reader(ofRoot: root, isOfUsers: true).entries.isEmpty {
       passed.append(LeftOut("the units of users", .otherManager))
     }
-    let range = take(found, isOfUsers: isOfUsers || lacksSystemUnits)
-    guard !ask(about: range, where: { _ in true }) else { return }
+    let range = take(found, beside, isOfUsers: isOfUsers || lacksSystemUnits)
+    guard !ask(about: range, where: { _ in true }), beside.files.isEmpty else { return }
     throw noUnits(
       in: root, range,
       help: """
@@ -339,5 +363,68 @@ struct UnitFolders {
 
   private static func absolute(_ path: String) -> String {
     path.hasPrefix("/") ? path : (WorkingFolder().path ?? "") + "/" + path
+  }
+}
+
+// MARK: The files beside units
+
+extension UnitFolders {
+  /// All that were read. If a Quadlet that is asked about names another, also the Quadlets of its repository.
+  mutating func companionSet() -> CompanionSet {
+    var files: [CompanionFile] = folders.filter { $0.alternative == nil }.flatMap(\.companions)
+    let read: CompanionSet = CompanionSet(files, isOneHost: places.root != nil)
+    guard places.root == nil,
+      let file = files.first(where: { asked.contains($0.source) && read.lacksQuadlet(for: $0) }),
+      let path = registry.path(of: file.source)
+    else { return read }
+    let top: String = WorkingFolder.parent(of: UnitPlaces.place(of: path))
+    files += CompanionReader.quadlets(around: top, except: Set(self.read.keys), &registry)
+    return CompanionSet(files)
+  }
+
+  /// The folder of a directory; `nil` where there is none.
+  private mutating func companionFolder(_ directory: String) throws(HostError) -> Folder? {
+    _ = try folder(directory)
+    return read[HostFile.real(directory)].map { folders[$0] }
+  }
+
+  private mutating func askAllCompanions(in directory: String) throws(HostError) -> Bool {
+    guard let folder = try companionFolder(directory) else { return false }
+    passed += folder.others
+    asked.formUnion(folder.companions.map(\.source))
+    return !folder.companions.isEmpty
+  }
+
+  /// Adds a directory of drop-ins such as `web.container.d`, which belongs to the one above; `false` for any other.
+  private mutating func addCompanions(in directory: String, place: String) throws(HostError) -> Bool {
+    guard CompanionFile.hasDropIns(place), let name = place.split(separator: "/").last,
+      let folder = try companionFolder(WorkingFolder().shown(WorkingFolder.parent(of: place)))
+    else { return false }
+    let own: [CompanionFile] = folder.companions.filter { $0.name.hasPrefix(name + "/") }
+    asked.formUnion(own.map(\.source))
+    return !own.isEmpty
+  }
+
+  /// Adds a file with its drop-ins; `false` when its name is not that of a file beside units.
+  private mutating func addCompanion(_ path: String) throws(HostError) -> Bool {
+    let place: String = UnitPlaces.place(of: path)
+    let home: String = WorkingFolder.parent(of: place)
+    guard installedAs[place] == nil, CompanionReader.mayBe(place),
+      !UnitSearch.isPartOfUnit(home.split(separator: "/").last.map(String.init) ?? "")
+    else { return false }
+    var directory: String = path.contains("/") ? WorkingFolder.parent(of: path) : "."
+    if CompanionFile.hasDropIns(home) { directory = WorkingFolder().shown(WorkingFolder.parent(of: home)) }
+    guard let folder = try companionFolder(directory) else { return false }
+    let isNamed: (String) -> Bool = { UnitPlaces.place(of: $0) == place }
+    guard let file = folder.companions.first(where: { registry.path(of: $0.source).map(isNamed) == true })
+    else {
+      // The system says why it cannot be read.
+      _ = try HostFile.read(path, limit: 1 << 20)
+      passed += folder.others.filter { isNamed($0.path) }
+      return places.wantsCompanions
+    }
+    asked.insert(file.source)
+    asked.formUnion(folder.companions.filter { $0.name.hasPrefix(file.name + ".d/") }.map(\.source))
+    return true
   }
 }

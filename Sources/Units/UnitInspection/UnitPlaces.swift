@@ -16,6 +16,8 @@ public struct UnitPlaces: Sendable {
   public var name: String?
   /// The same for other files, by `place(of:)`.
   var installedAs: [String: String] = [:]
+  /// Whether the files of networkd, tmpfiles.d and sysusers.d are read too. Quadlets always are, for their services.
+  var wantsCompanions: Bool = false
   /// Whether a directory with units stands for these alone, and not for those below it as well.
   private(set) var isOneHost: Bool = false
   /// Nodes as `NODE` or `FLEET/NODE`: their units are generated from profiles.

@@ -14,12 +14,14 @@ struct UnitReader {
   private(set) var foreign: Set<String> = []
   /// What generators make: known to the others, and nobody's to lint.
   private(set) var made: Set<SourceID> = []
-  /// Quadlets and init scripts, whose entries are the services that a generator would make of them.
-  private(set) var converted: Set<SourceID> = []
+  /// Init scripts, whose entries are the services that systemd would make of them.
+  private(set) var scripts: Set<SourceID> = []
   /// Further sources of units that there is a source of already.
   private(set) var alternatives: [Alternative] = []
   /// The names under which files are installed, by their place.
   private let installedAs: [String: String]
+  /// The entries of the directory that another reader has taken.
+  private let taken: Set<String>
   private let root: String?
   private let searchPath: [String]
   private var paths: RootPaths
@@ -80,13 +82,14 @@ struct UnitReader {
   static let linkedLayer = systemPath.count
 
   /// The layer of services that are made of other files: a unit file of that name counts for more.
-  private static let madeLayer = linkedLayer - 1
+  static let madeLayer = linkedLayer - 1
 
   /// With a root, links are followed inside it.
   init(
     _ registry: SourceRegistry, root: String? = nil, isOfUsers: Bool = false,
-    installedAs: [String: String] = [:]
+    installedAs: [String: String] = [:], taken: Set<String> = []
   ) {
+    self.taken = taken
     self.registry = registry
     self.installedAs = installedAs
     searchPath = isOfUsers ? Self.userPath : Self.systemPath
@@ -117,33 +120,25 @@ struct UnitReader {
       }
     }
     guard searchPath == Self.systemPath, !entries.isEmpty else { return }
-    for path in GeneratedUnits.quadletDirectories + [GeneratedUnits.scriptDirectory] {
-      readConverted(path, shown: (root == "/" ? "" : root) + path)
-    }
+    readScripts(shown: (root == "/" ? "" : root) + GeneratedUnits.scriptDirectory)
   }
 
-  /// Takes the services that generators make of a directory of the root, unless a unit file has their name.
-  private mutating func readConverted(_ path: String, shown: String) {
-    guard case .success(let place) = paths.place(of: path),
+  /// Takes the services that are made of the root's init scripts, unless a unit file has their name.
+  private mutating func readScripts(shown: String) {
+    guard case .success(let place) = paths.place(of: GeneratedUnits.scriptDirectory),
       let open = try? HostFolder(paths.host(place.path)),
       let files = try? open.list()
     else { return }
     var known = Set(entries.map(\.path))
     for file in files where file.kind == .file {
-      let bytes = (try? open.read(file.name, limit: Self.maximumBytes)) ?? []
-      let service =
-        path == GeneratedUnits.scriptDirectory
-        ? bytes.starts(with: "#!".utf8) ? GeneratedUnits.service(ofScript: file.name) : nil
-        : GeneratedUnits.service(ofQuadlet: file.name, bytes)
-      if let service, known.insert(service.name.description).inserted {
-        take(converted: service, shown: shown + "/" + file.name)
-      }
+      guard ((try? open.read(file.name, limit: Self.maximumBytes)) ?? []).starts(with: "#!".utf8),
+        let service = GeneratedUnits.service(ofScript: file.name),
+        known.insert(service.name.description).inserted
+      else { continue }
+      take(
+        .file(service.text), service.name.description, shown: shown + "/" + file.name, layer: Self.madeLayer)
+      if let source = entries.last?.source { scripts.insert(source) }
     }
-  }
-
-  private mutating func take(converted service: (name: UnitName, text: [UInt8]), shown: String) {
-    take(.file(service.text), service.name.description, shown: shown, layer: Self.madeLayer)
-    if let source = entries.last?.source { converted.insert(source) }
   }
 
   /// Reads a directory that is in no root. Units that its links name are read along, for they are there.
@@ -164,7 +159,7 @@ struct UnitReader {
     let open = try HostFolder(root == nil ? directory.shown : paths.host(directory.place))
     var sources: [Source] = []
     let listed = try open.list()
-    for entry in listed {
+    for entry in listed where !directory.part.isEmpty || !taken.contains(entry.name) {
       guard entries.count < Self.maximum else {
         throw HostError(operation: "read all of", path: directory.shown, errno: 27)
       }
@@ -204,10 +199,6 @@ struct UnitReader {
             UnitFolderEntry(
               path: directory.part + name, content: .file(text), source: source, isTemplate: true,
               isBuilt: true))
-        } else if isTop, GeneratedUnits.mayBeQuadlet(entry.name),
-          let service = GeneratedUnits.service(ofQuadlet: entry.name, optionalText())
-        {
-          take(converted: service, shown: directory.shown(entry.name))
         } else if isTop
           ? UnitName(entry.name) != nil : UnitSearch.isPartOfUnit(String(directory.part.dropLast()))
         {

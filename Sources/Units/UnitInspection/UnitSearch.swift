@@ -1,3 +1,4 @@
+internal import CompanionLint
 internal import Host
 internal import SystemdUnits
 
@@ -8,6 +9,8 @@ struct UnitSearch {
   private(set) var leftOut: [LeftOut] = []
   /// Files that are units whatever their names, by their place.
   private let installedAs: Set<String>
+  /// Whether other files beside units than Quadlets count.
+  private let wantsCompanions: Bool
   private var open: [(path: String, depth: Int)]
 
   /// Deeper and larger trees are no repositories of units.
@@ -18,8 +21,8 @@ struct UnitSearch {
   private static let packages: Set<String> = [".cache", ".tox", ".venv", "node_modules"]
 
   /// Links to directories are not followed, so that the search ends.
-  init(_ top: String, installedAs: Set<String>) throws(HostError) {
-    self.installedAs = installedAs
+  init(_ top: String, installedAs: Set<String>, wantsCompanions: Bool) throws(HostError) {
+    (self.installedAs, self.wantsCompanions) = (installedAs, wantsCompanions)
     open = [(top, 0)]
     var next: Int = 0
     while next < min(open.count, Self.most) {
@@ -38,10 +41,13 @@ struct UnitSearch {
 
   /// Whether a directory has units.
   private mutating func visit(_ directory: String, depth: Int) throws(HostError) -> Bool {
-    let real: String = installedAs.isEmpty ? "" : HostFile.real(directory)
+    let real: String = HostFile.real(directory)
     var hasUnits: Bool = false
     for entry in try HostFile.list(directory) where !Self.histories.contains(entry.name) {
       let path: String = (directory == "." ? "" : directory == "/" ? "/" : directory + "/") + entry.name
+      if !CompanionFile.hasDropIns(real), isCompanion(entry, at: path, place: real + "/" + entry.name) {
+        hasUnits = true
+      }
       switch entry.kind {
       case .directory where Self.packages.contains(entry.name): leftOut.append(LeftOut(path, .packages))
       case .directory where Self.isPartOfUnit(entry.name): hasUnits = hasUnits || Self.hasDropIns(path)
@@ -65,6 +71,25 @@ struct UnitSearch {
     return hasUnits
   }
 
+  /// Whether an entry is a file beside units, or a directory with drop-ins of one.
+  private mutating func isCompanion(_ entry: DirectoryEntry, at path: String, place: String) -> Bool {
+    if entry.kind == .directory {
+      let files: [DirectoryEntry] = CompanionFile.hasDropIns(place) ? (try? HostFile.list(path)) ?? [] : []
+      return files.contains {
+        $0.kind != .directory && isCompanion($0, at: path + "/" + $0.name, place: place + "/" + $0.name)
+      }
+    }
+    guard entry.kind != .other, CompanionReader.mayBe(place) else { return false }
+    switch CompanionReader.kind(ofFile: place) {
+    case .quadlet?: return true
+    case .some: return wantsCompanions
+    case nil:
+      let isReadable: Bool = (try? HostFile.read(path, limit: 1 << 20)) != nil
+      leftOut.append(LeftOut(path, isReadable ? .foreign : .unreadable))
+      return false
+    }
+  }
+
   private static func hasDropIns(_ directory: String) -> Bool {
     ((try? HostFile.list(directory)) ?? []).contains { file in
       file.kind == .file && FileContents(text(at: directory + "/" + file.name)) == .unit
@@ -80,9 +105,6 @@ struct UnitSearch {
       }
       if FileContents(bytes) == .foreign { leftOut.append(LeftOut(path, .foreign)) }
       return !bytes.isEmpty && FileContents(bytes) == .unit
-    }
-    if GeneratedUnits.mayBeQuadlet(name) {
-      return GeneratedUnits.service(ofQuadlet: name, Self.text(at: path)) != nil
     }
     return (UnitName.resembled(by: name) != nil || UnitSourceNames.endsLikeUnit(name))
       && FileContents.startsUnit(Self.text(at: path))

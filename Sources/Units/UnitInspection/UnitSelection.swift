@@ -1,3 +1,4 @@
+internal import CompanionLint
 internal import DiagnosticRendering
 public import Diagnostics
 internal import FleetModel
@@ -27,8 +28,12 @@ public struct HostUnits: Sendable {
   var stock = StockKnowledge.standard
   /// The files that linked units lead to, as this machine opens them.
   var linkedFiles: [SourceID: String] = [:]
-  /// Quadlets and init scripts among the files.
-  var converted: Set<SourceID> = []
+  /// Init scripts among the files.
+  var scripts: Set<SourceID> = []
+  /// The files beside its units. The services of Quadlets are among `files`.
+  var companions: HostCompanions = HostCompanions()
+  /// The same for a node.
+  var written: NodeCompanions?
   /// The names of all texts that units point into.
   fileprivate(set) var registry = SourceRegistry()
 
@@ -48,7 +53,15 @@ public struct HostUnits: Sendable {
     for entry in files.entries {
       if case .file(let bytes) = entry.content, !bytes.isEmpty { texts[entry.source] = bytes }
     }
+    for file in companions.files { texts[file.source] = file.bytes }
     return texts
+  }
+
+  /// All files, and whether findings are wanted for each.
+  var sources: [(source: SourceID, isAsked: Bool)] {
+    (files.entries.map(\.source) + companions.files.map(\.source)).map {
+      ($0, files.asked?.contains($0) ?? true)
+    }
   }
 }
 
@@ -110,7 +123,8 @@ public struct UnitSelection: Sendable {
         hosts.append(
           HostUnits(
             title: "\(node.fleet)/\(node.name.value)", generated: units.value ?? [], node: node,
-            stock: .standard.including(node.existingUnits)))
+            stock: .standard.including(node.existingUnits),
+            written: places.wantsCompanions ? NodeCompanions(of: node) : nil))
       }
     }
   }
@@ -119,14 +133,19 @@ public struct UnitSelection: Sendable {
     var folders = UnitFolders(registry, places)
     if let root = places.root { try folders.addRoot(root) }
     for path in places.paths { try folders.add(path) }
+    let set: CompanionSet = folders.companionSet()
     registry = folders.registry
     let asked = places.paths.isEmpty ? nil : folders.asked
     let isWhole: Bool = places.root != nil && !places.isPackage
     leftOut = folders.leftOut
     let found = folders.hosts
-    let projectUnits = found.count > 1 ? Set(folders.entries.lazy.map(\.path)) : []
-    for host in found {
-      let entries = host.entries.filter { !places.isClosed || $0.layer < UnitReader.linkedLayer }
+    let beside: [HostCompanions] = found.map {
+      HostCompanions($0.companions, among: set, layer: UnitReader.madeLayer)
+    }
+    let projectUnits = found.count > 1 ? Set((folders.entries + beside.flatMap(\.entries)).map(\.path)) : []
+    for (host, companions) in zip(found, beside) {
+      let entries =
+        host.entries.filter { !places.isClosed || $0.layer < UnitReader.linkedLayer } + companions.entries
       var stock = host.isOfUsers ? StockKnowledge.user : .standard
       stock.projectUnits = projectUnits
       hosts.append(
@@ -135,7 +154,7 @@ public struct UnitSelection: Sendable {
           files: LintTarget(entries, asked: host.source.map { [$0] } ?? asked), root: places.root,
           isAlternative: host.source != nil,
           stock: isWhole ? stock : stock.amongOthers,
-          linkedFiles: folders.linkedFiles, converted: folders.converted))
+          linkedFiles: folders.linkedFiles, scripts: folders.scripts, companions: companions))
     }
   }
 }

@@ -68,6 +68,15 @@ struct UnitSourceNames {
     file.split(separator: ".").dropFirst().contains { built.contains(String($0)) }
   }
 
+  /// `web.container` for `web.container.j2`.
+  static func withoutTemplateSuffixes(_ path: String) -> String {
+    var rest: Substring = path[...]
+    while let dot = rest.lastIndex(of: "."), built.contains(String(rest[dot...].dropFirst())) {
+      rest = rest[..<dot]
+    }
+    return String(rest)
+  }
+
   /// What to lint a file as that was named, although its name is not one that systemd reads: a temporary file of
   /// `systemctl edit`, such as `.#override.conf0123456789abcdef`, or any other that starts as a unit does.
   static func name(ofNameless place: String) -> String? {
@@ -77,9 +86,9 @@ struct UnitSourceNames {
     if file.hasPrefix(".#"), file.count > 18, file.suffix(16).allSatisfy(\.isHexDigit) {
       return folder + file.dropFirst(2).dropLast(16)
     }
-    guard folder.isEmpty, UnitName.resembled(by: file) == nil, !GeneratedUnits.mayBeQuadlet(file),
-      !endsLikeUnit(file),
-      let bytes = try? HostFile.read(place, limit: 1 << 20), FileContents.startsUnit(bytes)
+    guard folder.isEmpty, UnitName.resembled(by: file) == nil, !endsLikeUnit(file),
+      let bytes = try? HostFile.read(place, limit: 1 << 20), FileContents.startsUnit(bytes),
+      CompanionReader.kind(ofFile: place) == nil
     else { return nil }
     let unit: String = FileContents.unitName(for: bytes)
     return file.hasSuffix(".conf") ? unit + ".d/" + file : unit

@@ -1,7 +1,9 @@
+import CompanionLint
 import Diagnostics
 import Host
 import Repository
 import Testing
+import UnitGraphs
 
 @testable import UnitLint
 
@@ -34,7 +36,7 @@ import Testing
 /// The page's text.
 private enum RuleListPage {
   static var text: String {
-    let rules = UnitLintRules.all
+    let rules = UnitLintRules.all + CompanionRules.all
     var lines = [
       "# Lint rules", "",
       "`imagegen lint` checks systemd units with these \(rules.count) rules. `imagegen explain CODE` prints the manual of a",
@@ -66,14 +68,34 @@ private enum RuleListPage {
     ("EN", "the variables and files that programs start with"),
     ("SE", "secrets, users and sandboxes"), ("TP", "templates and their instances"), ("DR", "drop-ins"),
     ("TI", "timers, sockets and paths"), ("MT", "mounts, automounts and swaps"),
+    ("QD", "Quadlets"), ("NW", ".network, .netdev and .link files"), ("TF", "tmpfiles.d"),
+    ("SU", "sysusers.d"),
   ]
 
   private static func cell(_ text: String) -> String { text.replacing("|", with: "\\|") }
 
+  private static func findings(in text: String, of rule: Rule) -> [Diagnostic] {
+    guard CompanionRules.all.contains(rule) else {
+      return LintHarness.lint(text, LintHarness.settings(for: rule.code))
+    }
+    var (files, entries): ([CompanionFile], [UnitFolderEntry]) = ([], [])
+    for (index, part) in text.split(separator: "# ").enumerated() {
+      let name: String = String(part.prefix { $0 != "\n" })
+      let (bytes, source) = (Array(part.dropFirst(name.count).utf8), SourceID(index: UInt32(index)))
+      if let file = CompanionFile(path: "/" + name, bytes: bytes, form: .source, source: { source }) {
+        files.append(file)
+      } else {
+        entries.append(UnitFolderEntry(path: name, content: .file(bytes), source: source))
+      }
+    }
+    return HostCompanions(files, among: CompanionSet(files))
+      .lint(with: UnitSet(entries: entries), asked: nil, LintSettings(), stock: .standard).diagnostics
+  }
+
   /// The best fix that the rule's example and the texts that it fires on get.
   private static func fix(of rule: Rule) -> String {
     let texts = [rule.example] + UnitLintRules.rules.filter { $0.rule.code == rule.code }.flatMap(\.fires)
-    let fixes = texts.flatMap { LintHarness.lint($0, LintHarness.settings(for: rule.code)) }.filter {
+    let fixes = texts.flatMap { findings(in: $0, of: rule) }.filter {
       $0.code == rule.code
     }.compactMap(
       \.fix?.applicability)

@@ -41,7 +41,9 @@ public struct LintAnswer {
   /// Counts for a program's summary.
   public var summary: [(String, Int)] {
     if baseline != nil { return [] }
-    return [("units", coverage.units)] + (fixed.map { [("fixed", $0.count)] } ?? [])
+    let coverage: LintCoverage = self.coverage
+    let others: [(String, Int)] = coverage.otherFiles > 0 ? [("otherFiles", coverage.otherFiles)] : []
+    return [("units", coverage.units)] + others + (fixed.map { [("fixed", $0.count)] } ?? [])
   }
 
   /// What else programs are told.

@@ -1,7 +1,9 @@
+internal import CompanionLint
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import Host
+internal import Pipeline
 internal import SystemdUnits
 internal import UnitGraphs
 internal import UnitLint
@@ -10,6 +12,8 @@ internal import UnitLint
 struct LintCoverage {
   let units: Int
   let dropIns: Int
+  /// Files of networkd, tmpfiles.d and sysusers.d. Quadlets count as the units that they become.
+  let otherFiles: Int
   let directories: Int
   private let nodes: Int
   private let leftOut: [LeftOut]
@@ -24,11 +28,22 @@ struct LintCoverage {
     }
     let unitFiles: Set<SourceID> = Set(asked.filter { UnitName($0.path) != nil }.map(\.source))
     let dropInFiles: Set<SourceID> = Set(
-      asked.filter { $0.path.contains(".d/") && $0.path.hasSuffix(".conf") }.map(\.source))
+      asked.filter {
+        $0.path.hasSuffix(".conf") && UnitSearch.isPartOfUnit(WorkingFolder.parent(of: $0.path))
+      }.map(\.source))
     units = hosts.reduce(unitFiles.count) { $0 + $1.generated.count }
     dropIns = dropInFiles.count
+    let others: Set<SourceID> = Set(
+      hosts.flatMap { host in
+        host.companions.files.map(\.source).filter { host.files.asked?.contains($0) ?? true }
+      }
+    ).subtracting(unitFiles).subtracting(dropInFiles)
+    otherFiles = hosts.reduce(others.count) { $0 + ($1.written?.count ?? 0) }
     directories =
-      Set(unitFiles.union(dropInFiles).compactMap { registry.path(of: $0) }.compactMap(Self.directory)).count
+      Set(
+        unitFiles.union(dropInFiles).union(others).compactMap { registry.path(of: $0) }.compactMap(
+          Self.directory)
+      ).count
     nodes = hosts.count { $0.node != nil }
     self.leftOut = leftOut
   }
@@ -37,13 +52,15 @@ struct LintCoverage {
   private static func directory(of path: String) -> [Substring]? {
     guard path != UnitPlaces.input else { return nil }
     let parts: [Substring] = path.split(separator: "/").dropLast()
-    return parts.last.map { UnitSearch.isPartOfUnit(String($0)) } == true ? parts.dropLast() : parts
+    return parts.last.map { UnitSearch.isPartOfUnit(String($0)) || CompanionFile.hasDropIns(String($0)) }
+      == true ? parts.dropLast() : parts
   }
 
   /// For example "read 12 units in 3 directories; left out node_modules (packages of others)".
   var text: String {
-    var read: String =
-      "read " + counted(units, "unit") + (dropIns == 0 ? "" : " and " + counted(dropIns, "drop-in"))
+    var read: String = "read " + counted(units, "unit")
+    if dropIns > 0 { read += (otherFiles > 0 ? ", " : " and ") + counted(dropIns, "drop-in") }
+    if otherFiles > 0 { read += " and " + counted(otherFiles, "other file") }
     if directories > 0 { read += " in \(directories) director\(directories == 1 ? "y" : "ies")" }
     if nodes > 0 { read += (directories > 0 ? " and" : "") + " of " + counted(nodes, "node") }
     let groups: [String] = LeftOut.Reason.allCases.compactMap { reason in

@@ -47,6 +47,7 @@ public struct LintRequest: Sendable {
     var setup = try LintSetup(self, &registry)
     var places: UnitPlaces = units
     places.installedAs = setup.installedAs
+    places.wantsCompanions = true
     let selection = try UnitSelection(places, registry: registry)
     registry = selection.registry
     setup.point(into: registry, from: units.paths.first ?? units.root ?? ".")
@@ -102,11 +103,7 @@ public struct LintRequest: Sendable {
   /// Whether a file of the baseline was looked at, or would have been if it were still there.
   private func scope(_ setup: LintSetup, _ hosts: [HostUnits]) throws(CommandFailure) -> LintRun.Scope {
     var scope = LintRun.Scope()
-    for host in hosts {
-      for entry in host.files.entries where host.files.asked?.contains(entry.source) ?? true {
-        scope.sources.insert(entry.source)
-      }
-    }
+    scope.sources = Set(hosts.flatMap(\.sources).filter(\.isAsked).map(\.source))
     for path in units.paths + (units.root.map { [$0] } ?? []) {
       do throws(HostError) {
         if try HostFile.status(path)?.kind == .directory { scope.folders.append(setup.place.absolute(path)) }

@@ -1,3 +1,4 @@
+internal import CompanionLint
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import FleetModel
@@ -31,8 +32,9 @@ struct LintRun {
       settings.files = NodeKnowledge.files(of: node)
       settings.pathInProject = { _ in nil }
     }
-    let report = UnitLint.run(host.set, asked: host.files.asked, settings, stock: host.stock)
-    return GeneratedUnits.judged(report, in: host.converted)
+    var report = host.companions.lint(with: host.set, asked: host.files.asked, settings, stock: host.stock)
+    if let written = host.written { report.merge(written.findings(settings)) }
+    return GeneratedUnits.judged(report, in: host.scripts)
   }
 
   /// A host's files once nothing is left to fix.
@@ -59,9 +61,7 @@ struct LintRun {
     let matched = Matches(setup.exceptions)
     for host in hosts where host.node == nil {
       for finding in lint(host).diagnostics { _ = matched.covers(finding, name(finding)) }
-      for entry in host.files.entries {
-        matched.saw(name(entry.source), isAsked: host.files.asked?.contains(entry.source) ?? true)
-      }
+      for (source, isAsked) in host.sources { matched.saw(name(source), isAsked: isAsked) }
     }
     for rule in matched.unused where setup.settings.isReported(LintRunRules.unusedException.code) {
       report.add(

@@ -1,4 +1,5 @@
 internal import AllRules
+internal import CompanionLint
 internal import Diagnostics
 internal import FleetModel
 internal import Host
@@ -167,6 +168,6 @@ struct LintSetup {
   }
 
   private static var families: String {
-    Set(UnitLintRules.all.map(\.code.family)).sorted().joined(separator: ", ")
+    Set((UnitLintRules.all + CompanionRules.all).map(\.code.family)).sorted().joined(separator: ", ")
   }
 }

@@ -1,0 +1,62 @@
+internal import Artifacts
+internal import CompanionLint
+public import Diagnostics
+public import FleetModel
+internal import NodeFiles
+public import UnitLint
+
+/// What a build writes for a node's networkd, tmpfiles.d, sysusers.d and Podman, be it generated or a file of a service.
+public struct NodeCompanions: Sendable {
+  private let node: Node
+  /// By the index of their sources, which no registry has.
+  private var written: [(path: String, origin: Origin, file: CompanionFile)] = []
+
+  public init(of node: Node) { self.init(NodeFiles.artifacts(for: node, units: []).value ?? [], of: node) }
+
+  init(_ artifacts: [Artifact], of node: Node) {
+    self.node = node
+    for artifact in artifacts {
+      guard case .bytes(let bytes) = artifact.content, case let name = artifact.path.description,
+        name.hasPrefix("files/"), case let path = String(name.trimmingPrefix("files"))
+      else { continue }
+      let source: SourceID = SourceID(index: UInt32(written.count))
+      guard let file = CompanionFile(path: path, bytes: bytes, form: .installed, source: { source }) else {
+        continue
+      }
+      written.append((path, artifact.origin, file))
+    }
+  }
+
+  public var count: Int { written.count }
+
+  /// Findings point to the line of the profile that a file comes from, and name the file's own line.
+  public func findings(_ given: LintSettings = LintSettings()) -> Report {
+    guard !written.isEmpty else { return Report() }
+    var settings: LintSettings = given
+    settings.isInstalled = true
+    // The node also has the accounts of its packages.
+    settings.files = KnownFiles()
+    settings.pathInProject = { _ in nil }
+    if !given.isVersionGiven {
+      settings.isVersionGiven = node.target.known != nil || node.target.systemdVersion.span != nil
+      if settings.isVersionGiven { settings.systemdVersion = node.target.leastSystemdVersion }
+    }
+    let files: [CompanionFile] = written.map(\.file)
+    let companions: HostCompanions = HostCompanions(files, among: CompanionSet(files, isOneHost: true))
+    var report: Report = Report()
+    for finding in companions.lint(settings).diagnostics { report.add(inProfile(finding)) }
+    return report
+  }
+
+  private func inProfile(_ found: Diagnostic) -> Diagnostic {
+    var finding: Diagnostic = found
+    finding.node = node.name.value.description
+    (finding.span, finding.related, finding.isPath, finding.fix) = (node.name.span, [], false, nil)
+    guard let span = found.span else { return finding }
+    let (path, origin, file) = written[Int(span.source.index)]
+    let line: Int = file.bytes.prefix(Int(span.start)).count { $0 == 0x0a } + 1
+    finding.message = "line \(line) of \(path): \(found.message)"
+    finding.span = origin.span ?? node.name.span
+    return finding
+  }
+}

@@ -1,0 +1,78 @@
+internal import Diagnostics
+
+/// All files beside units that a run has read, for what they say of each other.
+public final class CompanionSet: Sendable {
+  /// Whether the files are those of one host. Otherwise drop-ins count in their own directory only.
+  private let isOneHost: Bool
+  private let dropIns: [String: [CompanionFile]]
+  /// Quadlets and files of networkd by name, without their drop-ins.
+  private let named: [String: [CompanionFile]]
+  /// What sysusers.d creates, and where it says so.
+  let users: [String: Span]
+  let groups: [String: Span]
+  /// What tmpfiles.d creates, with the directories above it.
+  let paths: [String: Span]
+
+  public init(_ files: [CompanionFile], isOneHost: Bool = false) {
+    self.isOneHost = isOneHost
+    dropIns = Dictionary(grouping: files.filter(\.isDropIn)) { $0.path.owner ?? "" }
+    named = Dictionary(grouping: files.filter { !$0.isDropIn }, by: \.name)
+    let accounts: [SysusersLine.Account] = files.filter { $0.kind == .sysusers }.flatMap {
+      ColumnLine.all(of: $0).flatMap { SysusersLine($0).accounts }
+    }
+    users = Dictionary(accounts.filter { !$0.isGroup }.map { ($0.name, $0.span) }) { first, _ in first }
+    groups = Dictionary(accounts.filter(\.isGroup).map { ($0.name, $0.span) }) { first, _ in first }
+    paths = Dictionary(
+      files.filter { $0.kind == .tmpfiles }.flatMap {
+        ColumnLine.all(of: $0).flatMap { TmpfilesLine($0).created }
+      }
+    ) { first, _ in first }
+  }
+
+  /// The Quadlet of a name, in any directory: the generator searches subdirectories, and an installation may join them.
+  func quadlet(_ name: String, near file: CompanionFile) -> CompanionFile? {
+    let found: [CompanionFile] = named[name]?.filter(\.isQuadlet) ?? []
+    return found.first { $0.path.directory == file.path.directory } ?? found.first
+  }
+
+  /// Whether a file is a Quadlet that names one which is not among these.
+  public func lacksQuadlet(for file: CompanionFile) -> Bool {
+    Quadlet(file, among: self)?.references.contains { quadlet($0.name, near: file) == nil } ?? false
+  }
+
+  func names(of kind: CompanionKind) -> [String] {
+    named.filter { $0.value.contains { $0.kind == kind } }.keys.sorted()
+  }
+
+  /// The file that a drop-in is named after.
+  func owner(of dropIn: CompanionFile) -> CompanionFile? {
+    named[dropIn.path.owner ?? ""]?.first { isTogether($0, dropIn) }
+  }
+
+  /// A file and its drop-ins, in the order in which they are read. A drop-in has none.
+  func parts(of file: CompanionFile) -> [CompanionFile] {
+    guard !file.isDropIn, !dropIns.isEmpty else { return [file] }
+    var found: [String: CompanionFile] = [:]
+    for owner in Self.owners(of: file) {
+      for dropIn in dropIns[owner] ?? [] where isTogether(file, dropIn) && found[dropIn.path.name] == nil {
+        found[dropIn.path.name] = dropIn
+      }
+    }
+    return [file] + found.sorted { $0.key < $1.key }.map(\.value)
+  }
+
+  private func isTogether(_ file: CompanionFile, _ other: CompanionFile) -> Bool {
+    file.kind == other.kind && (isOneHost || file.path.directory == other.path.directory)
+  }
+
+  /// The most specific first: `a-b@1.pod`, `a-b@.pod`, `a-.pod`, `pod`.
+  private static func owners(of file: CompanionFile) -> [String] {
+    guard case .quadlet(let type) = file.kind else { return [file.name] }
+    let stem: Substring = file.name.dropLast(type.rawValue.count + 1)
+    let prefix: Substring = stem.prefix { $0 != "@" }
+    let shorter: [Substring] = prefix.indices.reversed().filter { prefix[$0] == "-" }.map { prefix[...$0] }
+    let stems: [Substring] =
+      [stem] + (prefix == stem ? shorter : [prefix + "@"] + shorter.flatMap { [$0 + "@", $0] })
+    return stems.map { "\($0).\(type.rawValue)" } + [type.rawValue]
+  }
+}
