@@ -39,6 +39,7 @@ public struct ChangeMeaning: Sendable {
   private struct Part {
     let kind: ChangeClass
     let words: String
+    var isIdle = false
   }
 
   /// - Parameter words: What happens, as a clause without a subject: `reconfigures the firewall`.
@@ -47,6 +48,18 @@ public struct ChangeMeaning: Sendable {
   }
 
   private init() {}
+
+  /// A file has other bytes, and the node does not notice.
+  public static func idle(_ words: String) -> ChangeMeaning {
+    var meaning = ChangeMeaning()
+    meaning.sentences = [Part(kind: .content, words: words, isIdle: true)]
+    return meaning
+  }
+
+  /// What happens in one class besides the lists of units and ports, without what the node does not notice.
+  public func remarks(of kind: ChangeClass) -> [String] {
+    sentences.filter { $0.kind == kind && !$0.isIdle }.map(\.words)
+  }
 
   /// Units that start, stop, restart and reload; `nil` for none at all.
   public static func units(

@@ -21,13 +21,15 @@ public struct FleetDifference {
   /// - Parameters:
   ///   - registry: The sources that the fleet was loaded from.
   ///   - out: The results to compare with, as `settings.out` has them.
+  ///   - scratch: A directory with room for compressed payloads; by default the temporary one.
   public init(
-    _ part: FleetSelection.Part, registry: SourceRegistry, settings: BuildSettings, against out: String
+    _ part: FleetSelection.Part, registry: SourceRegistry, settings: BuildSettings, against out: String,
+    scratch: String? = nil
   ) {
     self.part = part
     inputs = BuildInputs(settings, part.context, against: out)
     origins = OriginTexts(part.context.profiles, registry: registry)
-    sources = inputs.sources(scratch: HostFile.temporaryDirectory)
+    sources = inputs.sources(scratch: scratch ?? HostFile.temporaryDirectory)
     own = OwnResults(inputs.former)
   }
 

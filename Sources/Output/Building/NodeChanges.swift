@@ -54,6 +54,9 @@ public struct NodeChanges {
     union(\.reloads)
   }
 
+  /// What else happens in one class.
+  public func remarks(of limit: ChangeLimit) -> [String] { union { Set($0.remarks(of: limit.kind)) } }
+
   /// How many files change in each way, heaviest first, without those that are none.
   public var counts: [(kind: String, count: Int)] {
     ChangeClass.allCases.reversed().map { kind in
@@ -75,6 +78,8 @@ public struct ChangeLimit: Sendable {
   public static let words = ChangeClass.allCases.map(\.rawValue)
 
   let kind: ChangeClass
+
+  public var word: String { kind.rawValue }
 
   public init?(_ word: String) {
     guard let kind = ChangeClass(rawValue: word) else { return nil }

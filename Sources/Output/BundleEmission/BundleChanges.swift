@@ -8,12 +8,12 @@ extension BundleEmission {
   public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {
     guard change.path(below: "bundle") != nil else { return nil }
     if node.target.isNixOS {
-      return ChangeMeaning(.content, "NixOS takes its units and programs from the flake")
+      return ChangeMeaning.idle("NixOS takes its units and programs from the flake")
     }
     let next = change.next.files(in: "bundle").first
     guard let next else { return ChangeMeaning(.content, "the node has no bundle any more") }
     // A new version has a new name: what it changes is told once.
-    if change.kind == .removed { return ChangeMeaning(.content, "replaced by \(next)") }
+    if change.kind == .removed { return ChangeMeaning.idle("replaced by \(next)") }
     let former = change.former.files(in: "bundle").first
     let old = former.flatMap { manifest("bundle/" + $0, change.former) }
     guard let new = manifest("bundle/" + next, change.next), former == nil || old != nil else {
@@ -25,7 +25,7 @@ extension BundleEmission {
         of: path.hasPrefix(units) ? "units/" + path.dropFirst(units.count) : "files/" + path)
     }
     return installation(of: new, after: old, oldTexts: texts)
-      ?? ChangeMeaning(.content, "imagegen-install restarts nothing for it")
+      ?? ChangeMeaning.idle("imagegen-install restarts nothing for it")
   }
 
   private static func manifest(_ path: String, _ files: ComparedFiles) -> BundleManifest? {

@@ -38,6 +38,6 @@ extension NodeFiles {
       let new = change.next.bytes(of: change.path),
       ReleaseChange.bodyDigest(of: old) == ReleaseChange.bodyDigest(of: new)
     else { return nil }
-    return ChangeMeaning(.content, "only the comments at its top change")
+    return ChangeMeaning.idle("only the comments at its top change")
   }
 }

@@ -56,7 +56,7 @@ enum NodeReport {
 
   /// What a change of a file in `report/` means; `nil` for others.
   static func meaning(of change: FileChange) -> ChangeMeaning? {
-    change.path(below: "report").map { _ in ChangeMeaning(.content, "only the report changes") }
+    change.path(below: "report").map { _ in ChangeMeaning.idle("only the report changes") }
   }
 
   /// The picture of the node's units. It is that of an earlier node of their shape, with this node's profile lines.

@@ -14,7 +14,7 @@ enum DiskChanges {
     let (former, next) = (NixOutline(texts.former), NixOutline(texts.next))
     let changed = next.differences(from: former)
     return .all(changed.map(meaning))
-      ?? (former.others == next.others ? ChangeMeaning(.content, "only comments or layout differ") : wipe)
+      ?? (former.others == next.others ? ChangeMeaning.idle("only comments or layout differ") : wipe)
   }
 
   /// An option of disko; whatever is not known to leave the disk as it is changes the layout.

@@ -6,7 +6,7 @@ internal import NodeUnits
 public struct FlakeUse: Sendable {
   private var units: [Program.FlakeAttribute: [String]] = [:]
   private let firstBootProgram: String
-  private let hasOwnModule: Bool
+  fileprivate let hasOwnModule: Bool
 
   public init(_ node: Node) {
     firstBootProgram = node.firstBoot.executable.value.lastComponent
@@ -26,9 +26,8 @@ public struct FlakeUse: Sendable {
   /// What another build of a package that the flake makes of payloads means.
   func meaning(ofPackage name: String) -> ChangeMeaning {
     .units(restarts: units[Program.FlakeAttribute(input: "self", attribute: name)] ?? [])
-      ?? ChangeMeaning(
-        .content, name == firstBootProgram ? "only first-boot steps run it" : "no service of the node runs it"
-      )
+      ?? (name == firstBootProgram
+        ? ChangeMeaning(.content, "only first-boot steps run it") : .idle("no service of the node runs it"))
   }
 
   /// What another revision of an input means. The system itself comes from nixpkgs and disko.
@@ -40,7 +39,7 @@ public struct FlakeUse: Sendable {
       return ChangeMeaning(.reboot, "\(name) changes; if your Nix module uses it, this may need a reboot")
     }
     return .units(restarts: units.filter { $0.key.input == name }.flatMap(\.value))
-      ?? ChangeMeaning(.content, "no program of the node comes from \(name)")
+      ?? ChangeMeaning.idle("no program of the node comes from \(name)")
   }
 }
 
@@ -63,7 +62,8 @@ extension NixEmission {
         return .all(zip(meanings, moves).map { ChangeMeaning($0.kind, $1) } + meanings) ?? Self.samePackages
       }
     case "fleet.json":
-      return { _ in ChangeMeaning(.content, "only your own Nix modules read it") }
+      let words = "only your own Nix modules read it"
+      return { $0.hasOwnModule ? ChangeMeaning(.content, words) : .idle(words) }
     case let path?:
       let parts = path.split(separator: "/").map(String.init)
       if parts.count == 2, parts[0] == "modules" {

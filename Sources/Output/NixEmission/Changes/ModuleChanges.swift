@@ -65,7 +65,7 @@ struct ModuleChange {
     let ports = ChangeMeaning.ports(from: FirewallPorts.all(in: former), to: FirewallPorts.all(in: next))
     if let meaning = ChangeMeaning.all(meanings + (ports.map { [$0] } ?? [])) { return meaning }
     return former.others == next.others
-      ? ChangeMeaning(.content, "only comments or layout differ")
+      ? ChangeMeaning.idle("only comments or layout differ")
       : ChangeMeaning(.restart, "the module is written differently; it may restart services")
   }
 
@@ -78,7 +78,7 @@ struct ModuleChange {
         })
     }
     return elements(former) == elements(next)
-      ? ChangeMeaning(.content, "imports other files of the node")
+      ? ChangeMeaning.idle("imports other files of the node")
       : ChangeMeaning(.reboot, "imported modules change; this may need a reboot")
   }
 }
