@@ -41,7 +41,7 @@ struct SecurityTable {
   }
 
   /// A unit with its drop-ins as one file.
-  private static func file(_ unit: LoadedUnit) -> UnitFile {
+  static func file(_ unit: LoadedUnit) -> UnitFile {
     var sections: [UnitFile.Section] = []
     for setting in unit.settings {
       let directive = UnitFile.Directive(setting.name, setting.value, .standard("unit"))
