@@ -163,6 +163,12 @@ let package = Package(
         "Hardening", "Host", "NodeUnits", "Pictures", "Pipeline", "Profiles", "SystemdUnits", "UnitGraphs",
         "UnitLint",
       ]),
+    module(
+      "Units/ChangeReview",
+      [
+        "Building", "DiagnosticRendering", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
+        "Pipeline", "Profiles", "SecretStore", "SystemdUnits", "UnitGraphs", "UnitInspection",
+      ]),
 
     // Disks: layouts, planned to the sector
     module("Disks/DiskPlanning", ["Diagnostics", "Digests", "FleetModel"]),
@@ -316,7 +322,7 @@ let package = Package(
     module(
       "Tool/ImagegenCommands",
       [
-        "AllRules", "Building", "CommandLineKit", "Deployment", "DiagnosticRendering",
+        "AllRules", "Building", "ChangeReview", "CommandLineKit", "Deployment", "DiagnosticRendering",
         "Diagnostics", "Encodings", "FleetModel", "Host", "Labs", "LanguageServer", "NetbootPublishing",
         "Pipeline", "Profiles", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),

@@ -6,7 +6,8 @@ import Testing
 /// What the program says, to people and to programs.
 @Suite struct WordTests {
   private static let verbs = [
-    "init", "check", "build", "diff", "list", "pin", "lint", "explain", "graph", "simulate", "bringup",
+    "init", "check", "build", "diff", "list", "pin", "lint", "review", "explain", "graph", "simulate",
+    "bringup",
     "secrets",
     "operators", "prove",
     "publish", "boot",

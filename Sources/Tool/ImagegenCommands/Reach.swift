@@ -12,7 +12,7 @@ enum Reach {
   /// - Parameter verb: A command, with or without its subcommand.
   init(of verb: some StringProtocol) {
     switch verb.prefix(while: { $0 != " " }) {
-    case "check", "completions", "explain", "init", "lint", "list", "lsp", "man", "pin", "schema":
+    case "check", "completions", "explain", "init", "lint", "list", "lsp", "man", "pin", "review", "schema":
       self = .profiles
     case "bringup", "build", "deploy", "diff", "graph", "history", "logs", "operators", "rollback", "run",
       "secrets", "simulate", "ssh", "status":

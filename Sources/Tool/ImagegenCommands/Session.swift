@@ -30,10 +30,11 @@ struct Session {
         """),
     OptionSpec(
       "format",
-      .choice(["text", "json", "sarif", "github", "junit", "dot", "mermaid", "svg"]), standard: "text",
+      .choice(["text", "json", "sarif", "github", "junit", "dot", "mermaid", "svg", "markdown"]),
+      standard: "text",
       help: """
         output format; sarif, github and junit: lint only; dot and mermaid: graph only; svg: graph and \
-        simulate
+        simulate; markdown: review only
         """
     ),
     OptionSpec(
@@ -62,8 +63,8 @@ struct Session {
     keyring = Keyring(identity: arguments.value("identity"), variable: HostEnvironment.value)
     format = OutputFormat(rawValue: arguments.value("format") ?? "text") ?? .text
     if let word = arguments.value("format"), !["text", "json"].contains(word) {
-      let verbs =
-        OutputFormat(rawValue: word) != nil ? ["lint"] : word == "svg" ? ["graph", "simulate"] : ["graph"]
+      let others = ["svg": ["graph", "simulate"], "markdown": ["review"]]
+      let verbs = OutputFormat(rawValue: word) != nil ? ["lint"] : others[word] ?? ["graph"]
       guard verbs.contains(arguments.verb) else {
         throw .usage(
           "--format \(word) is only available for \(verbs.joined(separator: " and "))",

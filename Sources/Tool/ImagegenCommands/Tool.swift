@@ -55,6 +55,7 @@ public enum Tool {
     case "build": return try await BuildCommand.run(session)
     case "diff": return try DiffCommand.run(session)
     case "lint": return try await LintCommand.run(session)
+    case "review": return try await ReviewCommand.run(session)
     case "explain": return try ExplainCommand.run(session)
     case "graph": return try GraphCommand.run(session)
     case "simulate": return try SimulateCommand.run(session)

@@ -11,9 +11,9 @@ enum ToolTable {
     name: "imagegen", version: version,
     summary: "turns YAML profiles into everything a node needs to boot and run",
     commands: [
-      initialize, check, build, diff, list, pin, lint, explain, graph, simulate, bringUp, secrets, operators,
-      prove, publish, boot, serve, deploy, rollback, status, history, logs, ssh, run, lab, LSPCommand.spec,
-      schema,
+      initialize, check, build, diff, list, pin, lint, ReviewCommand.spec, explain, graph, simulate, bringUp,
+      secrets, operators, prove, publish, boot, serve, deploy, rollback, status, history, logs, ssh, run, lab,
+      LSPCommand.spec, schema,
       completions,
       man,
     ],

@@ -1,0 +1,51 @@
+internal import Diagnostics
+internal import Host
+internal import Profiles
+internal import UnitInspection
+
+/// What `imagegen lint` says of a whole copy. Each file is judged by the settings that are nearest to it.
+struct TreeLint {
+  /// Files that take the place of the copy's, by their path in the repository.
+  typealias Overlay = [String: [UInt8]]
+
+  private(set) var findings: [Finding] = []
+  private(set) var hosts: [(units: HostUnits, registry: SourceRegistry)] = []
+  /// Why lint has no answer for a directory.
+  private(set) var failures: [(directory: String, message: String)] = []
+
+  /// - Parameter settings: The files of settings that count; by default all that the copy has.
+  init(_ tree: Snapshot, settings: [String]? = nil, overlay: Overlay = [:]) {
+    var workspace = HostWorkspace(tree.top)
+    for (path, bytes) in overlay { workspace.overlay(tree.place(of: path), with: bytes) }
+    let directories = Set([""] + (settings ?? tree.settings).map(\.directory)).sorted()
+    for directory in directories {
+      let isOwn = { (path: String) in directories.last(where: path.isWithin) == directory }
+      workspace.enter { lint(directory, of: tree, isOwn: isOwn) }
+    }
+  }
+
+  private mutating func lint(_ directory: String, of tree: Snapshot, isOwn: (String) -> Bool) {
+    var places = UnitPlaces(profiles: tree.top)
+    places.paths = [tree.place(of: directory)]
+    let answer: LintAnswer
+    do throws(CommandFailure) {
+      answer = try LintRequest(places).answer()
+    } catch {
+      // For lint, a directory without units is a mistake in the command line.
+      if error.status != .usage { failures.append((directory, tree.plain(error.message))) }
+      return
+    }
+    findings += Finding.all(in: answer.report, registry: answer.registry, known: answer.texts, of: tree)
+      .filter { isOwn($0.place?.file ?? directory) }
+    hosts += answer.allHosts.filter { $0.directory.map(tree.path(of:)).map(isOwn) ?? false }
+      .map { ($0, answer.registry) }
+  }
+}
+
+extension Snapshot {
+  /// Every `.imagegen.yaml`.
+  var settings: [String] {
+    marks.keys.map { String(decoding: $0, as: UTF8.self) }
+      .filter { $0.fileName == LintConfiguration.fileName && obstacles[$0] == nil }
+  }
+}

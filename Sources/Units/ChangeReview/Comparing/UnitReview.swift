@@ -1,0 +1,79 @@
+internal import Diagnostics
+internal import UnitInspection
+
+/// What a change does to the units that the repository has as files.
+struct UnitReview {
+  private typealias Host = (units: HostUnits, registry: SourceRegistry)
+
+  /// A directory, or the file in which a version of it differs.
+  private struct Key: Hashable {
+    var path: String
+    let isFile: Bool
+  }
+
+  private let trees: TreePair
+  private let base: TreeLint
+  private let head: TreeLint
+
+  init(_ trees: TreePair) {
+    self.trees = trees
+    (base, head) = (TreeLint(trees.base), TreeLint(trees.head))
+  }
+
+  var changes: [Change] {
+    let new = head.findings.without(base.findings, file: trees.next)
+    let hidden = head.failures.isEmpty ? HiddenFindings.find(in: trees, base: base, head: head) : []
+    return new.map { $0.change() } + hidden.map { $0.change(isHidden: true) } + boots + omissions
+  }
+
+  private var omissions: [Change] {
+    let failed = head.failures.map {
+      Change.notReviewed($0.directory, "lint fails: \(name: $0.message)", gap: .findings)
+    }
+    let mended = base.failures.filter { former in !head.failures.contains { $0.directory == former.directory }
+    }
+    return failed
+      + mended.map {
+        .notReviewed(
+          $0.directory, "all its findings count as new, because lint fails at the base: \(name: $0.message)")
+      }
+  }
+
+  private var boots: [Change] {
+    let new = Self.hosts(of: head, in: trees.head)
+    var old = Self.hosts(of: base, in: trees.base)
+    for key in old.keys.sorted(by: { $0.path < $1.path }) where new[key] == nil {
+      guard let path = key.isFile ? trees.renames[key.path] : trees.destination(of: key.path),
+        case let next = Key(path: path, isFile: key.isFile), old[next] == nil
+      else { continue }
+      old[next] = old.removeValue(forKey: key)
+    }
+    let keys = Set(old.keys).union(new.keys)
+    let unread = (base.failures + head.failures).map(\.directory)
+    return keys.sorted { $0.path < $1.path }.flatMap { key -> [Change] in
+      if let before = old[key], new[key]?.units.hasFiles(of: before.units) == true { return [] }
+      if old[key] == nil || new[key] == nil, unread.contains(where: key.path.isWithin) { return [] }
+      let before = old[key].flatMap { HostVersion($0.units, registry: $0.registry, in: trees.base) }
+      let after = new[key].flatMap { HostVersion($0.units, registry: $0.registry, in: trees.head) }
+      guard (before == nil) == (old[key] == nil), (after == nil) == (new[key] == nil) else {
+        return [
+          .notReviewed(
+            key.path, "the boot of more than \(own: "\(HostConduct.mostUnits)") units is not simulated")
+        ]
+      }
+      var boot = BootChanges(base: before, head: after, renames: trees.renames)
+      if keys.count > 1 { boot.directory = key.isFile ? key.path.directory : key.path }
+      return boot.changes
+    }
+  }
+
+  private static func hosts(of lint: TreeLint, in tree: Snapshot) -> [Key: Host] {
+    var hosts: [Key: Host] = [:]
+    for host in lint.hosts {
+      let file = host.units.alternative.flatMap(host.registry.path(of:))
+      guard let place = file ?? host.units.directory else { continue }
+      hosts[Key(path: tree.path(of: place), isFile: file != nil)] = host
+    }
+    return hosts
+  }
+}

@@ -1,0 +1,79 @@
+internal import DiagnosticRendering
+public import Diagnostics
+internal import Host
+
+/// What `imagegen review` is asked to compare.
+public struct ReviewRequest: Sendable {
+  public let base: String
+  /// `nil` for the working tree.
+  public let head: String?
+  /// The only directory whose fleets are reviewed.
+  public var profiles: String?
+  /// Directories that are left alone, besides `secrets` and `out` next to `profiles`.
+  public var secrets: String?
+  public var out: String?
+  /// Nodes that are built at once.
+  public var jobs = 1
+
+  public init(base: String, head: String?) { (self.base, self.head) = (base, head) }
+
+  /// Compares copies of the two states. It writes only to a temporary directory, which it removes.
+  public nonisolated(nonsending) func answer() async throws(CommandFailure) -> Review {
+    do throws(CommandFailure) {
+      return try await review(try Repository())
+    } catch {
+      // The names of files and branches are strangers' text here too.
+      throw CommandFailure(
+        status: error.status, message: DiagnosticRenderer.harmless(error.message),
+        help: error.help.map(DiagnosticRenderer.harmless))
+    }
+  }
+
+  private nonisolated(nonsending) func review(_ repository: Repository) async throws(CommandFailure) -> Review
+  {
+    let places = try FleetPlaces(self, top: repository.top)
+    let revisions = try Revisions(base: base, head: head, in: repository)
+    let old = try TreeListing(revisions.start, of: repository)
+    let new = try TreeListing(revisions.head?.id, of: repository)
+    let fleets = places.fleets(in: old) + places.fleets(in: new)
+    if let profiles, fleets.isEmpty {
+      throw .usage(
+        "no fleet in \(profiles), before or after the change",
+        help: "remove --profiles: review finds all fleets")
+    }
+    guard old.entries != new.entries else { return Review(revisions) }
+    let scratch = try onHost { () throws(HostError) in
+      // So that the copies are removed after Ctrl-C too.
+      try HostInterruption.hold()
+      return HostFile.real(try HostFile.makeTemporaryDirectory(prefix: "imagegen-review"))
+    }
+    defer { try? HostFile.removeTree(scratch) }
+    let closed = places.closed(for: fleets)
+    let trees = TreePair(
+      base: try Snapshot(old, of: repository, at: scratch + "/base", closed: closed),
+      head: try Snapshot(new, of: repository, at: scratch + "/head", closed: closed))
+    guard !trees.changed.isEmpty else { return Review(revisions) }
+    let units = UnitReview(trees).changes
+    var ofFleets = FleetReview(trees, places: places, scratch: scratch, jobs: jobs)
+    try await ofFleets.run()
+    try Self.checkInterruption()
+    return Review(
+      revisions, changes: units + ofFleets.changes + Self.uncopied(trees, closed: closed),
+      passedOver: ofFleets.passedOver)
+  }
+
+  /// Changed files that a copy lacks.
+  private static func uncopied(_ trees: TreePair, closed: [String]) -> [Change] {
+    trees.changed.compactMap { path in
+      (trees.head.obstacles[path] ?? trees.base.obstacles[path]).map { obstacle in
+        .notReviewed(closed.first(where: path.isWithin) ?? path, "\(own: obstacle.rawValue)")
+      }
+    }
+  }
+
+  static func checkInterruption() throws(CommandFailure) {
+    if HostInterruption.isWanted {
+      throw CommandFailure(status: .environment, message: "interrupted", help: nil)
+    }
+  }
+}
