@@ -36,3 +36,32 @@ jobs:
         uses: github/codeql-action/upload-sarif@v3
         with:
           sarif_file: units.sarif
+  review:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+      pull-requests: write
+    env:
+      PACKAGE: ${{ inputs.package || vars.IMAGEGEN_PACKAGE }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - name: install imagegen
+        run: |
+          curl --fail --location --silent --show-error --output "$RUNNER_TEMP/imagegen.tar.gz" "$PACKAGE"
+          tar -xzf "$RUNNER_TEMP/imagegen.tar.gz" --strip-components=1 --one-top-level="$RUNNER_TEMP/imagegen"
+          echo "$RUNNER_TEMP/imagegen/bin" >> "$GITHUB_PATH"
+      - name: say what the change does
+        run: imagegen review "origin/$GITHUB_BASE_REF" HEAD --format markdown --fail-on error > "$RUNNER_TEMP/review.md"
+      - name: show it in the summary
+        if: always()
+        run: cat "$RUNNER_TEMP/review.md" >> "$GITHUB_STEP_SUMMARY"
+      # The token of a fork's pull request cannot comment.
+      - name: post it as a comment
+        if: always() && github.event.pull_request.head.repo.full_name == github.repository
+        env:
+          GH_TOKEN: ${{ github.token }}
+          NUMBER: ${{ github.event.pull_request.number }}
+        run: test ! -s "$RUNNER_TEMP/review.md" || gh pr comment "$NUMBER" --body-file "$RUNNER_TEMP/review.md"
