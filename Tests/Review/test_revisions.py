@@ -57,3 +57,11 @@ class Revisions(ReviewCase):
                 self.assertIn("this shallow clone", said)
                 job.run(re.search("run `(git fetch .*?)`", said)[1])
                 self.assertIn("SY001", job.run(f"imagegen review {name}"))
+
+    def test_a_partial_clone_fetches_the_files_of_the_base(self):
+        self.write({"units/mail.service": MISTAKE})
+        self.user.commit()
+        self.user.run("git config uploadpack.allowFilter true")
+        job = self.checkout("job")
+        job.run(f"git clone -q --filter=blob:none --branch change file://{self.user.path} .")
+        self.assertIn("mail.service no longer starts", job.run("imagegen review origin/main"))

@@ -100,6 +100,7 @@ class Findings(ReviewCase):
         for way in ("echo 'lint: {ignore: [SY001]}' > .imagegen.yaml",
                     "echo 'lint: {ignore: [SY001]}' > units/.imagegen.yaml",
                     "echo 'lint: {severities: former}' > .imagegen.yaml",
+                    "echo 'lint: {severity: {SY001: warning}}' > .imagegen.yaml",
                     "sed -i '3i # imagegen: ignore[SY001] fine' units/job.service",
                     "echo 'lint: {baseline: known.json}' > .imagegen.yaml; imagegen lint --write-baseline ."):
             with self.subTest(way):
@@ -126,3 +127,12 @@ class Findings(ReviewCase):
         self.write({".imagegen.yaml": "lint: {baseline: missing.json}\n"})
         said = self.user.run("imagegen review main --fail-on error", 1)
         self.assertIn("- . is not reviewed: lint fails: cannot open missing.json: No such file", said)
+
+    def test_what_lint_leaves_out_is_named_where_it_changes(self):
+        self.write({"node_modules/a/a.service": MISTAKE, "bus/b.service": "[D-BUS Service]\nName=org.example.B\n"})
+        self.assertEqual(self.lines("main --fail-on error"),
+                         ["- node_modules is not reviewed: lint leaves it out (packages of others)"])
+        self.settle()
+        self.write({"large/c.service": MISTAKE + "#\n" * (1 << 20)})
+        self.user.run("imagegen review main --fail-on error", 1)
+        self.assertEqual(self.lines(), ["- large/c.service is not reviewed: lint leaves it out (cannot be read)"])

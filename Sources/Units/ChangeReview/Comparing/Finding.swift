@@ -80,10 +80,10 @@ extension [Finding] {
       var waiting = Dictionary(grouping: known) { $0.identity(file: file, withMessage: withMessage) }
       rest = rest.filter { finding in
         let key = finding.identity(file: { $0 }, withMessage: withMessage)
-        guard
-          let index = waiting[key]?.lastIndex(where: { $0.diagnostic.severity >= finding.diagnostic.severity }
-          )
-        else { return true }
+        let severity = finding.diagnostic.severity
+        guard let index = waiting[key]?.lastIndex(where: { $0.diagnostic.severity >= severity }) else {
+          return true
+        }
         waiting[key]?.remove(at: index)
         return false
       }

@@ -42,11 +42,10 @@ struct FleetReview {
       if let old { base = try FleetVersion(old, in: trees.base, places: places) }
       if let new { head = try FleetVersion(new, in: trees.head, places: places) }
       // Other tools have a fleet.yaml too.
-      guard
-        [base, head].contains(where: { $0.map { $0.name != nil || places.isExpected($0.directory) } ?? false }
-        )
-      else { continue }
-      try await review(base, head)
+      let isOurs = [base, head].compactMap { $0 }.contains {
+        $0.name != nil || places.isExpected($0.directory)
+      }
+      if isOurs { try await review(base, head) }
     }
   }
 
@@ -135,11 +134,9 @@ struct FleetReview {
     let old = try base.hosts(nodes.map(\.node), in: trees.base)
     let new = try head.hosts(nodes.map(\.node), in: trees.head)
     return nodes.flatMap { node -> [Change] in
-      guard
-        let before = old.hosts[node.node].flatMap({ HostVersion($0, registry: old.registry, in: trees.base) }
-        ),
-        let after = new.hosts[node.node].flatMap({ HostVersion($0, registry: new.registry, in: trees.head) })
-      else { return [.notReviewed(node.node, "its boot cannot be simulated")] }
+      let before = old.hosts[node.node].flatMap { HostVersion($0, registry: old.registry, in: trees.base) }
+      let after = new.hosts[node.node].flatMap { HostVersion($0, registry: new.registry, in: trees.head) }
+      guard let before, let after else { return [.notReviewed(node.node, "its boot cannot be simulated")] }
       var boot = BootChanges(base: before, head: after)
       boot.announced = Set(node.starts + node.stops)
       return boot.changes.map { $0.on([node.node]) }

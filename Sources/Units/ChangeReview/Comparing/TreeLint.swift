@@ -12,6 +12,8 @@ struct TreeLint {
   private(set) var hosts: [(units: HostUnits, registry: SourceRegistry)] = []
   /// Why lint has no answer for a directory.
   private(set) var failures: [(directory: String, message: String)] = []
+  /// What lint leaves out, by its path in the repository.
+  private(set) var unread: [String: UnreadPlace] = [:]
 
   /// - Parameter settings: The files of settings that count; by default all that the copy has.
   init(_ tree: Snapshot, settings: [String]? = nil, overlay: Overlay = [:]) {
@@ -39,6 +41,9 @@ struct TreeLint {
       .filter { isOwn($0.place?.file ?? directory) }
     hosts += answer.allHosts.filter { $0.directory.map(tree.path(of:)).map(isOwn) ?? false }
       .map { ($0, answer.registry) }
+    for place in answer.unread where isOwn(tree.path(of: place.path)) {
+      unread[tree.path(of: place.path)] = place
+    }
   }
 }
 

@@ -23,7 +23,16 @@ struct UnitReview {
   var changes: [Change] {
     let new = head.findings.without(base.findings, file: trees.next)
     let hidden = head.failures.isEmpty ? HiddenFindings.find(in: trees, base: base, head: head) : []
-    return new.map { $0.change() } + hidden.map { $0.change(isHidden: true) } + boots + omissions
+    return new.map { $0.change() } + hidden.map { $0.change(isHidden: true) } + boots + omissions + unread
+  }
+
+  /// Changed files that lint leaves out.
+  private var unread: [Change] {
+    head.unread.sorted { $0.key < $1.key }.compactMap { path, place in
+      guard trees.changed.contains(where: { $0.isWithin(path) }) else { return nil }
+      return .notReviewed(
+        path, "lint leaves it out (\(own: place.reason))", gap: place.isFailure ? .findings : nil)
+    }
   }
 
   private var omissions: [Change] {
@@ -49,10 +58,10 @@ struct UnitReview {
       old[next] = old.removeValue(forKey: key)
     }
     let keys = Set(old.keys).union(new.keys)
-    let unread = (base.failures + head.failures).map(\.directory)
+    let failed = (base.failures + head.failures).map(\.directory)
     return keys.sorted { $0.path < $1.path }.flatMap { key -> [Change] in
       if let before = old[key], new[key]?.units.hasFiles(of: before.units) == true { return [] }
-      if old[key] == nil || new[key] == nil, unread.contains(where: key.path.isWithin) { return [] }
+      if old[key] == nil || new[key] == nil, failed.contains(where: key.path.isWithin) { return [] }
       let before = old[key].flatMap { HostVersion($0.units, registry: $0.registry, in: trees.base) }
       let after = new[key].flatMap { HostVersion($0.units, registry: $0.registry, in: trees.head) }
       guard (before == nil) == (old[key] == nil), (after == nil) == (new[key] == nil) else {

@@ -1,7 +1,7 @@
 internal import Diagnostics
 internal import Host
 
-/// The repository that is reviewed. It is only read, and git runs none of the programs that it configures.
+/// The repository that is reviewed. Git runs none of its hooks, filters and monitors.
 struct Repository {
   /// The top of its working tree, absolute.
   let top: String
@@ -63,6 +63,7 @@ struct Repository {
     return contents
   }
 
+  /// Outside the workspace, so that a partial clone can fetch what it lacks.
   private func blobs(_ ids: [String], _ option: String, bytes: Int) throws(CommandFailure) -> [UInt8] {
     // Hooks get these variables relative to their own directory.
     let git = [
