@@ -2,6 +2,7 @@
 
 import pathlib
 import shutil
+from typing import ClassVar
 
 from project import ReviewCase
 
@@ -16,7 +17,7 @@ def node(name, number, services):
 class Sources(ReviewCase):
     """A program of the repository, released from git."""
 
-    files = {
+    files: ClassVar = {
         "app/server.py": "#!/usr/bin/python3\n",
         "profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop}\nrelease: {from: git}\nnetworks: {lan: {cidr: 10.1.0.0/24}}\n"
                                     "defaults: {target: {distribution: debian, version: '12'}}\n",
@@ -90,7 +91,7 @@ class Sources(ReviewCase):
 
 
 class Starter(ReviewCase):
-    files = {"server.py": "#!/usr/bin/python3\n"}
+    files: ClassVar = {"server.py": "#!/usr/bin/python3\n"}
 
     def test_the_fleet_of_an_app_is_reviewed_from_its_first_commit(self):
         self.user.run("chmod +x server.py; git add .; imagegen init profiles/app --app ./server.py --port 8000 --secret TOKEN")
@@ -103,7 +104,7 @@ class Starter(ReviewCase):
 class NixOS(ReviewCase):
     """The example fleet, with payloads and disks."""
 
-    files = {}
+    files: ClassVar = {}
 
     def setUp(self):
         super().setUp()

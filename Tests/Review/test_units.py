@@ -1,5 +1,7 @@
 """What a review says of units in files."""
 
+from typing import ClassVar
+
 from project import ENABLED, MISTAKE, ReviewCase
 
 COMMENT = """\
@@ -72,7 +74,7 @@ class Boots(ReviewCase):
 
 
 class Findings(ReviewCase):
-    files = {"units/job.service": MISTAKE}
+    files: ClassVar = {"units/job.service": MISTAKE}
 
     def test_moved_lines_and_renamed_files_are_not_new(self):
         self.user.run("mkdir deploy; git mv units/job.service deploy/task.service")
