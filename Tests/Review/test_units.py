@@ -52,6 +52,20 @@ class Boots(ReviewCase):
         self.assertEqual(self.lines(), ["- mail.service no longer starts at boot: it is removed (units/mail.service)",
                                         "- mail.service now starts at boot (other/mail.service)"])
 
+    def test_a_unit_that_others_still_need_is_missed(self):
+        job = "[Unit]\nOnFailure=tell@%n.service\n[Service]\nType=oneshot\nExecStart=/usr/bin/"
+        self.write({"units/dump.timer": "[Timer]\nOnCalendar=daily\n[Install]\nWantedBy=timers.target\n",
+                    "units/dump.service": job + "dump\n", "units/trim.service": job + "trim --all --verbose /srv\n",
+                    "units/tell@.service": "[Service]\nType=oneshot\nExecStart=/usr/bin/tell %i\n"})
+        self.settle()
+        self.user.run("git rm -q units/dump.service units/tell@.service; git mv units/db.service units/store.service")
+        lost = [line for line in self.lines() if " still " in line]
+        self.assertEqual(lost, [
+            "- dump.timer still starts dump.service, which is removed (units/dump.timer)",
+            "- trim.service still has OnFailure=tell@trim.service.service, which is removed (units/trim.service:2)",
+            "- web.service still has Wants=db.service, which is renamed to store.service (units/web.service:2)"])
+        self.user.run("imagegen review main --fail-on warning", 1)
+
     def test_a_cycle_makes_its_units_uncertain(self):
         self.edit("units/db.service", "[Service]", "After=web.service\n[Service]")
         self.assertIn("- web.service may no longer start at boot: systemd has to break an ordering cycle (units/web.service)",

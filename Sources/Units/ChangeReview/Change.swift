@@ -9,6 +9,7 @@ struct Change: Hashable {
     case error, warning, hidden
     case noLongerStarts = "no-longer-starts"
     case nowStarts = "now-starts"
+    case lostDependency = "lost-dependency"
     case failure, exposure, time
     case nodeGoes = "node-removed"
     case nodeComes = "node-added"
@@ -27,6 +28,7 @@ struct Change: Hashable {
       case .hidden: ("finding is hidden", "findings are hidden")
       case .noLongerStarts: ("unit no longer starts", "units no longer start")
       case .nowStarts: ("unit now starts", "units now start")
+      case .lostDependency: ("dependency is lost", "dependencies are lost")
       case .failure: ("failure reaches further", "failures reach further")
       case .exposure: ("sandbox is weaker", "sandboxes are weaker")
       case .time: ("boot time changes", "boot times change")

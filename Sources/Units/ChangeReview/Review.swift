@@ -64,7 +64,9 @@ public struct ReviewLimit {
     }
     let heavier = ChangeLimit.words.drop { $0 != word }.compactMap(Change.Kind.init(rawValue:))
     // As for `diff`, a fleet with errors reaches every class.
-    kinds = Set(kind == .hidden ? [kind] : [kind, .broken] + heavier + (kind == .warning ? [.error] : []))
+    kinds = Set(
+      kind == .hidden
+        ? [kind] : [kind, .broken] + heavier + (kind == .warning ? [.error, .lostDependency] : []))
     gap = heavier.isEmpty ? .findings : .nodes
   }
 }

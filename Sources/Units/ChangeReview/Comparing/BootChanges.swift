@@ -3,6 +3,7 @@ internal import Diagnostics
 internal import Encodings
 internal import Host
 internal import Pipeline
+internal import SystemdUnits
 internal import UnitGraphs
 internal import UnitInspection
 
@@ -60,7 +61,7 @@ struct BootChanges {
     }
   }
 
-  var changes: [Change] { starts + failures + exposures + time }
+  var changes: [Change] { starts + lostDependencies + failures + exposures + time }
 
   private func former(_ name: String) -> String { formerNames[name] ?? name }
 
@@ -82,6 +83,30 @@ struct BootChanges {
       return Change(
         after ?? .never < before ? .nowStarts : .noLongerStarts, "\(name: name) \(own: words)",
         at: head?.file(of: name) ?? base?.file(of: former(name)), ["unit": .string(name)])
+    }
+  }
+
+  /// Lint must assume that another package has a missing unit. Here it is known that the host had it.
+  private var lostDependencies: [Change] {
+    guard let base, let head else { return [] }
+    let removed: Set<String> = Set(base.conduct.units.keys).subtracting(head.conduct.units.keys)
+    let kinds: [DependencyKind] = [
+      .triggers, .requires, .requisite, .bindsTo, .upholds, .onFailure, .onSuccess, .wants,
+    ]
+    let ties = head.conduct.ties.sorted { ($0.key.unit, $0.key.other) < ($1.key.unit, $1.key.other) }
+    return ties.compactMap { tie, lines in
+      let names: [String] = [tie.other, UnitName(tie.other)?.template?.description].compactMap(\.self)
+      guard head.conduct.units[tie.unit] != nil, !head.conduct.present.contains(tie.other),
+        let lost = names.last(where: removed.contains), let kind = kinds.first(where: { lines[$0] != nil })
+      else { return nil }
+      let use: Sentence =
+        kind == .triggers ? "starts \(name: tie.other)" : "has \(name: kind.rawValue + "=" + tie.other)"
+      let fate: Sentence =
+        formerNames.first { $0.value == lost }.map { "renamed to \(name: $0.key)" } ?? "removed"
+      return Change(
+        .lostDependency, "\(name: tie.unit) still \(use), which is \(fate)",
+        at: head.place(of: lines[kind] ?? nil) ?? head.file(of: tie.unit),
+        ["unit": .string(tie.unit), "dependency": .string(kind.rawValue), "lost": .string(tie.other)])
     }
   }
 

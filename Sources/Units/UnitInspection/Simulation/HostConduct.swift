@@ -51,6 +51,8 @@ public struct HostConduct {
   public private(set) var units: [String: Unit] = [:]
   /// All that a boot starts, also those of systemd and of other packages.
   public private(set) var jobs: Set<String> = []
+  /// All that others depend on and that certainly exist: also aliases, instances and the units of systemd.
+  public private(set) var present: Set<String> = []
   /// By the unit that fails, then by the unit that it harms.
   public private(set) var failures: [String: [String: Effect]] = [:]
   /// Dependencies other than order, with their lines.
@@ -69,6 +71,8 @@ public struct HostConduct {
       }
       units[unit.name.description] = facts
     }
+    // A boot loads only the units that it reaches.
+    takeTies(of: UnitGraph(set, stock: host.stock))
     // Which of these a host boots into is not in its units.
     let further = host.stock.manager == .user ? [] : ["graphical.target", "default.target"]
     for target in [nil] + further {
@@ -78,6 +82,17 @@ public struct HostConduct {
       if target == nil, !boot.jobs.nodes.isEmpty { arrival = (boot.timeline.target, boot.timeline.total) }
       takeStarts(of: boot)
       takeFailures(of: boot)
+    }
+  }
+
+  private mutating func takeTies(of graph: UnitGraph) {
+    for edge in graph.edges where !edge.kind.isOrdering {
+      let (unit, other) = (graph.nodes[Int(edge.from)].name, graph.nodes[Int(edge.to)].name)
+      if ![.assumed, .missing].contains(graph.nodes[Int(edge.to)].state) {
+        present.insert(other.description)
+      }
+      ties[Tie(unit.description, on: other.description), default: [:]]
+        .updateValue(graph.span(of: edge), forKey: edge.kind)
     }
   }
 
@@ -103,11 +118,7 @@ public struct HostConduct {
     }.map(\.name.description)
     guard jobs.isEmpty || !jobs.isSuperset(of: failing) else { return }
     jobs.formUnion(boot.jobs.names)
-    for edge in graph.edges where !edge.kind.isOrdering {
-      let (unit, other) = (graph.nodes[Int(edge.from)].name, graph.nodes[Int(edge.to)].name)
-      ties[Tie(unit.description, on: other.description), default: [:]]
-        .updateValue(graph.span(of: edge), forKey: edge.kind)
-    }
+    takeTies(of: graph)
     let model = FailureModel(boot.jobs)
     for impact in failing.compactMap(model.impact(of:)) {
       let lists: [(Harm, [FailureImpact.Effect])] = [
