@@ -13,7 +13,9 @@ enum FormatStrings {
   }
 
   private static func isFormat(_ word: String, program: String, before: String) -> Bool {
-    switch program {
+    // Nobody means a directory followed by the machine ID.
+    if ["%Y-%m", "%Y%m", "%Y_%m"].contains(where: word.contains), !word.contains(" ") { return true }
+    return switch program {
     case "date": word.hasPrefix("+")
     case "printf": before == program || before == "--"
     case "stat":

@@ -68,6 +68,7 @@ SETTINGS = {
     "netdev Bond": ["Mode=802.3ad", "Mode=lacp", "MIIMonitorSec=100ms", "TransmitHashPolicy=layer3+4", "MinLinks=two"],
     "netdev VLAN": ["Id=10", "Id=5000", "ID=10"],
     "netdev WireGuardPeer": ["AllowedIPs=10.0.0.0/8, fd00::/8", "AllowedIPs=10.0.0.0/40", "Endpoint=vpn.example:51820"],
+    "netdev WireGuard": ["PrivateKey=/etc/wg0.key", "PrivateKey=abc", "PrivateKey=" + "A" * 43 + "="],
     "netdev Wireguard": ["ListenPort=51820"],
     "link Link": ["Name=lan0", "NamePolicy=kernel path", "NamePolicy=kernal", "MACAddressPolicy=none", "Duplex=ful", "MTU=9000"],
 }

@@ -72,6 +72,7 @@ extension Findings {
         meant: homes.isEmpty ? Suggestion.nearest(to: setting.key, in: known) : nil)
     }
     let value: String = setting.value
+    if section.hasPrefix("WireGuard"), setting.key.hasSuffix("Key") { return checkKey(setting) }
     guard let part = grammar.wrongPart(of: value), !isOpen(value, in: setting.file) else { return }
     let span: Span = setting.span(of: part, in: value)
     // A private key does not belong into a log.
@@ -88,6 +89,18 @@ extension Findings {
       meant: Suggestion.nearest(
         to: String(part),
         in: grammar.words + (grammar.shapes.contains(.boolean) ? ["yes", "true", "false"] : [])))
+  }
+
+  /// 32 bytes in Base64, or `@` and the name of a credential (systemd.netdev(5)).
+  private mutating func checkKey(_ setting: Setting) {
+    let key: String = setting.value.filter { !$0.isWhitespace }
+    let isKey: Bool =
+      key.count == 44 && key.hasSuffix("=")
+      && key.dropLast().allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || "+/".contains($0) }
+    guard !isKey, !key.isEmpty, !key.hasPrefix("@"), !isOpen(setting.value, in: setting.file) else { return }
+    add(
+      NetworkRules.invalidValue, "\(setting.key)= does not take this value", at: setting.valueSpan,
+      help: "write the 44 characters that wg prints, or name a file with \(setting.key)File=")
   }
 
   /// Whether the file says which interface it is for.

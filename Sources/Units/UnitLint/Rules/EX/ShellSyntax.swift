@@ -23,7 +23,7 @@ enum ShellSyntax {
 
   static let glob = Rule(
     "EX021", "glob-in-arguments", .warning,
-    finds: "A `*` in a path passed to a program that is not a shell.",
+    finds: "A `*` in a path passed to a program that takes only names of files, such as rm or tar.",
     why: "systemd does not expand it, so the program looks for a file with an asterisk in its name.",
     example: "[Service]\nType=oneshot\nExecStart=/bin/rm -f /srv/cache/*.tmp",
     instead: "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'rm -f /srv/cache/*.tmp'",

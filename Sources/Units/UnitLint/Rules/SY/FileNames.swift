@@ -31,14 +31,18 @@ enum FileNames {
     instead: "# app.service\n[Service]\nExecStart=/bin/a\n")
 
   static let unreadRule = UnitRule(
-    unread, splits: [copy], nearMisses: ["# app.service\n[Service]\nExecStart=/bin/true"],
+    unread, splits: [copy],
+    nearMisses: [
+      "# app.service\n[Service]\nExecStart=/bin/true", "# app.service.d/override\n[Service]\nNice=1",
+    ],
     .host { context, report in report.merge(unreadFiles(of: context.set, asked: context.asked)) })
 
   /// Copies and templates are made by programs and on purpose; what an editor added was meant to be a unit.
   static func unreadFiles(of set: UnitSet, asked: Set<SourceID>?) -> Report {
     var report = Report()
     for entry in set.leftOver where asked?.contains(entry.source) ?? true {
-      guard let unit = UnitName.resembled(by: entry.path) else { continue }
+      // Files in a directory of drop-ins have DR002.
+      guard !entry.path.contains("/"), let unit = UnitName.resembled(by: entry.path) else { continue }
       let isMeant =
         entry.path.utf8.count == unit.description.utf8.count || entry.path.lowercased().hasSuffix(".txt")
       report.add(

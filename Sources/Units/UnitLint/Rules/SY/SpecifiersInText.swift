@@ -37,7 +37,10 @@ enum SpecifiersInText {
       "[Service]\nExecStart=/bin/printf 'started %%s' %n",
       "[Service]\nExecStart=/bin/sh -c 'date +%%F > /var/log/%n-%H.log'",
     ],
-    fires: ["[Service]\nExecStart=/bin/sh -c 'echo \"$(date -d yesterday \"+%a %b\")\"'"],
+    fires: [
+      "[Service]\nExecStart=/bin/tar cf /srv/%Y-%m-%d.tar /etc",
+      "[Service]\nExecStart=/bin/sh -c 'echo \"$(date -d yesterday \"+%a %b\")\"'",
+    ],
     .command { item, report in
       var before = String(item.program)
       for (text, range) in item.arguments.map({ ($0.text, $0.range) }) {
