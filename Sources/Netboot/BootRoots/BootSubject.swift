@@ -26,7 +26,7 @@ public struct BootSubject: Sendable {
     own.subnets = plan.subnets.filter { addresses.contains(where: $0.block.contains) }
     own.loaders = plan.loaders
     own.server = plan.server
-    let texts = BootTree.files(of: own, number: 0, root: "").texts
+    let texts = BootTree.testedTexts(of: own)
     let document = JSONValue.object([
       "firmware": .string(firmware), "plan": own.json,
       "texts": .object(

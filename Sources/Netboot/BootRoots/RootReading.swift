@@ -66,6 +66,12 @@ public enum RootReading {
         let size = try HostFile.status(root + "/" + name)?.size ?? 0
         if path.hasSuffix("/efi") || path.hasSuffix("/tftp") && !entry.name.hasSuffix(".ipxe") {
           tree.blobs[name] = PublishedTree.Blob(size: size, isWhole: true)
+          if entry.name.hasPrefix("snponly"),
+            try HostFile.read(root + "/" + name, limit: 64 << 20).firstRange(of: BootTree.firstScript.utf8)
+              != nil
+          {
+            tree.selfStarting.insert(name)
+          }
         } else {
           let bytes = try HostFile.read(root + "/" + name, limit: textLimit)
           let known = digests[String(name.dropFirst(tree.generation.utf8.count + 1))]

@@ -104,12 +104,13 @@ public struct BootWalk: Sendable {
     }
     switch start(server, firmware, server.tags[mac] ?? [], fails, &fetches) {
     case .end(let end): return end
-    case .script(let path):
+    case .script(let path, let network):
       var run = ScriptRun(
-        machine: settings(firmware, mac, numbers), server: server, fetches: fetches, fails: fails)
+        machine: settings(firmware, mac, numbers), server: server, network: network, fetches: fetches,
+        fails: fails)
       let end = run.run(path)
       fetches = run.fetches
-      return end
+      return run.obstacle.map { .stuck("\(path) \($0)") } ?? end
     case .grub:
       var run = GRUBRun(mac: mac, server: server, fetches: fetches, fails: fails)
       let end = run.run()
@@ -120,19 +121,20 @@ public struct BootWalk: Sendable {
 
   /// What firmware and DHCP come to, whatever the machine.
   private enum Start {
-    case script(String)
+    case script(String, ScriptRun.Network)
     /// The shim has started GRUB.
     case grub
     case end(ChainEnd)
   }
 
-  /// The script that a firmware comes to; `nil` where it comes to none.
+  /// The script that a firmware comes to, and in which state; `nil` where it comes to none.
   static func firstScript(_ server: BootServer, _ firmware: Firmware) -> String? {
     var fetches: [ChainFetch] = []
-    guard case .script(let path) = start(server, firmware, [], { _, _ in false }, &fetches) else {
+    guard case .script(let path, let network) = start(server, firmware, [], { _, _ in false }, &fetches)
+    else {
       return nil
     }
-    return path
+    return "\(path) \(network)"
   }
 
   private static func start(
@@ -174,6 +176,10 @@ public struct BootWalk: Sendable {
         return .end(.boot(kernel: path, commandLine: "", initrds: []))
       }
       if loaders.contains(where: name.hasPrefix), !name.hasSuffix(".ipxe") {
+        let beside: String = path.dropLast(name.count) + "autoexec.ipxe"
+        if tree.selfStarting.contains(tree.path(path)), fetch(beside, isHTTP: boot.isHTTP) {
+          return .script(beside, ScriptRun.Network(isOpen: false, knowsServer: !boot.isHTTP))
+        }
         // iPXE asks DHCP again, as itself.
         guard !client.isIPXE else { return .end(.stuck("iPXE loads \(name) again and again")) }
         client.isIPXE = true
@@ -181,7 +187,7 @@ public struct BootWalk: Sendable {
         if firmware == .uefiHTTP { client.architecture = 7 }
         continue
       }
-      return .script(path)
+      return .script(path, ScriptRun.Network())
     }
   }
 

@@ -183,7 +183,7 @@ public enum ChainLint {
         return Diagnostic(
           ChainRules.stuck, "\(machine.name) cannot boot with \(firmware.rawValue): \(reason)",
           at: machine.span,
-          help: "make every path through the script end in boot, exit or reboot")
+          help: "publish again; in a script of your own, make every path end in boot, exit or reboot")
       }
       return nil
     }

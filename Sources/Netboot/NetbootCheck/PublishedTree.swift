@@ -53,6 +53,9 @@ public struct PublishedTree: Sendable {
   /// Paths below the root of scripts that are there and were found to be in order before: they are not read, nor played.
   public var unread: Set<String> = []
 
+  /// Builds of iPXE that run the `autoexec.ipxe` beside them by themselves, before they open a card.
+  public var selfStarting: Set<String> = []
+
   /// Links that lead to folders, by path below the root.
   public var folders: [String: String] = [:]
 

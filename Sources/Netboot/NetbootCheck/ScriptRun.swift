@@ -24,6 +24,12 @@ public struct ChainFetch: Hashable, Sendable {
 
 /// iPXE at work on a script: the commands that a boot needs.
 struct ScriptRun {
+  struct Network {
+    var isOpen: Bool = true
+    /// Whether DHCP has named the boot server.
+    var knowsServer: Bool = true
+  }
+
   /// Settings that iPXE has by itself, as this machine has them.
   let machine: [String: String]
   let server: BootServer
@@ -34,16 +40,20 @@ struct ScriptRun {
   private var settings: [String: String] = [:]
   private var images: [(name: String, path: String, words: [String], isKernel: Bool)] = []
   private var steps = 0
+  private var network: Network
+  /// Why the last fetch could not even be tried.
+  private(set) var obstacle: String?
 
   /// Commands that a script may run before it counts as endless; five tries of ten lines are fifty.
   static let limit = 2_000
 
   init(
-    machine: [String: String], server: BootServer, fetches: [ChainFetch],
+    machine: [String: String], server: BootServer, network: Network, fetches: [ChainFetch],
     fails: @escaping (Int, String) -> Bool
   ) {
     self.machine = machine
     self.server = server
+    self.network = network
     self.fetches = fetches
     self.fails = fails
   }
@@ -112,6 +122,10 @@ struct ScriptRun {
       settings[name] = "\(number + 1)"
     case "iseq": return .next(isDone: words.count == 2 && words[0] == words[1])
     case "isset": return .next(isDone: words.first?.isEmpty == false)
+    case "ifopen", "dhcp":
+      // There is no card that was opened last.
+      if words.first == "netX", !network.isOpen { return .next(isDone: false) }
+      network = Network(knowsServer: network.knowsServer || command == "dhcp")
     case "imgfree": images = []
     case "kernel", "initrd": return load(words, isKernel: command == "kernel", base: base)
     case "chain":
@@ -154,7 +168,11 @@ struct ScriptRun {
   }
 
   private mutating func fetch(_ uri: String, base: String) -> String? {
-    guard let path = ChainAddress.path(uri, from: base) else { return nil }
+    obstacle =
+      !network.isOpen
+      ? "fetches before it opens the network card"
+      : uri.hasPrefix("http:///") ? "fetches before DHCP has named the server" : nil
+    guard obstacle == nil, let path = ChainAddress.path(uri, from: base) else { return nil }
     let size = fails(fetches.count, path) ? nil : tree.size(of: path)
     fetches.append(ChainFetch(scheme: "http", path: path, bytes: size))
     return size == nil ? nil : path
@@ -171,7 +189,7 @@ struct ScriptRun {
       let name = String(rest[start.upperBound..<end])
       result += rest[..<start.lowerBound]
       if ChainAddress.settings.contains(name) {
-        result += "${\(name)}"
+        result += network.knowsServer ? "${\(name)}" : ""
       } else {
         result += settings[name] ?? machine[name] ?? ""
       }

@@ -6,6 +6,7 @@ machine may have begun anew: its last boot counts
 """
 import itertools
 import json
+import pathlib
 import re
 import sys
 
@@ -44,6 +45,10 @@ same("bytes", wanted, last([pair for pair, _ in itertools.groupby(sent)], wanted
 # A card that is iPXE by itself loads none; iPXE and Linux ask for their address anew, and GRUB does not.
 loads = any(not fetch["path"].endswith(".ipxe") and "/tftp/" in fetch["path"] for fetch in fetches)
 loader = ["ipxe"] if any("/grub/" in fetch["path"] for fetch in fetches) else ["ipxe", "dhcp"]
+# Debian 13's iPXE fetches our first script by itself, and asks only where the firmware has named no server.
+program = pathlib.Path(simulated).parent / "pxe" / fetches[0]["path"]
+if program.name.startswith("snponly") and b"autoexec.ipxe" in program.read_bytes():
+    loader = ["ipxe", "script", "dhcp"] if fetches[0]["scheme"] == "http" else ["ipxe"]
 steps = ["dhcp"] + (loader if loads else []) + ["script", "kernel", "initrd", "dhcp", "report"]
 if not any(line["step"] == "dhcp" for line in said):  # another server gives the addresses
     steps = [step for step in steps if step != "dhcp"]

@@ -50,7 +50,11 @@ import Testing
       #expect(state != "installed", "\(note)")
       #expect(line.contains("imagegen.nonce=") == (state == "armed"), "\(note)")
       #expect(initrds.count == 2, "\(note)")
-    case .disk: #expect(state == "installed", "\(note)")
+    // A machine that cannot get its script goes on to its disk.
+    case .disk:
+      #expect(
+        state == "installed" || !walk.fetches.contains { $0.path == ServedTree.script && $0.bytes != nil },
+        "\(note)")
     case .restart: break
     case .menu: Issue.record("\(note): the firmware's menu")
     case .stuck(let reason):
@@ -58,6 +62,36 @@ import Testing
       #expect(reason.hasSuffix("does not exist"), "\(note): \(reason)")
     }
     #expect(walk.fetches.count < 40, "\(note)")
+  }
+
+  @Test(arguments: Firmware.allCases)
+  func `a machine goes on to its disk while the web server is down`(firmware: Firmware) throws {
+    let walk = BootWalk(try server("installed"), firmware: firmware, mac: ServedTree.mac) { _, path in
+      path.hasSuffix("/boot.ipxe")
+    }
+    #expect(walk.end == .disk)
+    #expect(walk.fetches.count { $0.bytes == nil } == 5)
+  }
+
+  @Test(arguments: [
+    (Firmware.uefi, "ifopen netX || ifopen ||\n", "before it opens the network card"),
+    (.uefiHTTP, "dhcp netX ||\n", "before DHCP has named the server"),
+  ])
+  func `an iPXE that starts the script itself needs the card opened and the server asked`(
+    firmware: Firmware, line: String, reason: String
+  ) async throws {
+    let first = "generations/00000007/tftp/autoexec.ipxe"
+    var served = try ServedTree()
+    served.change { $0.selfStarting = ["generations/00000007/tftp/snponly-x86_64.efi"] }
+    #expect(await served.place(of: "NB021") == nil)
+    guard case .boot = BootWalk(BootServer(served.tree), firmware: firmware, mac: ServedTree.mac).end else {
+      Issue.record("\(firmware) does not boot")
+      return
+    }
+    try served.edit(first, line, "")
+    let walk = BootWalk(BootServer(served.tree), firmware: firmware, mac: ServedTree.mac)
+    #expect(walk.end == .stuck("current/tftp/autoexec.ipxe fetches " + reason))
+    #expect(await served.place(of: "NB021") != nil)
   }
 
   private func signed(_ state: String) throws -> BootServer {

@@ -24,12 +24,8 @@ public enum BootTree {
   ) -> BootFiles {
     var kept: [(path: String, text: @Sendable () -> String)] = []
     var texts: [(path: String, text: String)] = [
-      (
-        "http/boot.ipxe",
-        dispatcher(
-          folder: folder(of: number), isByUUID: plan.machines.contains { $0.uuid != nil },
-          isBySerial: plan.machines.contains { $0.serial != nil })
-      ), ("http/unknown.ipxe", plan.discoverer.map { discovery(with: $0) } ?? unknown),
+      ("http/boot.ipxe", dispatcher(of: plan, folder: folder(of: number)) + MachineScript.toDisk),
+      ("http/unknown.ipxe", plan.discoverer.map { discovery(with: $0) } ?? unknown),
       ("tftp/\(firstScript)", first(isProxy: plan.isProxy)),
       ("dhcp/dnsmasq.conf", DHCPFiles.configuration(of: plan, root: root)),
       ("dhcp/nginx.conf", ServerPaths(root: root).nginx),
@@ -67,28 +63,46 @@ public enum BootTree {
   }
 
   /// What iPXE runs first, below `tftp/`.
-  static let firstScript = "autoexec.ipxe"
+  public static let firstScript = "autoexec.ipxe"
 
   /// From here on all is HTTP, in one generation. Where another server gives the addresses, it is that one's address that
   /// iPXE has as the next server's.
+  ///
+  /// Debian 13's iPXE for UEFI runs a file of this name by itself, before it opens a card, and after UEFI HTTP boot without
+  /// a next server. `netX` is the card that was opened last, so no other is opened if there is one. The first `set`
+  /// after the card has opened makes iPXE resolve relative paths at the next server, so it must come before `chain`.
   private static func first(isProxy: Bool) -> String {
-    """
-    #!ipxe
-    chain --replace --autofree http://${\(isProxy ? "proxydhcp/dhcp-server" : "next-server")}/current/http/boot.ipxe ||
-    echo IMAGEGEN-FAIL stage=first errno=${errno}
-    sleep 30
-    reboot
-
-    """
+    let server: String = isProxy ? "${proxydhcp/dhcp-server}" : "${next-server}"
+    return """
+      #!ipxe
+      ifopen netX || ifopen ||
+      set tries:int32 0
+      isset \(server) && goto fetch ||
+      :ask
+      dhcp netX ||
+      :fetch
+      chain --replace --autofree http://\(server)/current/http/boot.ipxe ||
+      echo IMAGEGEN-FAIL stage=first errno=${errno}
+      inc tries
+      iseq ${tries} \(BootScript.tries) && goto disk ||
+      sleep 3
+      goto ask
+      :disk
+      \(MachineScript.toDisk)
+      """
   }
 
   /// Sends a machine to its script in this very generation: by the address of the card it boots from, else by what its
   /// firmware tells. Which of a machine's cards boots is up to cables; boards that are put into another machine keep
   /// their cards, and so the address goes first.
-  private static func dispatcher(folder: String, isByUUID: Bool, isBySerial: Bool) -> String {
+  private static func dispatcher(of plan: BootPlan, folder: String) -> String {
     var others = ""
-    if isByUUID { others += "chain --replace --autofree ${g}/uuid/${uuid}.ipxe ||\n" }
-    if isBySerial { others += "chain --replace --autofree ${g}/serial/${serial:uristring}.ipxe ||\n" }
+    if plan.machines.contains(where: { $0.uuid != nil }) {
+      others += "chain --replace --autofree ${g}/uuid/${uuid}.ipxe ||\n"
+    }
+    if plan.machines.contains(where: { $0.serial != nil }) {
+      others += "chain --replace --autofree ${g}/serial/${serial:uristring}.ipxe ||\n"
+    }
     return """
       #!ipxe
       set g ../../generations/\(folder)/http
@@ -96,10 +110,24 @@ public enum BootTree {
       chain --replace --autofree ${g}/mac/${netX/mac:hexhyp}.ipxe ||
       \(others)chain --replace --autofree ${g}/unknown.ipxe ||
       echo IMAGEGEN-FAIL stage=dispatch errno=${errno}
-      sleep 30
-      reboot
 
       """
+  }
+
+  /// The texts that name a boot test. The two scripts that only lead a machine to its own count as 0.1.0 wrote them, so
+  /// that stored tests stay valid when these scripts change.
+  public static func testedTexts(of plan: BootPlan) -> [(path: String, text: String)] {
+    let restart: String = "sleep 30\nreboot\n"
+    let fixed: [String: String] = [
+      "http/boot.ipxe": dispatcher(of: plan, folder: folder(of: 0)) + restart,
+      "tftp/\(firstScript)": """
+      #!ipxe
+      chain --replace --autofree http://${next-server}/current/http/boot.ipxe ||
+      echo IMAGEGEN-FAIL stage=first errno=${errno}
+      \(restart)
+      """,
+    ]
+    return files(of: plan, number: 0, root: "").texts.map { ($0.path, fixed[$0.path] ?? $0.text) }
   }
 
   /// Whether dnsmasq must be restarted: SIGHUP reads the files of single machines again, but not its configuration.
@@ -168,10 +196,7 @@ struct MachineScript {
 
   /// On UEFI `exit 1` goes on to the next entry of the boot order where `exit 0` ends in the firmware's menu; with BIOS
   /// the first disk is started, or else what comes next.
-  private var local: String {
-    """
-    #!ipxe
-    echo IMAGEGEN-LOCAL node=\(machine.node)
+  static let toDisk: String = """
     iseq ${platform} efi && goto efi ||
     sanboot --no-describe --drive 0x80 ||
     exit
@@ -179,7 +204,8 @@ struct MachineScript {
     exit 1
 
     """
-  }
+
+  private var local: String { "#!ipxe\necho IMAGEGEN-LOCAL node=\(machine.node)\n" + Self.toDisk }
 
   private func uri(of file: StoredFile) -> String { "${s}" + file.path.dropFirst("store/sha256".count) }
 }
