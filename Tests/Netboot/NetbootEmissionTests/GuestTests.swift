@@ -1,3 +1,4 @@
+import Diagnostics
 import FleetModel
 import Host
 import NetbootEmission
@@ -22,8 +23,16 @@ import Testing
     #expect(try place.run("imagegen-fact mac").output == "52:54:00:00:01:01\n")
   }
 
+  @Test func `a profile that names no memory demands none`() throws {
+    let looked = try GuestPlace(node: Self.node()).look(memory: 1 << 30)
+    #expect(looked.status == 0 && looked.output == "")
+  }
+
   @Test func whatDoesNotFitIsSaid() throws {
-    let place = try GuestPlace(node: Self.node(diskBytes: 8 << 20))
+    var node = try Self.node(diskBytes: 8 << 20)
+    node.machine.memory = Sourced(
+      node.machine.memory.value, .profile(Span(source: SourceID(index: 0), start: 0, end: 1)))
+    let place = try GuestPlace(node: node)
     #expect(
       try place.look().output == "disk main (vda) has 4194304 bytes, and the profile says 8388608\n")
     let foreign = try GuestPlace(node: Self.node(), serial: "elsewhere")

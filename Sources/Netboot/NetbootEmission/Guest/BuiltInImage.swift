@@ -109,8 +109,9 @@ public enum BuiltInImage {
   static func facts(of node: Node) -> String {
     var lines = [
       "fleet \(node.fleet)", "node \(node.name.value)", "host \(node.hostName.value)",
-      "memory \(node.machine.memory.value.bytes)",
     ]
+    // The default is the size of a virtual machine that imagegen starts, and says nothing of this one.
+    if node.machine.memory.span != nil { lines.append("memory \(node.machine.memory.value.bytes)") }
     lines += node.macAddresses.map { "mac \($0.value)" }
     lines += (node.bootModules + node.kernelModules).map { "module \($0.value)" }
     if let uuid = node.netboot.uuid { lines.append("uuid \(uuid.value)") }
