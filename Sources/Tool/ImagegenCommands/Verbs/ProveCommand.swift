@@ -8,6 +8,7 @@ internal import NetbootPublishing
 /// `imagegen prove`: boots what is published, or would be, and keeps the proof.
 enum ProveCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+    try PublishOptions.check(server: session.arguments.value("server"))
     let arguments = session.arguments
     guard !arguments.operands.isEmpty else {
       throw .usage("prove needs a node name", help: "run `imagegen prove NODE --from DIR`")

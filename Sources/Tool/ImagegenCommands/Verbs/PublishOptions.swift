@@ -1,5 +1,6 @@
 internal import CommandLineKit
 internal import Diagnostics
+internal import Encodings
 internal import NetbootPublishing
 
 /// The arguments of `publish` and of the commands of `boot`, which were options of `publish` before.
@@ -109,9 +110,21 @@ struct PublishOptions {
     }
   }
 
+  /// Scripts, reports and nginx all use port 80, and the text goes into dnsmasq's configuration.
+  static func check(server: String?) throws(CommandFailure) {
+    guard let server else { return }
+    let isHost: Bool =
+      !server.isEmpty && server.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || ".-".contains($0) }
+    guard !isHost else { return }
+    throw .usage(
+      "--server \(shellWord(server)) is not an IPv4 address or a host name",
+      help: "leave out a scheme, port or path: machines reach the boot server on port 80")
+  }
+
   /// What is asked for in the wrong way is said before anything is looked for.
   private mutating func checkPublishing() throws(CommandFailure) {
     try checkNodes()
+    try Self.check(server: arguments.value("server"))
     for (option, needed) in [
       ("yes", "arm"), ("again", "arm"), ("follow", "reports"), ("sign-key", "uki"), ("sign-cert", "uki"),
     ] where arguments.flag(option) && !(needed == "arm" ? isArming : arguments.flag(needed)) {
