@@ -113,6 +113,23 @@ import Testing
     }
   }
 
+  @Test(arguments: [("6.1.0", 0), ("6.12.0", 1)] as [(String, Int32)])
+  func `modules must be those of the kernel`(version: String, status: Int32) throws {
+    try Workplace.with { place in
+      try run(place, Self.kernel, ["DRIVERS": Self.drivers.joined(separator: " "), "ENDING": ""])
+      var header = [UInt8](repeating: 0, count: 0x300) + "6.1.0 (builder) #1 SMP".utf8
+      header.replaceSubrange(0x202..<0x206, with: "HdrS".utf8)
+      header[0x20f] = 1
+      try HostFile.write(header, to: place.folder + "/host/boot/vmlinuz-6.1.0", mode: 0o644)
+      try run(
+        place, "for module in host/lib/modules/*/kernel/*; do echo vermagic=\(version) SMP >> $module; done")
+      try say(place, "netboot: {image: {kernel: ../../host/boot/vmlinuz-6.1.0}}")
+      let outcome = try publish(place)
+      #expect(outcome.status == status, "\(outcome.errors)")
+      #expect(outcome.errors.contains("has the modules of 6.12.0") == (status == 1))
+    }
+  }
+
   @Test(arguments: [
     ("netboot: {image: {kernel: ../../none}}", "", "NB009", "none does not exist"),
     (

@@ -31,6 +31,18 @@ struct KernelSource {
     return KernelSource(kernel: kernel, modules: trimmed(folder))
   }
 
+  /// Refuses modules that the kernel would not find or load: no card could then report it.
+  func check(kernel bytes: [UInt8], modules files: some Sequence<[UInt8]>) throws(CommandFailure) {
+    guard let release = KernelRelease.of(kernel: bytes) else { return }
+    let built: String? = files.lazy.compactMap(KernelRelease.of(module:)).first { _ in true }
+    guard let other = [built, version].compactMap(\.self).first(where: { $0 != release }) else { return }
+    throw CommandFailure(
+      status: .findings,
+      message: "\(kernel) is Linux \(release), but \(modules) "
+        + (other == built ? "has the modules of \(other)" : "is named after another version"),
+      help: "use the directory lib/modules/\(release) of the same kernel package")
+  }
+
   /// The built-in image is Debian's on x86_64, whatever the node goes on to install.
   private static func standardPackage(isVirtual: Bool) -> String {
     KnownSystem.Kernels.debian.package(for: .x86_64, isVirtual: isVirtual)

@@ -190,14 +190,14 @@ public struct NodeImageSet: Sendable {
     for package in hardware.firmwarePackages { firmware.append(try FirmwareFiles.directory(of: package)) }
     // The memo would not notice a new file in these directories.
     if firmware.isEmpty, let image = memo.image(for: key) { return image }
-    let kernel: StoredFile
-    do throws(HostError) {
-      kernel = put("vmlinuz", try HostFile.read(source.kernel, limit: 256 << 20))
-    } catch {
+    let bytes: [UInt8]
+    do throws(HostError) { bytes = try HostFile.read(source.kernel, limit: 256 << 20) } catch {
       throw .environment(error)
     }
     let gathered = try ImageParts.gather(
       source, set: hardware.drivers, firmware: firmware, wanted: wanted, installer: options.installer)
+    try source.check(kernel: bytes, modules: gathered.parts.modules.lazy.map(\.bytes))
+    let kernel: StoredFile = put("vmlinuz", bytes)
     let base: StoredFile
     do throws(ArchiveError) {
       base = put(
