@@ -321,6 +321,18 @@ import Testing
     }
   }
 
+  @Test func `arming says when a node would run nothing for lack of a release key`() throws {
+    try with { rack in
+      try rack.write(
+        "rack/services/clock.yaml",
+        "service: clock\nprogram: {sleep: {path: /bin/sleep}}\ncommand: [{program: sleep}, infinity]\n")
+      try rack.node("a1", 1, "services: [clock]\noutputs+: [bundle]")
+      #expect(try rack.publish("a1 --arm --dry-run").contains("run `imagegen secrets rack`"))
+      try rack.place.require("secrets", "--profiles", "rack", "rack")
+      #expect(try !rack.publish("a1 --arm --dry-run").contains("NB047"))
+    }
+  }
+
   @Test func `a layout that Debian cannot boot is armed without an installer`() throws {
     try with { rack in
       try rack.node("a1", layout: "layout: zfs")

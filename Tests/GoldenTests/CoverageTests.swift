@@ -49,6 +49,7 @@ import YAMLSources
     "NB044": "publish alone knows who gives addresses: see RackTests",
     "NB045": "deploy asks machines: see ClusterGuardTests and Tests/Netboot/Rack/nixos",
     "NB046": "only a running installation fails",
+    "NB047": "publish alone arms nodes: see RackTests",
     "CE045": "build reads its previous results, and check does not: see BuiltSecretTests",
     "BU001": "checking builds with a key of its own: whether a release key is there is no matter of profiles",
     "BU003": "a bundle over its limits needs thousands of files",

@@ -160,10 +160,17 @@ public enum NetbootRules {
     example: "imagegen deploy node01 --install --yes  # with a flake that does not build",
     instead: "the same command again after the correction, before the machine restarts")
 
+  public static let noFirstRelease: Rule = Rule(
+    "NB047", "armed-without-release-key", .warning,
+    finds: "An armed Debian node whose bundle cannot be signed, because the fleet has no release key.",
+    why: "The machine installs Debian, but runs none of its services until `deploy` brings them.",
+    example: "imagegen boot arm node01 --to /srv/pxe  # before `imagegen secrets`",
+    instead: "imagegen secrets FLEET && imagegen boot arm node01 --to /srv/pxe")
+
   /// All of them, in order of code.
   public static let all = [
     noAddress, commandLineLength, commandLineWord, reservedWord, diskSerial, driverMissing, initMissing,
     architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, notInstallable, memory,
-    taggedBoot, installRefused, installFailed,
+    taggedBoot, installRefused, installFailed, noFirstRelease,
   ]
 }

@@ -33,8 +33,9 @@ struct DebianPayloads {
       if let system = checked.value { planned.append((node, system)) }
     }
     for (node, _) in planned { systems[node.identity] = [] }
+    let served: [String] = servedNodes(among: planned.map(\.node))
     guard !request.isTrial else { return }
-    let bundles = try await bundles(of: planned.map(\.node), &images)
+    let bundles = try await bundles(of: served, &images)
     for (node, system) in planned {
       guard let release = selected.fleets.last(where: { $0.name.value == node.fleet })?.release else {
         continue
@@ -98,15 +99,29 @@ struct DebianPayloads {
     }
   }
 
-  /// Signed bundles of the nodes that need no secrets. Other nodes could not install theirs, so these are not served.
+  /// The nodes that need no secrets. Others could not install their bundles, so these are not served.
+  private mutating func servedNodes(among nodes: [Node]) -> [String] {
+    var names: [String] = []
+    for node in nodes
+    where node.outputs.contains(.bundle) && node.deliveries.isEmpty && node.clusterConfig == nil {
+      if (try? request.secrets.folder(of: node.fleet).missing(among: [.releaseKey]))?.isEmpty == true {
+        names.append(node.identity)
+      } else {
+        report.add(
+          Diagnostic(
+            NetbootRules.noFirstRelease,
+            "\(node.name.value) gets no services with Debian: \(node.fleet) has no release key",
+            at: node.name.span, help: "run `imagegen secrets \(node.fleet)`, then arm the node again",
+            node: node.name.value.description))
+      }
+    }
+    return names
+  }
+
+  /// Their signed bundles.
   private nonisolated(nonsending) func bundles(
-    of nodes: [Node], _ images: inout NodeImageSet
+    of names: [String], _ images: inout NodeImageSet
   ) async throws(CommandFailure) -> [String: StoredFile] {
-    let names = nodes.filter { node in
-      node.outputs.contains(.bundle) && node.deliveries.isEmpty && node.clusterConfig == nil
-        && (try? request.secrets.folder(of: node.fleet).missing(among: [.releaseKey]))?.isEmpty
-          == true
-    }.map(\.identity)
     guard !names.isEmpty else { return [:] }
     let out: String
     do throws(HostError) { out = try HostFile.makeTemporaryDirectory(prefix: "imagegen-bundles") } catch {
