@@ -113,6 +113,19 @@ import Testing
     }
   }
 
+  @Test func `a missing program is named with all packages that the host lacks`() throws {
+    try Workplace.with { place in
+      try run(place, Self.kernel, ["DRIVERS": Self.drivers.joined(separator: " "), "ENDING": ".xz"])
+      try run(place, "mkdir bin; ln -s $(command -v busybox ldd zstd) bin")
+      try say(place, "netboot: {image: {kernel: ../../host/boot/vmlinuz-6.1.0}}")
+      let outcome = try place.run(
+        ["publish", "plasmacloud/node01", "--to", "pxe"], environment: ["PATH": place.folder + "/bin"])
+      #expect(
+        outcome.status == 3 && outcome.errors.contains("`apt-get install kmod xz-utils`"), "\(outcome.errors)"
+      )
+    }
+  }
+
   @Test(arguments: [("6.1.0", 0), ("6.12.0", 1)] as [(String, Int32)])
   func `modules must be those of the kernel`(version: String, status: Int32) throws {
     try Workplace.with { place in

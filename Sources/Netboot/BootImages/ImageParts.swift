@@ -93,7 +93,7 @@ enum ImageParts {
     } catch {
       throw CommandFailure(
         status: .environment, message: "cannot build the boot image: \(error.message)",
-        help: "run `apt-get install busybox-static dropbear-bin`")
+        help: ImagePackages.help)
     }
   }
 

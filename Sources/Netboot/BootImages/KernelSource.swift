@@ -87,7 +87,7 @@ struct KernelSource {
     let folder = try DownloadCache.unpacked(real.map(String.init) ?? package, failure: failure, help: help) {
       stage throws(CommandFailure) in
       try DownloadCache.run(
-        ["depmod", "-b", stage, version(in: stage)], failure: failure, help: "run `apt-get install kmod`")
+        ["depmod", "-b", stage, version(in: stage)], failure: failure, help: ImagePackages.help ?? help)
     }
     let name = try version(in: folder)
     return KernelSource(kernel: "\(folder)/boot/vmlinuz-\(name)", modules: "\(folder)/lib/modules/\(name)")
