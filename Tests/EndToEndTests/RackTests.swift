@@ -302,7 +302,8 @@ import Testing
 
   @Test(arguments: [
     ("machine: {virtual: false}", "NB006"), ("kernel: {modules: [smartpqi]}", "NB006"),
-    ("kernel: {modules: [bnx2x]}", "NB041"),
+    ("kernel: {modules: [bnx2x]}", "NB041"), ("netboot: {serial: \"0123456789\"}", "PR022"),
+    ("netboot: {uuid: 03000200-0400-0500-0006-000700080009}", "PR022"),
     ("netboot: {firmware-files: [missing]}", "NB041"), ("machine: {memory: 512MiB}", "NB043"),
   ])
   func `a node that could not boot or install is refused`(line: String, code: String) throws {

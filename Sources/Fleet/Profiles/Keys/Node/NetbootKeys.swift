@@ -12,7 +12,7 @@ extension NodeSchema {
         "SMBIOS UUID that the firmware reports. Selects the boot script if no MAC address matches.",
         example: "3f1e0a52-7a4b-4c39-9d5e-0a1b2c3d4e5f"),
       Field(
-        "serial", .scalar(Grammar.fileName), "SMBIOS serial number that the firmware reports.",
+        "serial", .scalar(serial), "SMBIOS serial number that the firmware reports.",
         example: "CZ1234567A"),
       Field(
         "image", .variants(images),
@@ -59,9 +59,19 @@ extension NodeSchema {
 
   /// RFC 9562; firmware tells it in capitals or not.
   private static let uuid = ScalarType(
-    "a UUID such as 3f1e0a52-7a4b-4c39-9d5e-0a1b2c3d4e5f",
+    "a UUID such as 3f1e0a52-7a4b-4c39-9d5e-0a1b2c3d4e5f that only this machine has",
     pattern: "^[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}$", isUnique: true
-  ) { SystemUUID($0) != nil }
+  ) { SystemUUID($0) != nil && !stockIdentities.contains($0.lowercased()) }
+
+  private static let serial: ScalarType = ScalarType(
+    "a serial number without spaces that only this machine has", pattern: Grammar.fileName.pattern
+  ) { Grammar.fileName.accepts($0) && !stockIdentities.contains($0.lowercased()) }
+
+  /// What boards report whose maker has filled in nothing. Every such board would get the node's boot script.
+  private static let stockIdentities: Set<String> = [
+    "03000200-0400-0500-0006-000700080009", "00020003-0004-0005-0006-000700080009",
+    "12345678-1234-5678-90ab-cddeefaabbcc", "0123456789", "123456789", "1234567890", "none", "unknown",
+  ]
 
   private static let place = ScalarType(
     "an absolute path, or one relative to the fleet's directory", pattern: "^[^ ]+$"
