@@ -322,6 +322,17 @@ import Testing
     }
   }
 
+  @Test func `a serial number may have spaces`() throws {
+    try with { rack in
+      let serial = "VMware-56 4d 1a 2b 3c 4d 5e 6f-70 81 92 a3 b4 c5 d6 e7"
+      try rack.node("a1", 1, "netboot: {serial: \(serial)}")
+      try rack.publish("a1")
+      try rack.publish("b1")
+      #expect(try rack.place.text("pxe/current/http/serial/\(serial).ipxe") == rack.script("a1"))
+      try rack.place.require("lint", "pxe")
+    }
+  }
+
   @Test func `arming says when a node would run nothing for lack of a release key`() throws {
     try with { rack in
       try rack.write(

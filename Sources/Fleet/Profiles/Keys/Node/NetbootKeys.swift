@@ -64,13 +64,19 @@ extension NodeSchema {
   ) { SystemUUID($0) != nil && !stockIdentities.contains($0.lowercased()) }
 
   private static let serial: ScalarType = ScalarType(
-    "a serial number without spaces that only this machine has", pattern: Grammar.fileName.pattern
-  ) { Grammar.fileName.accepts($0) && !stockIdentities.contains($0.lowercased()) }
+    "a serial number that only this machine has"
+  ) { text in
+    // VMware's have spaces.
+    let isName: Bool = Grammar.fileName.accepts(text.replacing(" ", with: "_"))
+    return isName && !text.hasPrefix(" ") && !text.hasSuffix(" ")
+      && !stockIdentities.contains(text.lowercased())
+  }
 
   /// What boards report whose maker has filled in nothing. Every such board would get the node's boot script.
   private static let stockIdentities: Set<String> = [
     "03000200-0400-0500-0006-000700080009", "00020003-0004-0005-0006-000700080009",
     "12345678-1234-5678-90ab-cddeefaabbcc", "0123456789", "123456789", "1234567890", "none", "unknown",
+    "default string", "not specified", "system serial number", "to be filled by o.e.m.",
   ]
 
   private static let place = ScalarType(
