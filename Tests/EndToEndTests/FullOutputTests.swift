@@ -7,7 +7,9 @@ import Testing
 @Suite struct FullOutputTests {
   /// What each command prints, one line for each way in which it does; none for commands that print only help.
   private static let prints: [String: [String]] = [
-    "init": [], "prove": [], "serve": [], "pin": [],
+    "init": [], "prove": [], "serve": [], "pin": [], "lsp": [],
+    // It needs a repository; Tests/Review has one.
+    "review": [],
     // They ask nodes; scripts/rollout has some.
     "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [],
     "deploy": ["plasmacloud/node01 --offline", "plasmacloud/node01 --offline --format json"],

@@ -28,6 +28,10 @@ class Boots(ReviewCase):
         self.assertEqual([failure[key] for key in ("kind", "unit", "affected", "file", "line")],
                          ["failure", "db.service", ["web.service"], "units/web.service", 2])
 
+    def test_a_review_that_cannot_be_written_fails(self):
+        self.three_edits()
+        self.assertIn("cannot write to standard output", self.user.run("imagegen review main >/dev/full", 3))
+
     def test_improvements_are_not_taken_for_harm(self):
         self.three_edits()
         self.settle()
