@@ -50,7 +50,10 @@ public struct LintSettings: Sendable {
     if let chosen = severities[finding.code] {
       finding.severity = chosen
     } else if finding.span.flatMap({ pathInProject($0.source) }) != nil,
-      let hint = hint ?? rule.flatMap(SettingHint.init(lowering:))
+      // An error that has a fix is a slip, which nobody wants to allow.
+      let hint = hint
+        ?? (finding.severity == .error && finding.fix != nil ? nil : rule).flatMap(
+          SettingHint.init(lowering:))
     {
       finding.help = [finding.help, hint.text].compactMap(\.self).joined(separator: "; ")
     }
