@@ -78,8 +78,9 @@ import Testing
     "build": "NODE all extra-files secrets signatures",
     "diff": "NODE against fail-on out secrets signatures",
     "lint": """
-    PATH baseline closed diff fail-on ignore node out root secrets security select systemd-version user
+    PATH baseline closed diff fail-on ignore name node out package root secrets security select systemd-version user
     """,
+    "review": "BASE HEAD fail-on out secrets", "lsp": "out secrets stdio",
     "explain": "CODE|KEY list out secrets",
     "graph": "NODE|PATH closed depth focus implied layout out root secrets stock user",
     "simulate": """
