@@ -3,9 +3,9 @@
 /// Escape sequences in a profile or a path must not reach the terminal of who checks it, and marks of
 /// direction must not turn a line round. C0 controls become their pictures (U+2400 block), others
 /// their number.
-public enum HarmlessText {
+enum HarmlessText {
   /// `text` with every control and invisible character made visible.
-  public static func of(_ text: String) -> String {
+  static func of(_ text: String) -> String {
     guard text.utf8.contains(where: { $0 < 0x20 || $0 >= 0x7f }) else { return text }
     var result = ""
     for scalar in text.unicodeScalars { result += piece(scalar).text }

@@ -20,7 +20,9 @@ enum LintCommand {
     if session.format == .text { try Console.print(answer.exposure) }
     if let deeds = answer.deeds { session.tell(deeds) }
     // JSON has the same. Beside the other formats, the log of a CI job shows nothing else.
-    if !session.isQuiet, session.format != .json { Console.say(HarmlessText.of(answer.lastLine) + "\n") }
+    if !session.isQuiet, session.format != .json {
+      Console.say(DiagnosticRenderer.harmless(answer.lastLine) + "\n")
+    }
     return answer.isFailed ? .findings : .done
   }
 }

@@ -92,7 +92,7 @@ struct QuickFixes {
       editor.checksVersions
       ? .object(["documentChanges": .array(versioned)]) : .object(["changes": .object(plain)])
     return .object([
-      "title": .string(HarmlessText.of(title)), "kind": .string(Self.kind),
+      "title": .string(DiagnosticRenderer.harmless(title)), "kind": .string(Self.kind),
       "diagnostics": .array([finding.json]),
       "isPreferred": .bool(isPreferred), "edit": edit,
     ])

@@ -49,7 +49,7 @@ struct Finding: Hashable {
     location = top
     code = nil
     severity = .note
-    message = HarmlessText.of(note)
+    message = DiagnosticRenderer.harmless(note)
   }
 
   /// Whether it starts, ends or lies in these bytes.
@@ -65,7 +65,9 @@ struct Finding: Hashable {
       case .note: 3
       }
     let others = related.map {
-      JSONValue.object(["location": $0.location.json, "message": .string(HarmlessText.of($0.text))])
+      JSONValue.object([
+        "location": $0.location.json, "message": .string(DiagnosticRenderer.harmless($0.text)),
+      ])
     }
     return .object([
       "range": location.range, "severity": .integer(level), "code": code.map { .string($0.description) },
@@ -76,6 +78,6 @@ struct Finding: Hashable {
 
   private static func lines(_ first: [String], note: String?, help: String?) -> String {
     let more = [note.map { "note: " + $0 }, help.map { "help: " + $0 }]
-    return (first + more.compactMap { $0 }).map(HarmlessText.of).joined(separator: "\n")
+    return (first + more.compactMap { $0 }).map(DiagnosticRenderer.harmless).joined(separator: "\n")
   }
 }

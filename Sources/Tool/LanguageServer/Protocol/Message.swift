@@ -82,7 +82,7 @@ enum Message {
   static func log(_ text: String) -> Message {
     .notification(
       method: "window/logMessage",
-      parameters: .object(["type": .integer(3), "message": .string(HarmlessText.of(text))]))
+      parameters: .object(["type": .integer(3), "message": .string(DiagnosticRenderer.harmless(text))]))
   }
 
   /// An error that the editor shows to its user.
