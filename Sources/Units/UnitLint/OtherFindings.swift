@@ -9,10 +9,7 @@ public struct PlaceholderCheck: Sendable {
 
   /// - Parameter built: The files with a template's suffix.
   public init(_ settings: LintSettings, built: some Sequence<SourceID>) {
-    let entries: [UnitFolderEntry] = built.map {
-      UnitFolderEntry(path: "\($0.index).target", content: .file([]), source: $0, isBuilt: true)
-    }
-    placeholders = Placeholders(settings, UnitSet(entries: entries))
+    placeholders = Placeholders(settings, built: Set(built))
     own = settings.isInstalled ? [] : settings.placeholders
   }
 

@@ -9,8 +9,8 @@ struct Placeholders: Sendable {
   private let built: Set<SourceID>
   private let isInstalled: Bool
 
-  init(_ settings: LintSettings, _ set: UnitSet) {
-    (own, built, isInstalled) = (settings.placeholders, set.built, settings.isInstalled)
+  init(_ settings: LintSettings, built: Set<SourceID>) {
+    (own, self.built, isInstalled) = (settings.placeholders, built, settings.isInstalled)
   }
 
   /// Whether the file has a template's suffix.

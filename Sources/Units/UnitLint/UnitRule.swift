@@ -86,7 +86,7 @@ final class LintContext: Sendable {
     self.stock = stock
     self.settings = settings
     self.asked = asked
-    placeholders = Placeholders(settings, graph.set)
+    placeholders = Placeholders(settings, built: graph.set.built)
     index = GraphIndex(graph)
     let version = settings.systemdVersion
     isNewer = DirectiveCatalogue.standard.directives.map { $0.since > version }
