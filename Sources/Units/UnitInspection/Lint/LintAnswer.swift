@@ -48,7 +48,7 @@ public struct LintAnswer {
 
   /// What else programs are told.
   public var members: [JSONValue.Member] {
-    (security.map { [.init("security", $0.json)] } ?? []) + coverage.members
+    (security.map { [.init("security", $0.json)] } ?? []) + LintCoverage.members(for: leftOut)
   }
 
   private var coverage: LintCoverage { LintCoverage(hosts, leftOut: leftOut, registry) }

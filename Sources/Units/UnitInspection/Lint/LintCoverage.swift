@@ -72,7 +72,7 @@ struct LintCoverage {
     return groups.isEmpty ? read : read + "; left out " + groups.joined(separator: ", ")
   }
 
-  var members: [JSONValue.Member] {
+  static func members(for leftOut: [LeftOut]) -> [JSONValue.Member] {
     let rows: [JSONValue] = leftOut.map {
       .object(["path": .string($0.path), "reason": .string($0.reason.rawValue)])
     }
