@@ -111,7 +111,9 @@ struct DebianPayloads {
           Diagnostic(
             NetbootRules.noFirstRelease,
             "\(node.name.value) gets no services with Debian: \(node.fleet) has no release key",
-            at: node.name.span, help: "run `imagegen secrets \(node.fleet)`, then arm the node again",
+            at: node.name.span,
+            help:
+              "run `imagegen secrets \(node.fleet)` for a new fleet, or restore its store; then arm the node again",
             node: node.name.value.description))
       }
     }
