@@ -88,10 +88,10 @@ keep() {
   rm -f "$lab/requests" && mkfifo -m 600 "$lab/requests" && exec 3<>"$lab/requests"
   stat -L -c %i /proc/self/ns/user >"$lab/namespace"
   echo $$ >"$lab/keeper"
+  # Without a time limit: one that ends in the middle of a line loses that request.
+  while read -r -a request <&3; do "$self" "${request[@]}" 3<&- & done &
   # Without its directory, nobody could end the lab any more.
-  while [[ $lab/requests -ef /proc/self/fd/3 ]]; do
-    if read -r -t 5 -a request <&3; then "$self" "${request[@]}" 3<&- & fi
-  done
+  while [[ $lab/requests -ef /proc/self/fd/3 ]]; do sleep 5; done
 }
 
 ask_keeper() { echo "$*" 1<>"$lab/requests"; }
