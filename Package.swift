@@ -173,6 +173,18 @@ let package = Package(
     // Disks: layouts, planned to the sector
     module("Disks/DiskPlanning", ["Diagnostics", "Digests", "FleetModel"]),
 
+    // Systems: what a machine's disks hold, however it gets there
+    module(
+      "Systems/DebianInstallation",
+      ["Archives", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "NodeUnits"],
+      resources: true),
+    module(
+      "Systems/SystemAssembly",
+      [
+        "Building", "DebianInstallation", "Diagnostics", "FleetModel", "Host", "Pipeline", "Profiles",
+        "SecretStore",
+      ]),
+
     // Netboot: booting from the network
     module(
       "Netboot/NetbootEmission",
@@ -181,12 +193,6 @@ let package = Package(
     module(
       "Netboot/BootImages",
       ["Archives", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission"]),
-    module(
-      "Netboot/DebianInstallation",
-      [
-        "Archives", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "NetbootEmission",
-        "NodeUnits",
-      ], resources: true),
     module(
       "Netboot/BootRoots",
       [
@@ -197,10 +203,10 @@ let package = Package(
       "Netboot/NetbootPublishing",
       [
         "Archives", "BootImages", "BootRoots", "Building", "DebianInstallation", "Diagnostics",
-        "DiskPlanning",
-        "Encodings", "FleetModel", "Host", "MachineInstallation", "NetbootCheck", "NetbootEmission",
-        "Pipeline", "Profiles",
-        "SecretStore",
+        "DiskPlanning", "Encodings",
+        "FleetModel", "Host", "MachineInstallation", "NetbootCheck", "NetbootEmission", "Pipeline",
+        "Profiles",
+        "SecretStore", "SystemAssembly",
       ]),
     module(
       "Netboot/MachineInstallation",
@@ -307,8 +313,8 @@ let package = Package(
     module(
       "Tool/AllRules",
       [
-        "BringUp", "BundleEmission", "Bundles", "CompanionLint", "DiagnosticRendering", "Diagnostics",
-        "DiskPlanning",
+        "BringUp", "BundleEmission", "Bundles", "CompanionLint", "DebianInstallation", "DiagnosticRendering",
+        "Diagnostics", "DiskPlanning",
         "FleetRules", "Hardening", "NetbootCheck", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits",
         "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration", "SecretStore", "UnitLint",
         "YAMLSources",
@@ -443,7 +449,8 @@ let package = Package(
     .testTarget(
       name: "GoldenTests",
       dependencies: [
-        "BundleEmission", "DiagnosticRendering", "Diagnostics", "DiskPlanning", "FleetModel", "FleetRules",
+        "BundleEmission", "DebianInstallation", "DiagnosticRendering", "Diagnostics", "DiskPlanning",
+        "FleetModel", "FleetRules",
         "Hardening", "Host", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits",
         "Pipeline", "Profiles", "Repository", "Starters", "YAMLSources",
       ],
@@ -472,7 +479,7 @@ let isFuzzing: Bool = Context.environment["IMAGEGEN_FUZZ"] == "1"
 /// wait for other programs. Only tests import Installer; the on-node installer is compiled from its sources.
 let unoptimised: Set<String> = [
   "CommandLineKit", "Deployment", "ImagegenCommands", "Installer", "Labs", "MachineInstallation",
-  "NodeConnections", "Starters",
+  "NodeConnections", "Starters", "SystemAssembly",
 ]
 for target in package.targets where !isFuzzing && (target.isTest || unoptimised.contains(target.name)) {
   target.swiftSettings?.append(.unsafeFlags(["-Onone"], release))

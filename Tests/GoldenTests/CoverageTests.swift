@@ -1,4 +1,5 @@
 import BundleEmission
+import DebianInstallation
 import Diagnostics
 import DiskPlanning
 import FleetRules
@@ -18,7 +19,8 @@ import YAMLSources
   static let catalogues: [[Rule]] = [
     YAMLRules.all, ProfileRules.all, ContentRules.all, MeaningRules.all, ShippingRules.all, FleetRules.all,
     HardeningRules.all,
-    NodeUnitRules.all, NodeFileRules.all, DiskRules.all, NixRules.all, NetbootRules.all, BundleRules.all,
+    NodeUnitRules.all, NodeFileRules.all, DiskRules.all, NixRules.all, NetbootRules.all, SystemRules.all,
+    BundleRules.all,
     PipelineRules.all,
   ]
 

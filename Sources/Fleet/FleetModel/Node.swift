@@ -110,6 +110,20 @@ public struct Node: Sendable {
     firewall ?? Sourced(target.isNixOS, .standard(target.isNixOS ? "nixos.firewall" : "node.firewall"))
   }
 
+  /// `FLEET/NODE`.
+  public var identity: String { "\(fleet)/\(name.value)" }
+
+  /// Kernel arguments for the serial line and the screen, unless the profile chooses consoles.
+  public var defaultConsoles: [String] {
+    let serial: String =
+      switch target.architecture.value {
+      case .x86_64: "console=ttyS0,115200"
+      case .aarch64: "console=ttyAMA0,115200"
+      }
+    // The serial console first; what comes last becomes /dev/console.
+    return kernelArguments.contains { $0.value.hasPrefix("console=") } ? [] : [serial, "console=tty0"]
+  }
+
   /// The services whose units imagegen writes.
   public var generatedServices: [Service] { services.filter(\.isGenerated) }
 
@@ -215,6 +229,7 @@ public enum Architecture: String, CaseIterable, Sendable {
 public enum Output: String, CaseIterable, Comparable, Sendable {
   case nixos, units, files, bundle, netboot, vm, report
   case extraFiles = "extra-files"
+  case cloudInit = "cloud-init"
 
   public static func < (left: Output, right: Output) -> Bool { left.rawValue < right.rawValue }
 }

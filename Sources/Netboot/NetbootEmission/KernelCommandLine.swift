@@ -65,21 +65,10 @@ public struct KernelCommandLine: Sendable {
     return nil
   }
 
-  /// The serial line and the screen, unless the profile chooses consoles.
-  public static func consoles(for node: Node) -> [String] {
-    let serial =
-      switch node.target.architecture.value {
-      case .x86_64: "console=ttyS0,115200"
-      case .aarch64: "console=ttyAMA0,115200"
-      }
-    // The serial console first; what comes last becomes /dev/console.
-    return node.kernelArguments.contains { $0.value.hasPrefix("console=") } ? [] : [serial, "console=tty0"]
-  }
-
   private static func words(for node: Node) -> [String] {
     let arguments = node.kernelArguments.map(\.value)
     let panic = arguments.contains { $0.hasPrefix("panic=") } ? [] : ["panic=30"]
-    return consoles(for: node) + panic + arguments
+    return node.defaultConsoles + panic + arguments
       + ["imagegen.fleet=\(node.fleet)", "imagegen.node=\(node.name.value)"]
   }
 }

@@ -116,15 +116,6 @@ public enum NetbootRules {
     example: "kernel: {modules: [bnx2x]}",
     instead: "kernel: {modules: [bnx2x]}\nnetboot: {firmware-files: [firmware-bnx2x]}")
 
-  /// An armed machine that waits for another installer.
-  public static let notInstallable = Rule(
-    "NB042", "not-installed-automatically", .warning,
-    finds: "An armed node without NixOS whose system or disk layout imagegen cannot install.",
-    why: "The machine boots the image and waits there.",
-    example: "target: {distribution: debian, version: \"12\"}\ndisk: {layout: zfs, …}",
-    instead: "target: {distribution: debian, version: \"12\"}\ndisk: {layout: mirror, …}",
-    ignoreWhen: "You install the node yourself, over SSH from the boot image.")
-
   /// Everything of a network boot is in memory.
   public static let memory = Rule(
     "NB043", "image-exceeds-memory",
@@ -160,17 +151,10 @@ public enum NetbootRules {
     example: "imagegen deploy node01 --install --yes  # with a flake that does not build",
     instead: "the same command again after the correction, before the machine restarts")
 
-  public static let noFirstRelease: Rule = Rule(
-    "NB047", "armed-without-release-key", .warning,
-    finds: "An armed Debian node whose bundle cannot be signed, because the fleet has no release key.",
-    why: "The machine installs Debian, but runs none of its services until `deploy` brings them.",
-    example: "imagegen boot arm node01 --to /srv/pxe  # before `imagegen secrets`",
-    instead: "imagegen secrets FLEET && imagegen boot arm node01 --to /srv/pxe")
-
   /// All of them, in order of code.
   public static let all = [
     noAddress, commandLineLength, commandLineWord, reservedWord, diskSerial, driverMissing, initMissing,
-    architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, notInstallable, memory,
-    taggedBoot, installRefused, installFailed, noFirstRelease,
+    architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, memory,
+    taggedBoot, installRefused, installFailed,
   ]
 }

@@ -66,7 +66,7 @@ struct TextFleet {
     guard let node = model?.node, node.outputs.contains(.netboot) else { return }
     let system = DebianSystem.of(node)
     hasObstacle = !system.report.diagnostics.isEmpty
-    let payload = DebianSystem.Payload(root: StoredFile(name: "root", digest: .zero, size: 0))
+    let payload = DebianSystem.Payload(root: (digest: .zero, size: 0))
     outputs["installation"] = system.value.map { "\($0.members(payload))" }
   }
 

@@ -97,7 +97,7 @@ struct NodeSettings {
   }
 
   static func standardOutputs(isNixOS: Bool) -> [Output] {
-    isNixOS ? Output.allCases : [.units, .files, .extraFiles, .bundle, .report]
+    isNixOS ? Output.allCases.filter { $0 != .cloudInit } : [.units, .files, .extraFiles, .bundle, .report]
   }
 
   func secretsDirectory(isNixOS: Bool) -> TargetPath {

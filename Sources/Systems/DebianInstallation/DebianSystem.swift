@@ -1,23 +1,25 @@
 public import Archives
 public import Diagnostics
-internal import Digests
+public import Digests
 internal import DiskPlanning
 internal import Encodings
 public import FleetModel
-public import NetbootEmission
 internal import NodeUnits
 
 /// The Debian that an armed node installs by itself. Nothing of it is secret.
 public struct DebianSystem: Sendable {
   /// What is fetched besides the installation's own archive.
   public struct Payload: Sendable {
-    public var root: StoredFile
+    /// A file as the installer checks it.
+    public typealias File = (digest: SHA256Digest, size: Int)
+
+    public var root: File
     /// The first release, of a node that needs no secrets for it.
-    public var bundle: StoredFile?
+    public var bundle: File?
     /// The public keys that sign releases.
     public var keys: [(name: String, bytes: [UInt8])] = []
 
-    public init(root: StoredFile) { self.root = root }
+    public init(root: File) { self.root = root }
   }
 
   /// Where its packages come from.
@@ -40,7 +42,7 @@ public struct DebianSystem: Sendable {
     for obstacle in obstacles {
       report.add(
         Diagnostic(
-          NetbootRules.notInstallable, "\(node.name.value) will not install itself: \(obstacle.reason)",
+          SystemRules.notInstallable, "\(node.name.value) will not install itself: \(obstacle.reason)",
           at: obstacle.span ?? node.name.span, help: obstacle.help + ", or install the node yourself",
           node: node.name.value.description))
     }
@@ -66,7 +68,7 @@ public struct DebianSystem: Sendable {
       "passphrases": (node.disk?.passphrases ?? []).map { DiskPlan.passphrasePath(of: $0.secret.value) }
         .joined(separator: " "),
       "firmware": node.firmware?.rawValue ?? "", "user": node.access.user.value.description,
-      "identity": "\(node.fleet)/\(node.name.value)", "volume_groups": layout.groups.joined(separator: " "),
+      "identity": node.identity, "volume_groups": layout.groups.joined(separator: " "),
       "boot_modules": node.bootModules.map(\.value).joined(separator: " "),
     ]
     var texts = [
@@ -87,7 +89,7 @@ public struct DebianSystem: Sendable {
   }
 
   private var files: [(String, String)] {
-    let arguments = KernelCommandLine.consoles(for: node) + node.kernelArguments.map(\.value)
+    let arguments = node.defaultConsoles + node.kernelArguments.map(\.value)
     // Quoted for GRUB, and again for the shell that reads the file.
     let line = shellWord(arguments.map(shellWord).joined(separator: " "))
     let address = node.addresses.first.map { "\($0.address.value)" } ?? "127.0.1.1"

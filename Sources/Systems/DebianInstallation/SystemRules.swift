@@ -1,0 +1,23 @@
+public import Diagnostics
+
+/// What can be wrong with a system that imagegen makes, however it reaches its machine.
+public enum SystemRules {
+  /// An armed machine that waits for another installer.
+  public static let notInstallable = Rule(
+    "NB042", "not-installed-automatically", .warning,
+    finds: "An armed node without NixOS whose system or disk layout imagegen cannot install.",
+    why: "The machine boots the image and waits there.",
+    example: "target: {distribution: debian, version: \"12\"}\ndisk: {layout: zfs, …}",
+    instead: "target: {distribution: debian, version: \"12\"}\ndisk: {layout: mirror, …}",
+    ignoreWhen: "You install the node yourself, over SSH from the boot image.")
+
+  public static let noFirstRelease: Rule = Rule(
+    "NB047", "armed-without-release-key", .warning,
+    finds: "An armed Debian node whose bundle cannot be signed, because the fleet has no release key.",
+    why: "The machine installs Debian, but runs none of its services until `deploy` brings them.",
+    example: "imagegen boot arm node01 --to /srv/pxe  # before `imagegen secrets`",
+    instead: "imagegen secrets FLEET && imagegen boot arm node01 --to /srv/pxe")
+
+  /// All of them, in order of code.
+  public static let all: [Rule] = [notInstallable, noFirstRelease]
+}

@@ -1,0 +1,84 @@
+internal import Building
+internal import DebianInstallation
+public import Diagnostics
+public import FleetModel
+internal import Host
+internal import Pipeline
+internal import Profiles
+public import SecretStore
+
+/// The signed bundles that new systems install at their first boot. Only nodes that need no secrets have one: others
+/// could not install it.
+public struct FirstReleases: Sendable {
+  /// Names the nodes that lack nothing but a release key.
+  public private(set) var report: Report = Report()
+  /// As `FLEET/NODE`.
+  private var names: [String] = []
+  private let secrets: SecretStores
+
+  /// Finds out which nodes have one, and builds nothing.
+  public init(of nodes: [Node], secrets: SecretStores) {
+    self.secrets = secrets
+    for node in nodes
+    where node.outputs.contains(.bundle) && node.deliveries.isEmpty && node.clusterConfig == nil {
+      if (try? secrets.folder(of: node.fleet).missing(among: [.releaseKey]))?.isEmpty == true {
+        names.append(node.identity)
+      } else {
+        report.add(
+          Diagnostic(
+            SystemRules.noFirstRelease,
+            "\(node.name.value) gets no services with Debian: \(node.fleet) has no release key",
+            at: node.name.span,
+            help:
+              "run `imagegen secrets \(node.fleet)` for a new fleet, or restore its store; then run this again",
+            node: node.name.value.description))
+      }
+    }
+  }
+
+  /// The public keys that sign a fleet's releases.
+  public func keys(of fleet: Name) -> [(name: String, bytes: [UInt8])] {
+    let folder = secrets.folder(of: fleet)
+    return ((try? folder.releaseFiles()) ?? []).filter { !$0.isPrivate }.compactMap { file in
+      (try? folder.read(file)).map { (file.name, $0) }
+    }
+  }
+
+  /// Builds them, apart from `out/`; by `FLEET/NODE`.
+  public nonisolated(nonsending) func bundles(profiles: String, jobs: Int) async throws(CommandFailure)
+    -> [String: [UInt8]]
+  {
+    guard !names.isEmpty else { return [:] }
+    let out: String
+    do throws(HostError) { out = try HostFile.makeTemporaryDirectory(prefix: "imagegen-bundles") } catch {
+      throw .environment(error)
+    }
+    defer { try? HostFile.removeTree(out) }
+    let places = ProjectPlaces(profiles: profiles, secrets: secrets.path, out: out)
+    let selection = try FleetSelection(profiles: profiles, operands: names, places: places)
+    let settings = BuildSettings(secrets: secrets, out: out, signatures: nil, jobs: jobs)
+    for part in selection.parts {
+      // The machine would refuse an unsigned bundle after it has wiped its disk.
+      do throws(SecretError) { try secrets.folder(of: part.context.fleet.name.value).unlock() } catch {
+        throw error.failure
+      }
+      let built = try await FleetBuild(part, registry: selection.registry, settings: settings).run()
+      if let first = built.report.errors.diagnostics.first {
+        throw CommandFailure(
+          status: .findings, message: "cannot build the first release: \(first.message)",
+          help: "run `imagegen build \(part.context.fleet.name.value)` to see all errors")
+      }
+    }
+    var bundles: [String: [UInt8]] = [:]
+    do throws(HostError) {
+      for name in names {
+        for entry in try HostFile.list("\(out)/\(name)/bundle") where entry.name.hasSuffix(".tar") {
+          bundles[name] = try HostFile.read("\(out)/\(name)/bundle/\(entry.name)", limit: 8 << 30)
+        }
+      }
+    } catch {
+      throw .environment(error)
+    }
+    return bundles
+  }
+}
