@@ -33,11 +33,14 @@ int linux_pipe(int *reader, int *writer) {
   return 0;
 }
 
-static volatile sig_atomic_t foreground;
+// The program that gets this one's signals, or 0; and the last signal, for a program that starts after it.
+static _Atomic int foreground, last_signal;
 
 static void pass_on(int signal) {
   int error = errno;
-  kill(foreground, signal);
+  last_signal = signal;
+  int process = foreground;
+  if (process) kill(process, signal);
   errno = error;
 }
 
@@ -47,6 +50,13 @@ int linux_run_in_foreground(const char *program, char *const *arguments) {
   sigemptyset(&none);
   int error = posix_spawnattr_init(&attributes);
   if (error) return -error;
+  // For good: a signal to the whole group may end the program before it reaches this one, which has yet to tidy up.
+  const int signals[] = {SIGHUP, SIGINT, SIGQUIT, SIGTERM};
+  struct sigaction action = {.sa_handler = pass_on, .sa_flags = SA_RESTART}, former;
+  sigemptyset(&action.sa_mask);
+  for (int index = 0; index < 4; index++)
+    if (sigaction(signals[index], NULL, &former) == 0 && former.sa_handler != SIG_IGN)
+      sigaction(signals[index], &action, NULL);
   pid_t process = 0;
   // The threads of tasks block signals, and a program would inherit that.
   error = posix_spawnattr_setsigmask(&attributes, &none);
@@ -56,15 +66,12 @@ int linux_run_in_foreground(const char *program, char *const *arguments) {
   if (error) return -error;
 
   foreground = process;
-  const int signals[] = {SIGHUP, SIGINT, SIGQUIT, SIGTERM};
-  struct sigaction action = {.sa_handler = pass_on, .sa_flags = SA_RESTART}, former[4];
-  sigemptyset(&action.sa_mask);
-  for (int index = 0; index < 4; index++) sigaction(signals[index], &action, &former[index]);
+  if (last_signal) kill(process, last_signal);
   // Not reaped yet, so that no other process gets its number while signals are passed on.
   siginfo_t end = {0};
   do error = waitid(P_PID, (id_t)process, &end, WEXITED | WNOWAIT) < 0 ? errno : 0;
   while (error == EINTR);
-  for (int index = 0; index < 4; index++) sigaction(signals[index], &former[index], NULL);
+  foreground = 0;
   waitpid(process, NULL, WNOHANG);
   if (error) return -error;
   return end.si_code == CLD_EXITED ? end.si_status : 128 + end.si_status;
