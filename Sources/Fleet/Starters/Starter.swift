@@ -43,7 +43,7 @@ public enum Starter {
 
     # Default settings for every node. Roles and nodes can override them.
     defaults:
-      target: {distribution: debian, version: "12"}
+      target: {distribution: debian, version: "13"}
       # With nftables on the hosts, only those whom a port's `from` names can connect to it. Other ports stay as they are.
       # firewall: true
 

@@ -3,8 +3,8 @@ internal import FleetModel
 
 /// What a host runs: a node's `target`.
 struct HostSystem: Hashable, Sendable {
-  private var id = KnownSystem.debian12.id
-  private var version = KnownSystem.debian12.version
+  private var id = KnownSystem.debian13.id
+  private var version = KnownSystem.debian13.version
   /// `nil` where imagegen knows it.
   private var systemd: Int?
   private var architecture = Architecture.x86_64
