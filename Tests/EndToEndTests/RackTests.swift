@@ -313,12 +313,24 @@ import Testing
     }
   }
 
-  @Test func `a node with addresses only in a VLAN needs another DHCP server`() throws {
+  @Test func `a node with addresses only in a VLAN needs firmware that tags, or another DHCP server`() throws
+  {
     try with { rack in
       let links = "{lan: {mac: \"52:54:00:0a:00:01\"}, top: {vlan: 2, on: lan, addresses: {net1: 10.1.0.11}}}"
       try rack.write("rack/nodes/a1.yaml", "node: a1\nlinks: \(links)\n")
       #expect(try rack.publish("a1", status: 1).contains("error[NB044]"))
       try rack.publish("a1 --dhcp proxy --server 10.1.0.1")
+      try rack.write("rack/nodes/a1.yaml", "node: a1\nlinks: \(links)\nnetboot: {tagged: true}\n")
+      try rack.publish("a1 --dhcp own")
+      #expect(try rack.place.text("pxe/current/dhcp/hosts.d/rack-a1") == "52:54:00:0a:00:01,10.1.0.11,a1\n")
+    }
+  }
+
+  @Test func `a server with an IPv6 address needs another DHCP server, and nodes with IPv6`() throws {
+    try with { rack in
+      let said = try rack.publish("a1 --server fd00::1", status: 1)
+      #expect(said.contains("add --dhcp proxy"))
+      #expect(try rack.publish("a1 --dhcp proxy --server fd00::1", status: 1).contains("error[NB040]"))
     }
   }
 

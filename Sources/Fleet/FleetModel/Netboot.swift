@@ -4,6 +4,8 @@ public struct Netboot: Sendable {
   public var uuid: Sourced<SystemUUID>?
   /// Its serial number, from the same place.
   public var serial: Sourced<String>?
+  /// Whether its firmware is set to boot in a tagged VLAN.
+  public var isTagged: Bool = false
   /// What it boots; `nil` for the newest kernel of the host that publishes.
   public var image: Sourced<ImageSource>?
   /// Which drivers the built-in image has.

@@ -123,7 +123,10 @@ public struct NodeImageSet: Sendable {
         Diagnostic(
           NetbootRules.taggedBoot, "\(node.name.value) has IPv4 addresses only in tagged VLANs",
           at: link.span,
-          help: "give its boot interface an address in the untagged network",
+          help: """
+            set the VLAN in its firmware and add `netboot: {tagged: true}`, or give its boot interface an address \
+            in the untagged network
+            """,
           node: node.name.value.description))
     } else if machine.cards.allSatisfy({ $0.address == nil }) {
       unreachable.add(

@@ -60,11 +60,18 @@ extension Node {
       || macAddresses.allSatisfy { $0.value.bits >> 41 & 1 == 1 || makers.contains($0.value.bits >> 24) }
   }
 
-  /// A VLAN, if all of its IPv4 addresses are in VLANs: firmware and the boot image send untagged frames.
+  /// A VLAN, if all of its IPv4 addresses are in VLANs while its firmware sends untagged frames.
   public var taggedBootLink: Sourced<Name>? {
+    guard !netboot.isTagged else { return nil }
     let addressed = links.filter { $0.addresses.contains { $0.address.value.width == 32 } }
     return addressed.allSatisfy { if case .vlan = $0.kind { true } else { false } }
       ? addressed.first?.name : nil
+  }
+
+  /// Whether one of its links has, or asks for, an IPv6 address.
+  public var hasIPv6: Bool {
+    addresses.contains { $0.address.value.width == 128 }
+      || links.flatMap(\.automatic).contains { $0.method.value.width(in: $0.network) == 128 }
   }
 
   /// Addresses of all its network cards, in order of links, each once.

@@ -102,7 +102,8 @@ public enum NetbootRules {
   /// DHCP answers machines that it has an address for.
   public static let noBootAddress = Rule(
     "NB040", "netboot-without-address",
-    finds: "A published node whose boot interface has no IPv4 address.",
+    finds:
+      "A published node without an IPv4 address on its boot interface, or without IPv6 for such a --server.",
     why: "The boot server's DHCP ignores machines that it has no address for, so the node never boots.",
     example: "outputs: [netboot]\nmac: \"52:54:00:00:01:01\"  # and no addresses",
     instead: "outputs: [netboot]\nmac: \"52:54:00:00:01:01\"\naddresses: {lan: 192.168.100.11}",
@@ -127,9 +128,9 @@ public enum NetbootRules {
   public static let taggedBoot = Rule(
     "NB044", "netboot-on-tagged-vlan",
     finds: "A published node whose IPv4 addresses are all in tagged VLANs.",
-    why: "Firmware and the boot image send untagged frames, so DHCP has no address for them in that network.",
+    why: "Firmware sends untagged frames unless it is set up otherwise, so DHCP has no address for it.",
     example: "a card without addresses that carries a VLAN with one",
-    instead: "an address of the switch port's untagged network on the card",
+    instead: "netboot: {tagged: true}  # after the VLAN is set in the firmware",
     ignoreWhen: "Another DHCP server gives addresses in the untagged network: use --dhcp proxy.")
 
   /// The guards of `deploy --install`.

@@ -111,6 +111,7 @@ public struct Publication: Sendable {
   /// Fleets of which all nodes are published.
   private var wholeFleets: Set<Name> = []
   private var fleets: [Fleet] = []
+  private var nodes: [Node] = []
 
   /// Publishes nodes as a root's next generation, after every boot of every machine was played.
   public nonisolated(nonsending) init(_ request: PublishRequest) async throws(CommandFailure) {
@@ -120,7 +121,7 @@ public struct Publication: Sendable {
     let selected = try await PublishedNodes(request.nodes, profiles: request.profiles, jobs: request.jobs)
     (report, registry) = (selected.report, selected.registry)
     guard !report.hasErrors else { return }
-    (wholeFleets, fleets) = (selected.wholeFleets, selected.fleets)
+    (wholeFleets, fleets, nodes) = (selected.wholeFleets, selected.fleets, selected.nodes.map(\.node))
     if !request.isTrial { try unlock(request.secrets) }
     // Images take minutes, so they are made before the root is locked.
     let mayInstall =
@@ -246,6 +247,7 @@ public struct Publication: Sendable {
   ) throws(BootRootError) -> BootPlan? {
     var plan = images.plan(over: former, server: request.server, isProxy: request.isProxy)
     if !plan.isProxy { report.merge(images.unreachable) }
+    if plan.isIPv6 { report.merge(withoutIPv6(plan)) }
     guard !report.hasErrors else { return nil }
     machines = images.machines.map { "\($0.fleet)/\($0.node)" }
     plan.discovery = request.discovery ?? plan.discovery
@@ -290,7 +292,26 @@ public struct Publication: Sendable {
     if !former.machines.isEmpty, BootTree.needsRestart(from: former, to: plan) {
       notes.append("dnsmasq.conf changes: restart dnsmasq, as SIGHUP does not read it again")
     }
+    if !former.machines.isEmpty, former.isIPv6 != plan.isIPv6 {
+      notes.append("nginx.conf changes: reload nginx")
+    }
     return plan
+  }
+
+  /// What keeps machines from a server with an IPv6 address.
+  private func withoutIPv6(_ plan: BootPlan) -> Report {
+    var found: Report = Report()
+    for node in nodes where !plan.isProxy || !node.hasIPv6 {
+      found.add(
+        Diagnostic(
+          NetbootRules.noBootAddress, "\(node.name.value) cannot reach the boot server \(plan.server ?? "")",
+          at: node.name.span,
+          help: plan.isProxy
+            ? "give it an IPv6 address, or publish with an IPv4 address as --server"
+            : "add --dhcp proxy: imagegen's own DHCP server serves only IPv4",
+          node: node.name.value.description))
+    }
+    return found
   }
 
   private mutating func giveSystems(

@@ -38,6 +38,7 @@ public enum BuiltInImage {
     ("imagegen-fit", Resource.imagegenFit),
     ("imagegen-forget", Resource.imagegenForget),
     ("imagegen-installed", Resource.imagegenInstalled),
+    ("imagegen-links", Resource.imagegenLinks),
     ("imagegen-mark", Resource.imagegenMark),
     ("imagegen-network", Resource.imagegenNetwork),
     ("imagegen-report", Resource.imagegenReport),
@@ -98,7 +99,7 @@ public enum BuiltInImage {
   public static func overlay(for node: Node) -> [ArchiveMember] {
     let keys = node.access.authorizedKeys.map { $0.value + "\n" }.joined()
     return [
-      text("etc/imagegen/node", facts(of: node)),
+      text("etc/imagegen/node", facts(of: node)), text("etc/imagegen/links", LinkPlan(node.links).text),
       // Above them, because the archive makes folders that are not named with mode 0755.
       ArchiveMember("root", mode: 0o700, .directory), ArchiveMember("root/.ssh", mode: 0o700, .directory),
       ArchiveMember("root/.ssh/authorized_keys", mode: 0o600, .file(Array(keys.utf8))),

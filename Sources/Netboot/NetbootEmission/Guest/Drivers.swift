@@ -34,7 +34,8 @@ public enum Drivers {
   /// What disk layouts and networks are made with. They are in every image, because the Debian that gets installed may
   /// have a different kernel than the one that runs.
   private static let support = [
-    "sd_mod", "virtio_rng", "8021q", "bonding", "loop", "squashfs", "overlay", "efivarfs", "ext4", "xfs",
+    "sd_mod", "virtio_rng", "8021q", "bonding", "bridge", "loop", "squashfs", "overlay", "efivarfs", "ext4",
+    "xfs",
     "btrfs", "f2fs",
     "vfat", "nls_cp437", "nls_ascii", "nls_utf8", "dm_mod", "dm_crypt", "dm_raid", "dm_mirror",
     "dm_thin_pool", "raid0",

@@ -275,8 +275,13 @@ public struct BootPlan: Sendable {
   /// Says who gives addresses. Where that is another server, machines are told by their command line where to report.
   public mutating func set(isProxy: Bool) {
     self.isProxy = isProxy
-    for index in machines.indices { machines[index].reportsTo = isProxy ? server : nil }
+    for index in machines.indices { machines[index].reportsTo = isProxy ? serverInURL : nil }
   }
+
+  /// Whether machines reach the server over IPv6, which needs another DHCP server.
+  public var isIPv6: Bool { server.flatMap(IPAddress.init)?.width == 128 }
+
+  private var serverInURL: String? { server.map { isIPv6 ? "[\($0)]" : $0 } }
 
   /// Places of machines whose files are what they were by a former plan.
   ///

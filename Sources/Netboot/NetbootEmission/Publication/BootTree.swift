@@ -28,7 +28,7 @@ public enum BootTree {
       ("http/unknown.ipxe", plan.discoverer.map { discovery(with: $0) } ?? unknown),
       ("tftp/\(firstScript)", first(isProxy: plan.isProxy)),
       ("dhcp/dnsmasq.conf", DHCPFiles.configuration(of: plan, root: root)),
-      ("dhcp/nginx.conf", ServerPaths(root: root).nginx),
+      ("dhcp/nginx.conf", ServerPaths(root: root).nginx(for: plan)),
       ("dhcp/dnsmasq-portable.conf", DHCPFiles.configuration(of: plan, root: nil)),
       ("dhcp/nginx-portable.conf", ServerPaths.locations),
     ]

@@ -102,7 +102,7 @@ enum DHCPFiles {
   private static func proxy(of plan: BootPlan) -> [String] {
     var lines = subnets(of: plan).map { "dhcp-range=\($0.block.base),proxy,\(netmask($0.block.prefix))" }
     // Machines without a fixed address there boot in the server's own network.
-    if let server = plan.server.flatMap(IPAddress.init),
+    if !plan.isIPv6, let server = plan.server.flatMap(IPAddress.init),
       !plan.subnets.contains(where: { $0.block.contains(server) })
     {
       lines.append("dhcp-range=\(server),proxy")

@@ -26,16 +26,16 @@ public struct ServerPaths {
   }
 
   /// A server block for nginx, to be included in `http { }`.
-  public var nginx: String {
+  public func nginx(for plan: BootPlan) -> String {
     // nginx has no escape for a dollar sign, but does not expand the values of geo.
     let hasDollar = root.utf8.contains(UInt8(ascii: "$"))
     let locations = Self.locations.split(separator: "\n").map { "  \($0)\n" }.joined()
     return """
       # HTTP of a boot server, for nginx, inside of http { }. Written by imagegen.
       \(hasDollar ? "geo $imagegen_root { default \(Self.word(root)); }\n" : "")server {
-        listen 80;
+        listen 80;\(plan.isIPv6 ? "\n  listen [::]:80;" : "")
         # Machines ask by address, and another site may be the default server.
-        server_name "~^[0-9.]+$";
+        server_name "~^[0-9.]+$"\(plan.isIPv6 ? " ~^\\[" : "");
         root \(hasDollar ? "$imagegen_root" : Self.word(root));
       \(locations)}
 

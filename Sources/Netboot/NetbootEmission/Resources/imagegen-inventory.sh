@@ -5,7 +5,7 @@ sys=${IMAGEGEN_SYS:-/sys}
 for card in "$sys"/class/net/*; do
   [ -e "$card/device" ] || continue
   driver=$(readlink "$card/device/driver")
-  echo "CARD $(cat "$card/address") driver=${driver##*/}"
+  echo "CARD $(cat "$card/bonding_slave/perm_hwaddr" 2> /dev/null || cat "$card/address") driver=${driver##*/}"
 done
 for device in "$sys"/bus/pci/devices/*; do
   [ -e "$device/class" ] && [ ! -e "$device/driver" ] || continue

@@ -98,7 +98,7 @@ public struct BootServers: Sendable {
     let folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
       .map { "  \($0)_temp_path nginx;\n" }.joined()
     let published = "include \(ServerPaths.word(root.path + "/current/dhcp/nginx.conf"));"
-    let site = root.isCopy ? ServerPaths(root: root.path).nginx : published
+    let site = root.isCopy ? ServerPaths(root: root.path).nginx(for: root.plan) : published
     return OwnWork.serverStart + """
       pid nginx.pid;
       error_log stderr notice;

@@ -18,6 +18,11 @@ public enum LabNetwork {
   ) throws(LabError) -> (name: String, address: String) {
     let found = try cards()
     let blocks = root.plan.subnets.map(\.block)
+    guard !blocks.isEmpty else {
+      throw .input(
+        "the published nodes have no IPv4 network, and serve has no other",
+        help: "include \(root.path)/current/dhcp/nginx.conf in an nginx of your own")
+    }
     let wanted = blocks.map { "\($0)" }.joined(separator: ", ")
     if let name, !found.contains(where: { $0.name == name }) {
       throw .noCard("network interface \(name) does not exist or has no IPv4 address")

@@ -1,6 +1,7 @@
 internal import CommandLineKit
 internal import Diagnostics
 internal import Encodings
+internal import FleetModel
 internal import NetbootPublishing
 
 /// The arguments of `publish` and of the commands of `boot`, which were options of `publish` before.
@@ -115,9 +116,9 @@ struct PublishOptions {
     guard let server else { return }
     let isHost: Bool =
       !server.isEmpty && server.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || ".-".contains($0) }
-    guard !isHost else { return }
+    guard !isHost, IPAddress(server) == nil else { return }
     throw .usage(
-      "--server \(shellWord(server)) is not an IPv4 address or a host name",
+      "--server \(shellWord(server)) is not an IP address or a host name",
       help: "leave out a scheme, port or path: machines reach the boot server on port 80")
   }
 

@@ -15,6 +15,10 @@ extension NodeSchema {
         "serial", .scalar(serial), "SMBIOS serial number that the firmware reports.",
         example: "CZ1234567A"),
       Field(
+        "tagged", .scalar(Grammar.boolean),
+        "Whether the firmware is set to boot in the tagged VLAN in which the node has its address.",
+        default: .value("false"), example: "true"),
+      Field(
         "image", .variants(images),
         "What the node boots.", default: .described("the newest full kernel in `/boot`, else Debian's"),
         example: "{package: linux-image-amd64}"),
@@ -94,6 +98,7 @@ extension NodeSettings {
     guard let node = tree["netboot"] else { return netboot }
     netboot.uuid = node.sourced("uuid", SystemUUID.init)
     netboot.serial = node.text("serial")
+    netboot.isTagged = node.sourced("tagged", Grammar.truth)?.value ?? false
     netboot.drivers = node.sourced("drivers", DriverSet.init)?.value ?? netboot.drivers
     netboot.firmwareFiles = node.list("firmware-files") { $0 }
     if let image = node["image"] {
