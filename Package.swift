@@ -184,6 +184,12 @@ let package = Package(
         "Building", "DebianInstallation", "Diagnostics", "FleetModel", "Host", "Pipeline", "Profiles",
         "SecretStore",
       ]),
+    module(
+      "Systems/DiskImages",
+      [
+        "Archives", "DebianInstallation", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel",
+        "Host", "Pipeline", "Profiles", "SecretStore", "SystemAssembly",
+      ], resources: true),
 
     // Netboot: booting from the network
     module(
@@ -329,11 +335,11 @@ let package = Package(
       "Tool/ImagegenCommands",
       [
         "AllRules", "Building", "ChangeReview", "CommandLineKit", "Deployment", "DiagnosticRendering",
-        "Diagnostics", "Encodings", "FleetModel", "Host", "Labs", "LanguageServer", "NetbootPublishing",
+        "Diagnostics", "DiskImages", "Encodings", "FleetModel", "Host", "Labs", "NetbootPublishing",
         "Pipeline", "Profiles", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(
-      name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",
+      name: "imagegen", dependencies: ["ImagegenCommands", "LanguageServer"], path: "Sources/Tool/imagegen",
       swiftSettings: strict,
       linkerSettings: [.unsafeFlags(["-static-stdlib", "-L" + staticLibraries], release)],
       plugins: ["BuiltCommit"]),
@@ -478,7 +484,8 @@ let isFuzzing: Bool = Context.environment["IMAGEGEN_FUZZ"] == "1"
 /// Optimising makes a module four times as slow to compile. These gain nothing from it: they run once for each command or
 /// wait for other programs. Only tests import Installer; the on-node installer is compiled from its sources.
 let unoptimised: Set<String> = [
-  "CommandLineKit", "Deployment", "ImagegenCommands", "Installer", "Labs", "MachineInstallation",
+  "CommandLineKit", "Deployment", "DiskImages", "ImagegenCommands", "Installer", "Labs",
+  "MachineInstallation",
   "NodeConnections", "Starters", "SystemAssembly",
 ]
 for target in package.targets where !isFuzzing && (target.isTest || unoptimised.contains(target.name)) {

@@ -10,6 +10,8 @@ import Testing
     "init": [], "prove": [], "serve": [], "pin": [], "lsp": [],
     // It needs a repository; Tests/Review has one.
     "review": [],
+    // It needs Debian's root file system; Tests/Images has one.
+    "image": [],
     // They ask nodes; scripts/rollout has some.
     "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [],
     "deploy": ["plasmacloud/node01 --offline", "plasmacloud/node01 --offline --format json"],

@@ -93,6 +93,8 @@ import Testing
       "NAME ca ca-key check client from new-keys node out passphrase-file renew rotate start-anew step yes",
     // It writes to the store as `secrets` does.
     "operators": "ACTION NAME fleet out secrets",
+    // --to needs Debian's root file system; Tests/Images tries its places.
+    "image": "NODE installer mirror out secrets to",
     "prove": "NODE accel firmware grub installer ipxe kernel modules out secrets server timeout",
     "publish": """
     NODE again all arm dhcp dry-run grub installer ipxe kernel modules out require-proof secrets server sign-cert \

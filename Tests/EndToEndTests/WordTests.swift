@@ -9,7 +9,7 @@ import Testing
     "init", "check", "build", "diff", "list", "pin", "lint", "review", "explain", "graph", "simulate",
     "bringup",
     "secrets",
-    "operators", "prove",
+    "operators", "image", "prove",
     "publish", "boot",
     "serve", "deploy", "rollback", "status", "history", "logs", "ssh", "run", "lab",
     "lsp", "schema",

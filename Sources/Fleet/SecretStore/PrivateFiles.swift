@@ -19,7 +19,8 @@ public struct PrivateFiles: Sendable {
       WorkingFolder.relative(path, to: top)?.split(separator: "/", maxSplits: 1).map(String.init) ?? []
     }
     if let fleet = parts(out).first,
-      [".deploy", ".lab"].contains(fleet) || (try? HostFile.status("\(out)/\(fleet)/fleet.json")) != nil
+      [".deploy", ".images", ".lab"].contains(fleet)
+        || (try? HostFile.status("\(out)/\(fleet)/fleet.json")) != nil
     {
       return true
     }

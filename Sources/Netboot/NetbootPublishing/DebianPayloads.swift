@@ -39,7 +39,8 @@ struct DebianPayloads {
       guard let release = selected.fleets.last(where: { $0.name.value == node.fleet })?.release else {
         continue
       }
-      let kernel = Self.kernelPackage(of: node, system, booting: kernels[node.identity] ?? "")
+      // The same flavour as the kernel that finds the machine's disks.
+      let kernel = system.kernelPackage(isVirtual: kernels[node.identity]?.contains("-cloud-") == true)
       let mirror = request.mirror.map { $0.contains("://") ? $0 : WorkingFolder().absolute($0) }
       let root: StoredFile = try root(
         RootRecipe(system, release: release, kernel: kernel, mirror: mirror), &images)
@@ -60,14 +61,6 @@ struct DebianPayloads {
         )
       }
     }
-  }
-
-  /// The same flavour as the kernel that finds the machine's disks.
-  private static func kernelPackage(of node: Node, _ system: DebianSystem, booting version: String) -> String
-  {
-    if case .package(let name) = node.netboot.image?.value { return name }
-    return system.apt.kernels.package(
-      for: node.target.architecture.value, isVirtual: version.contains("-cloud-"))
   }
 
   private mutating func root(_ recipe: RootRecipe, _ images: inout NodeImageSet) throws(CommandFailure)

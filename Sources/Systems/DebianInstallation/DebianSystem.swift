@@ -1,7 +1,7 @@
 public import Archives
 public import Diagnostics
 public import Digests
-internal import DiskPlanning
+package import DiskPlanning
 internal import Encodings
 public import FleetModel
 internal import NodeUnits
@@ -29,15 +29,9 @@ public struct DebianSystem: Sendable {
 
   /// The system of a node; none for NixOS or without a disk, and none with warnings if it cannot be installed.
   public static func of(_ node: Node) -> Checked<DebianSystem> {
-    guard case .distribution(let id, let version) = node.target.system.value, let request = node.disk,
-      let plan = DiskPlanner.plan(request).value
+    guard !node.target.isNixOS, let request = node.disk, let plan = DiskPlanner.plan(request).value
     else { return Checked(nil, Report()) }
-    let apt = node.target.known.flatMap { $0.installsItself ? $0.apt : nil }
-    var obstacles = Obstacle.all(node, request, plan)
-    if apt == nil {
-      let titles = KnownSystem.all.filter(\.installsItself).map(\.title).joined(separator: " or ")
-      obstacles = [Obstacle("it runs \(id) \(version)", node.target.system.span, "use \(titles)")]
-    }
+    let (system, obstacles) = examine(node, request, plan)
     var report = Report()
     for obstacle in obstacles {
       report.add(
@@ -46,8 +40,30 @@ public struct DebianSystem: Sendable {
           at: obstacle.span ?? node.name.span, help: obstacle.help + ", or install the node yourself",
           node: node.name.value.description))
     }
-    guard let apt, obstacles.isEmpty else { return Checked(nil, report) }
-    return Checked(DebianSystem(apt: apt, node: node, layout: LayoutScript(plan)), report)
+    return Checked(system, report)
+  }
+
+  /// The system of a node without NixOS, or what is in its way.
+  package static func examine(_ node: Node, _ request: DiskRequest, _ plan: DiskPlan) -> (
+    DebianSystem?, [Obstacle]
+  ) {
+    guard case .distribution(let id, let version) = node.target.system.value else { return (nil, []) }
+    guard let known = node.target.known, known.installsItself, let apt = known.apt else {
+      let titles = KnownSystem.all.filter(\.installsItself).map(\.title).joined(separator: " or ")
+      return (nil, [Obstacle("it runs \(id) \(version)", node.target.system.span, "use \(titles)")])
+    }
+    let obstacles: [Obstacle] = Obstacle.all(node, request, plan)
+    return (
+      obstacles.isEmpty ? DebianSystem(apt: apt, node: node, layout: LayoutScript(plan)) : nil, obstacles
+    )
+  }
+
+  /// The profile's kernel, or Debian's.
+  ///
+  /// - Parameter isVirtual: Whether the small flavour for virtual machines will do.
+  public func kernelPackage(isVirtual: Bool) -> String {
+    if case .package(let name) = node.netboot.image?.value { return name }
+    return apt.kernels.package(for: node.target.architecture.value, isVirtual: isVirtual)
   }
 
   /// Beyond those of every node.
@@ -71,21 +87,31 @@ public struct DebianSystem: Sendable {
       "identity": node.identity, "volume_groups": layout.groups.joined(separator: " "),
       "boot_modules": node.bootModules.map(\.value).joined(separator: " "),
     ]
-    var texts = [
+    let texts = [
       ("settings", settings.map { "\($0)=\(shellWord($1))\n" }.joined()),
       ("prepare", Resource.prepare), ("disks", Resource.disks),
       ("install", Resource.install),
       ("layout", layout.text),
       ("authorized_keys", node.access.authorizedKeys.map { $0.value + "\n" }.joined()),
     ]
+    return texts.map(Self.member)
+      + files(keys: payload.keys).map { ArchiveMember("files/" + $0.path, mode: $0.mode, $0.content) }
+  }
+
+  /// What the system has besides its packages, whatever its disks are; by path below the root.
+  ///
+  /// - Parameter keys: The public keys that sign releases.
+  package func files(keys: [(name: String, bytes: [UInt8])]) -> [ArchiveMember] {
+    var texts: [(String, String)] = files + SystemScripts.files
     if let ports = node.access.listeningPorts?.value {
-      texts.append(("files/etc/ssh/sshd_config.d/imagegen-ports.conf", ports.map { "Port \($0)\n" }.joined()))
+      texts.append(("/etc/ssh/sshd_config.d/imagegen-ports.conf", ports.map { "Port \($0)\n" }.joined()))
     }
-    texts += (files + SystemScripts.files).map { ("files" + $0, $1) }
-    return texts.map { ArchiveMember($0, mode: $1.hasPrefix("#!") ? 0o755 : 0o644, .file(Array($1.utf8))) }
-      + payload.keys.map {
-        ArchiveMember("files/etc/imagegen/keys.d/\($0.name)", mode: 0o644, .file($0.bytes))
-      }
+    return texts.map { Self.member(String($0.dropFirst()), $1) } + SystemScripts.links
+      + keys.map { ArchiveMember("etc/imagegen/keys.d/\($0.name)", mode: 0o644, .file($0.bytes)) }
+  }
+
+  private static func member(_ path: String, _ text: String) -> ArchiveMember {
+    ArchiveMember(path, mode: text.hasPrefix("#!") ? 0o755 : 0o644, .file(Array(text.utf8)))
   }
 
   private var files: [(String, String)] {

@@ -1,4 +1,4 @@
-internal import DiskPlanning
+package import DiskPlanning
 internal import Encodings
 internal import FleetModel
 
@@ -58,11 +58,9 @@ struct LayoutScript: Sendable {
     for part in partitions {
       // In KiB, which holds for every sector size. The last one grows with a disk that is larger than planned.
       let isRest = part.size.value == .rest && part.number == partitions.count
-      words += [
-        "--new=\(part.number):\(part.sectors.lowerBound / 2)K:\(isRest ? "0" : "+\(part.bytes >> 10)K")",
-        "--typecode=\(part.number):\(part.type.rawValue)", "--change-name=\(part.number):\(part.label)",
-      ]
-      words += part.attributes.map { "--attributes=\(part.number):set:\($0.value)" }
+      words.append(
+        "--new=\(part.number):\(part.sectors.lowerBound / 2)K:\(isRest ? "0" : "+\(part.bytes >> 10)K")")
+      words += part.sgdiskArguments
     }
     lines += [words] + partitions.map { ["partition", device, "\($0.number)", $0.link] }
     formatting += partitions.filter { $0.type == .efiSystem }.map { ["boots_uefi", device, "\($0.number)"] }
@@ -74,9 +72,7 @@ struct LayoutScript: Sendable {
     switch content {
     case .fileSystem(let system): format(device, system)
     case .swap(let swap):
-      let discards = swap.discards.map { $0.value == "both" ? ",discard" : ",discard=\($0.value)" } ?? ""
-      let options = "defaults" + (swap.priority.map { ",pri=\($0.value)" } ?? "") + discards
-      formatting.append([swap.isEncrypted.value ? "random_swap" : "swap", device, options])
+      formatting.append([swap.isEncrypted.value ? "random_swap" : "swap", device, swap.mountOptions])
       if swap.hibernates.value { formatting.append(["resumes", device]) }
     case .encrypted(let luks):
       let key = luks.passphrase.map { DiskPlan.passphrasePath(of: $0.secret.value) } ?? ""
@@ -150,20 +146,21 @@ struct LayoutScript: Sendable {
   }
 
   private mutating func addMounts() {
-    let systems: [String] =
-      switch plan.loader {
-      case .none: []
-      case .systemdBoot(let place): [place]
-      case .grub(let places): places
-      }
-    for mount in plan.mounts {
-      let isESP = systems.contains(mount.mountPoint)
-      // dpkg makes hard links in /boot, which FAT does not have.
-      let place = isESP && mount.mountPoint == "/boot" ? "/boot/efi" : mount.mountPoint
+    for mount in plan.debianMounts {
+      let planned: DiskPlan.Mount = mount.planned
       lines.append([
-        "attach", mount.source, place, mount.format, mount.options.joined(separator: ","), "\(mount.pass)",
+        "attach", planned.source, mount.place, planned.format, planned.options.joined(separator: ","),
+        "\(planned.pass)",
       ])
-      if isESP { lines.append(["esp", place]) }
+      if mount.isESP { lines.append(["esp", mount.place]) }
     }
+  }
+}
+
+extension DiskPlan.Partition {
+  /// Its type, label and attributes.
+  package var sgdiskArguments: [String] {
+    ["--typecode=\(number):\(type.rawValue)", "--change-name=\(number):\(label)"]
+      + attributes.map { "--attributes=\(number):set:\($0.value)" }
   }
 }

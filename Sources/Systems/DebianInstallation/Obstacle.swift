@@ -1,14 +1,14 @@
-internal import Diagnostics
+package import Diagnostics
 internal import DiskPlanning
 internal import FleetModel
 
 /// Something in a profile that the Debian installer cannot make, or that Debian could not boot.
-struct Obstacle {
-  let reason: String
-  let span: Span?
-  let help: String
+package struct Obstacle: Error {
+  package let reason: String
+  package let span: Span?
+  package let help: String
 
-  init(_ reason: String, _ span: Span?, _ help: String) {
+  package init(_ reason: String, _ span: Span?, _ help: String) {
     (self.reason, self.span, self.help) = (reason, span, help)
   }
 
@@ -24,6 +24,8 @@ struct Obstacle {
     }
     if node.links.allSatisfy({ $0.networks.isEmpty }) {
       add("it would have no address", node.name.span, "add `addresses`, with `dhcp` if a server gives one")
+    } else if node.links.allSatisfy({ if case .unmanaged = $0.kind { true } else { false } }) {
+      add("it would not know its network card", node.name.span, "add `mac`, with the card's address")
     }
     for mount in plan.mounts {
       if mount.mountPoint == "/etc" {

@@ -15,9 +15,12 @@ public struct RootRecipe: Hashable, Sendable {
   /// - Parameters:
   ///   - kernel: The kernel's package.
   ///   - mirror: A URL or a file of apt sources; `nil` for mmdebstrap's default.
-  public init(_ system: DebianSystem, release: Release, kernel: String, mirror: String?) {
+  ///   - others: Packages beyond the system's.
+  public init(
+    _ system: DebianSystem, release: Release, kernel: String, mirror: String?, adding others: [String] = []
+  ) {
     suite = system.apt.suite
-    packages = Set(system.apt.basePackages + system.packages + [kernel]).sorted()
+    packages = Set(system.apt.basePackages + system.packages + [kernel] + others).sorted()
     self.release = "\(release.version.value) \(release.sequence.value)"
     epoch = release.epoch.value
     self.mirror = mirror

@@ -18,6 +18,16 @@ public enum SystemRules {
     example: "imagegen boot arm node01 --to /srv/pxe  # before `imagegen secrets`",
     instead: "imagegen secrets FLEET && imagegen boot arm node01 --to /srv/pxe")
 
+  /// What `imagegen image` cannot write to a file.
+  public static let noDiskImage: Rule = Rule(
+    "NB050", "no-disk-image",
+    finds: "A node whose system or disk layout `imagegen image` cannot write as qcow2 or raw.",
+    why: """
+      imagegen writes Debian for x86_64 without root and without a virtual machine. LVM, RAID, LUKS and file systems \
+      other than ext and vfat need one of these.
+      """,
+    example: "disk: {layout: lvm, …}", instead: "disk: {layout: single-ext4, …}  # or use --format iso")
+
   /// All of them, in order of code.
-  public static let all: [Rule] = [notInstallable, noFirstRelease]
+  public static let all: [Rule] = [notInstallable, noFirstRelease, noDiskImage]
 }

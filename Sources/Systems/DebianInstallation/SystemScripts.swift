@@ -1,9 +1,12 @@
+package import Archives
+
 /// What an installed Debian has besides its packages.
 enum SystemScripts {
   /// By absolute path.
   static let files = [
     ("/usr/local/sbin/imagegen-update-boot", Resource.updateBoot),
     ("/usr/local/lib/imagegen/started", Resource.started),
+    ("/usr/local/lib/imagegen/add-account", Resource.addAccount),
     ("/etc/kernel/postinst.d/zz-imagegen", hook), ("/etc/kernel/postrm.d/zz-imagegen", hook),
     ("/etc/initramfs/post-update.d/imagegen", hook),
     ("/etc/initramfs-tools/scripts/local-block/imagegen", Resource.degradedBoot),
@@ -16,6 +19,11 @@ enum SystemScripts {
     ("/etc/systemd/system.conf.d/imagegen.conf", "[Manager]\nDefaultDeviceTimeoutSec=15min\n"),
     ("/etc/systemd/system/imagegen-os.service", startedUnit),
     ("/etc/systemd/system/imagegen-first-release.service", releaseUnit),
+  ]
+
+  static let links: [ArchiveMember] = [
+    ArchiveMember("etc/resolv.conf", mode: 0o777, .link("../run/systemd/resolve/stub-resolv.conf")),
+    .enabling("imagegen-os.service"), .enabling("imagegen-first-release.service"),
   ]
 
   private static let hook = "#!/bin/sh\nexec /usr/local/sbin/imagegen-update-boot >&2\n"
@@ -53,4 +61,11 @@ enum SystemScripts {
     StandardOutput=journal+console
 
     """
+}
+
+extension ArchiveMember {
+  /// The link that starts a unit of /etc/systemd/system at boot.
+  package static func enabling(_ unit: String) -> ArchiveMember {
+    ArchiveMember("etc/systemd/system/multi-user.target.wants/" + unit, mode: 0o777, .link("../" + unit))
+  }
 }

@@ -33,3 +33,22 @@ final class Progress {
     Console.say("\r\u{1b}[K\(what): \(done) of \(total) (\(percentage) %)")
   }
 }
+
+/// The same for a job whose steps have names and no number.
+struct StatusLine: Sendable {
+  private let isShown: Bool
+  private let start: Int = HostClock.milliseconds
+
+  init(isShown: Bool) { self.isShown = isShown && HostTerminal.isTerminal(.standardError) }
+
+  /// Short enough not to wrap: only the last line can be taken away.
+  func show(_ step: String) {
+    let seconds: Int = (HostClock.milliseconds - start) / 1000
+    if isShown { Console.say("\r\u{1b}[K[\(seconds) s] \(step.prefix(68))") }
+  }
+
+  /// Takes the line away.
+  func finish() {
+    if isShown { Console.say("\r\u{1b}[K") }
+  }
+}

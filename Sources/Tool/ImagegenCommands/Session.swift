@@ -30,11 +30,13 @@ struct Session {
         """),
     OptionSpec(
       "format",
-      .choice(["text", "json", "sarif", "github", "junit", "dot", "mermaid", "svg", "markdown"]),
+      .choice(
+        ["text", "json", "sarif", "github", "junit", "dot", "mermaid", "svg", "markdown"]
+          + ImageCommand.formats),
       standard: "text",
       help: """
         output format; sarif, github and junit: lint only; dot and mermaid: graph only; svg: graph and \
-        simulate; markdown: review only
+        simulate; markdown: review only; \(ImageCommand.formats.joined(separator: ", ")): the kind of file, image only
         """
     ),
     OptionSpec(
@@ -61,8 +63,14 @@ struct Session {
   init(_ arguments: ParsedArguments) throws(CommandFailure) {
     self.arguments = arguments
     keyring = Keyring(identity: arguments.value("identity"), variable: HostEnvironment.value)
-    format = OutputFormat(rawValue: arguments.value("format") ?? "text") ?? .text
-    if let word = arguments.value("format"), !["text", "json"].contains(word) {
+    format = OutputFormat(rawValue: arguments.printedFormat ?? "text") ?? .text
+    if arguments.verb != "image",
+      let word = arguments.values("format").first(where: ImageCommand.formats.contains)
+    {
+      throw .usage(
+        "--format \(word) is only available for image", help: "use text or json: every command supports them")
+    }
+    if let word = arguments.printedFormat, !["text", "json"].contains(word) {
       let others = ["svg": ["graph", "simulate"], "markdown": ["review"]]
       let verbs = OutputFormat(rawValue: word) != nil ? ["lint"] : others[word] ?? ["graph"]
       guard verbs.contains(arguments.verb) else {

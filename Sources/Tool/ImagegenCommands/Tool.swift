@@ -1,5 +1,5 @@
 internal import CommandLineKit
-internal import Diagnostics
+public import Diagnostics
 internal import Host
 
 /// The program's inside: from words to an exit status.
@@ -7,8 +7,12 @@ public enum Tool {
   /// Runs the command line of this process and returns the exit status. It stays where it is called, but for a command
   /// that waits.
   ///
-  /// - Parameter commit: what the program was built from, as `--version` names it.
-  public nonisolated(nonsending) static func run(commit: String) async -> Int32 {
+  /// - Parameters:
+  ///   - commit: What the program was built from, as `--version` names it.
+  ///   - languageServer: What `lsp` runs.
+  public nonisolated(nonsending) static func run(
+    commit: String, languageServer: () throws(CommandFailure) -> ExitStatus
+  ) async -> Int32 {
     HostStream.hold()
     let words = GivenWords.all
     var tool = ToolTable.tool
@@ -25,19 +29,20 @@ public enum Tool {
       return ExitStatus.usage.rawValue
     case .run(let arguments):
       do throws(CommandFailure) {
-        return try await Self.run(arguments)
+        return try await Self.run(arguments, languageServer)
       } catch {
         return WrittenFailure(command: arguments.verb, error).tell(
-          asJSON: arguments.value("format") == "json")
+          asJSON: arguments.printedFormat == "json")
       }
     }
   }
 
   private nonisolated(nonsending) static func run(
-    _ arguments: ParsedArguments
+    _ arguments: ParsedArguments, _ languageServer: () throws(CommandFailure) -> ExitStatus
   ) async throws(CommandFailure) -> Int32 {
     let session = try Session(arguments)
     if arguments.under != nil || Session.lab != nil { try LabCommand.admit(session) }
+    if arguments.verb == "lsp" { return try languageServer().rawValue }
     // ssh passes on any status of a node's command.
     return try await arguments.verb == "ssh" ? SSHCommand.run(session) : status(of: session).rawValue
   }
@@ -65,6 +70,7 @@ public enum Tool {
     case "publish", "boot list", "boot arm", "boot disarm", "boot installed", "boot reports", "boot retire",
       "boot rollback", "boot collect":
       return try await PublishCommand.run(session)
+    case "image": return try await ImageCommand.run(session)
     case "prove": return try await ProveCommand.run(session)
     case "serve": return try await ServeCommand.run(session)
     case "deploy" where InstallCommand.isMeant(arguments): return try await InstallCommand.run(session)
@@ -73,7 +79,6 @@ public enum Tool {
     case "history": return try await HistoryCommand.run(session)
     case "logs": return try await LogsCommand.run(session)
     case "run": return try await RunCommand.run(session)
-    case "lsp": return try LSPCommand.run()
     case "schema": return try SchemaCommand.run(session)
     case "completions": return try CompletionsCommand.run(session)
     default: return try ManCommand.run(session)

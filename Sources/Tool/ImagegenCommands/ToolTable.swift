@@ -12,7 +12,8 @@ enum ToolTable {
     summary: "turns YAML profiles into everything a node needs to boot and run",
     commands: [
       initialize, check, build, diff, list, pin, lint, ReviewCommand.spec, explain, graph, simulate, bringUp,
-      secrets, operators, prove, publish, boot, serve, deploy, rollback, status, history, logs, ssh, run, lab,
+      secrets, operators, ImageCommand.spec, prove, publish, boot, serve, deploy, rollback, status, history,
+      logs, ssh, run, lab,
       LSPCommand.spec, schema,
       completions,
       man,

@@ -106,8 +106,7 @@ struct EffectCheck {
     }
     return Effect.Circumstances(
       isNixOS: node.isNixOS, hasApt: settings.target.hasApt, outputs: outputs,
-      installsItself: settings.target.known?.installsItself == true && node.tree["disk"] != nil
-        && outputs.contains(.netboot),
+      isInstallable: settings.target.known?.installsItself == true && node.tree["disk"] != nil,
       hasNetworkFiles: node.tree.sourced("networkd", Grammar.truth)?.value ?? false,
       hasFirstBoot: firstBoot.isEnabled.value, hasClusterHealth: firstBoot.clusterHealth.value,
       readsRole: readsRole || (fleet["cluster-config"] != nil && outputs.contains(.extraFiles)))

@@ -50,7 +50,14 @@ enum Effect: Sendable {
     var isNixOS: Bool
     var hasApt: Bool
     var outputs: Set<Output>
-    var installsItself: Bool
+    /// Whether imagegen can put its Debian on a disk, also without the output netboot.
+    var isInstallable: Bool
+    var installsItself: Bool { isInstallable && outputs.contains(.netboot) }
+    var installation: String {
+      "it takes effect "
+        + (installsItself
+          ? "when the node installs itself" : "when imagegen installs the node or writes its image")
+    }
     var hasNetworkFiles: Bool
     var hasFirstBoot: Bool
     var hasClusterHealth: Bool
@@ -77,10 +84,11 @@ enum Effect: Sendable {
     case .withApt: "On Debian, Ubuntu and NixOS."
     case .ownFlake: "Only with `flake`."
     case .installation(let isInBootImage, _):
-      "On NixOS. Elsewhere only \(isInBootImage ? "in the boot image and " : "")when an armed Debian installs "
-        + "itself; `deploy` does not apply it."
+      "On NixOS. Elsewhere only \(isInBootImage ? "in the boot image and " : "")when imagegen installs Debian or "
+        + "writes its image; `deploy` does not apply it."
     case .boot: "On NixOS at once. Elsewhere at the next boot; `deploy` only delivers the file."
-    case .interfaces: "On NixOS, with `networkd: true`, and when an armed Debian installs itself."
+    case .interfaces:
+      "On NixOS, with `networkd: true`, and when imagegen installs Debian or writes its image."
     case .networkd:
       "Without NixOS, at the next boot or `networkctl reload`; `deploy` only delivers the files."
     case .partitioning: "When imagegen installs the node. Elsewhere the bundle only checks the mounts."
@@ -137,9 +145,15 @@ enum Effect: Sendable {
           help: "after a change, run `networkctl reload` on the node", isExpected: true)
     case .partitioning:
       guard !node.isNixOS, !node.installsItself else { return nil }
+      if node.isInstallable {
+        return Lack(
+          isDeferred: true, reason: node.installation,
+          help: "on a node that runs already, the bundle only checks the mounts",
+          isExpected: true)
+      }
       return Lack(
         isDeferred: true, reason: "imagegen does not install the node, so the bundle only checks its mounts",
-        help: "partition the disk yourself, or install Debian 12 or 13 with the output netboot",
+        help: "partition the disk yourself, or use Debian 12 or 13",
         isExpected: true)
     case .firstBoot:
       return node.hasFirstBoot
@@ -181,9 +195,9 @@ enum Effect: Sendable {
     -> Lack?
   {
     if node.isNixOS { return lack(of: isInBootImage ? [.nixos, .netboot] : [.nixos], on: node) }
-    if node.installsItself {
+    if node.isInstallable {
       return Lack(
-        isDeferred: true, reason: "it takes effect when the node installs itself",
+        isDeferred: true, reason: node.installation,
         help: "for a node that runs already, " + instead, isExpected: true)
     }
     if isInBootImage, node.outputs.contains(.netboot) {
@@ -202,9 +216,9 @@ enum Effect: Sendable {
     if isFact, node.outputs.contains(.netboot), !node.installsItself { return nil }
     let help =
       "leave the network to the host, or set `networkd: true` if systemd-networkd alone configures it"
-    return node.installsItself
+    return node.isInstallable
       ? Lack(
-        isDeferred: true, reason: "it takes effect when the node installs itself",
+        isDeferred: true, reason: node.installation,
         help: "set `networkd: true`, so that releases bring the network's configuration", isExpected: true)
       : Lack(reason: "imagegen does not configure the network there", help: help, isExpected: isFact)
   }

@@ -40,18 +40,6 @@ step_partition() {
 
 step_copy() { cp --archive /install/lower/. /mnt/; }
 
-add_account() {
-  # Debian has groups such as operator and staff, and useradd refuses to make one of their name.
-  local group=()
-  if grep -q "^$user:" /mnt/etc/group; then group=(--gid "$user"); fi
-  if ! chroot /mnt id "$user" &> /dev/null; then chroot /mnt useradd --create-home --shell /bin/bash "${group[@]}" "$user"; fi
-  [[ $user == root ]] || echo "$user ALL=(root) NOPASSWD: ALL" | install -m 440 /dev/stdin /mnt/etc/sudoers.d/imagegen
-  local uid gid home
-  IFS=: read -r _ _ uid gid _ home _ < <(grep "^$user:" /mnt/etc/passwd)
-  install -d -m 700 -o "$uid" -g "$gid" "/mnt$home/.ssh"
-  install -m 600 -o "$uid" -g "$gid" /install/authorized_keys "/mnt$home/.ssh/"
-}
-
 # Directly after the entry of this boot: the machine still asks the boot server first, and then waits for no other card.
 add_boot_entries() {
   local disk number order current own
@@ -70,12 +58,10 @@ step_configure() {
   local path
   cp --recursive "$files/." /mnt/
   tr -d - < /proc/sys/kernel/random/uuid > /mnt/etc/machine-id
-  ln -s -f ../run/systemd/resolve/stub-resolv.conf /mnt/etc/resolv.conf
-  ln -s ../imagegen-os.service ../imagegen-first-release.service /mnt/etc/systemd/system/multi-user.target.wants/
   [[ ! -e /install/arrays ]] || cat /install/arrays >> /mnt/etc/mdadm/mdadm.conf
   tr ' ' '\n' <<< "$boot_modules" >> /mnt/etc/initramfs-tools/modules
   for path in dev proc sys run; do mount --bind "/$path" "/mnt/$path"; done
-  add_account
+  chroot /mnt /usr/local/lib/imagegen/add-account "$user" < /install/authorized_keys
   if [[ -e /install/own-initrd || -n $boot_modules || -d $files/usr/lib/firmware ]]; then chroot /mnt update-initramfs -u; fi
   # The boot loader comes last: a disk that boots is complete.
   : > /mnt/var/lib/imagegen-os/loader

@@ -3,6 +3,7 @@
 set -euo pipefail
 # The initrd is made once, after everything that names this host or this moment is gone.
 export SOURCE_DATE_EPOCH=$2 INITRD=No
+# The list of capabilities is for disk images: only root can unpack them.
 finish='set -e
   cd "$1"
   rm -f etc/ssh/ssh_host_* etc/hostname etc/resolv.conf var/lib/dbus/machine-id var/lib/systemd/random-seed
@@ -12,7 +13,9 @@ finish='set -e
   chroot . systemctl --quiet enable systemd-networkd.service
   echo FSTYPE=ext4 > etc/initramfs-tools/conf.d/fsck
   chroot . update-initramfs -c -k "$(ls lib/modules)"
-  rm etc/initramfs-tools/conf.d/fsck'
+  rm etc/initramfs-tools/conf.d/fsck
+  mkdir var/lib/imagegen-os
+  if [ -x usr/sbin/getcap ]; then chroot . getcap -r /opt /usr | sort > var/lib/imagegen-os/capabilities; fi'
 mmdebstrap --variant=minbase --architectures=amd64 --components="$3" --include="$4" \
   --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/man/*/*.gz' --dpkgopt='path-exclude=/usr/share/locale/*' \
   --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-include=/usr/share/doc/*/copyright' \

@@ -2,24 +2,28 @@
 # imagegen-update-boot: brings the boot loader on every boot disk up to date. apt runs it; run it yourself after you have
 # changed /etc/default/grub. Written by imagegen.
 # Each ESP gets its own copy of the two newest kernels, as the signed GRUB reads neither LUKS2 with Argon2 nor thin volumes.
+# With --unpacked DIR it fills the ESPs' directories of a system that is not on a disk yet.
 set -euo pipefail
-state=/var/lib/imagegen-os
+top=
+[[ ${1:-} != --unpacked ]] || top=${2:?}
+state=$top/var/lib/imagegen-os
 [[ -e $state/loader ]] || exit 0
 # shellcheck disable=SC1091
-source /etc/default/grub
+source "$top/etc/default/grub"
 put() { cmp --silent "$1" "$2" || { cp "$1" "$2.new" && sync "$2.new" && mv "$2.new" "$2" && sync -f "$2"; }; }
+[[ -z $top ]] || put() { cp "$1" "$2"; }
 
 update_esp() {
   local version versions file root options flags menu
-  versions=$(find /boot -maxdepth 1 -name 'vmlinuz-*' ! -name '*.dpkg-*' -printf '%P\n' | cut -d - -f 2- | sort -r -V | sed -n 1,2p)
-  read -r root options < <(findmnt --fstab --noheadings --output SOURCE,OPTIONS /)
+  versions=$(find "$top/boot" -maxdepth 1 -name 'vmlinuz-*' ! -name '*.dpkg-*' -printf '%P\n' | cut -d - -f 2- | sort -r -V | sed -n 1,2p)
+  read -r root options < <(findmnt --fstab --tab-file "$top/etc/fstab" --noheadings --output SOURCE,OPTIONS /)
   flags=$(tr , '\n' <<< "$options" | sed -n 's/^subvol=/rootflags=&/p')
   mkdir -p "$1/EFI/BOOT" "$1/EFI/debian" "$1/debian" "$1/grub"
   menu=$(mktemp)
   echo "set timeout=$GRUB_TIMEOUT" > "$menu"
   for version in $versions; do
-    [[ -e /boot/initrd.img-$version ]] || continue
-    for file in vmlinuz initrd.img; do put "/boot/$file-$version" "$1/debian/$file-$version"; done
+    [[ -e $top/boot/initrd.img-$version ]] || continue
+    for file in vmlinuz initrd.img; do put "$top/boot/$file-$version" "$1/debian/$file-$version"; done
     printf 'menuentry "Debian, Linux %s" {\n  linux /debian/vmlinuz-%s root=%s ro %s\n  initrd /debian/initrd.img-%s\n}\n' \
       "$version" "$version" "$root" "$flags $GRUB_CMDLINE_LINUX" "$version" >> "$menu"
   done
@@ -29,18 +33,18 @@ update_esp() {
     for file in "$1"/debian/*; do grep -q -F "${file##*/}" "$menu" || rm "$file"; done
   fi
   rm "$menu"
-  put /usr/lib/grub/x86_64-efi-signed/grubx64.efi.signed "$1/EFI/BOOT/grubx64.efi"
-  put /usr/lib/shim/shimx64.efi.signed "$1/EFI/BOOT/BOOTX64.EFI"
+  put "$top/usr/lib/grub/x86_64-efi-signed/grubx64.efi.signed" "$1/EFI/BOOT/grubx64.efi"
+  put "$top/usr/lib/shim/shimx64.efi.signed" "$1/EFI/BOOT/BOOTX64.EFI"
 }
 
 esps=()
 [[ ! -e $state/esps ]] || mapfile -t esps < "$state/esps"
 for esp in "${esps[@]}"; do
   # A mirror may have lost a disk.
-  if mountpoint --quiet "$esp"; then update_esp "$esp"; fi
+  if [[ -n $top ]] || mountpoint --quiet "$esp"; then update_esp "$top$esp"; fi
 done
 
-[[ -e $state/bios-disks ]] || exit 0
+[[ -z $top && -e $state/bios-disks ]] || exit 0
 if ((${#esps[@]} == 0)); then mkdir -p /boot/grub && update-grub && sync; fi
 version=$(dpkg-query --show grub-pc-bin)
 [[ $(< "$state/loader") != "$version" ]] || exit 0

@@ -1,8 +1,6 @@
 internal import CommandLineKit
-internal import Diagnostics
-internal import LanguageServer
 
-/// `imagegen lsp`.
+/// `imagegen lsp`. The server takes no arguments and prints no answer, so `Tool.run` is given it whole.
 enum LSPCommand {
   static let spec = CommandSpec(
     "lsp", summary: "show findings in an editor, as a language server for units and profiles",
@@ -15,6 +13,4 @@ enum LSPCommand {
       OptionSpec("stdio", help: "use standard input and output; the default, which some editors pass")
     ],
     examples: [.init("imagegen lsp", "serve the editor that runs this command")])
-
-  static func run() throws(CommandFailure) -> ExitStatus { try EditorServer.run() }
 }

@@ -1,0 +1,101 @@
+internal import Archives
+internal import DebianInstallation
+public import Diagnostics
+internal import DiskPlanning
+internal import FleetModel
+internal import Host
+internal import SystemAssembly
+
+/// The disks of a Debian node as files that a hypervisor boots.
+public struct DiskImage {
+  private let node: Node
+  private let system: DebianSystem
+  private let image: ImagePlan
+  private let release: Release
+  private let request: ImageRequest
+
+  /// A node's image, or why it can have none.
+  public static func of(_ subject: ImageRequest.Subject, _ request: ImageRequest) -> Checked<DiskImage> {
+    let node: Node = subject.node
+    func refusal(_ obstacles: [Obstacle]) -> Checked<DiskImage> {
+      var report = Report()
+      for obstacle in obstacles {
+        report.add(
+          Diagnostic(
+            SystemRules.noDiskImage, "\(node.name.value) gets no disk image: \(obstacle.reason)",
+            at: obstacle.span ?? node.name.span, help: obstacle.help, node: node.name.value.description))
+      }
+      return Checked(nil, report)
+    }
+    if let obstacle = Obstacle(system: subject, out: request.out) { return refusal([obstacle]) }
+    guard let disk = node.disk, let plan = DiskPlanner.plan(disk).value else {
+      let example: String =
+        "disk: {layout: single-ext4, device: /dev/vda, size: 20GiB, volumes: {root: rest}}"
+      return refusal([Obstacle("its profile has no `disk`", nil, "add `\(example)`")])
+    }
+    let (system, obstacles) = DebianSystem.examine(node, disk, plan)
+    let others: [Obstacle] = Obstacle.needingInstaller(node, disk, plan)
+    guard let system, others.isEmpty else { return refusal(obstacles + others) }
+    do throws(Obstacle) {
+      let image = try ImagePlan(node, disk)
+      return Checked(
+        DiskImage(node: node, system: system, image: image, release: subject.release, request: request),
+        Report())
+    } catch {
+      return refusal([error])
+    }
+  }
+
+  /// Makes the root file system if the cache lacks it, and writes a file for each disk.
+  public nonisolated(nonsending) func write() async throws(CommandFailure) -> WrittenImage {
+    let maker = try ImageMaker(format: request.format)
+    let files: ImageFiles = try request.files(
+      of: node, others: image.plan.disks.dropFirst().map(\.name.value))
+    let releases = FirstReleases(of: [node], secrets: request.secrets)
+    let bundle: [UInt8]? = try await releases.bundles(profiles: request.profiles, jobs: request.jobs)[
+      node.identity]
+    var members: [ArchiveMember] = system.files(keys: bundle == nil ? [] : releases.keys(of: node.fleet))
+    members += ImageSettings(node: node, image: image).members
+    if let bundle {
+      members.append(ArchiveMember("\(ImageSettings.state)/bundle.tar", mode: 0o644, .file(bundle)))
+      members.append(ArchiveMember("usr/local/bin/imagegen-install", mode: 0o755, .file(try installer())))
+    }
+    let root: String = try DebianRoot.path(of: recipe, tell: request.tell, progress: request.progress)
+    try files.write { staged throws(CommandFailure) in
+      try maker.write(
+        image, root: root, files: members, epoch: release.epoch.value, to: staged, progress: request.progress)
+    }
+    let disks: [WrittenImage.Disk] = zip(image.plan.disks, files.paths).map {
+      WrittenImage.Disk(name: $0.name.value.description, path: $1, serial: $0.serial?.value)
+    }
+    return WrittenImage(
+      node: node, format: request.format, disks: disks, hasRelease: bundle != nil, report: releases.report)
+  }
+
+  private var recipe: RootRecipe {
+    // The cloud kernel has no drivers for SATA and for emulated network cards.
+    RootRecipe(
+      system, release: release, kernel: system.kernelPackage(isVirtual: node.hasVirtioDisks),
+      mirror: request.mirror.map { $0.contains("://") ? $0 : WorkingFolder().absolute($0) },
+      adding: ["qemu-guest-agent"])
+  }
+
+  private func installer() throws(CommandFailure) -> [UInt8] {
+    let path: String?
+    do throws(HostError) {
+      path = if let given = request.installer { given } else { try HostLibraries.installerPath() }
+      if let path {
+        let bytes: [UInt8] = try HostFile.read(path, limit: 256 << 20)
+        let isProgram: Bool = bytes.starts(with: "\u{7f}ELF".utf8)
+        if isProgram, try HostLibraries.of(WorkingFolder().absolute(path)).isEmpty { return bytes }
+      }
+    } catch {
+      throw .environment(error)
+    }
+    throw CommandFailure(
+      status: .environment,
+      message: path.map { "\($0) is not a static program, so the node could not install its release" }
+        ?? "imagegen-install is not next to imagegen, so the node could not install its release",
+      help: "use --installer with the imagegen-install of a release build")
+  }
+}
