@@ -39,7 +39,7 @@ class Nodes(RefusalCase):
                 self.refused(reason, ISO)
 
     def test_an_argument_of_mkfs_cannot_name_a_file_of_the_host(self) -> None:
-        root = "root: {size: rest, format: ext4, mount: /, arguments: [-L, root, -z, undo]}"
+        root = "root: {size: rest, format: ext4, mount: /, mkfs: [-L, root, -z, undo]}"
         self.project.node(f"layout: custom, partitions: {{{ESP}, {root}}}")
         self.refused("does not pass -z to mkfs.ext4", ISO)
 

@@ -108,6 +108,7 @@ class Spread(unittest.TestCase):
         self.assertEqual(wanted["/usr/bin/sudo"], ("-rwsr-xr-x", "0/0"))
         self.assertEqual({path: found.get(path) for path in wanted if found.get(path) != wanted[path]}, {})
         self.assertEqual({owner for path, (_, owner) in found.items() if path not in wanted}, {"0/0"})
+        self.assertEqual(found[""], ("drwxr-xr-x", "0/0"))
 
     def test_it_has_the_node_and_its_signed_release_but_no_secret(self) -> None:
         tree = self.path / "tree"
@@ -154,7 +155,7 @@ class Spread(unittest.TestCase):
 class Layouts(ProjectCase):
     def test_a_bios_layout_of_ones_own_gets_an_esp_before_its_last_partition(self) -> None:
         self.project.node("""layout: custom, firmware: bios, partitions: {
-          bios: {size: 1MiB, type: bios}, boot: {size: 512MiB, format: ext2, mount: /boot, arguments: [-L, kernels]},
+          bios: {size: 1MiB, type: bios}, boot: {size: 512MiB, format: ext2, mount: /boot, mkfs: [-L, kernels]},
           swap: {size: 64MiB, swap: {encrypt: true}}, stick: {size: 64MiB, format: vfat, mount: /srv/stick},
           root: {size: rest, format: ext4, mount: /}}""")
         answer = self.project.json("image", "web1", "--to", "a.raw")

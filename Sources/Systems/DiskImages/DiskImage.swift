@@ -30,7 +30,7 @@ public struct DiskImage {
     if let obstacle = Obstacle(system: subject, out: request.out) { return refusal([obstacle]) }
     guard let disk = node.disk, let plan = DiskPlanner.plan(disk).value else {
       let example: String =
-        "disk: {layout: single-ext4, device: /dev/vda, size: 20GiB, volumes: {root: rest}}"
+        "disk: {layout: single-ext4, device: /dev/disk/by-id/virtio-system, serial: system, size: 20GiB, volumes: {root: rest}}"
       return refusal([Obstacle("its profile has no `disk`", nil, "add `\(example)`")])
     }
     let (system, obstacles) = DebianSystem.examine(node, disk, plan)

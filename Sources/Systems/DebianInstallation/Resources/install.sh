@@ -38,7 +38,11 @@ step_partition() {
   sync
 }
 
-step_copy() { cp --archive /install/lower/. /mnt/; }
+# mksquashfs 4.5 gives the top directory to the user who ran it.
+step_copy() {
+  cp --archive /install/lower/. /mnt/
+  chown 0:0 /mnt
+}
 
 # Directly after the entry of this boot: the machine still asks the boot server first, and then waits for no other card.
 add_boot_entries() {

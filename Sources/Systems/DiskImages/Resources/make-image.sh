@@ -26,9 +26,10 @@ disk() {
 }
 
 # Lines of MODE UID GID PATH for the files that an ordinary user cannot unpack as they are, or could not read afterwards.
+# The top directory is not among them: mksquashfs 4.5 gives it to the user who ran it.
 special_files() {
   unsquashfs -lln -d . "$squashfs" | awk '
-    $1 ~ /^[-dlps]/ && ($2 != "0/0" || $1 ~ /.[sStT]/ || $1 !~ /^([-lps]rw|drwx)/) {
+    $1 ~ /^[-dlps]/ && / \.\// && ($2 != "0/0" || $1 ~ /.[sStT]/ || $1 !~ /^([-lps]rw|drwx)/) {
       mode = 512 * (4 * ($1 ~ /^...[sS]/) + 2 * ($1 ~ /^......[sS]/) + ($1 ~ /[tT]$/))
       for (bit = 0; bit < 9; bit++) if (substr($1, 10 - bit, 1) ~ /[rwxst]/) mode += 2 ^ bit
       kind = substr($1, 1, 1)
