@@ -69,8 +69,9 @@ class Spread(unittest.TestCase):
         cls.volumes = {"": volume(cls.first, 3), "/usr": volume(cls.first, 4), "/var": volume(cls.first, 5),
                        "/var/log/journal": volume(cls.second, 1)}
         packages = read(cls.volumes["/var"], "/lib/dpkg/status")
-        cls.root = next(root for root in CACHE.glob("*/root.squashfs")
-                        if tool("unsquashfs", "-cat", root, "var/lib/dpkg/status") == packages)
+        # Several recipes may come to the same packages.
+        cls.roots = [root for root in CACHE.glob("*/root.squashfs")
+                     if tool("unsquashfs", "-cat", root, "var/lib/dpkg/status") == packages]
 
     def test_the_tables_are_those_of_the_plan_and_a_build_leaves_the_images_alone(self) -> None:
         self.project.run("build", "web1")
@@ -101,7 +102,7 @@ class Spread(unittest.TestCase):
             self.assertLessEqual(own.keys() & found.keys(), {place})
             found |= own
         wanted = {}
-        for line in tool("unsquashfs", "-lln", self.root).splitlines():
+        for line in tool("unsquashfs", "-lln", self.roots[0]).splitlines():
             path = line.partition(" squashfs-root")[2].split(" -> ")[0]
             if path and not path.startswith("/dev/"):
                 wanted[path] = tuple(line.split()[:2])
@@ -130,7 +131,8 @@ class Spread(unittest.TestCase):
         user.node(SPREAD)
         shutil.copytree(self.path / "secrets", user.path / "secrets")
         (user.path / "cache/imagegen").mkdir(parents=True)
-        shutil.copytree(self.root.parent, user.path / "cache/imagegen" / self.root.parent.name)
+        for root in self.roots:
+            shutil.copytree(root.parent, user.path / "cache/imagegen" / root.parent.name)
         shutil.copy(PROGRAMS / "imagegen", user.path)
         shutil.copy(INSTALLER, user.path / "imagegen-install")
         tool("chown", "-R", "65534:65534", user.path)
@@ -155,7 +157,7 @@ class Spread(unittest.TestCase):
 class Layouts(ProjectCase):
     def test_a_bios_layout_of_ones_own_gets_an_esp_before_its_last_partition(self) -> None:
         self.project.node("""layout: custom, firmware: bios, partitions: {
-          bios: {size: 1MiB, type: bios}, boot: {size: 512MiB, format: ext2, mount: /boot, mkfs: [-L, kernels]},
+          bios: {size: 1MiB, type: bios}, boot: {size: 512MiB, format: ext4, mount: /boot, mkfs: [-L, kernels]},
           swap: {size: 64MiB, swap: {encrypt: true}}, stick: {size: 64MiB, format: vfat, mount: /srv/stick},
           root: {size: rest, format: ext4, mount: /}}""")
         answer = self.project.json("image", "web1", "--to", "a.raw")

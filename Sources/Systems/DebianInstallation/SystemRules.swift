@@ -24,7 +24,7 @@ public enum SystemRules {
     finds: "A node whose system or disk layout `imagegen image` cannot write as qcow2 or raw.",
     why: """
       imagegen writes Debian for x86_64 without root and without a virtual machine. LVM, RAID, LUKS and file systems \
-      other than ext and vfat need one of these.
+      other than ext4 and vfat need one of these.
       """,
     example: "disk: {layout: lvm, …}", instead: "disk: {layout: single-ext4, …}  # or use --format iso")
 

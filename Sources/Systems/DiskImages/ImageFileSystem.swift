@@ -1,23 +1,15 @@
 internal import FleetModel
 
 /// The file systems that can be filled without mounting them.
-enum ImageFileSystem {
-  case ext, fat
-
-  init?(_ format: String) {
-    switch format {
-    case "ext2", "ext3", "ext4": self = .ext
-    case "vfat": self = .fat
-    default: return nil
-    }
-  }
+enum ImageFileSystem: String {
+  case ext4, vfat
 
   /// Options of mkfs that only shape the file system; each takes a value. Others name files of the host, or set what
   /// the image sets itself.
   private var options: [String] {
     switch self {
-    case .ext: ["-b", "-e", "-G", "-i", "-I", "-L", "-m", "-N", "-O", "-T"]
-    case .fat: ["-f", "-F", "-n", "-r", "-s"]
+    case .ext4: ["-b", "-e", "-G", "-i", "-I", "-L", "-m", "-N", "-O", "-T"]
+    case .vfat: ["-f", "-F", "-n", "-r", "-s"]
     }
   }
 

@@ -42,7 +42,7 @@ extension Obstacle {
       }
       guard case .fileSystem(let system) = content else { continue }
       let format: String = system.format.value
-      guard let kind = ImageFileSystem(format) else {
+      guard let kind = ImageFileSystem(rawValue: format) else {
         add("only root can fill \(format)", system.format.span)
         continue
       }

@@ -92,7 +92,7 @@ struct ImagePlan {
         guard let content = partition == nil ? disk.content : partition?.content else { continue }
         let source: String = partition?.link ?? disk.device.value.description
         var id: String = uuid("content", of: index, partition)
-        if case .fileSystem(let system) = content, system.format.value == "vfat" {
+        if case .fileSystem(let system) = content, ImageFileSystem(rawValue: system.format.value) == .vfat {
           id = "\(id.prefix(4))-\(id.dropFirst(4).prefix(4))".uppercased()
         }
         found.append(

@@ -38,15 +38,15 @@ extension ImagePlan {
     if case .swap(let swap) = volume.content, !swap.isEncrypted.value {
       return ["swap"] + extent + [volume.uuid]
     }
-    guard case .fileSystem(let system) = volume.content, let kind = ImageFileSystem(system.format.value)
+    guard case .fileSystem(let system) = volume.content,
+      let kind = ImageFileSystem(rawValue: system.format.value)
     else { return nil }
-    let name: String = kind == .ext ? "ext" : "fat"
     let own: [String] =
       switch kind {
-      case .ext: [system.format.value, volume.uuid, uuid("hashes", of: volume.disk, volume.partition)]
-      case .fat: [volume.uuid.filter { $0 != "-" }]
+      case .ext4: [volume.uuid, uuid("hashes", of: volume.disk, volume.partition)]
+      case .vfat: [volume.uuid.filter { $0 != "-" }]
       }
     let place: [String] = [volume.mount?.place ?? ""]
-    return [[name], extent, place, own, system.arguments.map(\.value)].flatMap { $0 }
+    return [[kind.rawValue], extent, place, own, system.arguments.map(\.value)].flatMap { $0 }
   }
 }

@@ -68,7 +68,9 @@ struct ImageSettings {
 
   /// For `Resources/grow.sh`: the sectors that the plan leaves free behind a disk's last file system, and its place.
   private func growth(_ volume: ImagePlan.Volume) -> String? {
-    guard let mount = volume.mount, ImageFileSystem(mount.planned.format) == .ext else { return nil }
+    guard let mount = volume.mount, ImageFileSystem(rawValue: mount.planned.format) == .ext4 else {
+      return nil
+    }
     guard let own = volume.partition?.sectors else { return "0 \(mount.place)" }
     let disk: DiskPlan.Disk = image.plan.disks[volume.disk]
     guard disk.partitions.allSatisfy({ $0.sectors.upperBound <= own.upperBound }) else { return nil }

@@ -7,5 +7,9 @@ if grep -q "^$user:" /etc/group; then group=(--gid "$user"); fi
 if ! id "$user" &> /dev/null; then useradd --create-home --shell /bin/bash "${group[@]}" "$user"; fi
 IFS=: read -r _ _ uid gid _ home _ <<< "$(grep "^$user:" /etc/passwd)"
 install -d -m 700 -o "$uid" -g "$gid" "$home/.ssh"
-install -m 600 -o "$uid" -g "$gid" /dev/stdin "$home/.ssh/authorized_keys"
-[[ $user == root ]] || echo "$user ALL=(root) NOPASSWD: ALL" | install -m 440 /dev/stdin /etc/sudoers.d/imagegen
+umask 077
+cat > "$home/.ssh/authorized_keys"
+chown "$uid:$gid" "$home/.ssh/authorized_keys"
+[[ $user != root ]] || exit 0
+echo "$user ALL=(root) NOPASSWD: ALL" > /etc/sudoers.d/imagegen
+chmod 440 /etc/sudoers.d/imagegen

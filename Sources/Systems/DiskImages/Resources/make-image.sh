@@ -102,11 +102,11 @@ forget() {
   mv special.rest special
 }
 
-# ext DISK OFFSET BYTES PLACE TYPE UUID SEED [ARGUMENT…]
-ext() {
+# ext4 DISK OFFSET BYTES PLACE UUID SEED [ARGUMENT…]
+ext4() {
   take "$4" "$3"
-  debian mke2fs -q -F -t "$5" "${@:8}" -U "$6" -d part \
-    -E "offset=$2,hash_seed=$7,root_owner=0:0,nodiscard,no_copy_xattrs,assume_storage_prezeroed=1" "$1" "$(($3 >> 10))k" < /dev/null
+  debian mke2fs -q -F -t ext4 "${@:7}" -U "$5" -d part \
+    -E "offset=$2,hash_seed=$6,root_owner=0:0,nodiscard,no_copy_xattrs,assume_storage_prezeroed=1" "$1" "$(($3 >> 10))k" < /dev/null
   corrections "$1?offset=$2" "$4" > commands
   debian debugfs -w -f commands "$1?offset=$2" > /dev/null 2> errors
   # debugfs exits with 0 whatever happens, and always prints its version.
@@ -115,8 +115,8 @@ ext() {
   forget "$4"
 }
 
-# fat DISK OFFSET BYTES PLACE SERIAL [ARGUMENT…]
-fat() {
+# vfat DISK OFFSET BYTES PLACE SERIAL [ARGUMENT…]
+vfat() {
   local kind path
   take "$4" "$3"
   # In a file of its own: mkfs.fat chooses the kind of FAT by the size of the whole file.
