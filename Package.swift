@@ -306,7 +306,7 @@ let package = Package(
     module(
       "Rehearsal/Labs",
       [
-        "Artifacts", "BootImages", "BootRoots", "BundleEmission", "Bundles", "Diagnostics", "Digests",
+        "BootImages", "BootRoots", "BundleEmission", "Bundles", "Diagnostics", "Digests",
         "Encodings",
         "FleetModel", "Host", "NetbootCheck", "NetbootEmission", "NetbootPublishing", "NodeUnits", "Pipeline",
         "Profiles", "SecretKeeping", "SecretStore",

@@ -84,6 +84,32 @@ import Testing
     try HostFile.removeTree(folder)
   }
 
+  @Test(arguments: DiskRequest.Firmware.allCases, [VirtualMachine.BootProtocol.pxe, .http])
+  func `QEMU takes the arguments of a boot from the network`(
+    firmware: DiskRequest.Firmware, bootProtocol: VirtualMachine.BootProtocol
+  ) throws {
+    let fixture = try Fixture(firmware: firmware)
+    let machine = try #require(MachineEmission.machine(for: fixture.node, of: fixture.fleet).value)
+    let folder = try stage(fixture)
+    defer { try? HostFile.removeTree(folder) }
+    let launch = ["\(folder)/launch", "--create"]
+    let arguments = machine.networkBoot(
+      by: bootProtocol, state: folder, accelerator: "tcg", group: "230.0.0.1", local: "127.0.0.1")
+    let words = lines(try HostProgram.run(launch + ["--dry-run"] + arguments))
+    #expect(words.first == machine.emulator.program)
+    #expect(words.contains("socket,id=net0,mcast=230.0.0.1:\(machine.port),localaddr=127.0.0.1"))
+    #expect(
+      words.contains { word in machine.firmwares.contains { word.hasSuffix("file=" + $0.code) } }
+        == firmware.hasUEFI)
+    #expect(
+      words.contains("name=opt/org.tianocore/IPv4PXESupport,string=no")
+        == (firmware.hasUEFI && bootProtocol == .http))
+    // Standard input is the console already, so the monitor needs another.
+    let quiet = arguments.map { $0 == "stdio" ? "null" : $0 } + ["-S", "-monitor", "stdio"]
+    let run = try HostProgram.run(launch + quiet, input: Array("quit\n".utf8), seconds: 60)
+    #expect(run.status == 0, "\(String(decoding: run.errors, as: UTF8.self))")
+  }
+
   @Test func mistakesAreSaid() throws {
     let folder = try stage(Fixture(firmware: .bios))
     for (arguments, status) in [

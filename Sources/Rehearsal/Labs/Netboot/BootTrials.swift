@@ -1,4 +1,3 @@
-internal import Artifacts
 internal import BootImages
 internal import BootRoots
 public import Diagnostics
@@ -41,8 +40,6 @@ public struct BootTrials: Sendable {
     let subject: BootSubject
     /// Who boots.
     let machine: TrialMachine
-    /// The port of QEMU's multicast group that its launch script has for the network it boots from.
-    let port: UInt16
     /// The root that keeps the proof.
     let keeper: String
     /// Where the root serves it already: below the root, the generation.
@@ -108,16 +105,31 @@ public struct BootTrials: Sendable {
           (report, registry) = (selection.report, selection.registry)
           return
         }
-        trials.append(try Self.trial(of: node, in: part.context.fleet, plan, request, generation, files))
+        let machine = MachineEmission.machine(for: node, of: part.context.fleet)
+        guard let virtual = machine.value else {
+          (report, registry) = (machine.report, selection.registry)
+          return
+        }
+        trials.append(try Self.trial(of: node, as: virtual, plan, request, generation, files))
       }
     }
   }
 
   private static func trial(
-    of node: Node, in fleet: Fleet, _ plan: BootPlan, _ request: TrialRequest, _ generation: String?,
+    of node: Node, as virtual: VirtualMachine, _ plan: BootPlan, _ request: TrialRequest,
+    _ generation: String?,
     _ files: [String: DigestedBytes]
   ) throws(CommandFailure) -> Trial {
     let (name, keeper) = (node.name.value, request.published.root)
+    let architecture = node.target.architecture.value
+    guard architecture == TrialMachine.architecture else {
+      throw CommandFailure(
+        status: .findings,
+        message:
+          "\(name) is \(architecture.rawValue), and prove boots only \(TrialMachine.architecture.rawValue)",
+        help:
+          "run `imagegen build \(node.identity)`, and start a virtual machine with vm/launch in its results")
+    }
     guard let machine = plan.machines.first(where: { $0.node == name && $0.fleet == node.fleet }) else {
       throw CommandFailure(
         status: .findings, message: "node \(name) is not published in this root",
@@ -138,19 +150,12 @@ public struct BootTrials: Sendable {
         "the boot server's address for UEFI HTTP boot is not set",
         help: "run `imagegen publish --all --server ADDRESS --to \(keeper)`")
     }
-    let scripts = (MachineEmission.artifacts(for: node, of: fleet).value ?? []).compactMap {
-      artifact -> (name: String, text: String)? in
-      guard case .bytes(let bytes) = artifact.content else { return nil }
-      return (
-        artifact.path.description.split(separator: "/").last.map(String.init) ?? "",
-        String(decoding: bytes, as: UTF8.self)
-      )
-    }
     return Trial(
       subject: BootSubject(machine, of: plan, firmware: firmware),
       machine: TrialMachine(
-        scripts: scripts, firmware: firmware, accelerator: request.accelerator),
-      port: UInt16(clamping: MachineEmission.port(of: node, in: fleet)), keeper: keeper,
+        virtual: virtual, bootProtocol: Firmware(rawValue: firmware) == .uefiHTTP ? .http : .pxe,
+        accelerator: request.accelerator),
+      keeper: keeper,
       generation: generation, files: files, secrets: request.published.secrets)
   }
 }
@@ -258,7 +263,8 @@ extension BootTrials.Trial {
   ) throws(LabError) {
     try LabNetwork.leave()
     // A group of this network alone: no other machine of this host is on it.
-    let segment = LabSegment(group: "230.0.0.1", port: port, local: "127.0.0.1")
+    let segment = LabSegment(
+      group: "230.0.0.1", port: UInt16(clamping: machine.virtual.port), local: "127.0.0.1")
     var service = try BootService(
       root: try LabError.host { () throws(HostError) in try ServedRoot(root) }, logs: folder + "/served",
       interface: nil, address: nil, segment: segment,

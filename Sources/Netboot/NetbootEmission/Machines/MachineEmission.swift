@@ -6,16 +6,9 @@ public import FleetModel
 /// Writes `vm/`: scripts that make the node's disk and start the node under QEMU, with the addresses,
 /// the serial number and the network that its profile gives it.
 public enum MachineEmission {
-  /// The port of QEMU's multicast group that a node's first card is plugged into.
-  public static func port(of node: Node, in fleet: Fleet) -> Int {
-    let network = node.cards.first?.network
-    return LaunchScript.firstPort + (network.flatMap { fleet.networks.keys.sorted().firstIndex(of: $0) } ?? 0)
-  }
-
-  /// The files of a node; `create-disk` only where the disk is ours.
-  public static func artifacts(for node: Node, of fleet: Fleet) -> Checked<[Artifact]> {
-    let disks = MachineDisk.all(node)
-    for disk in disks where !disk.isSerialPlain {
+  /// The virtual machine of a node; none if it could not have the node's disks.
+  public static func machine(for node: Node, of fleet: Fleet) -> Checked<VirtualMachine> {
+    for disk in MachineDisk.all(node) where !disk.isSerialPlain {
       return Checked(
         nil,
         Report(
@@ -25,21 +18,21 @@ public enum MachineEmission {
             help: "use at most \(MachineDisk.serialLimit) letters, digits, dots, hyphens or underscores",
             node: node.name.value.description)))
     }
-    let launch = LaunchScript(node: node, disks: disks, networks: fleet.networks.keys.sorted())
-    var files = [("vm/launch", ArtifactKind.launch, launch.text, node.machine.memory.origin)]
-    if let first = node.machineDisks.first {
-      // Of a disk in a disko file alone no size is known.
-      let size = { (disk: DiskRequest.Disk) in
-        disk.size.value.bytes == 0 ? ByteCount(bytes: 40 << 30) : disk.size.value
-      }
-      let script = DiskScript(
-        node: node, disks: zip(disks, node.machineDisks).map { ($0.file(of: node), size($1)) })
-      files.append(("vm/create-disk", .disk, script.text, first.size.origin))
+    return Checked(VirtualMachine(node, of: fleet))
+  }
+
+  /// The files of a node; `create-disk` only where the disk is ours.
+  public static func artifacts(for node: Node, of fleet: Fleet) -> Checked<[Artifact]> {
+    let checked = machine(for: node, of: fleet)
+    guard let machine = checked.value else { return Checked(nil, checked.report) }
+    var files = [(machine.launch, ArtifactKind.launch, node.machine.memory.origin)]
+    if let script = machine.createDisk, let first = node.machineDisks.first {
+      files.append((script, .disk, first.size.origin))
     }
     return Checked(
-      files.compactMap { path, kind, text, origin in
-        ArtifactPath(path).map {
-          Artifact($0, mode: 0o755, kind: kind, content: .bytes(Array(text.utf8)), origin: origin)
+      files.compactMap { script, kind, origin in
+        ArtifactPath("vm/" + script.name).map {
+          Artifact($0, mode: 0o755, kind: kind, content: .bytes(Array(script.text.utf8)), origin: origin)
         }
       })
   }
