@@ -34,6 +34,7 @@ import YAMLSources
     "PR094": "the grammar of variables refuses line breaks: PR022",
     "PR095": "YAML refuses a key that stands twice: PR012",
     "PR096": "a toml that is no mapping is refused when it is resolved: PR021",
+    "PR132": "16 KiB of keys are no file for a repository: see Tests/Output/CloudInit",
     "NX001": "YAML refuses NUL: PR004",
     "NX012": "services become units of type service, which NixOS takes",
     "NX020": "a build looks for the program on its host, and check does not: see FlakeTests of NixEmission",

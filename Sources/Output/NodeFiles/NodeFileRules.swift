@@ -31,6 +31,31 @@ public enum NodeFileRules {
     example: "files: {config: {path: /etc/chainfire/…}}  # 1,100 characters",
     instead: "files: {config: {path: /etc/chainfire/config.toml}}")
 
+  static let noCloudLogin = Rule(
+    "PR130", "user-data-without-login",
+    finds: "A node with the output cloud-init, but without an account and a key that cloud-init can set up.",
+    why: "The cloud creates a machine that `deploy` cannot log in to.",
+    example: "outputs+: [cloud-init]",
+    instead: "outputs+: [cloud-init]\naccess: {authorized-keys: [ssh-ed25519 AAAA… you@laptop]}")
+
+  static let exampleCloudKey = Rule(
+    "PR131", "example-key-in-user-data", .warning,
+    finds: "User-data with the ssh key of the manual's examples.",
+    why: "Whoever has its private half could become root on the new machine.",
+    example: "access: {authorized-keys: [ssh-ed25519 AAAA…DZZ4 operator@example]}",
+    instead: "access: {authorized-keys: [ssh-ed25519 AAAA… you@laptop]}",
+    ignoreWhen: "You create no machine from the file.")
+
+  static let largeUserData = Rule(
+    "PR132", "user-data-too-large", .warning,
+    finds: "User-data of more than 16 KiB.",
+    why: "AWS refuses to create the machine. Other clouds have higher limits, such as 64 KB in OpenStack.",
+    example: "access: {authorized-keys: […]}  # 25 RSA keys",
+    instead: "access: {authorized-keys: [ssh-ed25519 AAAA… deploy@ci], admins: {…}}",
+    ignoreWhen: "Your cloud takes that much.")
+
   /// All of them, in order of code.
-  public static let all: [Rule] = [unwritableText, duplicateKey, rootTable, unusablePath]
+  public static let all: [Rule] = [
+    unwritableText, duplicateKey, rootTable, unusablePath, noCloudLogin, exampleCloudKey, largeUserData,
+  ]
 }

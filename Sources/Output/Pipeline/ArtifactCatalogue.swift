@@ -32,6 +32,9 @@ enum ArtifactCatalogue {
     Entry(
       output: .vm, emit: { MachineEmission.artifacts(for: $0.node, of: $0.fleet) },
       meaning: { change, _ in MachineEmission.meaning(of: change) }),
+    Entry(
+      output: .cloudInit, emit: { CloudInit.artifacts(for: $0.node) },
+      meaning: { change, _ in CloudInit.meaning(of: change) }),
     Entry(output: .bundle, emit: bundle, meaning: BundleEmission.meaning(of:on:)),
     Entry(
       output: .report, emit: { $0.environment.makesViews ? NodeReport.artifacts(for: $0) : Checked([]) },

@@ -16,6 +16,8 @@ enum Effect: Sendable {
   case apt(instead: String)
   /// The same, and on other nodes as far as this goes.
   indirect case withApt(otherwise: Effect)
+  /// In the user-data of a new machine, and on nodes without that as far as this goes.
+  indirect case cloudInit(otherwise: Effect)
   /// In a fleet with `flake`.
   case ownFlake
   /// On NixOS; elsewhere only in a Debian that installs itself, and perhaps in the boot image.
@@ -82,6 +84,7 @@ enum Effect: Sendable {
     case .withoutNixOS: "Not on NixOS."
     case .apt: "On Debian and Ubuntu."
     case .withApt: "On Debian, Ubuntu and NixOS."
+    case .cloudInit(let other): other.manual + " Also with the output `cloud-init`."
     case .ownFlake: "Only with `flake`."
     case .installation(let isInBootImage, _):
       "On NixOS. Elsewhere only \(isInBootImage ? "in the boot image and " : "")when imagegen installs Debian or "
@@ -128,6 +131,11 @@ enum Effect: Sendable {
       }
       return node.hasApt
         ? Self.lack(of: [.bundle], on: node) : Lack(reason: "it needs Debian, Ubuntu or NixOS", help: instead)
+    case .cloudInit(let other):
+      guard node.outputs.contains(.cloudInit) else { return other.lack(on: node, siblings: siblings) }
+      return Lack(
+        isDeferred: true, reason: "it takes effect when a cloud creates the machine",
+        help: "for a node that runs already, make the change on the node", isExpected: true)
     case .installation(let isInBootImage, let instead):
       return Self.lackOfInstallation(on: node, isInBootImage: isInBootImage, instead: instead)
     case .boot(let instead):
@@ -153,7 +161,7 @@ enum Effect: Sendable {
       }
       return Lack(
         isDeferred: true, reason: "imagegen does not install the node, so the bundle only checks its mounts",
-        help: "partition the disk yourself, or use Debian 12 or 13",
+        help: "partition the disk yourself, or use Debian 12 or 13 on x86_64",
         isExpected: true)
     case .firstBoot:
       return node.hasFirstBoot

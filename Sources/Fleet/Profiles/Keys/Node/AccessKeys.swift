@@ -14,7 +14,7 @@ extension NodeSchema {
         example: "node01.my.example"),
       Field(
         "port", .scalar(Grammar.port),
-        "SSH port. On NixOS and on a Debian that installs itself, sshd listens there and on 22.",
+        "SSH port. On NixOS, on a Debian that installs itself and with the output cloud-init, sshd listens there and on 22.",
         default: .described("as in your ssh configuration"), effect: .command("deploy"), example: "2200"),
       Field(
         "jump", .scalar(jumpHosts), "Jump host to connect through, as for `ssh -J`; commas separate several.",
@@ -27,8 +27,9 @@ extension NodeSchema {
         "authorized-keys", .list(.scalar(publicKey), minimum: 0),
         "SSH public keys that may log in as `user`.",
         effect: .withApt(
-          otherwise: .installation(
-            isInBootImage: true, instead: "add and remove keys in ~/.ssh/authorized_keys on the node")),
+          otherwise: .cloudInit(
+            otherwise: .installation(
+              isInBootImage: true, instead: "add and remove keys in ~/.ssh/authorized_keys on the node"))),
         example: "[ssh-ed25519 \(Admin.exampleKey) operator@example]"),
       Field(
         "admins", .map(key: adminName, value: .list(.scalar(publicKey), minimum: 1)),

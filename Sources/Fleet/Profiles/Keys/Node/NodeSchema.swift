@@ -75,7 +75,8 @@ enum NodeSchema {
     Field("target", .object(target), "The operating system.", example: "{nixos: \"25.11\"}"),
     Field(
       "outputs", .list(.scalar(Grammar.choice(Output.self)), minimum: 0), "Outputs to write for the node.",
-      default: .described("all on NixOS; elsewhere units, files, bundle, report and extra-files"),
+      default: .described(
+        "all but cloud-init on NixOS; elsewhere units, files, bundle, report and extra-files"),
       example: "[units, files, report]"),
     Field(
       "access", .object(access), "How operators log in.",

@@ -60,6 +60,17 @@ struct NodeSettings {
     exclude(
       nixos, target?["distribution"], "output nixos only works on nodes that run NixOS",
       "remove it, or set `distribution: null`")
+    if target?["distribution"] == nil,
+      let cloudInit = tree["outputs"]?.elements.first(where: { $0.scalarText == Output.cloudInit.rawValue })
+    {
+      report.add(
+        Diagnostic(
+          ProfileRules.exclusiveKeys, "output cloud-init only works on hosts without NixOS",
+          at: cloudInit.span,
+          help:
+            "remove it, and install NixOS over the cloud's image with nixos-anywhere; or set `target.distribution`"
+        ))
+    }
     if let directory = tree["secrets-directory"], let path = directory.scalarText,
       let owner = ReservedPath.owner(of: path)
     {
