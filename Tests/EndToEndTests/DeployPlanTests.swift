@@ -51,7 +51,7 @@ import Testing
     /// Lets nodes answer with an earlier release. Without `unit`, it has no part in the group.
     func answer(
       _ numbers: Int..., services: [String: Bool] = ["etcd.service": true], unit: String? = "etcd.service",
-      voters: Int = 3, fleet: String = "etcd"
+      voters: Int = 3, fleet: String = "etcd", architecture: String = "x86_64"
     ) throws {
       let list = services.map { #"{"unit":"\#($0.key)","ready":\#($0.value)}"# }.joined(separator: ",")
       let group = unit.map { #"{"group":"etcd","voters":\#(voters),"unit":"\#($0)"}"# } ?? ""
@@ -60,7 +60,8 @@ import Testing
           {"active":"\(String(repeating: "a", count: 64))","fleet":"\(fleet)","node":"node0\(number)",\
           "version":"0.0.9","sequence":1,"services":[\(list)],"groups":[\(group)]}
           """
-        try write("answers/10.77.0.1\(number)", "status \(status)\narchitecture x86_64\nsystem debian 12\n")
+        try write(
+          "answers/10.77.0.1\(number)", "status \(status)\narchitecture \(architecture)\nsystem debian 12\n")
       }
     }
 
@@ -90,6 +91,24 @@ import Testing
       #expect(try cluster.run("status etcd").status == 1)
       #expect(try cluster.run("deploy etcd").text.contains("`imagegen deploy etcd --together etcd`"))
       #expect(try cluster.run("deploy etcd --together etcd").text.contains("3 nodes in 1 step"))
+    }
+  }
+
+  @Test func `a rollout needs the architecture of the profile, and its installer`() throws {
+    try Workplace.with { place in
+      let cluster = try Cluster(try place.withProgramAlone())
+      try cluster.answer(1, 2, 3, architecture: "aarch64")
+      let other = try cluster.run("deploy etcd --yes")
+      #expect(
+        other.status == 1 && other.text.contains("has the architecture aarch64, not x86_64"), "\(other)")
+      #expect(other.text.contains("help: set `target: {architecture: aarch64}`, or check"))
+
+      try place.edit("profiles/etcd/fleet.yaml", "target: {", "target: {architecture: aarch64, ")
+      let lacking = try cluster.run("deploy etcd --yes")
+      #expect(
+        lacking.status == 3 && lacking.text.contains("`scripts/build imagegen-install-aarch64`"), "\(lacking)"
+      )
+      #expect(try HostFile.status(place.out + "/.deploy/etcd/last.json") == nil)
     }
   }
 

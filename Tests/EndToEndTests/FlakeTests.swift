@@ -20,6 +20,24 @@ import Testing
     return Outcome(result)
   }
 
+  @Test func `aarch64 nodes get the installer for aarch64, or the command that builds it`() throws {
+    try Workplace.with { original in
+      let place = try original.withProgramAlone()
+      try place.edit("profiles/plasmacloud/fleet.yaml", "target: {", "target: {architecture: aarch64, ")
+      let said = try place.require("build", "node01").errors
+      #expect(
+        said.contains("warning[NX020]") && said.contains("`scripts/build imagegen-install-aarch64`"),
+        "\(said)")
+
+      try HostFile.write(
+        Array("arm".utf8), to: place.folder + "/programs/imagegen-install-aarch64", mode: 0o755)
+      #expect(try !place.require("build", "node01").errors.contains("NX020"))
+      #expect(
+        try place.text("out/plasmacloud/flake/payloads/aarch64-linux/imagegen-install/imagegen-install")
+          == "arm")
+    }
+  }
+
   /// A checkout as users have it: results and secrets are not in git.
   private func checkout(_ place: Workplace) throws {
     let script = """

@@ -43,6 +43,13 @@ struct Workplace {
     try #require(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")
   }
 
+  /// The same place with a copy of the program in its `programs`, where no installer is.
+  func withProgramAlone() throws -> Workplace {
+    try HostFile.makeDirectories(folder + "/programs", mode: 0o755)
+    try copy(program, to: folder + "/programs/imagegen")
+    return Workplace(folder: folder, program: folder + "/programs/imagegen")
+  }
+
   // MARK: Running
 
   /// Runs the program in the folder, where `profiles`, `secrets` and `out` have their usual names.

@@ -14,6 +14,8 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = ("imagegen", "imagegen-install")
+# Compiled only in a checkout whose user has asked scripts/build for it.
+AARCH64 = "imagegen-install-aarch64"
 SWIFT = (6, 2)
 # What the scripts call, and the Debian package that has it.
 TOOLS = {"bash": "bash", "flock": "util-linux", "strip": "binutils", "readelf": "binutils"}
@@ -91,6 +93,8 @@ def keep(built: Path, kept: Path) -> None:
             stage.mkdir()
             for program in PROGRAMS:
                 shutil.copy(built / program, stage)
+            if (built / AARCH64).exists():
+                shutil.copy(built / AARCH64, stage)
             stage.rename(kept)
     except OSError as error:
         print(f"imagegen: note: the compiled programs are not kept for the next time: {error}", file=sys.stderr)

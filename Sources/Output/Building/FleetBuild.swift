@@ -220,9 +220,8 @@ public struct FleetBuild {
     let fleet = part.context.fleet
     let exposed = PrivateInputs.report(on: fleet, secrets: settings.secrets.path, out: settings.out)
     guard !exposed.hasErrors else { return exposed }
-    let program: OnNodeProgram
-    do throws(HostError) { program = try .installed() } catch { throw .host(error) }
-    var report = try write(gathering.flake(for: fleet, program: program), job, &shared)
+    var report = try write(
+      gathering.flake(for: fleet, programs: try gathering.installedPrograms()), job, &shared)
     guard !report.hasErrors else { return report }
     // Several fleets may have been loaded together.
     var found = Report()
@@ -257,15 +256,15 @@ private struct SharedFiles {
   var kept: [ArtifactPath] = []
 }
 
-extension OnNodeProgram {
-  private static let limit = 64 << 20
-
-  /// imagegen-install next to this program. A debug build is linked to libraries that nodes do not have: it counts as
-  /// absent.
-  static func installed() throws(HostError) -> OnNodeProgram {
-    guard let path = try HostLibraries.installerPath(), try HostLibraries.of(path).isEmpty else {
-      return .absent
+extension FleetGathering {
+  /// The installers next to this program that the flake packages.
+  func installedPrograms() throws(PublishingError) -> [Architecture: OnNodeProgram] {
+    var programs: [Architecture: OnNodeProgram] = [:]
+    for architecture in architecturesWithSteps {
+      let file = InstallerFile(for: architecture)
+      let bytes: [UInt8]? = try PublishingError.host { () throws(HostError) in try file.read() }
+      programs[architecture] = bytes.map { .bytes($0) } ?? .absent(reason: file.absence, help: file.help)
     }
-    return .bytes(try HostFile.read(path, limit: limit))
+    return programs
   }
 }

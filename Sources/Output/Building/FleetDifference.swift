@@ -119,9 +119,8 @@ public struct FleetDifference {
       else { continue }
       gathering.add(other)
     }
-    let program: OnNodeProgram
-    do throws(HostError) { program = try .installed() } catch { throw .host(error) }
-    let files = gathering.flake(for: part.context.fleet, program: program).value ?? []
+    let programs = try gathering.installedPrograms()
+    let files = gathering.flake(for: part.context.fleet, programs: programs).value ?? []
     return try changes(files, among: files, of: nil, in: "flake", shownIn: "flake/")
       .filter { !$0.path.hasPrefix(SharedServices.directory) || !own.contains($0.path) }
       .filter { !$0.path.hasPrefix("flake/nodes/") || $0.path.split(separator: "/").count == 3 }.map {

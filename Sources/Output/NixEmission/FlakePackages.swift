@@ -12,8 +12,8 @@ struct FlakePackages {
   private(set) var artifacts: [Artifact] = []
   private(set) var recipe = PackageRecipe()
 
-  /// `program`: the on-node executable, for the systems whose nodes run it.
-  init(_ nodes: NixNodes, program: OnNodeProgram, _ report: inout Report) {
+  /// `onNodePrograms`: packaged for the systems whose nodes run them.
+  init(_ nodes: NixNodes, onNodePrograms: [Architecture: OnNodeProgram], _ report: inout Report) {
     var files: [String: Sourced<SHA256Digest>] = [:]
     var packages: [String: Set<String>] = [:]
     for (system, program) in nodes.programs {
@@ -55,11 +55,12 @@ struct FlakePackages {
       packages[system, default: []].insert(attribute)
       recipe.add(program)
     }
-    let system = OnNodeProgram.system
-    if let name = nodes.onNodePrograms[system], case .bytes(let bytes) = program,
-      let place = ArtifactPath("flake/payloads/\(system)/\(name.value)/\(name.value)"),
-      files[place.description] == nil
-    {
+    for (architecture, name) in nodes.onNodePrograms {
+      let system = architecture.nixSystem
+      guard case .bytes(let bytes)? = onNodePrograms[architecture],
+        let place = ArtifactPath("flake/payloads/\(system)/\(name.value)/\(name.value)"),
+        files[place.description] == nil
+      else { continue }
       packages[system, default: []].insert(name.value)
       artifacts.append(
         Artifact(place, mode: 0o755, kind: .payload, content: .bytes(bytes), origin: name.origin))

@@ -75,20 +75,23 @@ public enum NixEmission {
 
   /// The flake around the nodes: `flake/{flake.nix,flake.lock,fleet.json,modules,payloads}`; no file
   /// when there is no node.
+  ///
+  /// - Parameter programs: Empty if nothing is written for good, so that nobody has looked for them.
   public static func fleetFiles(
-    for fleet: Fleet, nodes: NixNodes, program: OnNodeProgram = .notAsked
+    for fleet: Fleet, nodes: NixNodes, programs: [Architecture: OnNodeProgram] = [:]
   ) -> Checked<[Artifact]> {
     guard !nodes.isEmpty else { return Checked([]) }
     var report = Report()
     FlakeFile.checkNames(fleet.roster, &report)
     let inputs = FlakeInputs(fleet, nodes: nodes, &report)
-    let packages = FlakePackages(nodes, program: program, &report)
-    if case .absent = program, !nodes.onNodePrograms.isEmpty {
+    let packages = FlakePackages(nodes, onNodePrograms: programs, &report)
+    for architecture in nodes.architecturesWithSteps {
+      guard case .absent(let reason, let help)? = programs[architecture] else { continue }
+      // That of x86_64 is missing only in debug builds; the others are built on request.
       report.add(
         Diagnostic(
-          .noOnNodeProgram,
-          "first-boot steps cannot run: the static imagegen-install is not next to imagegen",
-          at: fleet.name.span, help: "run scripts/build, then build the node again"))
+          .noOnNodeProgram, "first-boot steps cannot run: " + reason, at: fleet.name.span, help: help,
+          severity: architecture == .x86_64 ? nil : .warning))
     }
     var files = ModuleTexts.all.compactMap { module in
       bytes(Array(module.text.utf8), at: "flake/modules/" + module.name, .nix, .standard("nix.modules"))

@@ -9,8 +9,8 @@ public struct NixNodes: Sendable {
   private(set) var architectures: [Name: Architecture] = [:]
   /// Public keys that may log in to any of them.
   private(set) var keys: Set<String> = []
-  /// What the first-boot steps run, by system: the executable's name, and the reason.
-  private(set) var onNodePrograms: [String: Sourced<String>] = [:]
+  /// What the first-boot steps run, by architecture: the executable's name, and the reason.
+  private(set) var onNodePrograms: [Architecture: Sourced<String>] = [:]
   /// The first hardware report in the profiles that any of them has.
   private(set) var hardwareReport: Sourced<String>?
   /// State versions, each with its first place in the profiles.
@@ -26,8 +26,8 @@ public struct NixNodes: Sendable {
     let architecture = node.target.architecture.value
     architectures[node.name.value] = architecture
     keys.formUnion(node.access.authorizedKeys.map(\.value))
-    if Self.hasSteps(node), onNodePrograms[architecture.nixSystem] == nil {
-      onNodePrograms[architecture.nixSystem] = node.firstBoot.executable.map(\.lastComponent)
+    if Self.hasSteps(node), onNodePrograms[architecture] == nil {
+      onNodePrograms[architecture] = node.firstBoot.executable.map(\.lastComponent)
     }
     if let report = node.hardware?.path, Self.isBefore(report.span, hardwareReport?.span) {
       hardwareReport = report
@@ -47,6 +47,11 @@ public struct NixNodes: Sendable {
 
   /// Whether there is no node.
   public var isEmpty: Bool { architectures.isEmpty }
+
+  /// Those whose nodes have first-boot steps, in a fixed order.
+  public var architecturesWithSteps: [Architecture] {
+    Architecture.allCases.filter { onNodePrograms[$0] != nil }
+  }
 
   /// Programs that come from a flake, each once, with their system, in a fixed order.
   var programs: [(system: String, program: Program)] {

@@ -170,10 +170,11 @@ extension Rule {
   static let noOnNodeProgram = Rule(
     "NX020", "no-on-node-program", .note,
     finds:
-      "A fleet whose NixOS nodes have first-boot steps, built without imagegen-install next to imagegen.",
+      "A fleet whose NixOS nodes have first-boot steps, built without the imagegen-install of their architecture next to imagegen.",
     why: "The flake packages this program for the nodes. Without it every step fails with status 203/EXEC.",
     example: "imagegen copied to another directory without imagegen-install",
-    instead: "imagegen and imagegen-install in the same directory",
+    instead:
+      "imagegen, imagegen-install and for aarch64 nodes imagegen-install-aarch64 in the same directory",
     ignoreWhen: "Your own Nix module installs the program.")
 
   static let noReportOption = Rule(

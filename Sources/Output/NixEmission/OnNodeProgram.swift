@@ -1,12 +1,6 @@
-/// What is known of the program that first-boot steps run on the node, when a flake is made.
+/// The program that first-boot steps run on nodes of one architecture, as a build has found it.
 public enum OnNodeProgram: Sendable {
-  /// Nobody looked: nothing is written for good.
-  case notAsked
-  /// There is none that runs on any machine.
-  case absent
-  /// The program.
+  /// There is none that runs on such a node.
+  case absent(reason: String, help: String)
   case bytes([UInt8])
-
-  /// nixpkgs' name of the platform it is for.
-  static let system = "x86_64-linux"
 }

@@ -36,9 +36,12 @@ public struct FleetGathering: Sendable {
   /// Whether a node is in the generated flake.
   public var hasFlake: Bool { !nix.isEmpty }
 
-  /// `flake/…`, relative to the fleet's folder. `program`: what first-boot steps run on nodes.
-  public func flake(for fleet: Fleet, program: OnNodeProgram = .notAsked) -> Checked<[Artifact]> {
-    NixEmission.fleetFiles(for: fleet, nodes: nix, program: program)
+  /// Those for which the flake needs the program of first-boot steps.
+  public var architecturesWithSteps: [Architecture] { nix.architecturesWithSteps }
+
+  /// `flake/…`, relative to the fleet's folder. `programs`: what first-boot steps run on nodes.
+  public func flake(for fleet: Fleet, programs: [Architecture: OnNodeProgram] = [:]) -> Checked<[Artifact]> {
+    NixEmission.fleetFiles(for: fleet, nodes: nix, programs: programs)
   }
 
   /// The text of `RUNBOOK.md`.

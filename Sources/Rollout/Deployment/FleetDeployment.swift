@@ -115,7 +115,10 @@ public struct FleetDeployment: Sendable {
     var record = RunRecord(plan, of: plan.nodes + nodes.filter { !planned.contains($0.name) })
     let recorded = plan.checkout.newRun(continuing: plan.choices.goal == .release ? record.rollout : nil)
     record.rollout = recorded.rollout
-    let (context, supplies) = try begin(
+    let leases = try Leases(
+      changing: plan.steps.values.map(\.node), among: plan.nodes, survey: plan.survey ?? FleetSurvey(),
+      secrets)
+    let context = try begin(
       plan.choices, talk: talk, recordedRun: recorded.id, opener: plan.opener(in: fleet))
     let run = DeploymentRun(plan, context)
     let isRecorded = plan.isRollout
@@ -124,10 +127,7 @@ public struct FleetDeployment: Sendable {
       earlier.isTakenBack = true
       try write(earlier)
     }
-    let leases = Leases(
-      changing: plan.steps.values.map(\.node), among: plan.nodes, survey: plan.survey ?? FleetSurvey(),
-      context)
-    let report = await leases.holding(supplies) {
+    let report = await leases.holding(context) {
       await HistoryWriter(plan: plan, run: recorded, context: context).recording { await run.carryOut() }
     }
     record.isComplete = !report.hasErrors
@@ -146,9 +146,8 @@ public struct FleetDeployment: Sendable {
   /// Prepares to change nodes. From here on, Ctrl-C ends the run between two steps.
   func begin(_ choices: DeploymentChoices, talk: RolloutTalk, recordedRun: String? = nil, opener: Name? = nil)
     throws(CommandFailure)
-    -> (RunContext, Supplies)
+    -> RunContext
   {
-    let supplies = try Supplies(secrets, withInstaller: nodes.contains { $0.system.needsInstaller })
     do throws(HostError) {
       try runName.claim()
       try HostFolder(records).replace(".gitignore", with: Array("*\n".utf8), mode: 0o644)
@@ -156,12 +155,9 @@ public struct FleetDeployment: Sendable {
     } catch {
       throw .environment(error)
     }
-    return (
-      RunContext(
-        shell: shell, next: next, name: runName, choices: choices, talk: talk, recordedRun: recordedRun,
-        opener: opener),
-      supplies
-    )
+    return RunContext(
+      shell: shell, next: next, name: runName, choices: choices, talk: talk, recordedRun: recordedRun,
+      opener: opener)
   }
 
   private func write(_ record: RunRecord) throws(CommandFailure) {

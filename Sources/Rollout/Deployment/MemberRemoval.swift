@@ -110,11 +110,10 @@ public struct MemberRemoval: Sendable {
   public func carryOut(in deployment: FleetDeployment, talk: RolloutTalk)
     async throws(CommandFailure) -> Report
   {
-    let (context, supplies) = try deployment.begin(DeploymentChoices(), talk: talk)
     let changing = tasks.map(\.voter) + (isAlive ? [node] : [])
-    let report = await Leases(changing: changing, among: deployment.nodes, survey: survey, context).holding(
-      supplies
-    ) {
+    let leases = try Leases(changing: changing, among: deployment.nodes, survey: survey, deployment.secrets)
+    let context = try deployment.begin(DeploymentChoices(), talk: talk)
+    let report = await leases.holding(context) {
       var report = Report()
       for (task, voter) in tasks where !report.hasErrors {
         report = await context.run(task, .init(member: node.name), on: voter)

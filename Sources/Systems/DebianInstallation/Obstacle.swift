@@ -16,6 +16,13 @@ package struct Obstacle: Error {
     var found: [Obstacle] = []
     func add(_ reason: String, _ span: Span?, _ help: String) { found.append(Obstacle(reason, span, help)) }
     let layout = request.layout.span
+    let architecture = node.target.architecture
+    if architecture.value != .x86_64 {
+      add(
+        "it is \(architecture.value.rawValue), and the Debian installer supports only x86_64",
+        architecture.span,
+        "create it from a cloud's image with `outputs+: [cloud-init]`")
+    }
     if case .nixos = node.netboot.image?.value {
       add("it boots a NixOS image", node.netboot.image?.span, "remove `image` from `netboot`")
     }

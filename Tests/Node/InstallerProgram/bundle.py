@@ -1,7 +1,7 @@
 """Bundles of plain files, written after the format's description, without imagegen.
 
 bundle.py FOLDER NAME COUNT SIZE [SEQUENCE]: so many files of so many bytes, FOLDER/NAME, signed with FOLDER/key;
-FOLDER/root is told to trust that key.
+FOLDER/root is told to trust that key. $IMAGEGEN_ARCHITECTURE: that of the node, if it is not x86_64.
 """
 
 import base64
@@ -10,6 +10,8 @@ import json
 import os
 import subprocess
 import sys
+
+ARCHITECTURE = os.environ.get("IMAGEGEN_ARCHITECTURE", "x86_64")
 
 
 def trust(key, folder):
@@ -48,7 +50,7 @@ def write(path, key, identifier, contents, sequence=1, users=()):
     manifest = {
         "format": "imagegen.bundle/1", "name": "magnus", "version": "1.0.0", "sequence": sequence,
         "source_date_epoch": 1765497600, "set_digest": "0" * 64,
-        "target": {"node": "magnus", "fleet": "unibus", "arch": "x86_64", "os": {"id": "debian", "version_min": "12"}},
+        "target": {"node": "magnus", "fleet": "unibus", "arch": ARCHITECTURE, "os": {"id": "debian", "version_min": "12"}},
         "limits": {"total_plain_bytes": sum(sizes), "max_file": max(sizes), "files": len(files), "dirs": len(folders)},
         "requires": {"systemd_min": 252, "commands": [], "kernel": {"modules": [], "sysctl": []}, "layout": [], "disk": [],
                      "users": [{"name": name, "create": True} for name in users], "ports": [], "peers": [], "quorum": []},

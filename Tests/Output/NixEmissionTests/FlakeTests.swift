@@ -43,7 +43,7 @@ import Testing
     let fleet = fleet(of: [Fixture.node(1)])
     let nodes = nodes(1)
     let path = "flake/payloads/x86_64-linux/imagegen-install/imagegen-install"
-    let with = NixEmission.fleetFiles(for: fleet, nodes: nodes, program: .bytes([1, 2, 3]))
+    let with = NixEmission.fleetFiles(for: fleet, nodes: nodes, programs: [.x86_64: .bytes([1, 2, 3])])
     let file = try #require(with.value?.first { $0.path.description == path })
     #expect(with.report.diagnostics.isEmpty && file.mode == 0o755)
     guard case .bytes([1, 2, 3]) = file.content else { return #expect(Bool(false), "another program") }
@@ -51,10 +51,34 @@ import Testing
     guard case .bytes(let json) = data.content else { return #expect(Bool(false), "no fleet.json") }
     let packages = try JSONReader.parse(json)["packages"]?["x86_64-linux"]?.elements?.compactMap(\.text) ?? []
     #expect(packages.contains("imagegen-install"))
-    let without = NixEmission.fleetFiles(for: fleet, nodes: nodes, program: .absent)
+    let without = NixEmission.fleetFiles(
+      for: fleet, nodes: nodes, programs: [.x86_64: .absent(reason: "gone", help: "build it")])
     #expect(without.report.diagnostics.map(\.code.description) == ["NX020"])
     #expect(without.value?.contains { $0.path.description == path } == false)
     #expect(NixEmission.fleetFiles(for: fleet, nodes: nodes).report.diagnostics.isEmpty)
+  }
+
+  @Test func `Each architecture gets its own on-node program`() throws {
+    var arm = Fixture.node(2)
+    arm.target.architecture = arm.target.architecture.map { _ in .aarch64 }
+    let all = [Fixture.node(1), arm]
+    func flake(_ program: OnNodeProgram) -> (programs: [String: [UInt8]], report: Report) {
+      let checked = NixEmission.fleetFiles(
+        for: fleet(of: all), nodes: gathered(all), programs: [.x86_64: .bytes([1]), .aarch64: program])
+      var programs: [String: [UInt8]] = [:]
+      for file in checked.value ?? []
+      where file.path.description.hasSuffix("/imagegen-install/imagegen-install") {
+        guard case .bytes(let bytes) = file.content else { continue }
+        programs[String(file.path.description.split(separator: "/")[2])] = bytes
+      }
+      return (programs, checked.report)
+    }
+    let both = flake(.bytes([2]))
+    #expect(both.programs == ["x86_64-linux": [1], "aarch64-linux": [2]] && both.report.diagnostics.isEmpty)
+    let one = flake(.absent(reason: "gone", help: "build it"))
+    #expect(one.programs == ["x86_64-linux": [1]])
+    #expect(one.report.diagnostics.map(\.code.description) == ["NX020"])
+    #expect(one.report.diagnostics.map(\.severity) == [.warning])
   }
 
   private func write(_ files: [Artifact], to tool: NixTool) throws {

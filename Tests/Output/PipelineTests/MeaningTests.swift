@@ -61,8 +61,8 @@ import Testing
     let fleet = try ProjectFleet(folder)
     var gathering = FleetGathering(fleet.context.fleet)
     for node in fleet.nodes { gathering.add(node) }
-    let program = OnNodeProgram.bytes([1])
-    let artifacts = try #require(gathering.flake(for: fleet.context.fleet, program: program).value)
+    let programs: [Architecture: OnNodeProgram] = [.x86_64: .bytes([1])]
+    let artifacts = try #require(gathering.flake(for: fleet.context.fleet, programs: programs).value)
     let node = try #require(fleet.nodes.first)
     for change in changes(of: artifacts) {
       let meaning = NixEmission.meaning(ofShared: change)?(FlakeUse(node))

@@ -52,8 +52,6 @@ struct Preflight {
 
   private func machine() -> [String] {
     var problems: [String] = []
-    let machine = run.calls.name(.machine)
-    if machine != "x86_64" { problems.append("the processor is \(machine), not x86_64") }
     if let left = memory(), left < Self.leastMemory {
       problems.append("only \(left) bytes of memory are free")
     }

@@ -7,12 +7,12 @@ internal import RolloutPlanning
 extension FleetDeployment {
   /// The releases that nodes can return to. A node that cannot tell has no entry.
   func keptReleases(on nodes: [DeploymentNode], _ survey: FleetSurvey) async -> [Name: [RollbackTarget]] {
-    let supplies = try? Supplies(secrets)
+    let supplies = Supplies.each(for: nodes, secrets)
     return await FleetSurvey.each(nodes) { node -> [RollbackTarget]? in
       guard let answer = survey[node.name], answer.status?.release != nil,
         !node.identityFindings(answer).hasErrors
       else { return nil }
-      return await node.system.keptReleases(on: node, answer, supplies, shell)
+      return await node.system.keptReleases(on: node, answer, try? supplies[node.name]?.get(), shell)
     }.compactMapValues(\.self)
   }
 

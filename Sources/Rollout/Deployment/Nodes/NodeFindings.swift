@@ -88,11 +88,18 @@ extension DeploymentNode {
 
   /// Says if the machine that answered is not this node.
   func identityFindings(_ answer: NodeAnswer) -> Report {
+    if let architecture, answer.architecture != architecture {
+      let setting = Architecture(rawValue: answer.architecture).map {
+        "set `target: {architecture: \($0.rawValue)}`, or "
+      }
+      return finding(
+        RolloutRules.wrongNode,
+        "is reached at a machine that has the architecture \(answer.architecture), not \(architecture)",
+        help: (setting ?? "") + system.wrongMachineHelp)
+    }
     let owner = answer.identity ?? answer.status?.release?.node
     let machine: String? =
-      if let architecture, answer.architecture != architecture {
-        "has the architecture \(answer.architecture), not \(architecture)"
-      } else if let owner, owner != identity, owner != name.description {
+      if let owner, owner != identity, owner != name.description {
         "belongs to \(owner)"
       } else if !system.runs(on: answer) {
         "runs \(answer.system)"

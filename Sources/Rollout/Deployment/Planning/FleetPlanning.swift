@@ -165,10 +165,10 @@ extension FleetDeployment {
     }
     guard !asked.isEmpty else { return [:] }
     // A plan can do without the installer.
-    let supplies = try? Supplies(secrets)
+    let supplies = Supplies.each(for: asked.map(\.node), secrets)
     return await FleetSurvey.each(asked.map(\.node)) { node in
       guard let step = steps[node.name] else { return nil }
-      return await node.system.preview(of: step, choices, supplies, shell)
+      return await node.system.preview(of: step, choices, try? supplies[node.name]?.get(), shell)
     }.compactMapValues(\.self)
   }
 }

@@ -2,15 +2,19 @@ internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
+internal import SecretStore
 
 /// The leases of a run: on the nodes that change, and on the other voters of their groups. Without those, two operators who
 /// each update one node would take two voters at once.
 struct Leases: Sendable {
   private let nodes: [DeploymentNode]
   private let survey: FleetSurvey
-  private let context: RunContext
+  private var supplies: [Name: Supplies] = [:]
 
-  init(changing: [DeploymentNode], among all: [DeploymentNode], survey: FleetSurvey, _ context: RunContext) {
+  /// Fails if this host lacks what one of the nodes needs, such as the installer of its architecture.
+  init(changing: [DeploymentNode], among all: [DeploymentNode], survey: FleetSurvey, _ secrets: SecretFolder)
+    throws(CommandFailure)
+  {
     let names = Set(changing.map(\.name))
     let voters = Set(changing.flatMap(\.groups).flatMap(\.voters).map(\.value))
     nodes = all.filter { node in
@@ -18,20 +22,25 @@ struct Leases: Sendable {
       return names.contains(node.name) || voters.contains(node.name) && answer.isSetUp
     }
     self.survey = survey
-    self.context = context
+    for (name, found) in Supplies.each(for: nodes, secrets).sorted(by: { $0.key < $1.key }) {
+      supplies[name] = try found.get()
+    }
   }
 
   /// Does the work while it holds and renews the leases.
-  func holding(_ supplies: Supplies, _ work: () async -> Report) async -> Report {
-    // One node first: of two runs that start together, one then gets all leases.
+  func holding(_ context: RunContext, _ work: () async -> Report) async -> Report {
+    // No node gets an installer while one of the machines is not what its profile says.
     var report = Report()
+    for node in nodes { report.merge(survey[node.name].map(node.identityFindings) ?? Report()) }
+    guard !report.hasErrors else { return report }
+    // One node first: of two runs that start together, one then gets all leases.
     for part in [nodes.prefix(1), nodes.dropFirst()] where !report.hasErrors {
       report = await context.each(Array(part)) { node throws(ConnectionFailure) in
-        try await take(node, supplies)
+        try await take(node, context)
       }
     }
     if !report.hasErrors {
-      let renewal = Task { await renew() }
+      let renewal = Task { await renew(context) }
       report.merge(await work())
       renewal.cancel()
       await renewal.value
@@ -43,8 +52,8 @@ struct Leases: Sendable {
     return report
   }
 
-  private func take(_ node: DeploymentNode, _ supplies: Supplies) async throws(ConnectionFailure) -> Report {
-    guard let planned = survey[node.name] else { return Report() }
+  private func take(_ node: DeploymentNode, _ context: RunContext) async throws(ConnectionFailure) -> Report {
+    guard let planned = survey[node.name], let supplies = supplies[node.name] else { return Report() }
     var report = try await supplies.bring(to: node, planned, context)
     if !report.hasErrors { report = try await context.hold(node) }
     guard !report.hasErrors else { return report }
@@ -57,7 +66,7 @@ struct Leases: Sendable {
     return node.identityFindings(answer)
   }
 
-  private func renew() async {
+  private func renew(_ context: RunContext) async {
     while (try? await Task.sleep(for: .seconds(context.leaseSeconds / 4))) != nil {
       _ = await FleetSurvey.each(nodes) { try? await context.hold($0) }
     }

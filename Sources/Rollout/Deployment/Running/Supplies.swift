@@ -3,6 +3,7 @@ internal import Digests
 internal import FleetModel
 internal import Host
 internal import NodeConnections
+internal import Pipeline
 internal import RolloutPlanning
 internal import SecretStore
 
@@ -20,8 +21,29 @@ struct Supplies: Sendable {
   private let digest: String
   private(set) var keys: [File] = []
 
-  init(_ secrets: SecretFolder, withInstaller: Bool = true) throws(CommandFailure) {
-    installer = withInstaller ? try Self.readInstaller() : []
+  /// Those of each node, or why it has none. The installer of an architecture is read once.
+  static func each(for nodes: [DeploymentNode], _ secrets: SecretFolder) -> [Name: Result<
+    Supplies, CommandFailure
+  >] {
+    var known: [Architecture?: Result<Supplies, CommandFailure>] = [:]
+    return nodes.reduce(into: [:]) { supplies, node in
+      let architecture: Architecture? =
+        node.system.needsInstaller ? node.profile.target.architecture.value : nil
+      if known[architecture] == nil {
+        known[architecture] = Result { () throws(CommandFailure) in
+          try Supplies(secrets, installerFor: architecture)
+        }
+      }
+      supplies[node.name] = known[architecture]
+    }
+  }
+
+  private init(_ secrets: SecretFolder, installerFor architecture: Architecture?) throws(CommandFailure) {
+    if let architecture {
+      installer = try Self.read(InstallerFile(for: architecture))
+    } else {
+      installer = []
+    }
     do throws(HostError) {
       // release.pub first: a run that is killed after another signer's key must not lock the fleet's store out.
       for file in try secrets.releaseFiles().reversed() where !file.isPrivate {
@@ -35,15 +57,13 @@ struct Supplies: Sendable {
     digest = SHA256.digest(of: installer).description
   }
 
-  private static func readInstaller() throws(CommandFailure) -> [UInt8] {
-    guard let path = try? HostLibraries.installerPath(), (try? HostLibraries.of(path))?.isEmpty == true else {
-      throw CommandFailure(
-        status: .environment, message: "the static imagegen-install is not next to imagegen",
-        help: "run `scripts/build`, or install imagegen from its package")
+  private static func read(_ file: InstallerFile) throws(CommandFailure) -> [UInt8] {
+    let bytes: [UInt8]?
+    do throws(HostError) { bytes = try file.read() } catch { throw .environment(error) }
+    guard let bytes else {
+      throw CommandFailure(status: .environment, message: file.absence, help: file.help)
     }
-    do throws(HostError) { return try HostFile.read(path, limit: 64 << 20) } catch {
-      throw .environment(error)
-    }
+    return bytes
   }
 
   /// A newer installer stays: it reads what earlier versions build, and this one may not read what it has installed.

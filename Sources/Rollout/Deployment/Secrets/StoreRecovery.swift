@@ -170,9 +170,10 @@ public struct StoreRecovery: Sendable {
       throw error.failure
     }
     guard !converted.isEmpty else { return Report() }
-    let (context, supplies) = try deployment.begin(choices, talk: talk)
+    let leases = try Leases(changing: converted, among: converted, survey: survey, deployment.secrets)
+    let context = try deployment.begin(choices, talk: talk)
     let archive = keys.published.reduce(into: TarArchive()) { $0.add($1.key.line, as: $1.name, mode: 0o644) }
-    return await Leases(changing: converted, among: converted, survey: survey, context).holding(supplies) {
+    return await leases.holding(context) {
       await context.each(converted) { node throws(ConnectionFailure) in
         context.tell(node, "gets the release keys")
         let keeps = survey[node.name].map { keepsThreshold($0.trust) } ?? true

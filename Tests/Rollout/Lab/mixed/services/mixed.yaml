@@ -1,0 +1,4 @@
+service: mixed
+description: Waits
+program: {wait: {source: payloads/wait}}
+command: [{program: wait}]
