@@ -48,6 +48,8 @@ public enum InstallerProgram {
     Verb("attest", "", 0, 0, "show what differs from the signed release"),
     Verb("recover", "", 0, 0, "finish or undo an interrupted run, and start services that should run"),
     Verb("gc", "", 0, 0, "delete releases other than the active and the previous one"),
+    Verb(
+      "kexec", "FILE...", 1, 3, "load KERNEL INITRD COMMAND-LINE; `kexec start` starts it without a shutdown"),
     Verb("detect", "", 0, 0, "first boot: exit with 0 to bootstrap, 1 to join, 2 if misconfigured"),
     Verb(
       "health", "STEP", 0, 1,
@@ -96,6 +98,9 @@ public enum InstallerProgram {
     of verb: Verb, _ options: InstallOptions
   ) -> String? {
     let count = options.words.count - 1
+    if verb.name == "kexec", count != 3, options.words != ["kexec", "start"] {
+      return "kexec takes a kernel, an initrd and a command line, or `start`"
+    }
     guard (verb.least...verb.most).contains(count) else {
       let word =
         switch verb.name {
@@ -175,8 +180,9 @@ public enum InstallerProgram {
     }
     let session = Session(tree: tree, options: options, console: console)
     let status = run(verb, session, console)
-    if !["verify", "check", "plan", "status", "releases", "attest", "hold", "gc", "fill", "view"].contains(
-      verb)
+    if !["verify", "check", "plan", "status", "releases", "attest", "hold", "gc", "fill", "view", "kexec"]
+      .contains(
+        verb)
     {
       LastRun.write(tree, verb, options, status, console.lastError, console.failedUnit)
     }

@@ -52,6 +52,7 @@ struct Session {
       }
     case "fill": return try fill(Array(options.words.dropFirst()))
     case "view": return try view(options.words[1])
+    case "kexec": return try changeKernel(Array(options.words.dropFirst()))
     case "hold": return try hold()
     case "recover":
       guard try isNode() else { return .done }

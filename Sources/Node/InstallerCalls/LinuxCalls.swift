@@ -137,6 +137,10 @@ public final class LinuxCalls: InstallerCalls {
   public func seconds() -> Int { Int(node_seconds()) }
   public func milliseconds() -> Int { Int(node_milliseconds()) }
   public func pause(milliseconds: Int) { node_pause(Int64(milliseconds)) }
+  public func loadKernel(_ kernel: Int32, initrd: Int32, commandLine: String) -> Int32 {
+    unsafe node_load_kernel(kernel, initrd, commandLine)
+  }
+  public func startKernel() -> Int32 { node_start_kernel() }
   public func isClockSet() -> Int32 { node_clock_is_set() }
   public func user() -> Int32 { node_user() }
   public func processorLevel() -> Int32 { node_processor_level() }

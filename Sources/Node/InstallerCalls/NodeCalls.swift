@@ -130,6 +130,10 @@ public protocol InstallerCalls: AnyObject {
   func processorLevel() -> Int32
   /// The effective user's number.
   func user() -> Int32
+  /// Loads a kernel from open files, for kexec.
+  func loadKernel(_ kernel: Int32, initrd: Int32, commandLine: String) -> Int32
+  /// Starts it at once; returns only if that fails.
+  func startKernel() -> Int32
 }
 
 extension InstallerCalls {
@@ -139,6 +143,12 @@ extension InstallerCalls {
   public func linkFile(_ folder: Int32, _ path: String, at other: String) -> Int32 {
     -NodeErrno.notPermitted.number
   }
+  /// For nodes without a kernel of their own.
+  public func loadKernel(_ kernel: Int32, initrd: Int32, commandLine: String) -> Int32 {
+    -NodeErrno.notImplemented.number
+  }
+  /// For the same.
+  public func startKernel() -> Int32 { -NodeErrno.notImplemented.number }
   /// For runs that are given nothing.
   public func readInput(_ buffer: UnsafeMutableRawBufferPointer) -> Int { 0 }
   /// For nodes on which no server runs.
@@ -179,6 +189,12 @@ public struct NodeErrno: Error, Hashable, Sendable {
   public static let quota = NodeErrno(122)
   public static let wouldBlock = NodeErrno(11)
   public static let timedOut = NodeErrno(110)
+  /// ENOSYS.
+  public static let notImplemented = NodeErrno(38)
+  /// ENODATA: of a kernel, that it has no signature.
+  public static let noData = NodeErrno(61)
+  public static let noKey = NodeErrno(126)
+  public static let keyRejected = NodeErrno(129)
   /// ECONNREFUSED.
   public static let refused = NodeErrno(111)
 }

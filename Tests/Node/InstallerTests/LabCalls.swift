@@ -48,6 +48,9 @@ final class LabCalls: InstallerCalls {
   var machine = "x86_64"
   /// The folder that is taken for the root of the running system.
   var running: String?
+  /// What the kernel says to another one, and the command line that it was given.
+  var kernelAnswer: Int32 = 0
+  private(set) var kernelCommandLine: String?
   var isClockSynchronised = true
   /// Whether other machines answer.
   var hasPeers = true
@@ -236,6 +239,10 @@ final class LabCalls: InstallerCalls {
   func seconds() -> Int { time }
   func milliseconds() -> Int { time * 1000 }
   func pause(milliseconds: Int) { time += milliseconds / 1000 + 1 }
+  func loadKernel(_ kernel: Int32, initrd: Int32, commandLine: String) -> Int32 {
+    kernelCommandLine = commandLine
+    return kernelAnswer
+  }
   func isClockSet() -> Int32 { isClockSynchronised ? 1 : 0 }
   func name(_ which: NodeName) -> String { which == .machine ? machine : "magnus" }
   func user() -> Int32 { 0 }

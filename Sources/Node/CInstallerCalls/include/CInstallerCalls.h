@@ -105,6 +105,11 @@ const char *_Nullable node_environment(const char *name);
 const char *node_error_text(int number);
 int node_random(void *_Nullable buffer, size_t count);
 
+// kexec_file_load(2), with two open files.
+int node_load_kernel(int kernel, int initrd, const char *line);
+// Starts the kernel that was loaded, and returns only if that fails.
+int node_start_kernel(void);
+
 int node_argument_count(void);
 const char *node_argument(int index);
 void node_exit(int status) __attribute__((noreturn));
