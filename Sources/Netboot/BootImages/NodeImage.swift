@@ -87,14 +87,17 @@ public struct PlacedNode: Sendable {
     {
       return .published(kernel: former.kernel, base: base, version: version)
     }
-    let hardware = ImageChoice.Hardware(
+    return .builtIn(kernel: kernel, modules: modules, hardware(takesCloud: kernel == nil && takesCloudKernel))
+  }
+
+  func hardware(takesCloud: Bool) -> ImageChoice.Hardware {
+    ImageChoice.Hardware(
       drivers: node.netboot.drivers, firmwarePackages: node.netboot.firmwarePackages,
-      firmwareDirectories: firmwareDirectories.map(\.value), takesCloud: kernel == nil && takesCloudKernel)
-    return .builtIn(kernel: kernel, modules: modules, hardware)
+      firmwareDirectories: firmwareDirectories.map(\.value), takesCloud: takesCloud)
   }
 
   /// Virtual machines have emulated SATA and SAS controllers too, for which the cloud kernel has no drivers.
-  private var takesCloudKernel: Bool {
+  public var takesCloudKernel: Bool {
     node.seemsVirtual
       && !node.machineDisks.contains { disk in
         ["ata", "scsi", "usb", "wwn"].contains {

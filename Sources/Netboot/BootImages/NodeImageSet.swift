@@ -189,32 +189,16 @@ public struct NodeImageSet: Sendable {
     let memo = ImageMemo(root: options.root)
     let key =
       ImageParts.key(source, wanted: wanted, installer: options.installer) + [hardware.drivers.rawValue]
-    var firmware = hardware.firmwareDirectories
-    for package in hardware.firmwarePackages { firmware.append(try FirmwareFiles.directory(of: package)) }
-    // The memo would not notice a new file in these directories.
-    if firmware.isEmpty, let image = memo.image(for: key) { return image }
-    let bytes: [UInt8]
-    do throws(HostError) { bytes = try HostFile.read(source.kernel, limit: 256 << 20) } catch {
-      throw .environment(error)
-    }
-    let gathered = try ImageParts.gather(
-      source, set: hardware.drivers, firmware: firmware, wanted: wanted, installer: options.installer)
-    try source.check(kernel: bytes, modules: gathered.parts.modules.lazy.map(\.bytes))
-    let kernel: StoredFile = put("vmlinuz", bytes)
-    let base: StoredFile
-    do throws(ArchiveError) {
-      base = put(
-        "base.cpio",
-        // Level 9 takes twice as long and saves 3 %.
-        try ArchiveWriter.cpio(
-          BuiltInImage.base(gathered.parts), compression: .zstd(level: 6, threads: options.jobs)))
-    } catch {
-      throw CommandFailure(status: .environment, message: "cannot build the boot image: \(error)", help: nil)
-    }
+    // The memo would not notice a new file in their directories.
+    let hasFirmware: Bool = !hardware.firmwareDirectories.isEmpty || !hardware.firmwarePackages.isEmpty
+    if !hasFirmware, let image = memo.image(for: key) { return image }
+    let base = try BaseImage(
+      source, hardware, wanted: wanted, installer: options.installer, jobs: options.jobs)
     let image = ImageMemo.Image(
-      key: key, version: source.version, missing: gathered.missing, drivers: gathered.drivers, kernel: kernel,
-      base: base, firmware: gathered.parts.firmware.map { String($0.path.prefix { $0 != "/" }) })
-    if firmware.isEmpty { made.append((image, gathered.files)) }
+      key: key, version: source.version, missing: base.missing, drivers: base.contents.drivers,
+      kernel: put("vmlinuz", base.kernel), base: put("base.cpio", base.archive),
+      firmware: base.contents.firmware ?? [])
+    if !hasFirmware { made.append((image, base.sources)) }
     return image
   }
 
