@@ -185,10 +185,17 @@ let package = Package(
         "SecretStore",
       ]),
     module(
+      "Systems/PortableInstaller",
+      [
+        "Archives", "BootImages", "DebianInstallation", "Diagnostics", "Digests", "DiskPlanning", "Encodings",
+        "FleetModel",
+        "Host", "NetbootEmission", "SystemAssembly",
+      ], resources: true),
+    module(
       "Systems/DiskImages",
       [
         "Archives", "DebianInstallation", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel",
-        "Host", "Pipeline", "Profiles", "SecretStore", "SystemAssembly",
+        "Host", "Pipeline", "PortableInstaller", "Profiles", "SecretStore", "SystemAssembly",
       ], resources: true),
 
     // Netboot: booting from the network
@@ -217,9 +224,8 @@ let package = Package(
     module(
       "Netboot/MachineInstallation",
       [
-        "Deployment", "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host", "NetbootEmission",
-        "NodeConnections",
-        "Pipeline", "Profiles", "SecretStore",
+        "Deployment", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "Host",
+        "NetbootEmission", "NodeConnections", "Pipeline", "PortableInstaller", "Profiles", "SecretStore",
       ], resources: true),
 
     // Output: what `build` writes
@@ -392,7 +398,12 @@ let package = Package(
       ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
     tests(of: "Netboot/NetbootCheck", ["Diagnostics", "Encodings", "NetbootEmission"]),
     tests(of: "Rehearsal/Labs", ["BootRoots", "Digests", "Encodings", "FleetModel", "NetbootEmission"]),
-    tests(of: "Netboot/MachineInstallation", ["Deployment", "Diagnostics", "FleetModel"]),
+    tests(
+      of: "Netboot/MachineInstallation",
+      [
+        "Archives", "Deployment", "Diagnostics", "Digests", "FleetModel", "Host", "NetbootEmission",
+        "Pipeline", "PortableInstaller", "Profiles",
+      ]),
     tests(of: "Netboot/BootRoots", ["Digests", "Host"]),
     tests(of: "Output/Artifacts", ["Diagnostics"]),
     tests(
@@ -486,7 +497,7 @@ let isFuzzing: Bool = Context.environment["IMAGEGEN_FUZZ"] == "1"
 let unoptimised: Set<String> = [
   "CommandLineKit", "Deployment", "DiskImages", "ImagegenCommands", "Installer", "Labs",
   "MachineInstallation",
-  "NodeConnections", "Starters", "SystemAssembly",
+  "NodeConnections", "PortableInstaller", "Starters", "SystemAssembly",
 ]
 for target in package.targets where !isFuzzing && (target.isTest || unoptimised.contains(target.name)) {
   target.swiftSettings?.append(.unsafeFlags(["-Onone"], release))

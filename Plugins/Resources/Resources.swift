@@ -7,7 +7,7 @@ import PackagePlugin
   func createBuildCommands(context: PluginContext, target: any Target) throws -> [Command] {
     let directory = target.directoryURL.appending(path: "Resources").resolvingSymlinksInPath()
     let names = try FileManager.default.contentsOfDirectory(atPath: directory.path)
-    let files = names.filter { [".sh", ".nix", ".py"].contains(where: $0.hasSuffix) }.sorted().map {
+    let files = names.filter { [".sh", ".nix", ".py", ".cfg"].contains(where: $0.hasSuffix) }.sorted().map {
       directory.appending(path: $0)
     }
     let script = context.package.directoryURL.appending(path: "Plugins/Resources/embed")

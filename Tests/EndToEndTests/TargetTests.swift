@@ -94,7 +94,7 @@ import Testing
     // It writes to the store as `secrets` does.
     "operators": "ACTION NAME fleet out secrets",
     // --to needs Debian's root file system; Tests/Images tries its places.
-    "image": "NODE installer mirror out secrets to",
+    "image": "NODE dry-run installer mirror out secrets to yes",
     "prove": "NODE accel firmware grub installer ipxe kernel modules out secrets server timeout",
     "publish": """
     NODE again all arm dhcp dry-run grub installer ipxe kernel modules out require-proof secrets server sign-cert \
@@ -104,7 +104,7 @@ import Testing
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
     together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
-    dry-run install kexec variation wipe upgrade restart
+    dry-run install kexec mirror variation wipe upgrade restart
     """,
     "rollback": """
     NODE all allow-failed at-once canary confirm-within fleet interrupt out pin reboot secrets skip together without yes \

@@ -54,6 +54,7 @@ import YAMLSources
     "NB046": "only a running installation fails",
     "NB047": "publish alone arms nodes: see RackTests",
     "NB050": "only `image` asks for an image: see Tests/Images",
+    "NB055": "only an installation asks for it: see PortableInstallerTests",
     "CE045": "build reads its previous results, and check does not: see BuiltSecretTests",
     "BU001": "checking builds with a key of its own: whether a release key is there is no matter of profiles",
     "BU003": "a bundle over its limits needs thousands of files",

@@ -100,6 +100,37 @@ class Words(RefusalCase):
         self.assertIn("mtools squashfs-tools qemu-utils`", self.project.run("image", "web1", status=3)[1])
 
 
+class Media(RefusalCase):
+    def test_a_trial_lists_the_disks_and_writes_nothing(self) -> None:
+        self.project.node("layout: lvm, encryption: {secret: disk}, volumes: {root: rest}")
+        answer = self.project.json("image", "web1", "--format", "iso", "--dry-run")
+        self.assertEqual([(disk["serial"], disk["size"]) for disk in answer["disks"]], [("disk1", "8GiB")])
+        self.assertEqual(answer["images"], [])
+        self.assertFalse((self.path / "out").exists())
+
+    def test_a_terminal_is_asked(self) -> None:
+        keyboard, terminal = os.openpty()
+        self.addCleanup(os.close, keyboard)
+        self.addCleanup(os.close, terminal)
+        os.write(keyboard, b"n\n")
+        self.project.run("image", "web1", "--to", "a.iso", status=1, stdin=terminal, stderr=terminal)
+        said = b""
+        while b"nothing was written" not in said:
+            said += os.read(keyboard, 4096)
+        self.assertRegex(said, rb"(?s)wipes these disks.*disk1.*Write it\?")
+        self.assertFalse((self.path / "a.iso").exists())
+
+    def test_what_the_installer_cannot_make_is_refused(self) -> None:
+        for reason, keys in ("NixOS", {"target": '{nixos: "25.05"}', "packages": None}), ("network card", {"mac": None}):
+            self.project.node(**keys)
+            finding = self.project.json("image", "web1", "--format", "iso", status=1)["diagnostics"][0]
+            self.assertEqual(finding["code"], "NB055")
+            self.assertIn(reason, finding["message"])
+
+    def test_only_a_medium_takes_an_answer(self) -> None:
+        self.assertIn("--yes has no effect without --format iso", self.project.run("image", "web1", "--yes", status=2)[1])
+
+
 class Places(RefusalCase):
     def test_only_an_image_of_imagegen_is_replaced(self) -> None:
         (self.path / "file").write_text("mine")

@@ -1,5 +1,9 @@
 internal import Deployment
+internal import Diagnostics
 internal import FleetModel
+internal import Host
+internal import Pipeline
+internal import Profiles
 
 /// Keeps an installation from harming a cluster that runs.
 struct ClusterGuard {
@@ -27,5 +31,19 @@ struct ClusterGuard {
       }
     }
     return nil
+  }
+}
+
+extension ClusterGuard {
+  /// Asks the voters that are not among the chosen nodes.
+  init(asking part: FleetSelection.Part, _ request: InstallRequest) async throws(HostError) {
+    let fleet = part.context.fleet
+    let groups = fleet.groups.values.sorted { $0.name.value < $1.name.value }
+    let peers = Set(groups.flatMap { $0.voters.map(\.value) }).subtracting(part.nodes)
+      .compactMap { FleetLoading.node($0, in: part.context).value?.node }
+    let others = try await RunningVoters(
+      asking: peers, results: "\(request.out)/\(fleet.name.value)",
+      knownHosts: request.pins(of: fleet.name.value))
+    self.init(isFormed: fleet.formed.value, groups: groups, chosen: Set(part.nodes), others: others)
   }
 }

@@ -5,58 +5,57 @@ internal import Host
 internal import NetbootEmission
 internal import NodeConnections
 public import Pipeline
+internal import PortableInstaller
 internal import Profiles
-public import SecretStore
+internal import SecretStore
 
-/// The choices of `deploy --install`.
-public struct InstallRequest: Sendable {
-  let out: String
-  let secrets: SecretStores
-  let pins: [String: String]
-  let wiped: [String]
-  let kexec: String?
-
-  public init(out: String, secrets: SecretStores, pins: [String: String], wiped: [String], kexec: String?) {
-    (self.out, self.secrets, self.pins, self.wiped, self.kexec) = (out, secrets, pins, wiped, kexec)
-  }
-}
-
-/// Installs nodes on machines that wait in an installer.
+/// Installs nodes on machines that wait in an installer, and Debian nodes over any running Linux.
 public struct FleetInstallation: Sendable {
   public let nodes: [Node]
   /// Nothing is installed if it has errors.
   public private(set) var report = Report()
   /// Whether a machine did not answer.
   public private(set) var isSilent = false
-  private var machines: [Name: (system: WaitingMachine.System, key: HostKey)] = [:]
+  /// Of machines that run a system: node, subject, what the machine has, what the profile says.
+  public private(set) var comparison: [[String]] = []
+  private var logins: [Name: MachineLogin] = [:]
+  private var targets: [Name: Takeover.Target] = [:]
+  private var wiped: WipedDisks
+  private let part: FleetSelection.Part
   private let request: InstallRequest
-  /// Has the installers' host keys, which are valid for one boot.
+  /// Has the installers' host keys, which are valid for one boot, and the installers that ssh brings.
   private let directory: String
   private let shell: NodeShell
 
+  /// The nodes that get their installer over ssh. They run afterwards, and have no release yet.
+  public var takenOver: [Node] { nodes.filter { targets[$0.name.value] != nil } }
+
   /// Asks the machines, and changes nothing on them. The caller calls `close`.
   public init(_ part: FleetSelection.Part, _ request: InstallRequest) async throws(CommandFailure) {
-    self.request = request
+    (self.part, self.request, wiped) = (part, request, WipedDisks(request.wiped))
     nodes = part.nodes.compactMap { FleetLoading.node($0, in: part.context).value?.node }
-    let fleet = part.context.fleet
-    let groups = fleet.groups.values.sorted { $0.name.value < $1.name.value }
-    let peers = Set(groups.flatMap { $0.voters.map(\.value) }).subtracting(part.nodes)
-      .compactMap { FleetLoading.node($0, in: part.context).value?.node }
     do throws(HostError) {
-      let others = try await RunningVoters(
-        asking: peers, results: "\(request.out)/\(fleet.name.value)",
-        knownHosts: "\(request.secrets.folder(of: fleet.name.value).path)/\(HostKeyPins.name)")
+      let cluster = try await ClusterGuard(asking: part, request)
       directory = try HostFile.makeTemporaryDirectory(prefix: "imagegen-install")
-      shell = try NodeShell(hosts: nodes.map(\.installer), knownHosts: "\(directory)/\(HostKeyPins.name)")
-      let cluster = ClusterGuard(
-        isFormed: fleet.formed.value, groups: groups, chosen: Set(part.nodes), others: others)
+      let (pins, copy) = (request.pins(of: part.context.fleet.name.value), "\(directory)/\(HostKeyPins.name)")
+      if try HostFile.status(pins) != nil {
+        try HostFile.write(try HostFile.read(pins, limit: 16 << 20), to: copy, mode: 0o600)
+      }
+      shell = try NodeShell(hosts: nodes.map(\.installer), knownHosts: copy)
       for node in nodes {
-        if let objection = try await examine(node, cluster) {
-          add(NetbootRules.installRefused, objection, node)
-        }
+        for objection in await examine(node, cluster) { add(NetbootRules.installRefused, objection, node) }
       }
     } catch {
       throw .environment(error)
+    }
+    let serials: [String] = logins.values.compactMap(\.machine.serial)
+    if !report.hasErrors, let node = takenOver.last,
+      let word = wiped.unused.first(where: { !serials.contains($0) })
+    {
+      add(
+        NetbootRules.installRefused,
+        Objection(
+          "has no further disk in its profile that --wipe \(word) could name", "remove --wipe \(word)"), node)
     }
   }
 
@@ -74,61 +73,116 @@ public struct FleetInstallation: Sendable {
     try? HostFile.removeTree(directory)
   }
 
-  private mutating func examine(_ node: Node, _ cluster: ClusterGuard) async throws(HostError) -> Objection? {
+  private mutating func examine(_ node: Node, _ cluster: ClusterGuard) async -> [Objection] {
     let name = node.name.value
     guard !node.machineDisks.isEmpty else {
-      return Objection(
-        "has no disk in its profile", "add `disk`, or update the running machine without --install")
+      return [
+        Objection("has no disk in its profile", "add `disk`, or update the running machine without --install")
+      ]
     }
-    if let objection = cluster.objection(to: name, wasInstalled: false) { return objection }
-    do throws(Objection) { try InstallSecrets(node, request).check() } catch { return error }
-    let key: HostKey
-    let pin = request.pins["\(name)"]
-    do throws(ConnectionFailure) { key = try await shell.hostKey(of: node.installer, preferring: pin) } catch
-    {
-      isSilent = true
-      return Objection(
-        error.message,
-        error.isSilence
-          ? "let the machine boot from the network" : "check that `\(node.installer.login)` works")
-    }
-    guard pin == key.fingerprint else {
-      return Objection(
-        "shows a host key that is not pinned for this installation",
-        "compare it with IMAGEGEN-HOSTKEY on the machine's console, then add --pin \(name)=\(key.fingerprint)"
-      )
-    }
-    try HostKeyPins.write(key.text, of: HostKeyPins.Host(node), in: SecretFolder(directory))
-    try shell.readPins()
-    do throws(ConnectionFailure) {
-      let machine = try await WaitingMachine(node, shell)
-      machines[name] = (machine.system, key)
-      return machine.objection(to: node, wiped: request.wiped, hasKexec: request.kexec != nil)
-        ?? cluster.objection(to: name, wasInstalled: machine.wasInstalled)
+    if let objection = cluster.objection(to: name, wasInstalled: false) { return [objection] }
+    do throws(Objection) { try InstallSecrets(node, request).check() } catch { return [error] }
+    do throws(MachineLogin.Failure) {
+      let login = try await MachineLogin(to: node, pin: request.pins["\(name)"], shell, directory: directory)
+      logins[name] = login
+      guard login.machine.needsInstaller, !node.target.isNixOS else {
+        let objection: Objection? =
+          login.machine.objection(to: node, wiped: request.wiped, hasKexec: request.kexec != nil)
+          ?? cluster.objection(to: name, wasInstalled: login.machine.wasInstalled)
+        return objection.map { [$0] } ?? []
+      }
+      do throws(ConnectionFailure) {
+        return examine(try await RunningMachine(node, on: login.host, shell), login, cluster)
+      } catch {
+        throw MachineLogin.Failure(error)
+      }
     } catch {
       isSilent = isSilent || error.isSilence
-      return Objection(
-        error.message, "check that root can log in with a key from `access: {authorized-keys: …}`")
+      return [error.objection]
     }
   }
 
+  private mutating func examine(
+    _ machine: RunningMachine, _ login: MachineLogin, _ cluster: ClusterGuard
+  ) -> [Objection] {
+    let node: Node = machine.node
+    comparison += machine.rows.map { ["\(node.name.value)"] + $0 }
+    let checked = PortableNode.of(
+      node, release: part.context.fleet.release, folder: part.context.profiles.folder)
+    report.merge(checked.report)
+    guard let portable = checked.value else {
+      return [
+        Objection(
+          "runs an installed system, which imagegen cannot replace",
+          "correct the profile, or update the machine without --install")
+      ]
+    }
+    let objections: [Objection] =
+      machine.objections(hostKey: login.key.text)
+      + [cluster.objection(to: node.name.value, wasInstalled: machine.wasInstalled)].compactMap(\.self)
+    guard objections.isEmpty, let file = machine.file(ofHostKey: login.key.text) else { return objections }
+    targets[node.name.value] = Takeover.Target(node: portable, machine: machine, host: login.host, key: file)
+    return wiped.objection(toWiping: machine.disks).map { [$0] } ?? []
+  }
+
+  /// Makes the installers that ssh brings. That takes minutes, so the voters are asked again afterwards.
+  private mutating func takeovers(of runs: [NodeInstallation], tell: @escaping @Sendable (String) -> Void)
+    async throws(CommandFailure) -> [Name: Takeover]
+  {
+    var takeovers: [Name: Takeover] = [:]
+    let options = InstallerParts.Options(mirror: request.mirror, jobs: request.jobs, tell: tell)
+    for run in runs {
+      guard let target = targets[run.node.name.value] else { continue }
+      let takeover = try Takeover(target, run, options)
+      report.merge(takeover.parts.report)
+      if let objection = takeover.objection { add(NetbootRules.installRefused, objection, run.node) }
+      takeovers[run.node.name.value] = takeover
+    }
+    guard !takeovers.isEmpty, !report.hasErrors else { return [:] }
+    let cluster: ClusterGuard
+    do throws(HostError) { cluster = try await ClusterGuard(asking: part, request) } catch {
+      throw .environment(error)
+    }
+    for node in takenOver {
+      let wasInstalled: Bool = targets[node.name.value]?.machine.wasInstalled == true
+      if let objection = cluster.objection(to: node.name.value, wasInstalled: wasInstalled) {
+        add(NetbootRules.installRefused, objection, node)
+      }
+    }
+    return takeovers
+  }
+
   /// Installs all nodes at the same time, so that those of a new cluster start together.
-  public mutating func carryOut(tell: @escaping @Sendable (String) -> Void) async {
-    guard !report.hasErrors else { return }
+  ///
+  /// - Returns: Whether it has begun.
+  public mutating func carryOut(tell: @escaping @Sendable (String) -> Void) async throws(CommandFailure)
+    -> Bool
+  {
+    guard !report.hasErrors else { return false }
     let runs = nodes.compactMap { node in
-      machines[node.name.value].map { machine in
+      logins[node.name.value].map { login in
         NodeInstallation(
-          node: node, system: machine.system, hostKey: machine.key, request: request, shell: shell,
+          node: node, machine: login.machine, hostKey: login.key, request: request, shell: shell,
           directory: directory
         ) {
           tell("\(node.name.value): \($0)")
         }
       }
     }
+    let takeovers: [Name: Takeover] = try await takeovers(of: runs, tell: tell)
+    guard !report.hasErrors else { return false }
     let failures = await withTaskGroup(of: (Name, Objection?).self) { group in
       for run in runs {
         group.addTask {
-          do throws(Objection) { try await run.carryOut() } catch { return (run.node.name.value, error) }
+          do throws(Objection) {
+            if let takeover = takeovers[run.node.name.value] {
+              try await takeover.carryOut()
+            } else {
+              try await run.carryOut()
+            }
+          } catch {
+            return (run.node.name.value, error)
+          }
           return (run.node.name.value, nil)
         }
       }
@@ -137,6 +191,7 @@ public struct FleetInstallation: Sendable {
     for node in nodes {
       if let failure = failures[node.name.value] { add(NetbootRules.installFailed, failure, node) }
     }
+    return true
   }
 
   private mutating func add(_ rule: Rule, _ objection: Objection, _ node: Node) {

@@ -8,7 +8,7 @@ internal import SecretStore
 /// The installation of one node, on a machine that has passed all checks.
 struct NodeInstallation: Sendable {
   let node: Node
-  let system: WaitingMachine.System
+  let machine: WaitingMachine
   /// The installer's, which the operator has checked.
   let hostKey: HostKey
   let request: InstallRequest
@@ -17,26 +17,30 @@ struct NodeInstallation: Sendable {
   let directory: String
   let tell: @Sendable (String) -> Void
 
+  private var system: WaitingMachine.System { machine.system }
   private var results: String { "\(request.out)/\(node.fleet)/\(node.name.value)" }
   private static let retry = "correct that, then run the same command again before the machine restarts"
 
   func carryOut() async throws(Objection) {
-    if node.target.isNixOS { try await installNixOS() } else { try await sendPassphrases() }
+    if node.target.isNixOS { try await installNixOS() } else { try await installDebian() }
   }
 
   /// A Debian node does the rest by itself.
-  private func sendPassphrases() async throws(Objection) {
+  private func installDebian() async throws(Objection) {
+    try await sendPassphrases()
+    pin()
+    let progress: String = machine.hasServer ? "`imagegen boot list --to DIR`" : "its console"
+    tell("has what it needs and installs Debian by itself; \(progress) shows how far it is")
+  }
+
+  func sendPassphrases() async throws(Objection) {
     for (secret, bytes) in try InstallSecrets(node, request).passphrases() {
       try await send(bytes, to: DiskPlan.passphrasePath(of: secret))
     }
-    pin()
-    tell(
-      "has what it needs and installs Debian by itself; `imagegen boot list --to DIR` shows how far it is"
-    )
   }
 
   /// Pins the key that the installed system has: NixOS the store's, Debian its installer's.
-  private func pin() {
+  func pin() {
     let (store, host) = (request.secrets.folder(of: node.fleet), HostKeyPins.Host(node))
     do throws(SecretError) {
       try store.locked(patience: 60) { () throws(SecretError) in
@@ -116,7 +120,7 @@ struct NodeInstallation: Sendable {
     guard result.status == 0 else {
       let reason = result.status == 124 ? "took longer than \(seconds) s" : "exited with \(result.status)"
       throw Objection(
-        "is not installed: nixos-anywhere \(reason) in \(words[index + 1]): \(Self.end(of: result))",
+        "is not installed: nixos-anywhere \(reason) in \(words[index + 1]): \(result.lastErrors)",
         Self.retry)
     }
   }
@@ -158,7 +162,7 @@ struct NodeInstallation: Sendable {
     } catch {
       throw Objection(error.message, Self.retry)
     }
-    guard result.status == 0 else { throw Objection("is not installed: \(Self.end(of: result))", Self.retry) }
+    guard result.status == 0 else { throw Objection("is not installed: \(result.lastErrors)", Self.retry) }
     return result.output
   }
 
@@ -166,10 +170,5 @@ struct NodeInstallation: Sendable {
     do throws(HostError) { return try body() } catch {
       throw Objection("is not installed: \(error.message)", Self.retry)
     }
-  }
-
-  private static func end(of result: HostProgram.Result) -> String {
-    String(decoding: result.errors.suffix(4096), as: UTF8.self).split(whereSeparator: \.isNewline).suffix(4)
-      .joined(separator: "; ")
   }
 }

@@ -2,6 +2,7 @@ internal import Deployment
 internal import FleetModel
 internal import Host
 internal import NodeConnections
+internal import PortableInstaller
 
 /// What a machine that is about to be installed says of itself. Asking changes nothing on it.
 struct WaitingMachine: Sendable {
@@ -16,38 +17,41 @@ struct WaitingMachine: Sendable {
     case running
   }
 
-  private let facts: [Substring: [String]]
+  private let facts: MachineFacts
 
-  var system: System { facts["system"]?.first.flatMap(System.init) ?? .running }
+  var system: System { facts["system"].first.flatMap(System.init) ?? .running }
   /// Whether its disk has a finished installation.
   var wasInstalled: Bool { facts["IMAGEGEN-STATE"] == ["installed"] }
 
-  init(answer: String) {
-    let pairs = answer.split(separator: "\n").map { $0.split(separator: " ", maxSplits: 1) }.filter {
-      $0.count == 2
-    }
-    facts = Dictionary(pairs.map { ($0[0], [String($0[1])]) }, uniquingKeysWith: +)
+  /// Whether the boot image came from a boot server.
+  var hasServer: Bool { facts["source"].isEmpty }
+  /// Of its first disk, in any other installer.
+  var serial: String? { facts["serial"].first }
+  /// Whether a Debian node would have to bring its own installer. One that ssh has brought is started anew, for what the
+  /// profile says now.
+  var needsInstaller: Bool {
+    system == .running || system == .installer || facts["source"] == [InstallOrder.Source.ssh.rawValue]
   }
 
-  init(_ node: Node, _ shell: NodeShell) async throws(ConnectionFailure) {
+  init(_ node: Node, on host: RemoteHost, _ shell: NodeShell) async throws(ConnectionFailure) {
     let device = node.machineDisks.first?.device.value.description ?? ""
-    let result = try await shell.run(
-      Resource.waitingMachine, [device], on: node.installer, route: .fresh, seconds: 180)
-    self.init(answer: String(decoding: result.output, as: UTF8.self))
+    let result = try await shell.run(Resource.waitingMachine, [device], on: host, route: .fresh, seconds: 180)
+    facts = MachineFacts(result.output)
   }
 
   /// Why the node must not be installed on this machine.
   ///
   /// - Parameter wiped: Serial numbers that the operator typed.
   func objection(to node: Node, wiped: [String], hasKexec: Bool) -> Objection? {
-    let arm =
-      "run `imagegen boot arm \(node.name.value) --to DIR`, and let the machine boot from the network"
+    let arm: String =
+      hasServer
+      ? "run `imagegen boot arm \(node.name.value) --to DIR`, and let the machine boot from the network"
+      : "run `imagegen image \(node.name.value) --format iso`, and let the machine boot the new image"
     switch system {
     case .running: return Objection("runs an installed system", arm)
     case .carried: return nil
     case .installer:
-      guard node.target.isNixOS else { return Objection("does not run imagegen's boot image", arm) }
-      guard let serial = facts["serial"]?.first else {
+      guard let serial else {
         return Objection(
           "does not have the profile's disk, or the disk has no serial number", "correct `disk`, or " + arm)
       }
@@ -64,15 +68,15 @@ struct WaitingMachine: Sendable {
       guard facts["node"] == ["\(node.fleet)/\(node.name.value)"],
         facts["disk"] == node.machineDisks.map(\.device.value.description)
       else { return Objection("booted as another node, or with other disks than its profile has now", arm) }
-      if let reasons = facts["refusal"] {
+      if case let reasons = facts["refusal"], !reasons.isEmpty {
         return Objection(
           "refuses the wipe: " + reasons.joined(separator: "; "),
-          "correct that, run `imagegen boot disarm` if the node is armed, " + arm)
+          "correct that, " + (hasServer ? "run `imagegen boot disarm` if the node is armed, " : "") + arm)
       }
       guard facts["order"] == ["same"] else {
         return Objection("has an order that its boot server does not confirm", arm)
       }
-      guard node.target.isNixOS == (facts["debian"] == nil) else {
+      guard node.target.isNixOS == facts["debian"].isEmpty else {
         return Objection("was not armed for the system in its profile", arm)
       }
       guard hasKexec || !node.target.isNixOS else {
@@ -81,12 +85,7 @@ struct WaitingMachine: Sendable {
           "download the kexec tarball of nix-community/nixos-images, and add --kexec FILE")
       }
     }
-    if let wanted = node.firmware, [.uefi, .bios].contains(wanted), facts["firmware"] != [wanted.rawValue] {
-      return Objection(
-        "did not boot with \(wanted.rawValue), which its layout is for",
-        "change `firmware`, or the machine's setup")
-    }
-    return nil
+    return node.objection(toFirmware: facts["firmware"])
   }
 }
 
@@ -98,7 +97,23 @@ struct Objection: Error {
   init(_ text: String, _ help: String) { (self.text, self.help) = (text, help) }
 }
 
+extension HostProgram.Result {
+  /// The end of what a program has said on its standard error, in one line.
+  var lastErrors: String {
+    String(decoding: errors.suffix(4096), as: UTF8.self).split(whereSeparator: \.isNewline).suffix(4)
+      .joined(separator: "; ")
+  }
+}
+
 extension Node {
+  /// - Parameter booted: What a machine says that it has booted with.
+  func objection(toFirmware booted: [String]) -> Objection? {
+    guard let firmware, [.uefi, .bios].contains(firmware), booted != [firmware.rawValue] else { return nil }
+    return Objection(
+      "did not boot with \(firmware.rawValue), which its layout is for",
+      "change `firmware`, or the machine's setup")
+  }
+
   /// Installers have no account but root, and do not know the profile's port.
   var installer: RemoteHost {
     var host = RemoteHost(self)

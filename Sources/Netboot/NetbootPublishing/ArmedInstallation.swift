@@ -10,16 +10,22 @@ internal import Profiles
 public struct ArmedInstallation {
   /// Fingerprints of the installers' host keys, by node.
   public var pins: [String: String] = [:]
-  /// Serial numbers of disks that may be wiped without an order of a boot server.
+  /// Serial numbers or sizes of disks that may be wiped without an order of a boot server.
   public var wiped: [String] = []
   /// The tarball with NixOS's installer.
   public var kexec: String?
+  /// A URL or a file of apt sources, for Debian over a running Linux.
+  public var mirror: String?
 
   public struct Outcome {
     public var report: Report
     public let registry: SourceRegistry
     /// Node, device, serial number and size.
     public var disks: [[String]] = []
+    /// Of machines that run a system: node, subject, what the machine has, what the profile says.
+    public var comparison: [[String]] = []
+    /// Nodes that run now and wait for their secrets and release, as `FLEET/NODE`.
+    public var started: [String] = []
     public var isCarriedOut = false
     /// Whether a machine did not answer.
     public var isSilent = false
@@ -27,9 +33,12 @@ public struct ArmedInstallation {
 
   public init() {}
 
-  /// - Parameter confirm: Is shown the disks, if no machine was refused.
+  /// - Parameters:
+  ///   - compare: Is shown the outcome's `comparison`, unless that is empty.
+  ///   - confirm: Is shown the disks, if no machine was refused.
   public nonisolated(nonsending) func run(
-    _ nodes: [String], profiles: String, settings: BuildSettings, confirm: ([[String]]) -> Bool,
+    _ nodes: [String], profiles: String, settings: BuildSettings, compare: ([[String]]) -> Void,
+    confirm: ([[String]]) -> Bool,
     tell: @escaping @Sendable (String) -> Void
   ) async throws(CommandFailure) -> Outcome {
     let selection = try FleetSelection(profiles: profiles, operands: nodes, takesFleets: true).having(
@@ -47,9 +56,16 @@ public struct ArmedInstallation {
         status: .findings, message: "secrets of these nodes are missing",
         help: built.secrets.help)
     }
-    var installation = try await FleetInstallation(
-      part,
-      InstallRequest(out: settings.out, secrets: settings.secrets, pins: pins, wiped: wiped, kexec: kexec))
+    var request = InstallRequest(
+      out: settings.out, secrets: settings.secrets, pins: pins, wiped: wiped, kexec: kexec)
+    (request.mirror, request.jobs) = (mirror, settings.jobs)
+    var installation = try await FleetInstallation(part, request)
+    outcome.comparison = installation.comparison
+    if !outcome.comparison.isEmpty { compare(outcome.comparison) }
+    if mirror != nil, !installation.report.hasErrors, installation.takenOver.isEmpty {
+      await installation.close()
+      throw .usage("--mirror has no effect on machines that wait in an installer", help: "remove --mirror")
+    }
     outcome.disks = installation.nodes.flatMap { node in
       node.machineDisks.map {
         ["\(node.name.value)", "\($0.device.value)", $0.serial?.value ?? "-", "\($0.size.value)"]
@@ -69,7 +85,15 @@ public struct ArmedInstallation {
       for warning in installation.report.diagnostics { tell(warning.message) }
       outcome.isCarriedOut = confirm(outcome.disks)
     }
-    if outcome.isCarriedOut { await installation.carryOut(tell: tell) }
+    do throws(CommandFailure) {
+      if outcome.isCarriedOut { outcome.isCarriedOut = try await installation.carryOut(tell: tell) }
+    } catch {
+      await installation.close()
+      throw error
+    }
+    if outcome.isCarriedOut, !installation.report.hasErrors {
+      outcome.started = installation.takenOver.map(\.identity)
+    }
     await installation.close()
     (outcome.report, outcome.isSilent) = (installation.report, installation.isSilent)
     return outcome

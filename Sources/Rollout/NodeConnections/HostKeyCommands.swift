@@ -50,6 +50,11 @@ extension NodeShell {
     await (try? Endpoint(host, dialler.files))?.familiarKeys() ?? []
   }
 
+  /// The keys that are pinned for a node.
+  public func pinnedKeys(of host: RemoteHost) async -> [HostKey] {
+    await (try? Endpoint(host, dialler.files))?.pins ?? []
+  }
+
   /// Takes up pins that were written since this shell was made.
   public func readPins() throws(HostError) { try dialler.files.readPins() }
 }

@@ -28,6 +28,14 @@ public enum SystemRules {
       """,
     example: "disk: {layout: lvm, …}", instead: "disk: {layout: single-ext4, …}  # or use --format iso")
 
+  public static let notPortable: Rule = Rule(
+    "NB055", "not-installable-without-server",
+    finds: "A node that imagegen cannot install from an ISO image, or over a running Linux.",
+    why:
+      "That installer makes Debian on x86_64, and knows its machine by a MAC address and the profile's disks.",
+    example: "imagegen image node01 --format iso  # without `mac` in its profile",
+    instead: "mac: \"52:54:00:00:01:01\"")
+
   /// All of them, in order of code.
-  public static let all: [Rule] = [notInstallable, noFirstRelease, noDiskImage]
+  public static let all: [Rule] = [notInstallable, noFirstRelease, noDiskImage, notPortable]
 }

@@ -58,7 +58,8 @@ public struct DiskImage {
     members += ImageSettings(node: node, image: image).members
     if let bundle {
       members.append(ArchiveMember("\(ImageSettings.state)/bundle.tar", mode: 0o644, .file(bundle)))
-      members.append(ArchiveMember("usr/local/bin/imagegen-install", mode: 0o755, .file(try installer())))
+      members.append(
+        ArchiveMember("usr/local/bin/imagegen-install", mode: 0o755, .file(try request.staticInstaller())))
     }
     let root: String = try DebianRoot.path(of: recipe, tell: request.tell, progress: request.progress)
     try files.write { staged throws(CommandFailure) in
@@ -78,24 +79,5 @@ public struct DiskImage {
       system, release: release, kernel: system.kernelPackage(isVirtual: node.hasVirtioDisks),
       mirror: request.mirror.map { $0.contains("://") ? $0 : WorkingFolder().absolute($0) },
       adding: ["qemu-guest-agent"])
-  }
-
-  private func installer() throws(CommandFailure) -> [UInt8] {
-    let path: String?
-    do throws(HostError) {
-      path = if let given = request.installer { given } else { try HostLibraries.installerPath() }
-      if let path {
-        let bytes: [UInt8] = try HostFile.read(path, limit: 256 << 20)
-        let isProgram: Bool = bytes.starts(with: "\u{7f}ELF".utf8)
-        if isProgram, try HostLibraries.of(WorkingFolder().absolute(path)).isEmpty { return bytes }
-      }
-    } catch {
-      throw .environment(error)
-    }
-    throw CommandFailure(
-      status: .environment,
-      message: path.map { "\($0) is not a static program, so the node could not install its release" }
-        ?? "imagegen-install is not next to imagegen, so the node could not install its release",
-      help: "use --installer with the imagegen-install of a release build")
   }
 }

@@ -2,7 +2,7 @@ public import Diagnostics
 
 /// The kinds of file that `imagegen image` writes. Each is also the extension of such a file.
 public enum ImageFormat: String, CaseIterable, Sendable {
-  case qcow2, raw
+  case qcow2, raw, iso
 
   /// The one that was asked for, else the one in the file's name, else qcow2.
   public init(_ asked: ImageFormat?, for file: String?) throws(CommandFailure) {

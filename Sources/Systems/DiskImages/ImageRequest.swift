@@ -11,6 +11,8 @@ public struct ImageRequest: Sendable {
   public struct Subject: Sendable {
     public let node: Node
     public let release: Release
+    /// That of its fleet.
+    public let folder: String
     /// The directory of the user's flake, if the node is one of its configurations.
     public let ownFlake: String?
   }
@@ -51,7 +53,9 @@ public struct ImageRequest: Sendable {
     report.merge(FleetChecking.report(on: [name], in: context))
     let node: Node? = report.hasErrors ? nil : FleetLoading.node(name, in: context).value?.node
     let subject: Subject? = node.map {
-      Subject(node: $0, release: context.fleet.release, ownFlake: context.profiles.ownFlake?.value)
+      Subject(
+        node: $0, release: context.fleet.release, folder: context.profiles.folder,
+        ownFlake: context.profiles.ownFlake?.value)
     }
     return (Checked(subject, report.errors), selection.registry)
   }
@@ -85,5 +89,25 @@ public struct ImageRequest: Sendable {
     let dot: Substring.Index = name.dropFirst().lastIndex(of: ".") ?? name.endIndex
     return try ImageFiles(
       [String(name)] + others.map { "\(name[..<dot]).\($0)\(name[dot...])" }, in: directory)
+  }
+
+  /// The imagegen-install that a node gets with its first release.
+  func staticInstaller() throws(CommandFailure) -> [UInt8] {
+    let path: String?
+    do throws(HostError) {
+      path = if let given = installer { given } else { try HostLibraries.installerPath() }
+      if let path {
+        let bytes: [UInt8] = try HostFile.read(path, limit: 256 << 20)
+        let isProgram: Bool = bytes.starts(with: "\u{7f}ELF".utf8)
+        if isProgram, try HostLibraries.of(WorkingFolder().absolute(path)).isEmpty { return bytes }
+      }
+    } catch {
+      throw .environment(error)
+    }
+    throw CommandFailure(
+      status: .environment,
+      message: path.map { "\($0) is not a static program, so the node could not install its release" }
+        ?? "imagegen-install is not next to imagegen, so the node could not install its release",
+      help: "use --installer with the imagegen-install of a release build")
   }
 }

@@ -6,6 +6,7 @@ if [ "$ID" = imagegen ]; then
   echo system image
   echo "node $(imagegen-fact fleet)/$(imagegen-fact node)"
   imagegen-fact disk | cut -d ' ' -f 2 | sed 's/^/disk /'
+  imagegen-fact source | sed 's/^/source /'
   echo "order $(imagegen-order)"
   grep -q ' imagegen.install=' /proc/cmdline && repeat=--repeatable && echo debian yes
   [ -e $run/claimed ] || imagegen-claim --check $repeat 2>&1 | sed 's/^\(imagegen-claim: \)*/refusal /'

@@ -126,8 +126,9 @@ public enum BuiltInImage {
   }
 
   /// `/etc/inittab` of busybox's init: no login on the console, which anybody may stand before.
-  private static func initTable(hasShell: Bool) -> String {
-    (hasShell ? "::respawn:/usr/sbin/dropbear -F -s -j -k -P /run/dropbear.pid\n" : "")
+  static func initTable(hasShell: Bool, ports: [Int] = []) -> String {
+    let listening: String = ports.map { " -p \($0)" }.joined()
+    return (hasShell ? "::respawn:/usr/sbin/dropbear -F -s -j -k -P /run/dropbear.pid\(listening)\n" : "")
       + "::respawn:/sbin/imagegen-follow\n::ctrlaltdel:/sbin/reboot\n"
   }
 

@@ -12,6 +12,7 @@ mkdir -p /run/imagegen
 # The kernel's own messages would run into ours.
 echo 3 > /proc/sys/kernel/printk
 ln -s /proc/self/fd /dev/fd
+ln -s fd/0 /dev/stdin
 # --modules may name a directory that is not called like the kernel.
 [ -e "/lib/modules/$(uname -r)" ] || ln -s /lib/modules/* "/lib/modules/$(uname -r)"
 imagegen-fact module | xargs modprobe -q -a sd_mod 2> /dev/null
@@ -20,7 +21,10 @@ hostname "$(imagegen-fact host || echo unknown)"
 # In OpenSSH's format too: NixOS's installer and the installed Debian keep this key, so one fingerprint is enough.
 mkdir -p /etc/ssh
 key=/etc/dropbear/dropbear_ed25519_host_key
-dropbearkey -t ed25519 -f $key 2> /dev/null > /run/imagegen/key
+# A system that starts this image by kexec hands over its own.
+[ ! -e /etc/ssh/ssh_host_ed25519_key ] || dropbearconvert openssh dropbear /etc/ssh/ssh_host_ed25519_key $key 2> /dev/null
+[ -e $key ] || dropbearkey -t ed25519 -f $key > /dev/null 2>&1
+dropbearkey -y -f $key > /run/imagegen/key
 grep '^ssh-' /run/imagegen/key > /etc/ssh/ssh_host_ed25519_key.pub
 (umask 077; dropbearconvert dropbear openssh $key /etc/ssh/ssh_host_ed25519_key 2> /dev/null)
 ip link set lo up

@@ -3,6 +3,8 @@
 # profile. Writes the nonce to the disk before it says yes. Written by imagegen.
 # An order to wipe names the nonces that the boot server knows of this machine. A disk that was wiped for another one since
 # is refused: the order comes from an older copy of the root, or from a forgotten server.
+# An order without a boot server has the time at which it was given instead, and is refused by a disk that a later one has
+# installed.
 # --check writes nothing. --repeatable is for an installer whose system marks the disk as installed before it does any
 # work: until then, the same nonce may begin again.
 # 0 yes; 4 not armed; 5 not the machine of the profile; 6 the disk was given to somebody else, or for this nonce before;
@@ -28,6 +30,7 @@ esac
 [ -s "$run/target" ] || refuse 5 "the profile names no disk"
 name=$(cat "$run/target")
 owner=$(imagegen-fact fleet)/$(imagegen-fact node)
+issued=$(imagegen-fact issued)
 imagegen-mark "$name" > "$run/mark" || refuse 7 "cannot read $name"
 if [ "$state" = installing ] && grep -q -x "IMAGEGEN-NONCE $nonce" "$run/mark" &&
   grep -q -x "IMAGEGEN-STATE installing" "$run/mark"; then
@@ -40,6 +43,10 @@ while read -r _ disk _; do
   if [ -n "$was" ] && [ "$was" != "$owner" ]; then
     refuse 6 "$disk belongs to $was; if $owner may have it, run imagegen-forget $disk"
   fi
+  # A mirror whose first disk was replaced, and no server to remember its installation.
+  if [ -n "$issued" ] && ! grep -q -x "IMAGEGEN-NONCE $nonce" "$run/mark" && imagegen-mark "$disk" | grep -q " $nonce\$"; then
+    refuse 6 "$disk was given for this nonce before"
+  fi
 done < "$run/matched"
 # The command line has the first 16 digits of the orders that the server knows of, and a hyphen behind those whose
 # installation had not ended when it armed this node.
@@ -50,11 +57,16 @@ if [ -n "$last" ]; then
   if grep -q -x "IMAGEGEN-STATE installed" "$run/mark"; then unfinished=; fi
   case ",$known," in
     *",$last,"* | *",${number:-none},"* | *",$last$unfinished,"* | *",${number:-none}$unfinished,"*) ;;
-    *) refuse 6 "$name was installed since by an order that this boot server does not know; read its reports, then arm again" ;;
+    *)
+      [ -n "$issued" ] ||
+        refuse 6 "$name was installed since by an order that this boot server does not know; read its reports, then arm again"
+      before=$(sed -n 's/^IMAGEGEN-ISSUED //p' "$run/mark")
+      [ "${before:-0}" -lt "$issued" ] || refuse 6 "$name was installed after this medium was made; to wipe it, make a new one"
+      ;;
   esac
 fi
 case " $* " in *" --check "*) exit 0 ;; esac
-imagegen-mark "$name" "$nonce" "$owner" "$state" || refuse 7 "$name does not keep what is written"
+imagegen-mark "$name" "$nonce" "$owner" "$state" "$issued" || refuse 7 "$name does not keep what is written"
 # Whoever partitions the disk during this boot asks for this.
 : > "$run/claimed"
 echo "${IMAGEGEN_DEVICES:-/dev}/$name"

@@ -6,6 +6,10 @@ run=${IMAGEGEN_RUN:-/run/imagegen}
 firmware=${IMAGEGEN_FIRMWARE:-/sys/class/dmi/id}
 block=${IMAGEGEN_BLOCK:-/sys/block}
 cat > "$run/found"
+# The stick that the machine has booted from is never a target.
+if [ -n "$(imagegen-fact medium)" ]; then
+  for name in $(imagegen-medium); do sed -i "/^$name /d" "$run/found"; done
+fi
 rm -f "$run/target"
 : > "$run/matched"
 unfit=0
@@ -22,6 +26,23 @@ for fact in uuid serial; do
   found=$(plain < "$firmware/product_$fact" 2> /dev/null)
   [ "$found" = "$wanted" ] || wrong "its firmware has the $fact ${found:-none}, and the profile says $wanted"
 done
+# No boot server has recognised this machine, and a medium fits into any.
+source=$(imagegen-fact source)
+if [ "$source" = medium ] && ! cat "${IMAGEGEN_SYS:-/sys}"/class/net/*/address | grep -q -x -F -e "$(imagegen-fact mac)"; then
+  wrong "it has no network card with the MAC address $(imagegen-fact mac | head -n 1)"
+fi
+# is_about FOUND STATED: a tenth more allows for sizes that were stated in GB or TB.
+is_about() { [ "$1" -ge "$2" ] && [ "$1" -le $(($2 + $2 / 10)) ]; }
+# Only its size tells such a disk from others: the kernel's names follow the order in which it finds them.
+is_known_by_size() { [ -n "$source" ] && [ "$serial" = - ] && [ "${device#/dev/disk/by-id/}" = "$device" ]; }
+twin() {
+  while read -r other number room; do
+    if is_about "$room" "$bytes" && ! grep -q -F -e " /dev/$other " -e " $number " "$run/wanted" &&
+      { [ "$number" = none ] || [ "$own" != none ]; }; then
+      echo "$other"
+    fi
+  done < "$run/found" | grep -m 1 -v -x -F -e "$name"
+}
 imagegen-fact disk > "$run/wanted"
 while read -r disk device serial bytes; do
   count=0
@@ -35,11 +56,15 @@ while read -r disk device serial bytes; do
       named=$(cat "$block/$other/wwid" "$block/$other/device/wwid" 2> /dev/null | grep -E '^(naa|eui)[.]') ;;
     esac
     if [ "$serial" = - ] || [ "$sharing" -gt 1 ] || [ -n "$named" ]; then imagegen-is "$other" "$number" "$device" || continue; fi
-    count=$((count + 1)) name=$other size=$room
+    count=$((count + 1)) name=$other size=$room own=$number
   done < "$run/found"
   if [ "$count" = 1 ]; then
     if [ "$size" -lt "$bytes" ]; then
       wrong "disk $disk ($name) has $size bytes, and the profile says $bytes"
+    elif is_known_by_size && ! is_about "$size" "$bytes"; then
+      wrong "disk $disk ($name) has $size bytes, and the profile says $bytes; without a serial number, its size must match"
+    elif is_known_by_size && [ "$device" = "/dev/$name" ] && second=$(twin); then
+      wrong "disk $disk may be $name or $second, which have about the same size; set its serial, or its device to a path in /dev/disk/by-path"
     elif grep -q " $name " "$run/matched"; then
       wrong "disk $disk ($name) is also another disk of the profile"
     else

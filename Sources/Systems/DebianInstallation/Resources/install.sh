@@ -54,7 +54,13 @@ add_boot_entries() {
     efibootmgr --quiet --create-only --disk "$disk" --part "$number" --label imagegen --loader '\EFI\BOOT\BOOTX64.EFI' || return
   done < /install/uefi-entries
   current=$(efibootmgr | sed -n 's/^BootCurrent: //p') own=$(entries | paste -s -d ,)
-  if [[ -n $current && $order == *$current* ]]; then order=${order/$current/$current,$own}; else order=${order:+$order,}$own; fi
+  if [[ -n ${IMAGEGEN_DISK_FIRST:-} ]]; then
+    order=$own${order:+,$order}
+  elif [[ -n $current && $order == *$current* ]]; then
+    order=${order/$current/$current,$own}
+  else
+    order=${order:+$order,}$own
+  fi
   efibootmgr --quiet --bootorder "$order"
 }
 

@@ -41,6 +41,7 @@ inside check
 
 for path in $passphrases; do
   [ -e "$path" ] || imagegen-stage waiting "for disk passphrases from imagegen deploy $identity --install"
+  if [ ! -e "$path" ] && [ -e /sbin/imagegen-ask ]; then imagegen-ask "$path"; fi
   until [ -e "$path" ]; do
     [ "$(imagegen-order || echo same)" = same ] || exit 0
     sleep 3

@@ -23,7 +23,10 @@ struct DeployCommand {
 
   private var asks: Bool { options.mayAsk && session.format == .text && HostQuestion.isPossible }
 
-  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+  /// - Parameter members: What an installation before it adds to the JSON document.
+  nonisolated(nonsending) static func run(_ session: Session, members: [JSONValue.Member] = [])
+    async throws(CommandFailure) -> ExitStatus
+  {
     let options = try DeployOptions(session.arguments) {
       (try? FleetSelection(profiles: session.profiles, operands: [$0], takesFleets: true)) != nil
     }
@@ -59,7 +62,7 @@ struct DeployCommand {
       command.report.merge(found)
     }
     try session.show(
-      command.report, sources: selection.registry, members: [.init("plans", .array(command.plans))],
+      command.report, sources: selection.registry, members: members + [.init("plans", .array(command.plans))],
       isFitted: true)
     return command.report.rolloutStatus
   }

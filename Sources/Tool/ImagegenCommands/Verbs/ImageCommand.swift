@@ -8,12 +8,13 @@ internal import Host
 /// `imagegen image`.
 enum ImageCommand {
   static let spec = CommandSpec(
-    "image", summary: "write a disk image of a Debian node, for a hypervisor or a cloud",
+    "image", summary: "write a disk image of a Debian node, or a medium that installs it",
     discussion: """
       --format qcow2 (the default) or raw chooses the kind of image; so does the extension of --to. Add --format json \
       for a result that programs read. The image follows the node's disk layout, boots with BIOS and UEFI, and has \
       the node's network, account and signed release, but no secret, host key or machine ID. Needs no root. Replaces \
-      only an image that imagegen wrote and no machine has used. Prints the commands for Proxmox and libvirt.
+      only an image that imagegen wrote and no machine has used. Prints the commands for Proxmox and libvirt. \
+      --format iso writes an installer for a CD or USB stick instead, which wipes the node's disks once.
       """,
     operands: [
       OperandSpec("NODE", .one, help: "node name; use FLEET/NODE if two fleets have a node of that name")
@@ -23,10 +24,11 @@ enum ImageCommand {
       OptionSpec("mirror", .one("URL"), help: "Debian mirror, or file of apt sources"),
       OptionSpec(
         "installer", .one("FILE"), help: "static imagegen-install binary; default: the one next to imagegen"),
-    ],
+    ] + ISOCommand.options,
     examples: [
       .init("imagegen image web1", "write out/.images/FLEET/web1.qcow2"),
       .init("imagegen image web1 --format raw --to web1.img", "write a raw image to a file of your choice"),
+      .init("imagegen image db1 --format iso", "write a medium that installs any disk layout"),
     ])
 
   /// The words of `--format` that name an image, and not a way to print.
@@ -41,6 +43,7 @@ enum ImageCommand {
       return .findings
     }
     switch request.format {
+    case .iso: return try await ISOCommand.run(ISOImage.of(subject, request), session, registry, status)
     case .qcow2, .raw:
       return try await write(DiskImage.of(subject, request), session, registry, status)
     }
@@ -53,6 +56,9 @@ enum ImageCommand {
     request.file = arguments.value("to")
     request.format = try ImageFormat(
       arguments.values("format").compactMap(ImageFormat.init(rawValue:)).last, for: request.file)
+    if request.format != .iso, let option = ISOCommand.options.first(where: { arguments.flag($0.long) }) {
+      throw .usage("--\(option.long) has no effect without --format iso", help: "remove --\(option.long)")
+    }
     (request.mirror, request.installer) = (arguments.value("mirror"), arguments.value("installer"))
     request.jobs = session.jobs
     let isTalking: Bool = !session.isQuiet && session.format == .text

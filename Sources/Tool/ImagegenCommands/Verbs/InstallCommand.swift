@@ -6,16 +6,21 @@ internal import Encodings
 internal import Host
 internal import NetbootPublishing
 
-/// `imagegen deploy --install`: wipes the disks of machines that wait in an installer.
+/// `imagegen deploy --install`: wipes the disks of machines that wait in an installer, or that run a Linux.
 enum InstallCommand {
   static let options = [
     OptionSpec(
       "install",
-      help: "wipe and install armed machines: NixOS with nixos-anywhere; Debian gets its disk passphrases"),
+      help:
+        "wipe and install: NixOS with nixos-anywhere, Debian over a running Linux; a waiting Debian gets its passphrases"
+    ),
     OptionSpec("kexec", .one("FILE"), help: "with --install: tarball of NixOS's kexec installer"),
     OptionSpec(
-      "wipe", .many("SERIAL"), help: "with --install: wipe this disk of a machine that runs a NixOS installer"
+      "wipe", .many("DISK"),
+      help:
+        "with --install: wipe this disk of a machine that is not armed; its serial number, or its size if it has none"
     ),
+    OptionSpec("mirror", .one("URL"), help: "with --install: Debian mirror, or file of apt sources"),
   ]
 
   static func isMeant(_ arguments: ParsedArguments) -> Bool { options.contains { arguments.flag($0.long) } }
@@ -23,15 +28,35 @@ enum InstallCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let outcome = try await request(session).run(
       session.arguments.operands, profiles: session.profiles, settings: BuildSettings(session),
+      compare: {
+        session.tell(String(TextTable.text([["NODE", "", "MACHINE", "PROFILE"]] + $0).dropLast()))
+      },
       confirm: { confirm($0, session) }, tell: { session.tell($0) })
-    let disks = outcome.disks.map { row in
-      JSONValue.object(
-        zip(["node", "device", "serial", "size"], row).map { JSONValue.Member($0, .string($1)) })
+    let members: [JSONValue.Member] = [
+      .init("disks", objects(outcome.disks, ["node", "device", "serial", "size"])),
+      .init("comparison", objects(outcome.comparison, ["node", "subject", "machine", "profile"])),
+      .init("carriedOut", .bool(outcome.isCarriedOut)),
+    ]
+    if !outcome.started.isEmpty {
+      return try await DeployCommand.run(try rollout(to: outcome.started, session), members: members)
     }
-    try session.show(
-      outcome.report, sources: outcome.registry,
-      members: [.init("disks", .array(disks)), .init("carriedOut", .bool(outcome.isCarriedOut))])
+    try session.show(outcome.report, sources: outcome.registry, members: members)
     return outcome.isSilent ? .environment : outcome.report.hasErrors ? .findings : .done
+  }
+
+  static func objects(_ rows: [[String]], _ keys: [String]) -> JSONValue {
+    .array(rows.map { row in .object(zip(keys, row).map { JSONValue.Member($0, .string($1)) }) })
+  }
+
+  /// `deploy NODE… --yes`, with the common options of this command: who has agreed to the wipe wants the release too.
+  private static func rollout(to nodes: [String], _ session: Session) throws(CommandFailure) -> Session {
+    let words: [String] =
+      ["deploy", "--yes"] + nodes + (session.isQuiet ? ["--quiet"] : [])
+      + session.arguments.words(of: "profiles", "out", "secrets", "identity", "format", "jobs", "color")
+    guard case .run(let arguments) = ToolTable.tool.parse(words) else {
+      throw .usage("cannot go on with the release", help: "run `imagegen \(words.joined(separator: " "))`")
+    }
+    return try Session(arguments)
   }
 
   private static func confirm(_ rows: [[String]], _ session: Session) -> Bool {
@@ -62,6 +87,7 @@ enum InstallCommand {
     }
     var request = ArmedInstallation()
     (request.kexec, request.wiped) = (arguments.value("kexec"), arguments.values("wipe"))
+    request.mirror = arguments.value("mirror")
     for pin in try DeployOptions(arguments).pins {
       request.pins[String(pin.node.split(separator: "/").last ?? "")] = pin.fingerprint
     }

@@ -1,0 +1,123 @@
+internal import FleetModel
+internal import Host
+internal import NetbootEmission
+internal import NodeConnections
+internal import PortableInstaller
+
+/// A machine that runs any Linux, beside the profile of the node that it is to become. Asking changes nothing on it.
+struct RunningMachine: Sendable {
+  /// Where the machine has the private half of its host key.
+  struct KeyFile: Sendable {
+    let path: String
+    /// Where the boot image looks for a key of that format.
+    let member: String
+  }
+
+  let node: Node
+  private let facts: MachineFacts
+
+  init(_ node: Node, answer: [UInt8]) { (self.node, facts) = (node, MachineFacts(answer)) }
+
+  init(_ node: Node, on host: RemoteHost, _ shell: NodeShell) async throws(ConnectionFailure) {
+    // sudo would hide the variable.
+    let login = try await shell.run("echo \"connection $SSH_CONNECTION\"", on: host, asRoot: false)
+    let result = try await shell.run(
+      Resource.runningMachine, Self.arguments(for: node), on: host, seconds: 300)
+    self.init(node, answer: login.output + result.output)
+  }
+
+  static func arguments(for node: Node) -> [String] {
+    ["facts", BuiltInImage.factText(of: node, adding: [InstallOrder.Source.ssh.fact])]
+      + BuiltInImage.diskChecks.flatMap { [$0.name, $0.text] }
+  }
+
+  /// Differs after every restart.
+  var boot: String? { facts["boot"].first }
+  var memory: Int { facts["memory"].first.flatMap { Int($0) } ?? 0 }
+  /// The order that has installed its first disk.
+  var nonce: String? { facts["IMAGEGEN-NONCE"].first }
+  /// Whether imagegen has installed it, or brought it a release.
+  var wasInstalled: Bool { facts["IMAGEGEN-STATE"] == ["installed"] || !facts["release"].isEmpty }
+  /// By their names in the profile.
+  var matched: [String: FoundDisk] { FoundDisk.matched(in: facts) }
+  /// Those that would be wiped, in the profile's order.
+  var disks: [FoundDisk] { node.machineDisks.compactMap { matched["\($0.name.value)"] } }
+  /// Of those disks and of its network cards, as modules are called.
+  var drivers: [String] { Set(facts["driver"].map { $0.replacing("-", with: "_") }).sorted() }
+
+  /// - Parameter key: `ssh-ed25519 AAAA…`.
+  func file(ofHostKey key: String) -> KeyFile? {
+    let members: [String: String] = [
+      "openssh": "etc/ssh/ssh_host_ed25519_key", "dropbear": "etc/dropbear/dropbear_ed25519_host_key",
+    ]
+    guard let words = facts.words("key").first(where: { $0.prefix(2).joined(separator: " ") == key }),
+      words.count >= 4, words[0] == "ssh-ed25519", let member = members[words[2]]
+    else { return nil }
+    return KeyFile(path: words.dropFirst(3).joined(separator: " "), member: member)
+  }
+
+  /// What, the machine's, the profile's.
+  var rows: [[String]] {
+    let wanted: [[String]] = node.machineDisks.map { disk in
+      let serial: String = disk.serial.map { ", serial \($0.value)" } ?? ""
+      return [
+        "disk", matched["\(disk.name.value)"]?.text ?? "-",
+        "\(disk.device.value), \(disk.size.value)\(serial)",
+      ]
+    }
+    let others: [FoundDisk] = FoundDisk.all(in: facts).filter { disk in
+      !disks.contains { $0.name == disk.name }
+    }
+    return wanted + others.map { ["disk", $0.text, "-"] }
+      + [["firmware", facts["firmware"].first ?? "-", node.firmware?.rawValue ?? "-"]]
+      + NetworkComparison(node, MachineNetwork(facts)).rows
+  }
+
+  /// Why the node must not be installed on it, whatever `--wipe` says.
+  func objections(hostKey: String) -> [Objection] {
+    if let obstacle { return [obstacle] }
+    var found: [Objection] = NetworkComparison(node, MachineNetwork(facts)).objections
+    found += facts["unfit"].map {
+      Objection(
+        "is not the machine of its profile: \($0)",
+        "check that it is the right machine, then correct the profile")
+    }
+    for words in facts.words("owner") where words.count == 2 && words[1] != node.identity {
+      found.append(
+        Objection(
+          "has the disk /dev/\(words[0]), which belongs to \(words[1])",
+          "if that node no longer needs it, run `dd if=/dev/zero of=/dev/\(words[0]) bs=4096 seek=255 count=1` on the "
+            + "machine: it erases only this record"))
+    }
+    if let objection = node.objection(toFirmware: facts["firmware"]) { found.append(objection) }
+    if file(ofHostKey: hostKey) == nil {
+      found.append(
+        Objection(
+          "has no file with the pinned host key, or that key is not of the type ed25519",
+          "run `ssh-keygen -A` on the machine and restart its sshd, then pin its ed25519 key"))
+    }
+    return found
+  }
+
+  /// What keeps it from starting another kernel.
+  private var obstacle: Objection? {
+    let medium: String = "install it from `imagegen image \(node.name.value) --format iso`"
+    if facts["guest"] == ["container"] {
+      return Objection(
+        "runs an installed system in a container, which has no kernel of its own to replace",
+        "update it without --install")
+    }
+    if facts["guest"] == ["xen"] { return Objection("runs under Xen, where kexec does not work", medium) }
+    if facts["complete"].isEmpty || facts["address"].isEmpty {
+      return Objection(
+        "cannot describe its disks and addresses", "install iproute2 and coreutils on it, or " + medium)
+    }
+    guard let processor = facts["processor"].first, processor != node.target.architecture.value.rawValue
+    else {
+      return nil
+    }
+    return Objection(
+      "has an \(processor) processor, and its profile says \(node.target.architecture.value.rawValue)",
+      "check that it is the right machine")
+  }
+}

@@ -1,0 +1,49 @@
+internal import CommandLineKit
+internal import DiagnosticRendering
+internal import Diagnostics
+internal import DiskImages
+internal import Encodings
+internal import Host
+
+/// `imagegen image --format iso`. Whoever boots the medium is not asked again, so this asks as arming does.
+enum ISOCommand {
+  static let options: [OptionSpec] = [
+    OptionSpec("yes", short: "y", help: "with --format iso: write it without asking"),
+    OptionSpec("dry-run", help: "with --format iso: only show which disks it would wipe"),
+  ]
+
+  nonisolated(nonsending) static func run(
+    _ checked: Checked<ISOImage>, _ session: Session, _ registry: SourceRegistry, _ status: StatusLine
+  ) async throws(CommandFailure) -> ExitStatus {
+    guard let image = checked.value else {
+      try session.show(checked.report, sources: registry)
+      return .findings
+    }
+    Console.say(
+      "The medium wipes these disks once, without another question:\n"
+        + TextTable.text([["NODE", "DISK", "SERIAL", "SIZE"]] + image.disks))
+    let disks = JSONValue.Member(
+      "disks", InstallCommand.objects(image.disks, ["node", "device", "serial", "size"]))
+    let isTrial: Bool = session.arguments.flag("dry-run")
+    if isTrial || !session.arguments.flag("yes") && HostQuestion.isPossible && !Console.agrees("Write it?") {
+      try session.show(checked.report, sources: registry, members: [disks, .init("images", .array([]))])
+      session.tell("nothing was written")
+      return isTrial ? .done : .findings
+    }
+    let written: ISOImage.Written
+    do {
+      defer { status.finish() }
+      written = try await image.write()
+    }
+    let images: [JSONValue] = [written.path].compactMap(\.self).map {
+      .object(["path": .string($0), "format": .string(ImageFormat.iso.rawValue)])
+    }
+    try session.show(
+      written.report, sources: registry,
+      members: [disks, .init("images", .array(images)), .init("hasRelease", .bool(written.hasRelease))])
+    guard let path = written.path else { return .findings }
+    session.tell("wrote \(WorkingFolder().shown(path))")
+    for step in image.steps(hasRelease: written.hasRelease) { session.tell("  " + step) }
+    return .done
+  }
+}
