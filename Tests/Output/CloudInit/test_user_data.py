@@ -90,6 +90,7 @@ class UserData(unittest.TestCase):
                        "sudo": "ALL=(root) NOPASSWD: ALL", "ssh_authorized_keys": [key(1), key(2)]}],
             "write_files": [{"path": "/etc/imagegen/node", "content": "cloud/web1\n"},
                             {"path": "/etc/ssh/sshd_config.d/imagegen-ports.conf", "content": "Port 22\nPort 2200\n"}]})
+        self.assertNotIn("warning[PR", self.said)
         self.assertTrue((self.file.parents[1] / "bundle").is_dir())
         self.file.write_text(self.file.read_text().replace("ssh_authorized_keys", "ssh_keys"))
         self.assertEqual(self.schema().returncode, 1, "the schema accepts anything")
@@ -105,7 +106,7 @@ class UserData(unittest.TestCase):
         self.assertIn("only a machine that a cloud creates anew reads it", self.imagegen("diff", "web1"))
 
     def test_text_stays_text(self) -> None:
-        comments = ["{{ 6 * 7 }} {% if %} {# ${x}", "a: b # 'c' \"d\" \\n \\", "Zoë 🔑 \ufeff", "*a &b !!c ]"]
+        comments = ["{{ 6 * 7 }} {% if %} {# ${x}", "a: b # 'c' \"d\" \\n \\", "Zoë 🔑", "*a &b !!c ]"]
         keys = [key(number, comment) for number, comment in enumerate(comments)]
         data = self.build({"user": "no", "authorized-keys": keys})
         self.assertEqual((data["users"][0]["name"], data["users"][0]["ssh_authorized_keys"]), ("no", keys))

@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import FleetModel
 internal import YAMLSources
 
 /// Where early versions of imagegen composed something else than `Composition` does. They replaced the content of a
@@ -21,6 +22,9 @@ enum EarlierComposition {
         words(result).filter { $0 != change.value.scalarText }, change, { "\(key) also keeps \($0)" },
         formerly: "used only the last module",
         edit: "write `\(key)=` to replace them, or `\(key)+` to keep them")
+    // They refused this output.
+    case (.list, .add?) where key == "outputs" && words(change.value).contains(Output.cloudInit.rawValue):
+      return nil
     case (.list, .add?) where former == nil && key != "status":
       return finding(
         words(result).filter { !words(change.value).contains($0) }, change,
