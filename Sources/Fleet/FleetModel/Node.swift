@@ -1,4 +1,4 @@
-internal import Diagnostics
+public import Diagnostics
 
 /// A node, resolved: every value is final, every reference replaced.
 public struct Node: Sendable {
@@ -138,6 +138,15 @@ public struct Node: Sendable {
     }
     return (packages + services.flatMap(\.packages) + secure).filter { seen.insert($0.value).inserted }
   }
+
+  /// The files for root alone that the build makes of the profiles. They come with the secrets.
+  public var builtSecrets: [TargetPath] {
+    let password = access.consolePassword.flatMap { $0.hash == nil ? nil : $0.path }
+    return [clusterConfig?.path.value, password].compactMap(\.self)
+  }
+
+  /// Whether its release needs files that only `deploy` brings.
+  public var needsSecrets: Bool { !deliveries.isEmpty || !builtSecrets.isEmpty }
 
   /// The users to whom a bundle gives keys, in order of name.
   public var logins: [Admin] {
@@ -414,16 +423,39 @@ public struct Admin: Sendable {
   public init(name: Sourced<AccountName>, keys: [Sourced<String>]) { (self.name, self.keys) = (name, keys) }
 }
 
-/// A way in when ssh does not answer. Only its hash is known, and only the node has that.
+/// A way in when ssh does not answer. It comes with the node's secrets.
 public struct ConsolePassword: Sendable {
-  /// As in the second field of shadow(5).
-  public var hash: Sourced<String>
-  /// The file on the node that holds the hash.
+  /// Where it comes from. A secret is among the node's deliveries.
+  public enum Source: Sendable {
+    /// The profile has it, as in the second field of shadow(5).
+    case hash(Sourced<String>)
+    /// A given secret has that.
+    case givenHash(Sourced<Name>)
+    /// A generated secret is the password itself.
+    case generated(Sourced<Name>)
+  }
+
+  public var source: Source
+  /// The file on the node that holds it.
   public var path: TargetPath
 
+  /// The hash, if the profile has it.
+  public var hash: Sourced<String>? { if case .hash(let hash) = source { hash } else { nil } }
+
+  /// Whether the file holds a hash.
+  public var isHashed: Bool { if case .generated = source { false } else { true } }
+
+  /// The line of the profile that asks for it.
+  public var origin: Origin {
+    switch source {
+    case .hash(let hash): hash.origin
+    case .givenHash(let name), .generated(let name): name.origin
+    }
+  }
+
   /// Makes a password.
-  public init(hash: Sourced<String>, path: TargetPath) {
-    self.hash = hash
+  public init(_ source: Source, path: TargetPath) {
+    self.source = source
     self.path = path
   }
 }

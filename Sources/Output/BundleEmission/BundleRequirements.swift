@@ -30,12 +30,12 @@ struct BundleRequirements {
         owner: delivery.owner.description, isPrivate: delivery.reference.isPrivate,
         fingerprint: fingerprint(delivery.reference), certificate: certificate(of: delivery))
     }
-    // Its webhook is a secret more often than not, so it comes with the secrets.
-    if let config = node.clusterConfig {
-      manifest.secrets.append(
-        BundleManifest.Secret(
-          path: config.path.value.relative, mode: 0o600, owner: AccountName.root.description, isPrivate: true,
-          fingerprint: nil))
+    // A webhook is a secret more often than not. NixOS reads root's password by itself.
+    let built = node.builtSecrets.filter { !node.target.isNixOS || $0 != node.access.consolePassword?.path }
+    manifest.secrets += built.map { path in
+      BundleManifest.Secret(
+        path: path.relative, mode: 0o600, owner: AccountName.root.description, isPrivate: true,
+        fingerprint: nil)
     }
     if node.machine.memory.span != nil { manifest.memory = Int(clamping: node.machine.memory.bytes) }
     manifest.users = users
@@ -222,6 +222,7 @@ extension Node {
     var found = Set<String>()
     if stepsSpeakHTTPS { found.insert("curl") }
     if !target.isNixOS, hasFirewall.value { found.insert("nft") }
+    if !target.isNixOS, access.consolePassword != nil { found.insert("chpasswd") }
     if target.hasApt, !access.admins.isEmpty { found.insert("sudo") }
     for probe in services.flatMap({ [$0.health.live, $0.health.ready, $0.health.leader] }) {
       switch probe?.kind {

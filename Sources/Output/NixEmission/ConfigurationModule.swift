@@ -248,7 +248,7 @@ struct ConfigurationModule {
     var root = NixSet()
     root.add("openssh", "authorizedKeys", "keys", list: keys)
     if let password = node.access.consolePassword {
-      root.add("hashedPasswordFile", to: .literal(password.path.description), password.hash.origin)
+      root.add("hashedPasswordFile", to: .literal(password.path.description), password.origin)
     }
     accounts.add("root", set: root)
     let operatorName = node.access.user.value

@@ -38,11 +38,22 @@ extension SystemFiles {
   /// The keys are root's files, so a rollback takes them back and no user can keep one.
   var loginFiles: [File] {
     let logins: [Admin] = node.logins
-    guard let first = logins.first else { return [] }
+    let password: ConsolePassword? = node.target.isNixOS ? nil : node.access.consolePassword
+    guard let origin = logins.first.map({ $0.keys.first?.origin ?? $0.name.origin }) ?? password?.origin
+    else {
+      return []
+    }
     let (admins, keys): ([Sourced<AccountName>], String) = (
       node.access.admins.map(\.name), BundleManifest.HostChanges.keyDirectory
     )
-    let origin: Origin = first.keys.first?.origin ?? first.name.origin
+    let keyLines: [String] = [
+      "Match User " + logins.map(\.name.value.description).joined(separator: ","),
+      "  AuthorizedKeysFile .ssh/authorized_keys .ssh/authorized_keys2 \(keys)/%u",
+    ]
+    // PermitRootLogin would replace a host's `no` as well.
+    let passwordLines: [String] = [
+      "Match User root", "  PasswordAuthentication no", "  KbdInteractiveAuthentication no",
+    ]
     return logins.map {
       File(
         path: "\(keys)/\($0.name.value)", lines: $0.keys.map(\.value),
@@ -51,10 +62,8 @@ extension SystemFiles {
     } + [
       File(
         path: "/" + BundleManifest.HostChanges.sshSettings,
-        lines: [
-          "Match User " + logins.map(\.name.value.description).joined(separator: ","),
-          "  AuthorizedKeysFile .ssh/authorized_keys .ssh/authorized_keys2 \(keys)/%u",
-        ], origin: origin, meaning: ChangeMeaning(.port, "changes who can log in")),
+        lines: (logins.isEmpty ? [] : keyLines) + (password == nil ? [] : passwordLines),
+        origin: origin, meaning: ChangeMeaning(.port, "changes who can log in")),
       File(
         path: "/etc/sysusers.d/imagegen-admins.conf",
         lines: admins.map { "u \($0.value) - \"\($0.value)\" /home/\($0.value) /bin/bash" },

@@ -136,10 +136,10 @@ private struct Collector {
 
   /// What comes from the profiles, and is for root alone.
   mutating func addPrivateSettings() {
-    if let password = node.access.consolePassword {
+    if let password = node.access.consolePassword, let hash = password.hash {
       add(
         "extra-files", password.path.description, mode: 0o600, kind: .secret,
-        .bytes(Array((password.hash.value + "\n").utf8)), password.hash.origin)
+        .bytes(Array((hash.value + "\n").utf8)), hash.origin)
     }
     guard let config = node.clusterConfig, let bytes = NodeFiles.clusterConfig(of: node) else { return }
     add(

@@ -20,7 +20,7 @@ public struct FirstReleases: Sendable {
   public init(of nodes: [Node], secrets: SecretStores) {
     self.secrets = secrets
     for node in nodes
-    where node.outputs.contains(.bundle) && node.deliveries.isEmpty && node.clusterConfig == nil {
+    where node.outputs.contains(.bundle) && !node.needsSecrets {
       if (try? secrets.folder(of: node.fleet).missing(among: [.releaseKey]))?.isEmpty == true {
         names.append(node.identity)
       } else {

@@ -87,6 +87,9 @@ private struct UnitRows {
     } else if unit.name == BundleManifest.Unit.firewall {
       conduct.role = .firewall
       conduct.reads = [BundleManifest.Unit.firewallRules]
+    } else if unit.name == ConsolePasswordUnit.name, let password = node.access.consolePassword {
+      conduct.role = .job
+      conduct.reads = [password.path.relative]
     }
     conduct.requires = named(by: ["Requires", "Requisite", "BindsTo", "PartOf"], in: unit)
     conduct.after = Set(named(by: ["After"], in: unit) + (predecessors[unit.name] ?? [])).sorted()

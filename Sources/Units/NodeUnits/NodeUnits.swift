@@ -24,6 +24,7 @@ public enum NodeUnits {
       if node.firstBoot.clusterHealth.value { units.append(steps.clusterHealth()) }
     }
     if let firewall = NodeFirewall(node) { units.append(firewall.unit) }
+    if let password = ConsolePasswordUnit(node) { units.append(password.unit) }
     units += ScheduledUnits.all(of: node, &report)
     return Checked(units.sorted { $0.name < $1.name }, report)
   }

@@ -66,7 +66,7 @@ struct KeyFleet {
     networks: {lan: {cidr: 192.168.100.0/23, gateway: 192.168.99.1, on-link: true}}
     authorities: {cluster: {key: ecdsa-p384}, second: {}}
     secrets: {admin: {kind: hex32}, other: {kind: hex32}, disk-passphrase: {kind: password},
-      site: {kind: given-certificate}}
+      site: {kind: given-certificate}, console: {kind: given}}
     groups: {store: {service: store, voters: [node01, node02, node03]}}
     inputs:
       nixpkgs: {github: NixOS/own, ref: nixos-25.11-small, \(pin)}

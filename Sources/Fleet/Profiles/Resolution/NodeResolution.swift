@@ -100,7 +100,7 @@ public struct NodeResolution {
     if composed.isNixOS { node.ownModules = tree.list("nix") { $0 }.map { ownModule($0) } }
     node.hardware = tree.text("facter").flatMap { hardware($0) }
     let secretsDirectory = settings.secretsDirectory(isNixOS: composed.isNixOS)
-    node.access.consolePassword = consolePassword(in: secretsDirectory)
+    report.merge(settings.addConsolePassword(to: &node, in: secretsDirectory))
     for service in composed.services { add(service, to: &node, secretsDirectory) }
     if node.target.hasApt { node.repositories = repositories() }
     let promised = promises(of: node)
@@ -366,13 +366,6 @@ public struct NodeResolution {
     return accounts.values.sorted { $0.name.value.description < $1.name.value.description }
   }
 
-  private func consolePassword(in directory: TargetPath) -> ConsolePassword? {
-    guard composed.isNixOS, let hash = tree["access"]?.text("password-hash"),
-      let path = directory.appending("console-password")
-    else { return nil }
-    return ConsolePassword(hash: hash, path: path)
-  }
-
   private func addHostKey(to node: inout Node) {
     // A machine that imagegen does not install has a key already.
     guard node.hasDiskLayout else { return }
@@ -419,7 +412,9 @@ public struct NodeResolution {
     let configurations = node.services.flatMap { service in
       service.files.map(\.path) + [service.environmentFile?.path].compactMap { $0 }
     }
-    for path in configurations + [node.clusterConfig?.path].compactMap({ $0 }) {
+    let password = node.access.consolePassword.flatMap { password in password.hash?.map { _ in password.path }
+    }
+    for path in configurations + [node.clusterConfig?.path, password].compactMap({ $0 }) {
       guard let delivery = joined[path.value] else { continue }
       report.add(
         Diagnostic(

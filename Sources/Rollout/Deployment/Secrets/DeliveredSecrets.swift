@@ -14,10 +14,8 @@ struct DeliveredSecrets: Sendable {
 
   init(_ node: Node, declared: [Name: SecretDeclaration], directory: String) {
     self.directory = directory
-    let built =
-      [node.clusterConfig?.path.description].compactMap(\.self) + node.nodeSystem.secrets(of: node)
     let all =
-      built.map { DeliveredFile(path: $0) }
+      node.builtSecrets.map { DeliveredFile(path: $0.description) }
       + node.deliveries.map { DeliveredFile($0, of: node.name.value, declared: declared) }
     var seen = Set<String>()
     files = all.filter { seen.insert($0.path).inserted }.sorted { $0.path < $1.path }

@@ -15,8 +15,6 @@ struct BundleSystem: NodeSystem {
   let wrongMachineHelp = "check access: {ssh: …} and the node's addresses"
   func stuckHelp(_ next: NextCommands) -> String { "fix the cause, then run `\(next.again)`" }
 
-  func secrets(of node: Node) -> [String] { [] }
-
   /// Keys only go where there are none: changing whom a node trusts is the operator's act.
   func files(for node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies) -> [Supplies.File] {
     // The pinned host key says which node a bare machine is, whatever its provider has named it.

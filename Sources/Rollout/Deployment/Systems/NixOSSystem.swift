@@ -17,7 +17,6 @@ struct NixOSSystem: NodeSystem {
   }
   func stuckHelp(_ next: NextCommands) -> String { "reboot the node" }
 
-  func secrets(of node: Node) -> [String] { node.access.consolePassword.map { [$0.path.description] } ?? [] }
   func files(for node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies) -> [Supplies.File] {
     answer.hasKeys || !isGenerated ? [] : supplies.keys
   }

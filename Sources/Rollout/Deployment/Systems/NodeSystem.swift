@@ -20,8 +20,6 @@ protocol NodeSystem: Sendable {
   /// What to do about a node that could not go back.
   func stuckHelp(_ next: NextCommands) -> String
 
-  /// Secret files that the system itself reads.
-  func secrets(of node: Node) -> [String]
   /// Public files that a machine needs before its first release.
   func files(for node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies) -> [Supplies.File]
 

@@ -37,15 +37,25 @@ extension NodeSchema {
         effect: .withApt(otherwise: .nixos(instead: "create the accounts on the node")),
         example: "{operator: [ssh-ed25519 \(Admin.exampleKey) operator@example]}"),
       Field(
-        "password-hash", .scalar(passwordHash),
+        "password-hash", .either(.scalar(passwordHash), .object(passwordSecret)),
         """
-        Hash of root's password at the console of a NixOS node, for repairs when ssh does not answer. `mkpasswd` prints \
-        one.
+        Hash of root's password at the console, for repairs when ssh does not answer. `mkpasswd` prints one. It comes \
+        with the secrets, and ssh does not accept the password.
         """,
-        effect: .nixos(instead: "remove it"),
+        effect: .withApt(otherwise: .nixos(instead: "remove it, and run `passwd` on the node")),
         example:
           "\"$6$example$bkUYAcL9mhzNB6xw4MTZWgZAtIe5MCoytvHYwFlJzYe7Z.6Tk3YU6ENCd5eyDZQ50VwZ0DCGqfvxKYPJ0Hb2l/\""
       ),
+    ])
+
+  private static let passwordSecret = ObjectSchema(
+    "a secret for the console",
+    [
+      Field(
+        "secret", .scalar(Grammar.name), required: true,
+        """
+        Secret from fleet.yaml: a `given` one has the hash. Without NixOS, a `password` is the password itself.
+        """, example: "console")
     ])
 
   private static let adminName: ScalarType = ScalarType(

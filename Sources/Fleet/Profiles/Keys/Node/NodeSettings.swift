@@ -51,9 +51,6 @@ struct NodeSettings {
         "remove it, or set `distribution: null`")
     }
     exclude(
-      tree["access"]?["password-hash"], target?["distribution"],
-      "password-hash only works on nodes that run NixOS", "remove it, or set `distribution: null`")
-    exclude(
       tree["networkd"], target?["nixos"], "networkd only works on hosts without NixOS",
       "remove it: NixOS nodes always get their network's configuration")
     let nixos = tree["outputs"]?.elements.first { $0.scalarText == Output.nixos.rawValue }
