@@ -303,7 +303,7 @@ let package = Package(
       "Rollout/Deployment",
       [
         "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel",
-        "Hardening", "Host",
+        "DiskPlanning", "Hardening", "Host",
         "NodeConnections", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration",
         "SecretStore", "SystemdUnits",
       ]),

@@ -185,7 +185,8 @@ import Testing
         if source.path.hasPrefix("Sources/Units/UnitLint/Rules/") { continue }
         for option in Set(Self.ownOptions(in: source.text)) {
           count += 1
-          let verbs = source.path.hasPrefix("Sources/Rollout/") ? ["deploy", "status", "run", "logs"] : nil
+          let verbs =
+            source.path.hasPrefix("Sources/Rollout/") ? ["deploy", "status", "run", "logs", "disk"] : nil
           let isKnown =
             source.path.hasPrefix("Sources/Node/")
             ? try Self.installerHas(option, in: "install", place) : Self.toolHas(option, in: verbs)

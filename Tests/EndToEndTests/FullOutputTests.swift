@@ -14,6 +14,7 @@ import Testing
     "image": [],
     // They ask nodes; scripts/rollout has some.
     "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [],
+    "disk": [], "disk replace": [],
     "deploy": ["plasmacloud/node01 --offline", "plasmacloud/node01 --offline --format json"],
     "check": ["--format json", "--explain plasmacloud/node01", "--explain plasmacloud/node01 --format json"],
     "build": ["plasmacloud/node01 --format json"],

@@ -114,6 +114,7 @@ import Testing
     "status": "FLEET out secrets", "run": "NODE TASK all command fleet out secrets",
     "logs": "SERVICE NODE all fleet follow lines out secrets since", "ssh": "NODE COMMAND out secrets",
     // The commands of `boot` are those options of `publish` under other names.
+    "disk": "out secrets", "disk replace": "NODE DISK dry-run erase out secrets yes",
     "boot": "out secrets", "boot list": "out secrets to", "boot collect": "out secrets to",
     "boot rollback": "out secrets to", "boot reports": "LOG follow out secrets to",
     "boot disarm": "NODE all out secrets to", "boot installed": "NODE all out secrets to",

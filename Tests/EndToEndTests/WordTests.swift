@@ -12,6 +12,7 @@ import Testing
     "operators", "image", "prove",
     "publish", "boot",
     "serve", "deploy", "rollback", "status", "history", "logs", "ssh", "run", "lab",
+    "disk",
     "lsp", "schema",
     "completions", "man",
   ]

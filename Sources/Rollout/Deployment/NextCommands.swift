@@ -57,6 +57,9 @@ public struct NextCommands: Sendable {
   /// Runs a shell command on a node.
   func run(_ command: String, on node: String) -> String { line(["run", "\(fleet)/\(node)", "-c", command]) }
 
+  /// With a placeholder for the new disk.
+  func replaceDisk(on node: String) -> String { line(["disk", "replace", "\(fleet)/\(node)", "DISK"]) }
+
   /// Another command of the tool, with the operator's directories.
   func placed(_ command: String) -> String { ([command] + places.map(shellWord)).joined(separator: " ") }
 

@@ -41,6 +41,8 @@ public struct NodeAnswer: Hashable, Sendable {
   public let unmanagedUnits: [String]
   /// Any units of the machine that have failed, or wait for a restart.
   public let failingUnits: [String]
+  /// Its mdraid arrays, in order of name.
+  public let arrays: [RunningArray]
 
   /// Reads the answer.
   init(_ output: [UInt8], to question: NodeQuestion = NodeQuestion()) {
@@ -70,6 +72,7 @@ public struct NodeAnswer: Hashable, Sendable {
     unmanagedUnits =
       question.votingUnits.isEmpty || question.votingUnits.contains(where: active.contains) ? active : []
     failingUnits = UnitStates(lists["units"] ?? []).failing
+    arrays = RunningArray.all(in: lines)
     isRemoved = values["removed"] != nil
     let running = KernelRelease(values["kernel"]?[...] ?? "")
     let installed = (values["kernels"] ?? "").split(separator: " ").map(KernelRelease.init)

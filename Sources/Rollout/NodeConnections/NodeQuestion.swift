@@ -32,7 +32,7 @@ extension NodeShell {
     _ host: RemoteHost, _ question: NodeQuestion = NodeQuestion(), route: Route = .shared, seconds: Int = 120
   ) async throws(ConnectionFailure) -> NodeAnswer {
     let script =
-      Resource.unitStates + Resource.describeSecrets + Resource.describeNode
+      Resource.unitStates + Resource.describeArrays + Resource.describeSecrets + Resource.describeNode
       + (question.describesNixOS ? Self.nixosScript(checks: question.checks) : "")
     let result = try await step(script, question.arguments, on: host, route: route, seconds: seconds)
     let answer = NodeAnswer(result.output, to: question)

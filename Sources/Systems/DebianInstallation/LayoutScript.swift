@@ -54,14 +54,7 @@ struct LayoutScript: Sendable {
 
   private mutating func partition(_ device: String, _ partitions: [DiskPlan.Partition]) {
     guard !partitions.isEmpty else { return }
-    var words = ["table", device]
-    for part in partitions {
-      // In KiB, which holds for every sector size. The last one grows with a disk that is larger than planned.
-      let isRest = part.size.value == .rest && part.number == partitions.count
-      words.append(
-        "--new=\(part.number):\(part.sectors.lowerBound / 2)K:\(isRest ? "0" : "+\(part.bytes >> 10)K")")
-      words += part.sgdiskArguments
-    }
+    let words = ["table", device] + partitions.tableArguments
     lines += [words] + partitions.map { ["partition", device, "\($0.number)", $0.link] }
     formatting += partitions.filter { $0.type == .efiSystem }.map { ["boots_uefi", device, "\($0.number)"] }
     for part in partitions { fill(part.link, with: part.content) }

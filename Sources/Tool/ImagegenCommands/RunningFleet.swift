@@ -16,7 +16,7 @@ extension Session {
   func nextCommands(_ part: FleetSelection.Part, words: [String], decisions: [String] = []) -> NextCommands {
     NextCommands(
       program: Self.offers.program, fleet: part.context.fleet.name.value.description,
-      words: [arguments.verb] + words,
+      words: arguments.verb.split(separator: " ").map(String.init) + words,
       places: arguments.words(of: "profiles", "out", "secrets", "identity"), decisions: decisions)
   }
 

@@ -76,6 +76,7 @@ public enum Tool {
     case "deploy" where InstallCommand.isMeant(arguments): return try await InstallCommand.run(session)
     case "deploy", "rollback": return try await DeployCommand.run(session)
     case "status": return try await StatusCommand.run(session)
+    case "disk replace": return try await DiskCommand.run(session)
     case "history": return try await HistoryCommand.run(session)
     case "logs": return try await LogsCommand.run(session)
     case "run": return try await RunCommand.run(session)

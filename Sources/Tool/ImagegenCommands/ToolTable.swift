@@ -13,8 +13,7 @@ enum ToolTable {
     commands: [
       initialize, check, build, diff, list, pin, lint, ReviewCommand.spec, explain, graph, simulate, bringUp,
       secrets, operators, ImageCommand.spec, prove, publish, boot, serve, deploy, rollback, status, history,
-      logs, ssh, run, lab,
-      LSPCommand.spec, schema,
+      logs, ssh, run, lab, DiskCommand.spec, LSPCommand.spec, schema,
       completions,
       man,
     ],

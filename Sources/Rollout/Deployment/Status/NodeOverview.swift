@@ -36,6 +36,10 @@ struct NodeOverview {
       add("reachable", .bool(true))
       add("system", .string(answer.system))
       describe(answer.history)
+      let arrays = ArrayOverview(node, answer.arrays, next: next)
+      members += arrays.members
+      notes += arrays.notes
+      report.merge(arrays.report)
       if answer.isUnmanaged { describe(unmanaged: answer.unmanagedUnits) }
       guard let status = answer.status, let active = status.release else { return }
       describe(active, status)

@@ -1,7 +1,7 @@
 #!/bin/sh
 # describe-node REMOVAL-MARKER HISTORY [--secret PATH | --certificate PATH]… [SERVICE:UNIT]…
 # Prints lines of `KEY VALUE`, and changes nothing. Files are named by their number, as paths may contain spaces.
-# unit-states.sh comes before this script. The nixos-*.sh follow it, and describe the services.
+# unit-states.sh and describe-arrays.sh come before this script. The nixos-*.sh follow it, and describe the services.
 file() { [ ! -f "$2" ] || echo "$1 $($3 <"$2")"; }
 
 echo "switch $(systemctl show --property=SubState --value imagegen-deploy.service)"
@@ -21,6 +21,7 @@ file removed "$1" true
 [ ! -f "$2" ] || { sed 's/^/history /' "$2"; echo; }
 file reboot /run/reboot-required true
 failing_units | sed 's/^/units /'
+describe_arrays
 
 kernel=$(uname -r)
 echo "kernel $kernel"
