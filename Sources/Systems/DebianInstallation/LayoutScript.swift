@@ -1,4 +1,4 @@
-package import DiskPlanning
+internal import DiskPlanning
 internal import Encodings
 internal import FleetModel
 
@@ -147,13 +147,5 @@ struct LayoutScript: Sendable {
       ])
       if mount.isESP { lines.append(["esp", mount.place]) }
     }
-  }
-}
-
-extension DiskPlan.Partition {
-  /// Its type, label and attributes.
-  package var sgdiskArguments: [String] {
-    ["--typecode=\(number):\(type.rawValue)", "--change-name=\(number):\(label)"]
-      + attributes.map { "--attributes=\(number):set:\($0.value)" }
   }
 }

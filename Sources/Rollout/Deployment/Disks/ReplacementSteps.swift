@@ -34,7 +34,7 @@ struct ReplacementSteps {
       case nil: break
       case .arrayMember?: try join(partition)
       case .swap(let swap)?:
-        let options = mirror.plan.swapOptions(swap)
+        let options = swap.mountOptions
         let step: DiskStep =
           swap.isEncrypted.value ? .randomSwap(partition.number) : .swap(partition.number, options: options)
         steps.append((step, "make partition \(partition.number) swap space in place of the lost one"))
@@ -95,8 +95,8 @@ struct ReplacementSteps {
   )
     throws(Obstacle) -> String
   {
-    guard let mount = mirror.plan.mounts.first(where: { $0.source == partition.link }),
-      case let place = mirror.plan.placeOnDebian(of: mount), places.contains(place)
+    guard let debian = mirror.plan.debianMounts.first(where: { $0.planned.source == partition.link }),
+      case let (mount, place) = (debian.planned, debian.place), places.contains(place)
     else {
       throw Obstacle(
         reason: "was not installed with the ESP that its profile has on disk \(disk.name.value)",
