@@ -52,7 +52,7 @@ public struct InstallerMedium {
 
   /// - Parameter path: Absolute.
   public func write(to path: String) throws(CommandFailure) {
-    let files: [InstallerFile] =
+    let files: [CheckedFile] =
       [parts.kernel, parts.initrd, parts.root, parts.archive] + [parts.bundle].compactMap(\.self)
     do throws(HostError) {
       let text: String = Self.menu(for: node, order, commandLine: parts.commandLine)

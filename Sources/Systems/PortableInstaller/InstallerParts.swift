@@ -31,13 +31,13 @@ public struct InstallerParts: Sendable {
   /// What a node installs at its first boot, and the public keys that it checks it with.
   public typealias FirstRelease = (bundle: [UInt8], keys: [(name: String, bytes: [UInt8])])
 
-  public let kernel: InstallerFile
+  public let kernel: CheckedFile
   /// Ends at a multiple of four bytes, so that another archive can follow.
-  public let initrd: InstallerFile
-  public let root: InstallerFile
+  public let initrd: CheckedFile
+  public let root: CheckedFile
   /// The installation begins when the machine has this file.
-  public let archive: InstallerFile
-  let bundle: InstallerFile?
+  public let archive: CheckedFile
+  let bundle: CheckedFile?
   public let commandLine: [String]
   /// Bytes that the machine needs.
   public let memory: Int
@@ -68,17 +68,17 @@ public struct InstallerParts: Sendable {
     let image: BaseImage = try Self.image(
       of: portable, root: rootPath, modules: modules, in: directory, options)
     do {
-      root = try InstallerFile("root.squashfs", at: rootPath)
-      bundle = try release.map { try InstallerFile("bundle.tar", $0.bundle, in: directory) }
+      root = try CheckedFile("root.squashfs", at: rootPath)
+      bundle = try release.map { try CheckedFile("bundle.tar", $0.bundle, in: directory) }
       var payload = DebianSystem.Payload(root: (root.digest, root.size))
       (payload.bundle, payload.keys) = (bundle.map { ($0.digest, $0.size) }, release?.keys ?? [])
       memory = portable.system.memory(for: payload)
-      archive = try InstallerFile(
+      archive = try CheckedFile(
         "install.cpio", ArchiveWriter.cpio(portable.system.members(payload)), in: directory)
-      kernel = try InstallerFile("vmlinuz", image.kernel, in: directory)
+      kernel = try CheckedFile("vmlinuz", image.kernel, in: directory)
       let padding = [UInt8](repeating: 0, count: -image.archive.count & 3)
       let overlay: [UInt8] = try ArchiveWriter.cpio(InstallerOverlay.members(for: node, order))
-      initrd = try InstallerFile("initrd", image.archive + padding + overlay, in: directory)
+      initrd = try CheckedFile("initrd", image.archive + padding + overlay, in: directory)
     } catch let error as HostError {
       throw .environment(error)
     } catch {

@@ -17,7 +17,7 @@ struct FileTransfer: Sendable {
   /// The file gets its name on the machine when all of it has the right digest.
   ///
   /// - Returns: Why it did not arrive: the end of a sentence that begins with the node's name.
-  func send(_ file: InstallerFile, to directory: String) async -> String? {
+  func send(_ file: CheckedFile, to directory: String) async -> String? {
     let target: String = directory + "/" + file.name
     var (most, progress, reason) = (-1, HostClock.milliseconds, "has other bytes than were sent")
     while HostClock.milliseconds - progress < Self.patience {
@@ -49,7 +49,7 @@ struct FileTransfer: Sendable {
   }
 
   /// Not as a script's input, which busybox's head would swallow. At an offset: an earlier copy may still be writing.
-  private func send(_ file: InstallerFile, from block: Int, to path: String) async throws(ConnectionFailure)
+  private func send(_ file: CheckedFile, from block: Int, to path: String) async throws(ConnectionFailure)
     -> HostProgram.Result
   {
     let words: [String] =

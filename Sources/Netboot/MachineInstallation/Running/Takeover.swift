@@ -22,7 +22,7 @@ struct Takeover: Sendable {
   let order: InstallOrder
   let parts: InstallerParts
   /// imagegen-install, which makes the system call.
-  let program: InstallerFile
+  let program: CheckedFile
   /// Sends the disks' passphrases, once the installer runs.
   let installation: NodeInstallation
 
@@ -40,11 +40,11 @@ struct Takeover: Sendable {
   {
     (self.target, self.installation) = (target, installation)
     let directory: String = "\(installation.directory)/\(installation.node.name.value).installer"
-    let found: InstallerFile?
+    let found: CheckedFile?
     do throws(HostError) {
       try HostFile.makeDirectories(directory, mode: 0o700)
       found = try HostLibraries.installerPath().map { path throws(HostError) in
-        try InstallerFile("imagegen-install", at: path)
+        try CheckedFile("imagegen-install", at: path)
       }
     } catch {
       throw .environment(error)
@@ -140,7 +140,7 @@ struct Takeover: Sendable {
     }
   }
 
-  private func send(_ files: [InstallerFile], to directory: String, on host: RemoteHost)
+  private func send(_ files: [CheckedFile], to directory: String, on host: RemoteHost)
     async throws(Objection)
   {
     for file in files {

@@ -96,7 +96,7 @@ struct ReplacementSteps {
     throws(Obstacle) -> String
   {
     guard let debian = mirror.plan.debianMounts.first(where: { $0.planned.source == partition.link }),
-      case let (mount, place) = (debian.planned, debian.place), places.contains(place)
+      case (let mount, let place) = (debian.planned, debian.place), places.contains(place)
     else {
       throw Obstacle(
         reason: "was not installed with the ESP that its profile has on disk \(disk.name.value)",

@@ -2,7 +2,7 @@ public import Digests
 public import Host
 
 /// A file of this host that a machine gets, and checks.
-public struct InstallerFile: Sendable {
+public struct CheckedFile: Sendable {
   /// On the machine.
   public let name: String
   public let path: String
