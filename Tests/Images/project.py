@@ -31,7 +31,7 @@ NODE = {
 
 def tool(*words, **options) -> str:
     environment = os.environ | {"PATH": os.environ["PATH"] + ":/usr/sbin:/sbin", "TZ": "UTC", "LC_ALL": "C"}
-    done = subprocess.run([str(word) for word in words], env=environment, capture_output=True, text=True, **options)
+    done = subprocess.run([str(word) for word in words], env=environment, capture_output=True, text=True, check=False, **options)
     assert done.returncode == 0, f"{words}: {done.stdout}{done.stderr}"
     return done.stdout
 

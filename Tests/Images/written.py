@@ -120,7 +120,7 @@ class Spread(unittest.TestCase):
         self.assertEqual((tree / "etc/machine-id").read_text(), "")
         self.assertEqual(list(tree.glob("etc/ssh/ssh_host_*")) + list(tree.glob("var/lib/systemd/random-seed")), [])
         self.assertEqual({line.split(":")[1].strip("!*") for line in (tree / "etc/shadow").read_text().splitlines()}, {""})
-        self.assertEqual(subprocess.run(["grep", "-r", "-l", "-e", "-BEGIN .*PRIVATE KEY-", tree]).returncode, 1)
+        self.assertEqual(subprocess.run(["grep", "-r", "-l", "-e", "-BEGIN .*PRIVATE KEY-", tree], check=False).returncode, 1)
         self.assertIn(KEY, (tree / "var/lib/imagegen-os/first-boot").read_text())
         self.assertIn("Package: qemu-guest-agent\n", (tree / "var/lib/dpkg/status").read_text())
         tool(INSTALLER, "verify", tree / "var/lib/imagegen-os/bundle.tar", "--root", tree)

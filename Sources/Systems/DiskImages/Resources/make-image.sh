@@ -7,7 +7,7 @@ umask 022
 squashfs=$1 epoch=$2 work=$PWD
 export LC_ALL=C TZ=UTC HOME=$work SOURCE_DATE_EPOCH=$epoch E2FSPROGS_FAKE_TIME=$epoch MKE2FS_CONFIG=mke2fs.conf
 # Also if imagegen was killed: the next line of progress then ends this script.
-trap 'wait; chmod -R u+rwX "$work"; rm -rf "$work"' EXIT
+trap 'wait; rm -rf "$work" || { chmod -R u+rwX "$work"; rm -rf "$work"; }' EXIT
 trap 'exit 1' HUP INT PIPE TERM
 step() { echo "I: $*" >&2; }
 unfit() { echo "E: $*" >&2; exit 10; }
@@ -68,7 +68,6 @@ unpack() {
 # take PLACE BYTES: moves what belongs to a file system out of the tree, to ./part. Inner ones must be taken first.
 take() {
   local size
-  rm -rf part
   [[ -n $1 ]] || { mkdir part; return; }
   step "writing $1"
   mv "tree${1%/}" part
@@ -95,8 +94,12 @@ corrections() {
   echo 'ssv kbytes_written 0'
 }
 
-# What is inside a file system is not in the one that it is mounted on.
+# forget PLACE: what is inside a file system is not in the one that it is mounted on.
 forget() {
+  local gone
+  gone=$(mktemp -d gone.XXXXXX)
+  mv part "$gone"
+  rm -rf "$gone" &
   [[ -n $1 ]] || return 0
   PLACE=$1 awk 'index($0, "/") != index($0, ENVIRON["PLACE"] "/")' special > special.rest
   mv special.rest special
@@ -108,11 +111,11 @@ ext4() {
   debian mke2fs -q -F -t ext4 "${@:7}" -U "$5" -d part \
     -E "offset=$2,hash_seed=$6,root_owner=0:0,nodiscard,no_copy_xattrs,assume_storage_prezeroed=1" "$1" "$(($3 >> 10))k" < /dev/null
   corrections "$1?offset=$2" "$4" > commands
+  forget "$4"
   debian debugfs -w -f commands "$1?offset=$2" > /dev/null 2> errors
   # debugfs exits with 0 whatever happens, and always prints its version.
   if grep -v '^debugfs [0-9]' errors >&2; then exit 1; fi
   debian e2fsck -f -n "$1?offset=$2" > errors 2>&1 || { cat errors >&2; exit 1; }
-  forget "$4"
 }
 
 # vfat DISK OFFSET BYTES PLACE SERIAL [ARGUMENT…]
@@ -164,7 +167,6 @@ bios() {
 # qcow2 DISK FILE
 qcow2() {
   step "converting to qcow2"
-  rm -rf part
   qemu-img convert -f raw -O qcow2 "$1" "$2"
 }
 
