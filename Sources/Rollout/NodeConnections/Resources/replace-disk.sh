@@ -21,6 +21,9 @@ begin() {
   disk=$1 device=/dev/$1 record=$state/replacing/$3
   exec 9>/run/lock/imagegen-disk
   flock --nonblock 9 || fail "another replacement is at work"
+  # Without a lock on the disk, udev reads its table again after each write, and the partitions vanish for a moment.
+  exec 8<"$device"
+  flock --shared 8
   facts=$(set +e && describe_disk "$disk")
   [ "$(printf '%s\n' "$facts" | sha256sum)" = "$2" ] || fail "$device has changed since the plan was made"
 }
