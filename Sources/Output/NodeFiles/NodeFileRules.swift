@@ -50,7 +50,7 @@ public enum NodeFileRules {
     "PR132", "user-data-too-large", .warning,
     finds: "User-data of more than 16 KiB.",
     why: "AWS refuses to create the machine. Other clouds have higher limits, such as 64 KB in OpenStack.",
-    example: "access: {authorized-keys: […]}  # 25 RSA keys",
+    example: "25 RSA keys in access.authorized-keys",
     instead: "access: {authorized-keys: [ssh-ed25519 AAAA… deploy@ci], admins: {…}}",
     ignoreWhen: "Your cloud takes that much.")
 

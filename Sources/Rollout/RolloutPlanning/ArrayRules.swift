@@ -6,15 +6,15 @@ public enum ArrayRules {
     "RO110", "degraded-array",
     finds: "An mdraid array that lacks a member.",
     why: "The node may lose its data with the next disk that fails.",
-    example: "md127 : active raid1 sda2[0]  [2/1] [U_]",
+    example: "[2/1] [U_] in /proc/mdstat",
     instead: "imagegen disk replace node01 /dev/sdb  # once the new disk is in")
 
   public static let notReady = Rule(
     "RO111", "array-not-ready", .warning,
     finds: "An mdraid array that is being rebuilt, or that the kernel has not started.",
     why: "The array protects nothing yet.",
-    example: "md127 : active raid1 sdb2[2] sda2[0]  [2/1] [U_]  recovery = 12.5%",
-    instead: "md127 : active raid1 sdb2[2] sda2[0]  [2/2] [UU]")
+    example: "[2/1] [U_] and recovery = 12.5% in /proc/mdstat",
+    instead: "[2/2] [UU], which the kernel reaches by itself")
 
   public static let unfitDisk = Rule(
     "RO112", "disk-refused",
@@ -42,8 +42,8 @@ public enum ArrayRules {
     "RO115", "profile-names-lost-disk", .warning,
     finds: "A profile with the device, serial number or size of a disk that was replaced.",
     why: "The next installation would refuse the machine. Rollouts do not depend on it.",
-    example: "second: {device: /dev/disk/by-id/ata-OLD, serial: OLD, size: 960GB}",
-    instead: "second: {device: /dev/disk/by-id/ata-NEW, serial: NEW, size: 960GB}")
+    example: "disk: {device: /dev/disk/by-id/ata-OLD, serial: OLD, size: 960GB, …}",
+    instead: "disk: {device: /dev/disk/by-id/ata-NEW, serial: NEW, size: 960GB, …}")
 
   /// All of them, in order of code.
   public static let all = [degraded, notReady, unfitDisk, notReplaceable, unfinished, staleProfile]

@@ -1,6 +1,6 @@
 package import Diagnostics
 internal import DiskPlanning
-internal import FleetModel
+package import FleetModel
 
 /// Something in a profile that the Debian installer cannot make, or that Debian could not boot.
 package struct Obstacle: Error {
@@ -12,17 +12,19 @@ package struct Obstacle: Error {
     (self.reason, self.span, self.help) = (reason, span, help)
   }
 
+  /// `nil` for a node with a processor that imagegen makes systems for.
+  package init?(architectureOf node: Node) {
+    let architecture: Sourced<Architecture> = node.target.architecture
+    guard architecture.value != .x86_64 else { return nil }
+    self.init(
+      "it is \(architecture.value.rawValue), and imagegen makes Debian only for x86_64", architecture.span,
+      "create it from a cloud's image with `outputs+: [cloud-init]`, then run `imagegen deploy`")
+  }
+
   static func all(_ node: Node, _ request: DiskRequest, _ plan: DiskPlan) -> [Obstacle] {
-    var found: [Obstacle] = []
+    var found: [Obstacle] = [Obstacle(architectureOf: node)].compactMap(\.self)
     func add(_ reason: String, _ span: Span?, _ help: String) { found.append(Obstacle(reason, span, help)) }
     let layout = request.layout.span
-    let architecture = node.target.architecture
-    if architecture.value != .x86_64 {
-      add(
-        "it is \(architecture.value.rawValue), and the Debian installer supports only x86_64",
-        architecture.span,
-        "create it from a cloud's image with `outputs+: [cloud-init]`")
-    }
     if case .nixos = node.netboot.image?.value {
       add("it boots a NixOS image", node.netboot.image?.span, "remove `image` from `netboot`")
     }

@@ -17,12 +17,8 @@ extension Obstacle {
       self.init(
         "it runs NixOS, whose images disko makes", node.target.system.span,
         "run \(first)`nix build \(shellWord(target))`")
-    } else if node.target.architecture.value != .x86_64 {
-      self.init(
-        "imagegen makes no images for \(node.target.architecture.value.rawValue) yet",
-        node.target.architecture.span, "install Debian from its own image, then run `imagegen deploy`")
     } else {
-      return nil
+      self.init(architectureOf: node)
     }
   }
 

@@ -44,11 +44,7 @@ public struct PortableNode: Sendable {
         nil, [Obstacle("it runs NixOS, and this installer makes Debian", node.target.system.span, help)]
       )
     }
-    guard node.target.architecture.value == .x86_64 else {
-      let reason: String = "there is no boot image for \(node.target.architecture.value.rawValue) yet"
-      let help: String = "install Debian from its own image, then run `imagegen deploy`"
-      return (nil, [Obstacle(reason, node.target.architecture.span, help)])
-    }
+    if let obstacle = Obstacle(architectureOf: node) { return (nil, [obstacle]) }
     guard let disk = node.disk, let plan = DiskPlanner.plan(disk).value else {
       return (nil, [Obstacle("its profile has no `disk`", nil, "add `disk`")])
     }

@@ -145,7 +145,7 @@ import Testing
       return checked.report.diagnostics.map(\.message).joined(separator: "\n")
     }
     #expect(refusals(try RentedMachine()) == "")
-    #expect(refusals(try RentedMachine(links: "addresses: {public: 100.64.7.11}")).contains("MAC address"))
+    #expect(refusals(try RentedMachine(links: "addresses: {public: 100.64.7.11}")).contains("network card"))
     #expect(
       refusals(try RentedMachine(target: "{distribution: ubuntu, version: \"24.04\"}")).contains("ubuntu"))
     let arm = try RentedMachine(target: "{distribution: debian, version: \"13\", architecture: aarch64}")
