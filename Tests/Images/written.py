@@ -13,7 +13,7 @@ import unittest
 
 from project import KEY, PROGRAMS, Project, ProjectCase, tool
 
-INSTALLER = os.environ.get("IMAGEGEN_INSTALLER", PROGRAMS / "imagegen-install")
+INSTALLER = PROGRAMS / "imagegen-install"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "imagegen"
 NOBODY = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"]
 SPREAD = """layout: single-ext4, swap: 256MiB, tmpfs: {/tmp: 64MiB},
@@ -64,7 +64,7 @@ class Spread(unittest.TestCase):
         cls.path = project.path
         project.node(SPREAD)
         project.run("secrets", "shop")
-        cls.answer = project.json("image", "web1", "--format", "raw", "--installer", INSTALLER)
+        cls.answer = project.json("image", "web1", "--format", "raw")
         cls.first, cls.second = (pathlib.Path(image["path"]) for image in cls.answer["images"])
         cls.volumes = {"": volume(cls.first, 3), "/usr": volume(cls.first, 4), "/var": volume(cls.first, 5),
                        "/var/log/journal": volume(cls.second, 1)}
