@@ -13,7 +13,7 @@ enum ImageCommand {
       --format qcow2 (the default) or raw chooses the kind of image; so does the extension of --to. Add --format json \
       for a result that programs read. The image follows the node's disk layout, boots with BIOS and UEFI, and has \
       the node's network, account and signed release, but no secret, host key or machine ID. Needs no root. Replaces \
-      only an image that imagegen wrote and no machine has used. Prints the commands for Proxmox and libvirt. \
+      only an image of its own that no machine has used. Prints the commands for Proxmox and libvirt. \
       --format iso writes an installer for a CD or USB stick instead, which wipes the node's disks once.
       """,
     operands: [
