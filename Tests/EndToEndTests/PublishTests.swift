@@ -224,7 +224,7 @@ import Testing
         (["publish", "node01", "--server", "10.44.0.1:8080", "--to", "pxe"], 2, "on port 80"),
         (
           ["prove", "node01", "--server", "a\nport=53", "--to", "pxe"], 2,
-          "is not an IPv4 address or a host name"
+          "is not an IP address or a host name"
         ),
         (["publish", "node01", "--again", "--to", "pxe"], 2, "--again has no effect without --arm"),
         (["publish", "plasmacloud/node01", "--to", "pxe", "--kernel", "none", "--modules", "m"], 3, "none"),

@@ -95,6 +95,9 @@ class Words(RefusalCase):
         answer = self.project.run("image", "web1", "--format", "json", "--format", "raw", "--to", "a.qcow2", status=2)[0]
         self.assertIn('"message": "--format raw contradicts the name a.qcow2"', answer)
 
+    def test_a_name_must_not_promise_another_hypervisors_format(self) -> None:
+        self.assertIn("qemu-img convert -O vpc", self.project.run("image", "web1", "--to", "a.vhd", status=2)[1])
+
     def test_missing_programs_are_named_with_their_packages(self) -> None:
         self.project.environment["PATH"] = str(self.path / "tmp")
         self.assertIn("mtools squashfs-tools qemu-utils`", self.project.run("image", "web1", status=3)[1])

@@ -49,7 +49,8 @@ struct MachineLogin: Sendable {
     do throws(ConnectionFailure) { key = try await shell.hostKey(of: node.installer, preferring: pin) } catch
     {
       let start: String =
-        "let the machine boot from the network" + (node.target.isNixOS ? "" : ", or start any Linux on it")
+        "let the machine boot from the network"
+        + (node.target.isNixOS ? "" : "; if it runs a Linux, check that `\(node.installer.login)` works")
       throw Failure(
         Objection(error.message, error.isSilence ? start : "check that `\(node.installer.login)` works"),
         isSilence: true)
