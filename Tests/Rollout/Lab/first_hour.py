@@ -187,6 +187,7 @@ class Hosts(SiteCase):
         lab = self.lab
         self.addCleanup(lab.on, "node02", "rm /etc/imagegen/node")
         lab.run(f"""mkdir "$LAB/plain"; cd "$LAB/plain"; imagegen init; rm profiles/starter/nodes/node0[13].yaml
+                    sed -i 's/version: "13"/version: "12"/' profiles/starter/fleet.yaml  # as the host
                     sed -i 's/10[.]10[.]0/10.77.0/' profiles/starter/{{fleet,nodes/node02}}.yaml; imagegen secrets starter
                     imagegen deploy starter --yes --pin node02={lab.fingerprint("node02")}""")
         self.assertEqual(get(f"http://{SECOND}:7400/"), "hello from node02\n")
