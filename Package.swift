@@ -221,12 +221,6 @@ let package = Package(
         "Profiles",
         "SecretStore", "SystemAssembly",
       ]),
-    module(
-      "Netboot/MachineInstallation",
-      [
-        "Deployment", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "Host",
-        "NetbootEmission", "NodeConnections", "Pipeline", "PortableInstaller", "Profiles", "SecretStore",
-      ], resources: true),
 
     // Output: what `build` writes
     module("Output/Artifacts", ["Diagnostics", "Digests"]),
@@ -307,6 +301,12 @@ let package = Package(
         "NodeConnections", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration",
         "SecretStore", "SystemdUnits",
       ]),
+    module(
+      "Rollout/MachineInstallation",
+      [
+        "Deployment", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "Host",
+        "NetbootEmission", "NodeConnections", "Pipeline", "PortableInstaller", "Profiles", "SecretStore",
+      ], resources: true),
 
     // Rehearsal: a fleet on this machine
     module(
@@ -398,12 +398,6 @@ let package = Package(
       ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
     tests(of: "Netboot/NetbootCheck", ["Diagnostics", "Encodings", "NetbootEmission"]),
     tests(of: "Rehearsal/Labs", ["BootRoots", "Digests", "Encodings", "FleetModel", "NetbootEmission"]),
-    tests(
-      of: "Netboot/MachineInstallation",
-      [
-        "Archives", "Deployment", "Diagnostics", "Digests", "FleetModel", "Host", "NetbootEmission",
-        "Pipeline", "PortableInstaller", "Profiles",
-      ]),
     tests(of: "Netboot/BootRoots", ["Digests", "Host"]),
     tests(of: "Output/Artifacts", ["Diagnostics"]),
     tests(
@@ -455,6 +449,12 @@ let package = Package(
     tests(of: "Rollout/NodeConnections", ["Bundles", "Encodings", "Host"]),
     tests(
       of: "Rollout/Deployment", ["Bundles", "Diagnostics", "Encodings", "FleetModel", "Hardening", "Host"]),
+    tests(
+      of: "Rollout/MachineInstallation",
+      [
+        "Archives", "Deployment", "Diagnostics", "Digests", "FleetModel", "Host", "NetbootEmission",
+        "Pipeline", "PortableInstaller", "Profiles",
+      ]),
     tests(of: "Tool/AllRules", ["Bundles", "Diagnostics", "Host", "Profiles", "Repository", "YAMLSources"]),
     tests(of: "Tool/CommandLineKit", ["Host", "SeededRandom"]),
     tests(of: "Tool/DiagnosticRendering", ["Diagnostics", "Encodings", "Host", "SeededRandom"]),

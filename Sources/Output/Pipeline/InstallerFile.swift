@@ -1,3 +1,4 @@
+public import Diagnostics
 public import FleetModel
 public import Host
 
@@ -35,5 +36,13 @@ public struct InstallerFile: Sendable {
       return nil
     }
     return try HostFile.read(path, limit: 64 << 20)
+  }
+
+  /// For work that cannot go on without it.
+  public func require() throws(CommandFailure) -> [UInt8] {
+    let bytes: [UInt8]?
+    do throws(HostError) { bytes = try read() } catch { throw .environment(error) }
+    guard let bytes else { throw CommandFailure(status: .environment, message: absence, help: help) }
+    return bytes
   }
 }

@@ -93,21 +93,17 @@ public struct ImageRequest: Sendable {
 
   /// The imagegen-install that a node gets with its first release.
   func staticInstaller() throws(CommandFailure) -> [UInt8] {
-    let path: String?
+    guard let path = installer else { return try InstallerFile(for: .x86_64).require() }
     do throws(HostError) {
-      path = if let given = installer { given } else { try HostLibraries.installerPath() }
-      if let path {
-        let bytes: [UInt8] = try HostFile.read(path, limit: 256 << 20)
-        let isProgram: Bool = bytes.starts(with: "\u{7f}ELF".utf8)
-        if isProgram, try HostLibraries.of(WorkingFolder().absolute(path)).isEmpty { return bytes }
-      }
+      let bytes: [UInt8] = try HostFile.read(path, limit: 256 << 20)
+      let isProgram: Bool = bytes.starts(with: "\u{7f}ELF".utf8)
+      if isProgram, try HostLibraries.of(WorkingFolder().absolute(path)).isEmpty { return bytes }
     } catch {
       throw .environment(error)
     }
     throw CommandFailure(
       status: .environment,
-      message: path.map { "\($0) is not a static program, so the node could not install its release" }
-        ?? "imagegen-install is not next to imagegen, so the node could not install its release",
+      message: "\(path) is not a static program, so the node could not install its release",
       help: "use --installer with the imagegen-install of a release build")
   }
 }

@@ -22,7 +22,8 @@ public struct CheckedFile: Sendable {
     digest = hash.finish()
   }
 
-  init(_ name: String, _ bytes: [UInt8], in directory: String) throws(HostError) {
+  /// Writes it.
+  public init(_ name: String, _ bytes: [UInt8], in directory: String) throws(HostError) {
     (self.name, path, digest, size) = (name, directory + "/" + name, SHA256.digest(of: bytes), bytes.count)
     try HostFile.write(bytes, to: path, mode: 0o644)
   }

@@ -40,7 +40,7 @@ struct Supplies: Sendable {
 
   private init(_ secrets: SecretFolder, installerFor architecture: Architecture?) throws(CommandFailure) {
     if let architecture {
-      installer = try Self.read(InstallerFile(for: architecture))
+      installer = try InstallerFile(for: architecture).require()
     } else {
       installer = []
     }
@@ -55,15 +55,6 @@ struct Supplies: Sendable {
       throw .environment(error)
     }
     digest = SHA256.digest(of: installer).description
-  }
-
-  private static func read(_ file: InstallerFile) throws(CommandFailure) -> [UInt8] {
-    let bytes: [UInt8]?
-    do throws(HostError) { bytes = try file.read() } catch { throw .environment(error) }
-    guard let bytes else {
-      throw CommandFailure(status: .environment, message: file.absence, help: file.help)
-    }
-    return bytes
   }
 
   /// A newer installer stays: it reads what earlier versions build, and this one may not read what it has installed.

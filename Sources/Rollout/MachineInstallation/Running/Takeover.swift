@@ -5,6 +5,7 @@ internal import Encodings
 internal import FleetModel
 internal import Host
 internal import NodeConnections
+internal import Pipeline
 internal import PortableInstaller
 
 /// The installation of Debian over a running Linux: kexec starts the boot image, and ssh brings it the rest.
@@ -40,22 +41,13 @@ struct Takeover: Sendable {
   {
     (self.target, self.installation) = (target, installation)
     let directory: String = "\(installation.directory)/\(installation.node.name.value).installer"
-    let found: CheckedFile?
+    let bytes: [UInt8] = try InstallerFile(for: .x86_64).require()
     do throws(HostError) {
       try HostFile.makeDirectories(directory, mode: 0o700)
-      found = try HostLibraries.installerPath().map { path throws(HostError) in
-        try CheckedFile("imagegen-install", at: path)
-      }
+      program = try CheckedFile("imagegen-install", bytes, in: directory)
     } catch {
       throw .environment(error)
     }
-    guard let found else {
-      throw CommandFailure(
-        status: .environment,
-        message: "imagegen-install is not next to imagegen, so no machine can start the installer",
-        help: "install both programs into one directory")
-    }
-    program = found
     order = try InstallOrder(.ssh, replacing: target.machine.nonce)
     parts = try InstallerParts(target.node, order, drivers: target.machine.drivers, in: directory, options)
   }
