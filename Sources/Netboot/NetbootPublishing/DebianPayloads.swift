@@ -41,9 +41,8 @@ struct DebianPayloads {
       }
       // The same flavour as the kernel that finds the machine's disks.
       let kernel = system.kernelPackage(isVirtual: kernels[node.identity]?.contains("-cloud-") == true)
-      let mirror = request.mirror.map { $0.contains("://") ? $0 : WorkingFolder().absolute($0) }
       let root: StoredFile = try root(
-        RootRecipe(system, release: release, kernel: kernel, mirror: mirror), &images)
+        RootRecipe(system, release: release, kernel: kernel, mirror: request.mirror), &images)
       let bundle: StoredFile? = bundles[node.identity].map { images.put("bundle.tar", $0) }
       var payload = DebianSystem.Payload(root: (root.digest, root.size))
       if let bundle {

@@ -14,7 +14,7 @@ public struct RootRecipe: Hashable, Sendable {
 
   /// - Parameters:
   ///   - kernel: The kernel's package.
-  ///   - mirror: A URL or a file of apt sources; `nil` for mmdebstrap's default.
+  ///   - mirror: A URL, or the absolute path of a file of apt sources; `nil` for mmdebstrap's default.
   ///   - others: Packages beyond the system's.
   public init(
     _ system: DebianSystem, release: Release, kernel: String, mirror: String?, adding others: [String] = []

@@ -3,7 +3,6 @@ internal import DebianInstallation
 public import Diagnostics
 internal import DiskPlanning
 internal import FleetModel
-internal import Host
 internal import SystemAssembly
 
 /// The disks of a Debian node as files that a hypervisor boots.
@@ -77,7 +76,7 @@ public struct DiskImage {
     // The cloud kernel has no drivers for SATA and for emulated network cards.
     RootRecipe(
       system, release: release, kernel: system.kernelPackage(isVirtual: node.hasVirtioDisks),
-      mirror: request.mirror.map { $0.contains("://") ? $0 : WorkingFolder().absolute($0) },
+      mirror: request.mirror,
       adding: ["qemu-guest-agent"])
   }
 }

@@ -23,8 +23,7 @@ public struct InstallerParts: Sendable {
     public var progress: @Sendable (String) -> Void = { _ in }
 
     public init(mirror: String?, jobs: Int, tell: @escaping @Sendable (String) -> Void) {
-      self.mirror = mirror.map { $0.contains("://") ? $0 : WorkingFolder().absolute($0) }
-      (self.jobs, self.tell) = (jobs, tell)
+      (self.mirror, self.jobs, self.tell) = (mirror, jobs, tell)
     }
   }
 

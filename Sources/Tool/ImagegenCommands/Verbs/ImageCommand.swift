@@ -59,7 +59,7 @@ enum ImageCommand {
     if request.format != .iso, let option = ISOCommand.options.first(where: { arguments.flag($0.long) }) {
       throw .usage("--\(option.long) has no effect without --format iso", help: "remove --\(option.long)")
     }
-    (request.mirror, request.installer) = (arguments.value("mirror"), arguments.value("installer"))
+    (request.mirror, request.installer) = (arguments.mirror, arguments.value("installer"))
     request.jobs = session.jobs
     let isTalking: Bool = !session.isQuiet && session.format == .text
     request.tell = { if isTalking { Console.say($0 + "\n") } }

@@ -87,7 +87,7 @@ enum InstallCommand {
     }
     var request = ArmedInstallation()
     (request.kexec, request.wiped) = (arguments.value("kexec"), arguments.values("wipe"))
-    request.mirror = arguments.value("mirror")
+    request.mirror = arguments.mirror
     for pin in try DeployOptions(arguments).pins {
       request.pins[String(pin.node.split(separator: "/").last ?? "")] = pin.fingerprint
     }

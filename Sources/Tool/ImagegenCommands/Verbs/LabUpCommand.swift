@@ -4,7 +4,6 @@ internal import Diagnostics
 internal import Encodings
 internal import Labs
 internal import FleetModel
-internal import Host
 internal import Pipeline
 internal import Profiles
 
@@ -27,7 +26,7 @@ enum LabUpCommand {
       preinstalled: try self.packages("preinstall", arguments), tell: session.tell)
     (start.latency, start.packages) = (latency, packages)
     // mmdebstrap works in another directory.
-    start.mirror = arguments.value("mirror").map { (try? HostFile.resolved($0)) ?? $0 }
+    start.mirror = arguments.mirror
     if let revision = arguments.value("from") {
       try EarlierCommit(revision, fleet: "\(fleet.name.value)", profiles: profiles).deploy(
         part.isWhole ? ["\(fleet.name.value)"] : part.nodes.map(\.description), out: session.out,

@@ -159,7 +159,7 @@ struct PublishOptions {
     request.signingCertificate = arguments.value("sign-cert")
     request.isArming = isArming
     request.armsInstalled = arguments.flag("again")
-    request.mirror = arguments.value("mirror")
+    request.mirror = arguments.mirror
     request.isTrial = isTrial
     request.requiresProof = arguments.flag("require-proof")
     return request
