@@ -334,6 +334,28 @@ import Testing
     }
   }
 
+  @Test func `a change to IPv6 or to the own DHCP server minds machines that were published before`() throws {
+    try with { rack in
+      let fleet = try rack.place.text("rack/fleet.yaml")
+      try rack.write(
+        "rack/fleet.yaml", fleet.replacing("networks:", with: "networks:\n  six: {cidr: \"fd00::/64\"}"))
+      let node = try rack.place.text("rack/nodes/a1.yaml")
+      try rack.write(
+        "rack/nodes/a1.yaml",
+        node.replacing(/mac: .*\naddresses: .*/) { _ in
+          "links: {eth: {mac: \"52:54:00:0a:00:01\", addresses: {net1: 10.1.0.11, six: \"fd00::11\"}}}"
+        })
+      try rack.publish("--all --dhcp proxy --server 10.1.0.1")
+      let before = try rack.script("b1")
+      #expect(try rack.publish("a1 --server fd00::1", status: 1).contains("published for IPv4: rack/b1"))
+      #expect(try rack.script("b1") == before)
+      #expect(try rack.publish("a1 --dhcp own").contains("can serve them: rack/b1"))
+      try rack.place.require("boot", "retire", "b1", "--to", "pxe", "--profiles", "rack")
+      try rack.publish("a1 --dhcp proxy --server fd00::1")
+      #expect(try rack.script("a1").contains("imagegen.server=[fd00::1]"))
+    }
+  }
+
   @Test func `a serial number may have spaces`() throws {
     try with { rack in
       let serial = "VMware-56 4d 1a 2b 3c 4d 5e 6f-70 81 92 a3 b4 c5 d6 e7"

@@ -21,6 +21,8 @@ public enum BootRootError: Error, Hashable, Sendable {
   case unproved([String], command: String)
   /// Why addresses cannot be lent to unknown machines.
   case discovery([String])
+  /// Machines that are not published again while the server's address becomes one of IPv6.
+  case leftOnIPv4([String])
   /// There is no generation to go back to.
   case nothingBefore
 
@@ -40,6 +42,9 @@ public enum BootRootError: Error, Hashable, Sendable {
         : "node name \(name) is ambiguous: several fleets have it"
     case .unproved(let machines, _): "no passing boot test for: " + machines.joined(separator: ", ")
     case .discovery(let faults): "cannot discover machines: " + faults.joined(separator: "; ")
+    case .leftOnIPv4(let machines):
+      "with an IPv6 address as --server, all machines report over IPv6, but these were published for IPv4: "
+        + machines.joined(separator: ", ")
     case .nothingBefore: "there is no previous generation"
     }
   }
@@ -51,6 +56,7 @@ public enum BootRootError: Error, Hashable, Sendable {
     case .host, .wrongPath, .nothingBefore: nil
     case .foreign(let work): work.help
     case .discovery: "use --discover FIRST-LAST with free addresses, `any` with --dhcp proxy, or `none`"
+    case .leftOnIPv4: "publish them in the same command, or use a root of its own for IPv6"
     case .busy: "wait until the other run has finished"
     case .changed: "publish again; if it happens again, find out what writes to the file"
     case .unreadable:
@@ -64,7 +70,7 @@ public enum BootRootError: Error, Hashable, Sendable {
   /// The same as a command's failure.
   public var failure: CommandFailure {
     switch self {
-    case .unknownMachine, .nothingBefore, .unproved, .foreign, .discovery:
+    case .unknownMachine, .nothingBefore, .unproved, .foreign, .discovery, .leftOnIPv4:
       CommandFailure(status: .findings, message: message, help: help)
     default: CommandFailure(status: .environment, message: message, help: help)
     }

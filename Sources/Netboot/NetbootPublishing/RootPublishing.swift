@@ -255,6 +255,14 @@ public struct Publication: Sendable {
     let retired = plan.retire {
       wholeFleets.contains($0.fleet) && !published.isEmpty && !published.contains($0.identity)
     }
+    // The root does not know whether the images of other machines have IPv6.
+    let others: [String] = plan.machines.map(\.identity).filter { !published.contains($0) }
+    if plan.isIPv6, !former.isIPv6, !others.isEmpty { throw .leftOnIPv4(others) }
+    if former.isProxy, !plan.isProxy, !others.isEmpty {
+      notes.append(
+        "these were published beside another DHCP server; publish them too, to check that this one can serve them: "
+          + others.joined(separator: ", "))
+    }
     notes += retired.map {
       "\($0) is retired: its fleet no longer has it, or it does not boot from the network"
     }
