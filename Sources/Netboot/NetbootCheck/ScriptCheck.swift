@@ -97,13 +97,17 @@ struct ScriptCheck {
     }
   }
 
-  /// A line behind one that sends UEFI elsewhere is of BIOS alone.
+  /// A line behind one that sends UEFI elsewhere is of BIOS alone, up to that label.
   private func isUEFIReached(_ line: ChainScript.Line) -> Bool {
-    for other in script.lines {
-      if other.span == line.span { return true }
-      if other.text.hasPrefix("iseq ${platform} efi && goto ") { return false }
+    var label: Int?
+    for (index, other) in script.lines.enumerated() {
+      if index == label { label = nil }
+      if other.span == line.span { break }
+      guard other.text.hasPrefix("iseq ${platform} efi && goto ") else { continue }
+      let name: String? = other.commands.dropFirst().first?.words.last
+      label = name.flatMap { script.labels[$0] } ?? script.lines.count
     }
-    return true
+    return label == nil
   }
 
   private mutating func checkFetch(_ line: ChainScript.Line, _ words: [String], _ initrds: [String]) {

@@ -10,7 +10,7 @@ public struct BootScript: Sendable {
   /// The proved command line.
   public var commandLine: KernelCommandLine
 
-  /// How often the files are asked for before the machine restarts.
+  /// How often the files are asked for before the machine goes on to its disk.
   public static let tries = 5
 
   /// Makes a script.
@@ -26,10 +26,10 @@ public struct BootScript: Sendable {
     let words = images.initrdWords + start + commandLine.words
     return Self.tried(
       node: node, kernel: (images.kernel.name, images.kernel.uri), words: words.joined(separator: " "),
-      initrds: images.initrds.map { ($0.name, $0.uri) })
+      initrds: images.initrds.map { ($0.name, $0.uri) }) + LastResort.disk.ipxe
   }
 
-  /// A script that asks for the files as often as it may, and then restarts the machine.
+  /// A script that asks for the files as often as it may. A `LastResort` must follow.
   ///
   /// - Parameters:
   ///   - node: The node, for the console.
@@ -63,9 +63,6 @@ public struct BootScript: Sendable {
       "goto again",
       ":fail",
       "echo IMAGEGEN-GIVEUP node=\(node)",
-      "sleep 60",
-      // Never poweroff: a machine that is off comes back only by hand.
-      "reboot",
     ]
     return lines.joined(separator: "\n") + "\n"
   }

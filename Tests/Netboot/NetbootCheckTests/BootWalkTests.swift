@@ -24,7 +24,7 @@ import Testing
   }
 
   /// All states, all firmware, each fetch failing once or always: a machine that is not armed never boots with a nonce,
-  /// an installed one never boots the image, and every way ends in a boot, the disk or another try.
+  /// an installed one never boots the image, and every way ends in a boot or the disk.
   @Test func noStateBootsWhatItMustNot() throws {
     for state in ["discover", "armed", "installed"] {
       let server = try server(state)
@@ -50,12 +50,8 @@ import Testing
       #expect(state != "installed", "\(note)")
       #expect(line.contains("imagegen.nonce=") == (state == "armed"), "\(note)")
       #expect(initrds.count == 2, "\(note)")
-    // A machine that cannot get its script goes on to its disk.
-    case .disk:
-      #expect(
-        state == "installed" || !walk.fetches.contains { $0.path == ServedTree.script && $0.bytes != nil },
-        "\(note)")
-    case .restart: break
+    case .disk: #expect(state == "installed" || walk.fetches.contains { $0.bytes == nil }, "\(note)")
+    case .restart: Issue.record("\(note): a restart instead of the disk")
     case .menu: Issue.record("\(note): the firmware's menu")
     case .stuck(let reason):
       // Without its first file a machine has no script that could try again: the firmware does.
@@ -68,6 +64,16 @@ import Testing
   func `a machine goes on to its disk while the web server is down`(firmware: Firmware) throws {
     let walk = BootWalk(try server("installed"), firmware: firmware, mac: ServedTree.mac) { _, path in
       path.hasSuffix("/boot.ipxe")
+    }
+    #expect(walk.end == .disk)
+    #expect(walk.fetches.count { $0.bytes == nil } == 5)
+  }
+
+  @Test(arguments: Firmware.allCases, [false, true])
+  func `a machine that cannot get its image goes on to its disk`(firmware: Firmware, isSigned: Bool) throws {
+    let server = BootServer(try ServedTree("armed", isSigned: isSigned).tree)
+    let walk = BootWalk(server, firmware: firmware, mac: ServedTree.mac) { _, path in
+      path.hasSuffix("/node.cpio")
     }
     #expect(walk.end == .disk)
     #expect(walk.fetches.count { $0.bytes == nil } == 5)

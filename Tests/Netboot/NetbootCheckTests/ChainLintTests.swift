@@ -36,9 +36,9 @@ import Testing
     Broken("NB020", mac + ":16", ServedTree.script, "goto again", "goto agian"),
     Broken(
       "NB021", "dhcp/hosts.d/lab-node01:1", ServedTree.script, "iseq ${tries} 5 && goto fail ||", "echo on"),
-    Broken("NB021", "dhcp/hosts.d/lab-node01:1", ServedTree.script, "sleep 60\nreboot", "sleep 60"),
-    Broken("NB022", mac + ":20", ServedTree.script, "reboot", "exit"),
-    Broken("NB022", mac + ":20", ServedTree.script, "reboot", "exit 0"),
+    Broken("NB021", "dhcp/hosts.d/lab-node01:1", ServedTree.script, "exit 1", "sleep 60"),
+    Broken("NB022", mac + ":24", ServedTree.script, "exit 1", "exit"),
+    Broken("NB022", mac + ":24", ServedTree.script, "exit 1", "exit 0"),
     Broken("NB023", mac + ":8", ServedTree.script, "/base.cpio", "//base.cpio"),
     Broken("NB024", mac + ":8", ServedTree.script, "${s}/bb", "http://192.0.2.1/store/sha256/bb"),
     Broken("NB025", mac + ":8", ServedTree.script, "${s}/bb", "../../../../current/bb"),

@@ -29,7 +29,7 @@ import Testing
     let text = String(decoding: try #require(files["netboot/node01.ipxe"]), as: UTF8.self)
     let script = try ScriptReader(text)
     #expect(script.booted == "kernel")
-    #expect(script.labels == ["again", "retry", "fail"])
+    #expect(script.labels == ["again", "retry", "fail", "efi"])
     #expect(
       script.images == ["kernel": "images/installer/bzImage", "initrd": "images/installer/initrd"])
     for uri in script.images.values {

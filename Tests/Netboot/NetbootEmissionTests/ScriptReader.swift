@@ -5,7 +5,7 @@ struct ScriptReader {
 
   /// Commands of Debian 12's build that a script may use.
   static let commands: Set = [
-    "echo", "set", "imgfree", "kernel", "initrd", "boot", "inc", "iseq", "goto", "sleep", "reboot",
+    "echo", "set", "imgfree", "kernel", "initrd", "boot", "inc", "iseq", "goto", "sleep", "sanboot", "exit",
   ]
   /// Settings that are there without being set.
   static let settings: Set = ["platform", "errno"]
@@ -31,7 +31,7 @@ struct ScriptReader {
       }
       try read(line, known: &known)
     }
-    guard jumps == labels, last == "reboot" else { throw Fault(line: "labels") }
+    guard jumps == labels, last == "exit" else { throw Fault(line: "labels") }
   }
 
   private mutating func read(_ line: Substring, known: inout Set<String>) throws {
@@ -50,7 +50,7 @@ struct ScriptReader {
       let escape = words[(index + 1)...]
       if escape.first == "goto", escape.count == 2 { jumps.insert(words[words.count - 1]) }
       words.removeSubrange(index...)
-    } else if ["kernel", "initrd", "boot", "iseq"].contains(command) {
+    } else if ["kernel", "initrd", "boot", "iseq", "sanboot"].contains(command) {
       throw fault  // unguarded: a failure would end the script
     }
     switch command {

@@ -22,27 +22,34 @@ public enum BootTree {
   public static func files(
     of plan: BootPlan, number: Int, root: String, unchanged: Set<Int> = []
   ) -> BootFiles {
+    files(of: plan, number: number, root: root, unchanged: unchanged, else: .disk)
+  }
+
+  private static func files(
+    of plan: BootPlan, number: Int, root: String, unchanged: Set<Int>, else resort: LastResort
+  ) -> BootFiles {
+    let others: String = plan.discoverer.map(discovery) ?? unknown + "sleep 60\n"
     var kept: [(path: String, text: @Sendable () -> String)] = []
     var texts: [(path: String, text: String)] = [
-      ("http/boot.ipxe", dispatcher(of: plan, folder: folder(of: number)) + MachineScript.toDisk),
-      ("http/unknown.ipxe", plan.discoverer.map { discovery(with: $0) } ?? unknown),
+      ("http/boot.ipxe", dispatcher(of: plan, folder: folder(of: number)) + LastResort.ipxeToDisk),
+      ("http/unknown.ipxe", others + LastResort.disk.ipxe),
       ("tftp/\(firstScript)", first(isProxy: plan.isProxy)),
       ("dhcp/dnsmasq.conf", DHCPFiles.configuration(of: plan, root: root)),
       ("dhcp/nginx.conf", ServerPaths(root: root).nginx(for: plan)),
       ("dhcp/dnsmasq-portable.conf", DHCPFiles.configuration(of: plan, root: nil)),
       ("dhcp/nginx-portable.conf", ServerPaths.locations),
     ]
-    if plan.loaders[GRUBTree.shim] != nil { texts.append(GRUBTree.first) }
+    if plan.loaders[GRUBTree.shim] != nil { texts.append(GRUBTree.first(else: resort)) }
     for (place, machine) in plan.machines.enumerated() {
       let name = machine.fileName
       if unchanged.contains(place) {
-        kept += machine.scripts.map { ($0, { MachineScript(machine).text }) }
-        kept += machine.scriptsOfGRUB.map { ($0, { GRUBTree.script(of: machine) }) }
+        kept += machine.scripts.map { ($0, { MachineScript(machine).text(else: resort) }) }
+        kept += machine.scriptsOfGRUB.map { ($0, { GRUBTree.script(of: machine, else: resort) }) }
         kept.append((machine.hostsFile, { DHCPFiles.hosts(of: machine) }))
       } else {
-        let script = MachineScript(machine).text
+        let script = MachineScript(machine).text(else: resort)
         texts += machine.scripts.map { ($0, script) }
-        texts += machine.scriptsOfGRUB.map { ($0, GRUBTree.script(of: machine)) }
+        texts += machine.scriptsOfGRUB.map { ($0, GRUBTree.script(of: machine, else: resort)) }
         texts.append((machine.hostsFile, DHCPFiles.hosts(of: machine)))
       }
       if let server = plan.server, machine.unifiedImage != nil {
@@ -88,7 +95,7 @@ public enum BootTree {
       sleep 3
       goto ask
       :disk
-      \(MachineScript.toDisk)
+      \(LastResort.ipxeToDisk)
       """
   }
 
@@ -114,12 +121,13 @@ public enum BootTree {
       """
   }
 
-  /// The texts that name a boot test. The two scripts that only lead a machine to its own count as 0.1.0 wrote them, so
-  /// that stored tests stay valid when these scripts change.
+  /// The texts that name a boot test. What only leads a machine to its own script, and what follows a failure, counts
+  /// as 0.1.0 wrote it, so that stored tests stay valid when that changes.
   public static func testedTexts(of plan: BootPlan) -> [(path: String, text: String)] {
     let restart: String = "sleep 30\nreboot\n"
     let fixed: [String: String] = [
       "http/boot.ipxe": dispatcher(of: plan, folder: folder(of: 0)) + restart,
+      "http/unknown.ipxe": unknown + "sleep 300\nreboot\n",
       "tftp/\(firstScript)": """
       #!ipxe
       chain --replace --autofree http://${next-server}/current/http/boot.ipxe ||
@@ -127,7 +135,9 @@ public enum BootTree {
       \(restart)
       """,
     ]
-    return files(of: plan, number: 0, root: "").texts.map { ($0.path, fixed[$0.path] ?? $0.text) }
+    return files(of: plan, number: 0, root: "", unchanged: [], else: .restart).texts.map {
+      ($0.path, fixed[$0.path] ?? $0.text)
+    }
   }
 
   /// Whether dnsmasq must be restarted: SIGHUP reads the files of single machines again, but not its configuration.
@@ -148,7 +158,7 @@ public enum BootTree {
     return MachineScript(machine).image(as: "unknown", root: "../../..")
   }
 
-  /// For machines that no profile knows: says what a profile needs, and starts nothing.
+  /// For machines that no profile knows: says what a profile needs.
   private static let unknown = """
     #!ipxe
     echo IMAGEGEN-UNKNOWN mac=${netX/mac} uuid=${uuid} serial=${serial} product=${product}
@@ -156,8 +166,6 @@ public enum BootTree {
     echo node: NAME
     echo mac: "${netX/mac}"
     echo netboot: {uuid: ${uuid}, serial: ${serial}}
-    sleep 300
-    reboot
 
     """
 }
@@ -182,9 +190,9 @@ struct MachineScript {
 
   init(_ machine: BootMachine) { self.machine = machine }
 
-  var text: String {
+  func text(else resort: LastResort) -> String {
     if case .installed = machine.state { return local }
-    return image(as: "\(machine.node)", root: "../../../..")
+    return image(as: "\(machine.node)", root: "../../../..") + resort.ipxe
   }
 
   func image(as name: String, root: String) -> String {
@@ -194,18 +202,7 @@ struct MachineScript {
       initrds: machine.initrds.map { ($0.name, uri(of: $0.file)) })
   }
 
-  /// On UEFI `exit 1` goes on to the next entry of the boot order where `exit 0` ends in the firmware's menu; with BIOS
-  /// the first disk is started, or else what comes next.
-  static let toDisk: String = """
-    iseq ${platform} efi && goto efi ||
-    sanboot --no-describe --drive 0x80 ||
-    exit
-    :efi
-    exit 1
-
-    """
-
-  private var local: String { "#!ipxe\necho IMAGEGEN-LOCAL node=\(machine.node)\n" + Self.toDisk }
+  private var local: String { "#!ipxe\necho IMAGEGEN-LOCAL node=\(machine.node)\n" + LastResort.ipxeToDisk }
 
   private func uri(of file: StoredFile) -> String { "${s}" + file.path.dropFirst("store/sha256".count) }
 }

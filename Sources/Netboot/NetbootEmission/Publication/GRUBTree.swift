@@ -18,19 +18,18 @@ public enum GRUBTree {
   }
 
   /// GRUB's first script, with its path below the generation.
-  static let first = (path: "tftp/grub/grub.cfg", text: dispatcher)
-
-  private static let dispatcher = """
-    # GRUB's first script: sends a machine to its own, by the card that it boots from.
-    configfile /grub/mac/$net_default_mac.cfg
-    echo IMAGEGEN-UNKNOWN mac=$net_default_mac
-    sleep 60
-    reboot
-
-    """
+  static func first(else resort: LastResort) -> (path: String, text: String) {
+    let text: String = """
+      # GRUB's first script: sends a machine to its own, by the card that it boots from.
+      configfile /grub/mac/$net_default_mac.cfg
+      echo IMAGEGEN-UNKNOWN mac=$net_default_mac
+      \(resort.grub)
+      """
+    return ("tftp/grub/grub.cfg", text)
+  }
 
   /// The script that starts a machine that boots so.
-  static func script(of machine: BootMachine) -> String {
+  static func script(of machine: BootMachine, else resort: LastResort) -> String {
     if case .installed = machine.state { return local(machine) }
     // The kernel's own support of UEFI would look for what initrd= names beside it.
     let words = machine.wordsWithNonce.map(quoted).joined(separator: " ")
@@ -47,26 +46,13 @@ public enum GRUBTree {
         sleep 3
       done
       echo IMAGEGEN-GIVEUP node=\(machine.node)
-      sleep 60
-      reboot
-
+      \(resort.grub)
       """
   }
 
-  /// GRUB can only tell the firmware that all is well, which then shows its menu: so it starts the disk's loader itself.
   private static func local(_ machine: BootMachine) -> String {
-    """
-    echo IMAGEGEN-LOCAL node=\(machine.node)
-    if search --no-floppy --file --set=root /EFI/BOOT/BOOTX64.EFI; then
-      if chainloader /EFI/BOOT/BOOTX64.EFI; then
-        boot
-      fi
-    fi
-    echo IMAGEGEN-FAIL stage=disk node=\(machine.node)
-    sleep 60
-    reboot
-
-    """
+    "echo IMAGEGEN-LOCAL node=\(machine.node)\n" + LastResort.grubToDisk
+      + "echo IMAGEGEN-FAIL stage=disk node=\(machine.node)\n" + LastResort.restarting
   }
 
   /// Whether GRUB hands a word of the command line on as it is: it puts backslashes before quotes and other backslashes.
