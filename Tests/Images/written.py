@@ -76,6 +76,7 @@ class Spread(unittest.TestCase):
     def test_the_tables_are_those_of_the_plan_and_a_build_leaves_the_images_alone(self) -> None:
         self.project.run("build", "web1")
         self.project.run("build", "web1")
+        self.assertIn("`imagegen image NODE`", (self.path / "out/shop/RUNBOOK.md").read_text())
         plan = tool("jq", "-r", r'.storage.disks[].partitions[] | "\(.first) \(.last) \(.type) \(.label)"',
                     self.path / "out/shop/web1/disks.json")
         *planned, added = table(self.first)

@@ -22,6 +22,7 @@ struct RunbookBringUp {
     order(&page)
     if facts.nodes.contains(where: Self.getsNixOS) { install(&page) }
     installDebian(&page)
+    startWithoutBootServer(&page)
     if facts.nodes.contains(where: { !Self.getsNixOS($0) }) {
       page.paragraph(
         """
@@ -77,6 +78,24 @@ struct RunbookBringUp {
     page.commands([
       "imagegen boot arm \(nodes.prefix(RunbookFacts.listLimit).map(\.operand).joined(separator: " ")) --to /srv/pxe",
       "imagegen boot reports /var/log/nginx/access.log --follow --to /srv/pxe    # keep this running",
+    ])
+  }
+
+  private func startWithoutBootServer(_ page: inout Markdown) {
+    let nodes: [Node] = facts.nodes.filter { !$0.outputs.contains(.netboot) }
+    if nodes.contains(where: { $0.outputs.contains(.cloudInit) }) {
+      page.paragraph("Give a cloud `out/\(fleet)/NODE/cloud-init/user-data` when it creates a machine.")
+    }
+    let installable: [Node] = nodes.filter {
+      $0.disk != nil && $0.target.known?.installsItself == true && $0.target.architecture.value == .x86_64
+    }
+    guard !installable.isEmpty else { return }
+    page.paragraph(
+      "**Installing Debian wipes the disks.** A machine that still lacks it gets it in one of these ways:")
+    page.list([
+      "`imagegen image NODE` writes the disk of a virtual machine.",
+      "`imagegen image NODE --format iso` writes an installer for a CD or a USB stick.",
+      "`imagegen deploy NODE --install` compares a running Linux with the profile, and prints the command that replaces it.",
     ])
   }
 

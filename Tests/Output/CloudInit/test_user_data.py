@@ -98,6 +98,7 @@ class UserData(unittest.TestCase):
     def test_root_may_log_in_and_the_secrets_leave_no_trace(self) -> None:
         data = self.build({"authorized-keys": [key(1)]})
         self.assertEqual((data["disable_root"], data["users"]), (False, [{"name": "root", "ssh_authorized_keys": [key(1)]}]))
+        self.assertIn("NODE/cloud-init/user-data", (self.file.parents[2] / "RUNBOOK.md").read_text())
         before = self.file.read_bytes()
         self.imagegen("secrets", "cloud")
         self.imagegen("build", "web1")
