@@ -483,6 +483,9 @@ public struct Machine: Sendable {
   /// Whether the node itself is a virtual machine; `nil` where the profile does not say.
   public var isVirtual: Sourced<Bool>?
 
+  /// Its memory as hypervisors take it, rounded up.
+  public var mebibytes: UInt64 { (memory.value.bytes >> 20) + min(memory.value.bytes & 0xf_ffff, 1) }
+
   /// Makes a size.
   public init(memory: Sourced<ByteCount>, processors: Sourced<Int>) {
     self.memory = memory

@@ -73,36 +73,4 @@ extension Node {
     addresses.contains { $0.address.value.width == 128 }
       || links.flatMap(\.automatic).contains { $0.method.value.width(in: $0.network) == 128 }
   }
-
-  /// Addresses of all its network cards, in order of links, each once.
-  var macAddresses: [Sourced<MACAddress>] { cards.map(\.address) }
-
-  /// All its network cards with the network that each is plugged into: a bond's members are on the
-  /// bond's, and a card without addresses is on that of its bridge or of the first VLAN it carries.
-  var cards: [(address: Sourced<MACAddress>, network: Name?)] {
-    var seen = Set<MACAddress>()
-    var cards: [(address: Sourced<MACAddress>, network: Name?)] = []
-    for link in links {
-      let network = link.networks.first?.name.value ?? carried(on: link.name.value)
-      switch link.kind {
-      case .ethernet(let address): cards.append((address, network))
-      case .bond(let members, _): cards += members.map { ($0, network) }
-      case .vlan, .bridge, .unmanaged: break
-      }
-    }
-    return cards.filter { seen.insert($0.address.value).inserted }
-  }
-
-  private func carried(on link: Name) -> Name? {
-    for other in links {
-      let isAbove =
-        switch other.kind {
-        case .vlan(_, let parent): parent.value == link
-        case .bridge(let members): members.contains { $0.value == link }
-        case .ethernet, .bond, .unmanaged: false
-        }
-      if isAbove, let network = other.networks.first { return network.name.value }
-    }
-    return nil
-  }
 }

@@ -76,17 +76,9 @@ public struct WrittenImage: Sendable {
     return lines.map { $0 + "\n" }.joined()
   }
 
-  private var mebibytes: String { "\((node.machine.memory.value.bytes + 0xf_ffff) >> 20)" }
+  private var mebibytes: String { "\(node.machine.mebibytes)" }
   private var processors: String { "\(node.machine.processors.value)" }
 
   /// The node finds its links by these addresses.
-  private var cards: [String] {
-    node.links.flatMap { link -> [String] in
-      switch link.kind {
-      case .ethernet(let address): ["\(address.value)"]
-      case .bond(let members, _): members.map { "\($0.value)" }
-      case .vlan, .bridge, .unmanaged: []
-      }
-    }
-  }
+  private var cards: [String] { node.macAddresses.map { "\($0.value)" } }
 }

@@ -42,7 +42,7 @@ public struct VirtualMachine: Sendable {
       Resource.launch, title: "Starts \(node.name.value) of \(node.fleet) under QEMU",
       values: [
         "node": "\(node.name.value)",
-        "memory": "\((node.machine.memory.value.bytes + 0xf_ffff) >> 20)M",
+        "memory": "\(node.machine.mebibytes)M",
         "processors": "\(node.machine.processors.value)",
         "system": emulator.program,
         "machine": machine,
