@@ -75,7 +75,7 @@ class StoredFiles(unittest.TestCase):
     def assert_states_are_kept(self, nonce):
         self.assertNotIn("imagegen.nonce=", self.boot_script("node01"))
         self.assertIn(nonce, self.boot_script("node02"))
-        self.assertIn("sanboot", self.boot_script("node03"))
+        self.assertIn("IMAGEGEN-LOCAL", self.boot_script("node03"))
 
     def test_publish_keeps_old_generations_and_the_state_of_nodes(self):
         nonce = re.search(r"imagegen\.nonce=\w+", self.boot_script("node02"))[0]

@@ -128,17 +128,17 @@ import Testing
         to: place.folder + "/log",
         mode: 0o644)
       try place.require("publish", "--reports", "log", "--to", "pxe")
-      #expect(try script(place).contains("sanboot"))
+      #expect(try script(place).contains("IMAGEGEN-LOCAL"))
       #expect(
         try place.require("publish", "--list", "--to", "pxe").output.contains(
           "* 00000004  plasmacloud/node01 installed"))
       // Back to the generation in which it was armed: the script stays that of an installed node.
       try place.require("publish", "--rollback", "--to", "pxe")
-      #expect(try script(place).contains("sanboot"))
+      #expect(try script(place).contains("IMAGEGEN-LOCAL"))
       try place.require("publish", "--disarm", "node01", "--to", "pxe")
-      #expect(try !script(place).contains("sanboot") && !script(place).contains("imagegen.nonce="))
+      #expect(try !script(place).contains("IMAGEGEN-LOCAL") && !script(place).contains("imagegen.nonce="))
       try place.require("publish", "--installed", "node01", "--to", "pxe")
-      #expect(try script(place).contains("sanboot"))
+      #expect(try script(place).contains("IMAGEGEN-LOCAL"))
     }
   }
 
@@ -153,10 +153,10 @@ import Testing
         script(place).split(separator: "imagegen.nonce=").dropFirst().first?.prefix(32))
       let report = "1 \"GET /report/node01/installed?nonce=\(nonce) HTTP/1.1\" 204\n"
       try HostFile.write(Array(report.utf8), to: place.folder + "/log", mode: 0o644)
-      #expect(try boot("reports log").status == 0 && script(place).contains("sanboot"))
+      #expect(try boot("reports log").status == 0 && script(place).contains("IMAGEGEN-LOCAL"))
       #expect(try boot("list").output.contains("plasmacloud/node01 installed"))
-      #expect(try boot("disarm node01").status == 0 && !script(place).contains("sanboot"))
-      #expect(try boot("installed --all").status == 0 && script(place).contains("sanboot"))
+      #expect(try boot("disarm node01").status == 0 && !script(place).contains("IMAGEGEN-LOCAL"))
+      #expect(try boot("installed --all").status == 0 && script(place).contains("IMAGEGEN-LOCAL"))
       #expect(try boot("retire node02").errors.contains("retired node02"))
       #expect(try boot("rollback").errors.contains("same content as"))
       #expect(try boot("collect").errors.contains("removed 0 generations"))
@@ -192,7 +192,7 @@ import Testing
       try act("--disarm", "node01")
       #expect(try !script(place).contains("imagegen.nonce="))
       try act("--installed", "node01")
-      #expect(try script(place).contains("sanboot"))
+      #expect(try script(place).contains("IMAGEGEN-LOCAL"))
       #expect(
         try place.require("publish", "--list", "node01", "--to", "pxe").output.contains(
           "plasmacloud/node01 installed, plasmacloud/node02 armed"))
@@ -317,7 +317,7 @@ import Testing
       }
       #expect(killed > 20, "seed \(seed): too few were killed to show anything")
       try place.require("publish", "--installed", "node01", "--to", "pxe")
-      #expect(try script(place).contains("sanboot"))
+      #expect(try script(place).contains("IMAGEGEN-LOCAL"))
       let names = try HostFile.list(place.folder + "/pxe/generations").map(\.name)
       #expect(names.allSatisfy { !$0.hasPrefix(".") }, "what killed runs left is swept")
     }
