@@ -255,14 +255,7 @@ public struct Publication: Sendable {
     let retired = plan.retire {
       wholeFleets.contains($0.fleet) && !published.isEmpty && !published.contains($0.identity)
     }
-    // The root does not know whether the images of other machines have IPv6.
-    let others: [String] = plan.machines.map(\.identity).filter { !published.contains($0) }
-    if plan.isIPv6, !former.isIPv6, !others.isEmpty { throw .leftOnIPv4(others) }
-    if former.isProxy, !plan.isProxy, !others.isEmpty {
-      notes.append(
-        "these were published beside another DHCP server; publish them too, to check that this one can serve them: "
-          + others.joined(separator: ", "))
-    }
+    try checkOthers(than: published, in: plan, over: former)
     notes += retired.map {
       "\($0) is retired: its fleet no longer has it, or it does not boot from the network"
     }
@@ -304,6 +297,20 @@ public struct Publication: Sendable {
       notes.append("nginx.conf changes: reload nginx")
     }
     return plan
+  }
+
+  /// A change of the server concerns all machines, and the root does not know the links of those that stay as they are.
+  private mutating func checkOthers(than published: Set<String>, in plan: BootPlan, over former: BootPlan)
+    throws(BootRootError)
+  {
+    let becomesIPv6: Bool = plan.isIPv6 && !former.isIPv6
+    guard becomesIPv6 || (former.isProxy && !plan.isProxy) else { return }
+    let others: [String] = plan.machines.map(\.identity).filter { !published.contains($0) }
+    guard !others.isEmpty else { return }
+    if becomesIPv6 { throw .leftOnIPv4(others) }
+    notes.append(
+      "these were published beside another DHCP server; publish them too, to check that this one can serve them: "
+        + others.joined(separator: ", "))
   }
 
   /// What keeps machines from a server with an IPv6 address.
