@@ -91,6 +91,9 @@ extension Target {
     return KnownSystem.all.contains { $0.id == id && $0.apt != nil }
   }
 
+  /// Whether imagegen can put this system on a node's disk.
+  public var isInstallable: Bool { known?.installsItself == true && architecture.value == .x86_64 }
+
   /// The oldest systemd that a profile may name.
   public static let oldestSystemdVersion = 240
 

@@ -86,10 +86,7 @@ struct RunbookBringUp {
     if nodes.contains(where: { $0.outputs.contains(.cloudInit) }) {
       page.paragraph("Give a cloud `out/\(fleet)/NODE/cloud-init/user-data` when it creates a machine.")
     }
-    let installable: [Node] = nodes.filter {
-      $0.disk != nil && $0.target.known?.installsItself == true && $0.target.architecture.value == .x86_64
-    }
-    guard !installable.isEmpty else { return }
+    guard nodes.contains(where: { $0.disk != nil && $0.target.isInstallable }) else { return }
     page.paragraph(
       "**Installing Debian wipes the disks.** A machine that still lacks it gets it in one of these ways:")
     page.list([

@@ -106,8 +106,7 @@ struct EffectCheck {
     }
     return Effect.Circumstances(
       isNixOS: node.isNixOS, hasApt: settings.target.hasApt, outputs: outputs,
-      isInstallable: settings.target.known?.installsItself == true && node.tree["disk"] != nil
-        && settings.target.architecture.value == .x86_64,
+      isInstallable: settings.target.isInstallable && node.tree["disk"] != nil,
       hasNetworkFiles: node.tree.sourced("networkd", Grammar.truth)?.value ?? false,
       hasFirstBoot: firstBoot.isEnabled.value, hasClusterHealth: firstBoot.clusterHealth.value,
       readsRole: readsRole || (fleet["cluster-config"] != nil && outputs.contains(.extraFiles)))

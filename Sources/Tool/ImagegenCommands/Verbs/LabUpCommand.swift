@@ -25,7 +25,6 @@ enum LabUpCommand {
       lab, fleet: fleet, nodes: nodes, chosen: part.nodes, profiles: profiles,
       preinstalled: try self.packages("preinstall", arguments), tell: session.tell)
     (start.latency, start.packages) = (latency, packages)
-    // mmdebstrap works in another directory.
     start.mirror = arguments.mirror
     if let revision = arguments.value("from") {
       try EarlierCommit(revision, fleet: "\(fleet.name.value)", profiles: profiles).deploy(
