@@ -50,7 +50,11 @@ import Testing
       #expect(state != "installed", "\(note)")
       #expect(line.contains("imagegen.nonce=") == (state == "armed"), "\(note)")
       #expect(initrds.count == 2, "\(note)")
-    case .disk: #expect(state == "installed" || walk.fetches.contains { $0.bytes == nil }, "\(note)")
+    // A machine that has its script goes on to its disk only after all its tries.
+    case .disk:
+      let hasScript = walk.fetches.contains { $0.path == ServedTree.script && $0.bytes != nil }
+      let failures = walk.fetches.count { $0.bytes == nil }
+      #expect(state == "installed" || failures >= (hasScript ? 5 : 1), "\(note)")
     case .restart: Issue.record("\(note): a restart instead of the disk")
     case .menu: Issue.record("\(note): the firmware's menu")
     case .stuck(let reason):
