@@ -11,7 +11,7 @@ import tempfile
 HERE = pathlib.Path(__file__).resolve().parent
 RECORDED = HERE / "recorded"
 # The commits that are recorded, oldest first. Each offers what those before it do.
-VERSIONS = ["f6bdaba", "79f002d6"]
+VERSIONS = ["f6bdaba", "79f002d6", "aad38e4a"]
 PATIENCE = 120  # seconds for one command line
 # The programs wait for the disk whenever they write, and a busy disk takes longer than all the rest.
 MEMORY = "/dev/shm"
@@ -41,14 +41,19 @@ class Programs:
             shutil.copy2(pathlib.Path(source, name), directory)
             self.path.append(str(directory))
 
-    def run(self, line, directory, patience=PATIENCE):
+    def run(self, line, directory, patience=PATIENCE, has_network=False):
         """Runs a command line in a shell; returns exit status, output and errors."""
         words = ["sh", "-c", line]
+        # The stored profiles name addresses, which may be those of real machines.
+        if not has_network:
+            words = ["unshare", "--net", *([] if os.getuid() == 0 else ["--map-current-user"]), *words]
         # The installer changes owners, which takes root, if only of a namespace.
         if os.getuid() != 0 and "imagegen-install" in line:
             words = ["unshare", "--user", "--map-root-user", *words]
         environment = {"PATH": ":".join([*self.path, os.environ["PATH"]]), "LC_ALL": "C.UTF-8", "TERM": "dumb",
                        "IMAGEGEN_TODAY": "2026-06-01"}
+        if has_network:
+            environment = os.environ | environment
         result = subprocess.run(words, cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True,
                                 timeout=patience, check=False)
         return result.returncode, result.stdout.decode(errors="replace"), result.stderr.decode(errors="replace")

@@ -10,7 +10,10 @@ from places import HERE
 OPTION = re.compile(r"(\*?)(?:\([^)]*\))?(--?[a-z][a-z-]*)([=+]?)\[(?:\\.|[^\]\\])*\](.*)", re.DOTALL)
 OPERAND = re.compile(r"([*:]?):[^:]+:(.*)", re.DOTALL)
 # The formats besides text and json that each verb takes: f6bdaba lists all of them for every verb.
-FORMATS = {"graph": ["dot", "mermaid", "svg"], "simulate": ["svg"], "lint": ["sarif", "github", "junit"]}
+FORMATS = {"graph": ["dot", "mermaid", "svg"], "simulate": ["svg"], "lint": ["sarif", "github", "junit"],
+           "review": ["markdown"], "image": ["qcow2", "raw", "iso"]}
+# A branch of the completions: that of a verb, of a subcommand, or with `*` of a noun without one.
+BRANCH = re.compile(r"^(    |        )([a-z*-]+)\)\n(?: *words=[^\n]*\n)?(?: *_arguments \\\n(.*?) && ret=0$)?", re.DOTALL | re.MULTILINE)
 
 
 def surface(places):
@@ -36,7 +39,7 @@ def parsed(places, lines):
 def tool(run):
     """Verbs of imagegen, from the completions for zsh; only the help has defaults."""
     script = run("imagegen completions zsh")
-    for verb, words in re.findall(r"^    ([a-z-]+)\)\n *_arguments \\\n(.*?) && ret=0$", script, re.DOTALL | re.MULTILINE):
+    for verb, words in branches(script):
         yield f"imagegen {verb}"
         for word in shlex.split(words.replace("\\\n", "")):
             if option := OPTION.fullmatch(word):
@@ -45,6 +48,16 @@ def tool(run):
                 yield from operand_lines(verb, *operand.groups())
         for name, value in default_values(run(f"imagegen {verb} --help")):
             yield f"imagegen {verb} {name}: {value} by default"
+
+
+def branches(script):
+    """Each verb, with its noun if it has one, and the words of its _arguments."""
+    noun = None
+    for indentation, name, words in BRANCH.findall(script):
+        if len(indentation) == 4:
+            noun = name
+        if words:
+            yield noun if name in (noun, "*") else f"{noun} {name}", words
 
 
 def option_lines(verb, repeats, name, takes, action):

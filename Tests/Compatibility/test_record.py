@@ -43,5 +43,9 @@ class SecondRecord(Record):
     version = "79f002d6"
 
 
+class ThirdRecord(Record):
+    version = "aad38e4a"
+
+
 if __name__ == "__main__":
     unittest.main()

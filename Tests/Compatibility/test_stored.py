@@ -128,6 +128,7 @@ class ExtendedFiles(StoredFiles):
     """The same from 79f002d6, and what make-extended and make-deployed made."""
 
     version = "79f002d6"
+    remembered = ("shop/last.json", "shop/lease-", "shop/removed")
 
     def test_a_staged_release_is_installed_with_its_secrets(self):
         staged = json.loads(self.install("status --json", "staged"))["staged"]
@@ -168,8 +169,7 @@ class ExtendedFiles(StoredFiles):
 
     def test_build_keeps_what_deploy_remembers(self):
         before = self.files("team/out/.deploy")
-        self.assertEqual(sorted(re.sub(r"\d+$", "", path) for path in before),
-                         ["shop/last.json", "shop/lease-", "shop/removed"])
+        self.assertEqual(sorted(re.sub(r"\d+$", "", path) for path in before), sorted(self.remembered))
         self.run_line("cd team && imagegen build --all")
         self.assertEqual(self.files("team/out/.deploy"), before)
 
@@ -208,6 +208,74 @@ class ExtendedFiles(StoredFiles):
                           f"IMAGEGEN-FORMER {first}"])
         mark(third, "plasmacloud/node01", "claimed")
         self.assertEqual(mark()[-2:], [f"IMAGEGEN-FORMER {second}", f"IMAGEGEN-FORMER {first}"])
+
+
+class SharedFiles(ExtendedFiles):
+    """The same from aad38e4a, and what make-shared and make-images made. Tests/Rollout/Lab/stored.py boots its hosts."""
+
+    version = "aad38e4a"
+    remembered = (*ExtendedFiles.remembered, "shop/.gitignore", "shop/removed-at")
+
+    def desk(self, words, place="desk"):
+        return self.run_line(f"cd {place} && imagegen {words} --identity ../keys/laptop")
+
+    def test_an_encrypted_store_opens_whole_and_stays_as_it_is(self):
+        before = self.files("desk/secrets"), self.files("desk/profiles")
+        self.desk("secrets desk --check")
+        self.assertEqual(self.desk("secrets show token"), "second")
+        self.assertEqual(self.desk("operators list").split()[0], "laptop")
+        for file in self.directory.glob("desk/secrets/desk/[kn]*/*.age"):
+            self.assertTrue(self.desk(f"secrets show desk/{file.parent.name}/{file.stem}"), file)
+        self.desk("secrets desk")
+        self.assertEqual((self.files("desk/secrets"), self.files("desk/profiles")), before)
+
+    def test_a_removed_operator_stays_out(self):
+        status, _, _ = self.places.programs.run("cd desk && imagegen secrets show token --identity ../keys/leaver", self.directory)
+        self.assertEqual(status, 1)
+
+    def test_a_plain_store_with_given_and_replaced_values_is_complete(self):
+        before = self.files("plain")
+        self.run_line("cd desk && imagegen secrets desk --secrets ../plain")
+        self.assertEqual(self.files("plain"), before)
+
+    def test_a_store_that_was_set_aside_opens_with_its_key(self):
+        self.run_line("cd lost && imagegen secrets desk --check")
+        self.run_line("mkdir found && mv lost/secrets/desk.lost-* found/desk")
+        self.assertEqual(self.desk("secrets show token --secrets ../found"), "second")
+
+    def test_a_build_keeps_user_data_and_leaves_the_secrets_in_the_store(self):
+        user_data = self.files("desk/out/desk/node01/cloud-init")
+        self.desk("build")
+        self.assertEqual(self.files("desk/out/desk/node01/cloud-init"), user_data)
+        self.assertNotIn(b"second", [content for _, content in self.files("desk/out/desk").values()])
+
+    def test_a_node_reads_all_its_kept_releases(self):
+        self.assertEqual(len(list(self.directory.glob("desk-host/etc/imagegen/sets/*"))), 4)
+        self.install("attest", "desk-host")
+        for bundle in self.directory.glob("desk/out/desk/node01/bundle/*.tar"):
+            self.install(f"verify {bundle}", "desk-host")
+        before = self.active("desk-host")
+        self.install("rollback --no-start", "desk-host")
+        self.assertNotEqual(self.active("desk-host"), before)
+        self.install("attest", "desk-host")
+
+    def test_a_lock_reaches_the_flake_under_either_name(self):
+        lock = (self.directory / "locked/profiles/shop/flake.lock").read_bytes()
+        for before in "true", "rm -r out; mv profiles/shop/flake.lock profiles/shop/inputs.lock":
+            self.run_line(f"cd locked; {before}; imagegen build shop")
+            self.assertEqual((self.directory / "locked/out/shop/flake/flake.lock").read_bytes(), lock)
+
+    def test_an_image_is_known_until_a_machine_has_used_it(self):
+        for kind in "qcow2", "raw", "iso":
+            # Nothing can be fetched here, so the command ends soon after it has looked at the file.
+            line = f"cd images && XDG_CACHE_HOME=$PWD/cache imagegen image web1 --format {kind} --installer /dev/null"
+            self.assertNotIn("is not replaced", self.places.programs.run(line, self.directory)[2])
+            (self.directory / f"images/out/.images/shop/web1.{kind}").touch()
+            self.assertIn("is not replaced", self.places.programs.run(line, self.directory)[2])
+
+    def test_a_lab_whose_processes_are_gone_is_deleted(self):
+        self.run_line("cd lab && unshare --map-root-user --pid --fork --mount-proc imagegen lab down")
+        self.assertFalse((self.directory / "lab/out/.lab/hosts").exists())
 
 
 if __name__ == "__main__":
