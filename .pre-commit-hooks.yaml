@@ -1,5 +1,5 @@
 # For pre-commit: `repo: URL of this repository`, `rev: …`, `hooks: [{id: imagegen-lint}]`.
-# It takes the imagegen on PATH, or else compiles one; docs/installing.md has a repository that needs no compiler.
+# It takes the imagegen on PATH, or else compiles one; docs/lint/ci-and-editors.md has a repository that needs no compiler.
 # Settings come from .imagegen.yaml, as they do for people.
 - id: imagegen-lint
   name: systemd units
