@@ -1,46 +1,52 @@
-"""docs/tutorial.md, typed into a shell. Each line of a text block is part of what the commands before it print."""
+"""docs/start/first-app.md, typed into a shell until it turns to real servers.
+
+A text block has lines of what the commands before it print."""
 
 import os
 import pathlib
 import re
-import subprocess
+import sys
 import tempfile
 import unittest
 
-PAGE = pathlib.Path(__file__).resolve().parents[3] / "docs/tutorial.md"
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2] / "Manual"))
+
+import pages
+from reader import Reader
+
+PAGE = "docs/start/first-app.md"
 
 
 class Tutorial(unittest.TestCase):
     def setUp(self) -> None:
-        self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="tutorial.", dir="/tmp")))
-        (self.directory / "bin").mkdir()
-        (self.directory / "bin/imagegen").symlink_to(os.environ["IMAGEGEN"])
-        (self.directory / "gitconfig").write_text("[user]\nname = operator\nemail = operator@my.example\n")
-        (self.directory / "place").write_text(str(self.directory))
-        self.environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")} | {
-            "PATH": f"{self.directory}/bin:{os.environ['PATH']}", "GIT_CONFIG_GLOBAL": f"{self.directory}/gitconfig"}
-        self.addCleanup(self.type, "imagegen lab down")
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix="tutorial.", dir="/tmp")))
+        (directory / "bin").mkdir()
+        (directory / "bin/imagegen").symlink_to(os.environ["IMAGEGEN"])
+        environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
+        self.reader = Reader(directory, environment | {"PATH": f"{directory}/bin:{os.environ['PATH']}"})
+        self.addCleanup(self.reader.type, "imagegen lab down")
 
-    def type(self, commands: str) -> subprocess.CompletedProcess[str]:
-        """The next commands start in the directory in which these end."""
-        place = self.directory / "place"
-        return subprocess.run(["bash", "-ec", f"{commands}\nprintf %s \"$PWD\" >{place}"], cwd=place.read_text(),
-                              env=self.environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, text=True, timeout=1200, check=False)
+    def type(self, commands: str) -> str:
+        result = self.reader.type(commands, seconds=1200)
+        if os.environ.get("VERBOSE"):
+            print(commands, result.stdout, sep="\n")
+        status = re.search(r"# exits with (\d)\n$", commands)
+        self.assertEqual(result.returncode, int(status[1]) if status else 0, commands + result.stdout)
+        return result.stdout
 
     def test_its_commands_print_what_it_shows(self) -> None:
-        text, said, shown = PAGE.read_text(), "", 0
-        self.assertLessEqual(len(text.splitlines()), 120)
-        for language, block in re.findall(r"```(\w+)\n(.*?)```", text, re.DOTALL):
-            if language == "sh":
-                result = self.type(block)
-                said = result.stdout
-                if os.environ.get("VERBOSE"):
-                    print(block, said, sep="\n")
-                status = re.search(r"# exits with (\d)\n$", block)
-                self.assertEqual(result.returncode, int(status[1]) if status else 0, block + said)
+        text, _ = pages.read(PAGE).text.split("\n## 7. Move to real servers\n")
+        self.assertLessEqual(len(text.splitlines()), 240)
+        said, count = "", 0
+        for block in pages.Page(PAGE, text).blocks:
+            if block.file:
+                self.reader.save(block)
+            elif block.is_run:
+                for step in block.steps:
+                    self.assertEqual(pages.lacking(step.shown, self.type(step.command)), [], step.command)
+            elif block.language == "sh":
+                said = self.type(block.text)
             else:
-                for line in block.splitlines():
-                    self.assertIn(line, said)
-                    shown += 1
-        self.assertGreater(shown, 5)
+                self.assertEqual(pages.lacking(pages.of_any_run(block.text.splitlines()), said), [], said)
+                count += len(block.text.splitlines())
+        self.assertGreater(count, 5)
