@@ -74,9 +74,11 @@ class Readme(LabCase):
         lab = self.lab
         enter_app(lab)
         know(lab, self.nodes)
-        section = (ROOT / "README.md").read_text().split("\n## An app on servers\n")[1].split("\n## ")[0]
+        section = (ROOT / "README.md").read_text().split("\n## Deploy and update an app\n")[1].split("\n## ")[0]
         (block,) = re.findall(r"```sh\n(.*?)```", section, re.DOTALL)
-        lines = block.replace("192.0.2.", "10.77.0.").splitlines()
+        page = (ROOT / "docs/start/install.md").read_text()
+        (installing,) = re.findall(r"```sh\n(pipx install git.*?)```", page, re.DOTALL)
+        lines = (installing + block).replace("192.0.2.", "10.77.0.").splitlines()
         commands = [part.strip() for line in lines for part in re.split(r"&&|\|\||[;|]", line.split(" #")[0])]
         self.assertLessEqual(len([command for command in commands if not command.startswith("git ")]), 5)
         # The program under test takes the place of the installation.
