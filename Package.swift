@@ -16,7 +16,7 @@ let strict: [SwiftSetting] = [
 func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
 /// A Swift module in Sources/SUBJECT/MODULE. A test compares its imports with this list and with
-/// docs/architecture.md. Tests can look inside it in a release too, so that CI compiles it once and tests what is shipped.
+/// docs/architecture.md. Tests can look inside it in a release too, so that they use the modules of the first run.
 ///
 /// - Parameter resources: Whether it has a directory `Resources`, whose scripts and Nix modules Plugins/Resources embeds.
 func module(_ path: String, _ dependencies: [String] = [], resources: Bool = false) -> Target {
@@ -77,7 +77,7 @@ let staticLink = [
   "-lsodium", "-lzstd",
 ]
 
-/// scripts/build fills this directory with links to the archives of the C libraries. The linker looks there first and so
+/// scripts/compiler fills this directory with links to the archives of the C libraries. The linker looks there first and so
 /// links them into a release, which then needs no packages: libarchive's would bring 42 MB for formats that boot images do
 /// not use. With `pkgConfig` in a target, the linker would look elsewhere first.
 let staticLibraries = Context.packageDirectory + "/.build/static"
@@ -111,7 +111,7 @@ let package = Package(
     module("Base/Compression", ["CZstd"]),
     .systemLibrary(
       name: "CZstd", path: "Sources/Base/CZstd", providers: [.apt(["libzstd-dev"])]),
-    module("Base/Archives", ["CLibArchive", "Compression", "Digests"]),
+    module("Base/Archives", ["CLibArchive", "Compression"]),
     .systemLibrary(
       name: "CLibArchive", path: "Sources/Base/CLibArchive",
       providers: [.apt(["libarchive-dev"])]),
@@ -292,7 +292,8 @@ let package = Package(
 
     // Rollout: releases on running nodes
     module("Rollout/RolloutPlanning", ["Diagnostics", "FleetModel"]),
-    module("Rollout/NodeConnections", ["Bundles", "Digests", "Encodings", "Host"], resources: true),
+    module(
+      "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Digests", "Encodings", "Host"], resources: true),
     module(
       "Rollout/Deployment",
       [
@@ -341,12 +342,13 @@ let package = Package(
       "Tool/ImagegenCommands",
       [
         "AllRules", "Building", "ChangeReview", "CommandLineKit", "Deployment", "DiagnosticRendering",
-        "Diagnostics", "DiskImages", "Encodings", "FleetModel", "Host", "Labs", "NetbootPublishing",
+        "Diagnostics", "DiskImages", "Encodings", "FleetModel", "Host", "Labs", "LanguageServer",
+        "NetbootPublishing",
         "Pipeline", "Profiles", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(
-      name: "imagegen", dependencies: ["ImagegenCommands", "LanguageServer"], path: "Sources/Tool/imagegen",
-      swiftSettings: strict,
+      name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",
+      swiftSettings: strict + [.define("UNOPTIMISED", .when(configuration: .debug))],
       linkerSettings: [.unsafeFlags(["-static-stdlib", "-L" + staticLibraries], release)],
       plugins: ["BuiltCommit"]),
     .plugin(name: "BuiltCommit", capability: .buildTool()),
@@ -358,7 +360,7 @@ let package = Package(
     tests(of: "Base/Digests", ["Host"]),
     tests(of: "Base/Host"),
     tests(of: "Base/Compression", ["Host"]),
-    tests(of: "Base/Archives", ["Digests", "Host"]),
+    tests(of: "Base/Archives", ["CLibArchive", "Digests", "Host"]),
     tests(of: "Fleet/YAMLSources", ["Diagnostics", "SeededRandom"]),
     tests(of: "Fleet/FleetModel", ["Diagnostics"]),
     tests(
@@ -383,7 +385,7 @@ let package = Package(
       ["Diagnostics", "FleetModel", "Host", "Repository", "SeededRandom", "SystemdUnits"]),
     tests(
       of: "Units/BootSimulation",
-      ["Diagnostics", "Encodings", "Host", "SeededRandom", "SystemdUnits", "UnitGraphs"]),
+      ["Diagnostics", "Encodings", "Host", "Repository", "SeededRandom", "SystemdUnits", "UnitGraphs"]),
     tests(
       of: "Units/NodeUnits",
       [
@@ -415,7 +417,8 @@ let package = Package(
     tests(
       of: "Output/BundleEmission",
       [
-        "Archives", "Artifacts", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
+        "Archives", "Artifacts", "Bundles", "CLibArchive", "Diagnostics", "Digests", "Encodings",
+        "FleetModel", "Host",
         "NodeUnits",
       ]),
     tests(
@@ -446,7 +449,7 @@ let package = Package(
         "Repository", "SecretGeneration", "SecretStore",
       ]),
     tests(of: "Rollout/RolloutPlanning", ["Diagnostics", "FleetModel", "SeededRandom"]),
-    tests(of: "Rollout/NodeConnections", ["Bundles", "Encodings", "Host"]),
+    tests(of: "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Encodings", "Host"]),
     tests(
       of: "Rollout/Deployment", ["Bundles", "Diagnostics", "Encodings", "FleetModel", "Hardening", "Host"]),
     tests(
@@ -473,6 +476,16 @@ let package = Package(
       ],
       exclude: ["Base", "Cases", "Refused"], swiftSettings: strict),
     .testTarget(
+      name: "FuzzTests",
+      dependencies: [
+        "BundleReading", "Bundles", "Compression", "DiagnosticRendering", "Diagnostics", "Digests",
+        "Encodings", "FleetModel", "Host", "Installer", "InstallerCalls", "Pipeline", "Profiles",
+        "Repository",
+        "SecretGeneration", "SecretStore", "SeededRandom", "SystemdUnits", "UnitGraphs", "UnitLint",
+        "YAMLSources",
+      ],
+      exclude: ["corpus", "profiles.dict", "units.dict", "FuzzTarget.swift"], swiftSettings: strict),
+    .testTarget(
       name: "EndToEndTests",
       dependencies: [
         "CommandLineKit", "Digests", "Encodings", "Host", "ImagegenCommands", "Repository", "SeededRandom",
@@ -490,7 +503,14 @@ if Context.environment["IMAGEGEN_DEBIAN_ROOT"] != nil {
       path: "Tests/Units/DebianPackages", exclude: ["download", "packages", "unpack"], swiftSettings: strict))
 }
 
-let isFuzzing: Bool = Context.environment["IMAGEGEN_FUZZ"] == "1"
+/// What is built instead of the optimised programs.
+enum Variant: String {
+  /// For `scripts/compile`: the tool and the tests, as fast as they compile.
+  case unoptimised
+  /// For `scripts/fuzz`.
+  case fuzzer
+}
+let variant: Variant? = Context.environment["IMAGEGEN_BUILD"].flatMap(Variant.init)
 
 /// Optimising makes a module four times as slow to compile. These gain nothing from it: they run once for each command or
 /// wait for other programs. Only tests import Installer; the on-node installer is compiled from its sources.
@@ -499,21 +519,43 @@ let unoptimised: Set<String> = [
   "MachineInstallation",
   "NodeConnections", "PortableInstaller", "Starters", "SystemAssembly",
 ]
-for target in package.targets where !isFuzzing && (target.isTest || unoptimised.contains(target.name)) {
-  target.swiftSettings?.append(.unsafeFlags(["-Onone"], release))
-}
-
-// The fuzzer, for `scripts/fuzz` alone: its `main` is libFuzzer's. The files that it shares with tests are links.
-if isFuzzing {
+switch variant {
+case nil:
+  for target in package.targets where target.isTest || unoptimised.contains(target.name) {
+    target.swiftSettings?.append(.unsafeFlags(["-Onone"], release))
+  }
+case .unoptimised:
+  // The installer is always optimised, in a directory of its own.
+  package.products.removeAll { $0.name == "imagegen-install" }
+  package.targets.removeAll { ["imagegen-install", "CInstallerStart"].contains($0.name) }
+  for target in package.targets {
+    // Without the second flag, the compiler checks each module twice.
+    target.swiftSettings? += [
+      .unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"]), .define("UNOPTIMISED"),
+    ]
+  }
+case .fuzzer:
+  // The tests of the seeds, with libFuzzer's `main` in place of the tests.
+  let seeds: [Target.Dependency] = package.targets.filter { $0.name == "FuzzTests" }.flatMap(\.dependencies)
   package.targets.removeAll { $0.isTest }
   package.targets.append(
     .executableTarget(
-      name: "imagegen-fuzz",
-      dependencies: [
-        "BundleReading", "Bundles", "Compression", "DiagnosticRendering", "Diagnostics", "Digests",
-        "Encodings", "FleetModel", "Host", "Installer", "InstallerCalls", "Pipeline", "Profiles",
-        "SecretGeneration", "SecretStore", "SystemdUnits", "UnitGraphs", "UnitLint", "YAMLSources",
-      ],
-      path: "Tests/Fuzz", exclude: ["corpus", "profiles.dict", "units.dict"],
+      name: "imagegen-fuzz", dependencies: seeds, path: "Tests/FuzzTests",
+      exclude: ["corpus", "profiles.dict", "units.dict", "SeedTests.swift"],
       swiftSettings: strict + [.unsafeFlags(["-parse-as-library"])]))
+}
+
+// For `scripts/run-tests`: only the test targets that are named, and what they need. Compiled modules stay valid.
+if let names = Context.environment["IMAGEGEN_TESTS"]?.split(separator: " ").map(String.init), !names.isEmpty {
+  // The end-to-end tests start the program without importing it.
+  var kept: Set<String> = Set(names + (names.contains("EndToEndTests") ? ["imagegen"] : []))
+  var count: Int = 0
+  while count != kept.count {
+    count = kept.count
+    for target in package.targets where kept.contains(target.name) {
+      for case .byNameItem(let name, _) in target.dependencies { kept.insert(name) }
+    }
+  }
+  package.products.removeAll { !kept.contains($0.name) }
+  package.targets.removeAll { !kept.contains($0.name) && $0.type != .plugin }
 }

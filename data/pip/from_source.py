@@ -70,7 +70,7 @@ def check_machine() -> None:
                   f"    help: on Debian and Ubuntu, run `sudo apt install {' '.join(sorted(set(parts.values())))}`"]
     if lines:
         sys.exit("\n".join(["imagegen: cannot be compiled here", *lines,
-                            "  the .deb, the tarball and the wheel of docs/installing.md need no compiler"]))
+                            "  the .deb, the tarball and the wheel of docs/start/install.md need no compiler"]))
 
 
 def kept_programs() -> Path | None:

@@ -1,4 +1,5 @@
 import Host
+import Repository
 import Testing
 
 /// A real systemd, as a user's manager in namespaces of its own.
@@ -29,7 +30,7 @@ enum Manager {
     for (name, text) in [("fork", fork), ("inside", inside)] {
       try HostFile.write(Array(text.utf8), to: "\(folder)/\(name)", mode: 0o755)
     }
-    let result = try HostProgram.run(["bash", "-c", outside, "manager", folder], seconds: 240)
+    let result = try HostProgram.run([Repository.root + "/Tests/Units/in-own-group", folder], seconds: 240)
     let errors = String(decoding: result.errors, as: UTF8.self)
     try #require(result.status == 0, "\(errors)")
     let parts = String(decoding: result.output, as: UTF8.self).components(of: "====\n")
@@ -57,26 +58,6 @@ enum Manager {
   private static let fork = """
     #!/bin/sh
     sleep 1000 > /dev/null 2>&1 &
-    """
-
-  /// Namespaces, so that nothing outlives the test, and a control group of its own.
-  private static let outside = """
-    set -eu
-    folder=$1
-    tree=/sys/fs/cgroup/unified
-    [ -e $tree/cgroup.procs ] || tree=/sys/fs/cgroup
-    own=$(sed -n 's/^0:://p' /proc/self/cgroup)
-    group=$tree$own/imagegen-boot-$$
-    mkdir "$group" && echo $$ > "$group/cgroup.procs"
-    leave() {
-      echo $$ > "$tree$own/cgroup.procs"
-      for attempt in 1 2 3 4 5 6 7 8 9; do
-        find "$group" -depth -type d -exec rmdir {} + 2> /dev/null && return 0
-        sleep 0.1
-      done
-    }
-    trap leave EXIT
-    unshare --mount --pid --fork --mount-proc --kill-child bash "$folder/inside" "$folder"
     """
 
   /// Nothing is under way when there is no job, no unit on its way, and nothing has changed since the

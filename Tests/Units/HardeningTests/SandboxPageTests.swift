@@ -3,12 +3,12 @@ import Host
 import Repository
 import Testing
 
-/// docs/sandboxes.md: an introduction, and the presets as `Hardening` has them.
+/// docs/reference/sandboxes.md: an introduction, and the presets as `Hardening` has them.
 @Suite struct SandboxPageTests {
   private static let mark = "<!-- Generated from the presets"
 
   @Test func `the page lists every preset with its reasons`() throws {
-    let path = Repository.root + "/docs/sandboxes.md"
+    let path = Repository.root + "/docs/reference/sandboxes.md"
     let recorded = String(decoding: try HostFile.read(path, limit: 1 << 20), as: UTF8.self)
     var lines = ["\(Self.mark) by SandboxPageTests: write above this line only. -->"]
     for preset in Hardening.presets {

@@ -1,5 +1,6 @@
 import Diagnostics
 import Host
+import Repository
 import SystemdUnits
 import Testing
 
@@ -25,7 +26,7 @@ enum Manager {
     for (name, text) in [("stub", stub), ("inside", inside), ("commands", commands)] {
       try HostFile.write(Array(text.utf8), to: "\(folder)/\(name)", mode: 0o755)
     }
-    let result = try HostProgram.run(["bash", "-c", outside, "manager", folder], seconds: 120)
+    let result = try HostProgram.run([Repository.root + "/Tests/Units/in-own-group", folder], seconds: 120)
     let errors = String(decoding: result.errors, as: UTF8.self)
     try #require(result.status == 0, "\(errors)")
     return String(decoding: result.output, as: UTF8.self)
@@ -67,26 +68,6 @@ enum Manager {
     [ "$2" = step ] && exit 0
     sleep 1000 > /dev/null 2>&1 &
     exit 0
-    """
-
-  /// Namespaces, so that nothing outlives the test, and a control group of its own.
-  private static let outside = """
-    set -eu
-    folder=$1
-    tree=/sys/fs/cgroup/unified
-    [ -e $tree/cgroup.procs ] || tree=/sys/fs/cgroup
-    own=$(sed -n 's/^0:://p' /proc/self/cgroup)
-    group=$tree$own/imagegen-test-$$
-    mkdir "$group" && echo $$ > "$group/cgroup.procs"
-    leave() {
-      echo $$ > "$tree$own/cgroup.procs"
-      for attempt in 1 2 3 4 5 6 7 8 9; do
-        find "$group" -depth -type d -exec rmdir {} + 2> /dev/null && return 0
-        sleep 0.1
-      done
-    }
-    trap leave EXIT
-    unshare --mount --pid --fork --mount-proc --kill-child bash "$folder/inside" "$folder"
     """
 
   private static let inside = """

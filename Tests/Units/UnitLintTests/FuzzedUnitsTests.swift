@@ -4,7 +4,7 @@ import Testing
 
 /// Inputs that a fuzzer found, and those it started from, are looked at in every run of the tests.
 @Suite struct FuzzedUnitsTests {
-  private static let corpus = "Tests/Fuzz/corpus/units"
+  private static let corpus = "Tests/FuzzTests/corpus/units"
 
   private static let root = Repository.root + "/"
 

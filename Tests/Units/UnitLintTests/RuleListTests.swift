@@ -7,18 +7,19 @@ import UnitGraphs
 
 @testable import UnitLint
 
-/// docs/lint-rules.md: every rule of the linter, from its manual, and what of the catalogue is no rule.
+/// docs/reference/lint-rules.md: every rule of the linter, from its manual, and what of the catalogue is no rule.
 @Suite struct RuleListTests {
   @Test func `the page lists every rule`() throws {
     let page = RuleListPage.text
-    let path = Repository.root + "/docs/lint-rules.md"
+    let path = Repository.root + "/docs/reference/lint-rules.md"
     let former = try HostFile.status(path) == nil ? [] : try HostFile.read(path, limit: 1 << 20)
     if former != Array(page.utf8), HostEnvironment.value("IMAGEGEN_RECORD") != nil {
       try HostFile.write(Array(page.utf8), to: path, mode: 0o644)
     }
     #expect(
       String(decoding: former, as: UTF8.self) == page,
-      "docs/lint-rules.md differs: read the difference, then IMAGEGEN_RECORD=1 writes the page anew")
+      "docs/reference/lint-rules.md differs: read the difference, then IMAGEGEN_RECORD=1 writes the page anew"
+    )
   }
 
   /// Every number of the catalogue is a rule or has a reason why it is none, and never both.
@@ -41,7 +42,7 @@ private enum RuleListPage {
       "# Lint rules", "",
       "`imagegen lint` checks systemd units with these \(rules.count) rules. `imagegen explain CODE` prints the manual of a",
       "rule, with its reason and an example. `imagegen lint --fix` applies _safe_ fixes. _Unsafe_ fixes may change what a",
-      "unit does: the JSON and SARIF formats contain them for you to review. [linting.md](linting.md) describes the",
+      "unit does: the JSON and SARIF formats contain them for you to review. [Linting](../lint/linting.md) describes the",
       "command.",
     ]
     for (family, title) in families {

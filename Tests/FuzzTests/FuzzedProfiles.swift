@@ -100,8 +100,25 @@ enum FuzzedFleet {
       }
       for file in files { try HostFile.write(file.bytes, to: folder + "/" + file.path, mode: 0o644) }
       check(folder: folder)
+      checkSalvage(folder: folder)
     } catch {
       preconditionFailure("the fuzzer's own files: \(error.message)")
+    }
+  }
+
+  /// What commands that build nothing make of the files: a node that they cannot reach has a reason.
+  private static func checkSalvage(folder: String) {
+    var registry = SourceRegistry()
+    let set = ProfileLoader.load(folder: folder, shownAs: "", reading: .salvaging, registry: &registry)
+    guard let profiles = set.value else { return }
+    let fleet = FleetLoading.load(profiles)
+    guard let context = fleet.value else {
+      return precondition(set.report.hasErrors, "no fleet, and no finding")
+    }
+    for file in profiles.nodes {
+      let node = FleetLoading.node(file.name, in: context)
+      precondition(
+        node.value != nil || node.report.hasErrors || set.report.hasErrors, "no node, and no finding")
     }
   }
 

@@ -9,8 +9,14 @@ import UnitLint
 @testable import Installer
 
 extension FuzzedReader {
-  /// Texts that the reader accepts, to start from. `scripts/fuzz` adds those that are files of the repository.
+  /// Texts that the reader accepts, to start from, and the inputs in `corpus`.
   var seeds: [[UInt8]] {
+    get throws {
+      try madeSeeds + StoredSeeds.corpus(of: self) + (self == .profiles ? StoredSeeds.fleets() : [])
+    }
+  }
+
+  private var madeSeeds: [[UInt8]] {
     let bundle = FuzzedBundle.signed
     switch self {
     case .profiles: return []

@@ -6,7 +6,9 @@ import Glibc
 /// exits. `scripts/fuzz` learns from it which readers there are.
 private let reader: FuzzedReader = {
   if let directory = unsafe getenv("IMAGEGEN_SEEDS").map({ unsafe String(cString: $0) }) {
-    for reader in FuzzedReader.allCases { write(reader.seeds, to: "\(directory)/\(reader.rawValue)") }
+    for reader in FuzzedReader.allCases {
+      do { write(try reader.seeds, to: "\(directory)/\(reader.rawValue)") } catch { fatalError("\(error)") }
+    }
     _exit(0)
   }
   let name = unsafe getenv("IMAGEGEN_READER").map { unsafe String(cString: $0) } ?? ""

@@ -1,0 +1,32 @@
+import SeededRandom
+import Testing
+
+/// What `scripts/fuzz` starts from, without libFuzzer. A broken promise of a reader ends the run.
+@Suite struct SeedTests {
+  @Test(arguments: FuzzedReader.allCases)
+  func `a reader keeps its promises for its seeds and for damaged copies`(_ reader: FuzzedReader) throws {
+    let seeds = try reader.seeds
+    try #require(!seeds.isEmpty)
+    seeds.forEach(reader.check)
+    var random = SeededGenerator(seed: SeededGenerator.seed)
+    // One input of these readers is a whole fleet or node.
+    for _ in 0..<([.profiles, .units, .node].contains(reader) ? 40 : 1000) {
+      reader.check(Self.damaged(seeds[random.below(seeds.count)], &random))
+    }
+  }
+
+  private static func damaged(_ seed: [UInt8], _ random: inout SeededGenerator) -> [UInt8] {
+    var bytes = seed
+    for _ in 0...random.below(3) where !bytes.isEmpty {
+      let start = random.below(bytes.count)
+      let piece = start..<min(bytes.count, start + 1 + random.below(16))
+      switch random.below(4) {
+      case 0: bytes[start] = UInt8(random.below(256))
+      case 1: bytes.removeSubrange(piece)
+      case 2: bytes.insert(contentsOf: bytes[piece], at: random.below(bytes.count))
+      default: bytes.removeSubrange(start...)
+      }
+    }
+    return bytes
+  }
+}
