@@ -1,17 +1,52 @@
-// The only importer of libarchive. See archive_read(3), archive_entry(3).
+// See archive_read(3), archive_entry(3).
+import Archives
 private import CLibArchive
 import Digests
+
+/// A member of an archive.
+struct ArchiveEntry: Hashable, Sendable {
+  /// Kinds of member.
+  enum Kind: Hashable, Sendable {
+    case file, directory, link, other
+  }
+
+  /// As the archive names it.
+  var path: String
+  /// What it is.
+  var kind: Kind
+  /// Permission bits, set-id and sticky bits among them.
+  var mode: UInt16
+  /// Number of its owner.
+  var user: Int
+  /// Number of its group.
+  var group: Int
+  /// Seconds since 1970; 0 where the archive has none.
+  var modified: Int
+  /// Bytes of its content.
+  var size: Int
+  /// SHA-256 of its content.
+  var digest: SHA256Digest
+}
+
+/// Formats that the reader takes. There is no guessing: what looks like a tar may be a trap for
+/// another parser.
+enum ArchiveFormat: Sendable {
+  /// Every dialect of tar.
+  case tar
+  /// Every dialect of cpio.
+  case cpio
+}
 
 /// Lists archives through libarchive: a second opinion on what the tool's own encoders write.
 ///
 /// Nothing is ever extracted with it: it follows paths where they lead.
-public enum ArchiveReader {
+enum ArchiveReader {
   /// All members of an archive in memory, in its order.
   ///
   /// - Parameters:
   ///   - entries: more members than this are an error.
   ///   - bytes: so is more content than this, of all members together.
-  public static func entries(
+  static func entries(
     of archive: [UInt8], format: ArchiveFormat, entries limit: Int = 100_000,
     bytes: Int = 1 << 32
   ) throws(ArchiveError) -> [ArchiveEntry] {

@@ -1,0 +1,1 @@
+../../Base/ArchivesTests/ArchiveReader.swift
