@@ -60,7 +60,9 @@ public final class OpenBundle {
     var reader = MemberReader(source: source, total: total)
     let magic = try reader.member(BundleFormat.magicName)
     guard magic.size == BundleFormat.magic.count, try source.bytes(magic) == BundleFormat.magic else {
-      throw Refusal(.malformed, "not a bundle, or not of a format this installer supports")
+      throw Refusal(
+        .malformed, "not a bundle, or not of a format this installer supports",
+        help: "if a later imagegen has built it, use the imagegen-install of that version")
     }
     let manifestExtent = try reader.member(BundleFormat.manifestName)
     guard manifestExtent.size <= BundleFormat.manifestLimit else {

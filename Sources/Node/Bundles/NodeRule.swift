@@ -1,4 +1,4 @@
-/// What is asked of a node before anything is written. Numbers are stable; docs/node-rules.md says what each asks.
+/// What is asked of a node before anything is written. Numbers are stable; docs/reference/node-rules.md says what each asks.
 public enum NodeRule: String, CaseIterable, Sendable {
   case signature = "ND001"
   case key = "ND002"
@@ -51,6 +51,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   case oneWay = "ND049"
   case unfitSecret = "ND050"
   case formerKey = "ND051"
+  case firstKey = "ND052"
 
   /// The status that the installer ends with where the rule refuses.
   public var code: ExitCode {
@@ -71,7 +72,8 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .clockSource, .date: .clock
     case .peerName, .quorum, .otherSet: .peers
     case .ownFolder: .hostile
-    case .foreignFile, .edit, .missingContent, .diskLayout, .unconfirmed, .oneWay, .unfitSecret, .formerKey:
+    case .foreignFile, .edit, .missingContent, .diskLayout, .unconfirmed, .oneWay, .unfitSecret, .formerKey,
+      .firstKey:
       .layout
     }
   }
@@ -83,7 +85,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   public var isWaivable: Bool {
     switch self {
     case .address, .clockSource, .peerName, .quorum, .otherSet, .foreignFile, .edit, .diskLayout, .memory,
-      .oneWay, .formerKey:
+      .oneWay, .formerKey, .firstKey:
       true
     default: false
     }

@@ -111,7 +111,7 @@ extension Session {
       if !found.isStaged { try write(found, bundle) }
       try change(switching, from: old, to: found.release)
       try asRefusal { () throws(NodeFailure) in
-        try KeyRevocation.run(old?.manifest.logins(notIn: bundle.manifest) ?? [], in: tree)
+        try OwnKeyFiles.revoke(old?.manifest.logins(notIn: bundle.manifest) ?? [], in: tree)
       }
     } catch {
       throw undone(switching, old, error, wasSettled)

@@ -452,6 +452,18 @@ extension NodeRule {
         example: "release 0.1.0 admits a key as operator",
         instead: "revert the other changes, and deploy that",
         skipWhen: "The key was removed by mistake.")
+    case .firstKey:
+      NodeManual(
+        "ND052", "listed-key-gains-access",
+        finds:
+          "An ssh key of the profile that cannot log in yet, on a node whose release imagegen 0.1.0 built.",
+        why: """
+          That version did not apply `authorized-keys` to running nodes, so the profile may still list a key that an \
+          operator has removed from the node by hand. This release would let it in.
+          """,
+        example: "access: {authorized-keys: [ssh-ed25519 AAAA… lost@laptop, ssh-ed25519 AAAA… you@laptop]}",
+        instead: "access: {authorized-keys: [ssh-ed25519 AAAA… you@laptop]}",
+        skipWhen: "Every key that the refusal names may log in.")
     }
   }
 }

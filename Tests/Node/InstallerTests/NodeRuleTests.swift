@@ -10,10 +10,11 @@ import Repository
 /// Rules of the node by their page, and those that ask about the running system or about certificates: each refuses what
 /// it is for, and lets its neighbour pass.
 @Suite struct NodeRuleTests {
-  /// docs/node-rules.md has every exit status, and no other.
+  /// docs/reference/node-rules.md has every exit status, and no other.
   @Test func `the page has every exit status`() throws {
     let page = String(
-      decoding: try HostFile.read(Repository.root + "/docs/node-rules.md", limit: 1 << 20), as: UTF8.self)
+      decoding: try HostFile.read(Repository.root + "/docs/reference/node-rules.md", limit: 1 << 20),
+      as: UTF8.self)
     let table = try #require(
       page.split(separator: "## Exit statuses").last?.split(separator: "\n\n").dropFirst().first)
     let listed = table.split(separator: "\n").dropFirst(2).flatMap { row in

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Installer
 
-/// What a rollout asks of a node: docs/node-commands.md.
+/// What a rollout asks of a node: docs/reference/installer.md.
 @Suite struct RolloutTests {
   /// The demo's releases with a second service, which has a file and a secret of its own. Only the first one's file differs.
   private func releases(_ demo: Demo) throws -> [String] {

@@ -21,6 +21,16 @@ extension Inspection {
     return packages.missing(Set(names).sorted())
   }
 
+  /// Releases of 0.1.0 had no logins, so nobody has yet seen the profile's keys take effect on this node.
+  mutating func firstKeys() throws(NodeFailure) {
+    guard let current, Self.isLower(current.manifest.toolVersion, "0.2.0") else { return }
+    for login in manifest.host.logins where try !OwnKeyFiles.admit(login, in: tree) {
+      refuse(
+        .firstKey, "a key would gain access as \(login.user): \(login.label)",
+        help: "remove the key from `access` in the profile unless it may log in")
+    }
+  }
+
   /// The distribution can give what the release takes of it.
   mutating func distribution() throws(NodeFailure) {
     for name in manifest.host.packages where !NodePackages.isName(name) {

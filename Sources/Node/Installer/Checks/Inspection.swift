@@ -67,6 +67,7 @@ struct Inspection {
       awaited = try missingPackages()
       try identity()
       try distribution()
+      try firstKeys()
       try features()
       try space()
       if bundle != nil { try units() }
