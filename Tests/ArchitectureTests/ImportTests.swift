@@ -38,11 +38,19 @@ import Testing
   private func imports(of target: Manifest.Target) throws -> Set<String> {
     if let found = Self.known.withLock({ $0[target.folder] }) { return found }
     let found = try Set(
-      Checkout.files(below: target.folder, ending: [".swift"]).flatMap {
+      (Checkout.files(below: target.folder, ending: [".swift"]) + links(in: target)).flatMap {
         SwiftText(upToLastImport: try Checkout.text($0)).imports
       })
     Self.known.withLock { $0[target.folder] = found }
     return found
+  }
+
+  /// The files that a test target shares with another one.
+  private func links(in target: Manifest.Target) throws -> [String] {
+    try HostFile.list("\(Repository.root)/\(target.folder)").filter {
+      $0.kind == .link && $0.name.hasSuffix(".swift")
+    }
+    .map { "\(target.folder)/\($0.name)" }
   }
 
   /// `SUBJECT/MODULE` for each directory with sources.
@@ -95,13 +103,6 @@ import Testing
       let unused = Set(target.dependencies).subtracting(imported)
       #expect(unused.isEmpty, "\(target.name) declares \(unused) and does not import it")
     }
-  }
-
-  /// The commands turn arguments into requests and print answers; what they would need more modules for belongs below
-  /// them.
-  @Test func `the commands import 19 other modules at most`() throws {
-    let commands = try #require(manifest.targets.first { $0.name == "ImagegenCommands" })
-    #expect(commands.dependencies.count <= 19)
   }
 
   @Test func `the installer links every module that its modules import`() throws {

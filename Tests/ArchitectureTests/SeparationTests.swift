@@ -12,6 +12,13 @@ import Testing
     }
   }
 
+  @Test func `a rollout and an installation each ask in one place which system a node has`() throws {
+    let asking = try Checkout.files(below: "Sources/Rollout", ending: [".swift"]).sorted().flatMap { file in
+      try Checkout.text(file).ranges(of: "isNixOS").map { _ in file.split(separator: "/").last }
+    }
+    #expect(asking == ["NodeSystem.swift", "InstallMethod.swift"])
+  }
+
   @Test func `one module names QEMU and builds its arguments`() throws {
     let words = ["qemu-system-", "-fw_cfg", "virtio-net-pci", "virtio-blk-pci", "if=pflash"]
     var modules: Set<String> = []

@@ -20,20 +20,10 @@ def surface(places):
     """Sorted lines about verbs, options, operands and rules."""
     with places.directory() as directory:
         def run(line):
-            return places.programs.run(line, directory)[1]
+            # Former spellings count too.
+            return places.programs.run(f"IMAGEGEN_HELP=all {line}", directory)[1]
 
         return sorted({*tool(run), *installer(run), *rules(run)})
-
-
-def parsed(places, lines):
-    """Of these lines about options, those that hold by the parser's account: help and completions leave out former spellings."""
-    with places.directory() as directory:
-        for line in lines:
-            if found := re.fullmatch(r"(imagegen [a-z]+) (--[a-z-]+): takes (a|no) value", line):
-                verb, name, takes = found.groups()
-                given, answer = ("", "needs a value") if takes == "a" else ("=1", "takes no value")
-                if f"option `{name}` {answer}" in places.programs.run(f"{verb} {name}{given} 2>&1", directory)[1]:
-                    yield line
 
 
 def tool(run):

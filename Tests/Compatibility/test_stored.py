@@ -14,6 +14,7 @@ class StoredFiles(unittest.TestCase):
     """What make-stored made."""
 
     version = "f6bdaba"
+    needs_consent = True
 
     @classmethod
     def setUpClass(cls):
@@ -123,6 +124,21 @@ class StoredFiles(unittest.TestCase):
         self.install("rollback --no-start")
         self.assertEqual(self.active(), "0.2.0")
 
+    def test_a_listed_key_gains_access_to_a_node_of_the_first_version_only_with_consent(self):
+        self.run_line("""ssh-keygen -q -t ed25519 -N '' -C lost@laptop -f key; mkdir -p node/root/.ssh
+            sed -i "s|^access: {|&authorized-keys: [$(cat key.pub)], |" profiles/unibus/nodes/homer.yaml
+            sed -i 's/version: 0.2.0, sequence: 2/version: 0.3.0, sequence: 3/' profiles/unibus/fleet.yaml; imagegen build homer""")
+        words = "out/unibus/homer/bundle/homer-0.3.0.tar --secrets out/unibus/homer/extra-files --root $PWD/node"
+        key = (self.directory / "key.pub").read_text()
+        for own, has_access in ("", False), (f"# {key}", False), (f'command="/bin/true" {key}', False), (key, True):
+            (self.directory / "node/root/.ssh/authorized_keys").write_text(own)
+            _, _, errors = self.places.programs.run(f"imagegen-install check {words}", self.directory)
+            self.assertEqual(bool(re.search("ND052.*lost@laptop", errors)), self.needs_consent and not has_access, errors)
+        (self.directory / "node/root/.ssh/authorized_keys").unlink()
+        for option, version in ("", "0.2.0" if self.needs_consent else "0.3.0"), ("--skip ND052", "0.3.0"):
+            self.places.programs.run(f"imagegen-install install {words} --no-start {option}", self.directory)
+            self.assertEqual(self.active(), version)
+
 
 class ExtendedFiles(StoredFiles):
     """The same from 79f002d6, and what make-extended and make-deployed made."""
@@ -214,6 +230,7 @@ class SharedFiles(ExtendedFiles):
     """The same from aad38e4a, and what make-shared and make-images made. Tests/Rollout/Lab/stored.py boots its hosts."""
 
     version = "aad38e4a"
+    needs_consent = False
     remembered = (*ExtendedFiles.remembered, "shop/.gitignore", "shop/removed-at")
 
     def desk(self, words, place="desk"):
@@ -272,6 +289,13 @@ class SharedFiles(ExtendedFiles):
             self.assertNotIn("is not replaced", self.places.programs.run(line, self.directory)[2])
             (self.directory / f"images/out/.images/shop/web1.{kind}").touch()
             self.assertIn("is not replaced", self.places.programs.run(line, self.directory)[2])
+
+    def test_a_later_format_is_not_taken_for_damage_or_absence(self):
+        for edit, line in [("echo format 2 >>profiles/shop/secret-store.id", "secrets shop"),
+                           ("""sed -i 's/"version": 1/"version": 2/' out/.deploy/shop/last.json""", "deploy shop --resume")]:
+            status, _, errors = self.places.programs.run(f"cd team && {edit} && imagegen {line}", self.directory)
+            self.assertEqual(status, 1)
+            self.assertRegex(errors, "has format 2, which imagegen .* is too old to read")
 
     def test_a_lab_whose_processes_are_gone_is_deleted(self):
         self.run_line("cd lab && unshare --map-root-user --pid --fork --mount-proc imagegen lab down")

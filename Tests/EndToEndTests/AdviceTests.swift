@@ -186,7 +186,8 @@ import Testing
         for option in Set(Self.ownOptions(in: source.text)) {
           count += 1
           let verbs =
-            source.path.hasPrefix("Sources/Rollout/") ? ["deploy", "status", "run", "logs", "disk"] : nil
+            source.path.hasPrefix("Sources/Rollout/")
+            ? ["deploy", "install", "rollback", "secrets", "status", "run", "logs", "disk"] : nil
           let isKnown =
             source.path.hasPrefix("Sources/Node/")
             ? try Self.installerHas(option, in: "install", place) : Self.toolHas(option, in: verbs)

@@ -125,7 +125,7 @@ import Testing
 
       try cluster.write("out/.deploy/etcd/last.json", #"{"nodes":[],"complete":false,"takenBack":true}"#)
       let resumed = try cluster.run("deploy etcd --resume")
-      #expect(resumed.status == 1 && resumed.text.contains("--rollback --yes"), "\(resumed)")
+      #expect(resumed.status == 1 && resumed.text.contains("--last --yes"), "\(resumed)")
     }
   }
 

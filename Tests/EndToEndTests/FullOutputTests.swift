@@ -14,7 +14,9 @@ import Testing
     "image": [],
     // They ask nodes; scripts/rollout has some.
     "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [],
-    "disk": [], "disk replace": [],
+    "disk": [], "disk replace": [], "install": [], "remove": [], "secrets restore": [], "secrets recover": [],
+    "secrets adopt": [],
+    "upgrade": ["plasmacloud/node01 --offline"], "restart": ["iam plasmacloud/node01 --offline"],
     "deploy": ["plasmacloud/node01 --offline", "plasmacloud/node01 --offline --format json"],
     "check": ["--format json", "--explain plasmacloud/node01", "--explain plasmacloud/node01 --format json"],
     "build": ["plasmacloud/node01 --format json"],
@@ -32,7 +34,11 @@ import Testing
     ],
     "bringup": ["plasmacloud", "plasmacloud --format json", "plasmacloud --runbook"],
     "secrets": ["--check plasmacloud --format json"],
-    "operators": ["list --fleet plasmacloud --format json"],
+    "operators": [], "operators list": ["--fleet plasmacloud --format json"], "operators add": [],
+    "operators remove": [],
+    "secrets set": [], "secrets replace": [],
+    // They need a store; Tests/Stores has one.
+    "operators key": [], "secrets show": [],
     "publish": ["--list --to pxe"], "boot list": ["--to pxe", "--to pxe --format json"],
     "boot": [], "boot arm": [], "boot disarm": [], "boot installed": [], "boot reports": [],
     "boot retire": [],

@@ -393,7 +393,9 @@ import Testing
     try with { rack in
       let words = ["deploy", "--profiles", "rack"] + line.split(separator: " ").map(String.init)
       let outcome = try rack.place.run(words)
-      #expect(outcome.status == 2 && outcome.errors.contains("--install"))
+      #expect(
+        outcome.status == 2
+          && outcome.errors.contains(line.contains("--install") ? "--install" : "`imagegen install --help`"))
     }
   }
 }

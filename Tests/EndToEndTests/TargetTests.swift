@@ -68,6 +68,10 @@ import Testing
   private static let nothing = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
   private static let root = ["current", "state/"]
 
+  private static let consent = "dry-run out pin secrets yes"
+  private static let steps =
+    consent + " allow-failed at-once canary confirm-within interrupt reboot skip together without"
+
   /// Options that write nothing, or say more about what another one writes.
   private static let others: [String: String] = [
     "": "color format help identity jobs profiles quiet version",
@@ -87,12 +91,18 @@ import Testing
     NODE|PATH bandwidth closed compare estimates fail firmware from matrix mode netboot nodes out recorded root \
     secrets serial stop systemd-version target user uuid
     """,
-    "bringup": "FLEET only out runbook secrets",
+    "bringup": "FLEET|NODE only out runbook secrets",
     // --ca-key creates only a file that is missing.
     "secrets":
-      "NAME ca ca-key check client from new-keys node out passphrase-file renew rotate start-anew step yes",
-    // It writes to the store as `secrets` does.
-    "operators": "ACTION NAME fleet out secrets",
+      "FLEET ca ca-key check client from new-keys node out passphrase-file renew rotate second-store start-anew step yes",
+    // They write to the store as `secrets` does.
+    "secrets set": "NAME ca-key from node out passphrase-file secrets yes",
+    "secrets show": "NAME node out secrets",
+    "secrets replace": "NAME node out secrets yes", "secrets restore": "NAME node replace-key " + steps,
+    "secrets recover": "NAME node without " + consent, "secrets adopt": "FLEET node without " + consent,
+    "operators": "fleet out secrets", "operators add": "NAME FILE fleet out secrets",
+    "operators remove": "NAME fleet out secrets", "operators list": "fleet out secrets",
+    "operators key": "fleet out secrets",
     // --to needs Debian's root file system; Tests/Images tries its places.
     "image": "NODE dry-run installer mirror out secrets to yes",
     "prove": "NODE accel firmware grub installer ipxe kernel modules out secrets server timeout",
@@ -106,12 +116,11 @@ import Testing
     together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
     dry-run install kexec mirror variation wipe upgrade restart
     """,
-    "rollback": """
-    NODE all allow-failed at-once canary confirm-within fleet interrupt out pin reboot secrets skip together without yes \
-    dry-run
-    """,
+    "install": "NODE kexec mirror wipe " + consent, "remove": "NODE " + consent,
+    "rollback": "NODE all fleet last " + steps,
+    "upgrade": "NODE all fleet offline " + steps, "restart": "SERVICE NODE all fleet offline " + steps,
     "history": "NODE all fleet out secrets",
-    "status": "FLEET out secrets", "run": "NODE TASK all command fleet out secrets",
+    "status": "FLEET|NODE out secrets", "run": "NODE TASK all command fleet out secrets",
     "logs": "SERVICE NODE all fleet follow lines out secrets since", "ssh": "NODE COMMAND out secrets",
     // The commands of `boot` are those options of `publish` under other names.
     "disk": "out secrets", "disk replace": "NODE DISK dry-run erase out secrets yes",

@@ -73,7 +73,7 @@ import Testing
       #expect(try place.run("deploy", "--offline").output.contains("`imagegen deploy shop --yes`"))
       // What the user has typed stays as it is.
       let odd = try place.run("status", "`imagegen deploy`", environment: lab)
-      #expect(odd.errors.contains("no fleet named `imagegen deploy`"))
+      #expect(odd.errors.contains("no fleet or node named `imagegen deploy`"))
     }
   }
 

@@ -6,15 +6,11 @@ import Testing
 /// What the program says, to people and to programs.
 @Suite struct WordTests {
   private static let verbs = [
-    "init", "check", "build", "diff", "list", "pin", "lint", "review", "explain", "graph", "simulate",
-    "bringup",
-    "secrets",
-    "operators", "image", "prove",
-    "publish", "boot",
-    "serve", "deploy", "rollback", "status", "history", "logs", "ssh", "run", "lab",
-    "disk",
-    "lsp", "schema",
-    "completions", "man",
+    "init", "check", "build", "diff", "review", "list", "pin", "image", "install", "publish", "boot", "prove",
+    "serve",
+    "deploy", "rollback", "restart", "upgrade", "remove", "disk", "lab", "status", "history", "logs", "ssh",
+    "run", "secrets",
+    "operators", "lint", "graph", "simulate", "bringup", "explain", "schema", "lsp", "completions", "man",
   ]
 
   // MARK: Help
@@ -34,9 +30,10 @@ import Testing
         #expect(try place.run(verb, "--no-such-option", "--help").status != 3)
       }
       // No verb is hidden: what --help lists is what there is.
-      let listed = general.output.split(separator: "\n").drop { $0 != "Commands:" }.dropFirst().prefix {
-        $0 != "Options:"
-      }
+      let listed = general.output.split(separator: "\n").drop { $0 != "Write profiles and build nodes:" }
+        .dropFirst().prefix {
+          $0 != "Options:"
+        }
       let names = listed.filter { $0.hasPrefix("  ") && !$0.hasPrefix("   ") }.compactMap {
         $0.split(separator: " ").first
       }
@@ -46,11 +43,13 @@ import Testing
 
   @Test func `--version names the version and the commit of the build`() throws {
     try Workplace.with { place in
-      let version = try place.require("--version").output
+      let said = try place.require("--version").output
+      let version = said.replacing(
+        "This build is not optimised; scripts/build makes one that is.\n", with: "")
       #expect(
-        try Regex("imagegen 0\\.2\\.0 \\(commit ([0-9a-f]{12,40}(-dirty)?|unknown)\\)\n").wholeMatch(
+        try Regex("imagegen 0\\.3\\.0 \\(commit ([0-9a-f]{12,40}(-dirty)?|unknown)\\)\n").wholeMatch(
           in: version) != nil)
-      #expect(try place.require("build", "--version").output == version)
+      #expect(try place.require("build", "--version").output == said)
       // Manual pages of one version are the same bytes.
       let commit = try #require(version.firstIndex(of: "(").map { version[$0...].dropFirst().dropLast(2) })
       #expect(!(try place.require("man").output.contains(commit)))

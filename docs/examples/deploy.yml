@@ -31,6 +31,8 @@ jobs:
       cancel-in-progress: false
     steps:
       - uses: actions/checkout@v4
+        # With its tags, the clone gives a release the same version as an operator does.
+        with: {fetch-depth: 0}
       - run: curl -fsSLo /tmp/imagegen.deb "$IMAGEGEN_DEB" && sudo dpkg -i /tmp/imagegen.deb
       - name: Deploy
         env:

@@ -18,6 +18,14 @@ public struct CommandFailure: Error, Hashable, Sendable {
     self.help = help
   }
 
+  /// For a stored file whose format this version does not know yet.
+  public static func laterFormat(_ format: String, of path: String) -> CommandFailure {
+    CommandFailure(
+      status: .findings,
+      message: "\(path) has format \(format), which \(ToolVersion.name) is too old to read",
+      help: "install the version of imagegen that wrote it, or a later one")
+  }
+
   public static func usage(_ message: String, help: String? = nil) -> CommandFailure {
     CommandFailure(status: .usage, message: message, help: help)
   }

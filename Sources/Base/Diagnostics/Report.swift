@@ -22,10 +22,13 @@ public struct Report: Sendable {
   }
 
   /// Its errors alone.
-  public var errors: Report {
-    var errors = Report()
-    errors.diagnostics = diagnostics.filter { $0.severity == .error }
-    return errors
+  public var errors: Report { only(.error) }
+
+  /// Its findings of one severity.
+  public func only(_ severity: Severity) -> Report {
+    var found = Report()
+    found.diagnostics = diagnostics.filter { $0.severity == severity }
+    return found
   }
 
   /// Whether anything at error level was found.

@@ -61,6 +61,8 @@ public struct Rule: Hashable, Sendable {
   public let severity: Severity
   /// The rule that used to find this too. Settings, comments and baselines with its code also mean this one.
   public let splitFrom: Code?
+  /// The version that brought a rule which refuses what earlier ones built.
+  public let since: DottedVersion?
   /// What has to be known beyond the file for the rule to run.
   public let needs: Need?
   /// What the rule finds, in a sentence or two.
@@ -77,9 +79,11 @@ public struct Rule: Hashable, Sendable {
   /// Makes a rule with its manual.
   public init(
     _ code: StaticString, _ name: String, _ severity: Severity = .error, splitFrom: StaticString? = nil,
-    needs: Need? = nil, finds: String, why: String, example: String, instead: String, ignoreWhen: String = ""
+    since: String? = nil, needs: Need? = nil, finds: String, why: String, example: String, instead: String,
+    ignoreWhen: String = ""
   ) {
     self.splitFrom = splitFrom.map { Code($0) }
+    self.since = since.map { DottedVersion($0) }
     self.needs = needs
     self.code = Code(code)
     self.name = name
@@ -89,5 +93,13 @@ public struct Rule: Hashable, Sendable {
     self.example = example
     self.instead = instead
     self.ignoreWhen = ignoreWhen
+  }
+
+  /// What a finding weighs in a fleet: a warning at most, until the fleet names the version that brought the rule.
+  ///
+  /// - Parameter version: The fleet's `imagegen`.
+  public func severity(inFleetOf version: DottedVersion?) -> Severity {
+    guard let since, version.map({ $0 < since }) ?? true else { return severity }
+    return min(severity, .warning)
   }
 }

@@ -7,8 +7,10 @@ public enum IgnoreFile {
   private static let limit = 1 << 20
 
   /// Makes git ignore directories next to the file. A file that mentions them already stays as it is; any other gets a
-  /// line for each that it lacks, unless the directory ignores its own content.
-  public static func add(_ folders: [String], in path: String) throws(HostError) {
+  /// line for each that it lacks, unless the directory ignores its own content. Returns those that got one.
+  @discardableResult
+  public static func add(_ folders: [String], in path: String) throws(HostError) -> [String] {
+    var added: [String] = []
     let lock = name + ".lock"
     let parent = try HostFolder(path)
     let refused = { (refusal: HostLock.Refusal) -> HostError in
@@ -28,7 +30,9 @@ public enum IgnoreFile {
       if let last = text.last, last != 10 { text.append(10) }
       for folder in missing { text += Array("/\(folder)/\n".utf8) }
       try parent.replace(name, with: text, mode: status?.mode ?? 0o644, keepsOwner: status != nil)
+      added = missing
     }
+    return added
   }
 
   /// Whether the directory is in the working tree of a git repository.

@@ -100,8 +100,8 @@ struct BringUpFindings {
   }
 
   private static func tail(_ waiting: Set<String>) -> String {
-    guard let first = waiting.min() else { return "" }
-    return waiting.count == 1
-      ? "; \(first) waits for it" : "; \(first) and \(waiting.count - 1) more wait for it"
+    guard !waiting.isEmpty else { return "" }
+    return
+      "; \(waiting.sorted().map { "\($0)" }.abridged(to: 1)) \(waiting.count == 1 ? "waits" : "wait") for it"
   }
 }

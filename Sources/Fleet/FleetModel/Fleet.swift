@@ -1,4 +1,4 @@
-internal import Diagnostics
+public import Diagnostics
 
 /// What all nodes of a fleet share, and a short entry for each of them.
 ///
@@ -12,6 +12,8 @@ public struct Fleet: Sendable {
   public var name: Sourced<Name>
   /// The DNS domain of the nodes; without one a node's name is its host name alone.
   public var domain: Sourced<DomainName>?
+  /// The lowest version of imagegen that can read the fleet, if it names one.
+  public var toolVersion: DottedVersion?
   /// Whether the cluster exists already: then nothing may bootstrap it again.
   public var formed: Sourced<Bool>
   /// Version, anti-rollback number and date of what is built.

@@ -156,7 +156,7 @@ public struct Program: Sendable {
   }
 
   /// A file that lies beside the program, where the payload is a directory.
-  public struct CompanionFile: Sendable {
+  public struct PayloadFile: Sendable {
     /// Relative to the directory.
     public var name: String
     /// Path relative to the fleet folder.
@@ -203,12 +203,12 @@ public struct Program: Sendable {
   /// Where bundles take it from.
   public var payload: Payload?
   /// What comes with it, in order of name.
-  public var companions: [CompanionFile] = []
+  public var companions: [PayloadFile] = []
   /// Whether these are a repository's files, many of which have no use on a node.
   public var isFromSource = false
 
   /// Where a host without NixOS has a companion: as far from the program as in the payload's directory.
-  public func path(of companion: CompanionFile) -> TargetPath? {
+  public func path(of companion: PayloadFile) -> TargetPath? {
     let path = path.value.description
     guard path.hasSuffix("/" + executable.value) else { return nil }
     return TargetPath.root.holding(path.dropFirst().dropLast(executable.value.utf8.count) + companion.name)

@@ -21,6 +21,11 @@ public struct NewStart {
   public init(_ completion: StoreCompletion) throws(SecretError) {
     self.completion = completion
     self.completion.change.ownership = .taken
+    guard try !store.isSecond() else {
+      throw .refused(
+        "\(store.path) is a second store, which must not take the place of the fleet's",
+        help: "delete that directory, and create it again with --second-store")
+    }
     do throws(SecretError) { try store.unlock() } catch {
       guard case .locked(let failure) = error, failure.status == .findings else { throw error }
       let place = "\(store.path).lost-\(completion.now)"
@@ -67,7 +72,7 @@ public struct NewStart {
   ) {
     if isOther || !kept.contains(.releaseKey) {
       costs.append(
-        "release key: the nodes refuse this store until `imagegen deploy --start-anew`, and the old one after it"
+        "release key: the nodes refuse this store until `imagegen secrets adopt \(secrets.name)`, and the old one after it"
       )
     }
     if !kept.contains(.releaseKey) { orphans.append(.releasePublicKey) }

@@ -48,8 +48,8 @@ struct SharingAdvice {
       let known = files.filter { exposed[$0] != nil }
       let names = Set(known.flatMap { exposed[$0] ?? [] }).sorted().map(\.description).joined(
         separator: " and ")
-      guard let first = known.first else { continue }
-      let place = known.count == 1 ? "\(first)" : "\(first) and \(known.count - 1) more"
+      guard !known.isEmpty else { continue }
+      let place: String = known.map { "\($0)" }.abridged(to: 1)
       report.add(
         Diagnostic(
           StoreRules.knownToFormerOperator, "\(names) could read \(subject) (\(place))", at: nil, help: help))
@@ -91,11 +91,11 @@ struct SharingAdvice {
       ),
       (
         "host keys", request.nodes.filter(\.hasHostKey).map { .hostKey(of: $0.node.value) },
-        "replace them as docs/teams.md says"
+        "replace them as docs/operating/teams.md says"
       ),
       (
         "the key that signs releases", [.releaseKey],
-        "follow all steps of \"Replacing a key\" in docs/signing.md"
+        "follow all steps of \"Replace the release key\" in docs/operating/certificates.md"
       ),
     ]
   }

@@ -25,6 +25,8 @@ public struct StoreChange {
     case optional
     /// It becomes the fleet's store.
     case taken
+    /// It becomes a second store, unless it is the fleet's.
+    case second
   }
 
   /// How long to wait for another run, in seconds.
@@ -43,7 +45,16 @@ public struct StoreChange {
   func rehearse(_ work: (SecretFolder, StoreIdentity) throws(SecretError) -> StoreOutcome) throws(SecretError)
     -> (draft: SecretFolder, outcome: StoreOutcome)
   {
-    let (draft, identity) = (store.draft, try identity())
+    let draft: SecretFolder = store.draft
+    if ownership == .second, try !store.isSecond() {
+      guard try !identity(of: store).names(store) else {
+        throw .refused(
+          "\(store.path) is the fleet's own store",
+          help: "name another directory with --secrets, or remove --second-store")
+      }
+      try draft.markAsSecond()
+    }
+    let identity: StoreIdentity = try identity(of: ownership == .second ? draft : store)
     if store.keyring.isExplicit { try store.unlock() }
     let refusal = ownership == .required ? identity.findings(ofOther: store) : Report()
     guard !refusal.hasErrors else { return (draft, StoreOutcome(report: refusal)) }
@@ -89,12 +100,12 @@ public struct StoreChange {
       ? [] : ["pinned \(count) host key\(count == 1 ? "" : "s") in \(store.path)/\(HostKeyPins.name)"]
   }
 
-  private func identity() throws(SecretError) -> StoreIdentity {
+  private func identity(of store: SecretFolder) throws(SecretError) -> StoreIdentity {
     try ownership == .taken ? StoreIdentity(new: secrets, for: store) : StoreIdentity(of: secrets, for: store)
   }
 
   private func recordIdentity(_ outcome: inout StoreOutcome) throws(SecretError) {
-    let identity = try identity()
+    let identity = try identity(of: store)
     guard !identity.findings(ofOther: store).hasErrors else { return }
     do throws(SecretError) {
       guard try identity.record(store) else { return }

@@ -46,6 +46,9 @@ public struct StoreCompletion {
     change.ownership = .optional
   }
 
+  /// Lets the store exist beside the fleet's own, from now on.
+  public mutating func allowSecondStore() { change.ownership = .second }
+
   /// Says what is missing or wrong.
   public func check() throws(SecretError) -> StoreOutcome {
     try change.rehearse { draft, identity throws(SecretError) in

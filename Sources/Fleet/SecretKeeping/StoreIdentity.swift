@@ -11,7 +11,8 @@ struct StoreIdentity {
   private static let examples = ".example-fleets"
 
   private let secrets: FleetSecrets
-  private var isExample: Bool
+  /// Whether the identity says nothing about the store: that of an example, that of a lab, or a second one.
+  private var isExempt: Bool
   /// Identifiers of the release keys that the store has had.
   private var keys = Set<String>()
   private var files = Set<SecretFile>()
@@ -24,11 +25,12 @@ struct StoreIdentity {
     let folder = WorkingFolder().absolute(secrets.profiles)
     let parent = WorkingFolder.parent(of: folder)
     let list = (try? HostFile.read(parent + "/" + Self.examples, limit: 1 << 20)) ?? []
-    isExample = store.isOfLab || KeyText.lines(list).contains { "\(parent)/\($0[0])" == folder }
+    isExempt = store.isOfLab || KeyText.lines(list).contains { "\(parent)/\($0[0])" == folder }
   }
 
   init(of secrets: FleetSecrets, for store: SecretFolder) throws(SecretError) {
     self.init(new: secrets, for: store)
+    if try store.isSecond() { isExempt = true }
     guard !store.isOfLab else { return }
     let bytes: [UInt8]
     do throws(HostError) { bytes = try HostFile.read(path, limit: 64 << 20) } catch {
@@ -43,6 +45,11 @@ struct StoreIdentity {
     }
     let lines = KeyText.lines(bytes).filter { !$0[0].hasPrefix("#") }
     let values = { (word: String) in lines.filter { $0.count == 2 && $0[0] == word }.map { $0[1] } }
+    // The first format has no such line.
+    if let format = values("format").first {
+      let failure: CommandFailure = .laterFormat(format, of: path)
+      throw .refused(failure.message, help: failure.help ?? "")
+    }
     let (fleets, keys, files) = (
       values("fleet"), values("release-key"), values("file").compactMap { SecretFile($0) }
     )
@@ -52,14 +59,17 @@ struct StoreIdentity {
     // Another name: the directory was copied to begin another fleet.
     guard fleets[0] == secrets.name.description else { return }
     // An example that was copied, or is of an earlier version, may be tried with other stores until it can be deployed.
-    isExample = isExample || secrets.hasPlaceholderVoter && Self.keys(of: store).isDisjoint(with: keys)
-    if !isExample { (self.keys, self.files) = (Set(keys), Set(files)) }
+    isExempt = isExempt || secrets.hasPlaceholderVoter && Self.keys(of: store).isDisjoint(with: keys)
+    if !isExempt { (self.keys, self.files) = (Set(keys), Set(files)) }
   }
+
+  /// Whether the fleet's identity names this store.
+  func names(_ store: SecretFolder) -> Bool { !keys.isDisjoint(with: Self.keys(of: store)) }
 
   /// Says if a store is not the fleet's.
   func findings(ofOther store: SecretFolder) -> Report {
     let own = Self.keys(of: store)
-    let isUnaccounted = keys.isEmpty && own.isEmpty && secrets.fleet.formed.value && !isExample
+    let isUnaccounted = keys.isEmpty && own.isEmpty && secrets.fleet.formed.value && !isExempt
     guard isUnaccounted || !keys.isEmpty && keys.isDisjoint(with: own) else { return Report() }
     // A key that is there and cannot be read says nothing about whose it is.
     if own.isEmpty, case .flawed(let flaw)? = try? store.state(of: .releaseKey),
@@ -77,7 +87,8 @@ struct StoreIdentity {
         at: isUnaccounted ? secrets.fleet.formed.span : nil,
         help:
           "ask whoever has the store to share it with `imagegen operators add`, or name it with --secrets; if every "
-          + "copy is lost, `imagegen secrets \(secrets.name) --start-anew` shows what a new one costs"))
+          + "copy is lost, `imagegen secrets \(secrets.name) --start-anew` shows what a new one costs; for staging or a "
+          + "test, `imagegen secrets \(secrets.name) --secrets DIR --second-store` creates a second one"))
   }
 
   /// Says what the fleet has and this copy of its store lacks, unless an operator has deleted it here to get another.
@@ -87,7 +98,7 @@ struct StoreIdentity {
     for (file, secret) in try tracked(in: store, thatExist: false) where files.contains(file) {
       guard !deletable.contains(file) || secret.flatMap(secrets.risk) != nil else { continue }
       let other = secret.map {
-        "run `imagegen deploy \(secrets.name) --recover-secret \($0.name)` to fetch it from the nodes; "
+        "run `imagegen secrets recover \(secrets.name)/\($0.name)` to fetch it from the nodes; "
           + "`\($0.command)` generates another"
       }
       report.add(
@@ -103,7 +114,7 @@ struct StoreIdentity {
 
   /// The files of a store that an identity lists.
   func files(in store: SecretFolder) throws(SecretError) -> Set<SecretFile> {
-    isExample ? [] : Set(try tracked(in: store, thatExist: true).map(\.file))
+    isExempt ? [] : Set(try tracked(in: store, thatExist: true).map(\.file))
   }
 
   /// Adds what a store has now. Returns whether the file has changed.
@@ -111,7 +122,7 @@ struct StoreIdentity {
     let keys = keys.union(Self.keys(of: store))
     let files = try files(in: store).union(
       files.intersection(tracked(in: store, thatExist: false).map(\.file)))
-    guard !isExample, (try? store.state(of: .releaseKey)) != .missing, !keys.isEmpty,
+    guard !isExempt, (try? store.state(of: .releaseKey)) != .missing, !keys.isEmpty,
       keys != self.keys || files != self.files
     else { return false }
     let lines =

@@ -37,7 +37,9 @@ struct StoreInGit {
 
   /// For an encrypted store, before `admit`.
   func restrict() throws(HostError) {
-    try directory.write(Array(Self.allowed.utf8), as: Self.ignoreFile)
+    let mark: String = SecretFolder.secondStoreFile
+    let isSecond: Bool = try directory.read(mark) != nil
+    try directory.write(Array((Self.allowed + (isSecond ? "!/\(mark)\n" : "")).utf8), as: Self.ignoreFile)
     try directory.write(Array(Self.attributes.utf8), as: ".gitattributes")
   }
 

@@ -40,6 +40,15 @@ public struct NewFleet: Sendable {
     }
   }
 
+  private static let schema: String = "imagegen.schema.json"
+
+  /// What `write` creates for these files, for people.
+  public func listing(of files: [File]) -> [String] {
+    (files.map(\.path) + [Self.schema + " (for editors; git ignores it)", ".gitignore"]).map {
+      folder + "/" + $0
+    }
+  }
+
   /// Writes the files and the editor's schema, all or none.
   ///
   /// - Parameter directories: Empty ones to create as well.
@@ -51,7 +60,10 @@ public struct NewFleet: Sendable {
   }
 
   func add(_ files: [File], to new: inout NewFiles) throws(HostError) {
-    try new.write(JSONSchema.document.pretty, to: folder + "/imagegen.schema.json")
+    try new.write(JSONSchema.document.pretty, to: folder + "/" + Self.schema)
+    let ignored: String =
+      "# For editors. In another clone, run `imagegen schema > \(Self.schema)` here.\n/\(Self.schema)\n"
+    try new.write(Array(ignored.utf8), to: folder + "/.gitignore")
     // Without fleet.yaml, what a killed run leaves is not taken for a fleet.
     for file in files.filter({ $0.path != "fleet.yaml" }) + files.filter({ $0.path == "fleet.yaml" }) {
       try new.write(

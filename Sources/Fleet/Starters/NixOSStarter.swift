@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import FleetModel
 
 /// The starter fleet of machines that imagegen installs: NixOS on disks that it partitions, with a service from nixpkgs.
@@ -8,7 +9,7 @@ enum NixOSStarter {
   private static let fleetFile = """
     # Settings of the whole fleet. `imagegen check` reports mistakes, with line and column;
     # `imagegen explain KEY` explains a key, such as disk.layout.
-    fleet: {schema: 1, name: FLEETNAME, domain: example.internal, formed: false, imagegen: 0.2.0}
+    fleet: {schema: 1, name: FLEETNAME, domain: example.internal, formed: false, imagegen: \(ToolVersion.number)}
 
     # Increase the sequence with every release. The outputs contain no other date than this one.
     release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}

@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// The fleet for a user's flake: a node for each of its configurations.
 public struct OwnFlakeStarter {
   /// In order of name.
@@ -30,7 +32,7 @@ public struct OwnFlakeStarter {
   public func files(fleet: String, flake: String) -> [NewFleet.File] {
     let text = """
       # The machines of your flake, for `imagegen deploy \(fleet)`. Delete those in nodes/ that it should leave alone.
-      fleet: {schema: 1, name: \(fleet), imagegen: 0.2.0}
+      fleet: {schema: 1, name: \(fleet), imagegen: \(ToolVersion.number)}
       flake: \(ProfileText.scalar(flake))
 
       # To keep the majority of a cluster, name its voters, and add the service to these nodes:

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Digests
 
 /// The starter fleet: three nodes with one small service, commented. It passes `check` and `build` as it is, and its
@@ -31,7 +32,7 @@ public enum Starter {
   private static let fleetFile = """
     # Settings of the whole fleet. `imagegen check` reports mistakes, with line and column;
     # `imagegen explain CODE` explains them.
-    fleet: {schema: 1, name: FLEETNAME, imagegen: 0.2.0}
+    fleet: {schema: 1, name: FLEETNAME, imagegen: \(ToolVersion.number)}
 
     # Increase the sequence with every release, or write `release: {from: git}`.
     release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}

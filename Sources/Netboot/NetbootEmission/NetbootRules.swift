@@ -133,15 +133,15 @@ public enum NetbootRules {
     instead: "netboot: {tagged: true}  # after the VLAN is set in the firmware",
     ignoreWhen: "Another DHCP server gives addresses in the untagged network: use --dhcp proxy.")
 
-  /// The guards of `deploy --install`.
+  /// The guards of `imagegen install`.
   public static let installRefused = Rule(
     "NB045", "installation-refused",
     finds: """
-      A machine that `deploy --install` must not wipe: it is not armed, not the profile's, not pinned, or needed by its \
+      A machine that `imagegen install` must not wipe: it is not armed, not the profile's, not pinned, or needed by its \
       cluster.
       """,
     why: "An installation destroys the data on the disks, and sends the node's secrets to the machine.",
-    example: "imagegen deploy node01 --install  # while node01 runs",
+    example: "imagegen install node01  # while node01 runs",
     instead: "imagegen boot arm node01 --to /srv/pxe  # first, then boot it from the network")
 
   /// An installation that began.
@@ -149,7 +149,7 @@ public enum NetbootRules {
     "NB046", "installation-failed",
     finds: "An installation that ended with an error or exceeded a time limit of install.json.",
     why: "The machine waits in the installer, and its disks may be empty.",
-    example: "imagegen deploy node01 --install --yes  # with a flake that does not build",
+    example: "imagegen install node01 --yes  # with a flake that does not build",
     instead: "the same command again after the correction, before the machine restarts")
 
   /// All of them, in order of code.

@@ -46,7 +46,7 @@ public struct ArmedInstallation {
     var outcome = Outcome(report: selection.report.errors, registry: selection.registry)
     guard let part = selection.parts.first, !outcome.report.hasErrors else { return outcome }
     guard selection.parts.count == 1 else {
-      throw .usage("--install takes the nodes of one fleet", help: "run it once for each fleet")
+      throw .usage("install takes the nodes of one fleet", help: "run it once for each fleet")
     }
     let built = try await FleetBuild(part, registry: selection.registry, settings: settings).run()
     outcome.report = built.report.errors
@@ -72,7 +72,7 @@ public struct ArmedInstallation {
       }
     }
     if !installation.report.hasErrors {
-      if installation.nodes.contains(where: \.target.isNixOS), HostProgram.find("nixos-anywhere") == nil {
+      if !installation.nixSystems.isEmpty, HostProgram.find("nixos-anywhere") == nil {
         await installation.close()
         throw CommandFailure(
           status: .environment, message: "nixos-anywhere is not installed",

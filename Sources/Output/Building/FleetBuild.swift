@@ -2,7 +2,7 @@ internal import Artifacts
 internal import BundleEmission
 public import Diagnostics
 internal import Digests
-internal import FleetModel
+public import FleetModel
 internal import Host
 internal import NixEmission
 public import Pipeline
@@ -17,7 +17,8 @@ public struct FleetBuild {
   public struct Outcome {
     public fileprivate(set) var report: Report
     public fileprivate(set) var secrets = SecretOmissions()
-    fileprivate var hasBundles = false
+    /// What at least one of the nodes got.
+    public fileprivate(set) var outputs: Set<Output> = []
     fileprivate var lastCopies = LastCopies()
   }
 
@@ -91,7 +92,7 @@ public struct FleetBuild {
     try stage.writeSums(of: shared.written, kept: shared.kept)
     outcome.report.merge(try secure(outcome.lastCopies, in: stage))
     try stage.commit()
-    if let unsigned, outcome.hasBundles { outcome.report.add(unsigned) }
+    if let unsigned, outcome.outputs.contains(.bundle) { outcome.report.add(unsigned) }
     return outcome
   }
 
@@ -141,7 +142,7 @@ public struct FleetBuild {
           outcome.lastCopies.add(built.lastCopies)
           shared.written += built.flake
           if let node = built.node {
-            outcome.hasBundles = outcome.hasBundles || node.outputs.contains(.bundle)
+            outcome.outputs.formUnion(node.outputs)
             gathering.add(node)
             gathering.add(resultsOf: node.name.value, findings: built.findings)
           }

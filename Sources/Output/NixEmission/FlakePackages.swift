@@ -29,7 +29,7 @@ struct FlakePackages {
             help: "use only letters, digits and +-._?=, and do not start with a dot"))
         continue
       }
-      let main = Program.CompanionFile(
+      let main = Program.PayloadFile(
         name: executable, source: payload.path.value, digest: payload.digest.value, size: payload.size,
         isExecutable: true)
       for file in [main] + program.companions {

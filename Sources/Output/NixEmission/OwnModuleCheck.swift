@@ -25,11 +25,11 @@ enum OwnModuleCheck {
         $0.option.starts(with: ["fileSystems", mountPoint]) && setsDevice($0.option, $0.value)
       }
     }
-    guard let first = twice.min() else { return Report() }
-    let others = twice.count == 1 ? "" : " and \(twice.count - 1) more"
+    guard !twice.isEmpty else { return Report() }
+    let mounts: String = twice.sorted().map { "\($0)" }.abridged(to: 1)
     return Report(
       Diagnostic(
-        .ownFileSystem, "the module sets the file system of \(first)\(others), as the disk layout does",
+        .ownFileSystem, "the module sets the file system of \(mounts), as the disk layout does",
         at: module.path.span, related: node.disk?.layout.span.map { [Label("the layout", at: $0)] } ?? [],
         help: "remove `fileSystems` and `swapDevices` from the module", node: node.name.value.description))
   }

@@ -14,7 +14,7 @@ extension SystemFiles {
     let origin: Origin = services.first?.packages.first?.origin ?? .standard("packages")
     let packages: [String] = Set(services.flatMap(\.packages).map(\.value)).sorted()
     let meaning: ChangeMeaning = ChangeMeaning(
-      .content, "leaves the packages of services to `deploy --upgrade`")
+      .content, "leaves the packages of services to `imagegen upgrade`")
     return node.repositories.map {
       File(
         path: $0.path, lines: $0.lines, origin: $0.url.origin,

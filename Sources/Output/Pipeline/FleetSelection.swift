@@ -33,7 +33,7 @@ public struct FleetSelection {
   public init(
     profiles: String, operands: [String], places: ProjectPlaces? = nil,
     registry: SourceRegistry = SourceRegistry(),
-    isNarrow: Bool = false, takesFleets: Bool = false
+    isNarrow: Bool = false, takesFleets: Bool = false, reading: ProfileReading = .strict
   ) throws(CommandFailure) {
     isEverything = operands.isEmpty
     self.places = places
@@ -47,7 +47,7 @@ public struct FleetSelection {
       }
       wanted.append((words.count == 2 ? words[0] : nil, name, word))
     }
-    let candidates = try Self.candidates(in: profiles, &registry)
+    let candidates = try Self.candidates(in: profiles, reading, &registry)
     var chosen: [Int: Set<Name>] = [:]
     var whole = Set<Int>()
     for (fleet, node, word) in wanted {
@@ -67,9 +67,11 @@ public struct FleetSelection {
   }
 
   /// Loads the fleet of that name with all its nodes.
-  public init(profiles: String, fleet: String, places: ProjectPlaces? = nil) throws(CommandFailure) {
+  public init(
+    profiles: String, fleet: String, places: ProjectPlaces? = nil, reading: ProfileReading = .strict
+  ) throws(CommandFailure) {
     self.places = places
-    let candidates = try Self.candidates(in: profiles, &registry)
+    let candidates = try Self.candidates(in: profiles, reading, &registry)
     guard let candidate = candidates.first(where: { $0.isCalled(fleet) }) else {
       let known = candidates.map(\.name)
       let nearest = Suggestion.nearest(to: fleet, in: known)
@@ -80,16 +82,50 @@ public struct FleetSelection {
     load(candidate, nodes: nil)
   }
 
+  /// Loads the fleet of that name, or else the one with that node.
+  public init(
+    profiles: String, fleetOrNode word: String, places: ProjectPlaces? = nil,
+    reading: ProfileReading = .strict
+  )
+    throws(CommandFailure)
+  {
+    var registry = SourceRegistry()
+    let candidates: [Candidate] = try Self.candidates(in: profiles, reading, &registry)
+    let node: Name? = word.split(separator: "/").last.flatMap { Name(String($0)) }
+    if candidates.contains(where: { $0.isCalled(word) }) {
+      try self.init(profiles: profiles, fleet: word, places: places, reading: reading)
+    } else if let node, candidates.contains(where: { $0.profiles.value?.has(node) == true }) {
+      try self.init(profiles: profiles, operands: [word], places: places, reading: reading)
+    } else {
+      let fleets: [String] = candidates.map(\.name)
+      let nodes: [String] = candidates.flatMap {
+        $0.profiles.value?.nodes.prefix(2000).map(\.name.description) ?? []
+      }
+      throw CommandFailure(
+        status: .findings, message: "no fleet or node named \(word)",
+        help: Suggestion.nearest(to: word, in: fleets + nodes).map { "did you mean \($0)?" }
+          ?? "fleets: " + fleets.joined(separator: ", "))
+    }
+  }
+
   /// Loads the only fleet with all its nodes. One with errors counts, too.
   ///
   /// - Parameter several: The failure for the names of several fleets.
   public init(
-    onlyFleetIn profiles: String, places: ProjectPlaces? = nil, several: ([String]) -> CommandFailure
+    onlyFleetIn profiles: String, places: ProjectPlaces? = nil, reading: ProfileReading = .strict,
+    several: ([String]) -> CommandFailure
   ) throws(CommandFailure) {
     self.places = places
-    let candidates = try Self.candidates(in: profiles, &registry)
+    let candidates = try Self.candidates(in: profiles, reading, &registry)
     guard candidates.count == 1 else { throw several(candidates.map(\.name)) }
     load(candidates[0], nodes: nil)
+  }
+
+  /// From here on, each fleet has all its nodes.
+  public mutating func widen() {
+    parts = parts.map {
+      Part(context: $0.context, nodes: $0.context.profiles.nodes.map(\.name), isWhole: true, isByName: false)
+    }
   }
 
   /// From here on, each node is what the function makes of it.
@@ -99,12 +135,13 @@ public struct FleetSelection {
 
   /// Adds a fleet with the nodes chosen, or all it has.
   private mutating func load(_ candidate: Candidate, nodes chosen: Set<Name>?, isNarrow: Bool = false) {
-    report.merge(candidate.profiles.report)
-    guard var profiles = candidate.profiles.value else { return }
+    var found: Report = candidate.profiles.report
+    guard var profiles = candidate.profiles.value else { return report.merge(found) }
     profiles.places = places
     let loaded = FleetLoading.load(isNarrow ? profiles.narrowed(to: chosen ?? []) : profiles)
-    report.merge(loaded.report)
-    guard let context = loaded.value else { return }
+    found.merge(loaded.report)
+    guard var context = loaded.value else { return report.merge(found) }
+    if profiles.reading == .salvaging { context.flaws = found.errors } else { report.merge(found) }
     let nodes = chosen.map { $0.sorted() } ?? profiles.nodes.map(\.name)
     parts.append(
       Part(
@@ -124,7 +161,7 @@ public struct FleetSelection {
   }
 
   private static func candidates(
-    in folder: String, _ registry: inout SourceRegistry
+    in folder: String, _ reading: ProfileReading, _ registry: inout SourceRegistry
   ) throws(CommandFailure) -> [Candidate] {
     let folders: [String]
     do throws(HostError) {
@@ -140,7 +177,7 @@ public struct FleetSelection {
         help: "run `imagegen init \(folder)/mycluster` to create a starter fleet")
     }
     return folders.map {
-      Candidate(folder: $0, profiles: ProfileLoader.load(folder: $0, registry: &registry))
+      Candidate(folder: $0, profiles: ProfileLoader.load(folder: $0, reading: reading, registry: &registry))
     }
   }
 

@@ -58,7 +58,7 @@ public enum NodeBuilding {
     if let plan { report.merge(plan.report) }
     report.merge(SystemMounts.report(on: node))
     report.merge(SystemNames.report(on: node))
-    report.merge(EnclosedFiles.report(on: node))
+    report.merge(EnclosedFiles.report(on: node, in: context.fleet))
     let units = NodeUnits.units(for: node)
     report.merge(units.report)
     guard let unitFiles = units.value, !report.hasErrors else { return Checked(nil, report) }

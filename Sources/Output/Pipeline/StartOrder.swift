@@ -49,8 +49,7 @@ public struct StartOrder {
   }
 
   private static func names(_ names: [String]) -> String {
-    names.prefix(limit).joined(separator: ", ")
-      + (names.count > limit ? " and \(names.count - limit) more" : "")
+    names.abridged(to: limit)
   }
 
   /// The steps, for a program.

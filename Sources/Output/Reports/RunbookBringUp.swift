@@ -65,7 +65,7 @@ struct RunbookBringUp {
     guard !nodes.isEmpty else { return }
     page.commands([
       "imagegen boot arm \(nodes) --to /srv/pxe",
-      "imagegen deploy \(nodes) --install --kexec kexec.tar.gz",
+      "imagegen install \(nodes) --kexec kexec.tar.gz",
     ])
   }
 
@@ -92,7 +92,7 @@ struct RunbookBringUp {
     page.list([
       "`imagegen image NODE` writes the disk of a virtual machine.",
       "`imagegen image NODE --format iso` writes an installer for a CD or a USB stick.",
-      "`imagegen deploy NODE --install` compares a running Linux with the profile, and prints the command that replaces it.",
+      "`imagegen install NODE` compares a running Linux with the profile, and prints the command that replaces it.",
     ])
   }
 

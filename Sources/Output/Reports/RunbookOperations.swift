@@ -19,7 +19,7 @@ struct RunbookOperations {
     page.heading(2, "Rollback")
     page.paragraph(
       "A node whose release fails goes back by itself. To take back the others, too (their data stays):")
-    page.commands(["imagegen deploy \(fleet) --rollback --yes"])
+    page.commands(["imagegen rollback \(fleet) --last --yes"])
     page.paragraph(
       "`imagegen history \(fleet)` shows the versions that `imagegen rollback \(fleet) VERSION` can return to."
     )
@@ -89,13 +89,13 @@ struct RunbookOperations {
       let hasNixOS = facts.nodes.contains(where: \.target.isNixOS)
       return page.paragraph(
         "To add a node, write its profile, run `imagegen secrets \(fleet)`, and update the fleet."
-          + (hasNixOS ? " A NixOS node needs `imagegen deploy NODE --install` first." : ""))
+          + (hasNixOS ? " A NixOS node needs `imagegen install NODE` first." : ""))
     }
     let joining = facts.joining.map(\.name.value.description)
     page.paragraph(
       """
       To add a node, write its profile with `mode: join`, add it to the voters if it votes, create its secrets, and \
-      update the fleet. A NixOS node needs `imagegen deploy NODE --install` first.
+      update the fleet. A NixOS node needs `imagegen install NODE` first.
       """ + (joining.isEmpty ? "" : " Nodes that join: \(RunbookFacts.names(joining))."))
     let isRemovable = facts.services.allSatisfy { service, _ in
       service.join == nil || service.tasks.contains { $0.trigger == .removeMember }
@@ -104,6 +104,6 @@ struct RunbookOperations {
       return
     }
     page.paragraph("To retire a node or replace its machine, first remove it from its clusters:")
-    page.commands(["imagegen deploy \(fleet) --remove \(voter.value)    # show the plan"])
+    page.commands(["imagegen remove \(fleet)/\(voter.value)    # show the plan"])
   }
 }

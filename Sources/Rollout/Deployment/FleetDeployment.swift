@@ -15,6 +15,7 @@ public struct FleetDeployment: Sendable {
   public let nodes: [DeploymentNode]
   /// The commands that its messages offer.
   public let next: NextCommands
+  public let flaws: ProfileFlaws
   let starting: [StartingNode]
   let secrets: SecretFolder
   let shell: NodeShell
@@ -30,7 +31,8 @@ public struct FleetDeployment: Sendable {
   /// In order of name.
   var groups: [QuorumGroup] { fleet.groups.values.sorted { $0.name.value < $1.name.value } }
 
-  /// Loads the nodes, does the work, and ends all connections. If the profiles have errors, these are the result.
+  /// Loads the nodes, does the work, and ends all connections. If the profiles have errors, these are the result,
+  /// unless they were salvaged.
   ///
   /// - Parameters:
   ///   - out: Where `build` writes its results.
@@ -45,19 +47,25 @@ public struct FleetDeployment: Sendable {
     next.isReleaseFromGit = fleet.release.commit != nil
     let results = "\(out)/\(fleet.name.value)"
     let folder = secrets.folder(of: fleet.name.value)
-    let loaded = await fleet.roster.map(\.name.value).sorted().mapped(jobs: jobs) { name in
+    let names: [Name] = context.profiles.nodes.map(\.name)
+    let loaded = await names.mapped(jobs: jobs) { name in
       let checked = FleetLoading.node(name, in: context)
       let node = checked.value?.node
       return (
         node: node.map {
-          DeploymentNode($0, declared: fleet.secrets, results: results, isInLab: folder.isOfLab)
+          DeploymentNode(
+            $0, declared: fleet.secrets, results: results, isInLab: folder.isOfLab,
+            doubts: checked.value?.doubts ?? NodeDoubts())
         },
         start: node.map { StartingNode($0, in: fleet) },
         report: checked.report.errors
       )
     }
-    let report = loaded.reduce(into: Report()) { $0.merge($1.report) }
-    guard !report.hasErrors else { return report }
+    var flaws: ProfileFlaws = ProfileFlaws(errors: loaded.reduce(into: context.flaws) { $0.merge($1.report) })
+    guard !flaws.errors.hasErrors || context.profiles.reading == .salvaging else { return flaws.errors }
+    for (name, result) in zip(names, loaded) where result.node == nil {
+      flaws.unreachable[name] = result.report.hasErrors ? result.report : flaws.errors
+    }
     let nodes = loaded.compactMap(\.node)
     let shell: NodeShell
     do throws(HostError) {
@@ -74,7 +82,8 @@ public struct FleetDeployment: Sendable {
         configurations: nodes.reduce(into: [:]) { $0[$1.name] = $1.profile.ownConfiguration?.value })
     }
     let deployment = FleetDeployment(
-      fleet: fleet, nodes: nodes, next: next, starting: loaded.compactMap(\.start), secrets: folder,
+      fleet: fleet, nodes: nodes, next: next, flaws: flaws, starting: loaded.compactMap(\.start),
+      secrets: folder,
       shell: shell,
       flake: FleetFlake(own ?? .generated(GeneratedFlake(fleet, out: out), fleet.release)), records: records,
       runName: RunName(in: records), profiles: context.profiles.folder)
@@ -101,7 +110,8 @@ public struct FleetDeployment: Sendable {
     if let name = Name(word), names.contains(name) { return name }
     throw CommandFailure(
       status: .findings, message: "\(fleet.name.value) has no service \(word) with a unit",
-      help: names.isEmpty ? "remove --restart" : "use one of: \(names.sorted().listed)")
+      help: names.isEmpty
+        ? "give a service a program or an `existing-unit`" : "use one of: \(names.sorted().listed)")
   }
 
   /// Asks all nodes what they run.

@@ -21,7 +21,7 @@ public struct NextCommands: Sendable {
   }
 
   /// The command that runs now.
-  public var again: String { line(words) }
+  public var again: String { line(words, decisions) }
 
   /// The same without a decision, such as `--without`.
   ///
@@ -52,7 +52,25 @@ public struct NextCommands: Sendable {
   }
 
   /// A verb for the whole fleet.
-  public func command(_ verb: String, _ options: String...) -> String { line([verb, fleet] + options) }
+  public func command(_ verb: String, _ options: String...) -> String {
+    line([verb, fleet] + options, ["deploy", "rollback"].contains(verb) ? decisions : [])
+  }
+
+  func remove(_ node: String) -> String { line(["remove", "\(fleet)/\(node)"]) }
+
+  func restart(_ service: String) -> String { line(["restart", service, fleet], decisions) }
+
+  func restore(_ secret: String) -> String { line(["secrets", "restore", "\(fleet)/\(secret)"], decisions) }
+
+  func recover(_ secret: String) -> String { line(["secrets", "recover", "\(fleet)/\(secret)"], absences) }
+
+  /// Has the nodes trust a new store.
+  public var adoptNodes: String { line(["secrets", "adopt", fleet], absences) }
+
+  /// The only decisions that a command without steps reads.
+  private var absences: [String] {
+    zip(decisions, decisions.dropFirst()).filter { $0.0 == "--without" }.flatMap { [$0, $1] }
+  }
 
   /// Runs a shell command on a node.
   func run(_ command: String, on node: String) -> String { line(["run", "\(fleet)/\(node)", "-c", command]) }
@@ -63,12 +81,10 @@ public struct NextCommands: Sendable {
   /// Another command of the tool, with the operator's directories.
   func placed(_ command: String) -> String { ([command] + places.map(shellWord)).joined(separator: " ") }
 
-  private func line(_ words: [String]) -> String {
+  private func line(_ words: [String], _ decisions: [String] = []) -> String {
     let end = words.firstIndex(of: "--") ?? words.endIndex
     var words = words
-    words.insert(
-      contentsOf: (["deploy", "rollback"].contains(words[0]) && !words.contains("--remove") ? decisions : [])
-        + places, at: end)
+    words.insert(contentsOf: decisions + places, at: end)
     return (program + words).map(shellWord).joined(separator: " ")
   }
 }

@@ -30,6 +30,9 @@ public struct FleetInstallation: Sendable {
   /// The nodes that get their installer over ssh. They run afterwards, and have no release yet.
   public var takenOver: [Node] { nodes.filter { targets[$0.name.value] != nil } }
 
+  /// The nodes that nixos-anywhere installs.
+  public var nixSystems: [Name] { nodes.filter { $0.installMethod == .nixosAnywhere }.map(\.name.value) }
+
   /// Asks the machines, and changes nothing on them. The caller calls `close`.
   public init(_ part: FleetSelection.Part, _ request: InstallRequest) async throws(CommandFailure) {
     (self.part, self.request, wiped) = (part, request, WipedDisks(request.wiped))
@@ -61,7 +64,7 @@ public struct FleetInstallation: Sendable {
 
   /// Lets Nix evaluate the systems, before a disk is claimed.
   public mutating func evaluate(_ fleet: Fleet) async {
-    let systems = nodes.filter(\.target.isNixOS).map(\.name.value)
+    let systems: [Name] = nixSystems
     guard !systems.isEmpty else { return }
     let flake = GeneratedFlake(fleet, out: request.out)
     if let warning = flake.warning { report.add(warning) }
@@ -77,7 +80,8 @@ public struct FleetInstallation: Sendable {
     let name = node.name.value
     guard !node.machineDisks.isEmpty else {
       return [
-        Objection("has no disk in its profile", "add `disk`, or update the running machine without --install")
+        Objection(
+          "has no disk in its profile", "add `disk`, or update the running machine with `imagegen deploy`")
       ]
     }
     if let objection = cluster.objection(to: name, wasInstalled: false) { return [objection] }
@@ -85,7 +89,7 @@ public struct FleetInstallation: Sendable {
     do throws(MachineLogin.Failure) {
       let login = try await MachineLogin(to: node, pin: request.pins["\(name)"], shell, directory: directory)
       logins[name] = login
-      guard login.machine.needsInstaller, !node.target.isNixOS else {
+      guard login.machine.needsInstaller, node.installMethod.takesOverRunningSystems else {
         let objection: Objection? =
           login.machine.objection(to: node, wiped: request.wiped, hasKexec: request.kexec != nil)
           ?? cluster.objection(to: name, wasInstalled: login.machine.wasInstalled)
@@ -114,7 +118,7 @@ public struct FleetInstallation: Sendable {
       return [
         Objection(
           "runs an installed system, which imagegen cannot replace",
-          "correct the profile, or update the machine without --install")
+          "correct the profile, or update the machine with `imagegen deploy`")
       ]
     }
     let objections: [Objection] =

@@ -1,7 +1,7 @@
 internal import FleetModel
 public import SecretStore
 
-/// The choices of `deploy --install`.
+/// The choices of `imagegen install`.
 public struct InstallRequest: Sendable {
   let out: String
   let secrets: SecretStores

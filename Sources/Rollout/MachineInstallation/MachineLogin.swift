@@ -50,13 +50,16 @@ struct MachineLogin: Sendable {
     {
       let start: String =
         "let the machine boot from the network"
-        + (node.target.isNixOS ? "" : "; if it runs a Linux, check that `\(node.installer.login)` works")
+        + (node.installMethod.takesOverRunningSystems
+          ? "; if it runs a Linux, check that `\(node.installer.login)` works" : "")
       throw Failure(
         Objection(error.message, error.isSilence ? start : "check that `\(node.installer.login)` works"),
         isSilence: true)
     }
     if pin == key.fingerprint { return key }
-    if pin == nil, !node.target.isNixOS, await shell.pinnedKeys(of: node.installer).contains(key) {
+    if pin == nil, node.installMethod.takesOverRunningSystems,
+      await shell.pinnedKeys(of: node.installer).contains(key)
+    {
       return key
     }
     throw Failure(
@@ -72,7 +75,8 @@ struct MachineLogin: Sendable {
   ) {
     var host: RemoteHost = node.installer
     do throws(ConnectionFailure) { return (host, try await WaitingMachine(node, on: host, shell)) } catch {
-      guard !error.isSilence, !node.target.isNixOS, node.access.user.value != .root else { throw error }
+      guard !error.isSilence, node.installMethod.takesOverRunningSystems, node.access.user.value != .root
+      else { throw error }
     }
     host.user = "\(node.access.user.value)"
     return (host, try await WaitingMachine(node, on: host, shell))

@@ -22,7 +22,10 @@ struct NodeInstallation: Sendable {
   private static let retry = "correct that, then run the same command again before the machine restarts"
 
   func carryOut() async throws(Objection) {
-    if node.target.isNixOS { try await installNixOS() } else { try await installDebian() }
+    switch node.installMethod {
+    case .nixosAnywhere: try await installNixOS()
+    case .ownInstaller: try await installDebian()
+    }
   }
 
   /// A Debian node does the rest by itself.
@@ -45,7 +48,7 @@ struct NodeInstallation: Sendable {
     do throws(SecretError) {
       try store.locked(patience: 60) { () throws(SecretError) in
         do throws(HostError) {
-          if !node.target.isNixOS {
+          if node.installMethod == .ownInstaller {
             try HostKeyPins.write(hostKey.text, of: host, in: store)
           } else if node.deliveries.contains(where: { $0.reference == .hostKey }) {
             try HostKeyPins.write(installed: host, in: store)

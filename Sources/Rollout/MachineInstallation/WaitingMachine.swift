@@ -76,10 +76,10 @@ struct WaitingMachine: Sendable {
       guard facts["order"] == ["same"] else {
         return Objection("has an order that its boot server does not confirm", arm)
       }
-      guard node.target.isNixOS == facts["debian"].isEmpty else {
+      guard node.installMethod == (facts["debian"].isEmpty ? .nixosAnywhere : .ownInstaller) else {
         return Objection("was not armed for the system in its profile", arm)
       }
-      guard hasKexec || !node.target.isNixOS else {
+      guard hasKexec || node.installMethod != .nixosAnywhere else {
         return Objection(
           "cannot download NixOS's installer: the boot image checks no TLS certificates",
           "download the kexec tarball of nix-community/nixos-images, and add --kexec FILE")

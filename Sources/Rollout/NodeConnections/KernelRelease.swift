@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// A kernel as `uname -r` and its file in /boot name it: `6.1.0-28-cloud-amd64`, `6.12.43+deb13-amd64`, `6.8.0-51-generic`.
 struct KernelRelease {
   private let version: DottedVersion

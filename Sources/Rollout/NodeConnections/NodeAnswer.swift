@@ -1,4 +1,5 @@
 internal import Bundles
+public import Diagnostics
 internal import Encodings
 
 /// What was found on a node.

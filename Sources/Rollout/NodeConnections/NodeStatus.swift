@@ -83,7 +83,9 @@ public struct NodeStatus: Hashable, Sendable {
       lease
       ?? (holder.count == 3
         ? InstallerStatus.Lease(run: holder[0], since: holder[1], seconds: Int(holder[2]) ?? 0) : nil)
-    let systems = kept.map { $0.split(separator: " ").map(String.init) }.filter { !$0.isEmpty }.map {
+    // Without the types, the compiler needs half a minute for these two statements.
+    let rows: [[String]] = kept.map { $0.split(separator: " ").map(String.init) }
+    let systems: [Release] = rows.filter { !$0.isEmpty }.map {
       $0.count == 3 ? Release(system: $0[0], version: $0[1], sequence: Int($0[2])) : Release(system: $0[0])
     }
     let active = systems.first { $0.id == system } ?? Release(system: system)

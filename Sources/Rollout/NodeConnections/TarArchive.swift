@@ -1,4 +1,6 @@
 /// Files for tar(1) on a node, put together in memory. Unlike the members of a bundle, they have modes and long paths.
+///
+/// libarchive converts names by the locale, and may fail. This writes the bytes of a name as they are.
 public struct TarArchive: Sendable {
   private static let blockSize = 512
   private static let nameLimit = 100

@@ -121,7 +121,7 @@ public enum RolloutRules {
     "RO015", "no-member-removal",
     finds: "The removal of a node whose service has no task that removes a member.",
     why: "The cluster goes on counting the node as a voter, so it tolerates one failure less.",
-    example: "imagegen deploy etcd --remove node02  # without such a task",
+    example: "imagegen remove etcd/node02  # without such a task",
     instead: "tasks: {leave: {when: remove-member, script: 'store member remove \"$MEMBER\"'}}")
 
   /// A service that has no other node to serve meanwhile.
@@ -141,7 +141,7 @@ public enum RolloutRules {
       release.
       """,
     example: "imagegen deploy etcd --yes",
-    instead: "imagegen deploy etcd --rollback  # to take the others back")
+    instead: "imagegen rollback etcd --last  # to take the others back")
 
   /// A node that may need hands.
   public static let lost = Rule(

@@ -9,7 +9,7 @@ public enum SecretRules {
     why: "Its store is not the fleet's: a rollout would replace every password and key on the nodes.",
     example: "imagegen deploy shop --yes  # in a clone without secrets/shop",
     instead:
-      "get the fleet's store; if every copy is lost, use `secrets --start-anew` and `deploy --start-anew`")
+      "get the fleet's store; if every copy is lost, use `secrets --start-anew` and `secrets adopt`")
 
   /// A value that a node has left.
   public static let stale = Rule(
@@ -17,7 +17,7 @@ public enum SecretRules {
     finds: "A secret whose value a rollout has already replaced on the node.",
     why: "An old copy of the store undoes a rotation, and a leaked password works again.",
     example: "imagegen deploy shop --yes  # with last week's store",
-    instead: "git pull, or imagegen deploy shop --recover-secret admin")
+    instead: "git pull, or imagegen secrets recover shop/admin")
 
   /// Another value of a `key32`.
   public static let dataKey = Rule(

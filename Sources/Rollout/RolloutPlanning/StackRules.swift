@@ -41,7 +41,7 @@ public enum StackRules {
     "RO104", "outdated-process", .warning,
     finds: "A service that runs a program or a library which has been replaced since it started.",
     why: "It lacks the update, and may fail when it loads a part of the new version.",
-    example: "apt-get upgrade  # on the node", instead: "imagegen deploy shop --upgrade")
+    example: "apt-get upgrade  # on the node", instead: "imagegen upgrade shop")
 
   /// A timer's job.
   public static let failedSchedule: Rule = Rule(

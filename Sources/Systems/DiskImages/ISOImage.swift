@@ -38,7 +38,7 @@ public struct ISOImage {
       "its console shows the host key: IMAGEGEN-HOSTKEY \(node.name.value)=SHA256:…",
     ]
     if node.disk?.passphrases.isEmpty == false {
-      steps.append("type the disk's passphrase there, or run `imagegen deploy \(name) --install \(pin)`")
+      steps.append("type the disk's passphrase there, or run `imagegen install \(name) \(pin)`")
     }
     return steps + [
       hasRelease

@@ -34,7 +34,8 @@ public enum RuleCatalogue {
     + NixRules.all + NodeFileRules.all + PipelineRules.all + UnitLintRules.all
     + LintRunRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all + RolloutRules.all
     + StoreRules.all + SecretRules.all + HistoryRules.all + ActivationRules.all + OwnFlakeRules.all
-    + HookRules.all + StackRules.all + ArrayRules.all + CompanionRules.all + SystemRules.all
+    + HookRules.all + ProfileFlawRules.all + StackRules.all + ArrayRules.all + CompanionRules.all
+    + SystemRules.all
 
   /// The rule of a code, in any case, or of a name.
   public static func rule(_ word: String) -> Rule? {

@@ -67,7 +67,7 @@ struct BashCompletion {
   }
 
   private func branch(_ pattern: String, _ command: CommandSpec, verbs: [String] = []) -> [String] {
-    let options = tool.options(of: command)
+    let options = tool.offeredOptions(of: command)
     var lines = ["  \(pattern))"] + values(of: options)
     lines += [
       "    if [[ $cur == -* ]]; then",

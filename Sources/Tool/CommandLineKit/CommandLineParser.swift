@@ -44,9 +44,9 @@ extension ToolSpec {
     guard let topic = topics.first else { return .help(help.text) }
     guard let command = command(named: topic) else { return unknownCommand(topic) }
     guard command.isNoun, let verb = topics.dropFirst().first, !verb.hasPrefix("-") else {
-      return .help(help.text(of: command.shown))
+      return .help(help.text(of: shown(command)))
     }
-    if let subcommand = command.subcommand(named: verb) { return .help(help.text(of: subcommand.shown)) }
+    if let subcommand = command.subcommand(named: verb) { return .help(help.text(of: shown(subcommand))) }
     let inner = under(command)
     return inner.command(named: verb) == nil
       ? unknownCommand(verb, behind: command) : inner.help(on: topics.dropFirst(), color: color)
@@ -76,7 +76,7 @@ extension ToolSpec {
       }
     }
     if noun.runsAlone { return parse(noun, words, color: color) }
-    let help = HelpText(tool: shown, isColored: color).text(of: noun.shown)
+    let help = HelpText(tool: shown, isColored: color).text(of: shown(noun))
     return .failure("\(name) \(noun.name): COMMAND is missing\n\n" + help)
   }
 
@@ -104,12 +104,15 @@ extension ToolSpec {
       switch item {
       case .operand(let word, _): operands.append(word)
       case .option(let index, _) where options[index].long == "help":
-        return .help(HelpText(tool: shown, isColored: color).text(of: command.shown))
+        return .help(HelpText(tool: shown, isColored: color).text(of: shown(command)))
       case .option(let index, _) where options[index].long == "version":
         return .version(versionLine)
       case .option(let index, let value):
         given[options[index].long, default: []] += value.map { [$0] } ?? []
-        if let fault = choiceFault(options[index], value) { faults.append(fault) }
+        if choiceFault(options[index], value) != nil {
+          let offered: OptionSpec? = command.common?.first { $0.long == options[index].long }
+          faults += [choiceFault(offered ?? options[index], value)].compactMap(\.self)
+        }
       default: if let fault = fault(of: item, options) { faults.append(fault) }
       }
     }

@@ -135,6 +135,10 @@ public struct CommandSpec: Sendable {
   public var isHidden: Bool
   /// At least one, unless it is hidden.
   public var examples: [Example]
+  /// The heading under which the program's help lists it.
+  public var heading: String = "Commands"
+  /// The common options that it reads, as its help and completions offer them; `nil` for all. The others parse too.
+  public var common: [OptionSpec]?
 
   /// Makes a command.
   public init(
@@ -178,6 +182,10 @@ public struct ToolSpec: Sendable {
   public var version: String
   /// The commit it was built from, for `--version`.
   public var commit: String?
+  /// A further line of `--version`.
+  public var versionNote: String?
+  /// Whether help and completions also list what is hidden, and every common option.
+  public var showsEverything: Bool = false
   /// One line: lower case, no full stop.
   public var summary: String
   /// In the order of help.
@@ -207,11 +215,23 @@ public struct ToolSpec: Sendable {
   ]
 
   /// What `--version` prints. The commit stays out of the manual page: pages of one version are the same.
-  var versionLine: String { "\(name) \(version)" + (commit.map { " (commit \($0))" } ?? "") + "\n" }
+  var versionLine: String {
+    "\(name) \(version)" + (commit.map { " (commit \($0))" } ?? "") + "\n"
+      + (versionNote.map { $0 + "\n" } ?? "")
+  }
 
   /// Everything that may stand with `command`, or before a command.
   func options(of command: CommandSpec?) -> [OptionSpec] {
     (command?.options ?? []) + common + Self.standardOptions
+  }
+
+  /// Those of them that a command reads.
+  func offeredOptions(of command: CommandSpec) -> [OptionSpec] {
+    command.options + commonOptions(of: command)
+  }
+
+  func commonOptions(of command: CommandSpec) -> [OptionSpec] {
+    (showsEverything ? common : command.common ?? common) + Self.standardOptions
   }
 
   /// The command of that exact name.

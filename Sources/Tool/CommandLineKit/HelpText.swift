@@ -10,7 +10,11 @@ struct HelpText {
   var text: String {
     var lines = ["\(tool.name): \(tool.summary)", ""]
     lines += section("Usage", ["  \(tool.name) COMMAND [OPTION]... [OPERAND]..."])
-    lines += section("Commands", tool.commands.flatMap { row("  \($0.name)", $0.summary) })
+    for (index, command) in tool.commands.enumerated()
+    where index == 0 || tool.commands[index - 1].heading != command.heading {
+      let group = tool.commands[index...].prefix { $0.heading == command.heading }
+      lines += section(command.heading, group.flatMap { row("  \($0.name)", $0.summary) })
+    }
     lines += section("Options", rows(of: tool.common + ToolSpec.standardOptions))
     lines += section("Exit status", exitStatus)
     lines.append("Run `\(tool.name) COMMAND --help` for a command's options and examples.")
@@ -37,7 +41,7 @@ struct HelpText {
     lines += section("Commands", command.subcommands.flatMap { row("  \($0.name)", $0.summary) } + others)
     lines += section("Operands", command.operands.flatMap { row("  \($0.name)", Self.help(of: $0)) })
     lines += section("Options", rows(of: command.options))
-    lines += section("Common options", rows(of: tool.common + ToolSpec.standardOptions))
+    lines += section("Common options", rows(of: tool.commonOptions(of: command)))
     lines += section("Examples", command.examples.flatMap(Self.lines))
     lines += section("Exit status", exitStatus)
     if command.isNoun {

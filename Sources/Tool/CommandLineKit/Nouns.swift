@@ -3,7 +3,7 @@ extension CommandSpec {
   var isNoun: Bool { takesCommands || !subcommands.isEmpty }
 
   /// Whether it runs without a verb behind it: a noun does if it has operands or options of its own.
-  var runsAlone: Bool { !isNoun || !operands.isEmpty || !options.isEmpty }
+  var runsAlone: Bool { !isNoun || !operands.isEmpty || options.contains { !$0.isHidden } }
 
   /// Its subcommands, each named with the noun: `lab up`.
   var qualifiedSubcommands: [CommandSpec] { subcommands.map(qualified) }
@@ -33,10 +33,13 @@ extension ToolSpec {
   /// The table as help, completions, suggestions and the manual page know it.
   var shown: ToolSpec {
     var shown = self
+    guard !showsEverything else { return shown }
     shown.commands = commands.filter { !$0.isHidden }.map(\.shown)
     shown.common.removeAll(where: \.isHidden)
     return shown
   }
+
+  func shown(_ command: CommandSpec) -> CommandSpec { showsEverything ? command : command.shown }
 
   /// The program's commands that may follow a noun, as a program that is called with the noun: whatever it suggests
   /// keeps the noun. The noun's own verbs come first.

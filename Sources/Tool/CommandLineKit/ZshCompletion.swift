@@ -54,7 +54,7 @@ struct ZshCompletion {
   }
 
   private func arguments(of command: CommandSpec) -> [String] {
-    let options = tool.options(of: command).map { "        \(specification(of: $0))" }
+    let options = tool.offeredOptions(of: command).map { "        \(specification(of: $0))" }
     let operands = command.operands.map { operand in
       let place = operand.mayRepeat ? "*" : operand.isRequired ? "" : ":"
       return

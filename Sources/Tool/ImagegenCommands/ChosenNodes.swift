@@ -3,7 +3,7 @@ internal import Diagnostics
 internal import Pipeline
 
 extension Session {
-  /// Works with the chosen nodes of all fleets at once. If the profiles have errors, these are the result.
+  /// Works with the chosen nodes of all fleets at once. Errors that keep it from one of them are the result.
   ///
   /// - Parameter words: What follows the verb of this command.
   nonisolated(nonsending) func withChosenNodes(
@@ -21,10 +21,14 @@ extension Session {
     guard index < parts.count else { return try await work(chosen) }
     let part = parts[index]
     return try await withNodes(of: part, words: words) { deployment throws(CommandFailure) in
+      let obstacles: Report = deployment.flaws.findings(about: part.nodes)
+      guard !obstacles.hasErrors else { return obstacles }
       let nodes = try part.nodes.map { name throws(CommandFailure) in
         try ChosenNode(name, of: deployment, isNamed: part.isByName, isAmongFleets: parts.count > 1)
       }
-      return try await adding(parts, from: index + 1, to: chosen + nodes, words: words, work)
+      var report: Report = deployment.caveat
+      report.merge(try await adding(parts, from: index + 1, to: chosen + nodes, words: words, work))
+      return report
     }
   }
 }

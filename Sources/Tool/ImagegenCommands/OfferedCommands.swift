@@ -16,7 +16,7 @@ struct OfferedCommands {
     return advice.split(separator: "`", omittingEmptySubsequences: false).enumerated().map { index, part in
       let words = part.split(separator: " ", omittingEmptySubsequences: false)
       guard !index.isMultiple(of: 2), words.count > 1, words[0] == "imagegen",
-        ![.profiles, .lab].contains(Reach(of: words[1]))
+        ![.profiles, .lab].contains(Command.named(words[1])?.reach)
       else { return String(part) }
       return (program + words.dropFirst().map(String.init)).joined(separator: " ")
     }.joined(separator: "`")

@@ -9,78 +9,84 @@ extension ToolTable {
       changed on it, services that are not ready, and certificates that end soon. Exits with 1 if something needs \
       attention, and with 3 if a node does not answer.
       """,
-    operands: [fleetOperand],
+    operands: [OperandSpec("FLEET|NODE", .optional, help: "a fleet, or one node; default: the only fleet")],
     examples: [
       .init("imagegen status etcd", "show all nodes of the fleet etcd"),
+      .init("imagegen status node01", "show one node, and the groups in which it votes"),
       .init("imagegen status etcd --format json", "print the same for a program"),
     ])
 
+  private static let runningNodes: OperandSpec = OperandSpec(
+    "NODE", .any,
+    help: "node name, or a fleet's for all its nodes; use FLEET/NODE if two fleets have a node of that name")
+
   static let deploy = CommandSpec(
-    "deploy", summary: "install releases on running nodes, without losing a quorum",
+    RolloutJob.release.verb, summary: "install releases on running nodes, without losing a quorum",
     discussion: """
-      Builds the nodes and prints which ones would change, in which order and why. At a terminal it then asks, and \
-      --yes answers; the only fleet's name can be left out, except with --yes, --remove and --install. It copies \
+      Builds the nodes and prints which ones would change, in which order and why, with the warnings of check. At a \
+      terminal it then asks, and --yes answers; the only fleet's name can be left out, except with --yes. It copies \
       and checks all releases first, then updates them in steps. Of each service that restarts, one node goes first and \
       alone, then a third at a time; of a quorum group one voter at a time, and only while the others are ready. \
-      A node whose new release does not work, or that can no longer be reached, goes back by itself. Only --install wipes disks.
+      A node whose new release does not work, or that can no longer be reached, goes back by itself.
       """,
-    usage: "[NODE... | --all]",
-    operands: [
-      OperandSpec(
-        "NODE", .any,
-        help:
-          "node name, or a fleet's for all its nodes; use FLEET/NODE if two fleets have a node of that name")
-    ],
-    options: [
-      OptionSpec("all", short: "a", help: "all nodes of all fleets"),
-      OptionSpec("yes", short: "y", help: "carry out the plan without a question"),
-      OptionSpec("dry-run", help: "only show what would happen, without a question"),
-      OptionSpec("canary", .one("NODE"), help: "update this node first"),
-      OptionSpec(
-        "at-once", .one("N|P%"),
-        help:
-          "most nodes of one service that restart together; default: rollout.at-once of the fleet, or a third"
-      ),
-      OptionSpec("without", .many("NODE"), help: "leave out this node, for example because it is down"),
-      OptionSpec(
-        "interrupt", .many("GROUP"), help: "allow this quorum group to lose its majority during the update"),
-      OptionSpec(
-        "together", .many("GROUP"),
-        help: "update all voters of this group in one step, for changes that old and new nodes cannot share"),
-      OptionSpec("skip", .many("RULE"), help: "waive a rule of the nodes, such as ND041"),
-      OptionSpec(
-        "pin", .many("NODE=FINGERPRINT"),
-        help: "trust this SSH host key, after you have compared the fingerprint"),
-      OptionSpec("offline", help: "plan without asking the nodes, from what was built last"),
-      OptionSpec(
-        "allow-failed", .many("UNIT"), help: "keep a release under which this unit fails or keeps restarting"),
-      OptionSpec(
-        "secrets-only", help: "keep the releases, and send the secrets and certificates that exist now"),
-      OptionSpec(
-        "upgrade",
-        help: "keep the releases, upgrade the packages node by node, and restart what runs old ones"),
-      OptionSpec(
-        "restart", .many("SERVICE"), help: "keep the releases, and restart this service node by node"),
-      OptionSpec(
-        "reboot", .choice(["never", "needed", "always"]), standard: "never",
-        help:
-          "reboot the nodes, in the same order; needed: those with a new kernel, /run/reboot-required or an inhibited switch"
-      ),
-      OptionSpec(
-        "confirm-within", .one("TIME"),
-        help:
-          "time for a node to become ready before it goes back; default: the longest start timeout plus 30s, at least 2min"
-      ),
-      OptionSpec(
-        "remove", .one("NODE"), help: "only remove this node from its clusters, to retire or replace it"),
-      OptionSpec("allow-downgrade", help: "install the release although the nodes have run a later one"),
-      OptionSpec("variation", .one("NAME"), help: "in a lab: the release of a drill", isHidden: true),
-      OptionSpec("resume", help: "continue the last rollout"),
-      OptionSpec("rollback", help: "take back what the last rollout changed, whoever ran it"),
-    ] + SecretOptions.options + InstallCommand.options,
+    usage: "[NODE... | --all]", operands: [runningNodes], options: RolloutOptions.ofDeploy,
     examples: [
       .init("imagegen deploy etcd", "show what an update of the fleet would do; at a terminal, ask"),
       .init("imagegen deploy etcd --yes --canary node03", "do it, node03 first"),
-      .init("imagegen deploy etcd --rollback --yes", "return to the releases before"),
+      .init("imagegen deploy etcd --secrets-only --yes", "send renewed certificates, and keep the releases"),
     ])
+
+  static let install: CommandSpec = CommandSpec(
+    RolloutJob.install.verb, summary: "wipe the disks of machines, and install their nodes over SSH",
+    discussion: """
+      Installs NixOS with nixos-anywhere on a machine that waits in an installer, and Debian over any running Linux. A \
+      Debian node that waits in its installer gets its disk passphrases. Compares each machine with its profile and \
+      lists the disks. At a terminal it then asks, and --yes answers. A machine that is not armed is wiped only if --wipe \
+      names its disks.
+      """,
+    operands: [OperandSpec("NODE", .oneOrMore, help: runningNodes.help)],
+    options: RolloutOptions.of(.install),
+    examples: [
+      .init(
+        "imagegen install web1",
+        "compare the machine with the profile, and print the command that replaces its system"),
+      .init("imagegen install node01 --kexec kexec.tar.gz", "install NixOS on an armed machine"),
+    ])
+
+  static let upgrade: CommandSpec = CommandSpec(
+    RolloutJob.upgrade.verb, summary: "upgrade the packages of running nodes, without losing a quorum",
+    discussion: """
+      Keeps the releases, upgrades the packages with apt in the steps of a rollout, and restarts the services that run \
+      old ones. An upgrade is not taken back. Shows its plan; at a terminal it then asks, and --yes answers.
+      """,
+    usage: "[NODE... | --all]", operands: [runningNodes],
+    options: [RolloutOptions.all, RolloutOptions.fleet] + RolloutOptions.of(.upgrade),
+    examples: [
+      .init(
+        "imagegen upgrade shop --reboot needed --yes", "upgrade all nodes, and reboot those with a new kernel"
+      )
+    ])
+
+  static let restart: CommandSpec = CommandSpec(
+    RolloutJob.restart.verb, summary: "restart a service on running nodes, without losing a quorum",
+    discussion: """
+      Keeps the releases, and restarts the service in the steps of a rollout. Shows its plan; at a terminal it then \
+      asks, and --yes answers. The only fleet's name can be left out, except with --yes.
+      """,
+    operands: [OperandSpec("SERVICE", .one, help: "service name, or several with commas"), runningNodes],
+    options: [RolloutOptions.all, RolloutOptions.fleet] + RolloutOptions.of(.restart),
+    examples: [
+      .init("imagegen restart nginx", "show the steps for the only fleet, and ask"),
+      .init("imagegen restart nginx,app web1 --yes", "restart two services on one node"),
+    ])
+
+  static let remove: CommandSpec = CommandSpec(
+    RolloutJob.remove.verb, summary: "take a node out of its clusters, to retire or replace it",
+    discussion: """
+      Runs each cluster's remove-member task on another voter, and stops the node's part in it. Refuses if a group \
+      would lose its majority. Shows its plan; at a terminal it then asks, and --yes answers.
+      """,
+    operands: [OperandSpec("NODE", .one, help: "node name, or FLEET/NODE")],
+    options: RolloutOptions.of(.remove),
+    examples: [.init("imagegen remove etcd/node02", "show how node02 would leave, and ask")])
 }

@@ -1,3 +1,4 @@
+internal import Building
 internal import CommandLineKit
 internal import Deployment
 internal import DiagnosticRendering
@@ -11,13 +12,21 @@ extension Session {
   /// The commands that messages about a fleet offer, with the directories that were given to this one.
   ///
   /// - Parameters:
+  ///   - verb: The present name of this command, if it was typed in a former way.
   ///   - words: What follows the verb of this command.
   ///   - decisions: Options that every `deploy` of this fleet needs again.
-  func nextCommands(_ part: FleetSelection.Part, words: [String], decisions: [String] = []) -> NextCommands {
+  func nextCommands(
+    _ part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [String] = []
+  ) -> NextCommands {
     NextCommands(
       program: Self.offers.program, fleet: part.context.fleet.name.value.description,
-      words: arguments.verb.split(separator: " ").map(String.init) + words,
+      words: (verb ?? arguments.verb).split(separator: " ").map(String.init) + words,
       places: arguments.words(of: "profiles", "out", "secrets", "identity"), decisions: decisions)
+  }
+
+  /// The warnings that `check` has for the same nodes.
+  func warnings(of selection: FleetSelection) throws(CommandFailure) -> Report {
+    try selection.findings(secrets: secrets, out: out).only(.warning)
   }
 
   /// Where a rollout says what it does.
@@ -33,12 +42,12 @@ extension Session {
 
   /// Works with the running nodes of a fleet.
   nonisolated(nonsending) func withNodes(
-    of part: FleetSelection.Part, words: [String], decisions: [String] = [],
+    of part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [String] = [],
     _ work: nonisolated(nonsending) (FleetDeployment) async throws(CommandFailure) -> Report
   ) async throws(CommandFailure) -> Report {
     try await FleetDeployment.with(
       part.context, out: out, secrets: secrets, jobs: jobs,
-      next: nextCommands(part, words: words, decisions: decisions), talk: rolloutTalk, work)
+      next: nextCommands(part, verb: verb, words: words, decisions: decisions), talk: rolloutTalk, work)
   }
 }
 

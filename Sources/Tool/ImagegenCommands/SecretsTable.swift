@@ -2,23 +2,18 @@ internal import CommandLineKit
 
 extension ToolTable {
   static let secrets = CommandSpec(
-    "secrets", summary: "generate missing secrets and renew certificates; set, show or replace one",
+    "secrets", summary: "generate missing secrets and renew certificates; set, show or bring back one",
     discussion: """
       Generates certificate authorities, node certificates, host keys, passwords and the key that signs \
       bundles. Renews certificates that expire within 30 days, with the same keys. No other command creates \
       secrets. A CA key of your own may be PEM, DER or PKCS#12, and stays encrypted if it is. The file of an \
       intermediate CA's certificate must also contain those of the CAs above it, up to the root. A run \
-      that fails changes nothing. set stores a value from the terminal, standard input or --from, and creates what \
-      the fleet still lacks; show prints a value; replace generates another.
+      that fails changes nothing.
       """,
-    usage: "[FLEET] | set NAME | show NAME | replace NAME",
+    usage: "[FLEET]",
     operands: [
       OperandSpec(
-        "NAME", .any,
-        help: """
-          a secret of fleet.yaml; with several fleets, FLEET/NAME; show also takes FLEET/DIRECTORY/FILE for any file \
-          of the store
-          """)
+        "FLEET", .any, help: "the fleet, with --check also one of its nodes; default: the only fleet")
     ],
     options: [
       OptionSpec(
@@ -37,44 +32,140 @@ extension ToolTable {
         "release-key", .one("NAME"),
         help: "only generate another key that signs bundles, keys/release-NAME.key, if it does not exist"),
       OptionSpec(
-        "passphrase-file", .many("FILE"),
-        help: """
-          read the passphrase of an encrypted CA key from the first line of FILE, or of standard input if it \
-          is -; a terminal is asked
-          """),
-      OptionSpec(
-        "ca-key", .many("[CA=]FILE"), help: "key of an offline CA; for a new CA, a missing FILE is created"),
-      OptionSpec(
-        "from", .many("FILE"),
-        help: "set: take the value from FILE, byte for byte; a given-certificate takes its chain and its key"),
-      OptionSpec("node", .one("NODE"), help: "set, show, replace: the node, for a secret with `per: node`"),
+        "second-store",
+        help:
+          "let the store in --secrets exist beside the fleet's own, for staging or a test; nodes that trust another refuse it"
+      ),
       OptionSpec("start-anew", help: "after a real loss: list what a new store costs, ask, and create it"),
-      OptionSpec(
-        "yes", short: "y", help: "do not ask before --start-anew, or before replacing a key that guards data"),
-    ],
+      OptionSpec("yes", short: "y", help: "do not ask before --start-anew"),
+    ] + authorityKeys
+      // They may stand before a subcommand.
+      + [valueFile, valueNode].map { OptionSpec($0.long, $0.value, help: $0.help, isHidden: true) },
     examples: [
       .init("imagegen secrets plasmacloud", "generate plasmacloud's missing secrets"),
       .init("imagegen secrets --check plasmacloud", "list them without creating any"),
       .init(
         "imagegen secrets plasmacloud --client alice", "generate keys/client.alice.cluster.crt and its key"),
-      .init("imagegen secrets set shop/mail-token", "ask for the value of a secret of kind given"),
+      .init("imagegen secrets plasmacloud --secrets staging --second-store", "create a store for staging"),
     ])
+
+  private static let authorityKeys: [OptionSpec] = [
+    OptionSpec(
+      "passphrase-file", .many("FILE"),
+      help: """
+        read the passphrase of an encrypted CA key from the first line of FILE, or of standard input if it \
+        is -; a terminal is asked
+        """),
+    OptionSpec(
+      "ca-key", .many("[CA=]FILE"), help: "key of an offline CA; for a new CA, a missing FILE is created"),
+  ]
+  private static let valueFile: OptionSpec = OptionSpec(
+    "from", .many("FILE"),
+    help: "take the value from FILE, byte for byte; a given-certificate takes its chain and its key")
+  private static let valueNode: OptionSpec = OptionSpec(
+    "node", .one("NODE"), help: "the node, for a secret with `per: node`")
+  private static let secretName: String = "a secret of fleet.yaml; with several fleets, FLEET/NAME"
+
+  static func spec(of action: SecretValueCommand.Action) -> CommandSpec {
+    let yes: OptionSpec = OptionSpec(
+      "yes", short: "y", help: "do not ask before replacing a key that guards data")
+    // The parser would repeat a further operand, which may be the value.
+    let name: OperandSpec = OperandSpec(
+      "NAME", .oneOrMore,
+      help: secretName + (action == .show ? "; or FLEET/DIRECTORY/FILE for any file of the store" : ""))
+    return switch action {
+    case .set:
+      CommandSpec(
+        action.rawValue, summary: "store a value from the terminal, standard input or a file",
+        discussion:
+          "Also creates what the fleet still lacks. One final line end of standard input is dropped.",
+        usage: "NAME",
+        operands: [name], options: [valueFile, valueNode, yes] + authorityKeys,
+        examples: [
+          .init("imagegen secrets set mail-token", "ask for the value, without echo"),
+          .init(
+            "imagegen secrets set shop/site --from fullchain.pem --from privkey.pem",
+            "store a certificate and its key"),
+        ])
+    case .show:
+      CommandSpec(
+        action.rawValue, summary: "print a value", usage: "NAME", operands: [name], options: [valueNode],
+        examples: [.init("imagegen secrets show db-password", "print the password")])
+    case .replace:
+      CommandSpec(
+        action.rawValue, summary: "generate another value", usage: "NAME", operands: [name],
+        options: [valueNode, yes],
+        examples: [
+          .init("imagegen secrets replace db-password", "generate another password, for the next deploy")
+        ])
+    }
+  }
+
+  private static let secretsOnNodes: OperandSpec = OperandSpec(
+    "NAME", .oneOrMore, help: secretName + ", which --yes needs")
+  private static let onlyNode: OptionSpec = OptionSpec(
+    "node", .many("NODE"), help: "only this node; default: all of the fleet")
+
+  static let restoreSecret: CommandSpec = CommandSpec(
+    "restore", summary: "bring back the value that a secret had before, on the nodes and in the store",
+    discussion:
+      "Keeps the releases, and sends the value in the steps of a rollout. At a terminal it asks, and --yes answers.",
+    operands: [secretsOnNodes], options: [onlyNode] + RolloutOptions.of(.restoreSecrets),
+    examples: [
+      .init("imagegen secrets restore shop/db-password", "take back a password that was replaced by mistake")
+    ])
+
+  static let recoverSecret: CommandSpec = CommandSpec(
+    "recover", summary: "copy the value that the nodes run into the store",
+    discussion: "Changes no node. At a terminal it asks, and --yes answers.",
+    operands: [secretsOnNodes], options: [onlyNode] + RolloutOptions.of(.recoverSecrets),
+    examples: [
+      .init("imagegen secrets recover shop/db-password", "get a password that this copy of the store lacks")
+    ])
+
+  static let adoptNodes: CommandSpec = CommandSpec(
+    "adopt",
+    summary: "after --start-anew: copy the nodes' secrets into the new store, and have them trust it",
+    discussion: "Lists what that costs. At a terminal it then asks, and --yes answers. No service restarts.",
+    operands: [OperandSpec("FLEET", .one, help: "the fleet")],
+    options: [onlyNode] + RolloutOptions.of(.adoptNodes),
+    examples: [.init("imagegen secrets adopt shop", "show what the nodes still have, and ask")])
+
+  private static let storeOfFleet: OptionSpec = OptionSpec(
+    "fleet", .one("FLEET"), help: "the fleet; default: the only one")
+  private static let operatorName: OperandSpec = OperandSpec("NAME", .one, help: "the operator")
 
   static let operators = CommandSpec(
     "operators", summary: "encrypt a fleet's secrets for git, and say who can open them",
-    discussion: """
-      The first add, with your own key, encrypts the store in the age format. remove gives the store a new key, and \
-      lists what that operator could read. key prints the store's key for $IMAGEGEN_STORE_KEY in CI. A public key is \
-      of ssh-ed25519, ssh-rsa, age or one of its plugins. Needs the program age.
-      """,
-    usage: "add NAME PUBLIC-KEY-FILE | remove NAME | list | key",
-    operands: [
-      OperandSpec("ACTION", .one, help: "add, remove, list or key"),
-      OperandSpec("NAME", .any, help: "the operator; for add, then the file with their public key"),
+    discussion: "The store is encrypted in the age format. Needs the program age.",
+    // It may stand before a subcommand.
+    options: [OptionSpec(storeOfFleet.long, storeOfFleet.value, help: storeOfFleet.help, isHidden: true)],
+    subcommands: [
+      CommandSpec(
+        "add", summary: "let a key open the store; the first one, your own, encrypts it",
+        operands: [
+          operatorName,
+          OperandSpec(
+            "FILE", .one,
+            help: "their public key, of ssh-ed25519, ssh-rsa, age or one of its plugins; - for standard input"
+          ),
+        ], options: [storeOfFleet],
+        examples: [
+          .init("imagegen operators add laptop ~/.ssh/id_ed25519.pub", "encrypt the store for your own key")
+        ]),
+      CommandSpec(
+        "remove", summary: "give the store a new key, and list what an operator could read",
+        operands: [operatorName],
+        options: [storeOfFleet],
+        examples: [.init("imagegen operators remove laptop", "shut a lost laptop out of the store")]),
+      CommandSpec(
+        "list", summary: "show who can open the store", options: [storeOfFleet],
+        examples: [.init("imagegen operators list --fleet unibus", "show who can open the store of unibus")]),
+      CommandSpec(
+        "key", summary: "print the store's key, for $IMAGEGEN_STORE_KEY in CI", options: [storeOfFleet],
+        examples: [.init("imagegen operators key", "print it, to paste it into a secret variable")]),
     ],
-    options: [OptionSpec("fleet", .one("FLEET"), help: "the fleet; default: the only one")],
     examples: [
-      .init("imagegen operators add laptop ~/.ssh/id_ed25519.pub", "encrypt the store for your own key"),
-      .init("imagegen operators list --fleet unibus", "show who can open the store of unibus"),
+      .init("imagegen operators add laptop ~/.ssh/id_ed25519.pub", "encrypt the store for your own key")
     ])
 }

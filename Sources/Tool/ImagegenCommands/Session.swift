@@ -12,47 +12,12 @@ internal import SecretStore
 
 /// One run of a command: its options, the fleets it works on and what was found in them.
 struct Session {
-  /// The options that every command takes.
-  static let options = [
-    OptionSpec(
-      "profiles", .one("DIR"), standard: "profiles",
-      help: """
-        directory that contains the fleets, or a single fleet's directory; if the working directory has none, the \
-        nearest directory above it that has profiles is used for --out and --secrets, too
-        """),
-    OptionSpec("out", .one("DIR"), standard: "out", help: "where to write results"),
-    OptionSpec("secrets", .one("DIR"), standard: "secrets", help: "where secrets are stored"),
-    OptionSpec(
-      "identity", .one("FILE"),
-      help: """
-        private ssh or age key that opens an encrypted store; default: $IMAGEGEN_STORE_KEY (the fleet's key itself), \
-        $IMAGEGEN_IDENTITY, ~/.config/age/keys.txt, ~/.ssh/id_ed25519, ~/.ssh/id_rsa
-        """),
-    OptionSpec(
-      "format",
-      .choice(
-        ["text", "json", "sarif", "github", "junit", "dot", "mermaid", "svg", "markdown"]
-          + ImageCommand.formats),
-      standard: "text",
-      help: """
-        output format; sarif, github and junit: lint only; dot and mermaid: graph only; svg: graph and \
-        simulate; markdown: review only; \(ImageCommand.formats.joined(separator: ", ")): the kind of file, image only
-        """
-    ),
-    OptionSpec(
-      "jobs", short: "j", .one("N"),
-      help: "number of nodes to build in parallel; default: number of processors"),
-    OptionSpec("quiet", short: "q", help: "print only findings and results"),
-    OptionSpec(
-      "color", .choice(["auto", "always", "never"]), standard: "auto",
-      help: "when to colour findings; NO_COLOR is honoured"),
-  ]
-
   /// The lab in whose network this process runs. Commands then use its results and secrets, and no others.
   static let lab: Lab? = HostEnvironment.value(Lab.variable).flatMap { $0.isEmpty ? nil : Lab(directory: $0) }
   static let offers = OfferedCommands(isInLab: lab != nil)
 
   let arguments: ParsedArguments
+  let command: Command
   let format: OutputFormat
   let jobs: Int
   private let color: Bool
@@ -64,20 +29,16 @@ struct Session {
     self.arguments = arguments
     keyring = Keyring(identity: arguments.value("identity"), variable: HostEnvironment.value)
     format = OutputFormat(rawValue: arguments.printedFormat ?? "text") ?? .text
-    if arguments.verb != "image",
-      let word = arguments.values("format").first(where: ImageCommand.formats.contains)
-    {
-      throw .usage(
-        "--format \(word) is only available for image", help: "use text or json: every command supports them")
+    guard let command = Command.named(arguments.verb) else { throw .usage("no command `\(arguments.verb)`") }
+    self.command = command
+    let words: [String] = arguments.values("format").filter {
+      ImageCommand.formats.contains($0) || $0 == arguments.printedFormat
     }
-    if let word = arguments.printedFormat, !["text", "json"].contains(word) {
-      let others = ["svg": ["graph", "simulate"], "markdown": ["review"]]
-      let verbs = OutputFormat(rawValue: word) != nil ? ["lint"] : others[word] ?? ["graph"]
-      guard verbs.contains(arguments.verb) else {
-        throw .usage(
-          "--format \(word) is only available for \(verbs.joined(separator: " and "))",
-          help: "use text or json: every command supports them")
-      }
+    if let word = words.first(where: { !(["text", "json"] + command.formats).contains($0) }) {
+      let verbs: [String] = Command.all.filter { $0.formats.contains(word) }.map(\.spec.name)
+      throw .usage(
+        "--format \(word) is only available for \(verbs.joined(separator: " and "))",
+        help: "use text or json: every command supports them")
     }
     if let text = arguments.value("jobs") {
       guard let number = Int(text), (1...1024).contains(number) else {
@@ -148,6 +109,11 @@ struct Session {
     } else {
       try Console.print(text)
     }
+  }
+
+  /// Says what was given and has no effect. Programs that read JSON have people who read their logs.
+  func note(_ notes: [String]) {
+    if !isQuiet { Console.say(notes.map { "note: \($0)\n" }.joined()) }
   }
 
   /// Tells a person what is going on, unless they asked for quiet or a machine listens.

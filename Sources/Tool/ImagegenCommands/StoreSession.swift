@@ -24,11 +24,16 @@ struct StoreSession {
   /// - Parameters:
   ///   - fleet: `nil` for the only one.
   ///   - naming: How the command names a fleet.
-  init?(_ session: Session, fleet: String?, naming: String) throws(CommandFailure) {
-    let selection =
-      if let fleet { try FleetSelection(profiles: session.profiles, fleet: fleet).having(.secrets) } else {
-        try FleetSelection(profiles: session.profiles, operands: []).having(.secrets)
+  ///   - takesNode: Whether the name of a node stands for its fleet.
+  init?(_ session: Session, fleet: String?, naming: String, takesNode: Bool = false) throws(CommandFailure) {
+    var selection: FleetSelection =
+      switch fleet {
+      case let word? where takesNode: try FleetSelection(profiles: session.profiles, fleetOrNode: word)
+      case let word?: try FleetSelection(profiles: session.profiles, fleet: word)
+      case nil: try FleetSelection(profiles: session.profiles, operands: [])
       }
+    selection = try selection.having(.secrets)
+    selection.widen()
     guard selection.parts.count < 2 else {
       let names = selection.parts.map(\.context.fleet.name.value.description).joined(separator: ", ")
       throw .usage("\(session.profiles) has several fleets: \(names)", help: "name one with \(naming)")

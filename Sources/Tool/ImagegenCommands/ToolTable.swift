@@ -2,27 +2,29 @@ internal import Building
 internal import CommandLineKit
 internal import Diagnostics
 internal import FleetModel
+internal import Host
 
 /// The one table of verbs: parsing, help, completions and the manual page all come from it.
 enum ToolTable {
   static let version = ToolVersion.number
 
-  static let tool = ToolSpec(
-    name: "imagegen", version: version,
-    summary: "turns YAML profiles into everything a node needs to boot and run",
-    commands: [
-      initialize, check, build, diff, list, pin, lint, ReviewCommand.spec, explain, graph, simulate, bringUp,
-      secrets, operators, ImageCommand.spec, prove, publish, boot, serve, deploy, rollback, status, history,
-      logs, ssh, run, lab, DiskCommand.spec, LSPCommand.spec, schema,
-      completions,
-      man,
-    ],
-    common: Session.options,
-    exitStatus: [
-      .init(0, "success; no findings at error level"), .init(1, "invalid input, or findings at error level"),
-      .init(2, "invalid command line"),
-      .init(3, "environment error: I/O failure, missing program, no space left"),
-    ])
+  static let tool: ToolSpec = {
+    let formats: [String] = Command.all.flatMap(\.formats).reduce(into: []) {
+      if !$0.contains($1) { $0.append($1) }
+    }
+    var tool: ToolSpec = ToolSpec(
+      name: "imagegen", version: version,
+      summary: "turns a short YAML profile into everything a Linux server needs to boot and run",
+      commands: Command.all.map(\.spec), common: CommonOptions.all.specs(formats: formats),
+      exitStatus: [
+        .init(0, "success; no findings at error level"),
+        .init(1, "invalid input, or findings at error level"),
+        .init(2, "invalid command line"),
+        .init(3, "environment error: I/O failure, missing program, no space left"),
+      ])
+    tool.showsEverything = HostEnvironment.value("IMAGEGEN_HELP") == "all"
+    return tool
+  }()
 
   private static let nodes = OperandSpec(
     "NODE", .any,
@@ -35,14 +37,16 @@ enum ToolTable {
     "signatures", .one("DIR"),
     help: "verify the bundle signatures of DIR, a build of the same release by others, and add them")
 
-  private static let bringUp = CommandSpec(
+  static let bringUp = CommandSpec(
     "bringup", summary: "show the order in which to start a fleet's nodes so that none blocks on another",
     discussion: """
       Simulates the start of all nodes together: which services wait for which, which groups reach a \
       majority, and how long it takes by the estimates in the profiles. Exits with 1 if a service would \
       never become ready. Starts nothing.
       """,
-    operands: [fleetOperand],
+    operands: [
+      OperandSpec("FLEET|NODE", .optional, help: "the fleet, or one of its nodes; default: the only fleet")
+    ],
     options: [
       OptionSpec(
         "only", .many("NODE"), help: "start only these nodes, and show what works and what does not"),
@@ -54,7 +58,7 @@ enum ToolTable {
       .init("imagegen bringup unibus --runbook > RUNBOOK.md", "write every command, with this fleet's names"),
     ])
 
-  private static let initialize = CommandSpec(
+  static let initialize = CommandSpec(
     "init", summary: "write a fleet for your app or your flake, or a starter fleet",
     discussion: """
       Without --app and --flake, writes three nodes with a small program to DIR (default: profiles/starter). With --app, \
@@ -96,7 +100,7 @@ enum ToolTable {
       .init("imagegen init profiles/prod --flake .", "list the machines of your own flake, to deploy them"),
     ])
 
-  private static let list = CommandSpec(
+  static let list = CommandSpec(
     "list", summary: "list the fleets and their nodes, with addresses and roles",
     operands: [nodes],
     examples: [
@@ -104,7 +108,7 @@ enum ToolTable {
       .init("imagegen list --format json plasmacloud", "print one fleet's nodes for a program"),
     ])
 
-  private static let check = CommandSpec(
+  static let check = CommandSpec(
     "check", summary: "validate profiles without writing anything",
     discussion:
       "Checks all nodes of all fleets unless NODE is given. Reports every problem in every file in one run.",
@@ -118,7 +122,7 @@ enum ToolTable {
       .init("imagegen check --format json", "print findings as JSON"),
     ])
 
-  private static let build = CommandSpec(
+  static let build = CommandSpec(
     "build", summary: "build nodes and write the results to out/FLEET",
     discussion: """
       Replaces the fleet's directory in one step after everything is written: if a build fails or is killed, \
@@ -140,7 +144,7 @@ enum ToolTable {
         "build one node of a named fleet into another directory"),
     ])
 
-  private static let diff = CommandSpec(
+  static let diff = CommandSpec(
     "diff", summary: "show what build would change and the effect on each node",
     discussion: """
       Compares what build would write with out/, or with another tree. Each changed file has a class, from \
@@ -159,7 +163,7 @@ enum ToolTable {
       .init("imagegen diff --fail-on wipe node01", "fail if a disk would be wiped"),
     ])
 
-  private static let lint = CommandSpec(
+  static let lint = CommandSpec(
     "lint", summary: "find mistakes in systemd units",
     discussion: """
       Lints unit files, directories with all units below them, a whole system (--root), a package's files \
@@ -205,7 +209,7 @@ enum ToolTable {
         "list the settings that would lower a service's exposure most"),
     ])
 
-  private static let explain = CommandSpec(
+  static let explain = CommandSpec(
     "explain", summary: "explain a rule or a key of profiles",
     discussion: """
       For a rule: what it finds, why it matters and what to write instead. For a key: where it may stand, its \
@@ -223,7 +227,7 @@ enum ToolTable {
       .init("imagegen explain --list GR", "list the rules for dependencies between units"),
     ])
 
-  private static let graph = CommandSpec(
+  static let graph = CommandSpec(
     "graph", summary: "draw the unit graph of a node, a directory or a root",
     discussion: """
       Draws units in start order, with the dependencies that the unit files declare. --format dot (the same \
@@ -254,7 +258,7 @@ enum ToolTable {
         "print dbus.service and its surroundings for Graphviz"),
     ])
 
-  private static let simulate = CommandSpec(
+  static let simulate = CommandSpec(
     "simulate", summary: "simulate how systemd would boot a node or a directory of units",
     discussion: """
       Shows which units start, when each is ready and which ones determine how long the boot takes. Start \
@@ -297,7 +301,7 @@ enum ToolTable {
         "estimate 50 such nodes booting from the network at once"),
     ])
 
-  private static let pin = CommandSpec(
+  static let pin = CommandSpec(
     "pin", summary: "lock a fleet's flake inputs at the latest commits of their branches",
     discussion: """
       Runs `nix flake lock`, so Nix must be installed and reach the inputs. The lock is flake.lock beside fleet.yaml: \
@@ -314,14 +318,14 @@ enum ToolTable {
       .init("imagegen pin plasmacloud --missing", "lock an input that you have added"),
     ])
 
-  private static let schema = CommandSpec(
+  static let schema = CommandSpec(
     "schema", summary: "print the JSON Schema of profiles",
     examples: [
       .init("imagegen schema > profiles/imagegen.schema.json", "let editors validate and complete profiles")
     ]
   )
 
-  private static let completions = CommandSpec(
+  static let completions = CommandSpec(
     "completions", summary: "print completions for a shell",
     operands: [
       OperandSpec("SHELL", .one, choices: CompletionShell.allCases.map(\.rawValue), help: "bash, zsh or fish")
@@ -330,7 +334,7 @@ enum ToolTable {
       .init("imagegen completions bash > /etc/bash_completion.d/imagegen", "install completions for bash")
     ])
 
-  private static let man = CommandSpec(
+  static let man = CommandSpec(
     "man", summary: "print the manual page",
     examples: [.init("imagegen man | man -l -", "read it")])
 }

@@ -12,8 +12,8 @@ public enum EnclosedFiles {
     let owner: AccountName
   }
 
-  /// An error for each.
-  public static func report(on node: Node) -> Report {
+  /// A finding for each.
+  public static func report(on node: Node, in fleet: Fleet) -> Report {
     var report = Report()
     let owned = WrittenDirectories(node).all.filter { $0.owner != .root }
     guard !owned.isEmpty || node.services.contains(where: { !$0.state.isEmpty }) else { return report }
@@ -28,24 +28,40 @@ public enum EnclosedFiles {
           NodeUnitRules.enclosedFile, "\(file.path.value) cannot be installed in \(directory), \(reason)",
           at: file.place ?? span,
           related: file.place == nil ? [] : span.map { [Label("the directory", at: $0)] } ?? [],
-          help: "keep the file outside that directory; a service that changes it needs a copy of its own"))
+          help: "keep the file outside that directory; a service that changes it needs a copy of its own",
+          severity: NodeUnitRules.enclosedFile.severity(inFleetOf: fleet.toolVersion)))
     }
     return report
+  }
+
+  /// Those of these directories that a file of the release would have created for root.
+  static func enclosing(among written: [WrittenDirectories.Directory], on node: Node) -> [WrittenDirectories
+    .Directory]
+  {
+    let owned: [WrittenDirectories.Directory] = written.filter { $0.owner != .root }
+    let files: [File] = owned.isEmpty ? [] : files(of: node)
+    return owned.filter { directory in files.contains { encloses(directory, $0, on: node) } }
+  }
+
+  private static func encloses(_ directory: WrittenDirectories.Directory, _ file: File, on node: Node) -> Bool
+  {
+    isInside(file, directory.path.value.description) && !isLinked(file, into: directory.path.value, on: node)
+  }
+
+  private static func isInside(_ file: File, _ directory: String) -> Bool {
+    let path: String = file.path.value.description
+    return path == directory || path.hasPrefix(directory + "/")
   }
 
   private static func obstacle(to file: File, _ owned: [WrittenDirectories.Directory], _ node: Node)
     -> (directory: String, reason: String, span: Span?)?
   {
-    let path = file.path.value.description
-    let isInside = { (directory: String) in path == directory || path.hasPrefix(directory + "/") }
     // The file would come first, in a directory of root's, and that would then stay root's.
-    if let directory = owned.first(where: { isInside($0.path.value.description) }),
-      !isLinked(file, into: directory.path.value, on: node)
-    {
+    if let directory = owned.first(where: { encloses($0, file, on: node) }) {
       return ("\(directory.path.value)", "which \(directory.owner) writes to", directory.path.span)
     }
     for service in node.services where !service.identity.isRoot {
-      guard let state = service.state.first(where: { isInside("/var/lib/" + $0.path.value) }) else {
+      guard let state = service.state.first(where: { isInside(file, "/var/lib/" + $0.path.value) }) else {
         continue
       }
       // systemd moves the directory of a dynamic user, and systemd-tmpfiles sets no owner below an account's.

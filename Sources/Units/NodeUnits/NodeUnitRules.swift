@@ -11,11 +11,12 @@ public enum NodeUnitRules {
     ignoreWhen: "The file is for another program.")
 
   static let enclosedFile = Rule(
-    "PR099", "file-in-written-directory",
+    "PR099", "file-in-written-directory", since: "0.2.0",
     finds: "A file, program or secret of a release inside a directory that a service writes to.",
     why: """
       The installer would create the directory for root before the service's user gets it, and systemd-tmpfiles \
-      refuses to set an owner below a user's directory. The service could also replace the signed file.
+      refuses to set an owner below a user's directory. The service could also replace the signed file. Unless fleet.yaml \
+      says `imagegen: 0.2.0` or later, this is a warning, and a directory of `writes` gets its owner at every boot and release.
       """,
     example: "user: redis\nwrites: [/srv/redis]\nfiles: {config: {path: /srv/redis/redis.conf, …}}",
     instead: "user: redis\nwrites: [/srv/redis]\nfiles: {config: {path: /etc/redis/redis.conf, …}}")

@@ -4,10 +4,10 @@ import Testing
 
 @testable import Profiles
 
-/// docs/profile-keys.md: an introduction, and every key from the table that the decoder uses.
+/// docs/reference/profile-keys.md: an introduction, and every key from the table that the decoder uses.
 @Suite struct ProfilePageTests {
   @Test func `the page lists every key`() throws {
-    let path = Repository.root + "/docs/profile-keys.md"
+    let path = Repository.root + "/docs/reference/profile-keys.md"
     let recorded = String(decoding: try HostFile.read(path, limit: 1 << 20), as: UTF8.self)
     let introduction = try #require(
       recorded.firstRange(of: ProfilePage.mark).map { recorded[..<$0.lowerBound] })
@@ -18,7 +18,7 @@ import Testing
     let isSame = recorded == page
     #expect(
       isSame,
-      "docs/profile-keys.md differs from the schema: run this test with IMAGEGEN_RECORD=1 and review the difference"
+      "docs/reference/profile-keys.md differs from the schema: run this test with IMAGEGEN_RECORD=1 and review the difference"
     )
   }
 }
@@ -54,7 +54,7 @@ private enum ProfilePage {
     ),
     (
       .settings, "Keys of .imagegen.yaml",
-      "These are settings of [`imagegen lint`](linting.md), not of a fleet."
+      "These are settings of [`imagegen lint`](../lint/linting.md), not of a fleet."
     ),
   ]
 

@@ -52,13 +52,13 @@ import Testing
     let shell = commands(text(try Fixture(system: Self.nixos)))
     #expect(
       shell.contains(
-        "imagegen boot arm demo --to /srv/pxe\nimagegen deploy demo --install --kexec kexec.tar.gz\n"))
+        "imagegen boot arm demo --to /srv/pxe\nimagegen install demo --kexec kexec.tar.gz\n"))
   }
 
   @Test func `nodes without NixOS are installed, updated and taken back by deploy`() throws {
     let shell = commands(text(try Fixture(system: Self.debian)))
     #expect(shell.contains("imagegen deploy demo --yes\n"))
-    #expect(shell.contains("imagegen deploy demo --rollback --yes\n"))
+    #expect(shell.contains("imagegen rollback demo --last --yes\n"))
     #expect(!shell.contains("tar "))
   }
 
@@ -66,7 +66,7 @@ import Testing
     var fixture = try Fixture(system: Self.nixos, joining: 1)
     fixture.fleet.formed = said(true)
     let shell = commands(text(fixture))
-    #expect(!shell.contains("boot arm") && !shell.contains("--install"))
+    #expect(!shell.contains("boot arm") && !shell.contains("imagegen install"))
     #expect(text(fixture).contains("Nodes that join: node04."))
   }
 

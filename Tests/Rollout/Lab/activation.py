@@ -95,7 +95,7 @@ class Units(ModuleCase):
         self.lab.on(FIRST, "touch /run/end")
         said = run.end(1)
         self.assertIn(f"{FIRST} has failed since its update: web.service has failed", said)
-        self.lab.follow(said, "--rollback")
+        self.lab.follow(said, "--last")
         self.assertEqual(self.systems(), before)
 
     def test_the_plan_lists_what_the_activation_would_do_and_changes_nothing(self):

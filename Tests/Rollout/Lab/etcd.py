@@ -85,7 +85,7 @@ class Basics(EtcdCase):
         self.assertRegex(said, rf"{first}: \| .*nonsense")
         self.assertEqual(self.lab.versions(), versions)
         self.assertEqual([node for node, start in zip(NODES, self.starts(), strict=True) if start not in before], [first])
-        self.assertNotIn("--rollback", said)
+        self.assertNotIn("--last", said)
         self.assertIn("nothing to take back", self.lab.deploy("--rollback"))
 
 
@@ -169,7 +169,7 @@ class Members(EtcdCase):
         lab.on("node02", "hostname vps-4711")
         said = lab.deploy(f"--pin node02={lab.fingerprint('node02')}", 1)
         self.assertIn("RO013]: node02 would bootstrap", said)
-        lab.follow(lab.follow(said, "--remove"))
+        lab.follow(lab.follow(said, "imagegen remove"))
         self.assertEqual(self.etcd.members(FIRST), ["node01", "node03"])
         lab.edit("fleet.yaml", "formed: false", "formed: true")
         lab.release()

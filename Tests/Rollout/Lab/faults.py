@@ -310,7 +310,7 @@ class Release(FaultCase):
         self.add_saboteur(start, stop)
         said = self.fails("node02 failed", f"release {self.old[1]} is active")
         self.assertEqual((self.lab.versions(), self.starts()[::2]), (self.old, self.before[::2]))
-        self.assertNotIn("--rollback", said)
+        self.assertNotIn("--last", said)
         self.lab.deploy("--rollback")
 
     def test_22_health_flaps(self):
@@ -327,7 +327,7 @@ class Release(FaultCase):
         self.lab.edit("services/etcd.yaml", r"ready: \{.*", "ready: {command: [/bin/grep, node03, /etc/hostname], quorum: etcd}")
         said = self.fails("node02 failed", options=f"{SOON} --canary node03")
         self.assert_updated("node03")
-        self.lab.follow(said, "--rollback")
+        self.lab.follow(said, "--last")
         self.assertEqual(self.lab.versions(), self.old)
 
     def add_saboteur(self, start, stop):

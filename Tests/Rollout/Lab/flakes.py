@@ -121,7 +121,7 @@ class Rollouts(FlakeCase):
                 with self.majority():
                     said = self.lab.deploy(status=1)
                 self.assertRegex(said, r"RO020.*web\.service")
-                self.assertNotIn("--rollback", said)
+                self.assertNotIn("--last", said)
                 self.assertEqual(self.systems(), before)
                 self.assertEqual(self.restarted(started), 1)
                 self.assertEqual(self.each("systemctl is-active web"), ["active"] * 3)

@@ -89,7 +89,8 @@ class Lab:
             "LAB": str(self.directory), "SSH_AUTH_SOCK": f"{self.directory}/agent", "XDG_RUNTIME_DIR": str(self.directory),
             "PATH": f"{self.directory}/bin:{os.environ['PATH']}"}
         # The hosts have this machine's clock, which may not be synchronised.
-        self.program("imagegen", 'case $* in *ND035* | *--remove*) ;; deploy*) set -- "$@" --skip ND035 ;; esac\nexec "$IMAGEGEN" "$@"')
+        self.program("imagegen", 'case $* in *ND035* | *--remove*) ;; deploy* | restart* | upgrade* | rollback*--last* | "secrets restore"*)\n'
+                     'set -- "$@" --skip ND035 ;; esac\nexec "$IMAGEGEN" "$@"')
         self.commands = []
         if (self.profiles / "fetch-program").exists():
             self.run(f"{self.profiles}/fetch-program")

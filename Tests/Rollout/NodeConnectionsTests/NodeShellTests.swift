@@ -1,4 +1,5 @@
 import Bundles
+import Diagnostics
 import Encodings
 import Host
 import Testing

@@ -6,7 +6,7 @@ import Testing
 
 @testable import AllRules
 
-/// The manuals of the node's rules, and the table that docs/node-rules.md has of them.
+/// The manuals of the node's rules, and the table that docs/reference/node-rules.md has of them.
 @Suite struct NodeRulePageTests {
   @Test(arguments: NodeRule.allCases)
   func `a manual has the code of its rule, and says when to skip it if that is possible`(rule: NodeRule) {
@@ -15,7 +15,7 @@ import Testing
   }
 
   @Test func `the page lists every rule`() throws {
-    let path = Repository.root + "/docs/node-rules.md"
+    let path = Repository.root + "/docs/reference/node-rules.md"
     let former = String(decoding: try HostFile.read(path, limit: 1 << 20), as: UTF8.self)
     var paragraphs = former.split(separator: "\n\n", omittingEmptySubsequences: false).map(String.init)
     let table = try #require(paragraphs.firstIndex { $0.hasPrefix("| rule |") })
@@ -31,6 +31,6 @@ import Testing
       try HostFile.write(Array(page.utf8), to: path, mode: 0o644)
     }
     let isCurrent = former == page
-    #expect(isCurrent, "docs/node-rules.md differs: IMAGEGEN_RECORD=1 writes its table anew")
+    #expect(isCurrent, "docs/reference/node-rules.md differs: IMAGEGEN_RECORD=1 writes its table anew")
   }
 }

@@ -43,9 +43,7 @@ enum EarlierComposition {
     _ words: [String], _ change: YAMLEntry, _ today: (String) -> String, formerly: String, edit: String
   ) -> Diagnostic? {
     guard !words.isEmpty else { return nil }
-    let shown =
-      words.prefix(6).joined(separator: ", ") + (words.count > 6 ? " and \(words.count - 6) more" : "")
-    return .changedMeaning(today(shown), formerly: formerly, at: change.keySpan, edit: edit)
+    return .changedMeaning(today(words.abridged(to: 6)), formerly: formerly, at: change.keySpan, edit: edit)
   }
 
   private static func words(_ list: YAMLNode) -> [String] { list.elements.compactMap(\.scalarText) }

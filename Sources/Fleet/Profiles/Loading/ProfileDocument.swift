@@ -14,9 +14,26 @@ struct ProfileDocument {
   /// The digest of its bytes; `nil` when they cannot be read.
   var digest: SHA256Digest?
   var report: Report
+  /// What `salvage` has left out.
+  var damage: [Damage] = []
 
   /// Reads a file, parses it and holds it against its schema; a file is named like what it declares.
-  static func read(_ path: String, kind: DocumentKind, name: Name?, source: SourceID) -> ProfileDocument {
+  static func read(_ path: String, kind: DocumentKind, name: Name?, source: SourceID, reading: ProfileReading)
+    -> ProfileDocument
+  {
+    var document: ProfileDocument = read(path, kind: kind, name: name, source: source)
+    guard reading == .salvaging, document.report.hasErrors else { return document }
+    let directory: Substring = WorkingFolder().absolute(path).split(separator: "/").dropLast().last ?? ""
+    document.salvage(
+      try? HostFile.read(path, limit: ProfileLimits.fileBytes), kind: kind,
+      name: name?.description ?? String(directory),
+      source: source)
+    return document
+  }
+
+  private static func read(_ path: String, kind: DocumentKind, name: Name?, source: SourceID)
+    -> ProfileDocument
+  {
     do throws(HostError) {
       let bytes = try HostFile.read(path, limit: ProfileLimits.fileBytes)
       var document = parse(bytes, kind: kind, source: source)
@@ -109,6 +126,6 @@ struct ProfileDocument {
 extension ProfileDocument {
   /// Reads a node's file.
   static func read(_ file: ProfileSet.NodeFile) -> ProfileDocument {
-    read(file.path, kind: .node, name: file.name, source: file.source)
+    read(file.path, kind: .node, name: file.name, source: file.source, reading: file.reading)
   }
 }

@@ -15,6 +15,8 @@ public struct ProfileLoader {
   private var isWhole = true
   private var nodes: [Name: ProfileSet.NodeFile] = [:]
   private var folders: [ProfileFolder] = []
+  private let reading: ProfileReading
+  private var damage: [Damage] = []
 
   /// Reads `fleet.yaml`, services and roles of `folder`, and of the fleet it uses; lists nodes.
   ///
@@ -23,9 +25,10 @@ public struct ProfileLoader {
   /// - Parameter shown: how findings call the folder; as it is opened unless given, and with an empty
   ///   text its files are named from the folder on.
   public static func load(
-    folder: String, shownAs shown: String? = nil, registry: inout SourceRegistry
+    folder: String, shownAs shown: String? = nil, reading: ProfileReading = .strict,
+    registry: inout SourceRegistry
   ) -> Checked<ProfileSet> {
-    var loader = ProfileLoader(registry: registry)
+    var loader = ProfileLoader(registry: registry, reading: reading)
     let set = loader.load(ProfileFolder(path: folder, shown: shown ?? folder, prefix: ""))
     registry = loader.registry
     // Keys that only a later version knows would all be reported as unknown.
@@ -36,7 +39,8 @@ public struct ProfileLoader {
     return refusals.hasErrors ? Checked(nil, refusals) : Checked(set, loader.report)
   }
 
-  private init(registry: SourceRegistry) {
+  private init(registry: SourceRegistry, reading: ProfileReading) {
+    self.reading = reading
     self.registry = registry
   }
 
@@ -61,9 +65,10 @@ public struct ProfileLoader {
     }
     var set = ProfileSet(
       folders: folders, nodes: nodes.values.sorted { $0.name < $1.name }, fleet: fleet, defaults: defaults,
-      isWhole: isWhole,
+      isWhole: isWhole || reading == .salvaging,
       services: services, roles: roles, digests: digests)
     set.lock = lock
+    (set.reading, set.damage) = (reading, damage)
     return set
   }
 
@@ -139,6 +144,7 @@ public struct ProfileLoader {
     let source = registry.register(folder.shown("fleet.yaml"))
     let document = read("fleet.yaml", in: folder, kind: .fleet, name: nil, source: source)
     isWhole = isWhole && document.isWhole
+    damage += document.damage
     if let required = document.tree?["fleet"]?["imagegen"] { checkVersion(required) }
     return document
   }
@@ -147,8 +153,7 @@ public struct ProfileLoader {
   private mutating func checkVersion(_ required: YAMLNode) {
     guard let text = required.scalarText, Grammar.version.accepts(text) else { return }
     let own = ToolVersion.number
-    let numbers = { (version: String) in version.split(separator: ".").compactMap { Int($0) } }
-    guard numbers(own).lexicographicallyPrecedes(numbers(text)) else { return }
+    guard DottedVersion(own) < DottedVersion(text) else { return }
     refuse(
       ProfileRules.earlierVersion, "the fleet requires imagegen \(text) or later, but this is \(own)",
       at: required.span, help: "install imagegen \(text) or later")
@@ -211,15 +216,16 @@ public struct ProfileLoader {
     }
     let source = registry.register(path)
     if kind == .node {
-      nodes[name] = ProfileSet.NodeFile(name: name, folder: folder, source: source)
+      nodes[name] = ProfileSet.NodeFile(name: name, folder: folder, source: source, reading: reading)
       return
     }
     let document = read(file, in: folder, kind: kind, name: name, source: source)
     if kind == .service {
       services[name] = ProfileSet.ServiceDocument(
-        tree: document.tree, folder: folder, isWhole: document.isWhole)
+        tree: document.tree, folder: folder, isWhole: document.isWhole, damage: document.damage)
     } else {
-      roles[name] = ProfileSet.RoleDocument(tree: document.tree, isWhole: document.isWhole)
+      roles[name] = ProfileSet.RoleDocument(
+        tree: document.tree, isWhole: document.isWhole, damage: document.damage)
     }
   }
 
@@ -251,7 +257,8 @@ public struct ProfileLoader {
   private mutating func read(
     _ file: String, in folder: ProfileFolder, kind: DocumentKind, name: Name?, source: SourceID
   ) -> ProfileDocument {
-    let document = ProfileDocument.read(folder.path + "/" + file, kind: kind, name: name, source: source)
+    let document = ProfileDocument.read(
+      folder.path + "/" + file, kind: kind, name: name, source: source, reading: reading)
     report.merge(document.report)
     if let digest = document.digest {
       digests.append(ProfileSet.InputDigest(path: folder.prefix + file, digest: digest, source: source))

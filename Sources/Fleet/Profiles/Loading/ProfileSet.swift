@@ -14,6 +14,7 @@ public struct ProfileSet: Sendable {
     let folder: ProfileFolder
     /// Its place in the registry.
     public let source: SourceID
+    var reading: ProfileReading = .strict
 
     /// As it is opened.
     var path: String { "\(folder.path)/\(DocumentKind.node.folder ?? "")/\(name).yaml" }
@@ -25,6 +26,7 @@ public struct ProfileSet: Sendable {
     let tree: YAMLNode?
     let folder: ProfileFolder
     let isWhole: Bool
+    var damage: [Damage] = []
   }
 
   /// A role's tree.
@@ -32,6 +34,7 @@ public struct ProfileSet: Sendable {
     /// `nil` when the file cannot be read.
     let tree: YAMLNode?
     let isWhole: Bool
+    var damage: [Damage] = []
   }
 
   /// The fleet's own folder, then the one it uses.
@@ -47,6 +50,9 @@ public struct ProfileSet: Sendable {
   var services: [Name: ServiceDocument]
   var roles: [Name: RoleDocument]
   var lock: LockFile?
+  public internal(set) var reading: ProfileReading = .strict
+  /// What was left out of `fleet.yaml`.
+  var damage: [Damage] = []
   /// What sources leave out.
   public var places: ProjectPlaces?
   /// Whether `fleet.yaml` is what it should be.

@@ -23,9 +23,16 @@ struct SecretName {
 
   /// Whether a secret's path would be taken for the secret. The value is known to be about a secret, so weaker
   /// signs count too.
-  var refusesPath: Bool {
-    guard let last = words.last, !["file", "filename", "path", "location"].contains(where: last.hasSuffix)
-    else { return false }
+  ///
+  /// - Parameter ofPrivateKey: Whether the secret is the key of a certificate.
+  func refusesPath(ofPrivateKey: Bool, isOption: Bool) -> Bool {
+    // OpenVPN's --askpass and the --jwtsecret of Ethereum's clients name files.
+    let places: [String] =
+      ["file", "filename", "path", "location", "askpass"] + (isOption ? ["jwtsecret"] : [])
+    guard let last = words.last, !places.contains(where: last.hasSuffix) else { return false }
+    // A private key has a format, so no program can take a path for one.
+    let keys: [String] = ["privatekey"] + (ofPrivateKey ? ["secretkey", "signingkey", "encryptionkey"] : [])
+    if keys.contains(where: words.joined().hasSuffix) { return false }
     return isSecret
       || ["pass", "pwd", "authorization", "masterauth", "secretkey"].contains(where: last.hasSuffix)
   }

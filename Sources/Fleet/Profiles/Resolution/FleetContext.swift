@@ -35,6 +35,8 @@ public struct FleetContext: Sendable {
   /// What a drill makes of each node, in place of an edit of the profiles.
   public var variation: (@Sendable (inout Node) -> Void)?
   let sources: SourceReader
+  /// The errors in spite of which salvaged profiles are used.
+  public var flaws: Report = Report()
 
   /// What was found in sources and in the commit. Errors stop a build, and no other command.
   public var shipping: Report { sources.report }

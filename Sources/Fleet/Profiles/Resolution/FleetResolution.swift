@@ -33,7 +33,7 @@ public struct FleetResolution {
 
   private mutating func resolve() -> FleetContext? {
     var decoder = FleetDecoder(profiles.fleet)
-    let decoded = decoder.decode()
+    let decoded = decoder.decode(needsRelease: profiles.reading == .strict)
     report.merge(decoder.report)
     for (name, document) in profiles.services.sorted(by: { $0.key < $1.key }) {
       templates[name] = template(of: document, name)
@@ -116,7 +116,8 @@ public struct FleetResolution {
     return findingFaults(of: name) { resolution in
       let checked = PayloadInspection.inspect(template)
       resolution.report.merge(decoder.report)
-      resolution.report.merge(checked.report)
+      // A payload that is missing here says nothing about a node that runs.
+      if resolution.profiles.reading == .strict { resolution.report.merge(checked.report) }
       guard !decoder.report.hasErrors else { return template }
       return SourceInspection(reader: resolution.sources).inspect(checked.value ?? template)
     }

@@ -16,7 +16,7 @@ extension Evaluation {
     for element in node.elements { checkSecretPath(element, named: name, kind) }
     guard let (key, credential) = secretReference(node),
       node.sourced("as-path", Grammar.truth)?.value != true,
-      SecretName(name).refusesPath
+      SecretName(name).refusesPath(ofPrivateKey: key == "key", isOption: kind == .option)
     else { return }
     let hasValue = key == "secret" && credentialPaths[credential]?.declaration?.kind.value != .key32
     let first =
@@ -35,7 +35,8 @@ extension Evaluation {
       Diagnostic(
         IntentRules.pathAsSecret, "\(name) would get the path of the secret's file, not the secret",
         at: node.span,
-        help: "\(first); if \(name) does take a path, write {\(key): \(credential), as-path: true}"))
+        help: "\(first); if \(name) does take a path, write {\(key): \(credential), as-path: true}",
+        severity: IntentRules.pathAsSecret.severity(inFleetOf: context.fleet.toolVersion)))
   }
 
   /// The same for the words of a command line: `--password`, then the path.

@@ -12,6 +12,7 @@ public struct ResolvedNode: Sendable {
   public let inputDigest: SHA256Digest
   /// Its file's place in the registry.
   public let source: SourceID
+  public internal(set) var doubts: NodeDoubts = NodeDoubts()
 }
 
 /// Makes one node in full: the second pass.
@@ -28,26 +29,36 @@ public struct NodeResolution {
   private var included: [SHA256Digest] = []
   /// The same for all services of the node.
   private var certificateNames: (names: [String], addresses: [IPAddress])?
+  private var doubts: NodeDoubts = NodeDoubts()
   private var report = Report()
 
   /// Reads a node's file again and resolves everything in it. Nothing for a node of which not
-  /// everything is known: what it lacks was said by `FleetResolution`.
+  /// everything is known: what it lacks was said by `FleetResolution`. Of salvaged profiles, nothing only for a
+  /// node of which it is not known how it is reached.
   public static func resolve(_ name: Name, in context: FleetContext) -> Checked<ResolvedNode> {
+    let isSalvaged: Bool = context.profiles.reading == .salvaging
     guard let file = context.profiles.file(of: name), let entry = context.entry(name),
-      !context.incomplete.contains(name)
+      isSalvaged || !context.incomplete.contains(name)
     else { return Checked(nil) }
     let document = ProfileDocument.read(file)
     var bases = context.bases
-    guard let tree = document.tree, let digest = document.digest,
-      let composed = ComposedNode.compose(tree, in: context.profiles, &bases).value
+    let composition = document.tree.map { ComposedNode.compose($0, in: context.profiles, &bases) }
+    guard let digest = document.digest, let composition, let composed = composition.value
     else { return Checked(nil, document.report) }
     var resolution = NodeResolution(
       context: context, composed: composed, entry: entry, folder: file.folder)
+    if isSalvaged {
+      resolution.doubts = NodeDoubts(
+        composed, own: document.damage, composition: composition.report, in: context)
+      guard !resolution.doubts.access.hasErrors else { return Checked(nil, resolution.doubts.access) }
+    }
     let node = resolution.resolve()
     let digests = ([digest] + resolution.included).map(\.description)
     let inputs = digests.count == 1 ? digest : SHA256.digest(of: Array(digests.joined(separator: " ").utf8))
     return Checked(
-      node.map { ResolvedNode(node: $0, inputDigest: inputs, source: file.source) }, resolution.report)
+      node.map {
+        ResolvedNode(node: $0, inputDigest: inputs, source: file.source, doubts: resolution.doubts)
+      }, resolution.report)
   }
 
   private init(
@@ -101,7 +112,16 @@ public struct NodeResolution {
     node.hardware = tree.text("facter").flatMap { hardware($0) }
     let secretsDirectory = settings.secretsDirectory(isNixOS: composed.isNixOS)
     report.merge(settings.addConsolePassword(to: &node, in: secretsDirectory))
-    for service in composed.services { add(service, to: &node, secretsDirectory) }
+    for service in composed.services {
+      let before: Int = report.diagnostics.count
+      add(service, to: &node, secretsDirectory)
+      // A path under a password's name is still the value that the node has.
+      if report.diagnostics[before...].contains(where: {
+        $0.severity == .error && $0.code != IntentRules.pathAsSecret.code
+      }) {
+        doubts.services.insert(service.value)
+      }
+    }
     if node.target.hasApt { node.repositories = repositories() }
     let promised = promises(of: node)
     node.disk?.state = promised

@@ -10,7 +10,7 @@ internal import YAMLSources
 enum PayloadDirectory {
   struct Found {
     let payload: Program.Payload
-    let companions: [Program.CompanionFile]
+    let companions: [Program.PayloadFile]
   }
 
   static func isDirectory(_ path: String, in folder: ProfileFolder) -> Bool {
@@ -139,7 +139,7 @@ enum PayloadDirectory {
       flaws.append(
         ShippingFlaw(
           ShippingRules.privateFile,
-          "has files that only their owner can read here, but every user on the node: \(ShippingFlaw.some(closed))",
+          "has files that only their owner can read here, but every user on the node: \(closed.abridged())",
           help: "move secrets out of the directory, and run `chmod a+r` for the rest"))
     }
     return flaws

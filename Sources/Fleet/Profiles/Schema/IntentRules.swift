@@ -25,11 +25,11 @@ enum IntentRules {
     instead: "sysctl: {net.core.somaxconn: 1024}  # and `systemctl restart systemd-sysctl` after the deploy",
     ignoreWhen: "The node has booted, or was installed, since the key changed.")
   static let pathAsSecret = Rule(
-    "PR102", "path-as-secret",
+    "PR102", "path-as-secret", since: "0.2.0",
     finds: "The path of a secret's file in a variable, key or option that is named like the secret itself.",
     why: """
       The program takes the path for its password, and anyone can guess that. If the program does expect a path \
-      there, write {secret: NAME, as-path: true}.
+      there, write {secret: NAME, as-path: true}. It is a warning unless fleet.yaml says `imagegen: 0.2.0` or later.
       """,
     example: "environment: {POSTGRES_PASSWORD: {secret: password}}",
     instead: "environment: {POSTGRES_PASSWORD: {secret-value: password}}")

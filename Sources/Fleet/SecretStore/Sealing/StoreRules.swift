@@ -14,7 +14,10 @@ public enum StoreRules {
     why:
       "New secrets would replace the passwords and data keys on the nodes, which may be their last copies.",
     example: "git clone …; imagegen secrets shop   # the plain store is on another machine",
-    instead: "imagegen operators add NAME KEY.pub   # on that machine; then commit the store")
+    instead: "imagegen operators add NAME KEY.pub   # on that machine; then commit the store",
+    ignoreWhen:
+      "The store is for staging or a test. Create it with `imagegen secrets FLEET --secrets DIR --second-store`."
+  )
 
   public static let lostSecret = Rule(
     "CE051", "secret-not-in-this-copy",

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import FleetModel
 internal import Host
 internal import NodeConnections
@@ -24,7 +25,7 @@ struct AppProfiles {
       comment: "`imagegen secrets set NAME` stores their values.")
     return """
       # Settings of the whole fleet. `imagegen check` reports mistakes, and `imagegen explain KEY` explains a key.
-      fleet: {schema: 1, name: \(name), imagegen: 0.2.0}
+      fleet: {schema: 1, name: \(name), imagegen: \(ToolVersion.number)}
 
       # Each commit is a release.
       release: {from: git}

@@ -87,6 +87,11 @@ public struct AppStarter {
 
   public var files: [NewFleet.File] { profiles.files }
 
+  /// The file with the host keys, if any is pinned.
+  public var pinFile: String? {
+    profiles.hosts.contains(where: isPinned) ? store.path + "/" + HostKeyPins.name : nil
+  }
+
   /// A line for each host.
   public var hostLines: [String] {
     profiles.hosts.map { host in

@@ -1,4 +1,5 @@
 internal import Artifacts
+internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import Host
@@ -127,9 +128,7 @@ public struct SecretOmissions: Sendable {
     guard !commands.isEmpty else {
       return "restore the store that the previous build had, or name it with --secrets"
     }
-    let shown = commands.sorted { ($0.count, $0) < ($1.count, $1) }.prefix(10)
-    return "run " + shown.map { "`\($0)`" }.joined(separator: ", ")
-      + (commands.count > shown.count ? " and \(commands.count - shown.count) more" : "")
+    return "run " + commands.sorted { ($0.count, $0) < ($1.count, $1) }.map { "`\($0)`" }.abridged(to: 10)
   }
 
   mutating func add(_ other: SecretOmissions) {

@@ -83,6 +83,6 @@ struct LastCopies: Sendable {
   }
 
   private static func list(_ paths: [String]) -> String {
-    (paths.min() ?? "") + (paths.count > 1 ? " and \(paths.count - 1) more" : "")
+    paths.sorted().abridged(to: 1)
   }
 }

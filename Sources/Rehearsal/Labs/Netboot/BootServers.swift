@@ -52,7 +52,7 @@ public struct BootServers: Sendable {
   public var isReady: Bool { isNaming && isWebbing }
 
   /// Starts both; they serve when `isReady` says so.
-  public func start(in crew: inout HostCrew) throws(LabError) {
+  public func start(in children: inout ChildProcesses) throws(LabError) {
     var paths: [String] = []
     for (program, package) in Self.programs { paths.append(try Self.find(program, package: package)) }
     let foreign = try LabError.host { () throws(HostError) in try OwnWork.objection(toLoggingIn: logs) }
@@ -60,16 +60,16 @@ public struct BootServers: Sendable {
     do throws(HostError) {
       try HostFile.makeDirectories(logs + "/nginx", mode: 0o755)
       try HostFile.write(Array(webConfiguration.utf8), to: logs + "/nginx.conf", mode: 0o644)
-      try crew.start(
+      try children.start(
         Self.web, [paths[1], "-c", logs + "/nginx.conf", "-p", logs, "-e", "stderr"])
     } catch {
       throw .host(error)
     }
-    try startNames(in: &crew)
+    try startNames(in: &children)
   }
 
   /// Starts dnsmasq.
-  func startNames(in crew: inout HostCrew) throws(LabError) {
+  func startNames(in children: inout ChildProcesses) throws(LabError) {
     let configuration = root.isCopy ? logs + "/dnsmasq.conf" : root.path + "/current/dhcp/dnsmasq.conf"
     // Not as the user of its own that it would become: the kernel forgets then that it ends with this program, and a
     // root below a home folder could not be read.
@@ -87,7 +87,7 @@ public struct BootServers: Sendable {
         try HostFile.write(
           Array(BootTree.dnsmasq(of: root.plan, root: root.path).utf8), to: configuration, mode: 0o644)
       }
-      try crew.start(Self.names, words)
+      try children.start(Self.names, words)
     } catch {
       throw .host(error)
     }

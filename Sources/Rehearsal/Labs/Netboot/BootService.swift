@@ -51,7 +51,7 @@ public struct BootService: ~Copyable {
   /// The server's address there.
   public let address: String
   /// The children; others may be started beside the servers.
-  public var crew: HostCrew
+  public var children: ChildProcesses
   private var servers: BootServers
   private var log: BootLog
   private let names: HostWriter
@@ -102,7 +102,7 @@ public struct BootService: ~Copyable {
     root: ServedRoot, logs: String, interface: String?, address: String?, segment: LabSegment?,
     isInside: Bool = false
   ) throws(LabError) {
-    var crew = try LabError.host { () throws(HostError) in try HostCrew() }
+    var children = try LabError.host { () throws(HostError) in try ChildProcesses() }
     let place: (name: String, address: String, hasIPv6: Bool)
     if let segment {
       if !isInside { try LabNetwork.becomeRoot() }
@@ -111,13 +111,13 @@ public struct BootService: ~Copyable {
       }
       if !isInside { try LabNetwork.leave() }
       place = try LabNetwork.make(for: root, cable: &cable)
-      crew.carry(cable)
+      children.carry(cable)
     } else {
       let found = try LabNetwork.find(interface, address: address, for: root)
       place = (found.name, found.address, false)
     }
     let servers = BootServers(root: root, card: place.name, logs: logs, advertises: place.hasIPv6)
-    try servers.start(in: &crew)
+    try servers.start(in: &children)
     names = try LabError.host { () throws(HostError) in
       let folder = try HostFolder(logs)
       try folder.removeTree("dnsmasq.log")
@@ -125,7 +125,7 @@ public struct BootService: ~Copyable {
     }
     self.root = root
     self.servers = servers
-    self.crew = crew
+    self.children = children
     (card, self.address) = (place.name, place.address)
     log = BootLog(plan: root.plan, root: root.path)
   }
@@ -134,7 +134,7 @@ public struct BootService: ~Copyable {
   public mutating func wait(milliseconds: Int) throws(LabError) {
     var left = milliseconds
     while !servers.isReady {
-      let event = try next { crew throws(HostError) in try crew.next(milliseconds: 100) }
+      let event = try next { children throws(HostError) in try children.next(milliseconds: 100) }
       switch event {
       case .line(let member, let text): try hear(member, text)
       case .ended(let member, let status): throw servers.end(of: member, status: status)
@@ -152,12 +152,13 @@ public struct BootService: ~Copyable {
       isRestarting = isRestarting || BootTree.needsRestart(from: log.plan, to: root.plan)
       (log.plan, servers.root) = (root.plan, root)
       guard isRestarting else {
-        crew.reload(BootServers.names)
+        children.reload(BootServers.names)
         return .generation
       }
-      crew.end(BootServers.names)
+      children.end(BootServers.names)
     }
-    switch try next({ crew throws(HostError) in try crew.next(milliseconds: min(milliseconds, 500)) }) {
+    switch try next({ children throws(HostError) in try children.next(milliseconds: min(milliseconds, 500)) })
+    {
     case .line(BootServers.names, let text):
       try hear(BootServers.names, text)
       let path = root.path
@@ -170,7 +171,7 @@ public struct BootService: ~Copyable {
     case .line(let name, let text): return .machine(name: name, line: text)
     case .ended(BootServers.names, _) where isRestarting:
       isRestarting = false
-      try servers.startNames(in: &crew)
+      try servers.startNames(in: &children)
       return .generation
     case .ended(let member, let status):
       if [BootServers.names, BootServers.web].contains(member) {
@@ -192,12 +193,12 @@ public struct BootService: ~Copyable {
 
   /// Ends all children.
   public mutating func stop() throws(LabError) {
-    do throws(HostError) { try crew.stop(seconds: 10) } catch { throw .host(error) }
+    do throws(HostError) { try children.stop(seconds: 10) } catch { throw .host(error) }
   }
 
   private mutating func next(
-    _ body: (inout HostCrew) throws(HostError) -> HostCrew.Event
-  ) throws(LabError) -> HostCrew.Event {
-    do throws(HostError) { return try body(&crew) } catch { throw .host(error) }
+    _ body: (inout ChildProcesses) throws(HostError) -> ChildProcesses.Event
+  ) throws(LabError) -> ChildProcesses.Event {
+    do throws(HostError) { return try body(&children) } catch { throw .host(error) }
   }
 }

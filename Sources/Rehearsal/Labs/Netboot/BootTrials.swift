@@ -270,7 +270,7 @@ extension BootTrials.Trial {
       interface: nil, address: nil, segment: segment,
       isInside: true)
     try service.wait(milliseconds: 120_000)
-    try machine.start(in: folder, &service.crew, segment: segment)
+    try machine.start(in: folder, &service.children, segment: segment)
     let deadline = HostClock.milliseconds + seconds * 1000
     while !boot.isOver, HostClock.milliseconds < deadline {
       switch try service.next(milliseconds: 500) {

@@ -5,7 +5,7 @@ internal import NetbootEmission
 
 /// A node's virtual machine as a process that boots from a lab's server.
 public struct TrialMachine: Sendable {
-  /// What it is called among the crew.
+  /// What it is called among the children.
   public static let name = "machine"
   /// The only one whose boots are simulated, and a proof compares a boot with its simulation.
   static let architecture = Architecture.x86_64
@@ -22,8 +22,8 @@ public struct TrialMachine: Sendable {
     _ = try BootServers.find("qemu-img", package: "qemu-utils")
   }
 
-  /// Makes its disks in a folder and starts it, its serial line among the crew's lines.
-  func start(in folder: String, _ crew: inout HostCrew, segment: LabSegment) throws(LabError) {
+  /// Makes its disks in a folder and starts it, its serial line among the children's lines.
+  func start(in folder: String, _ children: inout ChildProcesses, segment: LabSegment) throws(LabError) {
     if let script = virtual.createDisk {
       let result = try LabError.host { () throws(HostError) in
         try HostProgram.run([try write(script, to: folder), "--state", folder])
@@ -35,7 +35,7 @@ public struct TrialMachine: Sendable {
     let arguments = virtual.networkBoot(
       by: bootProtocol, state: folder, accelerator: accelerator, group: segment.group, local: segment.local)
     try LabError.host { () throws(HostError) in
-      try crew.start(Self.name, [try write(virtual.launch, to: folder)] + arguments)
+      try children.start(Self.name, [try write(virtual.launch, to: folder)] + arguments)
     }
   }
 

@@ -27,18 +27,14 @@ struct MirroredDisks {
       guard case .fileSystem(let system)? = content.innermost else { return false }
       return system.btrfs?.devices.isEmpty == false
     }
-    let loader =
-      node.target.isNixOS
-      ? "format and mount its ESP, and run `/run/current-system/bin/switch-to-configuration boot` with "
-        + "NIXOS_INSTALL_BOOTLOADER=1 once the profile names the new disk and is deployed"
-      : "format its ESP, correct /etc/fstab, and run `imagegen-update-boot` (for BIOS: `grub-install NEW`)"
+    let loader: String = node.nodeSystem.bootLoaderHelp
     let other: (what: String, command: String)? =
       if !plan.pools.isEmpty {
         ("uses ZFS", "zpool replace")
       } else if hasMirroredBtrfs {
         ("uses the RAID of btrfs", "btrfs replace start")
-      } else if node.target.isNixOS, !plan.arrays.isEmpty {
-        ("runs NixOS", "mdadm --add")
+      } else if let obstacle = node.nodeSystem.arrayObstacle, !plan.arrays.isEmpty {
+        (obstacle, "mdadm --add")
       } else {
         nil
       }

@@ -47,7 +47,7 @@ public struct OwnFlake: Sendable {
       if failure.isAboutLock {
         failure.remedy = "run `nix flake lock` and `git add flake.lock` in \(directory)"
       } else if !failure.lines.isEmpty, !unseen.isEmpty {
-        failure.remedy += " (Nix does not see \(PlanCheck.some(unseen)) before `git add`)"
+        failure.remedy += " (Nix does not see \(unseen.abridged()) before `git add`)"
       }
       throw failure
     }
@@ -75,7 +75,7 @@ public struct OwnFlake: Sendable {
     guard exposed.isEmpty else {
       throw FlakeFailure(
         rule: OwnFlakeRules.exposure,
-        message: "git tracks \(PlanCheck.some(exposed)), which Nix would copy into its store",
+        message: "git tracks \(exposed.abridged()), which Nix would copy into its store",
         remedy: "take plain secrets and results out of git with `git rm --cached`")
     }
     let below = WorkingFolder.relative(directory, to: root) ?? ""

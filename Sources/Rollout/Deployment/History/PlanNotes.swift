@@ -1,4 +1,5 @@
 internal import Bundles
+internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 
@@ -32,7 +33,7 @@ extension DeploymentPlan {
   private static func credits(_ label: String, _ changes: [NodeChange]) -> [String] {
     // Without a sequence, each node's system has a name of its own.
     changes.grouped { [$0.run.id, $0.to.sequence == nil ? $0.commit?.id : $0.to.version] }.map { same in
-      "\(label): \(PlanCheck.some(Set(same.map(\.to.version)).sorted())), \(same[0].credit)"
+      "\(label): \(Set(same.map(\.to.version)).sorted().abridged()), \(same[0].credit)"
     }
   }
 }

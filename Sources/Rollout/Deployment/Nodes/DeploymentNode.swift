@@ -2,6 +2,7 @@ internal import Bundles
 public import FleetModel
 public import NodeConnections
 internal import NodeUnits
+internal import Profiles
 internal import SecretStore
 
 /// A node that takes part in a rollout: how it is reached, and what it should run.
@@ -43,12 +44,17 @@ public struct DeploymentNode: Sendable {
   /// How long its services may take to stop, one after another, in seconds.
   let stopSeconds: Int
   let profile: Node
+  let doubts: NodeDoubts
   /// Addresses that are reserved for documentation, so that only a host of a lab can have them.
   let placeholders: [Sourced<IPAddress>]
   /// What was built for it. Nix has to be asked for that of a NixOS node.
   public internal(set) var release: BuiltRelease?
 
-  init(_ node: Node, declared: [Name: SecretDeclaration] = [:], results: String, isInLab: Bool = false) {
+  init(
+    _ node: Node, declared: [Name: SecretDeclaration] = [:], results: String, isInLab: Bool = false,
+    doubts: NodeDoubts = NodeDoubts()
+  ) {
+    self.doubts = doubts
     name = node.name.value
     host = isInLab ? RemoteHost(inLab: node) : RemoteHost(node)
     placeholders = isInLab ? [] : node.addresses.map(\.address).filter(\.value.isDocumentation)
@@ -64,12 +70,17 @@ public struct DeploymentNode: Sendable {
       let markers = ["joined", "initialized"].map {
         "\(node.firstBoot.stateDirectory.value)/.\(service.name.value)-\($0)"
       }
+      let isInDoubt: Bool = doubts.services.contains(service.name.value)
+      // A script must not run with a variable that is wrong or missing.
+      let tasks: [ServiceTask] = isInDoubt ? [] : service.tasks
+      // A service whose command was left out still has its unit.
+      let units: [String] = isInDoubt && service.isFilesOnly ? [service.unit] : service.startedUnits
       return Service(
-        name: service.name.value, units: service.startedUnits,
+        name: service.name.value, units: units,
         joinUnit: service.join != nil && node.firstBoot.isEnabled.value ? service.joinUnit : nil,
         memberFiles: (service.state.map(\.path.value) + markers).map { "/var/lib/" + $0 },
-        tasks: service.tasks.map { NodeTask($0, of: service, on: node.target) },
-        validation: NodeTask(validating: service, on: node.target), profile: service)
+        tasks: tasks.map { NodeTask($0, of: service, on: node.nodeSystem) },
+        validation: NodeTask(validating: service, on: node.nodeSystem), profile: service)
     }
     secrets = DeliveredSecrets(node, declared: declared, directory: "\(results)/\(name)/extra-files")
     startSeconds = (node.services.map(\.start.timeout.value.milliseconds).max() ?? 0) / 1000
@@ -151,7 +162,7 @@ public struct DeploymentNode: Sendable {
   /// Without its files and services.
   var shortQuestion: NodeQuestion {
     var question = NodeQuestion()
-    question.describesNixOS = profile.target.isNixOS
+    question.describesNixOS = system.isDescribedByScripts
     return question
   }
 
@@ -162,12 +173,12 @@ public struct DeploymentNode: Sendable {
     // A machine is not set up just because it runs sshd, whose settings the profile has.
     let serving = services.filter { service in
       let own = service.profile
-      return profile.target.isNixOS || own.isGenerated || !own.ports.isEmpty || own.health.live != nil
+      return system.isWholeSystem || own.isGenerated || !own.ports.isEmpty || own.health.live != nil
         || own.health.ready != nil
     }
     question.units = serving.flatMap { service in service.units.map { "\(service.name):\($0)" } }
     question.votingUnits = groups.compactMap(service).flatMap(\.units)
-    for service in profile.services where service.existingUnit != nil && profile.target.isNixOS {
+    for service in profile.services where service.existingUnit != nil && system.isDescribedByScripts {
       question.checks[service.name.value.description] = [service.health.live, service.health.ready].compactMap
       {
         $0.map { ScriptProbe($0) }

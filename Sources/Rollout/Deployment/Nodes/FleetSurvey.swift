@@ -46,6 +46,7 @@ public struct FleetSurvey: Sendable {
     else { return .down }
     let units =
       status.groups[group.name.value.description]?.unit.map { [$0] } ?? node.service(of: group)?.units ?? []
+    guard !units.isEmpty else { return .absent }
     if status.down.contains(where: units.contains) { return .down }
     if status.doubted.contains(where: units.contains) { return .doubtful }
     return status.services.contains { units.contains($0.unit) } || !status.listsServices ? .ready : .absent

@@ -15,7 +15,7 @@ struct NodeTask: Sendable {
   /// What the service has while it runs, and a task of a staged release needs in its place.
   private let places: [String]
 
-  init(_ task: ServiceTask, of service: Service, on target: Target) {
+  init(_ task: ServiceTask, of service: Service, on system: any NodeSystem) {
     name = "\(service.name.value).\(task.name)"
     declared = task
     directory = service.workingDirectory?.value.description ?? "/"
@@ -30,26 +30,17 @@ struct NodeTask: Sendable {
     let plain = inherited.filter { !own.contains($0.name.value) } + task.environment
     // Secrets first: reading them takes programs that a PATH of the task's own may lack.
     variables =
-      (target.isNixOS ? Self.preparation(of: service) : []) + task.secretVariables.flatMap(Self.words)
+      system.taskPreparation(for: service) + task.secretVariables.flatMap(Self.words)
       + plain.map { "\($0.name.value)=\($0.value.value)" }
   }
 
   /// A service's `validate`, which runs as its tasks do.
-  init?(validating service: Service, on target: Target) {
+  init?(validating service: Service, on system: any NodeSystem) {
     guard !service.validation.isEmpty, let name = Name("validate") else { return nil }
     let line: String = service.validation.map { shellWord($0.value) }.joined(separator: " ")
     var task: ServiceTask = ServiceTask(name: name, script: "exec " + line)
     task.secretVariables = service.secretEnvironment?.variables ?? []
-    self.init(task, of: service, on: target)
-  }
-
-  /// A task runs on the system that the node has now. One that an earlier version generated has no links to programs, and
-  /// its before-update task would prevent the update that brings them.
-  private static func preparation(of service: Service) -> [String] {
-    let links = service.programs.flatMap(\.linksOnNixOS)
-    // Tasks that were written for Debian count on its directory for backups.
-    return ["--directory", "/var/backups"]
-      + links.flatMap { ["--link", Program.profilePath($0.name), $0.path.description] }
+    self.init(task, of: service, on: system)
   }
 
   /// The node reads the secret from its own file. So a task needs no key, and before an update it has the secret that the

@@ -10,7 +10,7 @@ extension RemoteHost {
       user: node.access.user.value.description)
     address = node.sshAddress?.description
     port = node.access.port.map { Int($0.value.value) }
-    triesStandardPort = node.target.isNixOS && node.ownConfiguration == nil
+    triesStandardPort = node.nodeSystem.mayUseStandardPort
     jump = node.access.jump?.value
     aliases = HostKeyPins.Host(node).aliases
   }

@@ -28,13 +28,13 @@ struct ActivationCheck {
     guard let system = step.system else { return Report() }
     guard system.missingUnits.isEmpty else {
       return node.finding(
-        ActivationRules.missingUnit, "would run a system without \(PlanCheck.some(system.missingUnits))",
+        ActivationRules.missingUnit, "would run a system without \(system.missingUnits.abridged())",
         help: "correct `existing-unit`, or enable the service in the node's NixOS configuration")
     }
     guard !step.isTrialBoot else { return Report() }
     guard system.inhibitors.isEmpty else {
       return node.finding(
-        ActivationRules.inhibited, "cannot switch while it runs: \(PlanCheck.some(system.inhibitors))",
+        ActivationRules.inhibited, "cannot switch while it runs: \(system.inhibitors.abridged())",
         help: "run `\(next.dropping("--reboot").again) --reboot needed`")
     }
     guard system.activation == nil else { return Report() }

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Encodings
 internal import NodeConnections
 
@@ -12,7 +13,7 @@ extension DeploymentStep {
       return dueBootChanges.isEmpty ? [] : ["reboot due for \(dueBootChanges.joined(separator: ", "))"]
     }
     let reasons = system.inhibitors + system.bootChanges.map { "new \($0)" }
-    let why = reasons.isEmpty ? "" : " (\(RolloutTalk.printable(PlanCheck.some(reasons))))"
+    let why = reasons.isEmpty ? "" : " (\(RolloutTalk.printable(reasons.abridged())))"
     guard system.bootsOnce else {
       return ["reboots into it" + why, "its boot loader cannot boot once, so a failure needs the console"]
     }

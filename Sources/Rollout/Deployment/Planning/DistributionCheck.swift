@@ -17,9 +17,7 @@ struct DistributionCheck {
       report.merge(
         step.node.finding(
           RolloutRules.unsupported, "has no apt to upgrade with",
-          help: step.node.profile.target.isNixOS
-            ? "run `\(next.command("pin"))`, then `\(next.command("deploy"))`"
-            : "leave it out with --without \(step.node.name)"))
+          help: step.node.system.upgradeHelp(for: step.node.name, next)))
     }
     for step in steps {
       guard let target = step.rollback, let details = target.details else { continue }
@@ -49,7 +47,7 @@ struct DistributionCheck {
 
   private func exampleKeys(of nodes: [Node]) -> Report {
     guard !isInLab else { return Report() }
-    let keys: [Sourced<String>] = nodes.flatMap { $0.target.isNixOS ? $0.access.admins : $0.logins }.flatMap(
+    let keys: [Sourced<String>] = nodes.flatMap { $0.nodeSystem.grantedLogins(of: $0) }.flatMap(
       \.keys)
     return Set(keys.filter { $0.value.contains(Admin.exampleKey) }.map(\.span)).reduce(into: Report()) {
       report, span in

@@ -17,6 +17,8 @@ extension FleetDeployment {
     -> DeploymentPlan
   {
     var choices = choices
+    // The profiles may not say which nodes share a service.
+    if flaws.errors.hasErrors { choices.atOnce = .nodes(1) }
     // The hosts of a lab have the clock of the operator's machine.
     if secrets.isOfLab { choices.skipped.append(NodeRule.clockSource.rawValue) }
     let checkout = Checkout(directory: profiles, flake: flake.ownDirectory, release: fleet.release.commit)
@@ -90,12 +92,11 @@ extension FleetDeployment {
   }
 
   private func lastRollout(isResumed: Bool) throws(CommandFailure) -> RunRecord? {
-    let record: RunRecord?
-    do throws(HostError) { record = try RunRecord(in: records) } catch { throw .environment(error) }
+    let record: RunRecord? = try RunRecord(in: records)
     if isResumed, record?.isTakenBack == true {
       throw CommandFailure(
         status: .findings, message: "the last rollout was taken back, or began to be",
-        help: "run `\(next.command("deploy", "--rollback", "--yes"))` to finish that, or "
+        help: "run `\(next.command("rollback", "--last", "--yes"))` to finish that, or "
           + "`\(next.command("deploy", "--yes"))` to roll out again")
     }
     guard isResumed, record == nil else { return record }
@@ -152,7 +153,9 @@ extension FleetDeployment {
       }
     }
     var report = FlakeFailure.report(failures, next)
-    if asked.contains(where: \.profile.target.isNixOS), let warning = flake.warning { report.add(warning) }
+    if asked.contains(where: { $0.system.output == .nixos }), let warning = flake.warning {
+      report.add(warning)
+    }
     return report
   }
 

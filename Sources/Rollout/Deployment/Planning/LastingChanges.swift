@@ -1,11 +1,12 @@
 internal import Bundles
+internal import Diagnostics
 internal import FleetModel
 
 extension DeploymentPlan {
   /// Lines about what the nodes gain or lose besides files and units. Most of it does not go back with a release.
   var lastingChanges: [String] {
     var lines: [String] = told { effect in
-      let more: String = effect.dependencies.isEmpty ? "" : " (with \(PlanCheck.some(effect.dependencies)))"
+      let more: String = effect.dependencies.isEmpty ? "" : " (with \(effect.dependencies.abridged()))"
       return effect.packages.isEmpty ? [] : ["installs " + effect.packages.joined(separator: ", ") + more]
     }
     if !lines.isEmpty {

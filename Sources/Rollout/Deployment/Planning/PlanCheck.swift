@@ -106,7 +106,7 @@ struct PlanCheck {
       let isWaived = plan.choices.skipped.contains(NodeRule.edit.rawValue)
       report.merge(
         node.finding(
-          RolloutRules.edited, "has files that were changed by hand: \(Self.some(status.differences))",
+          RolloutRules.edited, "has files that were changed by hand: \(status.differences.abridged())",
           help: isWaived
             ? nil
             : "copy what you need into the profile, then run `\(next.again) --skip \(NodeRule.edit.rawValue)` to replace them",
@@ -125,7 +125,7 @@ struct PlanCheck {
     guard let units = step.answer?.unmanagedUnits, !units.isEmpty else { return Report() }
     let group = step.node.groups.map(\.name.value).first { !plan.choices.together.contains($0) }
     return step.node.finding(
-      HistoryRules.unmanaged, "runs \(Self.some(units)) without a release, and counts as serving",
+      HistoryRules.unmanaged, "runs \(units.abridged()) without a release, and counts as serving",
       help: group.map { "add --together \($0) if the voters are not one cluster yet" })
   }
 
@@ -147,7 +147,7 @@ struct PlanCheck {
           RolloutRules.secondCluster, "would bootstrap \(group.name.value), which is already running",
           help:
             "set `formed: true` in fleet.yaml and \(next.renumbering); if \(node.name) was a member, run "
-            + "`\(next.command("deploy", "--remove", node.name.description))` first")
+            + "`\(next.remove(node.name.description))` first")
       }
       if node.joins, group.leader.value == node.name {
         return node.finding(
@@ -180,7 +180,7 @@ struct PlanCheck {
   private var lastNodes: Report {
     plan.rollout.lastNodes.reduce(into: Report()) { report, last in
       let isLeftOut = last.others.allSatisfy(plan.choices.without.contains)
-      let others = Self.some(last.others.map(\.description))
+      let others = last.others.map(\.description).abridged()
       report.add(
         Diagnostic(
           RolloutRules.lastNode,
@@ -212,7 +212,7 @@ struct PlanCheck {
         } else if refusal.unnamed > 0 {
           (
             "\(need), as its nodes count \(refusal.unnamed) more than the profile names",
-            "restore their profiles and run `\(next.command("deploy", "--remove", "NODE"))` for each; if they have left "
+            "restore their profiles and run `\(next.remove("NODE"))` for each; if they have left "
               + "the cluster, run `\(next.again) --interrupt \(refusal.group)`"
           )
         } else if down.isEmpty {
@@ -230,9 +230,5 @@ struct PlanCheck {
         Diagnostic(RolloutRules.majority, message, at: nil, help: help, node: refusal.node.description))
     }
     return report
-  }
-
-  static func some(_ paths: [String]) -> String {
-    paths.prefix(3).joined(separator: ", ") + (paths.count > 3 ? " and \(paths.count - 3) more" : "")
   }
 }

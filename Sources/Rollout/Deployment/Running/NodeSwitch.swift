@@ -121,7 +121,7 @@ struct NodeSwitch: Sendable {
       let status = try? await shell.ask(node.host, node.shortQuestion).status
       return status?.broken.contains(where: units.contains) == false ? true : nil
     }
-    guard isReady != nil else { return SwitchProblem("\(PlanCheck.some(units)) did not become ready") }
+    guard isReady != nil else { return SwitchProblem("\(units.abridged()) did not become ready") }
     for planned in interlude
     where await context.run(planned.task, .init(release: step.target), on: node).hasErrors {
       return SwitchProblem("task \(planned.task.name) has failed")

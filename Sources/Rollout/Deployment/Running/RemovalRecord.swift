@@ -3,7 +3,7 @@ internal import FleetModel
 internal import Host
 internal import NodeConnections
 
-/// The nodes that `deploy --remove` has taken out of their clusters, in `out/.deploy/FLEET/removed`: a line for each, with
+/// The nodes that `imagegen remove` has taken out of their clusters, in `out/.deploy/FLEET/removed`: a line for each, with
 /// its name and the groups that it voted in. The releases of the other nodes count them until the next rollout.
 struct RemovalRecord: Sendable {
   let directory: String

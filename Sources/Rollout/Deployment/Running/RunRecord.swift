@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import Host
@@ -63,11 +64,23 @@ struct RunRecord: Sendable {
     }.first
   }
 
+  private static let format: Int = 1
+
   /// Reads the record; `nil` for none.
-  init?(in directory: String) throws(HostError) {
-    guard try HostFile.status(directory + "/last.json") != nil else { return nil }
-    let bytes = try HostFile.read(directory + "/last.json", limit: 16 << 20)
-    guard let value = try? JSONReader.parse(bytes), let nodes = value["nodes"]?.elements else { return nil }
+  init?(in directory: String) throws(CommandFailure) {
+    let path: String = directory + "/last.json"
+    let bytes: [UInt8]
+    do throws(HostError) {
+      guard try HostFile.status(path) != nil else { return nil }
+      bytes = try HostFile.read(path, limit: 16 << 20)
+    } catch {
+      throw .environment(error)
+    }
+    guard let value = try? JSONReader.parse(bytes) else { return nil }
+    if case .integer(let format)? = value["version"], format > Self.format {
+      throw .laterFormat("\(format)", of: path)
+    }
+    guard let nodes = value["nodes"]?.elements else { return nil }
     for node in nodes {
       guard let name = node["node"]?.text, let digest = node["release"]?.text else { continue }
       byName[name] = Node(name: name, digest: digest, former: node["former"]?.text)
@@ -80,7 +93,8 @@ struct RunRecord: Sendable {
   /// Writes the record in one step.
   func write(to directory: String) throws(HostError) {
     let value = JSONValue.object([
-      "version": .integer(1), "complete": .bool(isComplete), "takenBack": isTakenBack ? .bool(true) : nil,
+      "version": .integer(Self.format), "complete": .bool(isComplete),
+      "takenBack": isTakenBack ? .bool(true) : nil,
       "rollout": rollout.map { .string($0) },
       "nodes": .array(
         nodes.map { node in

@@ -59,7 +59,7 @@ extension NodeSwitch {
       ?? problem.outcome?.refusals.first?.help(context.next) ?? "\(remedy(for: units)), \(again)"
     let back =
       step.isFirst || context.choices.goal != .release || context.opener == node.name
-      ? "" : "; or take back the other nodes with `\(context.next.command("deploy", "--rollback", "--yes"))`"
+      ? "" : "; or take back the other nodes with `\(context.next.command("rollback", "--last", "--yes"))`"
     return node.finding(
       RolloutRules.failed, "failed: \(reason); \(active)", help: help + waiver(for: problem.outcome) + back)
   }
@@ -73,7 +73,7 @@ extension NodeSwitch {
     _ = await showJournal(of: outcome.units, until: nil)
     let back =
       step.action == .install
-      ? "if the release is at fault, run `\(context.next.command("deploy", "--rollback", "--yes"))`; otherwise "
+      ? "if the release is at fault, run `\(context.next.command("rollback", "--last", "--yes"))`; otherwise "
       : ""
     return node.finding(
       RolloutRules.unhealthy, "has failed since its update: \(outcome.message)",

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import NodeConnections
 internal import Synchronization
 
@@ -19,7 +20,7 @@ final class UnitWatch: Sendable {
     before.withLock { $0 = states }
     let own = step.node.services.flatMap(\.units)
     let failing = states.failing.filter { !own.contains($0) && states.troubles[$0] != .starting }
-    if !failing.isEmpty { context.tell(step.node, "already failing: \(PlanCheck.some(failing))") }
+    if !failing.isEmpty { context.tell(step.node, "already failing: \(failing.abridged())") }
   }
 
   /// Waits until no other unit is in trouble, or gives up on one.
@@ -39,7 +40,7 @@ final class UnitWatch: Sendable {
       }
       guard broken.isEmpty else {
         return NodeShell.Outcome(
-          givingUpOn: broken.map(\.key), message: PlanCheck.some(broken.map { "\($0) \($1.text)" }))
+          givingUpOn: broken.map(\.key), message: broken.map { "\($0) \($1.text)" }.abridged())
       }
       if let (unit, trouble) = troubles.first {
         context.talk.update(

@@ -105,7 +105,7 @@ struct CheckoutKeys: Sendable {
     reason: String, help: String
   ) {
     let list = { (keys: Set<String>) in keys.sorted().joined(separator: ", ") }
-    let anew = "`\(next.command("deploy", "--start-anew"))`"
+    let anew = "`\(next.adoptNodes)`"
     let get = "get the fleet's current store from git, from whoever deployed last or from a backup"
     let lost =
       "\(get); only if every copy is lost, run "
@@ -114,7 +114,8 @@ struct CheckoutKeys: Sendable {
     switch distrust {
     case .otherKeys(let keys):
       let own = held.isEmpty ? "no private release key" : "the release key \(list(held))"
-      let missed = "; if a node has missed a new release key, copy that to it as docs/signing.md says"
+      let missed =
+        "; if a node has missed a new release key, copy that to it as docs/operating/certificates.md says"
       return (
         "\(store.path) has \(own)" + (keys.isEmpty ? "" : ", and needs \(list(keys))"),
         lost + (isTrustedElsewhere ? missed : "")
@@ -134,5 +135,5 @@ struct CheckoutKeys: Sendable {
 
 extension [Name] {
   /// `node01, node02, node03 and 9 more`.
-  var abridged: String { prefix(3).listed + (count > 3 ? " and \(count - 3) more" : "") }
+  var abridged: String { map(\.description).abridged() }
 }

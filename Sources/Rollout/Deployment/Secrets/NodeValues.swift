@@ -60,7 +60,7 @@ struct NodeValues: Sendable {
   }
 
   /// What the nodes run, or ran last. Where a rollout has reached only some of them, that is its value.
-  func current(_ files: [SecretFile], option: String) async throws(CommandFailure) -> Values {
+  func current(_ files: [SecretFile], again: String) async throws(CommandFailure) -> Values {
     var offers = try await fetch { holder in
       files.reduce(into: [:]) { $0[$1] = holder.history.entries[$1.path]?.value }
     }
@@ -68,7 +68,7 @@ struct NodeValues: Sendable {
       let latest = values.filter { !hasLeft($0.key, of: file) }
       if !latest.isEmpty { offers[file] = latest }
     }
-    return try agreed(offers, option: option)
+    return try agreed(offers, again: again)
   }
 
   /// The value that a secret had before: the store's if a node has left that, or else the one that the nodes keep.
@@ -87,7 +87,9 @@ struct NodeValues: Sendable {
       // A certificate may have been renewed with the key that it had.
       return entries.compactMapValues { $0.generation == last ? $0.previous : $0.value }
     }
-    guard offers.isEmpty else { return try agreed(offers, option: "--restore-secret \(name)") }
+    guard offers.isEmpty else {
+      return try agreed(offers, again: "imagegen secrets restore \(deployment.fleet.name.value)/\(name)")
+    }
     let isCurrent = !own.isEmpty && own.allSatisfy { runs($0.value, as: $0.key) }
     throw CommandFailure(
       status: .findings,
@@ -96,7 +98,7 @@ struct NodeValues: Sendable {
         : "no node runs a value of \(name) that is in this store",
       help: isCurrent
         ? "take it from git's history or a backup, and deploy that"
-        : "run `\(deployment.next.command("deploy", "--recover-secret", "\(name)"))` to get the value that they have"
+        : "run `\(deployment.next.recover("\(name)"))` to get the value that they have"
     )
   }
 
@@ -129,14 +131,14 @@ struct NodeValues: Sendable {
     return offers
   }
 
-  private func agreed(_ offers: Offers, option: String) throws(CommandFailure) -> Values {
+  private func agreed(_ offers: Offers, again: String) throws(CommandFailure) -> Values {
     if let (file, values) = offers.sorted(by: { $0.key < $1.key }).first(where: { $0.value.count > 1 }) {
       throw CommandFailure(
         status: .findings,
         message: "the nodes have different values of \(file.name): "
           + values.values.map { "one on \($0.abridged)" }.sorted().joined(separator: "; "),
         help:
-          "name a node with the right one: `imagegen deploy \(deployment.fleet.name.value)/NODE \(option)`")
+          "name a node with the right one: `\(again) --node NODE`")
     }
     return offers.compactMapValues(\.keys.first)
   }

@@ -28,7 +28,7 @@ struct SecretCheck {
   }
 
   private func recovery(of name: Name) -> String {
-    next.command("deploy", "--recover-secret", name.description)
+    next.recover(name.description)
   }
 
   private func missing(for node: DeploymentNode) -> Report {
@@ -56,7 +56,7 @@ struct SecretCheck {
         ? "needs secrets that do not exist" : "has secrets that are not in this store, and not compared"
       report.merge(
         node.finding(
-          RolloutRules.secrets, "\(what): \(PlanCheck.some(group.value.names))", help: group.key,
+          RolloutRules.secrets, "\(what): \(group.value.names.abridged())", help: group.key,
           severity: isNeeded ? nil : .warning))
     }
   }
@@ -69,7 +69,7 @@ struct SecretCheck {
     case .declared(let name, _):
       help +=
         ", or run `\(recovery(of: name))` to copy the nodes' value; to return to the old one on purpose, run "
-        + "`\(next.command("deploy", "--restore-secret", name.description))`"
+        + "`\(next.restore(name.description))`"
     case .certificate(let request):
       let files = stored.isPrivate ? [stored, .certificate(request, of: nodes[0].name)] : [stored]
       help +=
@@ -127,7 +127,7 @@ struct SecretCheck {
     guard !names.isEmpty else { return Report() }
     return node.finding(
       SecretRules.needsRelease,
-      "runs a release without the variables that the profile makes of \(PlanCheck.some(names))",
+      "runs a release without the variables that the profile makes of \(names.abridged())",
       help:
         "run `\(next.command("deploy"))` to deploy the release too, or put the profile's change aside first")
   }

@@ -14,9 +14,9 @@ struct StoreComparison {
   let keys: CheckoutKeys?
   private(set) var report: Report
 
-  init(_ deployment: FleetDeployment, _ survey: FleetSurvey) {
-    nodes = deployment.nodes
-    let failure = nodes.read(deployment.nodes.contents(of: deployment.secrets))
+  init(_ chosen: [DeploymentNode], of deployment: FleetDeployment, _ survey: FleetSurvey) {
+    nodes = chosen
+    let failure = nodes.read(chosen.contents(of: deployment.secrets))
     keys = deployment.fleet.hasOwnFlake ? nil : try? CheckoutKeys(deployment.secrets)
     report = keys?.findings(nodes, survey, deployment.next, severity: .warning) ?? Report()
     guard let failure else { return }
@@ -52,7 +52,7 @@ struct SecretOverview {
       let stale = changed.filter { history?.hasLeft($0) == true }
       let due = changed.filter { $0.stored != nil || $0.source == nil }.count - stale.count
       add("changedSecrets", changed, note: due > 0 ? "secrets to deploy: \(due)" : nil)
-      add("staleSecrets", stale, note: "stale in this store: \(PlanCheck.some(stale.names))")
+      add("staleSecrets", stale, note: "stale in this store: \(stale.names.abridged())")
     }
     describeCertificates(node, answer, deployment, now: now)
   }

@@ -39,7 +39,8 @@ public struct StoreRecovery: Sendable {
 
   private mutating func recover() async throws(CommandFailure) {
     for name in choices.secrets.recovered.sorted() {
-      let found = try await source.current(source.files(of: name), option: "--recover-secret \(name)")
+      let found = try await source.current(
+        source.files(of: name), again: "imagegen secrets recover \(deployment.fleet.name.value)/\(name)")
       guard !found.isEmpty else {
         throw CommandFailure(
           status: .findings, message: "no node has a value of \(name)",
@@ -50,6 +51,15 @@ public struct StoreRecovery: Sendable {
   }
 
   private mutating func startAnew(_ nodes: [DeploymentNode]) async throws(CommandFailure) {
+    let isSecond: Bool
+    do throws(SecretError) { isSecond = try deployment.secrets.isSecond() } catch { throw error.failure }
+    guard !isSecond else {
+      throw CommandFailure(
+        status: .findings,
+        message:
+          "\(deployment.secrets.path) is a second store, which cannot take nodes over from another store",
+        help: "name the fleet's own store with --secrets")
+    }
     var trusting: [DeploymentNode] = []
     var refusing: [DeploymentNode] = []
     for node in nodes {
@@ -78,7 +88,8 @@ public struct StoreRecovery: Sendable {
         store.values[file].map { !secret.kind.value.isGiven && !trusting.runs($0, as: file) } ?? true
       }
     }
-    let found = try await source.current(wanted, option: "--start-anew")
+    let found = try await source.current(
+      wanted, again: "imagegen secrets adopt \(deployment.fleet.name.value)")
     let lost = Set(wanted).subtracting(found.keys)
     for (name, _) in declared {
       let files = source.files(of: name)

@@ -1,6 +1,6 @@
 public import Diagnostics
 public import Encodings
-internal import FleetModel
+public import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
@@ -15,16 +15,31 @@ public struct FleetOverview: Sendable {
   /// The nodes and the quorum groups, for programs.
   public let members: [JSONValue.Member]
 
-  /// Asks a fleet, and describes its answers.
+  /// Asks nodes and the other voters of their groups, and describes the answers.
   ///
-  /// - Parameter now: Seconds since 1970.
-  public init(asking deployment: FleetDeployment, now: Int) async {
-    let survey: FleetSurvey = await deployment.survey()
-    self.init(deployment, survey, upkeep: await deployment.upkeep(of: survey), now: now)
+  /// - Parameters:
+  ///   - chosen: `nil` for all nodes and groups.
+  ///   - now: Seconds since 1970.
+  public init(asking deployment: FleetDeployment, about chosen: Set<Name>?, now: Int) async {
+    let shown: [DeploymentNode] = deployment.nodes.filter { chosen?.contains($0.name) ?? true }
+    let groups: [QuorumGroup] = deployment.groups.filter { group in
+      let voters: [Name] = group.voters.map(\.value)
+      // A voter that cannot be asked would count as one that is down.
+      return chosen?.isDisjoint(with: voters) != true && !deployment.flaws.findings(about: voters).hasErrors
+    }
+    let asked: Set<Name> = Set(shown.map(\.name) + groups.flatMap { $0.voters.map(\.value) })
+    let survey: FleetSurvey = await FleetSurvey(
+      deployment.nodes.filter { asked.contains($0.name) }, deployment.shell)
+    self.init(
+      shown, groups, of: deployment, survey, upkeep: await deployment.upkeep(of: shown, survey), now: now)
   }
 
-  init(_ deployment: FleetDeployment, _ survey: FleetSurvey, upkeep: [Name: NodeUpkeep] = [:], now: Int) {
-    let store = StoreComparison(deployment, survey)
+  private init(
+    _ shown: [DeploymentNode], _ shownGroups: [QuorumGroup], of deployment: FleetDeployment,
+    _ survey: FleetSurvey,
+    upkeep: [Name: NodeUpkeep], now: Int
+  ) {
+    let store = StoreComparison(shown, of: deployment, survey)
     let nodes = store.nodes.map { node in
       NodeOverview(
         node, survey.answers[node.name],
@@ -38,7 +53,7 @@ public struct FleetOverview: Sendable {
       ?? "release \(deployment.fleet.release.version.value)"
     text = "\(deployment.fleet.name.value): \(source)\n"
     var groups: [JSONValue] = []
-    for group in deployment.groups {
+    for group in shownGroups {
       let voters = Set(group.voters.map(\.value))
       let ready = deployment.nodes.count {
         voters.contains($0.name) && survey.isReady($0, in: group)

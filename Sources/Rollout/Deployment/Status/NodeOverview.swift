@@ -124,10 +124,10 @@ struct NodeOverview {
 
   private mutating func describe(failing units: [String]) {
     guard let first = units.first else { return }
-    add("failingUnits", .strings(units), note: "failing: \(PlanCheck.some(units))")
+    add("failingUnits", .strings(units), note: "failing: \(units.abridged())")
     report.merge(
       node.finding(
-        ActivationRules.failingUnit, "has failing units: \(PlanCheck.some(units))",
+        ActivationRules.failingUnit, "has failing units: \(units.abridged())",
         help: "run `journalctl -u \(shellWord(first))` on the node"))
   }
 

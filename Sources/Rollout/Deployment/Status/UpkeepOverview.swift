@@ -27,7 +27,7 @@ struct UpkeepOverview {
       report.merge(
         node.finding(
           StackRules.outdated, "runs \(service) with a program or library that has been deleted or replaced",
-          help: "run `\(next.command("deploy", "--restart", service.description, "--yes"))`"))
+          help: "run `\(next.restart(service.description)) --yes`"))
     }
     var rows: [JSONValue] = []
     for service in node.profile.services {
@@ -90,7 +90,7 @@ struct UpkeepOverview {
 
 extension FleetDeployment {
   /// Asks the nodes that have a release.
-  func upkeep(of survey: FleetSurvey) async -> [Name: NodeUpkeep] {
+  func upkeep(of nodes: [DeploymentNode], _ survey: FleetSurvey) async -> [Name: NodeUpkeep] {
     await FleetSurvey.each(nodes.filter { survey[$0.name]?.status?.release != nil }) { node in
       try? await shell.upkeep(node.upkeepQuestion, on: node.host)
     }.compactMapValues(\.self)

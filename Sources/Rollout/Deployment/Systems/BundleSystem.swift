@@ -9,6 +9,15 @@ struct BundleSystem: NodeSystem {
   let unknownRelease = "no bundle"
   let isWholeSystem = false
   let needsInstaller = true
+  let isDescribedByScripts: Bool = false
+  let mayUseStandardPort: Bool = false
+  let arrayObstacle: String? = nil
+  let bootLoaderHelp: String =
+    "format its ESP, correct /etc/fstab, and run `imagegen-update-boot` (for BIOS: `grub-install NEW`)"
+
+  func grantedLogins(of node: Node) -> [Admin] { node.logins }
+  func taskPreparation(for service: Service) -> [String] { [] }
+  func upgradeHelp(for node: Name, _ next: NextCommands) -> String { "leave it out with --without \(node)" }
 
   /// The installer compares distribution and version itself.
   func runs(on answer: NodeAnswer) -> Bool { answer.systemID != KnownSystem.nixos.id }

@@ -10,10 +10,31 @@ struct NixOSSystem: NodeSystem {
   let output = Output.nixos
   let unknownRelease = "the flake's system"
   let isWholeSystem = true
+  let isDescribedByScripts: Bool = true
+  var mayUseStandardPort: Bool { isGenerated }
+  let arrayObstacle: String? = "runs NixOS"
+  let bootLoaderHelp: String =
+    "format and mount its ESP, and run `/run/current-system/bin/switch-to-configuration boot` with "
+    + "NIXOS_INSTALL_BOOTLOADER=1 once the profile names the new disk and is deployed"
+
+  func grantedLogins(of node: Node) -> [Admin] { node.access.admins }
+
+  /// A task runs on the system that the node has now. One that an earlier version generated has no links to programs, and
+  /// its before-update task would prevent the update that brings them.
+  func taskPreparation(for service: Service) -> [String] {
+    let links = service.programs.flatMap(\.linksOnNixOS)
+    // Tasks that were written for Debian count on its directory for backups.
+    return ["--directory", "/var/backups"]
+      + links.flatMap { ["--link", Program.profilePath($0.name), $0.path.description] }
+  }
+
+  func upgradeHelp(for node: Name, _ next: NextCommands) -> String {
+    "run `\(next.command("pin"))`, then `\(next.command("deploy"))`"
+  }
 
   func runs(on answer: NodeAnswer) -> Bool { answer.systemID == KnownSystem.nixos.id }
   var wrongMachineHelp: String {
-    "check access: {ssh: …} and the node's addresses; \(isGenerated ? "deploy --install" : "nixos-anywhere") installs NixOS"
+    "check access: {ssh: …} and the node's addresses; \(isGenerated ? "`imagegen install`" : "nixos-anywhere") installs NixOS"
   }
   func stuckHelp(_ next: NextCommands) -> String { "reboot the node" }
 

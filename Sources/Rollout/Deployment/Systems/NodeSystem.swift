@@ -13,6 +13,21 @@ protocol NodeSystem: Sendable {
   /// Whether a rollout runs imagegen-install on the node.
   var needsInstaller: Bool { get }
 
+  /// Whether the node is asked for its Nix system, and scripts probe its services in place of the installer.
+  var isDescribedByScripts: Bool { get }
+  /// Whether the node may still have sshd on port 22, as a system gets the profile's port only with a release.
+  var mayUseStandardPort: Bool { get }
+  /// The logins that a release grants whatever the machine has.
+  func grantedLogins(of node: Node) -> [Admin]
+  /// Words for the script that runs a task, by which it prepares the node.
+  func taskPreparation(for service: Service) -> [String]
+  /// What to do about a node whose packages `upgrade` cannot upgrade.
+  func upgradeHelp(for node: Name, _ next: NextCommands) -> String
+  /// How an operator makes a new disk bootable by hand.
+  var bootLoaderHelp: String { get }
+  /// Why `disk replace` cannot mend the node's mdraid arrays; `nil` if it can.
+  var arrayObstacle: String? { get }
+
   /// Whether a machine runs this kind of system.
   func runs(on answer: NodeAnswer) -> Bool
   /// What to do about a machine that is not the node.

@@ -105,7 +105,7 @@ struct RunningMachine: Sendable {
     if facts["guest"] == ["container"] {
       return Objection(
         "runs an installed system in a container, which has no kernel of its own to replace",
-        "update it without --install")
+        "update it with `imagegen deploy`")
     }
     if facts["guest"] == ["xen"] { return Objection("runs under Xen, where kexec does not work", medium) }
     if facts["complete"].isEmpty || facts["address"].isEmpty {

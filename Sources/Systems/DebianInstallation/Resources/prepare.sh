@@ -40,7 +40,7 @@ inside() { PATH=/usr/sbin:/usr/bin /bin/chroot /debian /bin/bash /install/instal
 inside check
 
 for path in $passphrases; do
-  [ -e "$path" ] || imagegen-stage waiting "for disk passphrases from imagegen deploy $identity --install"
+  [ -e "$path" ] || imagegen-stage waiting "for disk passphrases from imagegen install $identity"
   if [ ! -e "$path" ] && [ -e /sbin/imagegen-ask ]; then imagegen-ask "$path"; fi
   until [ -e "$path" ]; do
     [ "$(imagegen-order || echo same)" = same ] || exit 0

@@ -9,7 +9,9 @@ internal import Profiles
 /// `imagegen bringup`: the start of a whole fleet.
 enum BringUpCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
-    let selection = try NodeOperands.fleet(session.arguments, in: session.profiles).having(.startOrder)
+    var selection = try NodeOperands.fleet(session.arguments, in: session.profiles, takesNode: true).having(
+      .startOrder)
+    selection.widen()
     var report = selection.report
     guard let part = selection.parts.first, !report.hasErrors else {
       try session.show(report, sources: selection.registry)

@@ -1,5 +1,6 @@
 internal import Building
 internal import CommandLineKit
+internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import FleetModel
@@ -8,7 +9,7 @@ internal import Profiles
 
 /// `imagegen build`: writes what the nodes need into the output directory.
 enum BuildCommand {
-  static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
+  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let nodes = try NodeOperands(session.arguments.operands, session.arguments)
     var settings = BuildSettings(session)
     settings.decrypts = session.arguments.flag("extra-files")
@@ -27,7 +28,7 @@ enum BuildCommand {
         let outcome = try await build(part, selection, session, settings)
         report.merge(outcome.report)
         if outcome.report.hasErrors { continue }
-        tell(session, part, outcome.secrets)
+        tell(session, part, outcome)
         built += part.nodes.count
       }
     }
@@ -48,12 +49,14 @@ enum BuildCommand {
     ).run { progress.advance() }
   }
 
-  private static func tell(_ session: Session, _ part: FleetSelection.Part, _ secrets: SecretOmissions) {
+  private static func tell(_ session: Session, _ part: FleetSelection.Part, _ outcome: FleetBuild.Outcome) {
+    let secrets: SecretOmissions = outcome.secrets
     let fleet = part.context.fleet.name.value
     let count = part.nodes.count
     session.tell(
       "built \(count == 1 ? "\(fleet)/\(part.nodes[0])" : "\(count) nodes of \(fleet)") in \(session.out)/\(fleet)"
     )
+    session.tell(results(outcome.outputs, of: part, session))
     let files = { (count: Int) in "  note: \(count) secret file\(count == 1 ? " is" : "s are")" }
     if secrets.missing > 0 {
       session.tell("\(files(secrets.missing)) missing (listed in manifest.json): \(secrets.help)")
@@ -63,6 +66,38 @@ enum BuildCommand {
         "\(files(secrets.withheld)) left in the encrypted store for `deploy`; to install by hand, build with --extra-files"
       )
     }
+    if secrets.missing == 0, let next = nextCommand(outcome.outputs, of: part, session) {
+      session.tell("  next: " + next)
+    }
+  }
+
+  private static func results(_ outputs: Set<Output>, of part: FleetSelection.Part, _ session: Session)
+    -> String
+  {
+    let fleet: String = "\(session.out)/\(part.context.fleet.name.value)"
+    let node: String = "\(fleet)/\(part.nodes.count == 1 ? "\(part.nodes[0])" : "NODE")"
+    let rows: [(output: Output, name: String, path: String)] = [
+      (.netboot, "netboot files", node + "/netboot"), (.nixos, "NixOS flake", fleet + "/flake"),
+      (.cloudInit, "user-data", node + "/cloud-init"), (.units, "systemd units", node + "/units"),
+      (.bundle, "bundle", node + "/bundle"), (.report, "report", node + "/report/index.html"),
+    ]
+    let found: [[String]] = rows.filter { outputs.contains($0.output) }.map { [$0.name, $0.path] }
+    return String(TextTable.text(found + [["runbook", fleet + "/RUNBOOK.md"]]).dropLast())
+  }
+
+  private static func nextCommand(_ outputs: Set<Output>, of part: FleetSelection.Part, _ session: Session)
+    -> String?
+  {
+    let fleet: Name = part.context.fleet.name.value
+    let nodes: [String] = part.isByName ? part.nodes.map { "\(fleet)/\($0)" } : ["\(fleet)"]
+    let command = { (verb: String, options: [String]) in
+      "`\(session.nextCommands(part, verb: verb, words: nodes + options).again)`"
+    }
+    if outputs.contains(.netboot), Session.lab == nil, !part.context.fleet.formed.value {
+      return command("publish", ["--to", "pxe"]) + " writes the root of a boot server"
+    }
+    return outputs.isDisjoint(with: [.bundle, .nixos])
+      ? nil : command("deploy", []) + " shows what would change on running nodes"
   }
 }
 

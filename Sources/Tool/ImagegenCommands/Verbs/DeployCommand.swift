@@ -12,7 +12,7 @@ internal import Profiles
 internal import SecretKeeping
 internal import SecretStore
 
-/// `imagegen deploy` and `imagegen rollback`: releases on running nodes.
+/// `imagegen deploy`, and the other jobs on running nodes.
 struct DeployCommand {
   private let session: Session
   private let options: DeployOptions
@@ -23,41 +23,40 @@ struct DeployCommand {
 
   private var asks: Bool { options.mayAsk && session.format == .text && HostQuestion.isPossible }
 
-  /// - Parameter members: What an installation before it adds to the JSON document.
-  nonisolated(nonsending) static func run(_ session: Session, members: [JSONValue.Member] = [])
-    async throws(CommandFailure) -> ExitStatus
-  {
+  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let options = try DeployOptions(session.arguments) {
       (try? FleetSelection(profiles: session.profiles, operands: [$0], takesFleets: true)) != nil
     }
-    var selection = try options.nodes.select(in: session.profiles, places: session.places)
-    if options.removed != nil { selection = try selection.having(.members) }
-    if options.secrets.isAboutSecrets { selection = try selection.having(.secrets) }
+    session.note(options.notes)
+    return try await options.job == .install ? InstallCommand.run(options, session) : run(options, session)
+  }
+
+  /// - Parameter installation: What an installation before it adds to the JSON document.
+  nonisolated(nonsending) static func run(
+    _ options: DeployOptions, _ session: Session, after installation: [JSONValue.Member]? = nil
+  ) async throws(CommandFailure) -> ExitStatus {
+    let (job, members) = (options.job, installation ?? [])
+    var selection = try options.operands.nodes.select(
+      in: session.profiles, places: session.places, reading: job == .rollback ? .salvaging : .strict)
+    if job == .remove { selection = try selection.having(.members) }
+    if options.isAboutSecrets { selection = try selection.having(.secrets) }
     if let variation = try options.variation() { selection.vary(variation.apply) }
     try options.check(fleets: selection.parts.count)
     var command = DeployCommand(
       session: session, options: options, registry: selection.registry, report: selection.report.errors)
+    if job.usesProfiles, installation == nil { command.report.merge(try session.warnings(of: selection)) }
     // Before the first of several fleets changes.
-    for part in selection.parts where options.rollsOut {
+    for part in selection.parts where job.isRollout {
       command.report.merge(RolloutHook(part.context)?.report ?? Report())
     }
     for part in selection.parts where !command.report.hasErrors {
       if options.builds { command.report.merge(try await command.build(part)) }
       if command.report.hasErrors { break }
       let found = try await session.withNodes(
-        of: part, words: options.words(for: part.context.fleet), decisions: options.decisions
+        of: part, verb: job.verb, words: options.words(for: part), decisions: options.decisions
       ) {
         deployment throws(CommandFailure) in
-        try await command.pin(options.pins, of: deployment)
-        guard let word = options.removed else {
-          return try await command.update(part.nodes, of: deployment, hook: RolloutHook(part.context))
-        }
-        let node = try deployment.node(word)
-        guard part.nodes.contains(node.name) else {
-          throw .usage(
-            "--remove names \(word), and the operands do not", help: "name the fleet instead of a node")
-        }
-        return try await command.remove(node, from: deployment)
+        try await command.carryOut(on: part, of: deployment)
       }
       command.report.merge(found)
     }
@@ -65,6 +64,25 @@ struct DeployCommand {
       command.report, sources: selection.registry, members: members + [.init("plans", .array(command.plans))],
       isFitted: true)
     return command.report.rolloutStatus
+  }
+
+  private nonisolated(nonsending) mutating func carryOut(
+    on part: FleetSelection.Part, of deployment: FleetDeployment
+  )
+    async throws(CommandFailure) -> Report
+  {
+    let obstacles: Report = deployment.findings(againstRollbackOf: part.nodes)
+    guard !obstacles.hasErrors else { return obstacles }
+    report.merge(deployment.caveat)
+    try await pin(options.pins, of: deployment)
+    guard options.job == .remove, let word = options.operands.subjects.last else {
+      return try await update(part.nodes, of: deployment, hook: RolloutHook(part.context))
+    }
+    let node = try deployment.node(word)
+    guard part.nodes.contains(node.name) else {
+      throw .usage("--remove names \(word), and the operands do not", help: "run `imagegen remove \(word)`")
+    }
+    return try await remove(node, from: deployment)
   }
 
   private nonisolated(nonsending) func build(_ part: FleetSelection.Part) async throws(CommandFailure)
@@ -77,12 +95,8 @@ struct DeployCommand {
     report.merge(part.context.shipping)
     guard !report.hasErrors else { return report }
     let built = try await FleetBuild(part, registry: registry, settings: BuildSettings(session)).run()
-    // Of the warnings, only those about certificates and lost secrets concern a rollout.
-    for finding in built.report.diagnostics
-    where finding.severity == .error || finding.name.hasPrefix("certificate-") || finding.name == "last-copy"
-    {
-      report.add(finding)
-    }
+    report.merge(built.report.errors)
+    report.merge(built.report.only(.warning))
     return report
   }
 
@@ -90,7 +104,7 @@ struct DeployCommand {
     _ nodes: [Name], of deployment: FleetDeployment, hook: RolloutHook?
   ) async throws(CommandFailure) -> Report {
     let choices = try options.choices(for: deployment, nodes: nodes, jobs: session.jobs)
-    if options.secrets.recovers { return try await recover(choices, of: deployment) }
+    if !options.job.isRollout { return try await recover(choices, of: deployment) }
     var plan = try await deployment.plan(choices, isOffline: options.isOffline, talk: session.rolloutTalk)
     var offer = await deployment.pinOffer(plan)
     if asks, let pins = offer?.pins, let listing = offer?.listing {
@@ -108,7 +122,7 @@ struct DeployCommand {
     guard isPossible, options.isAnswered || asks else { return plan.report }
     report.merge(plan.report)
     if asks {
-      guard try agrees(to: plan, of: deployment) else { return Report() }
+      guard try agrees(to: plan.text(deployment.next), of: deployment) else { return Report() }
       let changes = await deployment.changes(since: plan)
       guard !changes.hasErrors else { return changes }
     } else if session.format == .text, !report.diagnostics.isEmpty {
@@ -126,11 +140,11 @@ struct DeployCommand {
   }
 
   /// Asks the person at the terminal, who has to see the plan and its warnings first.
-  private mutating func agrees(to plan: DeploymentPlan, of deployment: FleetDeployment) throws(CommandFailure)
+  private mutating func agrees(to plan: String, of deployment: FleetDeployment) throws(CommandFailure)
     -> Bool
   {
     if !HostTerminal.isTerminal(.standardOutput) {
-      Console.say(text(plan.text(deployment.next), of: deployment))
+      Console.say(text(plan, of: deployment))
     }
     try session.show(report, sources: registry, isFitted: true)
     report = Report()
@@ -166,8 +180,16 @@ struct DeployCommand {
   ) async throws(CommandFailure) -> Report {
     let removal = try await MemberRemoval(of: node, from: deployment)
     var report = removal.report
-    try show(removal.text, removal.value, isOffered: !report.hasErrors, of: deployment)
-    guard options.isAnswered, !report.hasErrors else { return report }
+    try show(removal.text, removal.value, isOffered: !report.hasErrors && !asks, of: deployment)
+    guard !report.hasErrors, options.isAnswered || asks else { return report }
+    if asks {
+      self.report.merge(report)
+      report = Report()
+      guard try agrees(to: removal.text, of: deployment) else { return report }
+      // Voters may have failed while the question was open.
+      let current = try await MemberRemoval(of: node, from: deployment)
+      guard !current.report.hasErrors else { return current.report }
+    }
     report.merge(try await removal.carryOut(in: deployment, talk: session.rolloutTalk))
     if !report.hasErrors {
       session.tell(
@@ -184,8 +206,9 @@ struct DeployCommand {
   {
     let recovery = try await StoreRecovery(choices, of: deployment)
     let isPossible = !recovery.report.hasErrors && !recovery.isEmpty
-    try show(recovery.text, recovery.value, isOffered: isPossible, of: deployment)
-    guard options.isAnswered, isPossible else { return recovery.report }
+    try show(recovery.text, recovery.value, isOffered: isPossible && !asks, of: deployment)
+    guard isPossible, options.isAnswered || asks else { return recovery.report }
+    if asks, try !agrees(to: recovery.text, of: deployment) { return recovery.report }
     let report = try await recovery.carryOut(talk: session.rolloutTalk)
     if !report.hasErrors {
       session.tell("done; commit or back up the store, then run `\(deployment.next.command("deploy"))`")

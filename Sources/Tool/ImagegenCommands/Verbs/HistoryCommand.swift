@@ -4,12 +4,13 @@ internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import Pipeline
+internal import Profiles
 
 /// `imagegen history`: what the nodes remember.
 enum HistoryCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let operands = try NodeOperands(session.arguments.operands, session.arguments)
-    let selection = try operands.select(in: session.profiles)
+    let selection = try operands.select(in: session.profiles, reading: .salvaging)
     var report = selection.report.errors
     var nodes: [JSONValue] = []
     for part in selection.parts where !selection.report.hasErrors {
@@ -18,7 +19,7 @@ enum HistoryCommand {
         let history = await FleetHistory(of: part.nodes, in: deployment)
         if session.format == .text { try Console.print(rows: history.text + TextTable.text(history.rows)) }
         nodes += history.values
-        return history.report
+        return deployment.completing(history.report, about: part.nodes)
       }
       report.merge(found)
     }

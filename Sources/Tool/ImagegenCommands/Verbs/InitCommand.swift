@@ -72,6 +72,7 @@ enum InitCommand {
       return .findings
     }
     tell(starter.files, of: new, session)
+    if let path = starter.pinFile { session.tell("wrote " + path) }
     ignore(session)
     for warning in starter.warnings { Console.say("warning: \(warning)\n") }
     let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
@@ -106,11 +107,13 @@ enum InitCommand {
       Console.say("left out \(other.debugDescription): give it a plainer name in the flake\n")
     }
     let place = WorkingFolder().shown(folder) == "profiles/" + name ? "" : " --profiles " + shellWord(folder)
-    let fleet = (starter.nodes.contains { $0.name == name } ? "--fleet " : "") + name
+    // The name of a node wins over that of its fleet.
+    let fleet =
+      starter.nodes.contains { $0.name == name } ? "--all --profiles " + shellWord(folder) : name + place
     session.tell(
       "next, say in \(folder)/nodes how ssh reaches each machine, and in fleet.yaml which ones form a cluster"
     )
-    session.tell("then run `imagegen check\(place)`, and `imagegen deploy \(fleet)\(place)` to see the plan")
+    session.tell("then run `imagegen check\(place)`, and `imagegen deploy \(fleet)` to see the plan")
     return .done
   }
 
@@ -125,7 +128,7 @@ enum InitCommand {
   }
 
   private static func tell(_ files: [NewFleet.File], of new: NewFleet, _ session: Session) {
-    for file in files { session.tell("wrote \(new.folder)/\(file.path)") }
+    for path in new.listing(of: files) { session.tell("wrote " + path) }
   }
 
   /// Keeps the secrets and results to come out of the user's repository. `secrets` and `build` see to that as well, so a
@@ -136,7 +139,12 @@ enum InitCommand {
     let folders = [session.secrets.path, session.out].compactMap {
       WorkingFolder.relative(place.absolute($0), to: here)
     }
-    do throws(HostError) { try IgnoreFile.add(folders.filter { !$0.isEmpty }, in: here) } catch {
+    do throws(HostError) {
+      let added: [String] = try IgnoreFile.add(folders.filter { !$0.isEmpty }, in: here)
+      if !added.isEmpty {
+        session.tell("wrote .gitignore, so that git ignores " + added.joined(separator: " and "))
+      }
+    } catch {
       Console.say("warning: \(error.message)\n")
     }
   }

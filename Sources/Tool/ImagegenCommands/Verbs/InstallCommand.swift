@@ -5,28 +5,23 @@ internal import Diagnostics
 internal import Encodings
 internal import Host
 internal import NetbootPublishing
+internal import Pipeline
 
-/// `imagegen deploy --install`: wipes the disks of machines that wait in an installer, or that run a Linux.
+/// `imagegen install`: wipes the disks of machines that wait in an installer, or that run a Linux.
 enum InstallCommand {
-  static let options = [
-    OptionSpec(
-      "install",
-      help:
-        "wipe and install: NixOS with nixos-anywhere, Debian over a running Linux; a waiting Debian gets its passphrases"
-    ),
-    OptionSpec("kexec", .one("FILE"), help: "with --install: tarball of NixOS's kexec installer"),
-    OptionSpec(
-      "wipe", .many("DISK"),
-      help:
-        "with --install: wipe this disk of a machine that is not armed; its serial number, or its size if it has none"
-    ),
-    OptionSpec("mirror", .one("URL"), help: "with --install: Debian mirror, or file of apt sources"),
-  ]
-
-  static func isMeant(_ arguments: ParsedArguments) -> Bool { options.contains { arguments.flag($0.long) } }
-
-  nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
-    let outcome = try await request(session).run(
+  nonisolated(nonsending) static func run(_ options: DeployOptions, _ session: Session)
+    async throws(CommandFailure) -> ExitStatus
+  {
+    let request: ArmedInstallation = try request(options, session)
+    let selection: FleetSelection = try options.operands.nodes.select(
+      in: session.profiles, places: session.places)
+    var report: Report = try session.warnings(of: selection)
+    // The operator has to see them before the question.
+    if session.format == .text, !report.diagnostics.isEmpty {
+      try session.show(report, sources: selection.registry)
+      report = Report()
+    }
+    let outcome = try await request.run(
       session.arguments.operands, profiles: session.profiles, settings: BuildSettings(session),
       compare: {
         session.tell(String(TextTable.text([["NODE", "", "MACHINE", "PROFILE"]] + $0).dropLast()))
@@ -38,9 +33,11 @@ enum InstallCommand {
       .init("carriedOut", .bool(outcome.isCarriedOut)),
     ]
     if !outcome.started.isEmpty {
-      return try await DeployCommand.run(try rollout(to: outcome.started, session), members: members)
+      let next: Session = try rollout(to: outcome.started, session)
+      return try await DeployCommand.run(DeployOptions(next.arguments), next, after: members)
     }
-    try session.show(outcome.report, sources: outcome.registry, members: members)
+    report.merge(outcome.report)
+    try session.show(report, sources: outcome.registry, members: members)
     return outcome.isSilent ? .environment : outcome.report.hasErrors ? .findings : .done
   }
 
@@ -70,25 +67,14 @@ enum InstallCommand {
     return false
   }
 
-  private static func request(_ session: Session) throws(CommandFailure) -> ArmedInstallation {
+  private static func request(_ options: DeployOptions, _ session: Session) throws(CommandFailure)
+    -> ArmedInstallation
+  {
     let arguments = session.arguments
-    let given = ToolTable.deploy.options.map(\.long).filter(arguments.flag)
-    let own = options.map(\.long)
-    if !arguments.flag("install"), let option = given.first(where: own.contains) {
-      throw .usage("--\(option) has no effect without --install", help: "remove --\(option)")
-    }
-    if let option = given.first(where: { !(own + ["yes", "dry-run", "pin"]).contains($0) }) {
-      throw .usage(
-        "--\(option) cannot be combined with --install",
-        help: "remove --\(option), and name nodes or one fleet")
-    }
-    guard !arguments.operands.isEmpty else {
-      throw .usage("--install needs a node or a fleet", help: "run `imagegen deploy NODE --install`")
-    }
     var request = ArmedInstallation()
     (request.kexec, request.wiped) = (arguments.value("kexec"), arguments.values("wipe"))
     request.mirror = arguments.mirror
-    for pin in try DeployOptions(arguments).pins {
+    for pin in options.pins {
       request.pins[String(pin.node.split(separator: "/").last ?? "")] = pin.fingerprint
     }
     // nixos-anywhere would take anything else for a URL.

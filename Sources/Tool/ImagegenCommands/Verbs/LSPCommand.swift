@@ -1,6 +1,6 @@
 internal import CommandLineKit
 
-/// `imagegen lsp`. The server takes no arguments and prints no answer, so `Tool.run` is given it whole.
+/// `imagegen lsp`.
 enum LSPCommand {
   static let spec = CommandSpec(
     "lsp", summary: "show findings in an editor, as a language server for units and profiles",

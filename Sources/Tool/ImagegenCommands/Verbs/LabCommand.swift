@@ -42,13 +42,13 @@ enum LabCommand {
   /// Returns only in the lab's network, and only for a command whose effects stay in the lab.
   static func admit(_ session: Session) throws(CommandFailure) {
     let verb: String = session.arguments.verb
-    if Reach(of: verb) == .outside {
+    if session.command.reach == .outside {
       throw .usage(
         "`\(verb)` works on a boot server, which must not get the lab's keys, and a lab's hosts do not boot from the network",
-        help: "to try a boot, see docs/network-boot.md")
+        help: "to try a boot, see docs/machines/network-boot.md")
     }
     guard Session.lab == nil else { return }
-    if verb == "deploy" { try offerPackages(session) }
+    if ["deploy", "upgrade"].contains(verb) { try offerPackages(session) }
     throw try enter(session.ownLab)
   }
 

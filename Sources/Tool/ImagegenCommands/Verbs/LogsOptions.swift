@@ -47,7 +47,7 @@ struct LogsOptions {
   private static func operands(_ session: Session) throws(CommandFailure) -> (String?, FleetSelection) {
     let (arguments, profiles) = (session.arguments, session.profiles)
     let select = { (names: [String]) throws(CommandFailure) in
-      try NodeOperands(names, arguments).select(in: profiles)
+      try NodeOperands(names, arguments).select(in: profiles, reading: .salvaging)
     }
     let names = arguments.operands
     guard let first = names.first else { return (nil, try select([])) }
@@ -56,7 +56,7 @@ struct LogsOptions {
     guard let name = Name(first) else { return (nil, try select(names)) }
     if arguments.flag("all") || arguments.flag("fleet") { return (first, try select(rest)) }
 
-    let known = try FleetSelection(profiles: profiles, operands: rest, takesFleets: true)
+    let known = try FleetSelection(profiles: profiles, operands: rest, takesFleets: true, reading: .salvaging)
     let having = known.parts.map(\.context.fleet).filter { $0.services[name] != nil }.map(\.name.value)
     if !having.isEmpty {
       guard rest.isEmpty else { return (first, known) }
@@ -65,7 +65,11 @@ struct LogsOptions {
           "several fleets have a service \(first): " + having.map(\.description).joined(separator: ", "),
           help: "run `imagegen logs \(first) FLEET`")
       }
-      return (first, try FleetSelection(profiles: profiles, fleet: "\(having.count == 1 ? having[0] : name)"))
+      return (
+        first,
+        try FleetSelection(
+          profiles: profiles, fleet: "\(having.count == 1 ? having[0] : name)", reading: .salvaging)
+      )
     }
     do throws(CommandFailure) { return (nil, try select(names)) } catch {
       guard error.status == .findings else { throw error }

@@ -16,20 +16,16 @@ struct OperatorsCommand {
 
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let words = session.arguments.operands
-    guard ["add": 3, "remove": 2, "list": 1, "key": 1][words[0]] == words.count else {
-      throw .usage(
-        "operators takes \(ToolTable.operators.usage ?? "")", help: "see `imagegen operators --help`")
-    }
     guard
       let fleet = try StoreSession(session, fleet: session.arguments.value("fleet"), naming: "--fleet FLEET")
     else {
       return .findings
     }
     let command = OperatorsCommand(fleet: fleet)
-    switch words[0] {
-    case "add": return try command.add(name(words[1]), keyFile: words[2])
-    case "remove": return try command.remove(name(words[1]))
-    case "key": return try command.key()
+    switch session.arguments.verb {
+    case "operators add": return try command.add(name(words[0]), keyFile: words[1])
+    case "operators remove": return try command.remove(name(words[0]))
+    case "operators key": return try command.key()
     default:
       if !fleet.store.isSealed {
         session.tell("\(fleet.store.path) is not encrypted, so it has no operators")

@@ -9,7 +9,7 @@ internal import NetbootPublishing
 enum PublishCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let options = try PublishOptions(session)
-    if !session.isQuiet { Console.say(options.notes.map { "note: \($0)\n" }.joined()) }
+    session.note(options.notes)
     guard let action = options.action else { return try await publish(session, options) }
     guard RootCheck.isRoot(options.root) else {
       throw CommandFailure(

@@ -111,15 +111,23 @@ struct PublishOptions {
     }
   }
 
-  /// Scripts, reports and nginx all use port 80, and the text goes into dnsmasq's configuration.
+  /// The text goes into dnsmasq's configuration.
   static func check(server: String?) throws(CommandFailure) {
-    guard let server else { return }
+    guard let server, IPAddress(server) == nil else { return }
+    let parts: [Substring] = server.split(separator: ":", omittingEmptySubsequences: false)
     let isHost: Bool =
-      !server.isEmpty && server.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || ".-".contains($0) }
-    guard !isHost, IPAddress(server) == nil else { return }
+      !parts[0].isEmpty
+      && parts[0].allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || ".-".contains($0) }
+    if isHost, parts.count == 1 { return }
+    if isHost, parts.count == 2, parts[1].allSatisfy(\.isNumber), let port = UInt16(parts[1]), port > 0 {
+      guard port != 80 else { return }
+      return Console.say(
+        "warning: only UEFI HTTP boot uses port \(port) of --server; iPXE, GRUB and the machines' reports use port 80\n"
+          + "  help: serve the root on both ports, or use --server \(parts[0])\n")
+    }
     throw .usage(
       "--server \(shellWord(server)) is not an IP address or a host name",
-      help: "leave out a scheme, port or path: machines reach the boot server on port 80")
+      help: "leave out a scheme or path: machines reach the boot server on port 80")
   }
 
   /// What is asked for in the wrong way is said before anything is looked for.

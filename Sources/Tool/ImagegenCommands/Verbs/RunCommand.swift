@@ -5,6 +5,7 @@ internal import Diagnostics
 internal import Encodings
 internal import Host
 internal import Pipeline
+internal import Profiles
 
 /// `imagegen run`: a task of a service, or a command, on running nodes.
 enum RunCommand {
@@ -50,7 +51,7 @@ enum RunCommand {
   private static func select(_ nodes: NodeOperands, _ session: Session) throws(CommandFailure)
     -> FleetSelection
   {
-    do throws(CommandFailure) { return try nodes.select(in: session.profiles) } catch {
+    do throws(CommandFailure) { return try nodes.select(in: session.profiles, reading: .salvaging) } catch {
       // The second word may be meant as a task.
       guard session.arguments.flag("command"), session.arguments.operands.count > 1 else { throw error }
       let hint = "with --command, every operand is a node or a fleet"

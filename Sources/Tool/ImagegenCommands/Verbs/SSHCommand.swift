@@ -3,6 +3,7 @@ internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Pipeline
+internal import Profiles
 
 /// `imagegen ssh`: a shell or a command on one running node.
 enum SSHCommand {
@@ -17,7 +18,7 @@ enum SSHCommand {
     }
     // ssh would open a shell.
     guard command != [""] else { throw .usage("the command is empty", help: "leave it out to open a shell") }
-    let selection = try FleetSelection(profiles: session.profiles, operands: node)
+    let selection = try FleetSelection(profiles: session.profiles, operands: node, reading: .salvaging)
     var status: Int32?
     let words = node + (command.isEmpty ? [] : ["--"] + command)
     let report = try await session.withChosenNodes(of: selection, words: words) {

@@ -9,16 +9,8 @@ internal import SecretStore
 
 /// `imagegen secrets set`, `show` and `replace`.
 struct SecretValueCommand {
-  private enum Action: String {
+  enum Action: String, CaseIterable {
     case set, show, replace
-
-    var options: [String] {
-      switch self {
-      case .set: ["node", "from", "yes", "ca-key", "passphrase-file"]
-      case .show: ["node"]
-      case .replace: ["node", "yes"]
-      }
-    }
   }
 
   private let arguments: ParsedArguments
@@ -26,21 +18,16 @@ struct SecretValueCommand {
   /// What follows the fleet's name.
   private let name: String
 
-  static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
+  static func run(_ action: Action, _ session: Session) throws(CommandFailure) -> ExitStatus {
     let arguments = session.arguments
-    guard let action = Action(rawValue: arguments.operands[0]) else {
-      throw .usage(
-        "secrets takes one fleet, or set, show or replace and a name", help: "see `imagegen secrets --help`")
-    }
     // No message repeats what may be a value.
-    guard arguments.operands.count == 2, !arguments.operands[1].contains("=") else {
+    guard arguments.operands.count == 1, !arguments.operands[0].contains("=") else {
       throw .usage(
         "secrets \(action) takes one name: NAME or FLEET/NAME",
         help:
           "a value comes from the terminal, standard input or --from FILE, as others can read a command line")
     }
-    try arguments.allow(action.options, of: ToolTable.secrets, in: "secrets \(action)")
-    let words = arguments.operands[1].split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
+    let words = arguments.operands[0].split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
       .map(String.init)
     guard let fleet = try StoreSession(session, fleet: words.dropLast().first, naming: "FLEET/NAME") else {
       return .findings

@@ -3,22 +3,26 @@ internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
+internal import FleetModel
 internal import Host
 internal import Pipeline
+internal import Profiles
 
 /// `imagegen status`: what the nodes of a fleet run.
 enum StatusCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let operands = session.arguments.operands
-    let selection = try NodeOperands.fleet(session.arguments, in: session.profiles, places: session.places)
+    let selection = try NodeOperands.fleet(
+      session.arguments, in: session.profiles, places: session.places, takesNode: true, reading: .salvaging)
     var report = selection.report.errors
     var members: [JSONValue.Member] = []
     if let part = selection.parts.first, !report.hasErrors {
       report = try await session.withNodes(of: part, words: operands) { deployment throws(CommandFailure) in
-        let overview = await FleetOverview(asking: deployment, now: HostClock.secondsSince1970)
+        let overview = await FleetOverview(
+          asking: deployment, about: part.isByName ? Set(part.nodes) : nil, now: HostClock.secondsSince1970)
         if session.format == .text { try Console.print(rows: overview.text + TextTable.text(overview.rows)) }
         members = overview.members
-        return overview.report
+        return deployment.completing(overview.report, about: part.nodes)
       }
     }
     try session.show(report, sources: selection.registry, members: members, isFitted: true)

@@ -1,4 +1,5 @@
 internal import DiagnosticRendering
+internal import Diagnostics
 
 /// Our words with strangers' text between them. Each format makes that text harmless in its own way, and a plain string
 /// cannot be put into a sentence without saying what it is.
@@ -54,8 +55,7 @@ struct Sentence: Hashable, ExpressibleByStringInterpolation {
       switch piece {
       case .words(let words): words
       case .names(let names):
-        names.prefix(Self.mostNames).map(Self.code).joined(separator: ", ")
-          + (names.count > Self.mostNames ? " and \(names.count - Self.mostNames) more" : "")
+        names.map(Self.code).abridged(to: Self.mostNames)
       case .path(let path): Self.isPlain(path) ? path : Self.code(path)
       }
     }.joined()

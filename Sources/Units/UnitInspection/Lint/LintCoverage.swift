@@ -66,8 +66,7 @@ struct LintCoverage {
     let groups: [String] = LeftOut.Reason.allCases.compactMap { reason in
       let paths: [String] = leftOut.filter { $0.reason == reason }.map(\.path)
       guard !paths.isEmpty else { return nil }
-      let more: String = paths.count > Self.named ? " and \(paths.count - Self.named) more" : ""
-      return paths.prefix(Self.named).joined(separator: ", ") + more + " (\(reason.rawValue))"
+      return paths.abridged(to: Self.named) + " (\(reason.rawValue))"
     }
     return groups.isEmpty ? read : read + "; left out " + groups.joined(separator: ", ")
   }

@@ -11,10 +11,11 @@ struct FleetDecoder {
     self.tree = tree
   }
 
-  mutating func decode() -> Fleet? {
+  mutating func decode(needsRelease: Bool = true) -> Fleet? {
     let hasOwnFlake = tree["flake"] != nil
     guard let identity = tree["fleet"], let name = identity.sourced("name", Name.init),
-      let release = hasOwnFlake ? .unnumbered : tree["release"].flatMap({ release($0) })
+      let release = hasOwnFlake
+        ? .unnumbered : tree["release"].flatMap({ release($0) }) ?? (needsRelease ? nil : .unnumbered)
     else { return nil }
     var fleet = Fleet(name: name, release: release)
     fleet.hasOwnFlake = hasOwnFlake
@@ -22,6 +23,7 @@ struct FleetDecoder {
     if let rollout = tree["rollout"] {
       fleet.rolloutHook = rollout.text("after").map { [$0] } ?? rollout.list("after") { $0 }
     }
+    fleet.toolVersion = identity.text("imagegen").map { DottedVersion($0.value) }
     fleet.domain = identity.sourced("domain", DomainName.init)
     fleet.formed = identity.boolean("formed", default: hasOwnFlake, named: "fleet.formed")
     for (name, node) in tree.named("networks") { fleet.networks[name.value] = network(name, node) }

@@ -69,7 +69,7 @@ enum FleetSchema {
       Field("domain", .scalar(Grammar.nodeDomain), "DNS domain of the nodes.", example: "my.example"),
       Field(
         "imagegen", .scalar(Grammar.version),
-        "Lowest version of imagegen that can read the fleet. Earlier versions refuse it, and `check` stops warning about what they read differently.",
+        "Lowest version of imagegen that can read the fleet. Earlier versions refuse it, and `check` stops warning about what they read differently. A rule of a later version that would refuse the fleet only warns.",
         example: "0.1.0"),
       Field(
         "formed", .scalar(Grammar.boolean),

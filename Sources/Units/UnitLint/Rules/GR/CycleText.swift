@@ -1,3 +1,4 @@
+internal import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
@@ -70,8 +71,7 @@ struct CycleText {
     if ["sysinit.target", "basic.target"].contains(name) { return name + " (and with it most of the boot)" }
     let fallen = fallenWith(victim)
     guard !fallen.isEmpty else { return name }
-    let rest = fallen.count > 3 ? " and \(fallen.count - 3) more" : ""
-    return name + " (and " + fallen.prefix(3).joined(separator: ", ") + rest + ")"
+    return name + " (and " + fallen.abridged() + ")"
   }
 
   /// Those that require a unit, directly or by way of others, in order of name.

@@ -66,11 +66,10 @@ enum ShortLivedUnits {
         let edges = item.dependants.filter { $0.kind.isMandatory }
         guard Set(edges.map(\.from)).count > 1 else { return }
         let names = Set(edges.map { item.context.name(of: $0.from) }).sorted()
-        let more = names.count > 3 ? " and \(names.count - 3) more" : ""
         report.add(
           item.finding(
             shared,
-            "runs again whenever one of these starts: \(names.prefix(3).joined(separator: ", "))\(more)",
+            "runs again whenever one of these starts: \(names.abridged())",
             at: type,
             related: edges.prefix(4).compactMap { edge in
               item.context.graph.span(of: edge).map { Label(item.context.graph.describe(edge), at: $0) }

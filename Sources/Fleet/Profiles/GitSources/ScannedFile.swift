@@ -5,7 +5,7 @@ internal import Host
 
 /// A file of a program, read once.
 struct ScannedFile {
-  let file: Program.CompanionFile
+  let file: Program.PayloadFile
   /// Its first bytes.
   let start: [UInt8]
   /// Whether only its owner can read it.
@@ -29,7 +29,7 @@ struct ScannedFile {
         size += reader.status.size
         if size > ProfileLimits.payloadBytes { break }
         let (digest, start) = try PayloadInspection.digest(of: reader, keeping: SecretContent.length)
-        let file = Program.CompanionFile(
+        let file = Program.PayloadFile(
           name: member.name, source: source(member), digest: digest, size: reader.status.size,
           isExecutable: member.isExecutable)
         files.append(

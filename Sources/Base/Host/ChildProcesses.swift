@@ -4,8 +4,8 @@ internal import CHost
 ///
 /// They end with this program, however it ends: each is started through setpriv(1), which has the kernel kill it then
 /// (PR_SET_PDEATHSIG), and through setsid(1), so that a terminal's signals come to this program alone, which says when
-/// they end. There is one crew at a time.
-public struct HostCrew: ~Copyable {
+/// they end. Only one of these exists at a time.
+public struct ChildProcesses: ~Copyable {
   /// What happened.
   public enum Event: Hashable, Sendable {
     /// A program wrote a line to standard output or standard error; without its end, and cut where it is endless.

@@ -1,13 +1,13 @@
 import Host
 import Testing
 
-@Suite(.serialized) struct HostCrewTests {
+@Suite(.serialized) struct ChildProcessesTests {
   /// What happens until all programs have ended.
-  private func all(_ crew: inout HostCrew, _ count: Int) throws -> [HostCrew.Event] {
-    var events: [HostCrew.Event] = []
+  private func all(_ children: inout ChildProcesses, _ count: Int) throws -> [ChildProcesses.Event] {
+    var events: [ChildProcesses.Event] = []
     var ended = 0
     while ended < count {
-      let event = try crew.next(milliseconds: 100)
+      let event = try children.next(milliseconds: 100)
       if event != .quiet { events.append(event) }
       if case .ended = event { ended += 1 }
     }
@@ -15,67 +15,67 @@ import Testing
   }
 
   @Test func linesComeBeforeTheEnd() throws {
-    var crew = try HostCrew()
-    try crew.start("one", ["sh", "-c", "echo a; echo; printf b; exit 3"])
-    let isRunning = crew.has("one")
+    var children = try ChildProcesses()
+    try children.start("one", ["sh", "-c", "echo a; echo; printf b; exit 3"])
+    let isRunning = children.has("one")
     #expect(isRunning)
-    let events = try all(&crew, 1)
+    let events = try all(&children, 1)
     #expect(
       events == [
         .line(member: "one", text: "a"), .line(member: "one", text: ""), .line(member: "one", text: "b"),
         .ended(member: "one", status: 3),
       ])
-    let isLeft = crew.has("one")
+    let isLeft = children.has("one")
     #expect(!isLeft)
   }
 
   @Test func bothStreamsAreRead() throws {
-    var crew = try HostCrew()
-    try crew.start("two", ["sh", "-c", "yes | head -n 100000 >&2; echo end"])
-    let events = try all(&crew, 1)
+    var children = try ChildProcesses()
+    try children.start("two", ["sh", "-c", "yes | head -n 100000 >&2; echo end"])
+    let events = try all(&children, 1)
     #expect(events.count == 100_002)
     #expect(events.contains(.line(member: "two", text: "end")))
   }
 
   @Test func anEndlessLineIsCut() throws {
-    var crew = try HostCrew()
-    try crew.start("long", ["sh", "-c", "yes | head -c 1000000 | tr -d '\\n'"])
-    for event in try all(&crew, 1) {
+    var children = try ChildProcesses()
+    try children.start("long", ["sh", "-c", "yes | head -c 1000000 | tr -d '\\n'"])
+    for event in try all(&children, 1) {
       if case .line(_, let text) = event { #expect(text.utf8.count <= 16 << 10) }
     }
   }
 
   @Test func everyProgramIsToldApart() throws {
-    var crew = try HostCrew()
-    try crew.start(
+    var children = try ChildProcesses()
+    try children.start(
       "one", ["sh", "-c", "trap 'echo again; exit 7' HUP; echo up; while :; do sleep 0.05; done"])
-    try crew.start("other", ["sleep", "1000"])
-    while try crew.next(milliseconds: 100) != .line(member: "one", text: "up") {}
-    crew.reload("one")
-    let events = try all(&crew, 1)
+    try children.start("other", ["sleep", "1000"])
+    while try children.next(milliseconds: 100) != .line(member: "one", text: "up") {}
+    children.reload("one")
+    let events = try all(&children, 1)
     #expect(events == [.line(member: "one", text: "again"), .ended(member: "one", status: 7)])
-    crew.end("other")
-    let last = try all(&crew, 1)
+    children.end("other")
+    let last = try all(&children, 1)
     #expect(last == [.ended(member: "other", status: 128 + 15)])
   }
 
   /// Whoever does not end when asked is killed.
   @Test func stopEndsAll() throws {
-    var crew = try HostCrew()
-    try crew.start("deaf", ["sh", "-c", "trap '' TERM; echo up; while :; do sleep 0.05; done"])
-    try crew.start("plain", ["sleep", "1000"])
-    while try crew.next(milliseconds: 100) != .line(member: "deaf", text: "up") {}
-    try crew.stop(seconds: 1)
-    let isLeft = crew.has("deaf") || crew.has("plain")
+    var children = try ChildProcesses()
+    try children.start("deaf", ["sh", "-c", "trap '' TERM; echo up; while :; do sleep 0.05; done"])
+    try children.start("plain", ["sleep", "1000"])
+    while try children.next(milliseconds: 100) != .line(member: "deaf", text: "up") {}
+    try children.stop(seconds: 1)
+    let isLeft = children.has("deaf") || children.has("plain")
     #expect(!isLeft)
-    let event = try crew.next(milliseconds: 0)
+    let event = try children.next(milliseconds: 0)
     #expect(event == .quiet)
   }
 
   @Test func aMissingProgramIsSaid() throws {
-    var crew = try HostCrew()
+    var children = try ChildProcesses()
     do throws(HostError) {
-      try crew.start("none", ["no-such-program-here"])
+      try children.start("none", ["no-such-program-here"])
       Issue.record("it started")
     } catch {
       #expect(error.isAbsence)

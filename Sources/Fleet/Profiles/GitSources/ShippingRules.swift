@@ -66,9 +66,4 @@ struct ShippingFlaw: Error {
   func finding(of subject: String, at span: Span?) -> Diagnostic {
     Diagnostic(rule, "\(subject) \(message)", at: span, help: help)
   }
-
-  /// The first few of many names.
-  static func some(_ names: [String]) -> String {
-    names.prefix(3).joined(separator: ", ") + (names.count > 3 ? " and \(names.count - 3) more" : "")
-  }
 }

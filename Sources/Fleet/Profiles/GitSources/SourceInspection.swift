@@ -66,7 +66,7 @@ struct SourceInspection {
     reader.add(
       Diagnostic(
         ShippingRules.untracked,
-        "the release lacks what git does not track in \(subject): \(ShippingFlaw.some(found.untracked))",
+        "the release lacks what git does not track in \(subject): \(found.untracked.abridged())",
         at: source.span, help: "run `git add` for what the program needs, and name the rest in .gitignore"))
   }
 

@@ -3,6 +3,7 @@ internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import NodeUnits
+internal import Profiles
 internal import RolloutPlanning
 internal import Synchronization
 
@@ -69,9 +70,13 @@ public final class FleetJournal: Sendable {
   /// `nil` if the node lacks the service; none for the whole journal.
   private static func units(of node: DeploymentNode, _ subject: String?) -> [String]? {
     if let subject, Name(subject) == nil { return [subject] }
-    let services = node.profile.services.filter { subject == nil || $0.name.value.description == subject }
-    guard subject == nil || !services.isEmpty else { return nil }
-    return services.flatMap { $0.startedUnits + [$0.joinUnit, $0.setupUnit] }
+    let isMeant = { (name: Name) -> Bool in subject == nil || name.description == subject }
+    let services: [DeploymentNode.Service] = node.services.filter { isMeant($0.name) }
+    // A broken profile may have lost the service's instances, or all of it.
+    let inDoubt: [Name] = node.doubts.services.filter(isMeant).sorted()
+    guard subject == nil || !services.isEmpty || !inDoubt.isEmpty else { return nil }
+    return services.flatMap { $0.units + [$0.profile.joinUnit, $0.profile.setupUnit] }
+      + inDoubt.flatMap { ["\($0).service", "\($0)@*.service"] }
   }
 
   /// Reads all journals to their end, or until Ctrl-C or until nobody reads the standard output.

@@ -2,6 +2,7 @@ public import Diagnostics
 internal import FleetModel
 public import Host
 internal import NodeConnections
+internal import Profiles
 internal import RolloutPlanning
 
 /// What an operator asks nodes to run.
@@ -112,6 +113,13 @@ public enum TaskRequest: Sendable {
     guard case .task(let word, _) = self else { return nil }
     let found = node.tasks(named: word)
     if found.count == 1 { return found[0] }
+    if found.isEmpty, !node.doubts.services.isEmpty {
+      throw CommandFailure(
+        status: .findings,
+        message:
+          "\(node.name) has no task \(word) outside of \(node.doubts.services.sorted().abridged), whose profile has errors",
+        help: "run `imagegen check \(node.identity)`, or use -c for a shell command")
+    }
     let names = (found.isEmpty ? node.tasks : found).map(\.name)
     throw CommandFailure(
       status: .findings,

@@ -1,0 +1,100 @@
+internal import CommandLineKit
+internal import Diagnostics
+internal import LanguageServer
+
+extension Command {
+  /// In the order of the help.
+  static let all: [Command] =
+    building.headed("Write profiles and build nodes") + machines.headed("Install machines")
+    + changing.headed("Change running nodes") + looking.headed("Look into running nodes")
+    + keeping.headed("Keep secrets") + units.headed("Inspect units and boots")
+    + reference.headed("Reference and editors")
+
+  private static var building: [Command] {
+    [
+      Command(ToolTable.initialize, .profiles, reads: [.project, .quiet], waiting: InitCommand.run),
+      Command(ToolTable.check, .profiles, reads: [.project, .talk], CheckCommand.run),
+      Command(ToolTable.build, .fleet, reads: .all, waiting: BuildCommand.run),
+      Command(ToolTable.diff, .fleet, reads: [.project, .identity, .findings], DiffCommand.run),
+      Command(
+        ReviewCommand.spec, .profiles, reads: [.jobs, .format, .quiet], formats: ["markdown"],
+        waiting: ReviewCommand.run),
+      Command(ToolTable.list, .profiles, reads: [.profiles, .findings], ListCommand.run),
+      Command(ToolTable.pin, .profiles, reads: [.project, .talk], PinCommand.run),
+    ]
+  }
+
+  private static var machines: [Command] {
+    [
+      Command(
+        ImageCommand.spec, .outside, reads: .all, formats: ImageCommand.formats, waiting: ImageCommand.run),
+      Command(ToolTable.install, .fleet, reads: .all, waiting: DeployCommand.run),
+      Command(ToolTable.publish, .outside, reads: [.store, .jobs, .talk], waiting: PublishCommand.run),
+      Command(ToolTable.boot, .outside, reads: [.store, .jobs, .talk], waiting: PublishCommand.run),
+      Command(ToolTable.prove, .outside, reads: [.store, .jobs, .talk], waiting: ProveCommand.run),
+      Command(ToolTable.serve, .outside, reads: [.jobs, .talk], waiting: ServeCommand.run),
+    ]
+  }
+
+  private static var changing: [Command] {
+    [ToolTable.deploy, ToolTable.rollback, ToolTable.restart, ToolTable.upgrade, ToolTable.remove].map(
+      rollout) + [
+        Command(DiskCommand.spec, .outside, reads: .all, waiting: DiskCommand.run),
+        Command(ToolTable.lab, .lab, reads: [.profiles, .out, .talk], waiting: LabCommand.run),
+      ]
+  }
+
+  private static var looking: [Command] {
+    [
+      Command(ToolTable.status, .fleet, reads: .all, waiting: StatusCommand.run),
+      Command(ToolTable.history, .fleet, reads: [.project, .jobs, .talk], waiting: HistoryCommand.run),
+      Command(ToolTable.logs, .fleet, reads: [.project, .jobs, .talk], waiting: LogsCommand.run),
+      Command(ToolTable.ssh, .fleet, reads: [.project, .quiet, .color], passing: SSHCommand.run),
+      Command(ToolTable.run, .fleet, reads: [.project, .jobs, .talk], waiting: RunCommand.run),
+    ]
+  }
+
+  private static var keeping: [Command] {
+    [
+      Command(
+        ToolTable.secrets, .fleet, reads: [.store, .talk],
+        subcommands: SecretValueCommand.Action.allCases.map { action in
+          Command(ToolTable.spec(of: action), .fleet, reads: [.store, .talk]) {
+            session throws(CommandFailure) in
+            try SecretValueCommand.run(action, session)
+          }
+        } + [ToolTable.restoreSecret, ToolTable.recoverSecret, ToolTable.adoptNodes].map(rollout),
+        SecretsCommand.run),
+      Command(ToolTable.operators, .fleet, reads: [.store, .talk], OperatorsCommand.run),
+    ]
+  }
+
+  private static var units: [Command] {
+    [
+      Command(
+        ToolTable.lint, .profiles, reads: [.profiles, .talk], formats: ["sarif", "github", "junit"],
+        waiting: LintCommand.run),
+      Command(
+        ToolTable.graph, .fleet, reads: [.profiles, .findings], formats: ["dot", "mermaid", "svg"],
+        GraphCommand.run),
+      Command(
+        ToolTable.simulate, .fleet, reads: [.profiles, .jobs, .findings], formats: ["svg"],
+        SimulateCommand.run),
+      Command(ToolTable.bringUp, .fleet, reads: [.profiles, .jobs, .findings], waiting: BringUpCommand.run),
+    ]
+  }
+
+  private static var reference: [Command] {
+    [
+      Command(ToolTable.explain, .profiles, reads: .format, ExplainCommand.run),
+      Command(ToolTable.schema, .profiles, reads: [], SchemaCommand.run),
+      Command(LSPCommand.spec, .profiles, reads: []) { _ throws(CommandFailure) in try EditorServer.run() },
+      Command(ToolTable.completions, .profiles, reads: [], CompletionsCommand.run),
+      Command(ToolTable.man, .profiles, reads: [], ManCommand.run),
+    ]
+  }
+
+  private static func rollout(_ spec: CommandSpec) -> Command {
+    Command(spec, .fleet, reads: .all, waiting: DeployCommand.run)
+  }
+}

@@ -1,0 +1,79 @@
+internal import CommandLineKit
+
+/// The options of all jobs on running nodes.
+enum RolloutOptions {
+  static let all: OptionSpec = OptionSpec("all", short: "a", help: "all nodes of all fleets")
+  static let fleet: OptionSpec = OptionSpec("fleet", .one("FLEET"), help: "all nodes of this fleet")
+
+  /// Those that a job reads.
+  static func of(_ job: RolloutJob) -> [OptionSpec] { read.filter { job.options.contains($0.long) } }
+
+  /// Those of every job, as `deploy` has them. It hides what belongs to another command.
+  static var ofDeploy: [OptionSpec] {
+    let own: [String] = RolloutJob.allCases.filter { $0.verb == RolloutJob.release.verb }
+      .flatMap { $0.options + [$0.selector].compactMap(\.self) }
+    return [all]
+      + (read + selectors).map { option in
+        var option: OptionSpec = option
+        option.isHidden = option.isHidden || !own.contains(option.long)
+        return option
+      }
+  }
+
+  private static let read: [OptionSpec] = [
+    OptionSpec("yes", short: "y", help: "carry out the plan without a question"),
+    OptionSpec("dry-run", help: "only show what would happen, without a question"),
+    OptionSpec("canary", .one("NODE"), help: "change this node first"),
+    OptionSpec(
+      "at-once", .one("N|P%"),
+      help:
+        "most nodes of one service that restart together; default: rollout.at-once of the fleet, or a third"),
+    OptionSpec("without", .many("NODE"), help: "leave out this node, for example because it is down"),
+    OptionSpec(
+      "interrupt", .many("GROUP"), help: "allow this quorum group to lose its majority during the update"),
+    OptionSpec(
+      "together", .many("GROUP"),
+      help: "update all voters of this group in one step, for changes that old and new nodes cannot share"),
+    OptionSpec("skip", .many("RULE"), help: "waive a rule of the nodes, such as ND041"),
+    OptionSpec(
+      "pin", .many("NODE=FINGERPRINT"),
+      help: "trust this SSH host key, after you have compared the fingerprint"),
+    OptionSpec("offline", help: "plan without asking the nodes, from what was built last"),
+    OptionSpec(
+      "allow-failed", .many("UNIT"), help: "keep a release under which this unit fails or keeps restarting"),
+    OptionSpec(
+      "reboot", .choice(["never", "needed", "always"]), standard: "never",
+      help:
+        "reboot the nodes, in the same order; needed: those with a new kernel, /run/reboot-required or an inhibited switch"
+    ),
+    OptionSpec(
+      "confirm-within", .one("TIME"),
+      help:
+        "time for a node to become ready before it goes back; default: the longest start timeout plus 30s, at least 2min"
+    ),
+    OptionSpec("allow-downgrade", help: "install the release although the nodes have run a later one"),
+    OptionSpec(
+      "replace-key", .many("NAME"), help: "allow this key32 to change, although data may be encrypted with it"
+    ),
+    OptionSpec("variation", .one("NAME"), help: "in a lab: the release of a drill", isHidden: true),
+    OptionSpec(
+      "wipe", .many("DISK"),
+      help: "wipe this disk of a machine that is not armed; its serial number, or its size if it has none"),
+    OptionSpec("kexec", .one("FILE"), help: "tarball of NixOS's kexec installer"),
+    OptionSpec("mirror", .one("URL"), help: "Debian mirror, or file of apt sources"),
+  ]
+
+  private static let selectors: [OptionSpec] = [
+    OptionSpec(
+      "secrets-only", help: "keep the releases, and send the secrets and certificates that exist now"),
+    OptionSpec("resume", help: "continue the last rollout"),
+    OptionSpec("rollback", help: "the same as `imagegen rollback --last`"),
+    OptionSpec("install", help: "the same as `imagegen install`"),
+    OptionSpec("upgrade", help: "the same as `imagegen upgrade`"),
+    OptionSpec("restart", .many("SERVICE"), help: "the same as `imagegen restart SERVICE`"),
+    OptionSpec("remove", .one("NODE"), help: "the same as `imagegen remove NODE`"),
+    OptionSpec("restore-secret", .many("NAME"), help: "the same as `imagegen secrets restore NAME`"),
+    OptionSpec("recover-secret", .many("NAME"), help: "the same as `imagegen secrets recover NAME`"),
+    OptionSpec("start-anew", help: "the same as `imagegen secrets adopt`"),
+  ]
+}

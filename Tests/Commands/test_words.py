@@ -1,0 +1,88 @@
+"""Which words the commands take, and what they say of their work."""
+
+import json
+import re
+import shutil
+
+from project import ProjectCase
+
+
+class Help(ProjectCase):
+    def options(self, command, section):
+        text = self.type(f"imagegen {command} --help").split(f"\n{section}:\n")[1].split("\n\n")[0]
+        return re.findall(r"(?m)^  (?:-\w,|   ) --(\S+(?: [a-z]\S*\|\S+)?)", text)
+
+    def test_deploy_shows_only_its_own_jobs(self):
+        own = self.options("deploy", "Options")
+        self.assertLessEqual(len(own), 18)
+        self.assertFalse({"install", "wipe", "upgrade", "restart", "remove", "rollback", "start-anew"} & set(own))
+
+    def test_a_command_lists_the_common_options_and_formats_that_it_reads(self):
+        self.assertEqual(self.options("man", "Common options"), ["help", "version"])
+        self.assertIn("format text|json|svg", self.options("simulate", "Common options"))
+        self.assertIn("one of text, json, qcow2, raw, iso", self.type("imagegen image node01 --format vmdk", 2))
+        self.type("imagegen man --jobs 2 --out elsewhere")
+
+    def test_a_subcommand_has_a_help_of_its_own(self):
+        self.assertEqual(self.options("secrets show", "Options"), ["node"])
+        self.assertIn("NAME is missing", self.type("imagegen secrets set", 2))
+        self.assertIn("did you mean `imagegen operators list`", self.type("imagegen operators lsit", 2))
+
+
+class Operands(ProjectCase):
+    def test_a_fleet_may_be_named_like_a_subcommand(self):
+        self.edit("fleet.yaml", "name: shop", "name: set")
+        self.type("imagegen secrets set; imagegen secrets set --check; echo 00 | imagegen secrets show set/token")
+
+    def test_a_subcommand_may_follow_two_dashes(self):
+        self.type("imagegen secrets shop")
+        self.assertEqual(self.type("imagegen secrets -- show token"), self.type("imagegen secrets show token"))
+
+    def test_no_message_repeats_a_value(self):
+        for words in "set token hunter2", "set token=hunter2", "sett token hunter2":
+            self.assertNotIn("hunter2", self.type(f"imagegen secrets {words}", 2))
+
+    def test_what_changes_nodes_without_a_question_needs_their_name(self):
+        for words in "install --yes", "remove --yes", "upgrade --yes", "restart app --yes", "secrets restore token --yes":
+            self.type(f"imagegen {words}", 2)
+        self.assertIn("shop is a fleet, not a node", self.type("imagegen remove shop --yes", 1))
+
+    def test_commands_that_change_nothing_take_a_node(self):
+        self.type("imagegen secrets shop")
+        document = json.loads(self.type("imagegen status node02 --format json", 3))
+        self.assertEqual([node["name"] for node in document["nodes"]], ["node02"])
+        for verb in "bringup", "secrets --check":
+            self.assertEqual(self.type(f"imagegen {verb} shop/node02"), self.type(f"imagegen {verb} shop"))
+        self.assertIn("did you mean node02?", self.type("imagegen status nod02", 1))
+        self.type("imagegen secrets node02", 1)
+
+
+class Results(ProjectCase):
+    fleet = "profiles/plasmacloud"
+
+    def test_build_names_its_results_and_a_next_command_that_works(self):
+        self.assertNotIn("next:", self.type("imagegen build node01"))
+        said = self.type("imagegen secrets plasmacloud >/dev/null; imagegen build node01 >stdout; test ! -s stdout")
+        rows = dict(re.findall(r"(?m)^  (\S.*?)  +(out/\S+)$", said))
+        self.assertLessEqual({"netboot files", "NixOS flake", "systemd units", "bundle", "report"}, set(rows))
+        self.assertEqual([path for path in rows.values() if not (self.path / path).exists()], [])
+        self.type(self.offered(said, "publish") + "; imagegen lint pxe")
+        self.assertNotIn("netboot files", self.type("imagegen build node01 --quiet; imagegen build node01 --format json"))
+
+    def test_a_boot_server_may_have_a_port(self):
+        self.type("imagegen secrets plasmacloud; imagegen build node01")
+        self.assertIn("warning: only UEFI HTTP boot", self.type("imagegen publish node01 --to pxe --server 192.168.100.1:8080"))
+        self.type("grep -Rq 'http://192.168.100.1:8080/' pxe/current/")
+
+    def test_init_names_every_file_and_keeps_the_schema_out_of_git(self):
+        shutil.rmtree(self.path / "profiles")
+        said = self.type("git init -q; imagegen init")
+        written = self.type("find . -name .git -prune -o -type f -printf '%P\\n'").split()
+        self.assertCountEqual(re.findall(r"(?m)^wrote ([^ ,\n]+)", said), written)
+        self.assertNotIn("schema", self.type("git add -A; git ls-files"))
+        schema = self.path / "profiles/starter/imagegen.schema.json"
+        self.assertIn("$schema=imagegen.schema.json", (schema.parent / "fleet.yaml").read_text())
+        before = schema.read_text()
+        schema.unlink()
+        self.type("cd profiles/starter; " + self.offered((schema.parent / ".gitignore").read_text(), "schema"))
+        self.assertEqual(schema.read_text(), before)

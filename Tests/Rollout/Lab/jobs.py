@@ -1,0 +1,67 @@
+"""The commands that were options of `deploy`, and a fleet that is reached while its profiles are broken."""
+
+import json
+
+from lab import NODES, LabCase
+
+
+class Jobs(LabCase):
+    example = "Tests/Compatibility/shop"
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        lab = cls.lab
+        # As 0.1.0 ran it: a file of the release in a directory that the service writes to.
+        lab.edit("services/app.yaml", r"files:\n  config: \{", "user: app\nwrites: [/srv/app]\nfiles:\n  config: {path: /srv/app/app.toml, ")
+        lab.edit("services/store.yaml", r"sleep\}\}\n.*", "sh}}\ncommand: [{program: main}, -c, 'echo open; exec sleep infinity']")
+        lab.pin()
+        cls.first = lab.deploy()
+        lab.run("git init -q; git add profiles")
+
+    def setUp(self):
+        self.addCleanup(self.lab.run, "git checkout -q profiles/shop/services profiles/shop/nodes")
+
+    def processes(self, unit):
+        return [self.lab.on(node, f"systemctl show --value -p InvocationID {unit}") for node in NODES]
+
+    def test_a_service_can_write_beside_a_file_of_its_release(self):
+        self.assertIn("warning[PR099]", self.first)
+        self.assertIn("info", self.lab.on("node01", "runuser -u app -- sh -c 'touch /srv/app/own && cat /srv/app/app.toml'"))
+
+    def test_restart_changes_only_the_named_service_on_the_named_nodes(self):
+        app, store = self.processes("app"), self.processes("store")
+        self.lab.follow(self.lab.run("imagegen restart app node02"), "--yes")
+        self.assertEqual([old != new for old, new in zip(app, self.processes("app"), strict=True)], [False, True, False])
+        self.assertEqual(self.processes("store"), store)
+
+    def test_status_of_one_node_counts_all_voters(self):
+        said = self.lab.run("imagegen status node02")
+        self.assertIn("3 of 3 voters ready", said)
+        self.assertNotIn("node01", said)
+
+    def test_a_second_store_changes_no_node(self):
+        lab, before = self.lab, self.processes("app")
+        lab.run("imagegen secrets shop --secrets staging --second-store; cp secrets/shop/known_hosts staging/shop")
+        for words in "deploy shop", "deploy shop --secrets-only", "restart app shop", "remove node03", "secrets adopt shop":
+            self.assertRegex(lab.run(f"imagegen {words} --secrets staging --out other --yes", 1), "RO050|is a second store", words)
+        self.assertEqual(self.processes("app"), before)
+
+    def test_the_fleet_is_reached_and_goes_back_while_its_profiles_are_broken(self):
+        lab, before = self.lab, self.lab.versions()
+        lab.release("app")
+        lab.deploy()
+        lab.edit("services/store.yaml", "infinity']", "infinity'")
+        lab.edit("nodes/node02.yaml", "access:", "packges: [jq]\naccess:")
+        self.assertRegex(lab.run("imagegen status"), r"(?s)3 of 3 voters ready.*warning\[RO120\]")
+        self.assertEqual(lab.run("imagegen ssh node02 -- uname -n"), "node02\n")
+        self.assertIn("hello\n", lab.run("imagegen run node02 say hello"))
+        self.assertRegex(lab.run("imagegen logs store"), "node03.*open")
+        self.assertIn("done", lab.run("imagegen history"))
+        plan = json.loads(lab.run("imagegen rollback shop --last --format json"))["plans"][0]
+        self.assertEqual(len(plan["steps"]), 3)
+        lab.run("imagegen rollback shop --last --yes")
+        self.assertEqual(lab.versions(), before)
+        lab.run("git checkout -q profiles/shop/services profiles/shop/nodes")
+        lab.next_version()
+        lab.deploy()

@@ -1,0 +1,65 @@
+"""Hosts and checkouts as aad38e4a left them: Tests/Compatibility/make-shared made their files."""
+
+import json
+
+import activation
+from lab import NODES, ROOT, LabCase
+
+NODE = "node01"
+STORED = ROOT / "Tests/Compatibility/recorded/aad38e4a/stored.tar.xz"
+
+
+class Debian(LabCase):
+    """The tests follow each other."""
+
+    example, nodes = "Tests/Compatibility/desk", {NODE: NODES[NODE]}
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        lab = cls.lab
+        lab.environment["IMAGEGEN_IDENTITY"] = f"{lab.directory}/keys/laptop"
+        # The archive has no owners, and the host has a key of its own.
+        lab.run(f"""tar -xf '{STORED}' -C $LAB ./desk ./desk-host ./keys; rm -r profiles; cp -a $LAB/desk/. .
+            rm secrets/desk/known_hosts; root={lab.hosts.root(NODE)}
+            cp -a --remove-destination $LAB/desk-host/. $root; cp "${{IMAGEGEN%/*}}/imagegen-install" $root/usr/local/bin""")
+        lab.on(NODE, "chown app: /etc/app/token.conf; pwconv; grpconv")
+        lab.power_cycle(NODE)
+        lab.run(f"imagegen deploy desk --secrets-only --pin {NODE}={lab.fingerprint(NODE)}")
+
+    def token(self):
+        return self.lab.on(NODE, "cat /etc/app/token.conf")
+
+    def test_1_status_and_history_know_what_it_runs(self):
+        self.lab.wait_until_well()
+        changes = json.loads(self.lab.run("imagegen history --format json"))["nodes"][0]["history"]
+        self.assertEqual(len(changes), 6, changes)
+
+    def test_2_a_replaced_secret_comes_back(self):
+        self.assertEqual(self.token(), "token second")
+        self.lab.run("imagegen secrets restore desk/token --yes")
+        self.assertEqual(self.token(), "token first")
+
+    def test_3_it_goes_back_through_its_kept_releases(self):
+        versions = set(self.lab.versions())
+        for _ in range(2):
+            self.lab.run("imagegen rollback desk --yes")
+            versions.update(self.lab.versions())
+        self.assertEqual(len(versions), 3)
+
+    def test_4_it_takes_a_new_release_without_a_question_about_keys(self):
+        self.lab.edit("fleet.yaml", "keeper: \\[", f"keeper: [{(self.lab.directory / 'keys/laptop.pub').read_text().strip()}, ")
+        self.lab.run("git commit -qam 'Add a key'")
+        self.assertIn("gains access as keeper", self.lab.deploy())
+        self.lab.wait_until_well()
+
+
+class NixOS(activation.ModuleCase):
+    nodes = Debian.nodes
+
+    def test_its_history_and_its_floor_hold(self):
+        lab = self.lab
+        lab.run(f"tar -xf '{STORED}' -C {lab.hosts.root(NODE)} --strip-components=2 ./bare-host/var/lib/imagegen")
+        self.assertRegex(lab.run("imagegen history"), r"(?s)deploy .*0\.4\.0 .*done.*deploy .*0\.3\.0 .*done")
+        self.write(activation.service("web"))
+        self.assertRegex(lab.deploy(status=1), r"lower than 4")
