@@ -93,7 +93,7 @@ class BrokenProfiles(ProjectCase):
             ("fleet.yaml", "secrets:\n", "<<<<<<< HEAD\nsecrets:\n=======\nsecrets: {}\n>>>>>>> other\n"),
         ]:
             self.broken(*edit)
-            for words in REACHING:
+            for words in [*REACHING, "rollback node01 e7b5ed1", "logs app node01"]:
                 with self.subTest(edit=edit, words=words):
                     self.assertRegex(self.type(f"imagegen {words}", 3), r"(?s)RO001.*10\.77\.0\.11")
             self.type("imagegen deploy", 1)
@@ -110,6 +110,9 @@ class BrokenProfiles(ProjectCase):
             with self.subTest(new):
                 self.assertRegex(self.type("imagegen ssh node02", 1), r"node02.yaml:\d+:\d+: error")
                 self.type("imagegen ssh node01", 3)
+                for words in "logs", "run shop -c true":
+                    self.assertRegex(self.type(f"imagegen {words}", 3), r"(?s)node03 does not answer.*node02.yaml:\d+:\d+: error")
+                self.assertNotIn("recorded", self.type("imagegen history node02", 1))
                 self.assertRegex(self.type("imagegen status", 3), r"(?s)node01 +unknown.*node03 +unknown.*node02.yaml:\d+:\d+: error")
 
     def test_a_rollback_does_not_guess_who_votes(self):
@@ -117,7 +120,8 @@ class BrokenProfiles(ProjectCase):
                      ("services/store.yaml", "state:", "helth: {}\nstate:")]:
             self.broken(*edit)
             with self.subTest(edit):
-                self.assertNotIn("RO001", self.type("imagegen rollback", 1))
+                self.assertIn("a rollback needs these entries", self.type("imagegen rollback", 1))
+                self.type("imagegen logs store node01", 3)
                 self.type("imagegen status", 3)
 
     def test_a_task_runs_only_if_its_own_service_is_right(self):

@@ -40,11 +40,13 @@ public struct YAMLSalvage {
 
   private mutating func keep(_ lines: ArraySlice<Range<Int>>, below path: [String]) {
     var seen: Set<String> = []
+    // Both before any line becomes blanks.
     let blocks: [Block] = blocks(of: lines)
+    let level: Int? = lines.first.map(indentation)
     for block in blocks {
       let head: Range<Int> = block.lines[block.lines.startIndex]
       let key: String = key(of: head)
-      let fits: Bool = indentation(head) == indentation(lines[lines.startIndex]) && seen.insert(key).inserted
+      let fits: Bool = indentation(head) == level && seen.insert(key).inserted
       if fits, entry(in: block.bytes) != nil { continue }
       if fits, path.count + 1 < Self.depth, block.lines.count > 1, entry(in: head)?.value.isNull == true {
         keep(block.lines.dropFirst(), below: path + [key])

@@ -1,9 +1,10 @@
 internal import Deployment
 internal import Diagnostics
+internal import FleetModel
 internal import Pipeline
 
 extension Session {
-  /// Works with the chosen nodes of all fleets at once. Errors that keep it from one of them are the result.
+  /// Works with the chosen nodes of all fleets at once. Errors that keep it from one of them join the result.
   ///
   /// - Parameter words: What follows the verb of this command.
   nonisolated(nonsending) func withChosenNodes(
@@ -21,14 +22,13 @@ extension Session {
     guard index < parts.count else { return try await work(chosen) }
     let part = parts[index]
     return try await withNodes(of: part, words: words) { deployment throws(CommandFailure) in
-      let obstacles: Report = deployment.flaws.findings(about: part.nodes)
-      guard !obstacles.hasErrors else { return obstacles }
-      let nodes = try part.nodes.map { name throws(CommandFailure) in
+      let reachable: [Name] = deployment.flaws.reachable(among: part.nodes)
+      guard !reachable.isEmpty else { return deployment.flaws.findings(about: part.nodes) }
+      let nodes = try reachable.map { name throws(CommandFailure) in
         try ChosenNode(name, of: deployment, isNamed: part.isByName, isAmongFleets: parts.count > 1)
       }
-      var report: Report = deployment.caveat
-      report.merge(try await adding(parts, from: index + 1, to: chosen + nodes, words: words, work))
-      return report
+      let found: Report = try await adding(parts, from: index + 1, to: chosen + nodes, words: words, work)
+      return deployment.completing(found, about: part.nodes)
     }
   }
 }

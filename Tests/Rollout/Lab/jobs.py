@@ -59,7 +59,7 @@ class Jobs(LabCase):
         self.assertRegex(lab.run("imagegen logs store"), "node03.*open")
         self.assertIn("done", lab.run("imagegen history"))
         plan = json.loads(lab.run("imagegen rollback shop --last --format json"))["plans"][0]
-        self.assertEqual(len(plan["steps"]), 3)
+        self.assertEqual(len(plan["waves"]), 3)
         lab.run("imagegen rollback shop --last --yes")
         self.assertEqual(lab.versions(), before)
         lab.run("git checkout -q profiles/shop/services profiles/shop/nodes")

@@ -9,6 +9,9 @@ public struct ProfileFlaws: Sendable {
   /// Why the profiles do not say how these nodes are reached. A deployment lacks them.
   var unreachable: [Name: Report] = [:]
 
+  /// Those of these nodes of which the profiles say how they are reached.
+  public func reachable(among nodes: [Name]) -> [Name] { nodes.filter { unreachable[$0] == nil } }
+
   /// The errors that keep a command from one of these nodes.
   public func findings(about nodes: some Sequence<Name>) -> Report {
     nodes.compactMap { unreachable[$0] }.reduce(into: Report()) { $0.merge($1) }
@@ -41,8 +44,20 @@ extension FleetDeployment {
   /// The errors that would keep a rollback of these nodes from protecting a quorum.
   public func findings(againstRollbackOf chosen: [Name]) -> Report {
     let involved: Set<Name> = Set(chosen + groups.flatMap { $0.voters.map(\.value) })
-    return nodes.filter { involved.contains($0.name) }.reduce(into: flaws.findings(about: involved)) {
-      $0.merge($1.doubts.membership)
-    }
+    var report: Report = flaws.findings(about: involved)
+    for node in nodes where involved.contains(node.name) { report.merge(node.doubts.membership) }
+    guard report.hasErrors else { return report }
+    let reachable: [Name] = flaws.reachable(among: chosen)
+    let isRestPossible: Bool =
+      !reachable.isEmpty && reachable != chosen && !findings(againstRollbackOf: reachable).hasErrors
+    report.add(
+      Diagnostic(
+        ProfileFlawRules.salvaged,
+        "a rollback needs these entries, which say how nodes are reached or which of them vote",
+        at: nil,
+        help: "correct them, or check out an earlier commit of the profiles"
+          + (isRestPossible ? "; or name only the other nodes: \(reachable.abridged)" : ""), severity: .error)
+    )
+    return report
   }
 }

@@ -72,8 +72,10 @@ public final class FleetJournal: Sendable {
     if let subject, Name(subject) == nil { return [subject] }
     let isMeant = { (name: Name) -> Bool in subject == nil || name.description == subject }
     let services: [DeploymentNode.Service] = node.services.filter { isMeant($0.name) }
-    // A broken profile may have lost the service's instances, or all of it.
-    let inDoubt: [Name] = node.doubts.services.filter(isMeant).sorted()
+    // A broken profile may have lost the service's instances, or that the node runs it.
+    let named: [Name] =
+      node.doubts.membership.hasErrors ? [subject.flatMap { Name($0) }].compactMap(\.self) : []
+    let inDoubt: [Name] = node.doubts.services.filter(isMeant).union(named).sorted()
     guard subject == nil || !services.isEmpty || !inDoubt.isEmpty else { return nil }
     return services.flatMap { $0.units + [$0.profile.joinUnit, $0.profile.setupUnit] }
       + inDoubt.flatMap { ["\($0).service", "\($0)@*.service"] }

@@ -25,7 +25,8 @@ struct DeployCommand {
 
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let options = try DeployOptions(session.arguments) {
-      (try? FleetSelection(profiles: session.profiles, operands: [$0], takesFleets: true)) != nil
+      (try? FleetSelection(profiles: session.profiles, operands: [$0], takesFleets: true, reading: .salvaging))
+        != nil
     }
     session.note(options.notes)
     return try await options.job == .install ? InstallCommand.run(options, session) : run(options, session)

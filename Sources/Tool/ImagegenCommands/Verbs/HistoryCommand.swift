@@ -16,6 +16,9 @@ enum HistoryCommand {
     for part in selection.parts where !selection.report.hasErrors {
       let found = try await session.withNodes(of: part, words: operands.words) {
         deployment throws(CommandFailure) in
+        guard !deployment.flaws.reachable(among: part.nodes).isEmpty else {
+          return deployment.flaws.findings(about: part.nodes)
+        }
         let history = await FleetHistory(of: part.nodes, in: deployment)
         if session.format == .text { try Console.print(rows: history.text + TextTable.text(history.rows)) }
         nodes += history.values
