@@ -19,6 +19,13 @@ class SecondStore(ProjectCase):
         self.assertNotEqual(self.type("imagegen secrets show token --secrets staging"), self.type("imagegen secrets show token"))
         self.assertEqual((self.profiles / "secret-store.id").read_text(), self.identity)
 
+    def test_its_help_lines_never_change_the_fleets_store(self):
+        self.edit("fleet.yaml", "token: {kind: hex32}", "token: {kind: given}")
+        self.type("echo real | imagegen secrets set token")
+        self.type("echo other | " + self.offered(self.type("imagegen secrets shop --secrets staging --second-store"), "secrets set"))
+        self.assertEqual(self.type("imagegen secrets show token; imagegen secrets show token --secrets staging"), "realother")
+        self.assertNotIn("missing", self.type("imagegen build shop --secrets staging"))
+
     def test_it_stays_a_second_store_in_a_clone(self):
         self.create()
         self.type("""git init -q; ssh-keygen -q -t ed25519 -N '' -f key; export IMAGEGEN_IDENTITY=$PWD/key

@@ -47,6 +47,14 @@ class Operands(ProjectCase):
             self.type(f"imagegen {words}", 2)
         self.assertIn("shop is a fleet, not a node", self.type("imagegen remove shop --yes", 1))
 
+    def test_the_help_for_a_slip_names_what_to_type(self):
+        self.type("imagegen secrets shop")
+        self.type(self.offered(self.type("imagegen restart app --yes", 2), "restart app shop") + " --yes", 3)
+        self.assertIn("did you mean shop?", self.type("imagegen deploy shoq", 1))
+        self.assertIn("`imagegen secrets replace`", self.type("imagegen secrets replce token", 2))
+        self.assertIn("one of `ls`, put `--` before", self.type("imagegen ssh node01 ls -l", 2))
+        self.type("imagegen ssh node01 -- ls -l", 3)
+
     def test_commands_that_change_nothing_take_a_node(self):
         self.type("imagegen secrets shop")
         document = json.loads(self.type("imagegen status node02 --format json", 3))
@@ -68,6 +76,13 @@ class Results(ProjectCase):
         self.assertEqual([path for path in rows.values() if not (self.path / path).exists()], [])
         self.type(self.offered(said, "publish") + "; imagegen lint pxe")
         self.assertNotIn("netboot files", self.type("imagegen build node01 --quiet; imagegen build node01 --format json"))
+
+    def test_the_commands_for_missing_secrets_work_in_their_order(self):
+        self.edit("fleet.yaml", "\nsecrets:\n", "\nsecrets:\n  mail: {kind: given}\n")
+        self.edit("services/iam.yaml", "\ncredentials:\n", "\ncredentials:\n  mail: {secret: mail}\n")
+        for command in re.findall(r"`(imagegen secrets [^`]*)`", self.type("imagegen build node01").split("missing")[-1]):
+            self.type("echo value | " + command)
+        self.assertIn("next:", self.type("imagegen build node01"))
 
     def test_a_boot_server_may_have_a_port(self):
         self.type("imagegen secrets plasmacloud; imagegen build node01")

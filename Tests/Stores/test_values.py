@@ -23,7 +23,7 @@ class Values(StoreCase):
                 ("echo x | imagegen secrets set tokn", "did you mean token", 1),
                 ("imagegen secrets replace token", "secrets set shop/token", 1),
                 ("imagegen secrets show token --node node01", "all nodes share", 2),
-                ("imagegen secrets show token --renew", "no effect", 2), ("imagegen secrets set", "no fleet named set", 1)]:
+                ("imagegen secrets show token --renew", "no option `--renew`", 2), ("imagegen secrets set", "NAME is missing", 2)]:
             self.one.refuses(line, cause, status)
         for words in ["token hunter2", "token=hunter2"]:
             self.assertNotIn("hunter2", self.one.refuses(f"imagegen secrets set {words}", "command line", 2))

@@ -54,7 +54,8 @@ struct QuorumCheck {
           FleetRules.memberWithoutService,
           "group \(group.name.value) is for service \(group.service.value), which is not declared",
           at: group.service.span,
-          help: help.map { "did you mean \($0)?" } ?? "add services/\(group.service.value).yaml"))
+          help: help.map { "did you mean \($0)?" }
+            ?? "add services/\(group.service.value).yaml, or remove the group"))
     }
     if count < 3 {
       return Report(
@@ -81,7 +82,8 @@ struct QuorumCheck {
         report.add(
           Diagnostic(
             FleetRules.unknownMember, "voter \(voter.value) is not a node of this fleet", at: voter.span,
-            help: nearest.map { "did you mean \($0)?" } ?? "add nodes/\(voter.value).yaml"))
+            help: nearest.map { "did you mean \($0)?" }
+              ?? "add nodes/\(voter.value).yaml, or remove this voter"))
         continue
       }
       if fleet.services[group.service.value] != nil, !entry.services.contains(group.service.value) {

@@ -14,7 +14,8 @@ enum ServiceGraphCheck {
           Diagnostic(
             FleetRules.requirementMissing, "\(name) depends on undeclared service \(dependency.value)",
             at: dependency.span,
-            help: nearest.map { "did you mean \($0)?" } ?? "add services/\(dependency.value).yaml"))
+            help: nearest.map { "did you mean \($0)?" }
+              ?? "add services/\(dependency.value).yaml, or remove it here"))
       }
     }
     var search = CycleSearch(fleet.services)

@@ -73,7 +73,8 @@ public struct StoreCompletion {
   /// Does all of it, or nothing.
   public func run() throws(SecretError) -> StoreOutcome {
     try apply { draft, identity throws(SecretError) in
-      var outcome = try complete(draft, identity)
+      // `secrets set` needs a second store to exist already.
+      var outcome = try complete(draft, identity, waitsForValues: change.ownership == .second)
       if outcome.notes.isEmpty, rotation == nil { outcome.notes.append(nothingMissing) }
       return outcome
     }

@@ -206,7 +206,8 @@ public struct FleetSelection {
         help: "write " + names.joined(separator: " or "))
     }
     let known = candidates.flatMap { $0.profiles.value?.nodes.prefix(2000).map(\.name.description) ?? [] }
-    let nearest = Suggestion.nearest(to: node.description, in: known)
+    let nearest = Suggestion.nearest(
+      to: node.description, in: known + (fleet == nil ? candidates.map(\.name) : []))
     // A fleet that cannot be read may well have it: its findings say more than this would.
     if let broken = candidates.firstIndex(where: {
       $0.profiles.value == nil && (fleet.map($0.isCalled) ?? true)

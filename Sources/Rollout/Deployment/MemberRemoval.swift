@@ -30,7 +30,9 @@ public struct MemberRemoval: Sendable {
     if node.clusterServices.isEmpty {
       report = node.finding(
         RolloutRules.noRemoval, "is not a member of any cluster",
-        help: "delete its profile, and deploy the fleet")
+        help:
+          "switch the machine off or stop its services, as they keep running; then delete its profile, and deploy the fleet"
+      )
     }
     // Only silence means that the node is dead. Another key may be that of the machine that replaces it.
     switch survey.answers[node.name] {

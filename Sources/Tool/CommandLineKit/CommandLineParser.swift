@@ -113,6 +113,12 @@ extension ToolSpec {
           let offered: OptionSpec? = command.common?.first { $0.long == options[index].long }
           faults += [choiceFault(offered ?? options[index], value)].compactMap(\.self)
         }
+      case .unknown(let typed)
+      where command.operands.last?.isPassedOn == true && operands.count >= command.operands.count:
+        faults.append(
+          Fault(
+            message: "no option `\(typed)`",
+            hint: "if it is one of `\(operands[command.operands.count - 1])`, put `--` before that word"))
       default: if let fault = fault(of: item, options) { faults.append(fault) }
       }
     }

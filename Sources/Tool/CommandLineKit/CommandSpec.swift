@@ -76,9 +76,13 @@ public struct OperandSpec: Sendable {
   public var choices: [String]
   /// One sentence: lower case, no full stop.
   public var help: String
+  /// Whether its words go to another program, whose options have to follow `--`.
+  public var isPassedOn: Bool
 
   /// Makes an operand.
-  public init(_ name: String, _ arity: Arity, choices: [String] = [], help: String) {
+  public init(_ name: String, _ arity: Arity, choices: [String] = [], isPassedOn: Bool = false, help: String)
+  {
+    self.isPassedOn = isPassedOn
     self.name = name
     self.arity = arity
     self.choices = choices

@@ -41,7 +41,8 @@ extension ToolTable {
     operands: [
       OperandSpec("NODE", .one, help: "node name, or FLEET/NODE"),
       OperandSpec(
-        "COMMAND", .any, help: "a program and its arguments, or one word that is a line for the shell"),
+        "COMMAND", .any, isPassedOn: true,
+        help: "a program and its arguments, or one word that is a line for the shell"),
     ],
     examples: [
       .init("imagegen ssh etcd/node01", "open a shell"),
@@ -63,7 +64,7 @@ extension ToolTable {
         "NODE", .optional,
         help:
           "node name, FLEET/NODE or a fleet's name, or several with commas; needed without --fleet and --all"),
-      OperandSpec("TASK", .any, help: "task name or SERVICE.TASK, then its arguments"),
+      OperandSpec("TASK", .any, isPassedOn: true, help: "task name or SERVICE.TASK, then its arguments"),
     ],
     options: [
       OptionSpec("command", short: "c", .one("SCRIPT"), help: "run this shell command as root instead")

@@ -65,7 +65,7 @@ extension ToolTable {
     "exec", summary: "run a program in the lab's network, or at a host's console",
     discussion: "The nodes' names resolve, and ssh has the lab's key. Exits with the program's status.",
     usage: "[--on NODE] -- COMMAND...",
-    operands: [OperandSpec("COMMAND", .oneOrMore, help: "a program and its arguments")],
+    operands: [OperandSpec("COMMAND", .oneOrMore, isPassedOn: true, help: "a program and its arguments")],
     options: [
       OptionSpec("on", .one("NODE"), help: "run a program of this host as root, also without its network")
     ],

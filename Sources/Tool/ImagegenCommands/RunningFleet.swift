@@ -19,7 +19,7 @@ extension Session {
     _ part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [String] = []
   ) -> NextCommands {
     NextCommands(
-      program: Self.offers.program, fleet: part.context.fleet.name.value.description,
+      program: offers.program, fleet: part.context.fleet.name.value.description,
       words: (verb ?? arguments.verb).split(separator: " ").map(String.init) + words,
       places: arguments.words(of: "profiles", "out", "secrets", "identity"), decisions: decisions)
   }

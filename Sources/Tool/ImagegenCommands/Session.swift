@@ -14,7 +14,6 @@ internal import SecretStore
 struct Session {
   /// The lab in whose network this process runs. Commands then use its results and secrets, and no others.
   static let lab: Lab? = HostEnvironment.value(Lab.variable).flatMap { $0.isEmpty ? nil : Lab(directory: $0) }
-  static let offers = OfferedCommands(isInLab: lab != nil)
 
   let arguments: ParsedArguments
   let command: Command
@@ -72,6 +71,7 @@ struct Session {
   var places: ProjectPlaces {
     ProjectPlaces(project: project, profiles: profiles, secrets: place("secrets"), out: place("out"))
   }
+  var offers: OfferedCommands { OfferedCommands(arguments) }
   var isQuiet: Bool { arguments.flag("quiet") }
 
   private func place(_ option: String) -> String {
@@ -100,7 +100,7 @@ struct Session {
     let format = other ?? format
     let map = Self.sources(sources, known: known)
     let text = DiagnosticRenderer.render(
-      Self.offers.adapted(report), command: arguments.verb, format: format, sources: map, color: color,
+      offers.adapted(report), command: arguments.verb, format: format, sources: map, color: color,
       isFitted: isFitted && HostTerminal.isTerminal(.standardError),
       rules: RuleCatalogue.all,
       version: ToolTable.version, summary: summary, members: members)
@@ -118,6 +118,6 @@ struct Session {
 
   /// Tells a person what is going on, unless they asked for quiet or a machine listens.
   func tell(_ text: String) {
-    if !isQuiet, format == .text { Console.say(Self.offers.adapted(text) + "\n") }
+    if !isQuiet, format == .text { Console.say(offers.adapted(text) + "\n") }
   }
 }

@@ -30,7 +30,10 @@ public enum Tool {
         if arguments.under != nil || Session.lab != nil { try LabCommand.admit(session) }
         return try await session.command.run(session)
       } catch {
-        return WrittenFailure(command: arguments.verb, error).tell(
+        let failure: CommandFailure = CommandFailure(
+          status: error.status, message: error.message,
+          help: error.help.map(OfferedCommands(arguments).adapted))
+        return WrittenFailure(command: arguments.verb, failure).tell(
           asJSON: arguments.printedFormat == "json")
       }
     }

@@ -9,7 +9,7 @@ struct WrittenFailure {
   let failure: CommandFailure
 
   private var message: String { failure.message }
-  private var help: String? { failure.help.map(Session.offers.adapted) }
+  private var help: String? { failure.help }
 
   init(command: String, _ failure: CommandFailure) {
     self.command = command

@@ -148,7 +148,7 @@ struct ComposedNode: Sendable {
     report.add(
       Diagnostic(
         rule, "no \(kind) named \(name.value)", at: name.span,
-        help: help ?? "add \(kind)s/\(name.value).yaml"))
+        help: help ?? "add \(kind)s/\(name.value).yaml, or remove it here"))
   }
 
   /// The settings that all nodes have, put together.

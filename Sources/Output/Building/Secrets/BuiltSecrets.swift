@@ -106,8 +106,10 @@ public struct SecretOmissions: Sendable {
   public private(set) var withheld = 0
   /// How many files need a secret that is not in the store.
   public private(set) var missing = 0
-  /// The commands that supply these secrets.
+  /// The commands that ask for given secrets.
   private var commands: Set<String> = []
+  /// The command that generates the others, which refuses while a given one is missing.
+  private var generation: String?
 
   init() {}
 
@@ -119,20 +121,29 @@ public struct SecretOmissions: Sendable {
       // Each secret of an environment file is also a file of its own.
       if case .variables = file.reference { continue }
       // A secret that has existed is to be found again, not replaced.
-      if file.record == nil { commands.insert(fleet.command(supplying: file.reference, on: secrets.node)) }
+      guard file.record == nil else { continue }
+      let command: String = fleet.command(supplying: file.reference, on: secrets.node)
+      if file.reference.declared.flatMap({ fleet.secrets[$0] })?.kind.value.isGiven == true {
+        commands.insert(command)
+      } else {
+        generation = command
+      }
     }
   }
 
   /// What to do about the missing ones.
   public var help: String {
-    guard !commands.isEmpty else {
+    guard !commands.isEmpty || generation != nil else {
       return "restore the store that the previous build had, or name it with --secrets"
     }
-    return "run " + commands.sorted { ($0.count, $0) < ($1.count, $1) }.map { "`\($0)`" }.abridged(to: 10)
+    let given: String = commands.sorted { ($0.count, $0) < ($1.count, $1) }.map { "`\($0)`" }.abridged(to: 10)
+    return "run "
+      + [given, generation.map { "`\($0)`" } ?? ""].filter { !$0.isEmpty }.joined(separator: ", then ")
   }
 
   mutating func add(_ other: SecretOmissions) {
     withheld += other.withheld
+    generation = generation ?? other.generation
     missing += other.missing
     commands.formUnion(other.commands)
   }

@@ -48,7 +48,10 @@ enum InitCommand {
     let arguments = session.arguments
     try arguments.refuse(["nixos", "flake"], in: "--app")
     guard let path = arguments.value("app"), !path.isEmpty, let port = arguments.value("port") else {
-      throw .usage("--app needs a program, and --port the port that it listens on", help: example)
+      throw .usage(
+        "--app needs a program, and --port the port that it listens on",
+        help: arguments.value("app")?.isEmpty == false
+          ? "add --port and the number, such as --port 8000" : example)
     }
     let folder = arguments.operands.first.flatMap { HostOperand.isMeant($0) ? nil : $0 }
     let settings = try AppSettings(

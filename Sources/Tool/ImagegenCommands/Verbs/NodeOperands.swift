@@ -1,5 +1,6 @@
 internal import CommandLineKit
 internal import Diagnostics
+internal import FleetModel
 internal import Pipeline
 internal import Profiles
 
@@ -35,7 +36,8 @@ struct NodeOperands {
     guard fleet != "" else { throw .usage("--fleet needs a name", help: help) }
     if isImplied, let option = (harmful + ["yes"]).first(where: arguments.flag) {
       throw .usage(
-        "\(arguments.verb) --\(option) needs a node, a fleet or --all", help: help + " with --\(option)")
+        "\(arguments.verb) --\(option) needs a node, a fleet or --all",
+        help: option == "yes" ? Self.naming(in: form, arguments) : help + " with --\(option)")
     }
   }
 
@@ -46,9 +48,16 @@ struct NodeOperands {
     }
     (self.arguments, self.fleet, takesFleets) = (arguments, names.isEmpty ? fleet : nil, false)
     guard fleet == nil, arguments.flag("yes") else { return }
-    throw .usage(
-      "\(arguments.verb) --yes needs the fleet's name",
-      help: "run `imagegen \(arguments.verb) \(form)` with --yes")
+    throw .usage("\(arguments.verb) --yes needs the fleet's name", help: Self.naming(in: form, arguments))
+  }
+
+  /// The help for a `--yes` without a name. It has the fleet's name where there is only one.
+  private static func naming(in form: String, _ arguments: ParsedArguments) -> String {
+    let all: FleetSelection? = try? FleetSelection(
+      profiles: Session(arguments).profiles, operands: [], reading: .salvaging)
+    let names: [String] = all?.parts.map(\.context.fleet.name.value.description) ?? []
+    let operands: String = names.count == 1 ? form.replacing("FLEET", with: names[0]) : form
+    return "run `imagegen \(arguments.verb) \(operands)` with --yes"
   }
 
   /// For a command whose operands are nodes or fleets.

@@ -48,7 +48,9 @@ enum PublishCommand {
         }
       }
       guard let (nodes, generation) = try await root.take(reports: log) else {
-        session.tell("no node has reported an installation")
+        session.tell(
+          "read \(log): no node has reported an installation; `imagegen boot list --to \(shellWord(options.root))` shows what the machines have said"
+        )
         return .done
       }
       tell(nodes, generation)

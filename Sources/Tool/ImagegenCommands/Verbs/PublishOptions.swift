@@ -38,7 +38,7 @@ struct PublishOptions {
     guard let path = arguments.value("to") else {
       throw .usage(
         "\(arguments.verb) needs --to DIR, the root of the boot server",
-        help: arguments.verb == "publish" ? "run `imagegen publish --all --to DIR`" : "add --to DIR")
+        help: "add --to and the directory of the boot server's root, such as --to /srv/pxe")
     }
     let isMeant = { (word: String) in arguments.verb == "boot " + word || arguments.flag(word) }
     let hasLog = arguments.verb == "boot reports"

@@ -24,8 +24,9 @@ struct SecretValueCommand {
     guard arguments.operands.count == 1, !arguments.operands[0].contains("=") else {
       throw .usage(
         "secrets \(action) takes one name: NAME or FLEET/NAME",
-        help:
-          "a value comes from the terminal, standard input or --from FILE, as others can read a command line")
+        help: action == .set
+          ? "a value comes from the terminal, standard input or --from FILE, as others can read a command line"
+          : "join the fleet and the name with a slash, such as shop/db-password")
     }
     let words = arguments.operands[0].split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
       .map(String.init)

@@ -35,8 +35,11 @@ enum SecretsCommand {
     let arguments = session.arguments
     // No message repeats what may be a value.
     guard arguments.operands.count < 2 else {
+      let near: String? = Suggestion.nearest(
+        to: arguments.operands[0], in: session.command.spec.subcommands.map(\.name))
       throw .usage(
-        "secrets takes one fleet, or a subcommand and a name", help: "see `imagegen secrets --help`")
+        "secrets takes one fleet, or a subcommand and a name",
+        help: near.map { "did you mean `imagegen secrets \($0)`?" } ?? "see `imagegen secrets --help`")
     }
     if arguments.flag("second-store") {
       try arguments.refuse(["release-key", "check"], in: "--second-store")
