@@ -55,6 +55,12 @@ class Operands(ProjectCase):
         self.assertIn("one of `ls`, put `--` before", self.type("imagegen ssh node01 ls -l", 2))
         self.type("imagegen ssh node01 -- ls -l", 3)
 
+    def test_choices_that_leave_nodes_out_get_a_note(self):
+        self.type("imagegen secrets shop")
+        self.assertIn("--canary node02 has no effect", self.type("imagegen restart app node01 --canary node02", 3))
+        self.assertIn("today's value on node02, node03", self.type("imagegen secrets restore token --node node01", 3))
+        self.assertNotIn("note:", self.type("imagegen secrets restore token --canary node02", 3))
+
     def test_commands_that_change_nothing_take_a_node(self):
         self.type("imagegen secrets shop")
         document = json.loads(self.type("imagegen status node02 --format json", 3))

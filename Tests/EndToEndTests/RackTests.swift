@@ -373,7 +373,7 @@ import Testing
         "rack/services/clock.yaml",
         "service: clock\nprogram: {sleep: {path: /bin/sleep}}\ncommand: [{program: sleep}, infinity]\n")
       try rack.node("a1", 1, "services: [clock]\noutputs+: [bundle]")
-      #expect(try rack.publish("a1 --arm --dry-run").contains("run `imagegen secrets rack`"))
+      #expect(try rack.publish("a1 --arm --dry-run").contains("run `imagegen secrets rack "))
       try rack.place.require("secrets", "--profiles", "rack", "rack")
       #expect(try !rack.publish("a1 --arm --dry-run").contains("NB047"))
     }

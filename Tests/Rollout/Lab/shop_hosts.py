@@ -168,7 +168,7 @@ class Repository(OneHost):
         self.on("cp /usr/bin/greeter /usr/bin/greeter.new; mv /usr/bin/greeter.new /usr/bin/greeter")
         said = self.stack.type("imagegen lab status")
         self.assertSays(said, "restart due: greeter", "RO104")
-        self.stack.follow(said, "imagegen restart")
+        self.stack.follow(said, " restart ")
         self.assertEqual(self.on(f"readlink /proc/{self.process('web1', 'greeter')}/exe"), "/usr/bin/greeter")
         self.assertNotIn("RO104", self.stack.type("imagegen lab status"))
 

@@ -106,6 +106,7 @@ struct DeployCommand {
   ) async throws(CommandFailure) -> Report {
     let choices = try options.choices(for: deployment, nodes: nodes, jobs: session.jobs)
     if !options.job.isRollout { return try await recover(choices, of: deployment) }
+    session.note(deployment.notes(on: choices))
     var plan = try await deployment.plan(choices, isOffline: options.isOffline, talk: session.rolloutTalk)
     var offer = await deployment.pinOffer(plan)
     if asks, let pins = offer?.pins, let listing = offer?.listing {
