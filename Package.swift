@@ -172,36 +172,41 @@ let package = Package(
 
     // Disks: layouts, planned to the sector
     module("Disks/DiskPlanning", ["Diagnostics", "Digests", "FleetModel"]),
+    module("Disks/DiskGuard", ["Diagnostics", "Digests", "DiskPlanning", "FleetModel"], resources: true),
 
     // Systems: what a machine's disks hold, however it gets there
     module(
       "Systems/DebianInstallation",
-      ["Archives", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "NodeUnits"],
+      [
+        "Archives", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings", "FleetModel",
+        "NodeUnits",
+      ],
       resources: true),
     module(
       "Systems/SystemAssembly",
       [
-        "Building", "DebianInstallation", "Diagnostics", "FleetModel", "Host", "Pipeline", "Profiles",
+        "Building", "DebianInstallation", "Diagnostics", "Encodings", "FleetModel", "Host", "Pipeline",
+        "Profiles",
         "SecretStore",
       ]),
     module(
       "Systems/PortableInstaller",
       [
-        "Archives", "BootImages", "DebianInstallation", "Diagnostics", "Digests", "DiskPlanning", "Encodings",
-        "FleetModel",
-        "Host", "NetbootEmission", "SystemAssembly",
+        "Archives", "BootImages", "DebianInstallation", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning",
+        "Encodings", "FleetModel", "Host", "NetbootEmission", "SystemAssembly",
       ], resources: true),
     module(
       "Systems/DiskImages",
       [
-        "Archives", "DebianInstallation", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel",
-        "Host", "Pipeline", "PortableInstaller", "Profiles", "SecretStore", "SystemAssembly",
+        "Archives", "DebianInstallation", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings",
+        "FleetModel", "Host", "Pipeline", "PortableInstaller", "Profiles", "SecretStore", "SystemAssembly",
       ], resources: true),
 
     // Netboot: booting from the network
     module(
       "Netboot/NetbootEmission",
-      ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel"], resources: true),
+      ["Archives", "Artifacts", "Diagnostics", "Digests", "DiskGuard", "Encodings", "FleetModel"],
+      resources: true),
     module("Netboot/NetbootCheck", ["Diagnostics"]),
     module(
       "Netboot/BootImages",
@@ -215,12 +220,10 @@ let package = Package(
     module(
       "Netboot/NetbootPublishing",
       [
-        "Archives", "BootImages", "BootRoots", "Building", "DebianInstallation", "Diagnostics",
-        "DiskPlanning", "Encodings",
-        "FleetModel", "Host", "MachineInstallation", "NetbootCheck", "NetbootEmission", "Pipeline",
-        "Profiles",
-        "SecretStore", "SystemAssembly",
-      ]),
+        "Archives", "BootImages", "BootRoots", "Building", "DebianInstallation", "Diagnostics", "DiskGuard",
+        "DiskPlanning", "Encodings", "FleetModel", "Host", "MachineInstallation", "NetbootCheck",
+        "NetbootEmission", "Pipeline", "Profiles", "SecretStore", "SystemAssembly", "SystemdUnits",
+      ], resources: true),
 
     // Output: what `build` writes
     module("Output/Artifacts", ["Diagnostics", "Digests"]),
@@ -235,8 +238,8 @@ let package = Package(
     module(
       "Output/NixEmission",
       [
-        "Artifacts", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "NodeUnits",
-        "SystemdUnits",
+        "Artifacts", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings", "FleetModel",
+        "NodeUnits", "SystemdUnits",
       ], resources: true),
     module(
       "Output/BundleEmission",
@@ -305,8 +308,9 @@ let package = Package(
     module(
       "Rollout/MachineInstallation",
       [
-        "Deployment", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel", "Host",
-        "NetbootEmission", "NodeConnections", "Pipeline", "PortableInstaller", "Profiles", "SecretStore",
+        "DebianInstallation", "Deployment", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning",
+        "Encodings", "FleetModel", "Host", "NetbootEmission", "NodeConnections", "Pipeline",
+        "PortableInstaller", "Profiles", "SecretStore",
       ], resources: true),
 
     // Rehearsal: a fleet on this machine
@@ -341,10 +345,10 @@ let package = Package(
     module(
       "Tool/ImagegenCommands",
       [
-        "AllRules", "Building", "ChangeReview", "CommandLineKit", "Deployment", "DiagnosticRendering",
-        "Diagnostics", "DiskImages", "Encodings", "FleetModel", "Host", "Labs", "LanguageServer",
-        "NetbootPublishing",
-        "Pipeline", "Profiles", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
+        "AllRules", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation", "Deployment",
+        "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "Encodings", "FleetModel", "Host",
+        "Labs", "LanguageServer", "NetbootPublishing", "Pipeline", "Profiles", "SecretKeeping", "SecretStore",
+        "Starters", "UnitInspection",
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",
@@ -395,6 +399,12 @@ let package = Package(
       ]),
     tests(of: "Units/UnitInspection", ["Diagnostics", "Host", "SystemdUnits", "UnitGraphs"]),
     tests(of: "Disks/DiskPlanning", ["Diagnostics", "FleetModel", "Host", "SeededRandom"]),
+    tests(
+      of: "Systems/DebianInstallation",
+      [
+        "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host", "NixEmission",
+        "Pipeline", "Profiles", "SeededRandom",
+      ]),
     tests(
       of: "Netboot/NetbootEmission",
       ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
@@ -455,8 +465,10 @@ let package = Package(
     tests(
       of: "Rollout/MachineInstallation",
       [
-        "Archives", "Deployment", "Diagnostics", "Digests", "FleetModel", "Host", "NetbootEmission",
-        "Pipeline", "PortableInstaller", "Profiles",
+        "Archives", "Deployment", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings",
+        "FleetModel", "Host",
+        "NetbootEmission",
+        "NixEmission", "Pipeline", "PortableInstaller", "Profiles", "Repository",
       ]),
     tests(of: "Tool/AllRules", ["Bundles", "Diagnostics", "Host", "Profiles", "Repository", "YAMLSources"]),
     tests(of: "Tool/CommandLineKit", ["Host", "SeededRandom"]),

@@ -1,7 +1,6 @@
-# The wrong-disk guard. disko wipes what it is told to: before it does, every disk must be there, have
-# the serial number that the profile gives, be at least as large as the plan was made for, and not
-# belong to another node; and the machine must have booted with the firmware that the layout is for.
-# One thing that is not so stops all of it while nothing has been written to any disk.
+# The wrong-disk guard. disko wipes what it is told to: before it does, the programs in ./disk-guard compare every disk
+# with the profile, and decide whether it may be formatted. imagegen's boot image runs the same programs. The machine must
+# also have booted with the firmware that the layout is for. One refusal stops all of it while nothing has been written.
 {
   config,
   lib,
@@ -17,7 +16,7 @@ let
     lib.mapAttrs (_: disk: {
       inherit (disk) device;
       serial = null;
-      bytes = disk.leastBytes;
+      bytes = 0;
     }) plan.disks
     // said;
   armed = config.imagegen.armedDevices;
@@ -27,93 +26,128 @@ let
   owner = config.imagegen.diskOwner;
   firmware = config.imagegen.diskFirmware;
 
+  each = describe: lib.concatStrings (lib.mapAttrsToList describe cfg);
+  # What messages and `--wipe` call a disk.
+  called = name: if said ? ${name} then name else cfg.${name}.device;
+  kept = disk: disk.keep or [ ];
+  facts = each (
+    name: disk:
+    "disk ${called name} ${disk.device} ${if disk.serial == null then "-" else disk.serial} ${toString disk.bytes}\n"
+    + lib.optionalString (name == "main" || builtins.attrNames cfg == [ name ]) "system ${called name}\n"
+    + lib.concatStrings (map (content: "keep ${name} ${content}\n") (kept disk))
+  );
+  # As functions: some of disko's scripts are copied to a machine without what they refer to.
+  rule = lib.concatStrings (
+    map (name: "imagegen-${name}() (\n${builtins.readFile (./disk-guard + "/imagegen-${name}.sh")})\n") [
+      "decide"
+      "disks"
+      "fact"
+      "fit"
+      "forget"
+      "mark"
+    ]
+  );
+
+  # disko opens the path, whichever disk has the serial number.
   check =
     name: disk:
     let
-      shown = lib.escapeShellArg "disk ${name} (${disk.device})";
-      device = lib.escapeShellArg disk.device;
-      bytes = toString disk.bytes;
+      shown = lib.escapeShellArg "disk ${called name} (${disk.device})";
+      least = toString (plan.disks.${name}.leastBytes or 0);
     in
     ''
-      if [ ! -b ${device} ]; then
-        refuse ${shown} "is not there"
-      else
-        found=$(blockdev --getsize64 ${device})
-        if [ "$found" -lt ${bytes} ]; then
-          refuse ${shown} "has $found bytes, and the plan needs ${bytes}"
-        fi
-    ''
-    + lib.optionalString (disk.serial != null) ''
-      found=$(serial ${device} | tr -d '[:space:]')
-      if [ "$found" != ${lib.escapeShellArg disk.serial} ]; then
-        refuse ${shown} "has serial number '$found', not" ${lib.escapeShellArg disk.serial}
-      fi
-    ''
-    + lib.optionalString (owner != null) ''
-      found=$(marked ${device} | sed -n 's/^IMAGEGEN-OWNER //p')
-      if [ -n "$found" ] && [ "$found" != ${lib.escapeShellArg owner} ]; then
-        refuse ${shown} "belongs to $found; if this node may have it, run: dd if=/dev/zero of="${device}" bs=4096 seek=255 count=1"
-      fi
-    ''
-    + ''
+      name=$(name_of ${lib.escapeShellArg disk.device})
+      if ! grep -q -x -F -e ${lib.escapeShellArg "${called name} "}"$name "${lib.escapeShellArg disk.device} "$IMAGEGEN_RUN/matched"; then
+        refuse ${shown} "is not the disk with the profile's serial number"
+      elif [ "$(blockdev --getsize64 "$devices/$name")" -lt ${least} ]; then
+        refuse ${shown} "is smaller than the ${least} bytes that its partitions need"
       fi
     '';
 
-  # Eight sectors before the first partition, which no partitioning touches: the boot image reads and
-  # writes the same. A boot server that knows nothing of this installation may not wipe it, even if
-  # the disk is one that it installed before.
-  mark =
+  # A boot server that knows nothing of this installation may not wipe it, even if the disk is one that it installed
+  # before. Without a partition table, the mark's sectors belong to what is on the disk; ZFS makes a table by itself.
+  record =
     name: disk:
     let
-      device = lib.escapeShellArg disk.device;
-      # Without a partition table these sectors belong to what is on the disk.
-      hasTable = known.${name}.content.type or "gpt" == "gpt";
+      hasTable = builtins.elem (known.${name}.content.type or "gpt") [
+        "gpt"
+        "zfs"
+      ];
     in
-    lib.optionalString hasTable ''
-      if [ -z "$claims" ] || ! marked ${device} | grep -q '^IMAGEGEN-OWNER '; then
-        digits() { head -c "$1" /dev/urandom | od -A n -t x1 | tr -d ' \n'; }
-        {
-          printf 'IMAGEGEN-NONCE %s\nIMAGEGEN-NUMBER %s\n' "$(digits 16)" "$(digits 8)"
-          printf 'IMAGEGEN-OWNER %s\nIMAGEGEN-STATE installed\n' ${lib.escapeShellArg owner}
-          marked ${device} | sed -n -E 's/^IMAGEGEN-(NONCE|FORMER) /IMAGEGEN-FORMER /p' | head -n 70
-        } | dd of=${device} bs=4096 seek=255 count=1 conv=sync,notrunc,fsync iflag=fullblock 2> /dev/null
+    ''
+      name=$(name_of ${lib.escapeShellArg disk.device})
+      verdict=$(grep -F -e " $name " "$decided" | cut -d ' ' -f 4)
+      ${lib.optionalString (kept disk != [ ]) ''
+        rm -f "$run"/{format,keep}-${name} && : > "$run/$verdict-${name}" || exit
+      ''}
+      if [ "$verdict" = format ]; then
+        printf '%s\n' ${lib.escapeShellArg disk.device} >> "$run/wipe"
+        if ! is_claimed "$name"; then
+          ${if hasTable && owner != null then "own" else "imagegen-forget"} "$name" > /dev/null || exit
+        fi
       fi
     '';
 
   guard = ''
-    wrong=
-    refuse() {
-      echo "imagegen: $*" >&2
-      wrong=yes
-    }
+    (
+    ${rule}
+    run=''${IMAGEGEN_RUN:-/run/imagegen} devices=''${IMAGEGEN_DEVICES:-/dev} owner=${lib.escapeShellArg (toString owner)}
+    work=$(mktemp -d) && mkdir -p "$run" || exit
+    trap 'rm -rf "$work"' EXIT
+    decided=$work/decided
+    name_of() { basename "$(readlink -f "$devices''${1#/dev}")"; }
+    # The machine has udev, or the boot image has made the profile's links.
+    imagegen-is() { [ "$(name_of "$3")" = "$1" ]; }
     # imagegen's boot image has no lsblk.
     serial() {
       if command -v lsblk > /dev/null; then
-        lsblk --nodeps --noheadings --output SERIAL "$1"
+        lsblk --nodeps --noheadings --output SERIAL "$devices/$1" | tr -d '[:space:]' | grep . || echo none
       else
-        imagegen-disks | grep "^$(basename "$(readlink -f "$1")") " | cut -d ' ' -f 2
+        imagegen-disks | grep "^$1 " | cut -d ' ' -f 2
       fi
     }
-    marked() { dd if="$1" bs=4096 skip=255 count=1 2> /dev/null | tr -d '\000' | grep '^IMAGEGEN-' || true; }
-    ${lib.concatStrings (lib.mapAttrsToList check cfg)}
-    ${lib.optionalString (firmware == "uefi") ''
-      [ -d "''${IMAGEGEN_SYS:-/sys}/firmware/efi" ] || refuse "this machine booted with BIOS, and the layout is for UEFI"
-    ''}
-    ${lib.optionalString (firmware == "bios") ''
-      [ ! -d "''${IMAGEGEN_SYS:-/sys}/firmware/efi" ] || refuse "this machine booted with UEFI, and the layout is for BIOS"
-    ''}
-    # Booted by imagegen's own image, the disk is given once for each time that an operator armed the node.
-    claims=$(command -v imagegen-claim || true)
-    # deploy --install claims the disk in that image, and says so here after kexec.
-    if [ -e "''${IMAGEGEN_RUN:-/run/imagegen}/carried" ]; then claims=yes; fi
-    if [ -z "$wrong" ] && [ -n "$claims" ] && [ ! -e "''${IMAGEGEN_RUN:-/run/imagegen}/claimed" ]; then
-      imagegen-claim > /dev/null || wrong=yes
-    fi
-    if [ -n "$wrong" ]; then
+    inventory() {
+      {
+        imagegen-disks | cut -d ' ' -f 1
+        ${each (_: disk: "name_of ${lib.escapeShellArg disk.device}\n")}
+      } | sort -u | while read -r name; do
+        if bytes=$(blockdev --getsize64 "$devices/$name" 2> /dev/null); then echo "$name $(serial "$name") $bytes"; fi
+      done
+    }
+    examine() (
+      export IMAGEGEN_RUN=$work IMAGEGEN_NODE=$work/facts
+      printf 'fleet %s\nnode %s\n%s' "''${owner%/*}" "''${owner#*/}" ${lib.escapeShellArg facts} > "$IMAGEGEN_NODE"
+      [ ! -e "$run/wipe" ] || cp "$run/wipe" "$work/"
+      refuse() { echo "$*"; exit 1; }
+      inventory | imagegen-fit 0 || exit
+      ${each check}
+      ${lib.optionalString (firmware == "uefi") ''
+        [ -d "''${IMAGEGEN_SYS:-/sys}/firmware/efi" ] || refuse "this machine booted with BIOS, and the layout is for UEFI"
+      ''}
+      ${lib.optionalString (firmware == "bios") ''
+        [ ! -d "''${IMAGEGEN_SYS:-/sys}/firmware/efi" ] || refuse "this machine booted with UEFI, and the layout is for BIOS"
+      ''}
+      imagegen-decide
+    )
+    stop() {
+      [ -z "$1" ] || printf '%s\n' "$1" | sed 's/^/imagegen: /' >&2
       echo "imagegen: nothing was wiped" >&2
       exit 1
-    fi
-    ${lib.optionalString (owner != null) (lib.concatStrings (lib.mapAttrsToList mark cfg))}
+    }
+    reasons=$(examine) || stop "$reasons"
+    # Booted by imagegen's own image, the disk is given once for each time that an operator armed the node.
+    claims=$(command -v imagegen-claim || true)
+    # `imagegen install` claims the disk in that image, and says so here after kexec.
+    if [ -e "$run/carried" ]; then claims=yes; fi
+    if [ -n "$claims" ] && [ ! -e "$run/claimed" ]; then imagegen-claim > /dev/null || stop ""; fi
+    is_claimed() { [ -n "$claims" ] && imagegen-mark "$1" | grep -q '^IMAGEGEN-OWNER '; }
+    # The first call gives the installation a number of its own.
+    own() {
+      nonce=$(head -c 16 /dev/urandom | od -A n -t x1 | tr -d ' \n')
+      imagegen-mark "$1" "$nonce" "$owner" claimed && imagegen-mark "$1" "$nonce" "$owner" installed
+    }
+    ${each record}
+    ) || exit
   '';
 
   scripts = config.disko.devices._scripts {
@@ -163,6 +197,11 @@ in
               type = lib.types.int;
               default = 0;
               description = "The capacity the layout was planned for; any without.";
+            };
+            keep = lib.mkOption {
+              type = lib.types.listOf lib.types.str;
+              default = [ ];
+              description = "For a disk that is formatted only while blank: the number of each partition, or 0, and what it holds.";
             };
           };
         }

@@ -235,6 +235,32 @@ import Testing
     }
   }
 
+  @Test func `an order names its further disks and its end, and the list shows both`() throws {
+    try with { place in
+      try place.edit(
+        "profiles/plasmacloud/nodes/node01.yaml", "  group: pool\n",
+        "  group: pool\n  disks: {srv: {device: /dev/disk/by-id/virtio-srv, size: 9GiB, volumes: {srv: rest}}}\n"
+      )
+      let arm: [String] = ["boot", "arm", "plasmacloud/node01"] + Self.source
+      func listed() throws -> String { try place.require("boot", "list", "--to", "pxe").output }
+      #expect(try place.run(arm).errors.contains("only if it is blank; otherwise it needs --wipe srv"))
+      #expect(try listed().contains("AGE") && !listed().contains("its order"))
+      for (words, reason) in [
+        (["--wipe", "svr"], "the names are: main, srv"), (["--expires", "7"], "such as --expires 12h"),
+      ] {
+        let refused = try place.run(arm + words)
+        #expect(refused.status == 2 && refused.errors.contains(reason), "\(refused.errors)")
+      }
+      let armed = try place.run(arm + ["--wipe", "srv", "--expires", "12h"])
+      #expect(armed.status == 0 && !armed.errors.contains("only if it is blank"), "\(armed.errors)")
+      // Publishing keeps an order as it is.
+      _ = try publish(place, "plasmacloud/node01")
+      #expect(
+        try listed().contains("its order has --wipe for srv") && listed().contains("its order expires at"))
+      #expect(try place.text("pxe/current/manifest.json").contains("imagegen.wipe=srv"))
+    }
+  }
+
   @Test func `arming everything spares installed nodes, shows the disks and can be tried first`() throws {
     try with { place in
       _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02")

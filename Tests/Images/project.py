@@ -15,7 +15,7 @@ PLAIN = "layout: single-ext4, volumes: {root: rest}"
 FLEET = """fleet: {schema: 1, name: shop, domain: example.internal, formed: false}
 release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks:
-  lan: {cidr: 192.168.100.0/24, gateway: 192.168.100.1, names: hosts-file}
+  lan: {cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1], names: hosts-file}
 secrets:
   disk: {kind: password, per: node}
 """

@@ -9,6 +9,7 @@ import shutil
 import signal
 import stat
 import subprocess
+import time
 import unittest
 
 from project import KEY, PROGRAMS, Project, ProjectCase, tool
@@ -127,6 +128,53 @@ class Spread(unittest.TestCase):
         tool(INSTALLER, "verify", tree / "var/lib/imagegen-os/bundle.tar", "--root", tree)
         self.assertTrue(self.answer["hasRelease"])
 
+    def test_each_disk_is_marked_as_the_nodes(self) -> None:
+        for image in self.first, self.second:
+            with image.open("rb") as disk:
+                disk.seek(255 * 4096)
+                self.assertEqual(disk.read(4096).rstrip(b"\0"), b"IMAGEGEN-OWNER shop/web1\nIMAGEGEN-STATE installed\n")
+
+    def test_it_gets_security_updates_and_can_be_repaired_at_either_console(self) -> None:
+        self.assertEqual([line.split()[2:] for line in read(self.volumes[""], "/etc/apt/sources.list").splitlines()],
+                         [[suite, "main", "non-free-firmware"] for suite in ("trixie", "trixie-updates", "trixie-security")])
+        packages = read(self.volumes["/var"], "/lib/dpkg/status")
+        for name in "iputils-ping", "logrotate", "nano":
+            self.assertIn(f"Package: {name}\n", packages)
+        menu = tool("mtype", "-i", f"{self.first}@@{table(self.first)[0][0] * 512}", "::/grub/grub.cfg")
+        self.assertIn("terminal_output console serial", menu)
+        tool("grub-script-check", input=menu)
+
+    def test_grub_follows_its_usual_settings_and_names_those_without_effect(self) -> None:
+        top = self.path / "system"
+        files = {"var/lib/imagegen-os/loader": "", "var/lib/imagegen-os/esps": "/esp\n", "boot/vmlinuz-6": "", "boot/initrd.img-6": "",
+                 "usr/lib/grub/x86_64-efi-signed/grubx64.efi.signed": "", "usr/lib/shim/shimx64.efi.signed": "",
+                 "etc/default/grub.d/own.cfg": 'GRUB_CMDLINE_LINUX_DEFAULT="$GRUB_CMDLINE_LINUX_DEFAULT quiet"\n'
+                                               "GRUB_TERMINAL=console\nGRUB_DEFAULT=1\nGRUB_DISTRIBUTOR=\"it's\"\nGRUB_THEME=/a\n"}
+        files |= {path: read(self.volumes[""], f"/{path}") for path in ("etc/fstab", "etc/default/grub")}
+        for path, text in files.items():
+            (top / path).parent.mkdir(parents=True, exist_ok=True)
+            (top / path).write_text(text)
+        script = read(self.volumes["/usr"], "/local/sbin/imagegen-update-boot")
+        said = tool("bash", "-c", f"exec 2>&1\n{script}", "-", "--unpacked", top)
+        self.assertEqual(re.findall(r"warning: (\S+)", said), ["GRUB_THEME=/a"])
+        menu = (top / "esp/grub/grub.cfg").read_text()
+        self.assertIn("console=tty0  quiet\n", menu)
+        self.assertIn("terminal_output console\nset timeout=2\nset timeout_style=menu\nset default='1'\n", menu)
+        tool("grub-script-check", input=menu)
+
+    def test_the_cache_drops_the_roots_that_were_used_longest_ago(self) -> None:
+        cache = self.path / "cache/imagegen"
+        for root in self.roots:
+            shutil.copytree(root.parent, cache / root.parent.name)
+        for name, used in ("of-0.2.0", None), ("older", 1), ("old", 2), ("in-use", int(time.time())):
+            (cache / name).mkdir()
+            tool("truncate", "--size=1500M", cache / name / "root.squashfs")
+            if used:
+                (cache / name / "used").write_text(f"{used}\n")
+        (cache / "kernel").mkdir()
+        self.project.run("image", "web1", "--to", "cached.raw", before=["env", f"XDG_CACHE_HOME={cache.parent}"])
+        self.assertEqual({path.name for path in cache.iterdir()} - {root.parent.name for root in self.roots}, {"in-use", "kernel", "old"})
+
     def test_an_ordinary_user_gets_the_same_bytes_as_qcow2_under_any_name(self) -> None:
         user = Project(self.addCleanup)
         user.node(SPREAD)
@@ -148,7 +196,7 @@ class Spread(unittest.TestCase):
         script = 'pvesh() { echo 100; }; qm() { printf "%s\\n" "$@"; }; virt-install() { qm "$@"; }\n' + output
         words = tool("bash", "-e", "-c", script).splitlines()
         self.assertEqual(words[:2], ["create", "100"])
-        self.assertIn(f"local-lvm:0,import-from={user.path / name},serial=disk1", words)
+        self.assertIn(f"local-lvm:0,import-from={user.path / name},serial=disk1,discard=on", words)
         self.assertIn("virtio=52:54:00:00:01:01,bridge=vmbr0", words)
         self.assertEqual(shlex.split(words[words.index("--disk") + 1]),
                          [f"path={user.path / name},format=qcow2,bus=virtio,serial=disk1"])

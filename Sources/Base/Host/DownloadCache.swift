@@ -33,6 +33,32 @@ package enum DownloadCache {
     return path
   }
 
+  /// Records that an entry was used, and removes the entries with the same file that were used longest ago, until those
+  /// files fit the limit. What was used in the last hour stays, as another command may still read it.
+  package static func trim(entriesWith file: String, to limit: Int, afterUsing entry: String) {
+    let now: Int = HostClock.secondsSince1970
+    // A cache that cannot be written is still good to read.
+    try? HostFile.write(Array("\(now)\n".utf8), to: entry + "/used", mode: 0o644)
+    var entries: [(path: String, size: Int, used: Int)] = []
+    for found in (try? HostFile.list(directory)) ?? []
+    where found.kind == .directory && !found.name.hasPrefix(".") {
+      let path: String = "\(directory)/\(found.name)"
+      guard let size = (try? HostFile.status("\(path)/\(file)"))?.size else { continue }
+      let stamp: [UInt8] = (try? HostFile.read(path + "/used", limit: 64)) ?? []
+      entries.append((path, size, Int(String(decoding: stamp.dropLast(), as: UTF8.self)) ?? 0))
+    }
+    var total: Int = entries.reduce(0) { $0 + $1.size }
+    for old in entries.sorted(by: { ($0.used, $0.path) < ($1.used, $1.path) })
+    where total > limit && old.path != entry && now - old.used > 3600 {
+      // Under another name first, so that a killed run leaves no half of an entry.
+      let gone: String = directory + "/.old"
+      try? HostFile.removeTree(gone)
+      guard (try? HostFile.rename(old.path, to: gone)) != nil else { continue }
+      try? HostFile.removeTree(gone)
+      total -= old.size
+    }
+  }
+
   private static func failure(of refusal: HostLock.Refusal) -> CommandFailure {
     switch refusal {
     case .host(let error):

@@ -69,13 +69,35 @@ extension DiskPlanner {
       }
     }
     for disk in [request.first] + request.others {
-      guard let content = disk.content, let partition = disk.partitions.first else { continue }
+      checkOneContent(of: disk, beside: "partitions", at: disk.partitions.first?.name.origin, &report)
+    }
+  }
+
+  /// The further disks of a ready-made layout that hold something without a partition table.
+  static func checkWholeDisks(_ request: DiskRequest, _ report: inout Report) {
+    for disk in request.separateDisks {
+      guard let content = disk.content else { continue }
+      checkOneContent(of: disk, beside: "volumes", at: disk.volumes.first?.name.origin, &report)
+      check(content, in: request, &report)
+      guard let container = content.container else { continue }
       report.add(
         Diagnostic(
-          .severalContents, "\(disk.name.value) has both partitions and a content of its own",
-          at: partition.name.span, related: related("the content", origin(of: content)),
-          help: "move the content to a partition"))
+          .unknownContainer,
+          "layout \(request.layout.value.rawValue) has no \(container.kind) \(container.name.value) that \(disk.name.value) could join",
+          at: container.name.span, related: related("the layout", request.layout.span),
+          help: "remove it, which makes the disk a part of the layout; or set `layout: custom`"))
     }
+  }
+
+  private static func checkOneContent(
+    of disk: DiskRequest.Disk, beside key: String, at place: Origin?, _ report: inout Report
+  ) {
+    guard let content = disk.content, let place else { return }
+    report.add(
+      Diagnostic(
+        .severalContents, "\(disk.name.value) has both \(key) and a content of its own",
+        at: place.span, related: related("the content", origin(of: content)),
+        help: "move the content to a \(key.dropLast())"))
   }
 
   private static func checkRest(_ sizes: [Sourced<DiskRequest.Volume.Size>], _ report: inout Report) {

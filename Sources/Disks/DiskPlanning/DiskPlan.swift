@@ -1,3 +1,4 @@
+public import Diagnostics
 internal import Digests
 public import FleetModel
 
@@ -87,6 +88,24 @@ public struct DiskPlan: Sendable {
     public var label: Sourced<String>?
     /// What it holds without a partition table.
     public var content: Content?
+    /// Set where an installation formats it only while it is blank.
+    public var keep: Origin?
+
+    /// What it holds, with the number of each partition; 0 stands for the whole disk.
+    public var parts: [(number: Int, content: Content?)] {
+      partitions.isEmpty ? [(0, content)] : partitions.map { ($0.number, $0.content) }
+    }
+
+    /// The path by which a partition is mounted. A disk that is kept may have been partitioned with other labels.
+    public func source(of partition: Partition) -> String {
+      keep == nil ? partition.link : path(ofPartition: partition.number)
+    }
+
+    func path(ofPartition number: Int) -> String {
+      let path: String = device.value.description
+      let joint: String = path.hasPrefix("/dev/disk/") ? "-part" : path.last?.isNumber == true ? "p" : ""
+      return "\(path)\(joint)\(number)"
+    }
   }
 
   /// An mdraid array, /dev/md/NAME.

@@ -12,6 +12,7 @@ public enum DiskPlanner {
     } else {
       checkLayout(request, &report)
       checkVolumes(request, &report)
+      checkWholeDisks(request, &report)
     }
     checkPassphrases(request, &report)
     checkUnlocking(request, &report)
@@ -22,6 +23,8 @@ public enum DiskPlanner {
     let made = isCustom ? CompositionPlanner.plan(request) : Layout.plan(request)
     report.merge(made.report)
     guard let plan = made.value, !report.hasErrors else { return Checked(nil, report) }
+    checkUse(of: plan, &report)
+    checkKept(in: plan, &report)
     checkLoader(request, plan, &report)
     checkState(request, plan, &report)
     return Checked(report.hasErrors ? nil : plan, report)
@@ -29,8 +32,28 @@ public enum DiskPlanner {
 }
 
 extension DiskRequest {
-  /// The disks that the layout stands on: the first, and others without volumes of their own.
-  var legs: [Disk] { [first] + others.filter(\.volumes.isEmpty) }
+  /// The disks that the layout stands on: the first, and others that hold nothing of their own.
+  var legs: [Disk] {
+    ([first] + others.filter(isLeg)).map { disk in
+      var leg: Disk = disk
+      leg.content = nil
+      return leg
+    }
+  }
+
+  /// The other disks.
+  var separateDisks: [Disk] { others.filter { !isLeg($0) } }
+
+  /// To say that a disk belongs to the layout's own group or pool is the same as to say nothing.
+  private func isLeg(_ disk: Disk) -> Bool {
+    guard disk.volumes.isEmpty else { return false }
+    switch disk.content {
+    case nil: return true
+    case .physicalVolume(let name)?: return hasVolumeGroup && name.value == volumeGroup.value.description
+    case .poolMember(let name)?: return hasPool && name.value == volumeGroup.value.description
+    default: return false
+    }
+  }
 
   /// How the layout's disks keep their data; `nil` for one disk, and for a volume group over several.
   var keeping: Sourced<Redundancy>? {
@@ -96,7 +119,7 @@ struct Layout {
     self.request = request
     let disks = request.legs
     legs = 0..<disks.count
-    tables = (disks + request.others.filter { !$0.volumes.isEmpty }).enumerated().map {
+    tables = (disks + request.separateDisks).enumerated().map {
       PartitionTable($1, isFirst: $0 == 0)
     }
   }
@@ -115,7 +138,7 @@ struct Layout {
     } else {
       addPartitions(of: request.volumes, to: 0, isSealed: true)
     }
-    for (index, disk) in request.others.filter({ !$0.volumes.isEmpty }).enumerated() {
+    for (index, disk) in request.separateDisks.enumerated() {
       addPartitions(of: disk.volumes, to: legs.count + index, isSealed: false)
     }
     let rest = tables.dropFirst().map(\.disk).sorted { $0.name.value < $1.name.value }

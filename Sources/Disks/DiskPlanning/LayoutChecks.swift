@@ -59,7 +59,7 @@ extension DiskPlanner {
   /// As many disks as md(4) and zpoolconcepts(7) ask for.
   private static func checkDiskCount(_ request: DiskRequest, _ report: inout Report) {
     let count = request.legs.count
-    let extra = request.others.first { $0.volumes.isEmpty }
+    let extra = request.legs.dropFirst().first
     switch request.layout.value {
     case .singleExt4:
       guard let extra else { return }

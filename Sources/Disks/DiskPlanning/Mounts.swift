@@ -70,31 +70,7 @@ extension DiskPlan {
 
   /// Everything that holds something, with the device that shows it.
   private var holders: [(content: Content, source: String)] {
-    var found: [(Content, String)] = []
-    func add(_ content: Content, _ source: String) {
-      found.append((content, source))
-      if case .encrypted(let luks) = content, let inner = luks.content {
-        add(inner, "/dev/mapper/\(luks.name.value)")
-      }
-    }
-    for partition in partitions + arrays.flatMap(\.partitions) {
-      if let content = partition.content { add(content, partition.link) }
-    }
-    for disk in disks { if let content = disk.content { add(content, disk.device.value.description) } }
-    for array in arrays { if let content = array.content { add(content, "/dev/md/\(array.name)") } }
-    for group in volumeGroups {
-      for volume in group.volumes {
-        if let content = volume.content { add(content, "/dev/\(group.name.value)/\(volume.name.value)") }
-      }
-    }
-    for pool in pools {
-      for dataset in pool.datasets {
-        if let content = dataset.content {
-          add(content, "/dev/zvol/\(pool.name.value)/\(dataset.name.value)")
-        }
-      }
-    }
-    return found
+    places.compactMap { place in place.content.map { ($0, place.source) } }
   }
 
   private func mounts(of content: Content, source: String) -> [Mount] {

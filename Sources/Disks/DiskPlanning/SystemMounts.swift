@@ -15,6 +15,7 @@ public enum SystemMounts {
           at: volume.mountPoint.span,
           help: "leave /etc on the root volume"))
     }
+    if !isNixOS { report.merge(keptDatabase(of: node)) }
     guard volumes.contains(where: { !$0.options.isEmpty }) else { return report }
     let programs =
       isNixOS
@@ -39,6 +40,23 @@ public enum SystemMounts {
       }
     }
     return report
+  }
+
+  /// dpkg's database belongs to the files that it describes, and so to one installation.
+  private static func keptDatabase(of node: Node) -> Report {
+    guard let request = node.disk, request.others.contains(where: { $0.keep != nil }),
+      let plan = DiskPlanner.plan(request).value,
+      let place = holder(of: "/var/lib/dpkg", among: request.mountedVolumes)?.mountPoint,
+      let disk = plan.disks.first(where: { plan.only($0).mounts.contains { $0.mountPoint == place.value } }),
+      let keep = disk.keep
+    else { return Report() }
+    return Report(
+      Diagnostic(
+        .unkeepableDisk,
+        "\(disk.name.value) cannot be kept: Debian has its list of packages below \(place.value)",
+        at: keep.span, related: DiskPlanner.related("mounted here", place.span),
+        help: "remove `keep`, or mount the disk where only your data is, such as /var/lib/postgresql or /srv")
+    )
   }
 
   /// The volume that a path is on.

@@ -8,7 +8,7 @@ extension DiskPlanner {
 
   /// Names, sizes, formats and mount points of what the profile lists.
   static func checkVolumes(_ request: DiskRequest, _ report: inout Report) {
-    let all = request.volumes + request.others.flatMap(\.volumes)
+    let all = request.mountedVolumes
     if !request.hasRoot {
       report.add(
         Diagnostic(

@@ -1,4 +1,4 @@
-internal import Diagnostics
+public import Diagnostics
 
 /// The disks a profile asks for. `DiskPlanning` turns them into partitions and volumes.
 public struct DiskRequest: Sendable {
@@ -135,8 +135,10 @@ public struct DiskRequest: Sendable {
     public var label: Sourced<String>?
     /// Its partitions in `layout: custom`.
     public var partitions: [DiskComposition.Partition] = []
-    /// What it holds in `layout: custom` without a partition table.
+    /// What it holds without a partition table.
     public var content: DiskContent?
+    /// Set where an installation formats it only while it is blank.
+    public var keep: Origin?
 
     /// Makes a disk.
     public init(
@@ -344,8 +346,7 @@ public struct DiskRequest: Sendable {
 
   /// What a node's file systems are, whatever the layout: name, size, format and mount point.
   public var mountedVolumes: [Volume] {
-    guard layout.value == .custom else { return volumes + others.flatMap(\.volumes) }
-    return composedVolumes
+    (layout.value == .custom ? [] : volumes + others.flatMap(\.volumes)) + composedVolumes
   }
 }
 
@@ -355,7 +356,8 @@ extension Name {
 }
 
 extension DiskRequest {
-  private var composedVolumes: [Volume] {
+  /// The file systems that are not in a list of `volumes`.
+  public var composedVolumes: [Volume] {
     var found: [Volume] = []
     func add(
       _ name: Sourced<String>, _ size: Sourced<Volume.Size>, _ format: Sourced<String>,

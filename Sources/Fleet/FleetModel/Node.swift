@@ -55,6 +55,8 @@ public struct Node: Sendable {
   public var packages: [Sourced<String>]
   /// In order of name; none without apt.
   public var repositories: [Repository] = []
+  /// The distribution's own sources of packages.
+  public var mirrors = Mirrors()
   /// Accounts made for services that ask for a static one.
   public var accounts: [Account]
   /// Every secret file the node needs.
@@ -175,6 +177,13 @@ public struct Node: Sendable {
   /// The disks that profiles name, the first first.
   public var machineDisks: [DiskRequest.Disk] {
     disk.map { [$0.first] + $0.others } ?? ownDisks?.machineDisks ?? []
+  }
+
+  /// The disk that an order to wipe is about without naming it. Of a disko file with several disks, only one that is
+  /// called `main` is known to be that.
+  public var systemDisk: DiskRequest.Disk? {
+    let disks: [DiskRequest.Disk] = machineDisks
+    return disks.count == 1 ? disks.first : disks.first { $0.name.value == .main }
   }
 
   /// Whether the profile says how to partition the machine. Without that, imagegen cannot install it.

@@ -17,6 +17,9 @@ public enum Starter {
   private static let texts = Texts(
     fleet: fleetFile, service: ("hello", serviceFile), role: roleFile, node: nodeFile, programs: [program])
 
+  /// The service `hello` with its program.
+  static let service: [NewFleet.File] = [NewFleet.File("services", "hello", serviceFile), program]
+
   public static func files(fleet: String, isNixOS: Bool = false) -> [NewFleet.File] {
     let texts = isNixOS ? NixOSStarter.texts : texts
     let nodes = (1...3).map { number in

@@ -7,10 +7,10 @@ internal import NetbootEmission
 enum ImageParts {
   /// Programs beside busybox, the first that is there of each line: an ssh server, and what busybox has in a lesser
   /// form. nixos-anywhere asks for setsid with `--wait`, and busybox's shell would not run that one; it
-  /// starts kexec with bash.
+  /// starts kexec with bash. The rule for wiping needs blkid, and some of its refusals offer wipefs.
   private static let programs = [
     ["/usr/sbin/dropbear"], ["/usr/bin/setsid"], ["/bin/dash"], ["/bin/bash"], ["/usr/bin/dropbearkey"],
-    ["/usr/bin/dropbearconvert"],
+    ["/usr/bin/dropbearconvert"], ["/usr/sbin/blkid", "/sbin/blkid"], ["/usr/sbin/wipefs", "/sbin/wipefs"],
   ]
   private static let fileLimit = 256 << 20
 

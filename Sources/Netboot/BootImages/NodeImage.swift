@@ -83,7 +83,7 @@ public struct PlacedNode: Sendable {
     default: break
     }
     if let former = options.armedOver?.machine(node.name.value, in: node.fleet), former.hasHardware(of: node),
-      let version = former.kernelVersion, let base = former.initrds.first?.file
+      former.probesDisks, let version = former.kernelVersion, let base = former.initrds.first?.file
     {
       return .published(kernel: former.kernel, base: base, version: version)
     }

@@ -115,6 +115,11 @@ public struct NodeImageSet: Sendable {
     machine.words = image.words.filter { !machine.words.contains($0) } + machine.words
     machine.kernelVersion = image.kernelVersion
     machine.drivers = node.imageDrivers
+    machine.probesDisks = image.takesOverlay
+    if image.takesOverlay, options.armedOver?.machine(machine.node, in: machine.fleet)?.probesDisks == false {
+      notes.append(
+        "\(node.identity) gets a new boot image: the published one cannot tell whether a disk is blank")
+    }
     machine.bootsByGRUB =
       options.usesGRUB || options.armedOver?.machine(machine.node, in: machine.fleet)?.bootsByGRUB == true
     machines.append(machine)

@@ -1,5 +1,7 @@
 public import Building
+public import DebianInstallation
 public import Diagnostics
+public import DiskGuard
 internal import FleetModel
 internal import Host
 internal import MachineInstallation
@@ -14,14 +16,13 @@ public struct ArmedInstallation {
   public var wiped: [String] = []
   /// The tarball with NixOS's installer.
   public var kexec: String?
-  /// A URL or a file of apt sources, for Debian over a running Linux.
-  public var mirror: String?
+  /// For Debian over a running Linux.
+  public var root = RootOptions()
 
   public struct Outcome {
     public var report: Report
     public let registry: SourceRegistry
-    /// Node, device, serial number and size.
-    public var disks: [[String]] = []
+    public var disks: [OrderedDisk] = []
     /// Of machines that run a system: node, subject, what the machine has, what the profile says.
     public var comparison: [[String]] = []
     /// Nodes that run now and wait for their secrets and release, as `FLEET/NODE`.
@@ -38,7 +39,7 @@ public struct ArmedInstallation {
   ///   - confirm: Is shown the disks, if no machine was refused.
   public nonisolated(nonsending) func run(
     _ nodes: [String], profiles: String, settings: BuildSettings, compare: ([[String]]) -> Void,
-    confirm: ([[String]]) -> Bool,
+    confirm: ([OrderedDisk]) -> Bool,
     tell: @escaping @Sendable (String) -> Void
   ) async throws(CommandFailure) -> Outcome {
     let selection = try FleetSelection(profiles: profiles, operands: nodes, takesFleets: true).having(
@@ -58,19 +59,16 @@ public struct ArmedInstallation {
     }
     var request = InstallRequest(
       out: settings.out, secrets: settings.secrets, pins: pins, wiped: wiped, kexec: kexec)
-    (request.mirror, request.jobs) = (mirror, settings.jobs)
+    (request.root, request.jobs) = (root, settings.jobs)
     var installation = try await FleetInstallation(part, request)
     outcome.comparison = installation.comparison
     if !outcome.comparison.isEmpty { compare(outcome.comparison) }
-    if mirror != nil, !installation.report.hasErrors, installation.takenOver.isEmpty {
+    if root != RootOptions(), !installation.report.hasErrors, installation.takenOver.isEmpty {
       await installation.close()
-      throw .usage("--mirror has no effect on machines that wait in an installer", help: "remove --mirror")
+      let option: String = root.mirror == nil ? "--allow-key" : "--mirror"
+      throw .usage("\(option) has no effect on machines that wait in an installer", help: "remove \(option)")
     }
-    outcome.disks = installation.nodes.flatMap { node in
-      node.machineDisks.map {
-        ["\(node.name.value)", "\($0.device.value)", $0.serial?.value ?? "-", "\($0.size.value)"]
-      }
-    }
+    outcome.disks = installation.disks
     if !installation.report.hasErrors {
       if !installation.nixSystems.isEmpty, HostProgram.find("nixos-anywhere") == nil {
         await installation.close()

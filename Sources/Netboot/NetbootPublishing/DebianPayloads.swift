@@ -13,7 +13,7 @@ struct DebianPayloads {
   /// By `FLEET/NODE`.
   private(set) var systems: [String: [StoredFile]] = [:]
   private(set) var report = Report()
-  private var roots: [RootRecipe: StoredFile] = [:]
+  private var roots: [RootRecipe: (root: DebianRoot, file: StoredFile)] = [:]
   private let request: PublishRequest
 
   /// Makes them and adds them to the images' files; a trial only checks the profiles.
@@ -28,7 +28,9 @@ struct DebianPayloads {
     for node in selected.nodes.map(\.node) where kernels[node.identity] != nil {
       let checked = DebianSystem.of(node)
       report.merge(checked.report)
-      if let system = checked.value { planned.append((node, system)) }
+      guard let system = checked.value else { continue }
+      report.merge(system.warnings(with: request.rootOptions))
+      planned.append((node, system))
     }
     for (node, _) in planned { systems[node.identity] = [] }
     let releases = FirstReleases(of: planned.map(\.node), secrets: request.secrets)
@@ -41,8 +43,10 @@ struct DebianPayloads {
       }
       // The same flavour as the kernel that finds the machine's disks.
       let kernel = system.kernelPackage(isVirtual: kernels[node.identity]?.contains("-cloud-") == true)
-      let root: StoredFile = try root(
-        RootRecipe(system, release: release, kernel: kernel, mirror: request.mirror), &images)
+      let (debian, root) = try root(
+        RootRecipe(system, release: release, kernel: kernel, isVirtual: node.isVirtual, request.rootOptions),
+        &images)
+      report.merge(debian.warnings(for: node))
       let bundle: StoredFile? = bundles[node.identity].map { images.put("bundle.tar", $0) }
       var payload = DebianSystem.Payload(root: (root.digest, root.size))
       if let bundle {
@@ -63,14 +67,14 @@ struct DebianPayloads {
   }
 
   private mutating func root(_ recipe: RootRecipe, _ images: inout NodeImageSet) throws(CommandFailure)
-    -> StoredFile
+    -> (root: DebianRoot, file: StoredFile)
   {
-    if let file = roots[recipe] { return file }
-    let path: String = try DebianRoot.path(of: recipe, tell: request.tell)
+    if let known = roots[recipe] { return known }
+    let root = try DebianRoot(recipe, tell: request.tell)
     do throws(HostError) {
-      let file = images.put("root.squashfs", try HostFile.read(path, limit: 8 << 30))
-      roots[recipe] = file
-      return file
+      let file = images.put("root.squashfs", try HostFile.read(root.path, limit: 8 << 30))
+      roots[recipe] = (root, file)
+      return (root, file)
     } catch {
       throw .environment(error)
     }

@@ -1,3 +1,4 @@
+internal import DiskGuard
 public import Encodings
 internal import FleetModel
 internal import NetbootEmission
@@ -6,15 +7,18 @@ internal import NetbootEmission
 public struct ListedMachine: Sendable {
   private let machine: BootMachine?
   private let seen: Sighting?
+  /// Seconds since 1970.
+  private let now: Int
 
   /// The published ones first.
-  static func all(in plan: BootPlan, _ sightings: [MACAddress: Sighting]) -> [ListedMachine] {
+  static func all(in plan: BootPlan, _ sightings: [MACAddress: Sighting], now: Int) -> [ListedMachine] {
     var unknown = sightings.filter { !$0.value.isRetired }
     let known = plan.machines.map { machine in
       let own = machine.cards.compactMap { unknown.removeValue(forKey: $0.mac) }
-      return ListedMachine(machine: machine, seen: own.max { $0.time < $1.time })
+      return ListedMachine(machine: machine, seen: own.max { $0.time < $1.time }, now: now)
     }
-    return known + unknown.values.sorted { $0.mac < $1.mac }.map { ListedMachine(machine: nil, seen: $0) }
+    return known
+      + unknown.values.sorted { $0.mac < $1.mac }.map { ListedMachine(machine: nil, seen: $0, now: now) }
   }
 
   private var mac: String { (seen?.mac ?? machine?.cards.first?.mac).map { "\($0)" } ?? "-" }
@@ -22,22 +26,42 @@ public struct ListedMachine: Sendable {
   private var fits: Bool? { machine == nil ? nil : seen?.fits }
   private var lastSeen: String? { seen.map { Timestamp(secondsSince1970: $0.time).text } }
   private var armedSince: String? { machine?.armedAt.map { Timestamp(secondsSince1970: $0).text } }
+  /// Of its order, in seconds.
+  private var age: Int? { machine?.armedAt.map { max(now - $0, 0) } }
+  private var expiry: Int? { machine?.terms.validity?.upperBound }
+  private var named: [String] { machine?.terms.named.map(\.description) ?? [] }
   /// A stage from before the order is that of an earlier installation.
   private var stage: String? {
     machine?.state.armedNonce == nil || seen?.time ?? 0 < machine?.armedAt ?? 0 ? nil : seen?.stage
   }
   private var profile: [String]? { machine == nil ? seen?.profile : nil }
 
-  public static let columns = ["MACHINE", "MAC", "STATE", "LAST SEEN", "FITS", "ARMED SINCE"]
+  public static let columns = ["MACHINE", "MAC", "STATE", "LAST SEEN", "FITS", "ARMED SINCE", "AGE"]
 
   public var row: [String] {
-    [machine?.identity, mac, state, lastSeen, fits.map { $0 ? "yes" : "no" }, armedSince].map { $0 ?? "-" }
+    [
+      machine?.identity, mac, state, lastSeen, fits.map { $0 ? "yes" : "no" }, armedSince,
+      age.map(Self.rounded),
+    ].map { $0 ?? "-" }
+  }
+
+  /// In its largest whole unit.
+  private static func rounded(_ seconds: Int) -> String {
+    let (size, unit) = [(86400, "d"), (3600, "h"), (60, "min")].first { seconds >= $0.0 } ?? (1, "s")
+    return "\(seconds / size)\(unit)"
   }
 
   /// What needs more than a cell.
   public var remarks: [String] {
     let name = machine?.identity ?? mac
     var lines = [seen?.reason, stage.map { "installation: \($0)" }].compactMap { $0.map { "\(name): \($0)" } }
+    if !named.isEmpty { lines.append("\(name): its order has --wipe for \(named.joined(separator: ", "))") }
+    if let expiry {
+      let time: String = Timestamp(secondsSince1970: expiry).text
+      lines.append(
+        "\(name): its order "
+          + (expiry < now ? "expired at \(time); arm it again, or disarm it" : "expires at \(time)"))
+    }
     lines += (seen?.undriven ?? []).map { "\(name): the image lacks a driver or file for \($0)" }
     if let profile {
       lines.append(
@@ -59,6 +83,9 @@ public struct ListedMachine: Sendable {
       "name": machine.map { .string($0.identity) }, "mac": .string(mac), "state": .string(state),
       "lastSeen": lastSeen.map(JSONValue.string), "fits": fits.map(JSONValue.bool),
       "reason": seen?.reason.map(JSONValue.string), "armedSince": armedSince.map(JSONValue.string),
+      "armedSeconds": age.map(JSONValue.integer),
+      "expires": expiry.map { .string(Timestamp(secondsSince1970: $0).text) },
+      "wipe": named.isEmpty ? nil : .strings(named),
       "stage": stage.map(JSONValue.string), "product": seen?.product.map(JSONValue.string),
       "memory": seen?.memory.map(JSONValue.integer), "disks": disks.map(JSONValue.array),
       "undriven": seen.map { .strings($0.undriven) }, "hostKeyHint": seen?.hostKey.map(JSONValue.string),

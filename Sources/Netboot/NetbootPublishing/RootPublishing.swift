@@ -1,6 +1,8 @@
 package import BootImages
 internal import BootRoots
+public import DebianInstallation
 public import Diagnostics
+public import DiskGuard
 internal import FleetModel
 internal import Host
 internal import NetbootCheck
@@ -44,8 +46,10 @@ public struct PublishRequest: Sendable {
   /// Checks everything and writes nothing.
   public var isTrial = false
   public var requiresProof = false
-  /// Where Debian's packages come from: a URL or a file of apt sources.
-  public var mirror: String?
+  /// What the orders allow.
+  public var wipe = WipeRequest()
+  /// For the Debian that armed machines install.
+  public var rootOptions = RootOptions()
   /// Is told of work that takes minutes.
   public var tell: @Sendable (String) -> Void = { _ in }
   /// `nil` keeps what was.
@@ -75,22 +79,6 @@ public struct PublishRequest: Sendable {
   }
 }
 
-/// A machine whose disk may be wiped.
-public struct ArmedMachine: Sendable {
-  /// `FLEET/NODE`.
-  public let name: String
-  /// Device, serial number and size of each disk.
-  public let disks: [(device: String, serial: String?, bytes: Int)]
-  /// Whether it installs Debian without another command.
-  public let installsItself: Bool
-
-  init(_ machine: BootMachine, installsItself: Bool) {
-    self.installsItself = installsItself
-    name = "\(machine.fleet)/\(machine.node)"
-    disks = machine.disks.map { ($0.device, $0.serial, $0.bytes) }
-  }
-}
-
 /// What came of publishing nodes.
 public struct Publication: Sendable {
   /// `nil` where findings or a refusal kept everything as it was, and for a trial.
@@ -104,6 +92,8 @@ public struct Publication: Sendable {
   /// `FLEET/NODE` of the machines that were published.
   public private(set) var machines: [String] = []
   public private(set) var notes: [String] = []
+  /// The command that lets systemd run this root's servers; `nil` if it has their units already.
+  public private(set) var enabling: String?
   public private(set) var report: Report
   public private(set) var registry: SourceRegistry
   /// What armed machines install, by `FLEET/NODE`.
@@ -122,6 +112,7 @@ public struct Publication: Sendable {
     (report, registry) = (selected.report, selected.registry)
     guard !report.hasErrors else { return }
     (wholeFleets, fleets, nodes) = (selected.wholeFleets, selected.fleets, selected.nodes.map(\.node))
+    try request.wipe.check(against: nodes)
     if !request.isTrial { try unlock(request.secrets) }
     // Images take minutes, so they are made before the root is locked.
     let mayInstall =
@@ -225,6 +216,9 @@ public struct Publication: Sendable {
       plan, files, as: number, over: former, why: request.isArming ? "publish, arm" : "publish")
     images.remember()
     generation = number
+    let services = BootServices(root: root.root.path, secrets: request.secrets.path, server: plan.server)
+    enabling = try BootRootError.host { () throws(HostError) in try services.write() }
+
   }
 
   /// All of it but writing: the root need not be there.
@@ -271,13 +265,19 @@ public struct Publication: Sendable {
     guard faults.isEmpty else { throw .discovery(faults) }
     if request.requiresProof { try Self.requireProofs(of: images, plan, root) }
     if request.isArming {
+      let now: Int = HostClock.secondsSince1970
+      let published: [String: Node] = Dictionary(nodes.map { ($0.identity, $0) }) { first, _ in first }
       for machine in images.machines {
+        guard let node = published[machine.identity] else { continue }
         if isSpared(plan.machine(machine.node, in: machine.fleet), request) {
           spared.append("\(machine.fleet)/\(machine.node)")
           continue
         }
-        try plan.arm(machine.node, in: machine.fleet, at: HostClock.secondsSince1970, nonce: Self.nonce)
-        armed.append(ArmedMachine(machine, installsItself: systems[machine.identity] != nil))
+        let terms: WipeTerms = request.wipe.terms(for: node, now: now)
+        try plan.arm(machine.node, in: machine.fleet, at: now, on: terms, nonce: Self.nonce)
+        armed.append(
+          ArmedMachine(
+            node, on: terms, installsItself: systems[machine.identity] != nil, secrets: request.secrets))
       }
       if !request.isTrial, !armed.isEmpty, !request.confirm(armed) {
         isRefused = true
@@ -291,10 +291,12 @@ public struct Publication: Sendable {
       }
     }
     if !former.machines.isEmpty, BootTree.needsRestart(from: former, to: plan) {
-      notes.append("dnsmasq.conf changes: restart dnsmasq, as SIGHUP does not read it again")
+      notes.append(
+        "dnsmasq.conf changes: restart dnsmasq, as SIGHUP does not read it again; imagegen's units do so themselves"
+      )
     }
     if !former.machines.isEmpty, former.isIPv6 != plan.isIPv6 {
-      notes.append("nginx.conf changes: reload nginx")
+      notes.append("nginx.conf changes: reload nginx; imagegen's units do so themselves")
     }
     return plan
   }

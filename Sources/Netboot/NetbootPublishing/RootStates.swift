@@ -70,7 +70,7 @@ public struct RootStates: Sendable {
   /// The machines that are published or were seen.
   public nonisolated(nonsending) func machines() async throws(CommandFailure) -> [ListedMachine] {
     try await with { root async throws(BootRootError) in
-      ListedMachine.all(in: try root.served().plan, root.root.sightings)
+      ListedMachine.all(in: try root.served().plan, root.root.sightings, now: HostClock.secondsSince1970)
     }
   }
 

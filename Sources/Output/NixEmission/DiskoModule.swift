@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import DiskGuard
 internal import DiskPlanning
 internal import FleetModel
 
@@ -6,8 +7,10 @@ internal import FleetModel
 /// compared with the plan.
 struct DiskoModule {
   private let plan: DiskPlan
+  /// `FLEET/NODE`.
+  private let owner: String
 
-  init(_ plan: DiskPlan) { self.plan = plan }
+  init(_ plan: DiskPlan, of node: Node) { (self.plan, owner) = (plan, node.identity) }
 
   private var origin: Origin { plan.disks[0].device.origin }
 
@@ -46,16 +49,54 @@ struct DiskoModule {
     disk.add("device", plan.device.map(\.description))
     // What `disko` makes when it writes an image instead of a disk; its default of 2 GiB is too small.
     disk.add("imageSize", plan.size.map { Self.size(.bytes($0)) })
-    disk.add(
-      "content", to: .set(plan.content.map(content) ?? table(plan.partitions, plan.device.origin)),
-      plan.device.origin)
+    if let keep = plan.keep { addKeeping(of: plan.name.value, keep, to: &disk) }
+    let content: NixSet =
+      plan.content.map { signed($0, on: plan) } ?? table(plan.partitions, plan.device.origin, on: plan)
+    disk.add("content", to: .set(content), plan.device.origin)
     return disk
   }
 
-  private func table(_ planned: [DiskPlan.Partition], _ origin: Origin) -> NixSet {
+  /// disko runs a disk's hooks in the subshells that create and mount its contents. modules/disk-guard.nix leaves these
+  /// files; without the guard, disko formats nothing on the disk, and mounts it.
+  private func addKeeping(of name: Name, _ origin: Origin, to disk: inout NixSet) {
+    disk.add("destroy", to: .boolean(false), origin)
+    disk.add("preCreateHook", to: .literal("[ -e /run/imagegen/format-\(name) ] || exit 0"), origin)
+    disk.add("preMountHook", to: .literal("[ ! -e /run/imagegen/keep-\(name) ] || exit 0"), origin)
+  }
+
+  private static let signature = Origin.standard("disk.signature")
+
+  /// What a disk without partitions holds, with the UUID by which it is known as its node's.
+  private func signed(_ content: DiskPlan.Content, on disk: DiskPlan.Disk) -> NixSet {
+    let words: [String] = DiskSignature(of: disk.name.value, on: owner).arguments(for: content)
+    let arguments: [Sourced<String>] = words.map { Sourced($0, Self.signature) }
+    var set: NixSet
+    switch content {
+    case .fileSystem(var system):
+      system.arguments += arguments
+      set = self.content(.fileSystem(system))
+    case .encrypted(var luks):
+      luks.arguments += arguments
+      set = self.content(.encrypted(luks))
+    case .physicalVolume:
+      set = self.content(content)
+      // disko has no arguments for pvcreate, and takes a physical volume that exists.
+      let hook: String = "blkid \"$device\" || pvcreate \(words.joined(separator: " ")) \"$device\""
+      set.add("preCreateHook", to: .literal(hook), Self.signature)
+    case .swap, .arrayMember, .poolMember, .several:
+      set = self.content(content)
+      set.add("extraArgs", list: arguments)
+    }
+    return set
+  }
+
+  private func table(_ planned: [DiskPlan.Partition], _ origin: Origin, on disk: DiskPlan.Disk? = nil)
+    -> NixSet
+  {
     var partitions = NixSet()
     for partition in planned {
-      partitions.add(partition.name, to: .set(self.partition(partition)), partition.size.origin)
+      let set: NixSet = self.partition(partition, at: disk?.source(of: partition) ?? partition.link)
+      partitions.add(partition.name, to: .set(set), partition.size.origin)
     }
     var table = NixSet()
     table.add("type", to: .literal("gpt"), .standard("disk.table"))
@@ -67,7 +108,7 @@ struct DiskoModule {
     return table
   }
 
-  private func partition(_ partition: DiskPlan.Partition) -> NixSet {
+  private func partition(_ partition: DiskPlan.Partition, at source: String) -> NixSet {
     var set = NixSet()
     // disko sorts by priority and then by name: numbers keep the plan's order whatever the names are.
     set.add("priority", to: .integer(partition.number), .standard("disk.order"))
@@ -78,12 +119,12 @@ struct DiskoModule {
     }
     set.add("type", to: .literal(partition.type.rawValue), .standard("disk.partition-type"))
     // udev escapes in lower case, disko in upper case.
-    if partition.link.contains("\\x"),
-      partition.link.split(separator: "\\x").dropFirst().contains(where: {
+    if source != partition.link
+      || source.split(separator: "\\x").dropFirst().contains(where: {
         $0.prefix(2).contains(where: \.isLetter)
       })
     {
-      set.add("device", to: .literal(partition.link), .standard("disk.link"))
+      set.add("device", to: .literal(source), .standard("disk.link"))
     }
     if let first = partition.attributes.first {
       set.add("attributes", to: .list(partition.attributes.map { .integer($0.value) }), first.origin)
@@ -107,7 +148,8 @@ struct DiskoModule {
     if let metadata = array.metadata {
       set.add("metadata", to: .literal(metadata), .standard("disk.array-metadata"))
     }
-    set.add("extraArgs", list: array.arguments)
+    let signature: [String] = DiskSignature.arguments(for: array, in: plan, on: owner)
+    set.add("extraArgs", list: array.arguments + signature.map { Sourced($0, Self.signature) })
     if let content = array.content {
       set.add("content", to: .set(self.content(content)), origin)
     } else if !array.partitions.isEmpty {

@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import DiskGuard
 internal import DiskPlanning
 internal import FleetModel
 
@@ -70,14 +71,15 @@ struct HardwareModule {
 
   /// What must be so before anything is wiped: modules/disk-guard.nix compares it with the machine.
   private func guarding(_ plan: DiskPlan) -> NixSet {
-    var set = guarding(plan.disks.map { ($0.name, $0.device, $0.serial, $0.size) }, plan.firmware)
+    var set = guarding(
+      plan.disks.map { ($0.name, $0.device, $0.serial, $0.size, $0.keptContents) }, plan.firmware)
     if let unlocking = node.disk?.unlocking { set.add("unlock", set: unlock(unlocking)) }
     return set
   }
 
   /// Of disks that the profile does not list, modules/disk-guard.nix knows what disko evaluates.
   private func guarding(_ own: OwnDisks) -> NixSet {
-    var set = guarding(own.disks.map { ($0.name, $0.device, $0.serial, $0.size) }, own.firmware)
+    var set = guarding(own.disks.map { ($0.name, $0.device, $0.serial, $0.size, []) }, own.firmware)
     if own.disks.isEmpty, node.outputs.contains(.netboot) {
       set.add(
         "armedDevices", to: .list(own.machineDisks.map { .literal($0.device.value.description) }),
@@ -87,7 +89,8 @@ struct HardwareModule {
   }
 
   private typealias Disk = (
-    name: Sourced<Name>, device: Sourced<TargetPath>, serial: Sourced<String>?, size: Sourced<ByteCount>
+    name: Sourced<Name>, device: Sourced<TargetPath>, serial: Sourced<String>?, size: Sourced<ByteCount>,
+    kept: [String]
   )
 
   private func guarding(_ disks: [Disk], _ firmware: Sourced<DiskRequest.Firmware>) -> NixSet {
@@ -102,6 +105,7 @@ struct HardwareModule {
       set.add("device", disk.device.map(\.description))
       if let serial = disk.serial { set.add("serial", serial) }
       set.add("bytes", to: .integer(Int(clamping: disk.size.value.bytes)), disk.size.origin)
+      if !disk.kept.isEmpty { set.add("keep", to: .literals(disk.kept), disk.name.origin) }
       inner.add(disk.name.value.description, to: .set(set), disk.device.origin)
     }
     set.add("disks", set: inner)

@@ -33,7 +33,7 @@ public enum NixEmission {
       ("network.nix", NetworkModule(node).expression(&report)),
       ("services.nix", services.expression(&report)),
     ]
-    if let plan { modules.append(("disko.nix", DiskoModule(plan).expression)) }
+    if let plan { modules.append(("disko.nix", DiskoModule(plan, of: node).expression)) }
     if let own = node.ownDisks?.module {
       // Among the files that it refers to.
       var imports = NixSet()
@@ -93,7 +93,7 @@ public enum NixEmission {
           .noOnNodeProgram, "first-boot steps cannot run: " + reason, at: fleet.name.span, help: help,
           severity: architecture == .x86_64 ? nil : .warning))
     }
-    var files = ModuleTexts.all.compactMap { module in
+    var files = (ModuleTexts.all + ModuleTexts.guardPrograms).compactMap { module in
       bytes(Array(module.text.utf8), at: "flake/modules/" + module.name, .nix, .standard("nix.modules"))
     }
     let flake = FlakeFile(

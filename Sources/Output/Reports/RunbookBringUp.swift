@@ -20,6 +20,7 @@ struct RunbookBringUp {
       ["imagegen secrets \(fleet)"]
         + (facts.hasCluster ? ["imagegen bringup \(fleet)    # show the order of the start"] : []))
     order(&page)
+    startBootServer(&page)
     if facts.nodes.contains(where: Self.getsNixOS) { install(&page) }
     installDebian(&page)
     startWithoutBootServer(&page)
@@ -52,6 +53,28 @@ struct RunbookBringUp {
 
   private static func getsNixOS(_ node: Node) -> Bool { node.target.isNixOS && node.hasDiskLayout }
 
+  private func startBootServer(_ page: inout Markdown) {
+    guard facts.nodes.contains(where: { $0.hasDiskLayout && $0.outputs.contains(.netboot) }) else { return }
+    page.paragraph("Start the boot server, on a machine in the nodes' network:")
+    page.commands([
+      "imagegen publish \(fleet) --to /srv/pxe", "sudo sh /srv/pxe/state/systemd/boot-server enable",
+    ])
+    page.paragraph(
+      """
+      To boot a machine from the network once, use its BMC, with IPMI or with Redfish. Both ask for its password. \
+      For a BIOS, leave out `options=efiboot`; `/redfish/v1/Systems` lists the name that stands in place of `1`.
+      """)
+    let (curl, system) = (
+      "curl --user USER --header 'Content-Type: application/json'", "https://BMC/redfish/v1/Systems/1"
+    )
+    page.list([
+      "`ipmitool -I lanplus -H BMC -U USER -a chassis bootdev pxe options=efiboot`",
+      "`ipmitool -I lanplus -H BMC -U USER -a chassis power reset`, or `power on` if it is off",
+      "`\(curl) --request PATCH --data '{\"Boot\": {\"BootSourceOverrideTarget\": \"Pxe\", \"BootSourceOverrideEnabled\": \"Once\"}}' \(system)`",
+      "`\(curl) --data '{\"ResetType\": \"ForceRestart\"}' \(system)/Actions/ComputerSystem.Reset`, or `\"On\"`",
+    ])
+  }
+
   private func install(_ page: inout Markdown) {
     page.paragraph(
       """
@@ -77,7 +100,7 @@ struct RunbookBringUp {
     )
     page.commands([
       "imagegen boot arm \(nodes.prefix(RunbookFacts.listLimit).map(\.operand).joined(separator: " ")) --to /srv/pxe",
-      "imagegen boot reports /var/log/nginx/access.log --follow --to /srv/pxe    # keep this running",
+      "imagegen boot reports /var/log/nginx/access.log --follow --to /srv/pxe    # only with an nginx of your own",
     ])
   }
 

@@ -1,5 +1,7 @@
+internal import DebianInstallation
 internal import Deployment
 public import Diagnostics
+public import DiskGuard
 public import FleetModel
 internal import Host
 internal import NetbootEmission
@@ -30,6 +32,15 @@ public struct FleetInstallation: Sendable {
   /// The nodes that get their installer over ssh. They run afterwards, and have no release yet.
   public var takenOver: [Node] { nodes.filter { targets[$0.name.value] != nil } }
 
+  /// What happens to each disk.
+  public var disks: [OrderedDisk] {
+    nodes.flatMap { node in
+      let named: [Name] =
+        targets[node.name.value]?.machine.disks.map(\.name) ?? request.terms(for: node).named
+      return WipeTerms(named: named + (logins[node.name.value]?.machine.ordered ?? [])).disks(of: node)
+    }
+  }
+
   /// The nodes that nixos-anywhere installs.
   public var nixSystems: [Name] { nodes.filter { $0.installMethod == .nixosAnywhere }.map(\.name.value) }
 
@@ -52,13 +63,18 @@ public struct FleetInstallation: Sendable {
       throw .environment(error)
     }
     let serials: [String] = logins.values.compactMap(\.machine.serial)
-    if !report.hasErrors, let node = takenOver.last,
-      let word = wiped.unused.first(where: { !serials.contains($0) })
+    let waiting: [DiskRequest.Disk] = nodes.filter { targets[$0.name.value] == nil }.flatMap(\.machineDisks)
+    if !report.hasErrors, let node = nodes.last,
+      let word = wiped.unused.first(where: { word in
+        !serials.contains(word) && !waiting.contains { $0.keep == nil && $0.isCalled(word) }
+      })
     {
       add(
         NetbootRules.installRefused,
         Objection(
-          "has no further disk in its profile that --wipe \(word) could name", "remove --wipe \(word)"), node)
+          "has no further disk without `keep` in its profile that --wipe \(word) could name",
+          "remove --wipe \(word)"),
+        node)
     }
   }
 
@@ -87,7 +103,9 @@ public struct FleetInstallation: Sendable {
     if let objection = cluster.objection(to: name, wasInstalled: false) { return [objection] }
     do throws(Objection) { try InstallSecrets(node, request).check() } catch { return [error] }
     do throws(MachineLogin.Failure) {
-      let login = try await MachineLogin(to: node, pin: request.pins["\(name)"], shell, directory: directory)
+      let login = try await MachineLogin(
+        to: node, pin: request.pins["\(name)"], named: request.namedDevices(of: node), shell,
+        directory: directory)
       logins[name] = login
       guard login.machine.needsInstaller, node.installMethod.takesOverRunningSystems else {
         let objection: Objection? =
@@ -121,6 +139,7 @@ public struct FleetInstallation: Sendable {
           "correct the profile, or update the machine with `imagegen deploy`")
       ]
     }
+    report.merge(portable.warnings(with: request.root))
     let objections: [Objection] =
       machine.objections(hostKey: login.key.text)
       + [cluster.objection(to: node.name.value, wasInstalled: machine.wasInstalled)].compactMap(\.self)
@@ -134,11 +153,13 @@ public struct FleetInstallation: Sendable {
     async throws(CommandFailure) -> [Name: Takeover]
   {
     var takeovers: [Name: Takeover] = [:]
-    let options = InstallerParts.Options(mirror: request.mirror, jobs: request.jobs, tell: tell)
+    let options = InstallerParts.Options(root: request.root, jobs: request.jobs, tell: tell)
     for run in runs {
       guard let target = targets[run.node.name.value] else { continue }
       let takeover = try Takeover(target, run, options)
       report.merge(takeover.parts.report)
+      // The report is shown only if the installation fails.
+      for warning in takeover.parts.report.only(.warning).diagnostics { tell(warning.message) }
       if let objection = takeover.objection { add(NetbootRules.installRefused, objection, run.node) }
       takeovers[run.node.name.value] = takeover
     }

@@ -30,8 +30,11 @@ struct MachineLogin: Sendable {
 
   /// - Parameters:
   ///   - pin: The fingerprint of `--pin`. Without it, a Debian node may show the key that the store has pinned.
+  ///   - named: The devices that `--wipe` names, each on a line.
   ///   - directory: Has the shell's pins.
-  init(to node: Node, pin: String?, _ shell: NodeShell, directory: String) async throws(Failure) {
+  init(to node: Node, pin: String?, named: String, _ shell: NodeShell, directory: String)
+    async throws(Failure)
+  {
     key = try await Self.key(of: node, pin: pin, shell)
     do throws(HostError) {
       try HostKeyPins.write(key.text, of: HostKeyPins.Host(node), in: SecretFolder(directory))
@@ -39,7 +42,7 @@ struct MachineLogin: Sendable {
     } catch {
       throw Failure(Objection(ConnectionFailure.local(error).message, "check TMPDIR"), isSilence: true)
     }
-    do throws(ConnectionFailure) { (host, machine) = try await Self.ask(node, shell) } catch {
+    do throws(ConnectionFailure) { (host, machine) = try await Self.ask(node, named: named, shell) } catch {
       throw Failure(error)
     }
   }
@@ -70,15 +73,19 @@ struct MachineLogin: Sendable {
   }
 
   /// Installers and rescue systems let root in; an installed system may know only the profile's account.
-  private static func ask(_ node: Node, _ shell: NodeShell) async throws(ConnectionFailure) -> (
-    RemoteHost, WaitingMachine
-  ) {
+  private static func ask(_ node: Node, named: String, _ shell: NodeShell) async throws(ConnectionFailure)
+    -> (
+      RemoteHost, WaitingMachine
+    )
+  {
     var host: RemoteHost = node.installer
-    do throws(ConnectionFailure) { return (host, try await WaitingMachine(node, on: host, shell)) } catch {
+    do throws(ConnectionFailure) {
+      return (host, try await WaitingMachine(node, named: named, on: host, shell))
+    } catch {
       guard !error.isSilence, node.installMethod.takesOverRunningSystems, node.access.user.value != .root
       else { throw error }
     }
     host.user = "\(node.access.user.value)"
-    return (host, try await WaitingMachine(node, on: host, shell))
+    return (host, try await WaitingMachine(node, named: named, on: host, shell))
   }
 }

@@ -64,6 +64,9 @@ struct NodeInstallation: Sendable {
   }
 
   private func installNixOS() async throws(Objection) {
+    if case let named = request.namedDevices(of: node), !named.isEmpty {
+      try await run("mkdir -p /run/imagegen && printf %s \"$1\" >> /run/imagegen/wipe", [named])
+    }
     if system == .image {
       // NixOS's installer has neither the order nor the programs that mark the disk and report.
       let luggage = try await run(
@@ -71,8 +74,8 @@ struct NodeInstallation: Sendable {
         set -e
         cd /run/imagegen
         [ -e claimed ] || imagegen-claim >&2
-        mkdir -p bin && cp /sbin/imagegen-* bin/ && cp /etc/imagegen/node /proc/cmdline .
-        tar -c -f - bin node cmdline server claimed
+        mkdir -p bin && cp /sbin/imagegen-* bin/ && cp /etc/imagegen/node /proc/cmdline . && touch wipe
+        tar -c -f - bin node cmdline server claimed wipe
         """)
       tell("claimed its disk")
       try await nixosAnywhere(["kexec"])

@@ -23,6 +23,9 @@ struct WaitingMachine: Sendable {
   /// Whether its disk has a finished installation.
   var wasInstalled: Bool { facts["IMAGEGEN-STATE"] == ["installed"] }
 
+  /// The disks that its order names.
+  var ordered: [Name] { facts["ordered"].compactMap(Name.init) }
+
   /// Whether the boot image came from a boot server.
   var hasServer: Bool { facts["source"].isEmpty }
   /// Of its first disk, in any other installer.
@@ -33,9 +36,11 @@ struct WaitingMachine: Sendable {
     system == .running || system == .installer || facts["source"] == [InstallOrder.Source.ssh.rawValue]
   }
 
-  init(_ node: Node, on host: RemoteHost, _ shell: NodeShell) async throws(ConnectionFailure) {
+  /// - Parameter named: The devices that `--wipe` names, each on a line.
+  init(_ node: Node, named: String, on host: RemoteHost, _ shell: NodeShell) async throws(ConnectionFailure) {
     let device = node.machineDisks.first?.device.value.description ?? ""
-    let result = try await shell.run(Resource.waitingMachine, [device], on: host, route: .fresh, seconds: 180)
+    let result = try await shell.run(
+      Resource.waitingMachine, [device, named], on: host, route: .fresh, seconds: 180)
     facts = MachineFacts(result.output)
   }
 

@@ -9,6 +9,8 @@ public struct NodeUpkeep: Sendable {
     public var packages: [String] = []
     /// The units of scheduled tasks, without their suffixes.
     public var tasks: [String] = []
+    /// Whether to ask apt for the suites of its sources.
+    public var asksForSuites: Bool = false
 
     public init() {}
   }
@@ -31,6 +33,8 @@ public struct NodeUpkeep: Sendable {
   public let outdated: [String]
   /// By package.
   public let versions: [String: String]
+  /// Of apt's sources; `nil` if nobody asked, or apt cannot read them.
+  public let suites: [String]?
   /// By the unit of the task; none where the node has no such timer.
   public let runs: [String: Run]
 
@@ -38,6 +42,7 @@ public struct NodeUpkeep: Sendable {
     let lines: AnswerLines = AnswerLines(output)
     let values: [String: String] = lines.values
     outdated = lines.lists["outdated"] ?? []
+    suites = values["suites"]?.split(separator: " ").dropFirst().map(String.init)
     versions = (lines.lists["package"] ?? []).reduce(into: [:]) { versions, line in
       let words: [Substring] = line.split(separator: " ")
       if words.count == 2 { versions[String(words[0])] = String(words[1]) }
@@ -65,6 +70,7 @@ extension NodeShell {
     let words: [String] =
       question.units.map { "unit:" + ([$0.name] + $0.packages).joined(separator: ",") }
       + question.packages.map { "package:" + $0 } + question.tasks.map { "task:" + $0 }
+      + (question.asksForSuites ? ["suites:"] : [])
     guard !words.isEmpty else { return NodeUpkeep([], to: question) }
     return NodeUpkeep(
       try await step(Resource.describeUpkeep, words, on: host, seconds: 120).output, to: question)

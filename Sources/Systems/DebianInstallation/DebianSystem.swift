@@ -24,8 +24,12 @@ public struct DebianSystem: Sendable {
 
   /// Where its packages come from.
   public let apt: KnownSystem.Apt
-  private let node: Node
+  let node: Node
+  private let plan: DiskPlan
   private let layout: LayoutScript
+
+  /// Beyond what a node needs to boot: Debian's usual confinement, and tools for its logs and for repairs at the console.
+  private static let tools: [String] = ["apparmor", "iputils-ping", "logrotate", "nano"]
 
   /// The system of a node; none for NixOS or without a disk, and none with warnings if it cannot be installed.
   public static func of(_ node: Node) -> Checked<DebianSystem> {
@@ -54,7 +58,9 @@ public struct DebianSystem: Sendable {
     }
     let obstacles: [Obstacle] = Obstacle.all(node, request, plan)
     return (
-      obstacles.isEmpty ? DebianSystem(apt: apt, node: node, layout: LayoutScript(plan)) : nil, obstacles
+      obstacles.isEmpty
+        ? DebianSystem(apt: apt, node: node, plan: plan, layout: LayoutScript(plan, of: node.identity)) : nil,
+      obstacles
     )
   }
 
@@ -68,7 +74,7 @@ public struct DebianSystem: Sendable {
 
   /// Beyond those of every node.
   var packages: [String] {
-    node.packages.map(\.value) + node.netboot.firmwarePackages + layout.packages
+    Self.tools + node.packages.map(\.value) + node.netboot.firmwarePackages + layout.packages
   }
 
   /// Bytes of memory that the installation needs: the files stay in memory, and tools and boot image need some.
@@ -83,7 +89,7 @@ public struct DebianSystem: Sendable {
       "bundle_digest": payload.bundle?.digest.description ?? "",
       "passphrases": (node.disk?.passphrases ?? []).map { DiskPlan.passphrasePath(of: $0.secret.value) }
         .joined(separator: " "),
-      "firmware": node.firmware?.rawValue ?? "", "user": node.access.user.value.description,
+      "firmware": node.firmware?.rawValue ?? "",
       "identity": node.identity, "volume_groups": layout.groups.joined(separator: " "),
       "boot_modules": node.bootModules.map(\.value).joined(separator: " "),
     ]
@@ -91,8 +97,7 @@ public struct DebianSystem: Sendable {
       ("settings", settings.map { "\($0)=\(shellWord($1))\n" }.joined()),
       ("prepare", Resource.prepare), ("disks", Resource.disks),
       ("install", Resource.install),
-      ("layout", layout.text),
-      ("authorized_keys", node.access.authorizedKeys.map { $0.value + "\n" }.joined()),
+      ("inspection", InspectionScript.text(for: plan)), ("layout", layout.text),
     ]
     return texts.map(Self.member)
       + files(keys: payload.keys).map { ArchiveMember("files/" + $0.path, mode: $0.mode, $0.content) }
@@ -100,9 +105,19 @@ public struct DebianSystem: Sendable {
 
   /// What the system has besides its packages, whatever its disks are; by path below the root.
   ///
-  /// - Parameter keys: The public keys that sign releases.
-  package func files(keys: [(name: String, bytes: [UInt8])]) -> [ArchiveMember] {
+  /// - Parameters:
+  ///   - keys: The public keys that sign releases.
+  ///   - firstBoot: Further settings for `Resources/first-boot.sh`.
+  package func files(keys: [(name: String, bytes: [UInt8])], firstBoot: [(String, String)] = [])
+    -> [ArchiveMember]
+  {
+    let account: [(String, String)] = [
+      ("user", node.access.user.value.description),
+      ("authorized_keys", node.access.authorizedKeys.map(\.value).joined(separator: "\n")),
+    ]
     var texts: [(String, String)] = files + SystemScripts.files
+    texts.append(
+      ("/var/lib/imagegen-os/first-boot", (account + firstBoot).map { "\($0)=\(shellWord($1))\n" }.joined()))
     if let ports = node.access.listeningPorts?.value {
       texts.append(("/etc/ssh/sshd_config.d/imagegen-ports.conf", ports.map { "Port \($0)\n" }.joined()))
     }
@@ -115,9 +130,6 @@ public struct DebianSystem: Sendable {
   }
 
   private var files: [(String, String)] {
-    let arguments = node.defaultConsoles + node.kernelArguments.map(\.value)
-    // Quoted for GRUB, and again for the shell that reads the file.
-    let line = shellWord(arguments.map(shellWord).joined(separator: " "))
     let address = node.addresses.first.map { "\($0.address.value)" } ?? "127.0.1.1"
     return [
       ("/etc/hostname", "\(node.hostName.value)\n"),
@@ -125,10 +137,7 @@ public struct DebianSystem: Sendable {
         "/etc/hosts",
         "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n\(address) \(node.fullName) \(node.hostName.value)\n"
       ),
-      (
-        "/etc/default/grub",
-        "GRUB_TIMEOUT=2\nGRUB_DISTRIBUTOR=Debian\nGRUB_TERMINAL=console\nGRUB_CMDLINE_LINUX=\(line)\n"
-      ),
+      ("/etc/default/grub", GRUBSettings(node).text),
     ]
       // A release's own files in /etc take precedence over these.
       + NodeUnits.networkFiles(for: node).map { file in

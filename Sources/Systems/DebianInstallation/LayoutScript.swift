@@ -1,23 +1,24 @@
+internal import Diagnostics
+internal import DiskGuard
 internal import DiskPlanning
 internal import Encodings
 internal import FleetModel
 
 /// A disk plan as calls of the functions in `Resources/disks.sh`, each after those that make its devices.
 struct LayoutScript: Sendable {
-  private let plan: DiskPlan
-  private var lines: [[String]] = []
-  /// File systems come last: a btrfs needs all of its devices.
-  private var formatting: [[String]] = []
-  private var members: [Container: [String]] = [:]
-  /// Tools that not every node has.
-  private(set) var packages: [String] = []
+  /// A command of the script.
+  private struct Line {
+    let words: [String]
+    /// Further words, which the shell expands.
+    var signature: [String] = []
+    /// The disk with `keep` that must be blank for it.
+    var blank: Name?
 
-  /// Arguments of mkfs.
-  static let formats = [
-    "ext2": ["-q", "-F"], "ext3": ["-q", "-F"], "ext4": ["-q", "-F"], "xfs": ["-q", "-f"],
-    "btrfs": ["-q", "-f"],
-    "f2fs": ["-q", "-f"], "vfat": [],
-  ]
+    var text: String {
+      ((blank.map { ["if_blank", "\($0)"] } ?? []) + words.map(shellWord) + signature).joined(separator: " ")
+        + "\n"
+    }
+  }
 
   private enum Container: Hashable {
     case array(String)
@@ -32,49 +33,85 @@ struct LayoutScript: Sendable {
     }
   }
 
+  private let plan: DiskPlan
+  /// `FLEET/NODE`.
+  private let owner: String
+  private var lines: [Line] = []
+  /// File systems come last: a btrfs needs all of its devices.
+  private var formatting: [Line] = []
+  private var members: [Container: [String]] = [:]
+  /// The disk with `keep` whose lines are being written.
+  private var keeping: Name?
+  /// Tools that not every node has.
+  private(set) var packages: [String] = []
+
+  /// Arguments of mkfs.
+  static let formats = [
+    "ext2": ["-q", "-F"], "ext3": ["-q", "-F"], "ext4": ["-q", "-F"], "xfs": ["-q", "-f"],
+    "btrfs": ["-q", "-f"],
+    "f2fs": ["-q", "-f"], "vfat": [],
+  ]
+
+  /// With it, a later attempt of the same order knows what this one has written.
+  private static let order: DiskSignature.Order = { "${nonce:0:\($0)}" }
+
   var groups: [String] { plan.volumeGroups.map(\.name.value.description) }
 
-  var text: String { lines.map { $0.map(shellWord).joined(separator: " ") + "\n" }.joined() }
+  var text: String { lines.map(\.text).joined() }
 
-  init(_ plan: DiskPlan) {
-    self.plan = plan
-    lines = plan.disks.map { ["erase", $0.device.value.description] }
+  init(_ plan: DiskPlan, of owner: String) {
+    (self.plan, self.owner) = (plan, owner)
+    lines = plan.disks.map { Line(words: ["erase", $0.device.value.description], blank: $0.keptName) }
     for (index, disk) in plan.disks.enumerated() {
+      keeping = disk.keptName
       let device = disk.device.value.description
-      if index > 0, !disk.partitions.isEmpty { lines.append(["own", device]) }
+      if index > 0 { lines.append(line([disk.partitions.isEmpty ? "unmark" : "own", device])) }
       if disk.partitions.contains(where: { $0.type == .biosBoot }) {
-        formatting.append(["boots_bios", device])
+        formatting.append(line(["boots_bios", device]))
       }
-      partition(device, disk.partitions)
-      fill(device, with: disk.content)
+      partition(device, disk.partitions, at: disk.source)
+      let signature = DiskSignature(of: disk.name.value, on: owner, order: Self.order)
+      fill(device, with: disk.content, signature: disk.content.map(signature.arguments) ?? [])
     }
     lines += formatting
     addMounts()
   }
 
-  private mutating func partition(_ device: String, _ partitions: [DiskPlan.Partition]) {
-    guard !partitions.isEmpty else { return }
-    let words = ["table", device] + partitions.tableArguments
-    lines += [words] + partitions.map { ["partition", device, "\($0.number)", $0.link] }
-    formatting += partitions.filter { $0.type == .efiSystem }.map { ["boots_uefi", device, "\($0.number)"] }
-    for part in partitions { fill(part.link, with: part.content) }
+  private func line(_ words: [String], signature: [String] = []) -> Line {
+    Line(words: words, signature: signature, blank: keeping)
   }
 
-  private mutating func fill(_ device: String, with content: DiskContent?) {
+  private mutating func partition(
+    _ device: String, _ partitions: [DiskPlan.Partition], at source: (DiskPlan.Partition) -> String
+  ) {
+    guard !partitions.isEmpty else { return }
+    lines.append(line(["table", device] + partitions.tableArguments))
+    lines += partitions.map { line(["partition", device, "\($0.number)", source($0)]) }
+    formatting += partitions.filter { $0.type == .efiSystem }.map {
+      line(["boots_uefi", device, "\($0.number)"])
+    }
+    for part in partitions { fill(source(part), with: part.content) }
+  }
+
+  private mutating func fill(_ device: String, with content: DiskContent?, signature: [String] = []) {
     guard let content else { return }
     switch content {
-    case .fileSystem(let system): format(device, system)
+    case .fileSystem(let system): format(device, system, signature: signature)
     case .swap(let swap):
-      formatting.append([swap.isEncrypted.value ? "random_swap" : "swap", device, swap.mountOptions])
-      if swap.hibernates.value { formatting.append(["resumes", device]) }
+      formatting.append(
+        line(
+          [swap.isEncrypted.value ? "random_swap" : "swap", device, swap.mountOptions], signature: signature))
+      if swap.hibernates.value { formatting.append(line(["resumes", device])) }
     case .encrypted(let luks):
-      let key = luks.passphrase.map { DiskPlan.passphrasePath(of: $0.secret.value) } ?? ""
-      let options = luks.discards.value ? "luks,initramfs,discard" : "luks,initramfs"
-      lines.append(["encrypt", device, luks.name.value, key, options] + luks.arguments.map(\.value))
-      lines += luks.additional.map { ["add_key", device, key, DiskPlan.passphrasePath(of: $0.secret.value)] }
+      lines.append(
+        line(["encrypt"] + luks.words(on: device) + luks.arguments.map(\.value), signature: signature))
+      lines += luks.additional.map {
+        line(["add_key", device, luks.passphrasePath, DiskPlan.passphrasePath(of: $0.secret.value)])
+      }
       fill("/dev/mapper/\(luks.name.value)", with: luks.content)
     case .arrayMember, .physicalVolume:
       guard let container = Container(content) else { return }
+      if !signature.isEmpty { lines.append(line(["physical_volume", device], signature: signature)) }
       let devices = members[container, default: []] + [device]
       members[container] = devices
       guard devices.count == plan.contents.count(where: { Container($0) == container }) else { return }
@@ -92,14 +129,17 @@ struct LayoutScript: Sendable {
       "--level=\(array.level)", "--raid-devices=\(devices.count)",
       "--metadata=\(array.metadata ?? "default")",
     ]
-    lines.append(["array", device] + shape + array.arguments.map(\.value) + devices)
-    partition(device, array.partitions)
+    lines.append(
+      line(
+        ["array", device] + shape + array.arguments.map(\.value) + devices,
+        signature: DiskSignature.arguments(for: array, in: plan, on: owner, order: Self.order)))
+    partition(device, array.partitions, at: \.link)
     fill(device, with: array.content)
   }
 
   private mutating func create(_ group: DiskPlan.VolumeGroup, on devices: [String]) {
     let name = group.name.value.description
-    lines.append(["group", name] + devices)
+    lines.append(line(["group", name] + devices))
     for volume in group.volumes.filter({ $0.thinPool == nil }) + group.volumes.filter({ $0.thinPool != nil })
     {
       var words = ["volume", name, "\(volume.name.value)"]
@@ -112,40 +152,73 @@ struct LayoutScript: Sendable {
       }
       if let kind = volume.kind?.value { words.append("--type=\(kind.rawValue)") }
       if volume.kind?.value == .thinPool { packages.append("thin-provisioning-tools") }
-      lines.append(words)
+      lines.append(line(words))
       fill("/dev/\(name)/\(volume.name.value)", with: volume.content)
     }
   }
 
-  private mutating func format(_ device: String, _ system: DiskPlan.FileSystem) {
+  private mutating func format(_ device: String, _ system: DiskPlan.FileSystem, signature: [String]) {
     let format = system.format.value
     if format == "f2fs" { packages.append("f2fs-tools") }
     var words = ["mkfs.\(format)"] + (Self.formats[format] ?? []) + system.arguments.map(\.value)
     if let level = system.btrfs?.redundancy?.value { words += ["-d", level.rawValue] }
-    formatting.append(words + (system.btrfs?.devices.map(\.value) ?? []) + [device])
-    guard let btrfs = system.btrfs else { return }
-    formatting += btrfs.subvolumes.map(\.name.value).sorted().map { ["subvolume", device, $0] }
-    let places =
-      [("", system.mountPoint, btrfs.swapFiles)]
-      + btrfs.subvolumes.map { ($0.name.value, $0.mountPoint, $0.swapFiles) }
-    for (subvolume, place, files) in places {
-      formatting += files.map { file in
-        [
-          "swap_file", device, "\(subvolume)/\(file.path.value)", "\(file.size.value.bytes)",
-          "\(place?.value ?? "")/\(file.path.value)",
-        ]
-      }
+    words += (system.btrfs?.devices ?? []).map { plan.source(of: $0.value) } + [device]
+    formatting.append(line(words, signature: signature))
+    formatting += (system.btrfs?.subvolumes ?? []).map(\.name.value).sorted().map {
+      line(["subvolume", device, $0])
+    }
+    for file in system.swapFiles {
+      formatting += [
+        line(["swap_file", device, file.path, "\(file.bytes)"]), Line(words: ["swaps_to", file.place]),
+      ]
     }
   }
 
   private mutating func addMounts() {
+    var kept: [String: Name] = [:]
+    for disk in plan.disks where disk.keep != nil {
+      for mount in plan.only(disk).mounts { kept[mount.mountPoint] = disk.name.value }
+    }
     for mount in plan.debianMounts {
       let planned: DiskPlan.Mount = mount.planned
-      lines.append([
-        "attach", planned.source, mount.place, planned.format, planned.options.joined(separator: ","),
+      let words: [String] = [
+        planned.source, mount.place, planned.format, planned.options.joined(separator: ","),
         "\(planned.pass)",
-      ])
-      if mount.isESP { lines.append(["esp", mount.place]) }
+      ]
+      let disk: Name? = kept[planned.mountPoint]
+      lines.append(Line(words: ["attach"] + words, blank: disk))
+      // Even a mount writes to a file system.
+      if let disk { lines.append(Line(words: ["if_kept", "\(disk)", "enter"] + words)) }
+      if mount.isESP { lines.append(Line(words: ["esp", mount.place])) }
+    }
+  }
+}
+
+extension DiskPlan.Disk {
+  /// Its name, if it has `keep`.
+  var keptName: Name? { keep == nil ? nil : name.value }
+}
+
+extension DiskContent.LUKS {
+  var passphrasePath: String { passphrase.map { DiskPlan.passphrasePath(of: $0.secret.value) } ?? "" }
+
+  /// The first arguments of `encrypt` and `unlock`.
+  func words(on device: String) -> [String] {
+    [device, name.value, passphrasePath, discards.value ? "luks,initramfs,discard" : "luks,initramfs"]
+  }
+}
+
+extension DiskPlan.FileSystem {
+  /// Each with its path in the file system, and in the running system.
+  var swapFiles: [(path: String, place: String, bytes: UInt64)] {
+    guard let btrfs else { return [] }
+    let places =
+      [("", mountPoint, btrfs.swapFiles)]
+      + btrfs.subvolumes.map { ($0.name.value, $0.mountPoint, $0.swapFiles) }
+    return places.flatMap { subvolume, place, files in
+      files.map {
+        ("\(subvolume)/\($0.path.value)", "\(place?.value ?? "")/\($0.path.value)", $0.size.value.bytes)
+      }
     }
   }
 }

@@ -36,6 +36,34 @@ public enum SystemRules {
     example: "imagegen image node01 --format iso  # without `mac` in its profile",
     instead: "mac: \"52:54:00:00:01:01\"")
 
+  static let cutOff: Rule = Rule(
+    "NB056", "no-time-server-or-mirror", .warning,
+    finds: "A Debian node that is to be installed, and whose networks lead to no time server or no mirror.",
+    why:
+      "It refuses releases while its clock is not synchronised, and cannot install the packages of its services.",
+    example: "networks: {lan: {cidr: 192.168.100.0/24}}",
+    instead: "networks: {lan: {cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1]}}",
+    ignoreWhen: "Its hypervisor sets its clock, and it needs no packages.")
+
+  static let frozenMirror: Rule = Rule(
+    "NB057", "frozen-mirror", .warning,
+    finds: "A snapshot of Debian's archive that an installed node would keep as its source of packages.",
+    why: "A snapshot never changes, so the node misses all point releases.",
+    example: "imagegen image node01 --mirror https://snapshot.debian.org/archive/debian/20260101T000000Z",
+    instead: "mirrors: {main: \"http://deb.debian.org/debian\"}  # in the profile, with the same command",
+    ignoreWhen: "You move the node to newer snapshots yourself.")
+
+  public static let incompleteRoot: Rule = Rule(
+    "NB058", "built-without-source", .warning,
+    finds:
+      "A root file system that was built without a suite, a repository or microcode, which this host could not get.",
+    why: "The new system starts with older packages, or without the processor's corrections.",
+    example: "imagegen image node01 --mirror http://mirror.my.example/debian  # on a host without a way out",
+    instead: "mirrors: {security: \"http://mirror.my.example/debian-security\"}  # in the profile",
+    ignoreWhen: "You upgrade the node before you use it.")
+
   /// All of them, in order of code.
-  public static let all: [Rule] = [notInstallable, noFirstRelease, noDiskImage, notPortable]
+  public static let all: [Rule] = [
+    notInstallable, noFirstRelease, noDiskImage, notPortable, cutOff, frozenMirror, incompleteRoot,
+  ]
 }

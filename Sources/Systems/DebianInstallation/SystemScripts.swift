@@ -7,6 +7,9 @@ enum SystemScripts {
     ("/usr/local/sbin/imagegen-update-boot", Resource.updateBoot),
     ("/usr/local/lib/imagegen/started", Resource.started),
     ("/usr/local/lib/imagegen/add-account", Resource.addAccount),
+    ("/usr/local/lib/imagegen/first-boot", Resource.firstBoot),
+    ("/usr/local/lib/imagegen/first-release", Resource.firstRelease),
+    ("/usr/local/lib/imagegen/make-keys", Resource.makeKeys),
     ("/etc/kernel/postinst.d/zz-imagegen", hook), ("/etc/kernel/postrm.d/zz-imagegen", hook),
     ("/etc/initramfs/post-update.d/imagegen", hook),
     ("/etc/initramfs-tools/scripts/local-block/imagegen", Resource.degradedBoot),
@@ -17,16 +20,49 @@ enum SystemScripts {
     ),
     // After 90 s, a machine with slow devices would stop in an emergency shell that has no login.
     ("/etc/systemd/system.conf.d/imagegen.conf", "[Manager]\nDefaultDeviceTimeoutSec=15min\n"),
+    ("/etc/systemd/system/imagegen-keys.service", keysUnit),
+    ("/etc/systemd/system/imagegen-first-boot.service", firstBootUnit),
     ("/etc/systemd/system/imagegen-os.service", startedUnit),
     ("/etc/systemd/system/imagegen-first-release.service", releaseUnit),
   ]
 
   static let links: [ArchiveMember] = [
     ArchiveMember("etc/resolv.conf", mode: 0o777, .link("../run/systemd/resolve/stub-resolv.conf")),
+    .enabling("imagegen-keys.service"), .enabling("imagegen-first-boot.service"),
     .enabling("imagegen-os.service"), .enabling("imagegen-first-release.service"),
   ]
 
   private static let hook = "#!/bin/sh\nexec /usr/local/sbin/imagegen-update-boot >&2\n"
+
+  // Before basic.target, and so before every service that reads such a key.
+  private static let keysUnit = """
+    [Unit]
+    Description=Create the private keys of packages
+    ConditionPathExists=/var/lib/imagegen-os/missing-keys
+    DefaultDependencies=no
+    After=sysinit.target
+    Before=basic.target shutdown.target
+    Conflicts=shutdown.target
+
+    [Service]
+    Type=oneshot
+    RemainAfterExit=yes
+    ExecStart=/usr/local/lib/imagegen/make-keys
+
+    """
+
+  private static let firstBootUnit = """
+    [Unit]
+    Description=Create the account, and the SSH host key of a disk image
+    ConditionPathExists=/var/lib/imagegen-os/first-boot
+    Before=imagegen-os.service
+
+    [Service]
+    Type=oneshot
+    RemainAfterExit=yes
+    ExecStart=/usr/local/lib/imagegen/first-boot
+
+    """
 
   private static let startedUnit = """
     [Unit]
@@ -50,15 +86,13 @@ enum SystemScripts {
     Wants=network-online.target
     After=network-online.target imagegen-os.service
     StartLimitIntervalSec=1d
-    StartLimitBurst=60
+    StartLimitBurst=120
 
     [Service]
     Type=exec
-    WorkingDirectory=/var/lib/imagegen-os
-    ExecStart=/bin/sh -c '/usr/local/bin/imagegen-install install bundle.tar && rm bundle.tar'
+    ExecStart=/usr/local/lib/imagegen/first-release
     Restart=on-failure
-    RestartSec=30
-    StandardOutput=journal+console
+    RestartSec=10
 
     """
 }

@@ -39,7 +39,7 @@ public struct DiskImage {
       let image = try ImagePlan(node, disk)
       return Checked(
         DiskImage(node: node, system: system, image: image, release: subject.release, request: request),
-        Report())
+        system.warnings(with: request.root))
     } catch {
       return refusal([error])
     }
@@ -53,30 +53,35 @@ public struct DiskImage {
     let releases = FirstReleases(of: [node], secrets: request.secrets)
     let bundle: [UInt8]? = try await releases.bundles(profiles: request.profiles, jobs: request.jobs)[
       node.identity]
-    var members: [ArchiveMember] = system.files(keys: bundle == nil ? [] : releases.keys(of: node.fleet))
-    members += ImageSettings(node: node, image: image).members
+    let settings = ImageSettings(node: node, image: image)
+    var members: [ArchiveMember] =
+      system.files(keys: bundle == nil ? [] : releases.keys(of: node.fleet), firstBoot: settings.firstBoot)
+      + settings.members
     if let bundle {
       members.append(ArchiveMember("\(ImageSettings.state)/bundle.tar", mode: 0o644, .file(bundle)))
       members.append(
         ArchiveMember("usr/local/bin/imagegen-install", mode: 0o755, .file(try request.staticInstaller())))
     }
-    let root: String = try DebianRoot.path(of: recipe, tell: request.tell, progress: request.progress)
+    let root = try DebianRoot(recipe, tell: request.tell, progress: request.progress)
     try files.write { staged throws(CommandFailure) in
       try maker.write(
-        image, root: root, files: members, epoch: release.epoch.value, to: staged, progress: request.progress)
+        image, root: root.path, files: members, epoch: release.epoch.value, to: staged,
+        progress: request.progress)
     }
     let disks: [WrittenImage.Disk] = zip(image.plan.disks, files.paths).map {
       WrittenImage.Disk(name: $0.name.value.description, path: $1, serial: $0.serial?.value)
     }
+    var report: Report = releases.report
+    report.merge(root.warnings(for: node))
     return WrittenImage(
-      node: node, format: request.format, disks: disks, hasRelease: bundle != nil, report: releases.report)
+      node: node, format: request.format, disks: disks, hasRelease: bundle != nil, report: report)
   }
 
   private var recipe: RootRecipe {
     // The cloud kernel has no drivers for SATA and for emulated network cards.
     RootRecipe(
       system, release: release, kernel: system.kernelPackage(isVirtual: node.hasVirtioDisks),
-      mirror: request.mirror,
+      isVirtual: true, request.root,
       adding: ["qemu-guest-agent"])
   }
 }

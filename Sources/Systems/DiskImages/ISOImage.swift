@@ -1,5 +1,8 @@
+internal import DebianInstallation
 public import Diagnostics
+public import DiskGuard
 internal import FleetModel
+internal import Host
 internal import PortableInstaller
 internal import SystemAssembly
 
@@ -15,20 +18,24 @@ public struct ISOImage {
 
   private let portable: PortableNode
   private let request: ImageRequest
+  /// What its order allows.
+  public let terms: WipeTerms
   private var node: Node { portable.node }
 
   /// A node's medium, or why it can have none.
-  public static func of(_ subject: ImageRequest.Subject, _ request: ImageRequest) -> Checked<ISOImage> {
-    let checked = PortableNode.of(subject.node, release: subject.release, folder: subject.folder)
-    return Checked(checked.value.map { ISOImage(portable: $0, request: request) }, checked.report)
+  public static func of(_ subject: ImageRequest.Subject, _ request: ImageRequest, _ wipe: WipeRequest)
+    throws(CommandFailure) -> Checked<ISOImage>
+  {
+    var checked = PortableNode.of(subject.node, release: subject.release, folder: subject.folder)
+    guard let portable = checked.value else { return Checked(nil, checked.report) }
+    try wipe.check(against: [subject.node])
+    checked.report.merge(portable.warnings(with: request.root))
+    let terms: WipeTerms = wipe.terms(for: subject.node, now: HostClock.secondsSince1970)
+    return Checked(ISOImage(portable: portable, request: request, terms: terms), checked.report)
   }
 
-  /// What it wipes: node, device, serial number and size.
-  public var disks: [[String]] {
-    node.machineDisks.map {
-      ["\(node.name.value)", "\($0.device.value)", $0.serial?.value ?? "-", "\($0.size.value)"]
-    }
-  }
+  /// What it does with the node's disks.
+  public var disks: [OrderedDisk] { terms.disks(of: node) }
 
   /// What the operator does with it.
   public func steps(hasRelease: Bool) -> [String] {
@@ -41,9 +48,10 @@ public struct ISOImage {
       steps.append("type the disk's passphrase there, or run `imagegen install \(name) \(pin)`")
     }
     return steps + [
+      "remove it when the machine restarts",
       hasRelease
         ? "it restarts and installs its release; pin that key with the next one"
-        : "after its restart, run `imagegen deploy \(name) \(pin) --yes`"
+        : "after its restart, run `imagegen deploy \(name) \(pin) --yes`",
     ]
   }
 
@@ -55,10 +63,10 @@ public struct ISOImage {
     let bundle: [UInt8]? = try await releases.bundles(profiles: request.profiles, jobs: request.jobs)[
       node.identity]
     if bundle != nil { _ = try request.staticInstaller() }
-    var options = InstallerParts.Options(mirror: request.mirror, jobs: request.jobs, tell: request.tell)
+    var options = InstallerParts.Options(root: request.root, jobs: request.jobs, tell: request.tell)
     (options.installer, options.progress) = (request.installer, request.progress)
     let medium = try InstallerMedium(
-      portable, release: bundle.map { ($0, releases.keys(of: node.fleet)) }, options)
+      portable, on: terms, release: bundle.map { ($0, releases.keys(of: node.fleet)) }, options)
     defer { medium.discard() }
     var report: Report = releases.report
     report.merge(medium.report)

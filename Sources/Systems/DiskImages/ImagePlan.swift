@@ -1,6 +1,6 @@
 internal import DebianInstallation
 internal import Diagnostics
-internal import Digests
+internal import DiskGuard
 internal import DiskPlanning
 internal import FleetModel
 
@@ -28,7 +28,8 @@ struct ImagePlan {
   let esp: DiskPlan.Partition
   /// The first disk's BIOS boot partition.
   let bios: DiskPlan.Partition
-  private let identity: String
+  /// `FLEET/NODE`.
+  let identity: String
 
   /// Between the table and the mark of an installation, which leaves the plan's partitions where they are.
   private static let gap: ClosedRange<UInt64> = 34...2039
@@ -90,7 +91,7 @@ struct ImagePlan {
     for (index, disk) in plan.disks.enumerated() {
       for partition in disk.partitions.map(Optional.some) + [nil] {
         guard let content = partition == nil ? disk.content : partition?.content else { continue }
-        let source: String = partition?.link ?? disk.device.value.description
+        let source: String = partition.map(disk.source) ?? disk.device.value.description
         var id: String = uuid("content", of: index, partition)
         if case .fileSystem(let system) = content, ImageFileSystem(rawValue: system.format.value) == .vfat {
           id = "\(id.prefix(4))-\(id.dropFirst(4).prefix(4))".uppercased()
@@ -105,12 +106,9 @@ struct ImagePlan {
     return found
   }
 
-  /// A UUID of version 8 (RFC 9562) for something of a disk or of its partition.
+  /// The UUID of something of a disk or of its partition.
   func uuid(_ purpose: String, of disk: Int, _ partition: DiskPlan.Partition? = nil) -> String {
-    let words: String = "\(identity) \(plan.disks[disk].name.value) \(partition?.number ?? 0) \(purpose)"
-    var digits: [Character] = Array(SHA256.digest(of: Array(words.utf8)).description)
-    (digits[12], digits[16]) = ("8", "8")
-    let parts: [Range<Int>] = [0..<8, 8..<12, 12..<16, 16..<20, 20..<32]
-    return parts.map { String(digits[$0]) }.joined(separator: "-")
+    DiskSignature.uuid(
+      of: purpose, on: identity, disk: plan.disks[disk].name.value, partition: partition?.number ?? 0)
   }
 }

@@ -1,3 +1,4 @@
+public import DebianInstallation
 public import Diagnostics
 public import FleetModel
 internal import Host
@@ -20,8 +21,7 @@ public struct ImageRequest: Sendable {
   public var format: ImageFormat = .qcow2
   /// `nil` for the default place.
   public var file: String?
-  /// A URL or a file of apt sources; `nil` for Debian's.
-  public var mirror: String?
+  public var root = RootOptions()
   /// A static imagegen-install; `nil` for the one beside this program.
   public var installer: String?
   public var jobs: Int = 1

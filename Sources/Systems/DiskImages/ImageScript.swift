@@ -1,4 +1,5 @@
 internal import DebianInstallation
+internal import DiskGuard
 internal import DiskPlanning
 internal import Encodings
 internal import FleetModel
@@ -17,6 +18,9 @@ extension ImagePlan {
     // Each takes its files out of the tree, so inner mounts come first.
     lines += all.sorted { ($0.mount?.place ?? "") > ($1.mount?.place ?? "") }.compactMap(filling)
     lines.append(["bios", Self.file(of: 0), "\(bios.sectors.lowerBound)", "\(esp.number)"])
+    lines += plan.disks.indices.filter { !plan.disks[$0].partitions.isEmpty }.map {
+      ["mark", Self.file(of: $0), identity]
+    }
     lines += converted.enumerated().map { ["qcow2", Self.file(of: $0), $1] }
     return lines.map { $0.map(shellWord).joined(separator: " ") + "\n" }.joined()
   }
@@ -47,6 +51,11 @@ extension ImagePlan {
       case .vfat: [volume.uuid.filter { $0 != "-" }]
       }
     let place: [String] = [volume.mount?.place ?? ""]
-    return [[kind.rawValue], extent, place, own, system.arguments.map(\.value)].flatMap { $0 }
+    // The UUID of ext4 is the signature already; that of vfat needs a label too.
+    let signature: [String] =
+      kind == .vfat && volume.partition == nil
+      ? DiskSignature(of: plan.disks[volume.disk].name.value, on: identity).arguments(for: volume.content)
+      : []
+    return [[kind.rawValue], extent, place, own, system.arguments.map(\.value), signature].flatMap { $0 }
   }
 }

@@ -1,7 +1,6 @@
 internal import Archives
 internal import DebianInstallation
 internal import DiskPlanning
-internal import Encodings
 internal import FleetModel
 
 /// The files that an installer writes once it has seen the disks, and the units that finish an image on its machine.
@@ -22,20 +21,14 @@ struct ImageSettings {
       ("\(Self.state)/esps", esps), ("\(Self.state)/bios-disks", [table]),
       // Without a version in it, the first run of imagegen-update-boot installs GRUB properly.
       ("\(Self.state)/loader", []),
-      // No order to wipe made this disk, so there is no table to mark and no nonce.
+      // No order to wipe made this disk, so it has no mark to finish, and no nonce.
       ("\(Self.state)/order", ["none none \(node.identity)"]),
       ("\(Self.state)/growing", volumes.compactMap(growth)),
-      ("\(Self.state)/first-boot", firstBoot(volumes)),
     ]
     let encrypted: [String] = volumes.compactMap(crypttab)
     if !encrypted.isEmpty { texts.append(("etc/crypttab", encrypted)) }
     return texts.map { ArchiveMember($0, mode: 0o644, .file(Array($1.map { $0 + "\n" }.joined().utf8))) }
-      + Self.unit(
-        "grow", "Grow the last partitions with their disks", Resource.grow,
-        "Before=imagegen-first-boot.service")
-      + Self.unit(
-        "first-boot", "Create the SSH host key and the account", Resource.firstBoot,
-        "ConditionPathExists=/\(Self.state)/first-boot")
+      + Self.growing
   }
 
   private func fstab(_ volumes: [ImagePlan.Volume]) -> [String] {
@@ -77,40 +70,34 @@ struct ImageSettings {
     return "\(Geometry(bytes: disk.size.value.bytes).limit - 1 - own.upperBound) \(mount.place)"
   }
 
-  /// For `Resources/first-boot.sh`.
-  private func firstBoot(_ volumes: [ImagePlan.Volume]) -> [String] {
-    let resume: ImagePlan.Volume? = volumes.first {
+  /// What the first boot does in the place of an installer.
+  var firstBoot: [(String, String)] {
+    let resume: ImagePlan.Volume? = image.volumes.first {
       if case .swap(let swap) = $0.content { swap.hibernates.value } else { false }
     }
-    let settings: KeyValuePairs<String, String> = [
-      "user": node.access.user.value.description,
-      "authorized_keys": node.access.authorizedKeys.map(\.value).joined(separator: "\n"),
-      "boot_modules": node.bootModules.map(\.value).joined(separator: " "),
-      "resume": resume.map { "UUID=" + $0.uuid } ?? "",
+    return [
+      ("is_image", "yes"), ("boot_modules", node.bootModules.map(\.value).joined(separator: " ")),
+      ("resume", resume.map { "UUID=" + $0.uuid } ?? ""),
     ]
-    return settings.map { "\($0)=\(shellWord($1))" }
   }
 
-  /// A script that runs before the system shows its host key, starts sshd and installs a release.
-  private static func unit(_ name: String, _ description: String, _ script: String, _ line: String)
-    -> [ArchiveMember]
-  {
+  /// It runs before the system shows its host key, starts sshd and installs a release.
+  private static var growing: [ArchiveMember] {
     let text: String = """
       [Unit]
-      Description=\(description)
-      Before=imagegen-os.service
-      \(line)
+      Description=Grow the last partitions with their disks
+      Before=imagegen-first-boot.service imagegen-os.service
 
       [Service]
       Type=oneshot
       RemainAfterExit=yes
-      ExecStart=/usr/local/lib/imagegen/\(name)
+      ExecStart=/usr/local/lib/imagegen/grow
 
       """
     return [
-      ArchiveMember("usr/local/lib/imagegen/\(name)", mode: 0o755, .file(Array(script.utf8))),
-      ArchiveMember("etc/systemd/system/imagegen-\(name).service", mode: 0o644, .file(Array(text.utf8))),
-      .enabling("imagegen-\(name).service"),
+      ArchiveMember("usr/local/lib/imagegen/grow", mode: 0o755, .file(Array(Resource.grow.utf8))),
+      ArchiveMember("etc/systemd/system/imagegen-grow.service", mode: 0o644, .file(Array(text.utf8))),
+      .enabling("imagegen-grow.service"),
     ]
   }
 }

@@ -33,9 +33,13 @@ public struct WrittenImage: Sendable {
   public var proxmox: String? {
     guard !disks.contains(where: { $0.path.contains(",") }) else { return nil }
     var words: [String] = ["--name", "\(node.hostName.value)", "--memory", mebibytes, "--cores", processors]
-    words += ["--ostype", "l26", "--agent", "1", "--serial0", "socket", "--boot", "order=virtio0"]
+    // Proxmox's own default for `qm create` is kvm64, which lacks instructions that many programs need.
+    words += [
+      "--cpu", "x86-64-v2-AES", "--ostype", "l26", "--agent", "1", "--serial0", "socket", "--boot",
+      "order=virtio0",
+    ]
     for (index, disk) in disks.enumerated() {
-      words += ["--virtio\(index)", "local-lvm:0,import-from=\(disk.path)\(disk.serialOption)"]
+      words += ["--virtio\(index)", "local-lvm:0,import-from=\(disk.path)\(disk.serialOption),discard=on"]
     }
     for (index, card) in cards.enumerated() { words += ["--net\(index)", "virtio=\(card),bridge=vmbr0"] }
     return "qm create \"$(pvesh get /cluster/nextid)\" " + words.map(shellWord).joined(separator: " ")

@@ -1,4 +1,5 @@
 public import Diagnostics
+public import DiskGuard
 internal import Host
 
 /// The permission to wipe a machine once, where no boot server gives it.
@@ -7,7 +8,7 @@ public struct InstallOrder: Sendable {
   public enum Source: String, Sendable {
     case ssh, medium
 
-    /// For the boot image's `imagegen-fact`. With it, a disk without a serial number must have the profile's size.
+    /// For the boot image's `imagegen-fact`.
     public var fact: String { "source \(rawValue)" }
   }
 
@@ -18,21 +19,23 @@ public struct InstallOrder: Sendable {
   let issued: Int
   /// The beginning of a nonce that the operator has seen on the disk, whatever its age.
   let former: String?
+  let terms: WipeTerms
 
   /// A new one.
   ///
   /// - Parameter former: The nonce of the installation that it replaces, where that is known.
-  public init(_ source: Source, replacing former: String? = nil) throws(CommandFailure) {
+  public init(_ source: Source, on terms: WipeTerms, replacing former: String? = nil) throws(CommandFailure) {
     do throws(HostError) {
       let digits: [String] = try HostRandom.bytes(16).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }
-      self.init(source, nonce: digits.joined(), issued: HostClock.secondsSince1970, former: former)
+      self.init(
+        source, nonce: digits.joined(), issued: HostClock.secondsSince1970, former: former, terms: terms)
     } catch {
       throw .environment(error)
     }
   }
 
-  init(_ source: Source, nonce: String, issued: Int, former: String?) {
-    (self.source, self.nonce, self.issued) = (source, nonce, issued)
+  init(_ source: Source, nonce: String, issued: Int, former: String?, terms: WipeTerms = WipeTerms()) {
+    (self.source, self.nonce, self.issued, self.terms) = (source, nonce, issued, terms)
     self.former = former.flatMap { $0.allSatisfy(\.isHexDigit) ? Self.short($0) : nil }
   }
 
@@ -50,5 +53,6 @@ public struct InstallOrder: Sendable {
   /// For the kernel's command line.
   var words: [String] {
     ["imagegen.network=profile", "imagegen.nonce=\(nonce)"] + (former.map { ["imagegen.former=\($0)"] } ?? [])
+      + terms.words
   }
 }

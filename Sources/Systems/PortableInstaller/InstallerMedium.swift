@@ -1,4 +1,6 @@
+internal import DebianInstallation
 public import Diagnostics
+public import DiskGuard
 internal import Encodings
 internal import FleetModel
 internal import Host
@@ -29,10 +31,13 @@ public struct InstallerMedium {
   }
 
   /// Makes its parts, for an order of its own. The caller calls `discard`.
-  public init(_ node: PortableNode, release: InstallerParts.FirstRelease?, _ options: InstallerParts.Options)
+  public init(
+    _ node: PortableNode, on terms: WipeTerms, release: InstallerParts.FirstRelease?,
+    _ options: InstallerParts.Options
+  )
     throws(CommandFailure)
   {
-    (self.node, order) = (node.node, try InstallOrder(.medium))
+    (self.node, order) = (node.node, try InstallOrder(.medium, on: terms))
     let work: String
     do throws(HostError) {
       work = WorkingFolder().absolute(try HostFile.makeTemporaryDirectory(prefix: "imagegen-iso"))
@@ -72,15 +77,18 @@ public struct InstallerMedium {
 
   /// `grub.cfg`.
   static func menu(for node: Node, _ order: InstallOrder, commandLine: [String]) -> String {
-    """
-    search --no-floppy --file --set=root /\(order.label)
-    set order=\(InstallOrder.short(order.nonce))
-    \(Resource.handOver)set timeout=5
-    menuentry "Wipe the disks of \(node.identity), and install Debian" {
-      linux /vmlinuz \(commandLine.map(shellWord).joined(separator: " "))
-      initrd /initrd
+    let serial: String? = GRUBSettings(node).serialCommand.map {
+      "if \($0); then terminal_input --append serial; terminal_output --append serial; fi\n"
     }
+    return """
+      search --no-floppy --file --set=root /\(order.label)
+      set order=\(InstallOrder.short(order.nonce))
+      \(Resource.handOver)\(serial ?? "")set timeout=5
+      menuentry "Wipe the disks of \(node.identity), and install Debian" {
+        linux /vmlinuz \(commandLine.map(shellWord).joined(separator: " "))
+        initrd /initrd
+      }
 
-    """
+      """
   }
 }

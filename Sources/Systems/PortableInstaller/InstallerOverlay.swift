@@ -4,10 +4,9 @@ internal import NetbootEmission
 
 /// What is loaded behind the boot image, so that it does without a boot server. Nothing of it is secret.
 enum InstallerOverlay {
-  /// What a medium needs beyond the drivers of disks and network cards: its own drive, and a keyboard for passphrases.
+  /// What a medium needs beyond the drivers of disks and network cards: its own drive, and the ports of a keyboard.
   static let mediumModules: [String] = [
-    "isofs", "sr_mod", "usb-storage", "uas", "xhci_pci", "ehci_pci", "ohci_pci", "uhci_hcd", "usbhid",
-    "hid_generic", "hyperv_keyboard",
+    "isofs", "sr_mod", "usb-storage", "uas", "xhci_pci", "ehci_pci", "ohci_pci", "uhci_hcd",
   ]
 
   static func members(for node: Node, _ order: InstallOrder) -> [ArchiveMember] {
@@ -26,7 +25,7 @@ enum InstallerOverlay {
       .directory("etc/ssh"),
     ]
     if order.source == .medium {
-      programs += [("medium", Resource.medium), ("ask", Resource.ask)]
+      programs.append(("medium", Resource.medium))
       let late: [UInt8] = Array("blacklist usb_storage\nblacklist uas\n".utf8)
       members.append(ArchiveMember("etc/modprobe.d/medium.conf", mode: 0o644, .file(late)))
     }

@@ -1,6 +1,6 @@
 internal import Archives
 internal import BootImages
-internal import DebianInstallation
+public import DebianInstallation
 public import Diagnostics
 internal import Digests
 internal import FleetModel
@@ -12,8 +12,7 @@ internal import SystemAssembly
 public struct InstallerParts: Sendable {
   /// How they are made.
   public struct Options: Sendable {
-    /// A URL or a file of apt sources.
-    public var mirror: String?
+    public var root: RootOptions
     /// A static imagegen-install, for the first release; `nil` for the one beside this program.
     public var installer: String?
     public var jobs: Int
@@ -22,8 +21,8 @@ public struct InstallerParts: Sendable {
     /// Is told each step of that work.
     public var progress: @Sendable (String) -> Void = { _ in }
 
-    public init(mirror: String?, jobs: Int, tell: @escaping @Sendable (String) -> Void) {
-      (self.mirror, self.jobs, self.tell) = (mirror, jobs, tell)
+    public init(root: RootOptions, jobs: Int, tell: @escaping @Sendable (String) -> Void) {
+      (self.root, self.jobs, self.tell) = (root, jobs, tell)
     }
   }
 
@@ -60,9 +59,9 @@ public struct InstallerParts: Sendable {
   ) throws(CommandFailure) {
     let node: Node = portable.node
     try Self.checkHost()
-    let rootPath: String = try DebianRoot.path(
-      of: portable.recipe(drivers: drivers, mirror: options.mirror), tell: options.tell,
-      progress: options.progress)
+    let debian = try DebianRoot(
+      portable.recipe(drivers: drivers, options.root), tell: options.tell, progress: options.progress)
+    let rootPath: String = debian.path
     let modules: [String] = drivers ?? InstallerOverlay.mediumModules
     let image: BaseImage = try Self.image(
       of: portable, root: rootPath, modules: modules, in: directory, options)
@@ -86,6 +85,7 @@ public struct InstallerParts: Sendable {
     }
     commandLine = portable.commandLine.words + order.words + ["imagegen.install=\(archive.digest)"]
     report = ImageFitness.report(on: node, image.contents)
+    report.merge(debian.warnings(for: node))
     report.merge(ImageFitness.report(on: node, needing: memory, for: "installing Debian"))
     for driver in drivers ?? []
     where Drivers.known.contains(driver) && !image.contents.drivers.contains(driver) {

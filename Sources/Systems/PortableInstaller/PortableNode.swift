@@ -1,5 +1,5 @@
 internal import BootImages
-internal import DebianInstallation
+public import DebianInstallation
 public import Diagnostics
 internal import DiskPlanning
 public import FleetModel
@@ -51,10 +51,13 @@ public struct PortableNode: Sendable {
     return DebianSystem.examine(node, disk, plan)
   }
 
+  /// About a system that would never get the time or an update.
+  public func warnings(with options: RootOptions) -> Report { system.warnings(with: options) }
+
   /// Its root file system, whose kernel also runs the installer.
   ///
   /// - Parameter drivers: Those that the machine's disks and cards use; `nil` where nobody could look.
-  func recipe(drivers: [String]?, mirror: String?) -> RootRecipe {
+  func recipe(drivers: [String]?, _ options: RootOptions) -> RootRecipe {
     let cloud: Set<String> = [
       "virtio_pci", "virtio_blk", "virtio_scsi", "virtio_net", "nvme", "hv_storvsc", "hv_netvsc", "ena",
       "gve",
@@ -64,6 +67,8 @@ public struct PortableNode: Sendable {
       drivers.map { placed.takesCloudKernel && cloud.isSuperset(of: $0.filter(Drivers.known.contains)) }
       ?? false
     return RootRecipe(
-      system, release: release, kernel: system.kernelPackage(isVirtual: takesCloud), mirror: mirror)
+      system, release: release, kernel: system.kernelPackage(isVirtual: takesCloud),
+      isVirtual: node.isVirtual || takesCloud,
+      options)
   }
 }

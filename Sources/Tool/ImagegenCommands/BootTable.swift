@@ -5,11 +5,14 @@ extension ToolTable {
   static let bootRoot = OptionSpec("to", .one("DIR"), help: "root directory of the boot server")
 
   /// Options of `boot arm` that `publish` does not show.
-  static let arming = [
-    OptionSpec("mirror", .one("URL"), help: "Debian mirror, or file of apt sources, for armed Debian nodes"),
-    OptionSpec("again", help: "with --all or a fleet: arm installed nodes too"),
-    OptionSpec("yes", help: "arm without asking"),
-  ]
+  static let arming =
+    [
+      OptionSpec(
+        "mirror", .one("URL"), help: "Debian mirror, or file of apt sources, for armed Debian nodes"),
+      allowKey,
+      OptionSpec("again", help: "with --all or a fleet: arm installed nodes too"),
+      OptionSpec("yes", help: "arm without asking"),
+    ] + wipeOptions(expires: "never")
 
   private static let machines = OperandSpec("NODE", .any, help: "node name, FLEET/NODE, or a fleet's name")
   private static let allMachines = OptionSpec("all", short: "a", help: "all nodes of the boot server")
@@ -26,7 +29,8 @@ extension ToolTable {
         "arm", summary: "allow one installation that wipes the disks of nodes",
         discussion: """
           Publishes the nodes with an order to wipe, which is valid once. A node that is published already keeps its \
-          image. Lists the disks, and asks at a terminal. A Debian node then installs itself.
+          image. Lists the disks, and asks at a terminal. A further disk must be blank, unless --wipe names it or the \
+          profile keeps it. A Debian node then installs itself.
           """,
         usage: "NODE... | --all --to DIR", operands: publish.operands,
         options: publish.options.filter { !$0.isHidden } + arming,

@@ -61,7 +61,7 @@ enum ToolTable {
   static let initialize = CommandSpec(
     "init", summary: "write a fleet for your app or your flake, or a starter fleet",
     discussion: """
-      Without --app and --flake, writes three nodes with a small program to DIR (default: profiles/starter). With --app, \
+      Without --app, --vm and --flake, writes three nodes with a small program to DIR (default: profiles/starter). With --app, \
       asks the hosts what they are, pins the host keys that your known_hosts has and asks about the others; the hosts \
       stay unchanged. Refuses a directory that is not empty.
       """,
@@ -86,6 +86,8 @@ enum ToolTable {
         "nixos",
         help: "write NixOS machines with disk layouts, which need your SSH key; default: Debian hosts"),
       OptionSpec(
+        "vm", help: "write one Debian virtual machine for libvirt's default network, with your SSH key"),
+      OptionSpec(
         "flake", .one("PATH"),
         help:
           "write a node for each of this flake's nixosConfigurations; to profiles/machines if DIR is left out or is a repository"
@@ -96,6 +98,7 @@ enum ToolTable {
         "imagegen init --app ./server.py --port 8000 --secret API_TOKEN root@192.0.2.11",
         "run your app on a server"),
       .init("imagegen init profiles/mycluster", "create a fleet called mycluster"),
+      .init("imagegen init profiles/web --vm", "create a virtual machine, ready for `imagegen image`"),
       .init("imagegen init --nixos profiles/mycluster", "create one whose machines run NixOS"),
       .init("imagegen init profiles/prod --flake .", "list the machines of your own flake, to deploy them"),
     ])

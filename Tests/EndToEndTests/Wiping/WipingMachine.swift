@@ -77,7 +77,9 @@ struct WipingMachine {
 
   /// Starts with a command line, as far as the point where somebody may install it.
   func start(_ commandLine: String, as fleet: String) throws {
-    for path in ["run/claimed", "run/fit", "run/target"] { try HostFile.removeTree(folder + "/" + path) }
+    for path in ["run/claimed", "run/fit", "run/target", "run/wipe"] {
+      try HostFile.removeTree(folder + "/" + path)
+    }
     try HostFile.write(Array((commandLine + "\n").utf8), to: folder + "/cmdline", mode: 0o644)
     let report = try run("imagegen-report", fleet)
     try #require(report.status == 0, "\(report.errors)")
@@ -97,8 +99,8 @@ struct WipingMachine {
   /// - Parameter isBooted: From the boot server, and not by an installer that knows of no order.
   func runDisko(as fleet: String, isBooted: Bool) throws -> Bool {
     let flake = try #require(programs[fleet]).flake
-    // No block device can be made where tests run.
-    let script = flake.script.replacing(flake.device, with: disk).replacing("[ ! -b ", with: "[ ! -e ")
+    // In place of udev.
+    let script = flake.script.replacing(flake.device, with: "/dev/vda")
     try HostFile.write(Array(script.utf8), to: folder + "/disko", mode: 0o755)
     let result = try run("exec bash \(folder)/disko", fleet, isBooted: isBooted)
     #expect(result.output.contains("wiped\n") == (result.status == 0), "\(result.errors)")

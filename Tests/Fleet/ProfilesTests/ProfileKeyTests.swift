@@ -63,7 +63,9 @@ import Testing
     role: all
     services: [store]
     addresses: {lan: 192.168.100.11}
-    disk: {layout: lvm, device: /dev/vda, size: 100GiB, swap: {size: 8GiB}, volumes: {root: rest}}
+    disk:
+      {layout: lvm, device: /dev/vda, size: 100GiB, swap: {size: 8GiB}, volumes: {root: rest},
+       disks: {second: {device: /dev/vdb, size: 100GiB}}}
     """,
     "base/services/store.yaml": """
     service: store

@@ -108,7 +108,7 @@ import Testing
   ])
   func `a path without a serial number finds its one disk, or none`(path: String, name: String) throws {
     let place = try GuestPlace(node: Self.node())
-    try place.text("etc/imagegen/node", "disk main /dev/disk/\(path) - 512\n")
+    try place.text("etc/imagegen/node", "disk main /dev/disk/\(path) - 4096\n")
     let disks = """
       cd $IMAGEGEN_RUN
       add() { mkdir -p $1; echo $2 > $1/serial; echo $3 > $1/wwid; echo $4 > $1/nsid; echo 8 > $1/size; ln -s $PWD/$1 ../block/; }

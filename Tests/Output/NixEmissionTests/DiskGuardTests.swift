@@ -5,55 +5,72 @@ import Testing
 
 /// `nix/disk-guard.nix`: its script, with stand-ins for what disko and nixpkgs give it, run by a shell.
 @Suite struct DiskGuardTests {
-  /// The guarded scripts, for two disks of a node.
-  private static func expression(_ device: String, _ result: String) -> String {
+  private static let disks: String = """
+    main = { device = "/dev/vda"; serial = "node01"; bytes = 1000; };
+    second = { device = "/dev/vdb"; serial = null; bytes = 500; };
+    """
+
+  /// The guarded scripts of a node.
+  ///
+  /// - Parameters:
+  ///   - said: What the profile says of its disks.
+  ///   - known: What disko has evaluated.
+  private static func expression(said: String = disks, known: String = "", _ result: String) -> String {
     """
     (import \(Repository.root)/Tests/Output/NixEvaluation/disk-guard-scripts.nix {
       module = \(Repository.root)/nix/disk-guard.nix;
-      imagegen = {
-        disks = {
-          main = { device = "\(device)"; serial = "node01"; bytes = 1000; };
-          second = { device = "\(device)"; serial = null; bytes = 500; };
-        };
-        diskOwner = "plasmacloud/node01";
-        diskFirmware = "uefi";
-      };
+      disks = { \(known) };
+      imagegen = { disks = { \(said) }; diskOwner = "plasmacloud/node01"; diskFirmware = "uefi"; };
     })\(result)
     """
   }
 
-  /// The status and what was said, with disks of so many bytes, that serial number and that mark.
+  /// The status and what was said, and the first disk's mark afterwards.
+  ///
+  /// - Parameter machine: Name, serial number and bytes of each disk.
   private func run(
-    isThere: Bool = true, bytes: Int, serial: String, mark: String = "", hasUEFI: Bool = true
+    _ machine: [(String, String, Int)] = [("vda", "node01", 1024), ("vdb", "", 512)], said: String = disks,
+    known: String = "", mark: String = "", hasUEFI: Bool = true
   ) throws -> (status: Int32, said: String, mark: String) {
     let tool = try NixTool()
     defer { try? tool.remove() }
     let sector = Array(mark.utf8) + [UInt8](repeating: 0, count: 4096 - mark.utf8.count)
-    let content = [UInt8](repeating: 0, count: 255 * 4096) + sector
-    let device = try isThere ? tool.write(content, to: "disk") : tool.folder + "/disk"
-    let json = try tool.json(
-      of: Array(Self.expression(device, ".diskoScript").utf8))
-    let script = try #require(JSONReader.parse(Array(json.utf8)).text)
+    for (name, serial, bytes) in machine {
+      try tool.write(
+        [UInt8](repeating: 0, count: 255 * 4096) + (name == "vda" ? sector : []), to: "dev/" + name)
+      try tool.write(Array("\(bytes / 512)\n".utf8), to: "block/\(name)/size")
+      try tool.write(Array(serial.utf8), to: "block/\(name)/serial")
+    }
+    let json = try tool.json(of: Array(Self.expression(said: said, known: known, ".diskoScript").utf8))
+    try tool.write(Array(try #require(JSONReader.parse(Array(json.utf8)).text).utf8), to: "guard")
     // No block device can be made where tests run.
-    try tool.write(Array(script.replacing("[ ! -b ", with: "[ ! -e ").utf8), to: "guard")
-    for (name, answer) in [("blockdev", "\(bytes)"), ("lsblk", serial)] {
-      try HostFile.write(
-        Array("#!/bin/sh\necho '\(answer)'\n".utf8), to: "\(tool.folder)/\(name)", mode: 0o755)
+    for (name, script) in [
+      ("blockdev", "read -r n < \"block/${2##*/}/size\" && echo $((n * 512))"),
+      ("lsblk", "cat \"block/${5##*/}/serial\""),
+    ] {
+      try HostFile.write(Array("#!/bin/sh\n\(script)\n".utf8), to: "\(tool.folder)/\(name)", mode: 0o755)
     }
     try HostFile.makeDirectories(tool.folder + "/sys/firmware" + (hasUEFI ? "/efi" : ""), mode: 0o755)
+    var environment = ["PATH": tool.folder + ":/usr/bin:/bin:/usr/sbin:/sbin", "IMAGEGEN_DISK_TEST": "-f"]
+    for (name, path) in ["SYS": "sys", "RUN": "run", "DEVICES": "dev", "BLOCK": "block"] {
+      environment["IMAGEGEN_" + name] = "\(tool.folder)/\(path)"
+    }
     let result = try HostProgram.run(
-      ["/bin/bash", tool.folder + "/guard"],
-      environment: ["PATH": tool.folder + ":/usr/bin:/bin", "IMAGEGEN_SYS": tool.folder + "/sys"])
-    let said = String(decoding: result.output + result.errors, as: UTF8.self)
-    let left = isThere ? try HostFile.read(device, limit: 2 << 20).suffix(4096).filter { $0 != 0 } : []
-    return (result.status, said.replacing(device, with: "DISK"), String(decoding: left, as: UTF8.self))
+      ["/bin/bash", "guard"], environment: environment, directory: tool.folder)
+    let left = ((try? HostFile.read(tool.folder + "/dev/vda", limit: 2 << 20)) ?? []).suffix(4096).filter {
+      $0 != 0
+    }
+    return (
+      result.status, String(decoding: result.output + result.errors, as: UTF8.self),
+      String(decoding: left, as: UTF8.self)
+    )
   }
 
   @Test func `Every script of disko's that can wipe is guarded, whatever it is called`() throws {
     let tool = try NixTool()
     defer { try? tool.remove() }
     let json = try tool.json(
-      of: Array(Self.expression("/dev/vda", "").utf8))
+      of: Array(Self.expression("").utf8))
     let build = try #require(JSONReader.parse(Array(json.utf8)).members)
     let wiping = [
       "destroy", "format", "formatMount", "destroyFormatMount", "destroyScript", "formatScript",
@@ -64,42 +81,56 @@ import Testing
   }
 
   @Test func `A disk of another node is not wiped, and the own one is marked`() throws {
-    let fresh = try run(bytes: 1000, serial: "node01")
-    #expect(fresh.status == 0 && fresh.mark.contains("IMAGEGEN-OWNER plasmacloud/node01\n"))
-    // An order that a boot server gave before this installation does not know it.
-    let again = try run(bytes: 1000, serial: "node01", mark: fresh.mark)
-    let former = try #require(fresh.mark.split(separator: "\n").first).replacing("NONCE", with: "FORMER")
-    #expect(
-      again.status == 0 && again.mark.contains(former + "\n") && !again.mark.hasPrefix(fresh.mark.prefix(40)))
+    let fresh = try run()
+    #expect(fresh.status == 0 && fresh.mark.contains("IMAGEGEN-OWNER plasmacloud/node01\n"), "\(fresh.said)")
+    // An order that a boot server gave before this installation knows neither its nonce nor its number.
+    let again = try run(mark: fresh.mark)
+    let lines = fresh.mark.split(separator: "\n")
+    let (nonce, number) = (
+      try #require(lines.first { $0.contains("NONCE") }), try #require(lines.first { $0.contains("NUMBER") })
+    )
+    #expect(again.status == 0 && again.mark.contains(nonce.replacing("NONCE", with: "FORMER") + "\n"))
+    #expect(!again.mark.contains(nonce) && !again.mark.contains(number))
     let foreign = "IMAGEGEN-NONCE 0123\nIMAGEGEN-OWNER staging/node01\n"
-    let other = try run(bytes: 1000, serial: "node01", mark: foreign)
+    let other = try run(mark: foreign)
     #expect(other.status == 1 && other.said.contains("belongs to staging/node01") && other.mark == foreign)
   }
 
   @Test func `Firmware of the wrong kind stops it`() throws {
-    let run = try run(bytes: 1000, serial: "node01", hasUEFI: false)
+    let run = try run(hasUEFI: false)
     #expect(run.status == 1 && run.said.contains("booted with BIOS, and the layout is for UEFI"))
   }
 
   @Test func `Nothing is wiped unless every disk is the profile's`() throws {
-    func run(isThere: Bool = true, bytes: Int, serial: String) throws -> (Int32, String) {
-      let run = try self.run(isThere: isThere, bytes: bytes, serial: serial)
-      return (run.status, run.said)
+    let second = ("vdb", "", 512)
+    #expect(try run([("vda", "node01  ", 1024), second]).said == "wiped\n")
+    #expect(try run([("vda", "node01", 2048), second]).said == "wiped\n")
+    for (machine, reason) in [
+      ([("vda", "node01", 512), second], "disk main (vda) has 512 bytes, and the profile says 1000"),
+      ([("vda", "node02", 1024), second], "disk main with serial number node01 is not there"),
+      (
+        [("vda", "node02", 1024), second, ("vdc", "node01", 1024)],
+        "(/dev/vda) is not the disk with the profile's serial"
+      ),
+      ([("vda", "node01", 1024)], "disk second (/dev/vdb) is not there"),
+    ] {
+      let refused = try run(machine)
+      #expect(refused.status == 1 && refused.said.contains(reason), "\(refused.said)")
+      #expect(refused.said.hasSuffix("imagegen: nothing was wiped\n") && refused.mark == "")
     }
-    #expect(try run(bytes: 1000, serial: "node01  ") == (0, "wiped\n"))
-    #expect(try run(bytes: 2000, serial: "node01") == (0, "wiped\n"))
-    let end = "imagegen: nothing was wiped\n"
+  }
+
+  @Test func `A disko file that states no size gets a plain name only where no other disk could have it`()
+    throws
+  {
+    let known = """
+      main = { device = "/dev/vda"; content = { type = "gpt"; partitions.a = { name = "a"; _index = 1; start = "0"; end = "+1K"; }; }; };
+      """
+    #expect(try run([("vda", "", 4096)], said: "", known: known).said == "wiped\n")
+    #expect(try run([("vda", "", 512)], said: "", known: known).said.contains("smaller than the 1024 bytes"))
     #expect(
-      try run(bytes: 999, serial: "node01")
-        == (1, "imagegen: disk main (DISK) has 999 bytes, and the plan needs 1000\n" + end))
-    #expect(
-      try run(bytes: 1000, serial: "node02")
-        == (1, "imagegen: disk main (DISK) has serial number 'node02', not node01\n" + end))
-    #expect(
-      try run(isThere: false, bytes: 1000, serial: "node01")
-        == (
-          1, "imagegen: disk main (DISK) is not there\nimagegen: disk second (DISK) is not there\n" + end
-        ))
+      try run([("vda", "", 4096), ("vdb", "", 512)], said: "", known: known).said.contains(
+        "may be vda or vdb"))
   }
 
   @Test(arguments: [

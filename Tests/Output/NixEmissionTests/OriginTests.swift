@@ -37,7 +37,7 @@ import Testing
     let trees = [
       ConfigurationModule(node, plan: plan).expression,
       HardwareModule(node, plan: plan).expression,
-      NetworkModule(node).expression(&report), DiskoModule(plan).expression,
+      NetworkModule(node).expression(&report), DiskoModule(plan, of: node).expression,
       services.expression(&report),
     ]
     let found = Set((trees + shared.map { .set($0.options) }).flatMap(origins))

@@ -4,6 +4,8 @@
   module,
   # Its options.
   imagegen,
+  # disko.devices.disk, as far as a test needs it.
+  disks ? { },
   # The scripts that disko offers (lib/default.nix of March 2026).
   scripts ?
     let
@@ -19,7 +21,7 @@ let
     mapAttrs = builtins.mapAttrs;
     mapAttrsToList = f: set: map (name: f name set.${name}) (builtins.attrNames set);
     optionalString = condition: text: if condition then text else "";
-    escapeShellArg = text: "'${text}'";
+    escapeShellArg = text: "'${builtins.replaceStrings [ "'" ] [ "'\\''" ] text}'";
     mkForce = value: value;
     mkIf = condition: value: value;
     mkOption = option: option;
@@ -35,7 +37,11 @@ let
     inherit lib;
     pkgs.writeShellScript = name: text: text;
     pkgs.writeShellScriptBin = name: text: text;
-    config.imagegen = imagegen;
+    # With the defaults that the module system would add.
+    config.imagegen = imagegen // {
+      disks = builtins.mapAttrs (_: disk: { serial = null; } // disk) imagegen.disks;
+    };
+    config.disko.devices.disk = disks;
     config.disko.checkScripts = false;
     config.disko.devices._scripts =
       { pkgs, checked }:

@@ -70,6 +70,7 @@ import Testing
       switch key.reach {
       case .command, .fact: true
       case .outputs(let outputs): outputs.contains(.netboot)
+      case .installedDebian, .partitioning: true
       default: isDeferred
       }
     return isReadLater && text(of: before) != text(of: after)
@@ -90,6 +91,13 @@ import Testing
     let fleet = try TextFleet(service: "", node: line)
     #expect(fleet.codes == [code])
     #expect(fleet.findings.map(\.severity) == [.warning])
+  }
+
+  @Test func `keys that an installation uses get no finding`() throws {
+    let node =
+      KeyFleet.disk
+      + "\nmac: \"52:54:00:00:02:02\"\nkernel: {arguments: [quiet]}\nmirrors: {main: \"http://m.example\"}"
+    #expect(try TextFleet(service: "", node: node).codes == [])
   }
 
   @Test(arguments: ["packages: [jq]", "access: {authorized-keys: [\(KeyFleet.publicKey)]}"])

@@ -50,7 +50,8 @@ import Testing
       let modules: [(String, NixExpression)] = [
         ("configuration", ConfigurationModule(node, plan: plan).expression),
         ("hardware", HardwareModule(node, plan: plan).expression),
-        ("network", NetworkModule(node).expression(&report)), ("disko", DiskoModule(plan).expression),
+        ("network", NetworkModule(node).expression(&report)),
+        ("disko", DiskoModule(plan, of: node).expression),
         ("services", services.expression(&report)),
       ]
       for (name, module) in modules {

@@ -66,21 +66,25 @@ final class RentedMachine {
 
   func write(_ text: String, to path: String) throws { try Self.write(text, to: folder + "/" + path) }
 
-  /// Only its first mebibyte exists.
+  /// Only its first mebibytes exist.
   func addDisk(_ name: String, gibibytes: Int, serial: String = "") throws {
     try write("\(gibibytes << 21)\n", to: "block/\(name)/size")
     try write(serial, to: "block/\(name)/serial")
-    _ = try run("truncate -s 1M dev/\(name)")
+    _ = try run("truncate -s 8M dev/\(name)")
   }
 
   /// Unpacks the boot image's scripts for an order.
   func boot(_ order: InstallOrder) throws {
+    try boot(InstallerOverlay.members(for: node, order), words: order.words)
+  }
+
+  func boot(_ overlay: [ArchiveMember], words: [String]) throws {
     let parts = BuiltInImage.Parts(busybox: [], applets: [], modules: [], programs: [])
-    for member in BuiltInImage.base(parts) + InstallerOverlay.members(for: node, order) {
+    for member in BuiltInImage.base(parts) + overlay {
       guard case .file(let bytes) = member.content, !member.path.hasPrefix("bin/") else { continue }
       try write(String(decoding: bytes, as: UTF8.self), to: member.path)
     }
-    try write("quiet " + order.words.joined(separator: " ") + "\n", to: "cmdline")
+    try write("quiet " + words.joined(separator: " ") + "\n", to: "cmdline")
     _ = try run("rm -f run/*")
   }
 

@@ -36,7 +36,7 @@ import Testing
     let before: String = try machine.run("find . -type f | sort | xargs sha256sum").output
     let asked: RunningMachine = try ask(machine, shell: shell)
     #expect(asked.objections(hostKey: key).map(\.text) == [])
-    #expect(asked.disks.map(\.word) == ["20GiB"] && asked.memory == 960 << 20 && !asked.wasInstalled)
+    #expect(asked.disks.map(\.found.word) == ["20GiB"] && asked.memory == 960 << 20 && !asked.wasInstalled)
     #expect(asked.file(ofHostKey: key)?.path == machine.folder + "/etc/ssh/ssh_host_ed25519_key")
     #expect(
       asked.rows.prefix(2) == [
@@ -65,6 +65,22 @@ import Testing
     #expect(found.count == 1 && found.allSatisfy { $0.contains(reason) }, "\(found)")
   }
 
+  @Test func `a disk that is kept needs no --wipe, and must have what the profile says`() throws {
+    let (machine, key) = try server(
+      disk: RentedMachine.disk
+        + ", disks: {srv: {device: /dev/vdb, serial: srv, size: 9GiB, format: ext4, mount: /srv, keep: true}}"
+    )
+    try machine.addDisk("vda", gibibytes: 20)
+    try machine.addDisk("vdb", gibibytes: 9, serial: "srv")
+    try machine.run("mke2fs -q -t ext4 dev/vdb")
+    let asked: RunningMachine = try ask(machine)
+    #expect(asked.objections(hostKey: key).isEmpty && asked.disks.map(\.name) == [.main])
+    try machine.run("mkswap --force dev/vdb", shell: ["dash"])
+    #expect(
+      try ask(machine).objections(hostKey: key).first?.text.contains("is to be kept, but it has swap") == true
+    )
+  }
+
   @Test func `a machine with a release counts as installed, for its cluster`() throws {
     let (machine, _) = try server()
     try machine.run("mkdir etc/imagegen && ln -s release etc/imagegen/current")
@@ -76,7 +92,7 @@ import Testing
     let numbered = FoundDisk(name: "vdb", serial: "S1", size: ByteCount(bytes: 20 << 30))
     func accepts(_ words: [String], _ disks: [FoundDisk]) -> Bool {
       var wiped = WipedDisks(words)
-      return wiped.objection(toWiping: disks) == nil
+      return wiped.objection(toWiping: disks.map { (.main, $0) }) == nil
     }
     for word in [plain.word, "19.1G", "/dev/vda"] { #expect(accepts([word], [plain]), "\(word)") }
     for word in ["20GiB", "none", "", "/dev/vdb", "S1"] { #expect(!accepts([word], [plain]), "\(word)") }

@@ -22,6 +22,8 @@ enum Effect: Sendable {
   case ownFlake
   /// On NixOS; elsewhere only in a Debian that installs itself, and perhaps in the boot image.
   case installation(isInBootImage: Bool, instead: String)
+  /// In a Debian that imagegen installs.
+  case installedDebian
   /// On NixOS; elsewhere in a file that is read at boot.
   case boot(instead: String)
   /// Where imagegen configures the network interfaces. A fact describes the network, whoever configures it.
@@ -54,12 +56,6 @@ enum Effect: Sendable {
     var outputs: Set<Output>
     /// Whether imagegen can put its Debian on a disk, also without the output netboot.
     var isInstallable: Bool
-    var installsItself: Bool { isInstallable && outputs.contains(.netboot) }
-    var installation: String {
-      "it takes effect "
-        + (installsItself
-          ? "when the node installs itself" : "when imagegen installs the node or writes its image")
-    }
     var hasNetworkFiles: Bool
     var hasFirstBoot: Bool
     var hasClusterHealth: Bool
@@ -89,6 +85,7 @@ enum Effect: Sendable {
     case .installation(let isInBootImage, _):
       "On NixOS. Elsewhere only \(isInBootImage ? "in the boot image and " : "")when imagegen installs Debian or "
         + "writes its image; `deploy` does not apply it."
+    case .installedDebian: "When imagegen installs Debian or writes its image; `deploy` does not apply it."
     case .boot: "On NixOS at once. Elsewhere at the next boot; `deploy` only delivers the file."
     case .interfaces:
       "On NixOS, with `networkd: true`, and when imagegen installs Debian or writes its image."
@@ -138,6 +135,12 @@ enum Effect: Sendable {
         help: "for a node that runs already, make the change on the node", isExpected: true)
     case .installation(let isInBootImage, let instead):
       return Self.lackOfInstallation(on: node, isInBootImage: isInBootImage, instead: instead)
+    case .installedDebian:
+      return node.isInstallable
+        ? nil
+        : Lack(
+          reason: "imagegen does not install Debian on it",
+          help: node.isNixOS ? "remove it" : "remove it, and edit apt's sources on the node")
     case .boot(let instead):
       guard !node.isNixOS else { return Self.lack(of: [.nixos, .files], on: node) }
       return Self.lack(of: [.files], on: node)
@@ -152,13 +155,7 @@ enum Effect: Sendable {
           isDeferred: true, reason: "changes of the network take effect at the next boot",
           help: "after a change, run `networkctl reload` on the node", isExpected: true)
     case .partitioning:
-      guard !node.isNixOS, !node.installsItself else { return nil }
-      if node.isInstallable {
-        return Lack(
-          isDeferred: true, reason: node.installation,
-          help: "on a node that runs already, the bundle only checks the mounts",
-          isExpected: true)
-      }
+      guard !node.isNixOS, !node.isInstallable else { return nil }
       return Lack(
         isDeferred: true, reason: "imagegen does not install the node, so the bundle only checks its mounts",
         help: "partition the disk yourself, or use Debian 12 or 13 on x86_64",
@@ -203,11 +200,7 @@ enum Effect: Sendable {
     -> Lack?
   {
     if node.isNixOS { return lack(of: isInBootImage ? [.nixos, .netboot] : [.nixos], on: node) }
-    if node.isInstallable {
-      return Lack(
-        isDeferred: true, reason: node.installation,
-        help: "for a node that runs already, " + instead, isExpected: true)
-    }
+    if node.isInstallable { return nil }
     if isInBootImage, node.outputs.contains(.netboot) {
       return Lack(
         isDeferred: true, reason: "it only reaches the boot image",
@@ -221,14 +214,11 @@ enum Effect: Sendable {
     if node.isNixOS { return lack(of: [.nixos], on: node) }
     if node.hasNetworkFiles { return lack(of: [.files], on: node) }
     // A boot server hands out the facts of a network.
-    if isFact, node.outputs.contains(.netboot), !node.installsItself { return nil }
-    let help =
-      "leave the network to the host, or set `networkd: true` if systemd-networkd alone configures it"
-    return node.isInstallable
-      ? Lack(
-        isDeferred: true, reason: node.installation,
-        help: "set `networkd: true`, so that releases bring the network's configuration", isExpected: true)
-      : Lack(reason: "imagegen does not configure the network there", help: help, isExpected: isFact)
+    if node.isInstallable || isFact && node.outputs.contains(.netboot) { return nil }
+    return Lack(
+      reason: "imagegen does not configure the network there",
+      help: "leave the network to the host, or set `networkd: true` if systemd-networkd alone configures it",
+      isExpected: isFact)
   }
 
   private static func words(_ outputs: [Output], quote: String = "") -> String {

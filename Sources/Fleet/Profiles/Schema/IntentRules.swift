@@ -19,7 +19,8 @@ enum IntentRules {
     ignoreWhen: "The key describes what something else sets up. To spare single nodes, set it to null there.")
   static let deferredKey = Rule(
     "PR101", "key-not-applied-by-deploy", .warning,
-    finds: "A key that only takes effect when the node is installed, or at its next boot.",
+    finds:
+      "A key that takes effect only at the node's next boot, or only in a step that imagegen does not carry out.",
     why: "`imagegen deploy` reports success, and the running node keeps its former setting.",
     example: "target: {distribution: debian, version: \"12\"}\nsysctl: {net.core.somaxconn: 1024}",
     instead: "sysctl: {net.core.somaxconn: 1024}  # and `systemctl restart systemd-sysctl` after the deploy",

@@ -1,4 +1,5 @@
 public import Archives
+internal import DiskGuard
 public import FleetModel
 
 /// The image that a machine boots to be known and installed, made without Nix: a Debian kernel and a first root of
@@ -31,28 +32,24 @@ public enum BuiltInImage {
   }
 
   /// Programs of ours in `/sbin`, by name.
-  static let programs: [(name: String, text: String)] = [
-    ("imagegen-claim", Resource.imagegenClaim),
-    ("imagegen-disks", Resource.imagegenDisks),
-    ("imagegen-fact", Resource.imagegenFact),
-    ("imagegen-fit", Resource.imagegenFit),
-    ("imagegen-forget", Resource.imagegenForget),
-    ("imagegen-installed", Resource.imagegenInstalled),
-    ("imagegen-links", Resource.imagegenLinks),
-    ("imagegen-mark", Resource.imagegenMark),
-    ("imagegen-network", Resource.imagegenNetwork),
-    ("imagegen-report", Resource.imagegenReport),
-    ("imagegen-say", Resource.imagegenSay),
-    ("imagegen-tell", Resource.imagegenTell),
-    ("imagegen-drivers", Resource.imagegenDrivers),
-    ("imagegen-is", Resource.imagegenIs),
-    ("imagegen-inventory", Resource.imagegenInventory),
-    ("imagegen-order", Resource.imagegenOrder),
-    ("imagegen-fetch", Resource.imagegenFetch),
-    ("imagegen-stage", Resource.imagegenStage),
-    ("imagegen-follow", Resource.imagegenFollow),
-    ("nohup", Resource.nohup),
-  ]
+  static let programs: [(name: String, text: String)] =
+    DiskGuard.programs + [
+      ("imagegen-ask", Resource.imagegenAsk),
+      ("imagegen-claim", Resource.imagegenClaim),
+      ("imagegen-installed", Resource.imagegenInstalled),
+      ("imagegen-links", Resource.imagegenLinks),
+      ("imagegen-network", Resource.imagegenNetwork),
+      ("imagegen-report", Resource.imagegenReport),
+      ("imagegen-say", Resource.imagegenSay),
+      ("imagegen-tell", Resource.imagegenTell),
+      ("imagegen-drivers", Resource.imagegenDrivers),
+      ("imagegen-inventory", Resource.imagegenInventory),
+      ("imagegen-order", Resource.imagegenOrder),
+      ("imagegen-fetch", Resource.imagegenFetch),
+      ("imagegen-stage", Resource.imagegenStage),
+      ("imagegen-follow", Resource.imagegenFollow),
+      ("nohup", Resource.nohup),
+    ]
 
   /// The base's members.
   public static func base(_ parts: Parts) -> [ArchiveMember] {
@@ -117,12 +114,7 @@ public enum BuiltInImage {
     lines += (node.bootModules + node.kernelModules).map { "module \($0.value)" }
     if let uuid = node.netboot.uuid { lines.append("uuid \(uuid.value)") }
     if let serial = node.netboot.serial { lines.append("serial \(serial.value)") }
-    for disk in node.machineDisks {
-      lines.append(
-        "disk \(disk.name.value) \(disk.device.value) \(MachineDisk.serial(of: disk) ?? "-") \(disk.size.value.bytes)"
-      )
-    }
-    return lines.joined(separator: "\n") + "\n"
+    return (lines + DiskGuard.facts(of: node)).joined(separator: "\n") + "\n"
   }
 
   /// `/etc/inittab` of busybox's init: no login on the console, which anybody may stand before.

@@ -44,6 +44,9 @@ public enum Drivers {
     "aesni_intel", "algif_skcipher",
   ]
 
+  /// For a question at the console.
+  private static let keyboards = ["usbhid", "hid_generic", "hyperv_keyboard"]
+
   private static let directories = [
     "ata", "block", "message", "mmc", "net/ethernet", "net/phy", "net/usb", "nvme/host", "scsi", "usb/host",
     "usb/storage",
@@ -52,11 +55,11 @@ public enum Drivers {
   /// The names of a set's modules.
   public static func names(in set: DriverSet, of kernel: KernelModules) -> [String] {
     switch set {
-    case .virtual: support + virtualDisks + virtualCards
+    case .virtual: support + keyboards + virtualDisks + virtualCards
     // tg3 and r8169 need the drivers of their transceivers.
-    case .server: support + known + ["broadcom", "realtek"]
+    case .server: support + keyboards + known + ["broadcom", "realtek"]
     // am53c974 crashed Linux 6.1 while it probed a controller with a shared interrupt.
-    case .all: support + known + kernel.names(below: directories).filter { $0 != "am53c974" }
+    case .all: support + keyboards + known + kernel.names(below: directories).filter { $0 != "am53c974" }
     }
   }
 }

@@ -3,13 +3,6 @@ public import FleetModel
 
 /// What an installer without a boot server takes from the built-in image, or puts in the place of its members.
 extension BuiltInImage {
-  /// The programs that compare a machine's disks with the profile, by name. They run on any Linux.
-  public static let diskChecks: [(name: String, text: String)] = [
-    ("imagegen-disks", Resource.imagegenDisks), ("imagegen-fact", Resource.imagegenFact),
-    ("imagegen-fit", Resource.imagegenFit), ("imagegen-is", Resource.imagegenIs),
-    ("imagegen-mark", Resource.imagegenMark),
-  ]
-
   /// What `imagegen-fact` reads, with further lines of a key and a value.
   public static func factText(of node: Node, adding lines: [String]) -> String {
     facts(of: node) + lines.map { $0 + "\n" }.joined()

@@ -1,5 +1,6 @@
 internal import Diagnostics
 public import Digests
+public import DiskGuard
 public import FleetModel
 
 /// A file of the store, named by its digest.
@@ -109,6 +110,10 @@ public struct BootMachine: Hashable, Sendable {
 
   /// When it was armed, in seconds since 1970.
   public internal(set) var armedAt: Int?
+  /// What its order allows, while it is armed.
+  public var terms = WipeTerms()
+  /// Whether its image can tell that a further disk is blank, which those of 0.2.0 and earlier cannot.
+  public var probesDisks = false
   /// What `uname -r` says in the built-in image; `nil` for other images, and for those of former versions.
   public var kernelVersion: String?
   /// The drivers and firmware files that its profile asked for; `nil` in roots of former versions.
@@ -168,7 +173,7 @@ public struct BootMachine: Hashable, Sendable {
     let known = former.filter { !$0.hasPrefix(nonce.prefix(16)) }
     return ["imagegen.nonce=\(nonce)"]
       + (known.isEmpty ? [] : ["imagegen.former=" + known.joined(separator: ",")])
-      + system.prefix(1).map { "imagegen.install=\($0.digest)" }
+      + terms.words + system.prefix(1).map { "imagegen.install=\($0.digest)" }
   }
 
   public static func == (left: BootMachine, right: BootMachine) -> Bool {
@@ -179,7 +184,8 @@ public struct BootMachine: Hashable, Sendable {
       && left.reportsTo == right.reportsTo && left.disks == right.disks && left.former == right.former
       && left.reported == right.reported && left.installation == right.installation
       && left.armedAt == right.armedAt && left.kernelVersion == right.kernelVersion
-      && left.system == right.system && left.drivers == right.drivers
+      && left.system == right.system && left.drivers == right.drivers && left.terms == right.terms
+      && left.probesDisks == right.probesDisks
       && left.initrds.elementsEqual(right.initrds) { $0 == $1 }
   }
 
@@ -346,7 +352,7 @@ extension BootMachine {
   private static func disks(of node: Node) -> [Disk] {
     node.machineDisks.map { disk in
       Disk(
-        device: disk.device.value.description, serial: MachineDisk.serial(of: disk),
+        device: disk.device.value.description, serial: disk.expectedSerial,
         bytes: Int(clamping: disk.size.value.bytes))
     }
   }

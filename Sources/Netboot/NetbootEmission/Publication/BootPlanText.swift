@@ -1,4 +1,5 @@
 internal import Digests
+internal import DiskGuard
 internal import FleetModel
 public import Encodings
 
@@ -107,6 +108,9 @@ extension BootMachine {
       "nonce": state.nonce.map { .string($0) }, "former": former.isEmpty ? nil : .strings(former),
       "installation": installation.map { .string($0) }, "reported": reported.map { .string($0.text) },
       "armedAt": armedAt.map { .integer($0) }, "kernelVersion": kernelVersion.map { .string($0) },
+      "wipe": terms.named.isEmpty ? nil : .strings(terms.named.map(\.description)),
+      "valid": terms.validity.map { .array([.integer($0.lowerBound), .integer($0.upperBound)]) },
+      "probesDisks": probesDisks ? .bool(true) : nil,
       "drivers": drivers.map { .string($0) }, "system": system.isEmpty ? nil : .array(system.map(\.json)),
       "disks": disks.isEmpty
         ? nil
@@ -146,6 +150,14 @@ extension BootMachine {
     }
     (armedAt, kernelVersion) = (json["armedAt"]?.number, json["kernelVersion"]?.text)
     drivers = json["drivers"]?.text
+    probesDisks = json["probesDisks"] == .bool(true)
+    terms.named = (json["wipe"]?.elements ?? []).compactMap { $0.text.flatMap(Name.init) }
+    if let valid = json["valid"] {
+      // An order whose end cannot be read must not pass for one without an end.
+      guard let ends = valid.elements?.compactMap(\.number), ends.count == 2, ends[0] >= 0, ends[0] <= ends[1]
+      else { return nil }
+      terms.validity = ends[0]...ends[1]
+    }
     bootsByGRUB = json["grub"] == .bool(true)
     uuid = json["uuid"]?.text.flatMap(SystemUUID.init)
     serial = json["serial"]?.text

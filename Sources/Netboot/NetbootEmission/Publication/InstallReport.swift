@@ -1,3 +1,4 @@
+public import DiskGuard
 public import FleetModel
 
 /// What a node told the boot server: that its installation is on the disk.
@@ -76,14 +77,16 @@ extension BootPlan {
   /// Lets a machine's disk be wiped once.
   ///
   /// One that is armed already keeps its nonce, so that the report of an installation that is under way counts; unless its
-  /// disk has said since that it was wiped by an order that this root does not know.
+  /// disk has said since that it was wiped by an order that this root does not know. The terms are always the new ones.
   ///
   /// - Parameter nonce: Makes one that no machine ever had.
   public mutating func arm<Failure>(
-    _ node: Name, in fleet: Name, at time: Int? = nil, nonce: () throws(Failure) -> String
+    _ node: Name, in fleet: Name, at time: Int? = nil, on terms: WipeTerms = WipeTerms(),
+    nonce: () throws(Failure) -> String
   ) throws(Failure) {
     guard let index = index(of: node, in: fleet) else { return }
     let machine = machines[index]
+    machines[index].terms = terms
     if machine.state.armedNonce != nil, machine.reported.map(machine.knows) ?? true { return }
     let fresh = try nonce()
     if let mark = machine.reported { machines[index].remember(mark.number, isInstalled: mark.isInstalled) }
@@ -154,7 +157,7 @@ extension BootMachine {
     var machine = self
     (machine.state, machine.former) = (.discover, [])
     (machine.installation, machine.reported) = (nil, nil)
-    (machine.armedAt, machine.system) = (nil, [])
+    (machine.armedAt, machine.system, machine.terms) = (nil, [], WipeTerms())
     return machine
   }
 
@@ -162,7 +165,7 @@ extension BootMachine {
   /// with it, so it ends when they are different ones.
   mutating func takeHistory(of other: BootMachine) {
     (state, former, armedAt, system) = (other.state, other.former, other.armedAt, other.system)
-    (reported, installation) = (other.reported, other.installation)
+    (reported, installation, terms) = (other.reported, other.installation, other.terms)
     let isShown = disks.allSatisfy { disk in
       other.disks.contains { ($0.device, $0.serial) == (disk.device, disk.serial) }
     }
@@ -171,7 +174,9 @@ extension BootMachine {
     let isSameMachine =
       Set(cards.map(\.mac)).isSubset(of: other.cards.map(\.mac)) && (uuid ?? other.uuid) == other.uuid
       && (serial ?? other.serial) == other.serial
-    if state.armedNonce != nil, isRecorded && !isShown || !isSameMachine { become(.discover) }
+    // `--wipe` names disks by the profile's names, which must still mean the same ones.
+    let isRenamed = !terms.named.isEmpty && disks.map(\.device) != other.disks.map(\.device)
+    if state.armedNonce != nil, isRecorded && !isShown || !isSameMachine || isRenamed { become(.discover) }
   }
 
   fileprivate mutating func become(_ state: BootState) {
@@ -183,7 +188,7 @@ extension BootMachine {
     default: break
     }
     self.state = state
-    if state.armedNonce == nil { (armedAt, system) = (nil, []) }
+    if state.armedNonce == nil { (armedAt, system, terms) = (nil, [], WipeTerms()) }
   }
 
   fileprivate func knows(_ mark: DiskMark) -> Bool {

@@ -1,23 +1,26 @@
 #!/bin/sh
 # imagegen-claim: may this disk be wiped? Once for each nonce that an operator armed, and only on the machine of the
-# profile. Writes the nonce to the disk before it says yes. Written by imagegen.
+# profile, if imagegen-decide agrees for all its disks. Writes the nonce to the disk before it says yes. Written by imagegen.
 # An order to wipe names the nonces that the boot server knows of this machine. A disk that was wiped for another one since
 # is refused: the order comes from an older copy of the root, or from a forgotten server.
 # An order without a boot server has the time at which it was given instead, and is refused by a disk that a later one has
 # installed.
 # --check writes nothing. --repeatable is for an installer whose system marks the disk as installed before it does any
 # work: until then, the same nonce may begin again.
-# 0 yes; 4 not armed; 5 not the machine of the profile; 6 the disk was given to somebody else, or for this nonce before;
-# 7 the disk failed
+# 0 yes; 4 not armed; 5 not the machine of the profile; 6 a disk must stay as it is, or was given for this nonce before;
+# 7 the disk failed; 8 the order has expired, and nobody has confirmed it
 run=${IMAGEGEN_RUN:-/run/imagegen}
 refuse() { echo "imagegen-claim: $2" >&2; exit "$1"; }
 case " $* " in *" --repeatable "*) state=installing ;; *) state=claimed ;; esac
 nonce=
 known=
+valid=
+resumed=
 for word in $(cat "${IMAGEGEN_CMDLINE:-/proc/cmdline}"); do
   case $word in
     imagegen.nonce=*) nonce=${word#imagegen.nonce=} ;;
     imagegen.former=*) known=${word#imagegen.former=} ;;
+    imagegen.valid=*) valid=${word#imagegen.valid=} ;;
   esac
 done
 case $nonce in
@@ -34,20 +37,11 @@ issued=$(imagegen-fact issued)
 imagegen-mark "$name" > "$run/mark" || refuse 7 "cannot read $name"
 if [ "$state" = installing ] && grep -q -x "IMAGEGEN-NONCE $nonce" "$run/mark" &&
   grep -q -x "IMAGEGEN-STATE installing" "$run/mark"; then
-  known=$(echo "$nonce" | cut -c 1-16)
+  known=$(echo "$nonce" | cut -c 1-16) resumed=resumed
 elif grep -q -x -e "IMAGEGEN-NONCE $nonce" -e "IMAGEGEN-FORMER $nonce" "$run/mark"; then
   refuse 6 "$name was given for this nonce before"
 fi
-while read -r _ disk _; do
-  was=$(imagegen-mark "$disk" | sed -n 's/^IMAGEGEN-OWNER //p')
-  if [ -n "$was" ] && [ "$was" != "$owner" ]; then
-    refuse 6 "$disk belongs to $was; if $owner may have it, run imagegen-forget $disk"
-  fi
-  # A mirror whose first disk was replaced, and no server to remember its installation.
-  if [ -n "$issued" ] && ! grep -q -x "IMAGEGEN-NONCE $nonce" "$run/mark" && imagegen-mark "$disk" | grep -q " $nonce\$"; then
-    refuse 6 "$disk was given for this nonce before"
-  fi
-done < "$run/matched"
+reasons=$(imagegen-decide "$nonce" $resumed) || refuse 6 "$reasons"
 # The command line has the first 16 digits of the orders that the server knows of, and a hyphen behind those whose
 # installation had not ended when it armed this node.
 last=$(sed -n 's/^IMAGEGEN-NONCE \(.\{16\}\).*/\1/p' "$run/mark")
@@ -65,8 +59,16 @@ if [ -n "$last" ]; then
       ;;
   esac
 fi
+# Last, as somebody may confirm it: nobody is asked for a wipe that would be refused.
+if [ -n "$valid" ] && [ -z "$resumed" ] && [ ! -e "$run/confirmed" ]; then
+  now=$(date +%s)
+  [ "$now" -le "${valid#*-}" ] || refuse 8 "the order has expired"
+  # A day allows for a clock that keeps local time.
+  [ "$now" -ge $((${valid%-*} - 86400)) ] || refuse 8 "this machine's clock is earlier than the order, which may have expired"
+fi
 case " $* " in *" --check "*) exit 0 ;; esac
 imagegen-mark "$name" "$nonce" "$owner" "$state" "$issued" || refuse 7 "$name does not keep what is written"
-# Whoever partitions the disk during this boot asks for this.
+# Whoever partitions the disks during this boot asks for these.
+awk '$4 == "format" { print $3 }' "$run/decided" >> "$run/wipe"
 : > "$run/claimed"
 echo "${IMAGEGEN_DEVICES:-/dev}/$name"

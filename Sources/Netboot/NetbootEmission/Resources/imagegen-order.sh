@@ -4,7 +4,7 @@
 run=${IMAGEGEN_RUN:-/run/imagegen}
 server=http://$(cat "$run/server")
 get() { timeout 20 wget -q -O - "$server/$1?order" 2> "$run/asked"; }
-words() { tr ' ' '\n' | grep -E '^imagegen\.(node|nonce|install)='; }
+words() { tr ' ' '\n' | grep -E '^imagegen\.(node|nonce|install|wipe|valid)='; }
 generation=$(get current/http/boot.ipxe | sed -n 's|^set g \.\./\.\./||p')
 [ -n "$generation" ] || exit 1
 if node=$(imagegen-fact node); then path=node/$(imagegen-fact fleet)-$node; else path=mac/$(tr : - < "$run/mac"); fi

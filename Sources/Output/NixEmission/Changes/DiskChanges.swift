@@ -21,6 +21,9 @@ enum DiskChanges {
   private static func meaning(of option: NixOutline.Path) -> ChangeMeaning {
     switch option.last {
     case "imageSize": ChangeMeaning(.content, "the virtual machine's disk image changes size")
+    case "destroy", "preCreateHook", "preMountHook":
+      ChangeMeaning(.content, "changes whether the next installation keeps the disk")
+    case "device" where option.dropLast(2).last == "partitions": mount
     case "mountOptions", "allowDiscards", "discardPolicy": mount
     case "priority" where option.dropLast().last == "content":
       ChangeMeaning(.reboot, "swap priority changes; takes effect at the next boot")

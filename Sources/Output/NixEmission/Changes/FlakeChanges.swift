@@ -66,7 +66,7 @@ extension NixEmission {
       return { $0.hasOwnModule ? ChangeMeaning(.content, words) : .idle(words) }
     case let path?:
       let parts = path.split(separator: "/").map(String.init)
-      if parts.count == 2, parts[0] == "modules" {
+      if parts.count >= 2, parts[0] == "modules" {
         return module(parts[1]).map { meaning in { _ in meaning } }
       }
       if parts.count >= 3, parts[0] == "inputs" { return { $0.meaning(ofInput: parts[1]) } }
@@ -96,7 +96,7 @@ extension NixEmission {
     case "default.nix", "node-modules.nix": ChangeMeaning(.restart, "restarts the services it configures")
     case "deploy-access.nix", "existing-units.nix": NixOptions.checks
     case "disk-wait.nix": ChangeMeaning(.content, "encrypted nodes wait differently at the next boot")
-    case "disk-guard.nix", "disk-plan.nix":
+    case "disk-guard", "disk-guard.nix", "disk-plan.nix":
       ChangeMeaning(.content, "changes the disk check of the next installation")
     case "disk-unlock.nix":
       ChangeMeaning(.content, "nodes with `unlock` open their disks differently at the next boot")

@@ -1,3 +1,5 @@
+internal import DiskGuard
+
 /// A module of the folder `nix/`, as it stands there.
 public struct ModuleText: Sendable {
   /// `first-boot-automation.nix`.
@@ -21,4 +23,9 @@ public enum ModuleTexts {
     ModuleText(name: "netboot-base.nix", text: Resource.netbootBase),
     ModuleText(name: "node-modules.nix", text: Resource.nodeModules),
   ]
+
+  /// What disk-guard.nix runs.
+  public static let guardPrograms: [ModuleText] = DiskGuard.programs.map {
+    ModuleText(name: "disk-guard/\($0.name).sh", text: $0.text)
+  }
 }

@@ -10,6 +10,9 @@ unpack() {
   tar -C "$2.new" --exclude='./dev/*' --numeric-owner -xf "$1"
   # Without a name server, lookups fail at once.
   rm -f "$2.new"/etc/{ssh/ssh_host_*,resolv.conf,apt/sources.list,apt/sources.list.d/*} "$2.new/var/lib/dbus/machine-id"
+  # A server has a source of security updates, and `status` looks for it. This one is empty.
+  mkdir -p "$2.new/var/cache/lab/debian-security" && : >"$2.new/var/cache/lab/debian-security/Packages"
+  echo 'deb [trusted=yes] file:/var/cache/lab debian-security/' >"$2.new/etc/apt/sources.list.d/debian-security.list"
   # These need hardware, or a way out.
   for unit in getty.target console-getty.service sys-kernel-{config,debug,tracing}.mount dev-{hugepages,mqueue}.mount \
     proc-sys-fs-binfmt_misc.automount systemd-{binfmt,modules-load,pstore}.service {apt-daily,apt-daily-upgrade,e2scrub_all,fstrim}.timer \

@@ -129,6 +129,7 @@ public struct DeploymentNode: Sendable {
       service.tasks.filter { $0.schedule != nil }.map(service.unitName)
     }
     guard profile.target.hasApt else { return question }
+    question.asksForSuites = SecurityUpdates(of: profile) != nil
     question.units = profile.services.flatMap { service in
       service.startedUnits.map { ($0, service.packages.map(\.value)) }
     }

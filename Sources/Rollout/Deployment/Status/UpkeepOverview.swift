@@ -14,6 +14,9 @@ struct UpkeepOverview {
     let led: [Name] = node.services(ledIn: status).sorted()
     if !led.isEmpty { add("leads", .strings(led.map(\.description)), note: "leads \(led.listed)") }
     guard let upkeep else { return }
+    if let updates = SecurityUpdates(of: node.profile) {
+      report.merge(updates.report(on: node, suites: upkeep.suites, next: next))
+    }
     if !upkeep.versions.isEmpty {
       add(
         "packages",

@@ -1,7 +1,7 @@
 #!/bin/sh
 # running-machine NAME TEXT…: prints what any Linux says of the machine that it runs on, and leaves nothing behind. The
 # arguments are the node's facts and the boot image's checks of disks.
-root=${IMAGEGEN_ROOT:-}
+root=${IMAGEGEN_ROOT:-} PATH=$PATH:/usr/sbin:/sbin
 place=$(mktemp -d /dev/shm/imagegen.XXXXXX 2> /dev/null || mktemp -d) || exit
 trap 'rm -rf "$place"' EXIT
 # Read by this shell: the directory may be mounted noexec.
@@ -47,9 +47,13 @@ call imagegen-disks | call imagegen-fit "$memory" | sed 's/^/unfit /'
 sed 's/^/found /' "$place/found"
 sed 's/^/matched /' "$place/matched"
 while read -r _ name _; do
-  call imagegen-mark "$name" | sed -n "s/^IMAGEGEN-OWNER /owner $name /p"
   drivers "${IMAGEGEN_BLOCK:-/sys/block}/$name"
 done < "$place/matched"
+# As if --wipe named every disk, which it must. Where a rescue system has only busybox's blkid, the installer decides alone.
+if blkid --version 2> /dev/null | grep -q util-linux; then
+  cut -d ' ' -f 1 "$place/matched" > "$place/wipe"
+  call imagegen-decide | sed 's/^/refusal /'
+fi
 if [ -s "$place/target" ]; then call imagegen-mark "$(cat "$place/target")"; fi
 
 # cards INTERFACE: the MAC addresses of the cards that carry its frames. A bond gives all of them the same one.

@@ -49,11 +49,12 @@ struct WipedDisks: Sendable {
 
   init(_ words: [String]) { unused = words }
 
-  /// Uses up the words for a machine's disks.
-  mutating func objection(toWiping disks: [FoundDisk]) -> Objection? {
+  /// Uses up the words for a machine's disks. A further disk also goes by its name in the profile.
+  mutating func objection(toWiping disks: [(name: Name, found: FoundDisk)]) -> Objection? {
     var unnamed: [FoundDisk] = []
-    for disk in disks {
-      if let index = unused.firstIndex(where: disk.isCalled) {
+    for (name, disk) in disks {
+      if let index = unused.firstIndex(where: { disk.isCalled($0) || name != .main && $0 == name.description }
+      ) {
         unused.remove(at: index)
       } else {
         unnamed.append(disk)
@@ -63,6 +64,8 @@ struct WipedDisks: Sendable {
     return Objection(
       "runs an installed system, and --wipe does not name " + unnamed.map(\.text).joined(separator: " and "),
       "to destroy all that is on the machine's \(disks.count == 1 ? "disk" : "disks"), use "
-        + disks.map { "--wipe \($0.word)" }.joined(separator: " "))
+        + disks.map { "--wipe \($0.found.word)" }.joined(separator: " ")
+        + (disks.count == 1 ? "" : "; to keep a further disk with volumes of its own, set `keep: true` on it")
+    )
   }
 }

@@ -1,3 +1,4 @@
+internal import DiskGuard
 internal import FleetModel
 internal import Host
 internal import NetbootEmission
@@ -28,7 +29,7 @@ struct RunningMachine: Sendable {
 
   static func arguments(for node: Node) -> [String] {
     ["facts", BuiltInImage.factText(of: node, adding: [InstallOrder.Source.ssh.fact])]
-      + BuiltInImage.diskChecks.flatMap { [$0.name, $0.text] }
+      + DiskGuard.programs.flatMap { [$0.name, $0.text] }
   }
 
   /// Differs after every restart.
@@ -40,8 +41,12 @@ struct RunningMachine: Sendable {
   var wasInstalled: Bool { facts["IMAGEGEN-STATE"] == ["installed"] || !facts["release"].isEmpty }
   /// By their names in the profile.
   var matched: [String: FoundDisk] { FoundDisk.matched(in: facts) }
-  /// Those that would be wiped, in the profile's order.
-  var disks: [FoundDisk] { node.machineDisks.compactMap { matched["\($0.name.value)"] } }
+  /// Those that would be wiped, in the profile's order and with their names there.
+  var disks: [(name: Name, found: FoundDisk)] {
+    node.machineDisks.filter { $0.keep == nil }.compactMap { disk in
+      matched["\(disk.name.value)"].map { (disk.name.value, $0) }
+    }
+  }
   /// Of those disks and of its network cards, as modules are called.
   var drivers: [String] { Set(facts["driver"].map { $0.replacing("-", with: "_") }).sorted() }
 
@@ -62,11 +67,11 @@ struct RunningMachine: Sendable {
       let serial: String = disk.serial.map { ", serial \($0.value)" } ?? ""
       return [
         "disk", matched["\(disk.name.value)"]?.text ?? "-",
-        "\(disk.device.value), \(disk.size.value)\(serial)",
+        "\(disk.device.value), \(disk.size.value)\(serial)\(disk.keep == nil ? "" : ", kept")",
       ]
     }
     let others: [FoundDisk] = FoundDisk.all(in: facts).filter { disk in
-      !disks.contains { $0.name == disk.name }
+      !matched.values.contains { $0.name == disk.name }
     }
     return wanted + others.map { ["disk", $0.text, "-"] }
       + [["firmware", facts["firmware"].first ?? "-", node.firmware?.rawValue ?? "-"]]
@@ -82,12 +87,8 @@ struct RunningMachine: Sendable {
         "is not the machine of its profile: \($0)",
         "check that it is the right machine, then correct the profile")
     }
-    for words in facts.words("owner") where words.count == 2 && words[1] != node.identity {
-      found.append(
-        Objection(
-          "has the disk /dev/\(words[0]), which belongs to \(words[1])",
-          "if that node no longer needs it, run `dd if=/dev/zero of=/dev/\(words[0]) bs=4096 seek=255 count=1` on the "
-            + "machine: it erases only this record"))
+    found += facts["refusal"].map {
+      Objection("refuses the wipe: \($0)", "do that, then run the same command again")
     }
     if let objection = node.objection(toFirmware: facts["firmware"]) { found.append(objection) }
     if file(ofHostKey: hostKey) == nil {

@@ -1,6 +1,7 @@
 internal import Deployment
 internal import Diagnostics
 internal import Digests
+internal import DiskGuard
 internal import Encodings
 internal import FleetModel
 internal import Host
@@ -48,7 +49,8 @@ struct Takeover: Sendable {
     } catch {
       throw .environment(error)
     }
-    order = try InstallOrder(.ssh, replacing: target.machine.nonce)
+    order = try InstallOrder(
+      .ssh, on: WipeTerms(named: target.machine.disks.map(\.name)), replacing: target.machine.nonce)
     parts = try InstallerParts(target.node, order, drivers: target.machine.drivers, in: directory, options)
   }
 

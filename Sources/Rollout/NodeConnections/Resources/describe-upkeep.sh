@@ -1,5 +1,6 @@
 #!/bin/sh
-# describe-upkeep [unit:UNIT[,PACKAGE]… | package:NAME | task:UNIT-WITHOUT-SUFFIX]…: prints lines of `KEY VALUE`, and changes nothing.
+# describe-upkeep [unit:UNIT[,PACKAGE]… | package:NAME | task:UNIT-WITHOUT-SUFFIX | suites:]…: prints lines of `KEY VALUE`, and
+# changes nothing.
 property() { systemctl show --value --property="$2" -- "$1"; }
 
 # A release that was removed is no reason: its services would have restarted if their programs had changed.
@@ -38,6 +39,10 @@ for word; do
     package:*)
       # shellcheck disable=SC2016
       dpkg-query -W -f '${db:Status-Status} package ${Package} ${Version}\n' -- "$name" 2>/dev/null | sed -n 's/^installed //p'
+      ;;
+    suites:)
+      # shellcheck disable=SC2016
+      suites=$(apt-get indextargets --no-release-info --format '$(RELEASE)' 2>/dev/null) && echo "suites read $(echo "$suites" | sort -u | xargs)"
       ;;
     task:*)
       LC_ALL=C TZ=UTC systemctl show --property=ActiveState,Result,ExecMainStatus,ExecMainStartTimestamp,LastTriggerUSec,NextElapseUSecRealtime \

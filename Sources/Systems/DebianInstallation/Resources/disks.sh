@@ -8,6 +8,7 @@ alias_of() { mkdir -p "${2%/*}" && ln -s -f -n "$(realpath "$1")" "$2"; }
 # Only the devices of this layout: other disks may have volume groups too.
 lvm() { command lvm "$1" --devices "$devices" --config 'activation { monitoring = 0 }' "${@:2}"; }
 passphrase() { printf %s "$(< "$1")"; }
+refuse() { echo "$*" >&2; exit 1; }
 
 erase() {
   local disk part
@@ -19,14 +20,24 @@ erase() {
   wipefs --quiet --all --force "$disk"
   dd if=/dev/zero of="$disk" bs=512 count=1 conv=fsync status=none
 }
+# A disk that gets no partitions has no room for the mark of its former use.
+unmark() { dd if=/dev/zero of="$1" bs=4096 seek=255 count=1 conv=fsync status=none; }
+
+# For a disk with `keep`: if_blank DISK COMMAND…, and if_kept DISK COMMAND….
+is_kept() { grep -q "^$1 .* keep\$" /run/imagegen/decided; }
+if_blank() { is_kept "$1" || "${@:2}"; }
+if_kept() { ! is_kept "$1" || "${@:2}"; }
 own() { "$files/usr/local/lib/imagegen/imagegen-mark" "${1#/dev/}" "$nonce" "$identity" installed; }
 table() { sgdisk --clear --align-end "${@:2}" "$(realpath "$1")"; }
-partition() {
+find_partition() {
   local disk
   disk=$(realpath "$1")
   [[ $disk != *[0-9] ]] || disk+=p
-  wipefs --quiet --all --force "$disk$2"
-  alias_of "$disk$2" "$3"
+  [[ $disk$2 == "$3" ]] || alias_of "$disk$2" "$3"
+}
+partition() {
+  find_partition "$@"
+  wipefs --quiet --all --force "$3"
 }
 boots_bios() { value PTUUID "$1" >> "$state/bios-disks"; }
 boots_uefi() { echo "$(realpath "$1") $2" >> /install/uefi-entries; }
@@ -34,7 +45,10 @@ esp() { echo "$1" >> "$state/esps"; }
 
 encrypt() {
   passphrase "$3" | cryptsetup luksFormat --batch-mode --key-file=- "${@:5}" "$1"
-  passphrase "$3" | cryptsetup open --key-file=- "$1" "$2"
+  unlock "${@:1:4}"
+}
+unlock() {
+  passphrase "$3" | cryptsetup open --key-file=- "${@:5}" "$1" "$2" || refuse "the passphrase ${3##*/} does not open $1"
   echo "$2 UUID=$(value UUID "$1") none $4" >> "$files/etc/crypttab"
   : > /install/own-initrd
 }
@@ -47,6 +61,7 @@ array() {
   echo "ARRAY $1 $(mdadm --detail --export "$1" | sed -n 's/^MD_UUID=/UUID=/p')" >> /install/arrays
   : > /install/own-initrd
 }
+physical_volume() { devices=$(realpath "$1") lvm pvcreate --yes "${@:2}" "$(realpath "$1")"; }
 group() {
   local paths
   mapfile -t paths < <(realpath "${@:2}")
@@ -68,10 +83,10 @@ swap_file() {
   mount -t btrfs "$1" /media
   btrfs filesystem mkswapfile --size "$3" "/media/$2"
   umount /media
-  echo "$4 none swap defaults 0 0" >> "$files/etc/fstab"
 }
+swaps_to() { echo "$1 none swap defaults 0 0" >> "$files/etc/fstab"; }
 swap() {
-  mkswap --force "$1"
+  mkswap --force "${@:3}" "$1"
   echo "UUID=$(value UUID "$1") none swap $2 0 0" >> "$files/etc/fstab"
 }
 # It is overwritten at every boot, so its name must never mean another disk's partition.
@@ -88,16 +103,30 @@ resumes() {
   : > /install/own-initrd
 }
 
-# attach SOURCE PLACE FORMAT OPTIONS PASS. By UUID: a disk from another node has the same partition labels.
-attach() {
+# holds DEVICE FORMAT [PATH…]: a file system that is kept must be what fstab will say, with these subvolumes and swap files.
+holds() {
+  local path
+  [[ $(value TYPE "$1") == "$2" ]] || refuse "$1 is to be kept, but does not have $2; correct the profile"
+  (($# > 2)) || return 0
+  mount -t btrfs -o ro,rescue=nologreplay,subvolid=5 "$1" /media
+  for path in "${@:3}"; do [[ -e /media/$path ]] || refuse "$1 is to be kept, but does not have $path; correct the profile"; done
+  umount /media
+}
+
+# enter SOURCE PLACE FORMAT OPTIONS PASS: its line of fstab. By UUID: a disk from another node has the same partition labels.
+enter() {
   local source=$1
   mkdir -p "/mnt$2"
   if [[ $3 != tmpfs ]]; then
-    mount -t "$3" -o "$4,rw,exec" "$1" "/mnt$2"
     source=UUID=$(value UUID "$1")
     alias_of "$1" "/dev/disk/by-uuid/${source#UUID=}"
     # The initrd activates logical volumes by their names.
     [[ $(realpath "$1") != /dev/mapper/* ]] || source=$(realpath "$1")
   fi
   echo "$source ${2// /\\040} $3 $4 0 $5" >> "$files/etc/fstab"
+}
+# The same, and it is mounted for the system's files.
+attach() {
+  enter "$@"
+  [[ $3 == tmpfs ]] || mount -t "$3" -o "$4,rw,exec" "$1" "/mnt$2"
 }

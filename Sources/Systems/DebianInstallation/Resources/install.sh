@@ -32,6 +32,9 @@ step_check() {
   done < /run/imagegen/disks
 }
 
+# Before the first write, and with the passphrases.
+step_inspect() { source /install/inspection; }
+
 step_partition() {
   source /install/layout
   echo "$(value PTUUID "/dev/$(< /run/imagegen/target)") $nonce $identity" > "$state/order"
@@ -71,7 +74,6 @@ step_configure() {
   [[ ! -e /install/arrays ]] || cat /install/arrays >> /mnt/etc/mdadm/mdadm.conf
   tr ' ' '\n' <<< "$boot_modules" >> /mnt/etc/initramfs-tools/modules
   for path in dev proc sys run; do mount --bind "/$path" "/mnt/$path"; done
-  chroot /mnt /usr/local/lib/imagegen/add-account "$user" < /install/authorized_keys
   if [[ -e /install/own-initrd || -n $boot_modules || -d $files/usr/lib/firmware ]]; then chroot /mnt update-initramfs -u; fi
   # The boot loader comes last: a disk that boots is complete.
   : > /mnt/var/lib/imagegen-os/loader

@@ -4,7 +4,16 @@
 set -eu
 . ./settings
 fail() { echo "$*" >&2; exit 1; }
-imagegen-claim --repeatable --check
+# claim [--check]: an order that has expired needs somebody at the console.
+claim() {
+  reason=$(imagegen-claim --repeatable "$@" 2>&1) && return
+  [ $? = 8 ] || fail "$reason"
+  imagegen-stage expired "${reason#*: }; confirm it at the console, or give a new order"
+  imagegen-ask consent /run/imagegen/confirmed || exit 0
+  imagegen-claim --repeatable "$@"
+}
+claim --check
+[ -e /run/imagegen/decided ] || fail "this boot image is older than its order; publish the node again"
 if [ -d /sys/firmware/efi ]; then booted=uefi; else booted=bios; fi
 [ "$firmware" = both ] || [ "$firmware" = $booted ] || fail "this machine booted with $booted, and the layout is for $firmware"
 imagegen-fact mac | grep -q -x -F -f /run/imagegen/mac || fail "the profile lacks the MAC address $(cat /run/imagegen/mac)"
@@ -27,8 +36,8 @@ load() { modprobe -q -a "$@" || true; }
 load loop squashfs overlay dm_mod crc32c_generic efivarfs
 # What the kernel does not load by itself when it is asked for it.
 if grep -q '^array ' layout; then load md_mod; fi
-if grep -q '^encrypt ' layout; then load dm_crypt; fi
-if grep -q '^mkfs.btrfs ' layout; then load btrfs; fi
+if grep -q -w 'encrypt' layout; then load dm_crypt; fi
+if grep -q -w 'mkfs.btrfs' layout; then load btrfs; fi
 if grep -q '^volume .* --type=' layout; then load dm_raid dm_mirror dm_thin_pool; fi
 mkdir -p lower upper work /debian
 mount -t squashfs -o loop,ro root.squashfs lower
@@ -41,16 +50,17 @@ inside check
 
 for path in $passphrases; do
   [ -e "$path" ] || imagegen-stage waiting "for disk passphrases from imagegen install $identity"
-  if [ ! -e "$path" ] && [ -e /sbin/imagegen-ask ]; then imagegen-ask "$path"; fi
+  if [ ! -e "$path" ] && [ "$(imagegen-fact source)" = medium ]; then imagegen-ask passphrase "$path"; fi
   until [ -e "$path" ]; do
     [ "$(imagegen-order || echo same)" = same ] || exit 0
     sleep 3
   done
 done
+inside inspect
 # An operator may have disarmed the node since it booted.
 until order=$(imagegen-order); do sleep 5; done
 [ "$order" = same ] || exit 0
-imagegen-claim --repeatable
+claim
 imagegen-stage claimed
 inside partition
 imagegen-stage partitioned

@@ -1,6 +1,6 @@
 #!/bin/bash
 # imagegen-update-boot: brings the boot loader on every boot disk up to date. apt runs it; run it yourself after you have
-# changed /etc/default/grub. Written by imagegen.
+# changed /etc/default/grub or /etc/default/grub.d. Written by imagegen.
 # Each ESP gets its own copy of the two newest kernels, as the signed GRUB reads neither LUKS2 with Argon2 nor thin volumes.
 # With --unpacked DIR it fills the ESPs' directories of a system that is not on a disk yet.
 set -euo pipefail
@@ -8,24 +8,51 @@ top=
 [[ ${1:-} != --unpacked ]] || top=${2:?}
 state=$top/var/lib/imagegen-os
 [[ -e $state/loader ]] || exit 0
-# shellcheck disable=SC1091
-source "$top/etc/default/grub"
+# As in grub-mkconfig, these files may use variables that are not set.
+set +u
+for file in "$top/etc/default/grub" "$top"/etc/default/grub.d/*.cfg; do
+  # shellcheck disable=SC1090
+  [[ ! -e $file ]] || source "$file"
+done
+set -u
 put() { cmp --silent "$1" "$2" || { cp "$1" "$2.new" && sync "$2.new" && mv "$2.new" "$2" && sync -f "$2"; }; }
 [[ -z $top ]] || put() { cp "$1" "$2"; }
 
+# The settings of grub-mkconfig that mean something in a menu of text with the system's own kernels.
+known=' CMDLINE_LINUX CMDLINE_LINUX_DEFAULT CMDLINE_LINUX_RECOVERY DEFAULT DISABLE_OS_PROBER DISABLE_RECOVERY DISTRIBUTOR
+  SERIAL_COMMAND TERMINAL TERMINAL_INPUT TERMINAL_OUTPUT TIMEOUT TIMEOUT_STYLE '
+quoted() { echo "'${1//\'/\'\\\'\'}'"; }
+menu_settings() {
+  local input=${GRUB_TERMINAL:-${GRUB_TERMINAL_INPUT:-console}} output=${GRUB_TERMINAL:-${GRUB_TERMINAL_OUTPUT:-console}}
+  local terminals="terminal_input ${input//gfxterm/console}; terminal_output ${output//gfxterm/console}"
+  if [[ "$input $output" == *serial* ]]; then echo "if ${GRUB_SERIAL_COMMAND:-serial}; then $terminals; fi"; else echo "$terminals"; fi
+  echo "set timeout=${GRUB_TIMEOUT:-5}"
+  echo "set timeout_style=${GRUB_TIMEOUT_STYLE:-menu}"
+  echo "set default=$(quoted "${GRUB_DEFAULT:-0}")"
+}
+# menu_entry VERSION ARGUMENTS [REMARK]
+menu_entry() {
+  printf 'menuentry %s {\n  linux /debian/vmlinuz-%s %s\n  initrd /debian/initrd.img-%s\n}\n' \
+    "$(quoted "${GRUB_DISTRIBUTOR:-Debian}, Linux $1${3:-}")" "$1" "$2" "$1"
+}
+
 update_esp() {
-  local version versions file root options flags menu
+  local version versions file root options arguments menu
   versions=$(find "$top/boot" -maxdepth 1 -name 'vmlinuz-*' ! -name '*.dpkg-*' -printf '%P\n' | cut -d - -f 2- | sort -r -V | sed -n 1,2p)
   read -r root options < <(findmnt --fstab --tab-file "$top/etc/fstab" --noheadings --output SOURCE,OPTIONS /)
-  flags=$(tr , '\n' <<< "$options" | sed -n 's/^subvol=/rootflags=&/p')
+  arguments="root=$root ro $(tr , '\n' <<< "$options" | sed -n 's/^subvol=/rootflags=&/p') ${GRUB_CMDLINE_LINUX:-}"
   mkdir -p "$1/EFI/BOOT" "$1/EFI/debian" "$1/debian" "$1/grub"
   menu=$(mktemp)
-  echo "set timeout=$GRUB_TIMEOUT" > "$menu"
+  menu_settings > "$menu"
   for version in $versions; do
     [[ -e $top/boot/initrd.img-$version ]] || continue
     for file in vmlinuz initrd.img; do put "$top/boot/$file-$version" "$1/debian/$file-$version"; done
-    printf 'menuentry "Debian, Linux %s" {\n  linux /debian/vmlinuz-%s root=%s ro %s\n  initrd /debian/initrd.img-%s\n}\n' \
-      "$version" "$version" "$root" "$flags $GRUB_CMDLINE_LINUX" "$version" >> "$menu"
+    menu_entry "$version" "$arguments ${GRUB_CMDLINE_LINUX_DEFAULT:-}" >> "$menu"
+  done
+  # Behind the others, so that entry 1 is the previous kernel.
+  for version in $versions; do
+    [[ -e $top/boot/initrd.img-$version && ${GRUB_DISABLE_RECOVERY:-} != true ]] || continue
+    menu_entry "$version" "$arguments ${GRUB_CMDLINE_LINUX_RECOVERY:-single}" ' (recovery mode)' >> "$menu"
   done
   if grep -q menuentry "$menu"; then
     put "$menu" "$1/EFI/debian/grub.cfg"
@@ -39,6 +66,10 @@ update_esp() {
 
 esps=()
 [[ ! -e $state/esps ]] || mapfile -t esps < "$state/esps"
+for name in ${esps[0]:+${!GRUB_@}}; do
+  [[ -z ${!name} || $known == *[[:space:]]${name#GRUB_}[[:space:]]* && $name=${!name} != GRUB_DEFAULT=saved ]] ||
+    echo "imagegen-update-boot: warning: $name=${!name} has no effect on the menu that imagegen writes to the ESP" >&2
+done
 for esp in "${esps[@]}"; do
   # A mirror may have lost a disk.
   if [[ -n $top ]] || mountpoint --quiet "$esp"; then update_esp "$top$esp"; fi

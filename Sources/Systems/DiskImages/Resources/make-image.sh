@@ -148,6 +148,8 @@ swap() {
 }
 
 patch() { dd of="$1" oflag=seek_bytes seek="$2" conv=notrunc status=none; }
+# mark DISK OWNER: what imagegen-mark reads. No order has made this disk, so it has no nonce.
+mark() { printf 'IMAGEGEN-OWNER %s\nIMAGEGEN-STATE installed\n' "$2" | patch "$1" $((255 * 4096)); }
 # Eight bytes, the lowest first.
 sector() {
   local shift
@@ -156,7 +158,7 @@ sector() {
 
 # bios DISK SECTOR ESP-NUMBER: what grub-install does, which needs a device.
 bios() {
-  debian grub-mkimage -d tools/i386-pc -O i386-pc -p "(,gpt$3)/grub" -o core.img biosdisk part_gpt fat normal linux boot
+  debian grub-mkimage -d tools/i386-pc -O i386-pc -p "(,gpt$3)/grub" -o core.img biosdisk part_gpt fat normal linux boot serial terminal
   # The code in the MBR knows the first sector of core.img, and that knows where the others are.
   head -c 440 tools/i386-pc/boot.img | patch "$1" 0
   sector "$2" | patch "$1" $((0x5c))

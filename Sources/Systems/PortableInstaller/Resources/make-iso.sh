@@ -14,7 +14,7 @@ cp grub.cfg esp/boot/grub/
 # The root's own program: that of this host may not fit the modules.
 "$libraries/ld-linux-x86-64.so.2" --library-path "$libraries" tools/usr/bin/grub-mkimage --format i386-pc-eltorito \
   --directory "$grub/i386-pc" --prefix /boot/grub --output tree/boot/grub/eltorito.img \
-  biosdisk boot chain configfile echo iso9660 linux loadenv minicmd normal part_gpt regexp search test
+  biosdisk boot chain configfile echo iso9660 linux loadenv minicmd normal part_gpt regexp search serial terminal test
 cp tools/usr/lib/shim/shimx64.efi.signed esp/EFI/BOOT/BOOTX64.EFI
 cp "$grub/x86_64-efi-signed/gcdx64.efi.signed" esp/EFI/BOOT/grubx64.efi
 mformat -i esp.img -C -T 16384 -h 64 -s 32 ::

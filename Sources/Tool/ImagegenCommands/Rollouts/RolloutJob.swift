@@ -42,7 +42,7 @@ enum RolloutJob: CaseIterable {
   /// The options that it reads, besides those that choose nodes.
   var options: [String] {
     switch self {
-    case .install: Self.consent + ["wipe", "kexec", "mirror"]
+    case .install: Self.consent + ["wipe", "kexec", "mirror", "allow-key"]
     case .remove: Self.consent
     case .adoptNodes, .recoverSecrets: Self.consent + ["without"]
     case .upgrade, .restart: Self.consent + Self.steps + ["offline"]

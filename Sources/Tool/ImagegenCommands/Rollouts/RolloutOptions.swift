@@ -58,9 +58,10 @@ enum RolloutOptions {
     OptionSpec("variation", .one("NAME"), help: "in a lab: the release of a drill", isHidden: true),
     OptionSpec(
       "wipe", .many("DISK"),
-      help: "wipe this disk of a machine that is not armed; its serial number, or its size if it has none"),
+      help: "wipe this disk, which no order names; its serial number, or its size if it has none"),
     OptionSpec("kexec", .one("FILE"), help: "tarball of NixOS's kexec installer"),
     OptionSpec("mirror", .one("URL"), help: "Debian mirror, or file of apt sources"),
+    ToolTable.allowKey,
   ]
 
   private static let selectors: [OptionSpec] = [

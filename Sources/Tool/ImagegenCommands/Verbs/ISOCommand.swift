@@ -1,16 +1,21 @@
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import DiskGuard
 internal import DiskImages
 internal import Encodings
 internal import Host
 
 /// `imagegen image --format iso`. Whoever boots the medium is not asked again, so this asks as arming does.
 enum ISOCommand {
-  static let options: [OptionSpec] = [
-    OptionSpec("yes", short: "y", help: "with --format iso: write it without asking"),
-    OptionSpec("dry-run", help: "with --format iso: only show which disks it would wipe"),
-  ]
+  static let options: [OptionSpec] =
+    [
+      OptionSpec("yes", short: "y", help: "with --format iso: write it without asking"),
+      OptionSpec("dry-run", help: "with --format iso: only show which disks it would wipe"),
+    ] + ToolTable.wipeOptions("with --format iso: ", expires: lifetime)
+
+  /// Long enough to reach a machine, and short enough that a forgotten medium is harmless.
+  static let lifetime: String = "7d"
 
   nonisolated(nonsending) static func run(
     _ checked: Checked<ISOImage>, _ session: Session, _ registry: SourceRegistry, _ status: StatusLine
@@ -19,14 +24,15 @@ enum ISOCommand {
       try session.show(checked.report, sources: registry)
       return .findings
     }
+    let expiry: String? = image.terms.validity.map { Timestamp(secondsSince1970: $0.upperBound).text }
     Console.say(
-      "The medium wipes these disks once, without another question:\n"
-        + TextTable.text([["NODE", "DISK", "SERIAL", "SIZE"]] + image.disks))
-    let disks = JSONValue.Member(
-      "disks", InstallCommand.objects(image.disks, ["node", "device", "serial", "size"]))
+      "The medium wipes these disks once, without another question:\n" + image.disks.table
+        + (expiry.map { "After \($0), it asks at the machine's console first.\n" } ?? ""))
+    let order: [JSONValue.Member] =
+      [.init("disks", image.disks.json)] + (expiry.map { [.init("expires", .string($0))] } ?? [])
     let isTrial: Bool = session.arguments.flag("dry-run")
     if isTrial || !session.arguments.flag("yes") && HostQuestion.isPossible && !Console.agrees("Write it?") {
-      try session.show(checked.report, sources: registry, members: [disks, .init("images", .array([]))])
+      try session.show(checked.report, sources: registry, members: order + [.init("images", .array([]))])
       session.tell("nothing was written")
       return isTrial ? .done : .findings
     }
@@ -38,9 +44,11 @@ enum ISOCommand {
     let images: [JSONValue] = [written.path].compactMap(\.self).map {
       .object(["path": .string($0), "format": .string(ImageFormat.iso.rawValue)])
     }
+    var report: Report = checked.report
+    report.merge(written.report)
     try session.show(
-      written.report, sources: registry,
-      members: [disks, .init("images", .array(images)), .init("hasRelease", .bool(written.hasRelease))])
+      report, sources: registry,
+      members: order + [.init("images", .array(images)), .init("hasRelease", .bool(written.hasRelease))])
     guard let path = written.path else { return .findings }
     session.tell("wrote \(WorkingFolder().shown(path))")
     for step in image.steps(hasRelease: written.hasRelease) { session.tell("  " + step) }

@@ -1,6 +1,8 @@
 internal import CommandLineKit
+internal import DebianInstallation
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import DiskGuard
 internal import DiskImages
 internal import Encodings
 internal import Host
@@ -22,6 +24,7 @@ enum ImageCommand {
     options: [
       OptionSpec("to", .one("FILE"), help: "where to write it; default: out/.images/FLEET/NODE.FORMAT"),
       OptionSpec("mirror", .one("URL"), help: "Debian mirror, or file of apt sources"),
+      ToolTable.allowKey,
       OptionSpec(
         "installer", .one("FILE"), help: "static imagegen-install binary; default: the one next to imagegen"),
     ] + ISOCommand.options,
@@ -43,7 +46,9 @@ enum ImageCommand {
       return .findings
     }
     switch request.format {
-    case .iso: return try await ISOCommand.run(ISOImage.of(subject, request), session, registry, status)
+    case .iso:
+      let wipe = try session.arguments.wipeRequest(expires: ISOCommand.lifetime)
+      return try await ISOCommand.run(ISOImage.of(subject, request, wipe), session, registry, status)
     case .qcow2, .raw:
       return try await write(DiskImage.of(subject, request), session, registry, status)
     }
@@ -59,7 +64,7 @@ enum ImageCommand {
     if request.format != .iso, let option = ISOCommand.options.first(where: { arguments.flag($0.long) }) {
       throw .usage("--\(option.long) has no effect without --format iso", help: "remove --\(option.long)")
     }
-    (request.mirror, request.installer) = (arguments.mirror, arguments.value("installer"))
+    (request.root, request.installer) = (try arguments.rootOptions(), arguments.value("installer"))
     request.jobs = session.jobs
     let isTalking: Bool = !session.isQuiet && session.format == .text
     request.tell = { if isTalking { Console.say($0 + "\n") } }
@@ -87,8 +92,10 @@ enum ImageCommand {
     let commands = JSONValue.object([
       "qm": written.proxmox.map { .string($0) }, "virt-install": .string(written.libvirt),
     ])
+    var report: Report = checked.report
+    report.merge(written.report)
     try session.show(
-      written.report, sources: registry,
+      report, sources: registry,
       members: [
         .init("images", .array(disks)), .init("hasRelease", .bool(written.hasRelease)),
         .init("commands", commands),

@@ -18,6 +18,7 @@ enum InitCommand {
     guard arguments.operands.count < 2, !arguments.operands.contains(where: HostOperand.isMeant) else {
       throw .usage("init takes one directory, and hosts only with --app", help: example)
     }
+    guard !arguments.flag("vm") else { return try runForMachine(session) }
     guard arguments.flag("flake") else { return try runForStarter(session) }
     try arguments.refuse(["nixos"], in: "--flake")
     return try await runForFlake(session)
@@ -42,11 +43,26 @@ enum InitCommand {
     return .done
   }
 
+  private static func runForMachine(_ session: Session) throws(CommandFailure) -> ExitStatus {
+    try session.arguments.refuse(["nixos", "flake"], in: "--vm")
+    let new = try NewFleet(session.arguments.operands.first ?? session.profiles + "/starter")
+    let starter = MachineStarter(fleet: new.name, key: try MachineStarter.Key())
+    try new.write(starter.files)
+    tell(starter.files, of: new, session)
+    ignore(session)
+    starter.assumptions.forEach(session.tell)
+    let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
+    let place = isAtHome ? "" : " --profiles " + shellWord(new.folder)
+    session.tell("next, create the key that signs its releases: `imagegen secrets \(new.name)\(place)`")
+    session.tell("then write its disk: `imagegen image \(new.name)/\(MachineStarter.node)\(place)`")
+    return .done
+  }
+
   private nonisolated(nonsending) static func runForApp(_ session: Session) async throws(CommandFailure)
     -> ExitStatus
   {
     let arguments = session.arguments
-    try arguments.refuse(["nixos", "flake"], in: "--app")
+    try arguments.refuse(["nixos", "flake", "vm"], in: "--app")
     guard let path = arguments.value("app"), !path.isEmpty, let port = arguments.value("port") else {
       throw .usage(
         "--app needs a program, and --port the port that it listens on",

@@ -1,7 +1,9 @@
 internal import Building
 internal import CommandLineKit
+internal import DebianInstallation
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import DiskGuard
 internal import Encodings
 internal import Host
 internal import NetbootPublishing
@@ -28,7 +30,7 @@ enum InstallCommand {
       },
       confirm: { confirm($0, session) }, tell: { session.tell($0) })
     let members: [JSONValue.Member] = [
-      .init("disks", objects(outcome.disks, ["node", "device", "serial", "size"])),
+      .init("disks", outcome.disks.json),
       .init("comparison", objects(outcome.comparison, ["node", "subject", "machine", "profile"])),
       .init("carriedOut", .bool(outcome.isCarriedOut)),
     ]
@@ -41,7 +43,7 @@ enum InstallCommand {
     return outcome.isSilent ? .environment : outcome.report.hasErrors ? .findings : .done
   }
 
-  static func objects(_ rows: [[String]], _ keys: [String]) -> JSONValue {
+  private static func objects(_ rows: [[String]], _ keys: [String]) -> JSONValue {
     .array(rows.map { row in .object(zip(keys, row).map { JSONValue.Member($0, .string($1)) }) })
   }
 
@@ -56,9 +58,8 @@ enum InstallCommand {
     return try Session(arguments)
   }
 
-  private static func confirm(_ rows: [[String]], _ session: Session) -> Bool {
-    Console.say(
-      "The installation wipes these disks:\n" + TextTable.text([["NODE", "DISK", "SERIAL", "SIZE"]] + rows))
+  private static func confirm(_ disks: [OrderedDisk], _ session: Session) -> Bool {
+    Console.say("The installation wipes these disks:\n" + disks.table)
     if !session.arguments.flag("dry-run") {
       if session.arguments.flag("yes") { return true }
       if Console.agrees("Wipe them?") { return true }
@@ -73,7 +74,7 @@ enum InstallCommand {
     let arguments = session.arguments
     var request = ArmedInstallation()
     (request.kexec, request.wiped) = (arguments.value("kexec"), arguments.values("wipe"))
-    request.mirror = arguments.mirror
+    request.root = try arguments.rootOptions()
     for pin in options.pins {
       request.pins[String(pin.node.split(separator: "/").last ?? "")] = pin.fingerprint
     }

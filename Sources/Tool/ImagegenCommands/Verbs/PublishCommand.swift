@@ -1,7 +1,9 @@
 internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
+internal import DiskGuard
 internal import Encodings
+internal import FleetModel
 internal import Host
 internal import NetbootPublishing
 
@@ -69,7 +71,7 @@ enum PublishCommand {
     if options.isProxy == true {
       session.tell("note: with --dhcp proxy, firmware can boot over PXE but not over HTTP")
     }
-    var request = options.request(session)
+    var request = try options.request(session)
     try request.discover(session.arguments.values("discover"))
     request.tell = { session.tell($0) }
     let asks = request.isArming && !options.isAnswered && HostQuestion.isPossible
@@ -106,25 +108,71 @@ enum PublishCommand {
       session.tell("would publish \(what) in \(options.root)")
     } else if let generation = published.generation {
       session.tell("published \(what) in \(options.root): generation \(generation)")
+      for (index, step) in nextSteps(after: published, in: shellWord(options.root)).enumerated() {
+        session.tell((index == 0 ? "next, " : "then ") + step)
+      }
     }
     return .done
+  }
+
+  private static func nextSteps(after published: Publication, in root: String) -> [String] {
+    var steps: [String] = [published.enabling].compactMap(\.self).map {
+      "unless a boot server runs for this root, start one: `\($0)`"
+    }
+    let operands = { (names: [String]) in names.count > 5 ? "NODE..." : names.joined(separator: " ") }
+    guard !published.armed.isEmpty else {
+      return steps + [
+        "boot the machines from the network, and see that they fit: `imagegen boot list --to \(root)`",
+        "allow their installation: `imagegen boot arm \(operands(published.machines)) --to \(root)`",
+      ]
+    }
+    steps.append(
+      "boot the machines from the network, and see how far they are: `imagegen boot list --to \(root)`")
+    for (fleet, machines) in Dictionary(grouping: published.armed, by: \.fleet).sorted(by: { $0.key < $1.key }
+    ) {
+      let (nixos, debian) = (
+        machines.filter(\.isNixOS).map(\.name), machines.filter(\.installsItself).map(\.name)
+      )
+      if machines.contains(where: \.lacksSecrets) {
+        steps.append("create their secrets: `imagegen secrets \(fleet)`")
+      }
+      if !nixos.isEmpty {
+        steps.append(
+          "install NixOS, with its kexec installer: `imagegen install \(operands(nixos)) --kexec kexec.tar.gz`"
+        )
+      }
+      let locked: [String] = machines.filter { $0.installsItself && $0.needsPassphrase }.map(\.name)
+      if !locked.isEmpty {
+        steps.append("send the disks' passphrases: `imagegen install \(operands(locked))`")
+      }
+      if !debian.isEmpty {
+        steps.append("once they run Debian, deploy to them: `imagegen deploy \(operands(debian))`")
+      }
+    }
+    return steps
   }
 
   /// What may be wiped.
   private static func table(_ machines: [ArmedMachine]) -> String {
     var text = "These disks may be wiped, once:\n"
     for machine in machines {
-      for disk in machine.disks {
-        let serial = disk.serial.map { "serial \($0)" } ?? "any serial number"
+      for ordered in machine.disks {
+        let (disk, bytes) = (ordered.disk, ordered.disk.size.value.bytes)
+        let serial = disk.expectedSerial.map { "serial \($0)" } ?? "any serial number"
         // A disko file of the user's does not say how large its disks are.
-        let size = disk.bytes == 0 ? "any size" : "\(disk.bytes >> 30) GiB"
-        text += "  \(machine.name)  \(disk.device)  \(serial)  \(size)\n"
+        let size = bytes == 0 ? "any size" : "\(bytes >> 30) GiB"
+        let cells: [String] = [machine.name, "\(disk.device.value)", serial, size, ordered.remark]
+        text += cells.filter { !$0.isEmpty }.map { "  " + $0 }.joined() + "\n"
       }
       if machine.disks.isEmpty { text += "  \(machine.name)  no disk in its profile: nothing is wiped\n" }
     }
     let unattended = machines.filter(\.installsItself).map(\.name)
     if !unattended.isEmpty {
       text += "Debian is installed without another question on: \(unattended.joined(separator: ", "))\n"
+    }
+    if let expiry = machines.first?.expiry {
+      text +=
+        "After \(Timestamp(secondsSince1970: expiry).text), nothing is wiped without another question.\n"
     }
     return text
   }

@@ -1,5 +1,7 @@
 internal import CommandLineKit
+internal import DebianInstallation
 internal import Diagnostics
+internal import DiskGuard
 internal import Encodings
 internal import FleetModel
 internal import NetbootPublishing
@@ -135,7 +137,8 @@ struct PublishOptions {
     try checkNodes()
     try Self.check(server: arguments.value("server"))
     for (option, needed) in [
-      ("yes", "arm"), ("again", "arm"), ("follow", "reports"), ("sign-key", "uki"), ("sign-cert", "uki"),
+      ("yes", "arm"), ("again", "arm"), ("wipe", "arm"), ("expires", "arm"), ("follow", "reports"),
+      ("sign-key", "uki"), ("sign-cert", "uki"),
     ] where arguments.flag(option) && !(needed == "arm" ? isArming : arguments.flag(needed)) {
       try idle(option, "without --\(needed)")
     }
@@ -159,7 +162,7 @@ struct PublishOptions {
     }
   }
 
-  func request(_ session: Session) -> PublishRequest {
+  func request(_ session: Session) throws(CommandFailure) -> PublishRequest {
     var request = PublishRequest(session, root: root)
     request.isProxy = isProxy
     request.isUnified = arguments.flag("uki")
@@ -167,7 +170,8 @@ struct PublishOptions {
     request.signingCertificate = arguments.value("sign-cert")
     request.isArming = isArming
     request.armsInstalled = arguments.flag("again")
-    request.mirror = arguments.mirror
+    request.rootOptions = try arguments.rootOptions()
+    request.wipe = try arguments.wipeRequest(expires: "never")
     request.isTrial = isTrial
     request.requiresProof = arguments.flag("require-proof")
     return request

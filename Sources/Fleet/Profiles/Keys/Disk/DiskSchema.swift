@@ -66,7 +66,7 @@ enum DiskSchema {
         example: "{/tmp: 2GiB}"),
       Field(
         "disks", .map(key: Grammar.name, value: .object(otherDisk)),
-        "Further disks, by name. Each is part of the layout unless it has volumes or partitions of its own.",
+        "Further disks, by name. Each is part of the layout unless it has volumes, partitions or a format of its own.",
         example: "{second: {device: /dev/disk/by-id/virtio-node01-b, size: 100GiB}}"),
       Field("volumes", volumes, "Volumes, by name.", example: "{root: 80GiB, data: rest}"),
       label,
@@ -123,6 +123,10 @@ enum DiskSchema {
       Field(
         "volumes", volumes, "The disk's own volumes, by name. Without any, the disk is part of the layout.",
         example: "{backup: rest}"),
+      Field(
+        "keep", .scalar(Grammar.boolean),
+        "Whether an installation formats the disk only while it is blank, and otherwise leaves it as it is.",
+        default: .value("false"), example: "true"),
       label,
       Field(
         "partitions", partitions, "With layout custom, the disk's partitions, in order.",

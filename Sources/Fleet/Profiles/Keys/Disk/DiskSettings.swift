@@ -96,6 +96,7 @@ extension NodeSettings {
     disk.label = node.text("label")
     disk.partitions = partitions(node)
     disk.content = content(node, of: name.map(\.description))
+    disk.keep = node.sourced("keep", Grammar.truth).flatMap { $0.value ? $0.origin : nil }
     return disk
   }
 

@@ -21,7 +21,7 @@ enum RepositoryKeys {
     ])
 
   /// Without an account: every user of the node can read the file.
-  private static let url: ScalarType = ScalarType(
+  static let url: ScalarType = ScalarType(
     "an http, https or file URL without a password", pattern: "^(https?|file):[^@ ]+$"
   ) { text in
     ["http://", "https://", "file:/"].contains(where: text.hasPrefix) && !text.contains("@")

@@ -112,6 +112,9 @@ enum NodeSchema {
           isInBootImage: false, instead: "install them with the node's package manager")),
       example: "[htop, curl]"),
     Field(
+      "mirrors", .object(MirrorKeys.schema), "Where a Debian that imagegen installs gets its packages.",
+      effect: .installedDebian, example: "{main: \"http://mirror.my.example/debian\"}"),
+    Field(
       "secrets-directory", .scalar(Grammar.path),
       "Default directory for delivered secrets.",
       default: .described("`/etc/nixos/secrets` on NixOS, else `/etc/imagegen/secrets`"),

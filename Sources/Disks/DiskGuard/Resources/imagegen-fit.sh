@@ -1,7 +1,7 @@
 #!/bin/sh
 # imagegen-fit MEMORY: reads what imagegen-disks writes, and says why this machine is not the one of the profile.
-# Exits with 1 if there is a reason. Leaves the name of the first disk in `target`, and those of all in `matched`.
-# Written by imagegen.
+# Exits with 1 if there is a reason. Leaves the name of the first disk in `target`, those of all in `matched`, and in `twins`
+# the pairs of the profile's disks that only the kernel's names tell apart. Written by imagegen.
 run=${IMAGEGEN_RUN:-/run/imagegen}
 firmware=${IMAGEGEN_FIRMWARE:-/sys/class/dmi/id}
 block=${IMAGEGEN_BLOCK:-/sys/block}
@@ -12,6 +12,8 @@ if [ -n "$(imagegen-fact medium)" ]; then
 fi
 rm -f "$run/target"
 : > "$run/matched"
+: > "$run/twins"
+: > "$run/plain"
 unfit=0
 wrong() { echo "$*"; unfit=1; }
 plain() { tr -d ' \n\000' | tr 'A-F' 'a-f'; }
@@ -27,22 +29,12 @@ for fact in uuid serial; do
   [ "$found" = "$wanted" ] || wrong "its firmware has the $fact ${found:-none}, and the profile says $wanted"
 done
 # No boot server has recognised this machine, and a medium fits into any.
-source=$(imagegen-fact source)
-if [ "$source" = medium ] && ! cat "${IMAGEGEN_SYS:-/sys}"/class/net/*/address | grep -q -x -F -e "$(imagegen-fact mac)"; then
+if [ "$(imagegen-fact source)" = medium ] && ! cat "${IMAGEGEN_SYS:-/sys}"/class/net/*/address | grep -q -x -F -e "$(imagegen-fact mac)"; then
   wrong "it has no network card with the MAC address $(imagegen-fact mac | head -n 1)"
 fi
-# is_about FOUND STATED: a tenth more allows for sizes that were stated in GB or TB.
-is_about() { [ "$1" -ge "$2" ] && [ "$1" -le $(($2 + $2 / 10)) ]; }
-# Only its size tells such a disk from others: the kernel's names follow the order in which it finds them.
-is_known_by_size() { [ -n "$source" ] && [ "$serial" = - ] && [ "${device#/dev/disk/by-id/}" = "$device" ]; }
-twin() {
-  while read -r other number room; do
-    if is_about "$room" "$bytes" && ! grep -q -F -e " /dev/$other " -e " $number " "$run/wanted" &&
-      { [ "$number" = none ] || [ "$own" != none ]; }; then
-      echo "$other"
-    fi
-  done < "$run/found" | grep -m 1 -v -x -F -e "$name"
-}
+# is_about FOUND STATED: a tenth more allows for sizes that were stated in GB or TB. A disko file may state none, which is 0.
+is_about() { [ "$1" -gt 0 ] && { [ "$2" = 0 ] || { [ "$1" -ge "$2" ] && [ "$1" -le $(($2 + $2 / 10)) ]; }; }; }
+is_known_by_size() { [ "$serial" = - ] && [ "${device#/dev/disk/by-id/}" = "$device" ]; }
 imagegen-fact disk > "$run/wanted"
 while read -r disk device serial bytes; do
   count=0
@@ -62,13 +54,13 @@ while read -r disk device serial bytes; do
     if [ "$size" -lt "$bytes" ]; then
       wrong "disk $disk ($name) has $size bytes, and the profile says $bytes"
     elif is_known_by_size && ! is_about "$size" "$bytes"; then
-      wrong "disk $disk ($name) has $size bytes, and the profile says $bytes; without a serial number, its size must match"
-    elif is_known_by_size && [ "$device" = "/dev/$name" ] && second=$(twin); then
-      wrong "disk $disk may be $name or $second, which have about the same size; set its serial, or its device to a path in /dev/disk/by-path"
+      wrong "disk $disk ($name) has $size bytes, and the profile says $bytes; without a serial number, its size must match;" \
+        "set its serial, or correct its size"
     elif grep -q " $name " "$run/matched"; then
       wrong "disk $disk ($name) is also another disk of the profile"
     else
-      echo "$disk $name $device" >> "$run/matched"
+      printf '%s\n' "$disk $name $device" >> "$run/matched"
+      if is_known_by_size && [ "$device" = "/dev/$name" ]; then echo "$disk $name $own $bytes" >> "$run/plain"; fi
       [ -e "$run/target" ] || echo "$name" > "$run/target"
     fi
   elif [ "$count" = 0 ] && [ "$sharing" = 1 ]; then
@@ -83,4 +75,16 @@ while read -r disk device serial bytes; do
     fi
   fi
 done < "$run/wanted"
+# The kernel's names follow the order in which it finds the disks, so such a name may mean any disk of that size.
+while read -r disk name own bytes; do
+  while read -r other number room; do
+    if [ "$other" = "$name" ] || ! is_about "$room" "$bytes" || { [ "$own" = none ] && [ "$number" != none ]; }; then continue; fi
+    if twin=$(grep -F " $other " "$run/plain"); then
+      echo "$disk ${twin%% *}" >> "$run/twins"
+    elif ! grep -q -F " $other " "$run/matched"; then
+      wrong "disk $disk may be $name or $other, which have about the same size; set its serial, or its device to a path in /dev/disk/by-path"
+      break
+    fi
+  done < "$run/found"
+done < "$run/plain"
 exit $unfit

@@ -1,0 +1,53 @@
+internal import Diagnostics
+public import DiskPlanning
+public import FleetModel
+
+/// The rule for wiping, as shell programs that run on any Linux. The boot image, an installation over ssh and the guard
+/// of a NixOS flake all run these same texts.
+public enum DiskGuard {
+  /// By name.
+  public static let programs: [(name: String, text: String)] = [
+    ("imagegen-decide", Resource.imagegenDecide), ("imagegen-disks", Resource.imagegenDisks),
+    ("imagegen-fact", Resource.imagegenFact), ("imagegen-fit", Resource.imagegenFit),
+    ("imagegen-forget", Resource.imagegenForget), ("imagegen-is", Resource.imagegenIs),
+    ("imagegen-mark", Resource.imagegenMark),
+  ]
+
+  /// What the programs must know of a node's disks, as lines for `imagegen-fact`.
+  public static func facts(of node: Node) -> [String] {
+    var lines: [String] = node.machineDisks.map {
+      "disk \($0.name.value) \($0.device.value) \($0.expectedSerial ?? "-") \($0.size.value.bytes)"
+    }
+    if let disk = node.systemDisk { lines.append("system \(disk.name.value)") }
+    guard let request = node.disk, request.others.contains(where: { $0.keep != nil }) else { return lines }
+    return lines
+      + (DiskPlanner.plan(request).value?.disks ?? []).flatMap { disk in
+        disk.keptContents.map { "keep \(disk.name.value) \($0)" }
+      }
+  }
+}
+
+extension DiskRequest.Disk {
+  /// The serial number that a machine must show: the profile's, or the one in the name of a virtio disk's link.
+  /// Blanks are left out, as they are where it is read.
+  public var expectedSerial: String? {
+    let (path, links): (String, String) = (device.value.description, "/dev/disk/by-id/virtio-")
+    let named: String? = path.hasPrefix(links) ? String(path.dropFirst(links.utf8.count)) : nil
+    return (serial?.value ?? named).map { $0.filter { !$0.isWhitespace } }.flatMap { $0.isEmpty ? nil : $0 }
+  }
+}
+
+extension DiskPlan.Disk {
+  /// What a disk with `keep` must hold unless it is blank: the number of each partition, or 0, and the type that blkid(8)
+  /// reports there, or `-` for anything.
+  public var keptContents: [String] {
+    guard keep != nil else { return [] }
+    return parts.map { number, content in
+      switch content {
+      case .fileSystem(let system)?: "\(number) \(system.format.value)"
+      case .encrypted?: "\(number) crypto_LUKS"
+      default: "\(number) -"
+      }
+    }
+  }
+}

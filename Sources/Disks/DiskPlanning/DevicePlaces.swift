@@ -1,0 +1,78 @@
+internal import Diagnostics
+internal import FleetModel
+
+extension DiskPlan {
+  /// A block device that the plan has or makes.
+  struct Place {
+    /// The path by which the plan knows it.
+    let source: String
+    /// Another path of the same device.
+    var alias: String?
+    /// `nil` for one that the plan leaves empty.
+    let content: Content?
+    let span: Span?
+  }
+
+  /// All devices that can hold something; a disk or an array with a partition table is not among them.
+  var places: [Place] {
+    var found: [Place] = []
+    func add(_ source: String, _ content: Content?, _ span: Span?, alias: String? = nil) {
+      found.append(Place(source: source, alias: alias, content: content, span: span))
+      if case .encrypted(let luks)? = content {
+        add("/dev/mapper/\(luks.name.value)", luks.content, luks.name.span)
+      }
+    }
+    for disk in disks {
+      for part in disk.partitions {
+        let other: String = disk.keep == nil ? disk.path(ofPartition: part.number) : part.link
+        add(disk.source(of: part), part.content, part.size.span, alias: other)
+      }
+    }
+    for part in arrays.flatMap(\.partitions) { add(part.link, part.content, part.size.span) }
+    for disk in disks where disk.partitions.isEmpty {
+      add(disk.device.value.description, disk.content, disk.device.span)
+    }
+    for array in arrays where array.partitions.isEmpty {
+      add("/dev/md/\(array.name)", array.content, array.redundancy.span)
+    }
+    for group in volumeGroups {
+      for volume in group.volumes {
+        let (group, name): (Name, Name) = (group.name.value, volume.name.value)
+        add("/dev/\(group)/\(name)", volume.content, volume.name.span, alias: "/dev/mapper/\(group)-\(name)")
+      }
+    }
+    for pool in pools {
+      for dataset in pool.datasets where dataset.size != nil {
+        add("/dev/zvol/\(pool.name.value)/\(dataset.name.value)", dataset.content, dataset.name.span)
+      }
+    }
+    return found
+  }
+
+  /// The plan of what is on one disk, without the containers that it may be a member of.
+  public func only(_ disk: Disk) -> DiskPlan {
+    DiskPlan(
+      firmware: firmware, disks: [disk], arrays: [], volumeGroups: [], pools: [], generations: generations,
+      inMemory: [])
+  }
+
+  /// The path by which the plan knows a device that a profile names.
+  public func source(of path: String) -> String { places.first { $0.alias == path }?.source ?? path }
+}
+
+extension DiskContent {
+  /// The array, volume group or pool that it is a member of, inside LUKS or not.
+  var container: (kind: String, name: Sourced<String>)? {
+    switch innermost {
+    case .arrayMember(let name)?: ("array", name)
+    case .physicalVolume(let name)?: ("group", name)
+    case .poolMember(let name)?: ("pool", name)
+    default: nil
+    }
+  }
+
+  /// The further devices of a btrfs.
+  var furtherDevices: [Sourced<String>] {
+    if case .fileSystem(let system)? = innermost { system.btrfs?.devices ?? [] } else { [] }
+  }
+}

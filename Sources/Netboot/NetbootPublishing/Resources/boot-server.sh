@@ -1,0 +1,48 @@
+#!/bin/sh
+# boot-server enable|disable: lets systemd run the boot server of this root, now and after every restart; or ends that.
+# Written by imagegen.
+set -eu
+: "${root:?}" "${program:?}" "${self:?}"
+here=$root/state/systemd units=/etc/systemd/system
+running='imagegen-boot-dhcp.service imagegen-boot-http.service imagegen-boot-reports.service imagegen-boot-reload.path'
+fail() { printf 'boot-server: %s\n  help: %s\n' "$1" "$2" >&2; exit 1; }
+
+# is_free PROTOCOL PORT ADVICE
+is_free() {
+  user=$(ss --no-header --listening --numeric --processes "--$1" "sport = :$2" | sed -n 's/.*users:(("\([^"]*\)".*/\1/p' | head -n 1)
+  [ -z "$user" ] || fail "$user has $1 port $2 already" "$3"
+}
+
+enable() {
+  [ "$(realpath "$(dirname "$0")")" = "$(realpath -m "$here")" ] || fail "these units are for the root $root" "run \`imagegen publish\` for this copy"
+  [ -x /usr/sbin/dnsmasq ] && [ -x /usr/sbin/nginx ] && command -v ss > /dev/null ||
+    fail "dnsmasq, nginx or ss is not installed" "run \`apt-get install dnsmasq-base nginx iproute2\`"
+  [ -x "$program" ] || fail "$program does not exist" "run \`imagegen publish\` on this machine"
+  for unit in $running; do [ ! -e "$units/$unit" ] || systemctl stop "$unit"; done
+  is_free tcp 80 "if that is Debian's nginx with its default page, run \`systemctl disable --now nginx\`, and this command again"
+  is_free udp 69 "stop that TFTP server, and run this command again"
+  # Copies: systemd reads its units before it mounts the root's file system.
+  install -m 644 "$here"/imagegen-boot-* $units/
+  systemctl daemon-reload
+  # shellcheck disable=SC2086  # several units
+  systemctl --quiet enable --now $running || :
+  # A daemon that cannot read its configuration or have its port ends at once.
+  sleep 2
+  for unit in $running; do
+    systemctl --quiet is-active "$unit" || fail "$unit does not run" "read \`journalctl -n 20 -u $unit\`"
+  done
+  echo "the boot server runs, and starts with this machine; to end that, run \`$self disable\`"
+}
+
+disable() {
+  for unit in $running; do [ ! -e "$units/$unit" ] || systemctl --quiet disable --now "$unit"; done
+  for unit in $running imagegen-boot-reload.service; do rm -f "$units/$unit"; done
+  systemctl daemon-reload
+  echo "the boot server is stopped, and its units are removed; $root stays as it is"
+}
+
+[ "$(id -u)" = 0 ] || fail "this needs root" "run \`$self $*\`"
+case $* in
+  enable | disable) "$1" ;;
+  *) fail "it needs one word, enable or disable" "run \`$self enable\`" ;;
+esac

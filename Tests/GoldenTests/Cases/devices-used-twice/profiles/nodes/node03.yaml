@@ -1,0 +1,13 @@
+node: node03
+roles: [server]
+mac: "52:54:00:00:00:03"
+addresses: {lan: 10.1.0.13}
+disk:
+  layout: lvm
+  device: /dev/disk/by-id/virtio-lab-node03
+  serial: lab-node03
+  size: 40GiB
+  volumes: {root: 20GiB, data: rest}
+  disks:
+    srv: {device: /dev/disk/by-id/virtio-srv3, size: 40GiB, format: ext4, mount: /srv, volumes: {backup: rest}}
+    other: {device: /dev/disk/by-id/virtio-other3, size: 40GiB, array: data}
