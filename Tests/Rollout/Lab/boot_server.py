@@ -79,6 +79,7 @@ class BootServer(unittest.TestCase):
         enable = re.search(r"`sudo (sh .* enable)`", self.publish("boot arm n1"))[1]
         self.assertEqual(json.loads(self.stack.type(f"imagegen lint '{self.srv}{PXE[4:]}/state/systemd' --format json"))["diagnostics"], [])
         on("boot", "systemctl start nginx")
+        self.addCleanup(on, "boot", "systemctl enable nginx")
         on("boot", re.search(r"`(systemctl [^`]*)`", on("boot", enable, 1))[1])
         disable = re.search(r"`sudo (sh .* disable)`", on("boot", enable))[1]
         self.serves()
