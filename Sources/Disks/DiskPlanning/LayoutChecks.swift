@@ -151,7 +151,7 @@ extension DiskPlanner {
     let folders = [
       "block", "bsg", "bus", "char", "cpu", "disk", "dri", "fd", "hugepages", "input", "mapper", "md",
       "mqueue",
-      "net", "pts", "shm", "snd", "usb", "vfio", "vg", "zvol",
+      "net", "pts", "shm", "snd", "usb", "vfio", "zvol",
     ]
     let reason: String? =
       if isPool, let word = vdevs.first(where: text.hasPrefix) {

@@ -17,8 +17,8 @@ if said=$(/usr/local/bin/imagegen-install install bundle.tar 2>&1); then
   exit 0
 fi
 echo "$said"
-# `imagegen deploy` has been faster.
-if [[ -e /etc/imagegen/current ]]; then rm -f $notice; exit 1; fi
+# `imagegen deploy` has been faster, or imagegen has left the host since.
+if [[ -e /etc/imagegen/current || ! -e /usr/local/bin/imagegen-install ]]; then rm -f bundle.tar $notice; exit 0; fi
 text=$(echo "IMAGEGEN-RELEASE failed, and is tried again; journalctl -u imagegen-first-release has more:"; tail -n 6 <<< "$said" | sed 's/^/  /')
 # agetty would read a backslash as an escape.
 [[ -e $notice && $(< $notice) == "${text//\\/\\\\}" ]] || say "$text"

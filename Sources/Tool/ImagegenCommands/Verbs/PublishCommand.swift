@@ -160,7 +160,7 @@ enum PublishCommand {
         let (disk, bytes) = (ordered.disk, ordered.disk.size.value.bytes)
         let serial = disk.expectedSerial.map { "serial \($0)" } ?? "any serial number"
         // A disko file of the user's does not say how large its disks are.
-        let size = bytes == 0 ? "any size" : "\(bytes >> 30) GiB"
+        let size = bytes == 0 ? "any size" : bytes < 1 << 30 ? "\(bytes >> 20) MiB" : "\(bytes >> 30) GiB"
         let cells: [String] = [machine.name, "\(disk.device.value)", serial, size, ordered.remark]
         text += cells.filter { !$0.isEmpty }.map { "  " + $0 }.joined() + "\n"
       }
