@@ -73,6 +73,7 @@ nav:
       - operating/teams.md
       - operating/access.md
       - operating/clusters.md
+      - operating/leaving.md
       - operating/certificates.md
       - operating/lab.md
       - operating/troubleshooting.md

@@ -4,7 +4,7 @@ import json
 import re
 import shutil
 
-from project import ProjectCase
+from project import ROOT, ProjectCase
 
 
 class Help(ProjectCase):
@@ -43,9 +43,23 @@ class Operands(ProjectCase):
             self.assertNotIn("hunter2", self.type(f"imagegen secrets {words}", 2))
 
     def test_what_changes_nodes_without_a_question_needs_their_name(self):
-        for words in "install --yes", "remove --yes", "upgrade --yes", "restart app --yes", "secrets restore token --yes":
+        for words in "install --yes", "remove --yes", "eject --yes", "upgrade --yes", "restart app --yes", "secrets restore token --yes":
             self.type(f"imagegen {words}", 2)
         self.assertIn("shop is a fleet, not a node", self.type("imagegen remove shop --yes", 1))
+
+    def test_remove_says_what_is_left_on_a_node_that_does_not_answer(self):
+        self.type("imagegen secrets shop")
+        self.assertRegex(self.type("imagegen remove node02 --yes", 1), r"RO132\]: node02 is not reached, and keeps .* token")
+        self.type("imagegen eject node02 --yes", 3)
+
+    def test_the_release_of_nixos_cannot_leave_its_host(self):
+        self.type(f"rm -r profiles/shop; cp -r {ROOT}/profiles/plasmacloud profiles; imagegen secrets plasmacloud")
+        for verb, severity in ("remove", "warning"), ("eject", "error"):
+            self.assertIn(f"{severity}[RO132]: node01 runs NixOS", self.type(f"imagegen {verb} node01 --yes", 1))
+
+    def test_overwriting_lines_that_nothing_keeps_is_refused(self):
+        self.type("imagegen secrets shop; imagegen build shop")
+        self.assertIn("is not in the `keep` of any file", self.type("imagegen deploy shop --offline --overwrite-kept id", 1))
 
     def test_the_help_for_a_slip_names_what_to_type(self):
         self.type("imagegen secrets shop")

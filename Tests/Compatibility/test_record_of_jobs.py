@@ -9,7 +9,7 @@ from places import RECORDED, Places
 
 # The command of each job that has left `deploy`.
 COMMANDS = {
-    "rollback": "rollback shop --last", "upgrade": "upgrade shop", "restart": "restart app shop", "remove": "remove shop/node02",
+    "rollback": "rollback shop --last", "upgrade": "upgrade shop", "restart": "restart app shop",
     "install": "install shop", "restore-secret": "secrets restore shop/token", "recover-secret": "secrets recover shop/token",
     "start-anew": "secrets adopt shop",
 }
@@ -34,7 +34,7 @@ class Jobs(unittest.TestCase):
         with self.places.directory() as directory:
             text = self.places.programs.run("IMAGEGEN_HELP=all imagegen deploy --help", directory)[1]
         own = re.findall(r"(?m)^  (?:-\w,|   ) --([a-z-]+)", text.split("Common options:")[0])
-        self.assertCountEqual(own, [*OPTIONS, "variation"])
+        self.assertCountEqual(own, [*OPTIONS, "variation", "overwrite-kept"])
 
     def test_every_option_is_read_refused_or_named_in_a_note(self):
         for job, option in self.pairs:

@@ -14,7 +14,8 @@ import Testing
     "image": [],
     // They ask nodes; scripts/rollout has some.
     "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [],
-    "disk": [], "disk replace": [], "install": [], "remove": [], "secrets restore": [], "secrets recover": [],
+    "disk": [], "disk replace": [], "install": [], "remove": [], "eject": [], "secrets restore": [],
+    "secrets recover": [],
     "secrets adopt": [],
     "upgrade": ["plasmacloud/node01 --offline"], "restart": ["iam plasmacloud/node01 --offline"],
     "deploy": ["plasmacloud/node01 --offline", "plasmacloud/node01 --offline --format json"],

@@ -18,7 +18,7 @@ import Testing
     }
   }
 
-  @Test(arguments: ["patroni", "prometheus", "redis", "shop"])
+  @Test(arguments: ["galera", "patroni", "prometheus", "redis", "shop"])
   func `an example has no finding`(name: String) throws {
     try withStack(name) { place in
       let errors = try place.require("check").errors

@@ -114,9 +114,10 @@ import Testing
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
     together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
-    dry-run install kexec mirror variation wipe upgrade restart
+    dry-run install kexec mirror variation wipe upgrade restart overwrite-kept
     """,
-    "install": "NODE kexec mirror wipe " + consent, "remove": "NODE " + consent,
+    "install": "NODE kexec mirror wipe " + consent, "remove": "NODE discard-secret " + consent,
+    "eject": "NODE interrupt " + consent,
     "rollback": "NODE all fleet last " + steps,
     "upgrade": "NODE all fleet offline " + steps, "restart": "SERVICE NODE all fleet offline " + steps,
     "history": "NODE all fleet out secrets",

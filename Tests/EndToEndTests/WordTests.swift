@@ -8,7 +8,8 @@ import Testing
   private static let verbs = [
     "init", "check", "build", "diff", "review", "list", "pin", "image", "install", "publish", "boot", "prove",
     "serve",
-    "deploy", "rollback", "restart", "upgrade", "remove", "disk", "lab", "status", "history", "logs", "ssh",
+    "deploy", "rollback", "restart", "upgrade", "remove", "eject", "disk", "lab", "status", "history", "logs",
+    "ssh",
     "run", "secrets",
     "operators", "lint", "graph", "simulate", "bringup", "explain", "schema", "lsp", "completions", "man",
   ]

@@ -8,6 +8,8 @@ public struct ServiceTask: Sendable {
     case manual
     /// On each ready node, before it changes.
     case beforeUpdate = "before-update"
+    /// On each node, after its step or its way back.
+    case afterUpdate = "after-update"
     /// On one node, with the staged release, before the service changes anywhere.
     case beforeRollout = "before-rollout"
     /// On the node that leads, before its service restarts.
@@ -20,6 +22,18 @@ public struct ServiceTask: Sendable {
     case drill
   }
 
+  /// As whom it runs.
+  public enum Runner: String, CaseIterable, Sendable {
+    /// The account that the service runs as, whoever chooses that.
+    case service
+    case root
+  }
+
+  /// What a rollout does to a node, other than giving it a new release.
+  public enum Step: String, CaseIterable, Sendable {
+    case upgrade, restart, reboot, rollback, secrets
+  }
+
   /// Its name in the service.
   public var name: Name
   /// A POSIX shell script.
@@ -28,6 +42,10 @@ public struct ServiceTask: Sendable {
   public var span: Span?
   /// When it runs.
   public var trigger = Trigger.manual
+  /// `nil` for the service's static user, or else root.
+  public var runner: Runner?
+  /// The other steps that a task before an update runs before.
+  public var otherSteps: Set<Step> = []
   /// What it does, in one line.
   public var description: String?
   /// Variables besides those of the service.
@@ -54,6 +72,19 @@ public struct ServiceTask: Sendable {
 }
 
 extension Service {
+  /// The name under which systemd allocates its dynamic user; `nil` if the service's name cannot be an account's, and
+  /// systemd makes one up for each unit.
+  public var dynamicUser: AccountName? {
+    AccountName(name.value.description).flatMap { $0 == .root ? nil : $0 }
+  }
+
+  /// Its state directories below /var/lib. Each instance of a template has its own.
+  public var statePaths: [String] {
+    state.flatMap { directory in
+      instances.isEmpty ? [directory.path.value] : instances.map { "\(directory.path.value)/\($0.value)" }
+    }
+  }
+
   /// The name of a scheduled task's service and timer, without their suffixes.
   public func unitName(of task: ServiceTask) -> String { "\(unitName.value)-\(task.name)" }
 

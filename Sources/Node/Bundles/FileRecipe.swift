@@ -98,8 +98,11 @@ public struct FileRecipe: Hashable, Sendable {
   ///
   /// - Parameters:
   ///   - former: What is in the file now; `nil` for the first one.
+  ///   - overwritten: Entries of `keep` whose lines are the profile's this time.
   ///   - read: Gives the file of a secret.
-  public func content(replacing former: [UInt8]?, read: (String) -> [UInt8]?) throws(Flaw) -> [UInt8] {
+  public func content(
+    replacing former: [UInt8]?, overwriting overwritten: [String] = [], read: (String) -> [UInt8]?
+  ) throws(Flaw) -> [UInt8] {
     var bytes: [UInt8] = []
     for part in parts {
       switch part {
@@ -110,7 +113,22 @@ public struct FileRecipe: Hashable, Sendable {
       }
     }
     guard let former, !keep.isEmpty else { return bytes }
-    return merged(bytes, with: former)
+    return Self.merged(bytes, with: former, keep: keep, except: overwritten)
+  }
+
+  /// The text with the names of its secrets in their places.
+  var outline: [UInt8] {
+    parts.flatMap { part -> [UInt8] in
+      switch part {
+      case .text(let text): Array(text.utf8)
+      case .secret(let secret): Array("{/\(secret.path)}".utf8)
+      }
+    }
+  }
+
+  /// The first of the beginnings that a line has.
+  static func index(of line: ArraySlice<UInt8>, in beginnings: [String]) -> Int? {
+    beginnings.firstIndex { line.drop { $0 == 32 || $0 == 9 }.starts(with: $0.utf8) }
   }
 
   private func written(_ secret: Secret, _ file: [UInt8]) throws(Flaw) -> [UInt8] {
@@ -140,9 +158,11 @@ public struct FileRecipe: Hashable, Sendable {
 
   /// The daemon's lines take the place of the first one with the same beginning, and otherwise come last. Where it has
   /// none, the new ones go too: a promoted primary has no `replicaof`.
-  private func merged(_ fresh: [UInt8], with former: [UInt8]) -> [UInt8] {
+  public static func merged(_ fresh: [UInt8], with former: [UInt8], keep: [String], except: [String] = [])
+    -> [UInt8]
+  {
     let beginning = { (line: ArraySlice<UInt8>) -> Int? in
-      keep.firstIndex { line.drop { $0 == 32 || $0 == 9 }.starts(with: $0.utf8) }
+      index(of: line, in: keep).flatMap { except.contains(keep[$0]) ? nil : $0 }
     }
     var kept: [[UInt8]] = keep.map { _ in [] }
     for line in former.split(separator: 10) { if let index = beginning(line) { kept[index] += line + [10] } }

@@ -9,6 +9,10 @@ extension BundleManifest {
     public var masks: [String] = []
     /// Paths of the files that the node makes from a `FileRecipe`.
     public var madeFiles: [String] = []
+    /// Of those among them that have `keep`, in order of path.
+    public var keptLines: [KeptLines] = []
+    /// The state directories of existing units, which their drop-ins or tmpfiles.d create.
+    public var states: [State] = []
     /// Paths of the files that stand for one-way tasks. The task has run whenever its file has changed.
     public var oneWayTasks: [String] = []
     public var logins: [Login] = []
@@ -23,6 +27,14 @@ extension BundleManifest {
     public static let sshUnit: String = "ssh.service"
     /// Has a file of keys for each user, which `sshSettings` names.
     public static let keyDirectory: String = "/etc/ssh/imagegen-keys"
+    /// Lets the admins become root.
+    public static let sudoSettings: String = "etc/sudoers.d/imagegen-admins"
+    /// The files that leave the upgrades of services to a rollout.
+    public static let upgradeHolds: [String] = [
+      "etc/apt/apt.conf.d/52imagegen", "etc/needrestart/conf.d/imagegen.conf",
+    ]
+    /// Has a file for each task that runs before a rollout.
+    public static let taskStamps: String = "etc/imagegen/tasks"
 
     public init() {}
 
@@ -31,7 +43,8 @@ extension BundleManifest {
       let list = { (texts: [String]) -> JSONValue? in .strings(ifAny: texts.sorted()) }
       let value: JSONValue = .object([
         "packages": list(packages), "masks": list(masks), "made": list(madeFiles),
-        "one_way": list(oneWayTasks),
+        "states": states.isEmpty ? nil : .array(states.map { .strings([$0.path, $0.unit, $0.user ?? ""]) }),
+        "one_way": list(oneWayTasks), "kept": keptLines.isEmpty ? nil : .array(keptLines.map { $0.json }),
         "logins": logins.isEmpty ? nil : .array(logins.map { .strings([$0.user, $0.key, $0.label]) }),
       ])
       return value.members?.isEmpty == true ? nil : value
@@ -43,11 +56,30 @@ extension BundleManifest {
       }
       (packages, masks) = (try list("packages"), try list("masks"))
       (madeFiles, oneWayTasks) = (try list("made"), try list("one_way"))
+      keptLines = (row.value["kept"]?.elements ?? []).map { KeptLines($0) }
+      guard keptLines.allSatisfy({ [madeFiles] in madeFiles.contains($0.path) }) else { throw .field("kept") }
+      for state in row.value["states"]?.elements ?? [] {
+        let parts: [String] = (state.elements ?? []).compactMap { $0.text }
+        guard parts.count == 3, BundleManifest.isPath(parts[0]) else { throw .field("states") }
+        states.append(State(path: parts[0], unit: parts[1], user: parts[2].isEmpty ? nil : parts[2]))
+      }
       for login in row.value["logins"]?.elements ?? [] {
         let parts: [String] = (login.elements ?? []).compactMap { $0.text }
         guard parts.count == 3, !parts[1].isEmpty else { throw .field("logins") }
         logins.append(Login(user: parts[0], key: parts[1], label: parts[2]))
       }
+    }
+  }
+
+  /// A state directory of an existing unit.
+  public struct State: Sendable {
+    public let path: String
+    public let unit: String
+    /// `nil` for the unit's own.
+    public let user: String?
+
+    public init(path: String, unit: String, user: String?) {
+      (self.path, self.unit, self.user) = (path, unit, user)
     }
   }
 

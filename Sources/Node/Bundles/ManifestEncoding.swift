@@ -129,7 +129,7 @@ extension BundleManifest {
   }
 
   /// Whether a text is a clean relative path, which names a file below the node's root and nothing else.
-  static func isPath(_ path: String) -> Bool {
+  public static func isPath(_ path: String) -> Bool {
     guard path.utf8.count <= BundleFormat.pathLimit, path.unicodeScalars.allSatisfy(isVisible)
     else { return false }
     let parts = path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)

@@ -52,6 +52,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   case unfitSecret = "ND050"
   case formerKey = "ND051"
   case firstKey = "ND052"
+  case foreignData = "ND063"
 
   /// The status that the installer ends with where the rule refuses.
   public var code: ExitCode {
@@ -73,7 +74,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .peerName, .quorum, .otherSet: .peers
     case .ownFolder: .hostile
     case .foreignFile, .edit, .missingContent, .diskLayout, .unconfirmed, .oneWay, .unfitSecret, .formerKey,
-      .firstKey:
+      .firstKey, .foreignData:
       .layout
     }
   }
@@ -85,7 +86,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   public var isWaivable: Bool {
     switch self {
     case .address, .clockSource, .peerName, .quorum, .otherSet, .foreignFile, .edit, .diskLayout, .memory,
-      .oneWay, .formerKey, .firstKey:
+      .oneWay, .formerKey, .firstKey, .foreignData:
       true
     default: false
     }

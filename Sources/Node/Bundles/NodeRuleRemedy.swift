@@ -26,7 +26,7 @@ extension NodeRule {
       .foreignUnit, .mask, .unitProgram, .environmentFile, .variable, .unitAccount, .loadedCode, .validity,
       .secretMode, .clockSource, .date, .peerName, .quorum, .otherSet, .ownFolder, .diskLayout,
       .orderingCycle,
-      .memory, .package, .oneWay, .unfitSecret, .formerKey, .firstKey:
+      .memory, .package, .oneWay, .unfitSecret, .formerKey, .firstKey, .foreignData:
       .asTold
     }
   }

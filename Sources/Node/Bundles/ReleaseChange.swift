@@ -15,16 +15,18 @@ public struct ReleaseChange {
 
   /// - Parameters:
   ///   - secrets: Paths of those that have another content.
+  ///   - edited: Paths at which the node does not have what the old release says.
   ///   - oldTexts: Only asked for files of imagegen 0.1.0, whose manifests do not tell header comments from the rest.
   ///   - newTexts: The same.
   public init(
-    from old: BundleManifest?, to new: BundleManifest, secrets: [String], oldTexts: Texts,
+    from old: BundleManifest?, to new: BundleManifest, secrets: [String], edited: [String] = [],
+    oldTexts: Texts,
     newTexts: Texts = { _ in nil }
   ) {
     var touched = new.units.map { $0.name }
     var (changed, reloading): ([String], [String]) = (new.files.map { $0.path }, [])
     if let old {
-      changed = secrets + Self.changedFiles(old, new, oldTexts, newTexts)
+      changed = secrets + edited + Self.changedFiles(old, new, oldTexts, newTexts)
       (touched, reloading) = Self.units(reading: changed, Side(old), Side(new))
       // A daemon that cannot bind a new port still says that it has reloaded.
       touched += new.units.filter { reloading.contains($0.name) && old.ports(of: $0) != new.ports(of: $0) }

@@ -29,6 +29,8 @@ public struct ReleasePlan: Hashable, Sendable {
   /// Keys that gain and lose access, each as `USER: FINGERPRINT COMMENT`.
   public var granted: [String] = []
   public var revoked: [String] = []
+  /// Changes of the profile that `keep` holds back.
+  public var heldLines: [KeptLines.Held] = []
 
   public init() {}
 
@@ -41,6 +43,7 @@ public struct ReleasePlan: Hashable, Sendable {
       "stayingPackages": .strings(ifAny: stayingPackages),
       "stayingSettings": .strings(ifAny: stayingSettings),
       "granted": .strings(ifAny: granted), "revoked": .strings(ifAny: revoked),
+      "heldLines": heldLines.isEmpty ? nil : .array(heldLines.map { $0.json }),
     ])
   }
 
@@ -53,6 +56,7 @@ public struct ReleasePlan: Hashable, Sendable {
     (packages, dependencies) = (json.texts("packages"), json.texts("dependencies"))
     (stayingPackages, stayingSettings) = (json.texts("stayingPackages"), json.texts("stayingSettings"))
     (granted, revoked) = (json.texts("granted"), json.texts("revoked"))
+    heldLines = (json["heldLines"]?.elements ?? []).map { KeptLines.Held($0) }
     bytes = json["bytes"]?.number ?? 0
     missing = json["missing"]?.elements == nil ? nil : json.texts("missing")
   }

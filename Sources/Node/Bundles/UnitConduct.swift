@@ -39,6 +39,8 @@ extension BundleManifest.Unit {
 
   /// The last step of every boot. It only says how the cluster was then.
   public static let clusterHealth = "cluster-health-check.service"
+  /// Gives root its password at the console.
+  public static let consolePassword = "imagegen-console-password.service"
   /// The unit that loads the node's firewall, and the file that it loads.
   public static let firewall = "imagegen-firewall.service"
   public static let firewallRules = "etc/imagegen/firewall.nft"

@@ -1,3 +1,5 @@
+internal import InstallerCalls
+
 /// Users and groups of the node, read from /etc/passwd and /etc/group themselves: in a static program glibc's own
 /// getpwnam(3) loads a library for a name that is not in the file, and crashes.
 struct Accounts {
@@ -22,6 +24,14 @@ struct Accounts {
       groups[fields[0]] = number
     }
   }
+
+  init(_ tree: NodeTree) throws(NodeFailure) {
+    self.init(
+      passwd: try tree.read("etc/passwd", limit: Self.fileLimit) ?? [],
+      group: try tree.read("etc/group", limit: Self.fileLimit) ?? [])
+  }
+
+  func name(of user: UInt32) -> String? { users.keys.sorted().first { users[$0]?.user == user } }
 
   /// Numbers of a user and of the group of the same name, or else of the user's own group; root needs no file.
   func owner(_ name: String) -> (user: UInt32, group: UInt32)? {

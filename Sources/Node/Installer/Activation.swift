@@ -93,6 +93,13 @@ struct Activation {
     _ old: InstalledRelease?, by new: InstalledRelease, changed: ReleaseChange?, idle: [String],
     isWayBack: Bool
   ) throws(Failure) {
+    if isWayBack,
+      let restarts = lenient({ () throws(NodeFailure) in try OverwrittenLines(tree: tree).takeBack(for: new) }
+      ),
+      !restarts.isEmpty
+    {
+      unsettled.add(restarts)
+    }
     let interrupted = unsettled.names
     let staying = Set(new.manifest.units.flatMap { $0.startedNames } + new.packageUnits)
     let former = (old?.manifest.units ?? []).flatMap { $0.startedNames } + (old?.otherUnits ?? [])
@@ -121,6 +128,7 @@ struct Activation {
     let anchor = try writeAnchor(of: ordered)
     try reload(without: gone.sorted(), of: old, masks: new.manifest.host.masks)
     try makeState(new)
+    try handOverData(to: new, isWayBack: isWayBack)
     try makeFiles(of: new, for: all + reloading)
     try reloadSystem(rereading.subtracting(staying).sorted(), for: new)
     if !firewall.isEmpty {
@@ -190,7 +198,7 @@ struct Activation {
   /// Has the folders made that the services write to, as a boot would (tmpfiles.d(5)): a unit whose `ReadWritePaths=`
   /// are not there does not start.
   private func makeState(_ release: InstalledRelease) throws(Failure) {
-    let files = release.temporaryFiles
+    let files = release.manifest.temporaryFiles
     guard !files.isEmpty else { return }
     let words = ["systemd-tmpfiles", "--create"] + (root == "/" ? [] : ["--root=" + root])
     let run = tree.calls.run(
@@ -200,15 +208,26 @@ struct Activation {
     }
   }
 
+  private func handOverData(to release: InstalledRelease, isWayBack: Bool) throws(Failure) {
+    guard root == "/" else { return }
+    var directories: DataDirectories
+    do throws(NodeFailure) { directories = try DataDirectories(tree, active: nil) } catch {
+      throw Failure(code: .rolledBack, message: error.message)
+    }
+    try directories.follow(release, manager, isWayBack: isWayBack)
+  }
+
   /// A daemon that goes on running may be writing its file just now, so that one stays. Units make theirs once more after
   /// the old process has gone, but their conditions and checks come before that.
   private func makeFiles(of release: InstalledRelease, for units: [ReleaseUnit]) throws(Failure) {
     let table: UnitTable = UnitTable(release.manifest.units)
-    let paths: [String] = release.manifest.host.madeFiles.filter { path in
-      let readers: [String] = table.readers(of: FileRecipe.path(of: path))
-      return readers.isEmpty || units.contains { readers.contains($0.row.name) }
-    }
-    do throws(Refusal) { try MadeFiles(tree: tree, release: release).make(paths) } catch {
+    do throws(Refusal) {
+      for path in release.manifest.host.madeFiles {
+        let readers: [String] = table.readers(of: FileRecipe.path(of: path))
+        guard readers.isEmpty || units.contains(where: { readers.contains($0.row.name) }) else { continue }
+        try MadeFiles(tree: tree, release: release).make([path], isFinal: readers.isEmpty)
+      }
+    } catch {
       throw Failure(code: .rolledBack, message: (error.subject.map { $0 + ": " } ?? "") + error.message)
     }
   }
@@ -274,13 +293,15 @@ struct Activation {
   var isSettled: Bool { unsettled.names.isEmpty && unsettled.reloads.isEmpty }
 
   /// Keeps which units are about to change, before the switch.
-  func announce(from old: InstalledRelease?, to new: InstalledRelease?) {
+  ///
+  /// - Parameter edited: Paths that somebody has changed on the node, and that the switch replaces.
+  func announce(from old: InstalledRelease?, to new: InstalledRelease?, edited: [String] = []) {
     let (others, nextOthers) = (Set(old?.otherUnits ?? []), new?.otherUnits ?? [])
     guard let new else {
       let names = (old?.manifest.units ?? []).flatMap { $0.startedNames } + others
       return unsettled.add(names, reloads: old?.change(from: nil, in: tree).reloads ?? [])
     }
-    let change = new.change(from: old, in: tree)
+    let change = new.change(from: old, edited: edited, in: tree)
     unsettled.add(
       change.stops + change.restarts + others.symmetricDifference(nextOthers), reloads: change.reloads)
     guard let old else { return }

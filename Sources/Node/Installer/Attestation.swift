@@ -15,9 +15,7 @@ struct Attestation {
   /// All differences, in order of path.
   func differences() throws(NodeFailure) -> [Difference] {
     var found: [Difference] = []
-    let accounts = Accounts(
-      passwd: try tree.read("etc/passwd", limit: Accounts.fileLimit) ?? [],
-      group: try tree.read("etc/group", limit: Accounts.fileLimit) ?? [])
+    let accounts = try Accounts(tree)
     var buffer = Staging.buffer()
     let walk = FolderWalk(tree)
     for file in release.manifest.files {
@@ -64,6 +62,15 @@ struct Attestation {
       Difference(path: $0, what: "drop-in that does not come from a bundle")
     }
     return found.sorted { ($0.path, $0.what) < ($1.path, $1.what) }
+  }
+
+  /// The paths at which services have read something else than the release says.
+  func editedPaths() throws(NodeFailure) -> [String] {
+    let found: [String] = try differences().map { $0.path }
+    guard !found.isEmpty else { return [] }
+    var places: [String: String] = [:]
+    for path in release.links.keys { places[Places.stored(path, in: release.id)] = path }
+    return Set(found.map { places[$0] ?? $0 }).sorted()
   }
 
   /// Drop-ins that change a release's units and are not the release's.

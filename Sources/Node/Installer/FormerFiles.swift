@@ -2,16 +2,19 @@ internal import Bundles
 internal import InstallerCalls
 
 /// What only the release before a switch has. It is hidden before services read their directories again, as a link that
-/// leads nowhere stops many a daemon, and the files of packages that it had replaced return.
+/// leads nowhere stops many a daemon, and the files that it had replaced return.
 ///
 /// Names only change here, so a full disk cannot prevent the way back. Each step can be repeated.
 struct FormerFiles {
   private let tree: NodeTree
   private let links: [String: String]
   private let paths: [String]
+  /// Those of them that were drop-ins of the host for a unit that the release has replaced.
+  private let dropIns: [String]
   private let newLinks: [String: String]
   private let newMade: [String]
   private let oldMade: [String]
+  private let setAside: SetAsideFiles
 
   /// Where a file waits until the transaction ends.
   static func parked(_ path: String) -> String { Places.hidden(path, "former") }
@@ -19,12 +22,31 @@ struct FormerFiles {
   /// Where the file of a package waits while a release has its path.
   static func original(_ path: String) -> String { Places.hidden(path, "package") }
 
-  init(_ tree: NodeTree, of old: InstalledRelease?, after new: InstalledRelease) {
+  /// - Parameter new: `nil` if no release follows.
+  init(_ tree: NodeTree, of old: InstalledRelease?, after new: InstalledRelease?) throws(NodeFailure) {
     self.tree = tree
-    let (staying, made): ([String: String], [String]) = (new.links, new.manifest.host.madeFiles)
+    setAside = try SetAsideFiles(tree)
+    let (staying, made): ([String: String], [String]) = (
+      new?.links ?? [:], new?.manifest.host.madeFiles ?? []
+    )
     (links, oldMade) = (old?.links ?? [:], old?.manifest.host.madeFiles ?? [])
     (newLinks, newMade) = (staying, made)
-    paths = links.keys.filter { staying[$0] == nil }.sorted() + oldMade.filter { !made.contains($0) }
+    let former: Set<String> = old?.paths ?? []
+    dropIns = setAside.paths.filter {
+      !former.contains($0) && staying[$0] == nil && old?.owns(dropIn: $0) == true
+        && new?.owns(dropIn: $0) != true
+    }
+    paths =
+      links.keys.filter { staying[$0] == nil }.sorted() + oldMade.filter { !made.contains($0) } + dropIns
+  }
+
+  /// The paths that get a former file back, with its present name.
+  func returning() throws(NodeFailure) -> [(path: String, name: String)] {
+    var found: [(path: String, name: String)] = []
+    for path in paths where newLinks[path] == nil && !newMade.contains(path) {
+      if let name = try setAside.former(at: path) { found.append((path, name)) }
+    }
+    return found
   }
 
   /// After the switch. Made files were parked before it: later, one could not be told from a package's that has returned.
@@ -34,9 +56,9 @@ struct FormerFiles {
       if let target = links[path], try tree.link(path) == target {
         try tree.rename(path, to: Self.parked(path))
       }
-      guard !newMade.contains(path), try tree.status(path) == nil, try tree.status(Self.original(path)) != nil
+      guard !newMade.contains(path), try tree.status(path) == nil, let former = try setAside.former(at: path)
       else { return }
-      try tree.rename(Self.original(path), to: path)
+      try tree.rename(former, to: path)
     }
   }
 
@@ -46,9 +68,14 @@ struct FormerFiles {
       if try tree.status(path)?.kind == .file { try tree.remove(path) }
     }
     try each(paths.filter { newLinks[$0] == nil }) { path throws(NodeFailure) in
-      guard try tree.status(Self.parked(path)) != nil else { return }
-      if try tree.status(path) != nil { try tree.rename(path, to: Self.original(path)) }
-      try tree.rename(Self.parked(path), to: path)
+      let isParked: Bool = try tree.status(Self.parked(path)) != nil
+      guard isParked || dropIns.contains(path) else { return }
+      if try tree.status(path) != nil {
+        var name: String = setAside.recordedName(of: path) ?? Self.original(path)
+        if try tree.status(name) != nil { name = Self.original(path) }
+        try tree.rename(path, to: name)
+      }
+      if isParked { try tree.rename(Self.parked(path), to: path) }
     }
   }
 

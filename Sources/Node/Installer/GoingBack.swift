@@ -56,17 +56,18 @@ extension Session {
     let isUsable = replaced.isEmpty && options.target == nil
     let renewed: Copy? = isUsable ? nil : try copy(of: kept, with: replaced, earlier: earlier)
     let new = renewed?.release ?? kept
-    let (adopt, hidden) = (try inTheWay(of: new), try hiddenFiles(from: old, to: new))
+    let adopt = try inTheWay(of: new).union(returnedFiles(from: old, to: new))
+    let (hidden, edited) = (try hiddenFiles(from: old, to: new), try edits(of: old))
     var switching = Switching(tree)
     let wasSettled = activation.isSettled
     do throws(Refusal) {
       try awaitConfirmation(of: new)
       try asRefusal { () throws(NodeFailure) in
         try switching.begin(
-          old: old.id, new: new, stages: !isUsable, adopt: adopt, hidden: hidden, leaves: leaves)
+          old: old, new: new, stages: !isUsable, adopt: adopt, hidden: hidden, leaves: leaves)
       }
       if let renewed { try write(renewed, from: kept) }
-      try change(switching, from: old, to: new)
+      try change(switching, from: old, to: new, edited: edited)
     } catch {
       throw undone(switching, old, error, wasSettled)
     }
@@ -74,6 +75,22 @@ extension Session {
     let changed = new.change(from: old, in: tree)
     return start(new, after: old, changed) { () throws(NodeFailure) in
       try switching.finish(from: old, to: new, leaves: leaves)
+    }
+  }
+
+  /// The host's files that have returned since a release ran. The operator had agreed that it sets them aside.
+  private func returnedFiles(from old: InstalledRelease, to new: InstalledRelease) throws(Refusal) -> [String]
+  {
+    let (former, wanted): (Set<String>, Set<String>) = (old.paths, new.paths)
+    return try asRefusal { () throws(NodeFailure) in
+      var found: [String] = []
+      for path in try SetAsideFiles(tree).paths
+      where !former.contains(path)
+        && (wanted.contains(path) || new.owns(dropIn: path) && !old.owns(dropIn: path))
+      {
+        if try tree.find(path) != nil { found.append(path) }
+      }
+      return found
     }
   }
 
@@ -172,7 +189,7 @@ extension Session {
     guard let new = try current() else { throw Refusal(.layout, "no release is installed") }
     let old = try asRefusal { () throws(NodeFailure) in try Recovery.former(tree) }
     let changed = activation.changed(back: new, to: old)
-    if !options.noStart { activation.announce(from: new, to: old) }
+    if !options.noStart { activation.announce(from: new, to: old, edited: returningEdits(of: old)) }
     try asRefusal { () throws(NodeFailure) in
       do throws(NodeFailure) { try Switching(tree).goBack(to: old?.id) } catch {
         // Once the pointer has moved, the services have to follow it.
@@ -185,6 +202,19 @@ extension Session {
     return start(old, after: new, changed) { () throws(NodeFailure) in
       if problem == nil { _ = try Recovery.run(tree) }
     }
+  }
+
+  /// The edits that an open transaction has repaired. They return with the release before it.
+  private func returningEdits(of old: InstalledRelease?) -> [String] {
+    guard let old else { return [] }
+    return lenient { () throws(NodeFailure) -> [String] in
+      let renamed: [String] =
+        try TransactionLog(tree).records()?.compactMap { record in
+          if case .kept(let path, _) = record { path } else { nil }
+        } ?? []
+      return try renamed.filter { old.links[$0] != nil || old.owns(dropIn: $0) }
+        + Attestation(tree: tree, release: old).editedPaths()
+    } ?? []
   }
 
   /// Waits until the time is up, and leaves the release unless somebody has confirmed it: what the unit runs. An installation that

@@ -47,6 +47,10 @@ final class InstallOptions {
   var ifUnconfirmed = false
   /// The units that `install` starts, if not all.
   var only: [String] = []
+  /// Entries of `keep` whose lines become the profile's once.
+  var overwritten: [String] = []
+  /// `remove` and `eject` only say what they would do.
+  var isDryRun = false
   /// What else stands on the line.
   var words: [String] = []
 
@@ -63,12 +67,13 @@ final class InstallOptions {
       switch name {
       case "--": options.words += Array(rest); rest = []
       case "--json", "--no-start", "--live", "--for-good", "--unless-confirmed", "--if-unconfirmed",
-        "--partial":
+        "--partial", "--dry-run":
         guard inline == nil else { return .failure(UsageError("\(name) takes no value")) }
         options.set(name)
       case "--root", "--keys", "--secrets", "--from", "--skip", "--allow-downgrade", "--timeout",
         "--leader-srv",
-        "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest", "--to", "--only":
+        "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest", "--to", "--only",
+        "--overwrite-kept":
         guard let value = inline ?? rest.popFirst(), !value.isEmpty else {
           return .failure(UsageError("\(name) needs a value"))
         }
@@ -115,6 +120,7 @@ final class InstallOptions {
     case "--json": isJSON = true
     case "--live": isLive = true
     case "--partial": isPartial = true
+    case "--dry-run": isDryRun = true
     case "--for-good": isForGood = true
     case "--unless-confirmed": unlessConfirmed = true
     case "--if-unconfirmed": ifUnconfirmed = true
@@ -129,6 +135,7 @@ final class InstallOptions {
     case "--secrets", "--from": secrets = value
     case "--to": target = value
     case "--only": only.append(value)
+    case "--overwrite-kept": overwritten.append(value)
     case "--manifest": manifest = value
     case "--leader-srv": leaderRecords = value
     case "--timeout":

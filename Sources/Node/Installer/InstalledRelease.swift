@@ -57,8 +57,7 @@ final class InstalledRelease {
   }
 
   private static func lines(_ tree: NodeTree, _ path: String) throws(NodeFailure) -> [String] {
-    let text = try tree.read(path, limit: BundleFormat.manifestLimit) ?? []
-    return text.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }
+    try tree.lines(in: path) ?? []
   }
 
   /// Describes a release that is about to be.
@@ -86,23 +85,33 @@ final class InstalledRelease {
       ?? nil
   }
 
+  /// The recipe of a file that it makes.
+  func recipe(of path: String, in tree: NodeTree) throws(NodeFailure) -> FileRecipe? {
+    try tree.read(Places.stored(FileRecipe.path(of: path), in: id), limit: FileRecipe.limit).flatMap {
+      FileRecipe(reading: $0)
+    }
+  }
+
   /// What happens to units when it takes the place of another release. Both have to be on the disk.
-  func change(from old: InstalledRelease?, in tree: NodeTree) -> ReleaseChange {
+  ///
+  /// - Parameter edited: Paths that somebody has changed on the node, and that the switch replaces.
+  func change(from old: InstalledRelease?, edited: [String] = [], in tree: NodeTree) -> ReleaseChange {
     let paths = old?.id == id ? [] : Set((old?.secrets ?? []) + secrets).sorted()
     return ReleaseChange(
       from: old?.manifest, to: manifest,
-      secrets: paths.filter { old?.text(of: $0, in: tree) != text(of: $0, in: tree) },
+      secrets: paths.filter { old?.text(of: $0, in: tree) != text(of: $0, in: tree) }, edited: edited,
       oldTexts: { old?.text(of: $0, in: tree) }, newTexts: { text(of: $0, in: tree) })
   }
 
   /// What happens to units when a bundle takes its place, with the secrets that come with that.
   func change(
-    to next: BundleManifest, brought: [String: [UInt8]], texts: ReleaseChange.Texts, in tree: NodeTree
+    to next: BundleManifest, brought: [String: [UInt8]], edited: [String], texts: ReleaseChange.Texts,
+    in tree: NodeTree
   ) -> ReleaseChange {
     let dropped = secrets.filter { path in !next.secrets.contains { $0.path == path } }
     return ReleaseChange(
       from: manifest, to: next,
-      secrets: brought.keys.filter { text(of: $0, in: tree) != brought[$0] } + dropped,
+      secrets: brought.keys.filter { text(of: $0, in: tree) != brought[$0] } + dropped, edited: edited,
       oldTexts: { text(of: $0, in: tree) }, newTexts: texts)
   }
 
@@ -111,13 +120,6 @@ final class InstalledRelease {
 
   /// The units that it starts or stops without a row in its manifest.
   var otherUnits: [String] { packageUnits + manifest.host.masks }
-
-  /// Paths of its tmpfiles.d(5), in order.
-  var temporaryFiles: [String] {
-    manifest.files.map { $0.path }.filter { path in
-      path.hasSuffix(".conf") && (path.hasPrefix("etc/tmpfiles.d/") || path.hasPrefix("usr/lib/tmpfiles.d/"))
-    }.sorted()
-  }
 
   /// Its name for people: `magnus 0.2.0`.
   var title: String { "\(manifest.target.node) \(manifest.version)" }
@@ -149,5 +151,14 @@ final class InstalledRelease {
   static func at(_ tree: NodeTree, _ pointer: String) throws(NodeFailure) -> InstalledRelease? {
     guard let id = try name(tree, pointer) else { return nil }
     return try InstalledRelease(tree, id: id)
+  }
+}
+
+extension BundleManifest {
+  /// Paths of its tmpfiles.d(5), in order.
+  var temporaryFiles: [String] {
+    files.map { $0.path }.filter { path in
+      path.hasSuffix(".conf") && (path.hasPrefix("etc/tmpfiles.d/") || path.hasPrefix("usr/lib/tmpfiles.d/"))
+    }.sorted()
   }
 }

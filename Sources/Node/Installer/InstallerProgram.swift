@@ -48,6 +48,8 @@ public enum InstallerProgram {
     Verb("attest", "", 0, 0, "show what differs from the signed release"),
     Verb("recover", "", 0, 0, "finish or undo an interrupted run, and start services that should run"),
     Verb("gc", "", 0, 0, "delete releases other than the active and the previous one"),
+    Verb("remove", "", 0, 0, "stop the services, and take releases, secrets and this program off the host"),
+    Verb("eject", "", 0, 0, "turn the active release into plain files, and take this program off the host"),
     Verb(
       "kexec", "FILE...", 1, 3, "load KERNEL INITRD COMMAND-LINE; `kexec start` starts it without a shutdown"),
     Verb("detect", "", 0, 0, "first boot: exit with 0 to bootstrap, 1 to join, 2 if misconfigured"),
@@ -147,6 +149,12 @@ public enum InstallerProgram {
     if !options.only.isEmpty, verb.name != "install" || options.noStart {
       return "--only is an option of install, without --no-start"
     }
+    if options.isDryRun, DeparturePlan.Kind(rawValue: verb.name) == nil {
+      return "--dry-run is an option of remove and eject"
+    }
+    if !options.overwritten.isEmpty, !["check", "plan", "stage", "install"].contains(verb.name) {
+      return "--overwrite-kept is an option of check, plan, stage and install"
+    }
     if options.isPartial, !["verify", "stage", "install"].contains(verb.name) {
       return "--partial is an option of verify, stage and install"
     }
@@ -180,9 +188,12 @@ public enum InstallerProgram {
     }
     let session = Session(tree: tree, options: options, console: console)
     let status = run(verb, session, console)
-    if !["verify", "check", "plan", "status", "releases", "attest", "hold", "gc", "fill", "view", "kexec"]
-      .contains(
-        verb)
+    if ![
+      "verify", "check", "plan", "status", "releases", "attest", "hold", "gc", "fill", "view", "kexec",
+      "remove", "eject",
+    ]
+    .contains(
+      verb)
     {
       LastRun.write(tree, verb, options, status, console.lastError, console.failedUnit)
     }
@@ -225,6 +236,8 @@ public enum InstallerProgram {
         "  --secrets DIR          secrets to install with the bundle, at their paths on the node",
         "  --no-start             do not start, stop or reload any unit",
         "  --only UNIT            install: start only these units, and leave the others to `recover`",
+        "  --overwrite-kept TEXT  install: the lines that this entry of `keep` holds become the release's, once",
+        "  --dry-run              remove, eject: only say what would happen",
         "  --skip RULE            skip a check; can be any of "
           + NodeRule.waivable.joined(separator: " "),
         "  --allow-downgrade SEQ  install sequence SEQ although a higher one was active",

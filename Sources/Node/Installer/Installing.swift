@@ -34,6 +34,7 @@ extension Session {
       try bundle.text(of: file, limit: FileRecipe.limit)
     }
     try noteHostUnits(of: bundle.manifest)
+    try noteDirectories(of: bundle, old)
     if let packages { packages.forget(allBut: [bundle.manifest] + (try releases()).map { $0.manifest }) }
     if let staged, staged.waived == waived, try staged.wants == wants(of: bundle.manifest),
       try isWhole(staged, secrets)
@@ -42,6 +43,9 @@ extension Session {
     }
     let new = try release(
       bundle, try freeName(bundle.digest.description), secrets.map { $0.secret.path }, waived)
+    if options.root == "/" {
+      try asRefusal { () throws(NodeFailure) in try MadeFolders(tree: tree).note(for: new) }
+    }
     return (checked, Prepared(checked: checked, release: new, secrets: secrets, isStaged: false))
   }
 
@@ -106,10 +110,10 @@ extension Session {
       try awaitConfirmation(of: found.release)
       try asRefusal { () throws(NodeFailure) in
         try switching.begin(
-          old: old?.id, new: found.release, stages: true, adopt: adopt, hidden: hidden, leaves: old?.id)
+          old: old, new: found.release, stages: true, adopt: adopt, hidden: hidden, leaves: old?.id)
       }
       if !found.isStaged { try write(found, bundle) }
-      try change(switching, from: old, to: found.release)
+      try change(switching, from: old, to: found.release, edited: try waivedEdits(of: old))
       try asRefusal { () throws(NodeFailure) in
         try OwnKeyFiles.revoke(old?.manifest.logins(notIn: bundle.manifest) ?? [], in: tree)
       }
@@ -178,13 +182,24 @@ extension Session {
   private func isSame(
     _ old: InstalledRelease, _ bundle: OpenBundle, _ brought: [String: [UInt8]]
   ) throws(Refusal) -> Bool {
-    guard old.id.hasPrefix(bundle.digest.description) else { return false }
+    guard old.id.hasPrefix(bundle.digest.description), options.overwritten.isEmpty else { return false }
     for (path, bytes) in brought.sorted(by: { $0.key < $1.key }) {
       guard old.secrets.contains(path), try secret(path, of: old) == bytes else { return false }
     }
     return try asRefusal { () throws(NodeFailure) in
       try Attestation(tree: tree, release: old).differences().isEmpty
     }
+  }
+
+  /// Where somebody has changed a release on the node.
+  func edits(of release: InstalledRelease) throws(Refusal) -> [String] {
+    try asRefusal { () throws(NodeFailure) in try Attestation(tree: tree, release: release).editedPaths() }
+  }
+
+  /// The same for an installation, which a rule refuses unless there are none or the operator has skipped it.
+  func waivedEdits(of release: InstalledRelease?) throws(Refusal) -> [String] {
+    guard let release, options.skipped.contains(.edit) else { return [] }
+    return try edits(of: release)
   }
 
   /// What the release keeps of its secrets: those that were brought, and those that the active one has.
@@ -293,6 +308,7 @@ extension Session {
     do throws(NodeFailure) {
       try switching.goBack(to: old?.id)
       _ = try Recovery.run(tree)
+      try tree.removeTree(Places.overwritten)
       if wasSettled { activation.settle() }
       return reason
     } catch {
@@ -316,11 +332,17 @@ extension Session {
 
   /// Switches; whoever cuts the run off from here on leaves word of the units that have to be started again.
   func change(
-    _ switching: Switching, from old: InstalledRelease?, to new: InstalledRelease
+    _ switching: Switching, from old: InstalledRelease?, to new: InstalledRelease, edited: [String] = []
   ) throws(Refusal) {
-    if !options.noStart { activation.announce(from: old, to: new) }
+    let restarts: [String] = try asRefusal { () throws(NodeFailure) in
+      try OverwrittenLines(tree: tree).order(options.overwritten, for: new)
+    }
+    if !options.noStart { activation.announce(from: old, to: new, edited: edited) }
+    if !options.noStart, !restarts.isEmpty { activation.announce(restarts: restarts) }
     try asRefusal { () throws(NodeFailure) in try switching.run(from: old, to: new) }
-    if options.noStart { try MadeFiles(tree: tree, release: new).make(new.manifest.host.madeFiles) }
+    if options.noStart {
+      try MadeFiles(tree: tree, release: new).make(new.manifest.host.madeFiles, isFinal: true)
+    }
   }
 
   /// Has the active release's services run, where a run was cut off or they have failed since. `status`: what the files of

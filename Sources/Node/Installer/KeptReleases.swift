@@ -70,7 +70,8 @@ extension Session {
     guard tree.calls.user() == 0 else { throw Refusal(.notPermitted, "run this as root") }
     let all = try releases()
     var rows: [KeptRelease] = []
-    for release in all.dropFirst() { rows.append(try describe(release, among: all)) }
+    let edited: [String] = all.count > 1 ? try edits(of: all[0]) : []
+    for release in all.dropFirst() { rows.append(try describe(release, among: all, edited: edited)) }
     guard !options.isJSON else {
       console.result(JSONValue.object(["releases": .array(rows.map { $0.json })]))
       return .done
@@ -83,7 +84,8 @@ extension Session {
     return .done
   }
 
-  private func describe(_ release: InstalledRelease, among all: [InstalledRelease]) throws(Refusal)
+  private func describe(_ release: InstalledRelease, among all: [InstalledRelease], edited: [String])
+    throws(Refusal)
     -> KeptRelease
   {
     var row = KeptRelease(id: release.id, release.manifest)
@@ -93,8 +95,16 @@ extension Session {
     var brought: [String: [UInt8]] = [:]
     for path in restored { brought[path] = try secret(path, of: release) }
     let change = all[0].change(
-      to: release.manifest, brought: brought, texts: { release.text(of: $0, in: tree) }, in: tree)
+      to: release.manifest, brought: brought, edited: edited, texts: { release.text(of: $0, in: tree) },
+      in: tree)
     describe(change, from: all[0], to: release.manifest, in: &row.plan)
+    var kept: [KeptLines] = []
+    for path in release.manifest.host.madeFiles {
+      // Manifests of earlier versions do not have them.
+      let recipe = try asRefusal { () throws(NodeFailure) in try release.recipe(of: path, in: tree) }
+      if let lines = recipe.flatMap({ KeptLines(of: $0, at: path) }) { kept.append(lines) }
+    }
+    row.plan.heldLines = try heldLines(of: kept, since: all[0])
     row.oneWayTasks = oneWayTasks(since: release, among: all)
     do throws(Refusal) { try guardReturn(to: release) } catch {
       row.problem = (error.subject.map { $0 + ": " } ?? "") + error.message

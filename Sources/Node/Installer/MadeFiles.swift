@@ -7,8 +7,10 @@ struct MadeFiles {
   let tree: NodeTree
   let release: InstalledRelease
 
-  func make(_ paths: [String]) throws(Refusal) {
+  /// - Parameter isFinal: No process that may write the file runs, and nothing makes it once more before one starts.
+  func make(_ paths: [String], isFinal: Bool = false) throws(Refusal) {
     guard !paths.isEmpty else { return }
+    let orders: OverwrittenLines = OverwrittenLines(tree: tree)
     let accounts: Accounts = try Staging.accounts(tree)
     for path in paths {
       let (text, former): ([UInt8]?, [UInt8]?) = try asRefusal { () throws(NodeFailure) in
@@ -18,7 +20,11 @@ struct MadeFiles {
         )
       }
       let recipe: FileRecipe = try Self.recipe(text, of: path)
-      let content: [UInt8] = try Self.content(recipe, of: path, replacing: former) { secret in
+      let (source, overwritten) = try asRefusal { () throws(NodeFailure) in
+        try orders.apply(to: former, at: path)
+      }
+      let content: [UInt8] = try Self.content(recipe, of: path, replacing: source, overwriting: overwritten) {
+        secret in
         release.secrets.contains(secret) ? release.text(of: secret, in: tree) : Self.foreign(secret, in: tree)
       }
       guard let owner = accounts.owner(recipe.owner) else {
@@ -33,6 +39,7 @@ struct MadeFiles {
         try tree.makeFolders(Places.parent(path))
         try tree.replace(path, with: content, mode: UInt32(recipe.mode), owner: owner)
       }
+      if isFinal { try asRefusal { () throws(NodeFailure) in try orders.finish(path) } }
     }
   }
 
@@ -60,9 +67,12 @@ struct MadeFiles {
   }
 
   private static func content(
-    _ recipe: FileRecipe, of path: String, replacing former: [UInt8]?, read: (String) -> [UInt8]?
+    _ recipe: FileRecipe, of path: String, replacing former: [UInt8]?, overwriting overwritten: [String] = [],
+    read: (String) -> [UInt8]?
   ) throws(Refusal) -> [UInt8] {
-    do throws(FileRecipe.Flaw) { return try recipe.content(replacing: former, read: read) } catch {
+    do throws(FileRecipe.Flaw) {
+      return try recipe.content(replacing: former, overwriting: overwritten, read: read)
+    } catch {
       throw Refusal(
         rule: .unfitSecret, "the secret /\(error.secret) \(error.reason)", subject: "/" + path,
         help: "store another value, or give the program the secret's path")

@@ -25,11 +25,22 @@ enum Places {
   /// What is replaced by renaming.
   static let pointers = [current, previous, floor, staged, unconfirmed]
   /// Files of the installer's own, of which no bundle may bring any.
-  static let own = [lock, log, floor, current, previous, staged, unconfirmed, hostUnits]
+  static let own = [
+    lock, log, floor, current, previous, staged, unconfirmed, hostUnits, setAside, DeparturePlan.marker,
+  ]
   /// Units, manifest and signatures of each release.
   static let sets = "etc/imagegen/sets"
   /// Units that ran before a release took them over or masked them, a line each. They run again when it goes.
   static let hostUnits = "etc/imagegen/host-units"
+  /// See `SetAsideFiles`.
+  static let setAside = "etc/imagegen/set-aside"
+  /// What need not be on the root file system.
+  static let data = "var/lib/imagegen"
+  /// See `MadeFolders` and `DataDirectories`.
+  static let folders = "var/lib/imagegen/folders"
+  static let directories = "var/lib/imagegen/directories"
+  /// See `OverwrittenLines`.
+  static let overwritten = "run/imagegen/overwritten"
   /// Everything else of each release.
   static let releases = "var/lib/imagegen/releases"
   /// Names of units that a run was about to stop and start, a line each, until it has. Gone after a reboot, which starts
@@ -104,6 +115,32 @@ extension NodeTree {
     return (text ?? []).split(separator: 10).map {
       $0.split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
     }
+  }
+
+  /// The lines of one of the installer's records; `nil` if there is none.
+  func lines(in path: String) throws(NodeFailure) -> [String]? {
+    try read(path, limit: BundleFormat.manifestLimit)?.split(separator: 10).map {
+      String(decoding: $0, as: UTF8.self)
+    }
+  }
+
+  /// The same for lines of a word and a path, which may have spaces. Of several for one path, the last counts.
+  func wordsByPath(in path: String) throws(NodeFailure) -> [String: String]? {
+    guard let lines = try lines(in: path) else { return nil }
+    var found: [String: String] = [:]
+    for line in lines {
+      guard let space = line.utf8.firstIndex(of: 32) else { continue }
+      found[String(line[line.utf8.index(after: space)...])] = String(line[..<space])
+    }
+    return found
+  }
+
+  func record(_ lines: [String], in path: String) throws(NodeFailure) {
+    try replace(path, with: Array(lines.map { $0 + "\n" }.joined().utf8), mode: 0o644, owner: (0, 0))
+  }
+
+  func record(_ words: [String: String], in path: String) throws(NodeFailure) {
+    try record(words.keys.sorted().map { "\(words[$0] ?? "") \($0)" }, in: path)
   }
 
   /// Whether there is a directory at each step to a path.

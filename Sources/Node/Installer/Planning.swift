@@ -11,24 +11,34 @@ extension Session {
     var plan = ReleasePlan()
     var before: [String: SHA256Digest] = [:]
     if let old { for file in old.manifest.files { before[old.manifest.place(of: file)] = file.digest } }
+    let edited: [String] = try waivedEdits(of: old)
+    let overwritten: [String] = OverwrittenLines.files(of: bundle.manifest, with: options.overwritten).map {
+      $0.path
+    }
     for file in bundle.manifest.files {
       let path: String = bundle.manifest.place(of: file)
       let digest = before.removeValue(forKey: path)
       if digest == nil {
         plan.added.append(path)
-      } else if digest != file.digest {
+      } else if digest != file.digest || edited.contains(path) || overwritten.contains(path) {
         plan.changed.append(path)
       }
     }
     plan.removed = before.keys.sorted()
     plan.bytes = bundle.manifest.files.reduce(0) { $0 + $1.size }
-    let change = try change(to: bundle, from: old)
+    let change = try change(to: bundle, from: old, edited: edited)
     describe(change, from: old, to: bundle.manifest, in: &plan)
+    plan.restarts = Set(plan.restarts + OverwrittenLines.restarts(for: overwritten, in: bundle.manifest))
+      .sorted()
+    plan.reloads = plan.reloads.filter { [restarts = plan.restarts] in !restarts.contains($0) }
+    plan.heldLines = try heldLines(of: bundle.manifest.host.keptLines, since: old)
     let inspection = Inspection(tree, bundle, options, current: old, brought: [:], isStaged: false)
     plan.packages = try asRefusal { () throws(NodeFailure) in try inspection.missingPackages() }
     plan.dependencies = packages?.dependencies(of: plan.packages) ?? []
     // The active release may come again with other secrets.
-    plan.isChanged = old?.id.hasPrefix(bundle.digest.description) != true || !plan.restarts.isEmpty
+    plan.isChanged =
+      old?.id.hasPrefix(bundle.digest.description) != true || !plan.restarts.isEmpty
+      || !edited.isEmpty || !overwritten.isEmpty
     guard !options.isJSON else {
       plan.missing = try missingBlobs(of: bundle.manifest)
       console.result(plan.json)
@@ -43,18 +53,38 @@ extension Session {
     ] {
       for name in names { console.result(verb + name) }
     }
+    for held in plan.heldLines {
+      console.result("\(held.stays ? "keep in" : "leave out of") /\(held.path): \(held.line)")
+    }
     console.result("\(plan.bytes) bytes in \(Places.releases)")
     return .done
   }
 
-  private func change(to bundle: OpenBundle, from old: InstalledRelease?) throws(Refusal) -> ReleaseChange {
+  /// What `keep` holds back of the next release's changes.
+  func heldLines(of files: [KeptLines], since old: InstalledRelease?) throws(Refusal) -> [KeptLines.Held] {
+    try asRefusal { () throws(NodeFailure) in
+      var held: [KeptLines.Held] = []
+      for file in files {
+        guard let recipe = try old?.recipe(of: file.path, in: tree), try tree.find(file.path)?.kind == .file,
+          let content = try tree.read(file.path, limit: FileRecipe.limit)
+        else { continue }
+        held += file.held(since: recipe, by: content).filter { !options.overwritten.contains($0.beginning) }
+      }
+      return held
+    }
+  }
+
+  private func change(to bundle: OpenBundle, from old: InstalledRelease?, edited: [String]) throws(Refusal)
+    -> ReleaseChange
+  {
     let manifest = bundle.manifest
     guard let old else { return ReleaseChange(from: nil, to: manifest, secrets: [], oldTexts: { _ in nil }) }
     let texts = { (path: String) -> [UInt8]? in
       guard !bundle.isHead, let file = manifest.files.first(where: { $0.path == path }) else { return nil }
       do throws(Refusal) { return try bundle.text(of: file, limit: UnitText.limit) } catch { return nil }
     }
-    return old.change(to: manifest, brought: try brought(bundle, try staged(bundle)), texts: texts, in: tree)
+    return old.change(
+      to: manifest, brought: try brought(bundle, try staged(bundle)), edited: edited, texts: texts, in: tree)
   }
 }
 

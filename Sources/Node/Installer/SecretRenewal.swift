@@ -51,7 +51,7 @@ extension Session {
     do throws(Refusal) {
       try awaitConfirmation(of: new.release)
       try asRefusal { () throws(NodeFailure) in
-        try switching.begin(old: old.id, new: new.release, stages: true, adopt: [], leaves: leaves)
+        try switching.begin(old: old, new: new.release, stages: true, adopt: [], leaves: leaves)
       }
       try write(new, from: old)
       if let former, let previous { try write(former, from: previous) }

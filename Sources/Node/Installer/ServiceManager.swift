@@ -42,6 +42,13 @@ struct ServiceManager {
     return String(decoding: run.output.filter { $0 > 32 }, as: UTF8.self)
   }
 
+  /// The account that a unit runs as; `nil` if systemd does not say.
+  func user(of name: String) -> String? {
+    let run = calls.run(
+      ["systemctl", "show", "--property=User", name], input: [], outputLimit: 512, milliseconds: 30_000)
+    return UnitText.assignments(run.output).first.map { $0.value.isEmpty ? "root" : $0.value }
+  }
+
   /// Whether systemd has loaded a unit, and none of its files is newer.
   func isCurrent(_ name: String) -> Bool {
     guard root == "/" else { return false }

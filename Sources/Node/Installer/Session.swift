@@ -72,6 +72,8 @@ struct Session {
         for path in gone { console.result("removed /\(path)") }
         return .done
       }
+    case "remove": return try depart(.remove)
+    case "eject": return try depart(.eject)
     case "releases": return try listReleases()
     case "status": return try status()
     case "attest": return try attest()
@@ -130,7 +132,7 @@ struct Session {
 
   /// Whether this root has the directory in which a node has its keys. Without it there is nothing to recover, remove or go
   /// back to, and a mistyped root stays as it is.
-  private func isNode() throws(Refusal) -> Bool {
+  func isNode() throws(Refusal) -> Bool {
     try asRefusal { () throws(NodeFailure) in try tree.status(Places.state) != nil }
   }
 
@@ -145,9 +147,10 @@ struct Session {
   }
 
   /// Takes the lock, and finishes or undoes what was cut off: first in everything that writes. `isAnyones`: whoever holds the
-  /// node's lease.
+  /// node's lease. `departure`: the one that it begins or finishes.
   func withLock(
-    isAnyones: Bool = false, _ body: (Recovered) throws(Refusal) -> ExitCode
+    isAnyones: Bool = false, departure: DeparturePlan.Kind? = nil,
+    _ body: (Recovered) throws(Refusal) -> ExitCode
   ) throws(Refusal) -> ExitCode {
     guard tree.calls.user() == 0 else { throw Refusal(.notPermitted, "run this as root") }
     try guardFolders()
@@ -157,6 +160,7 @@ struct Session {
     }
     try makeFolders()
     return try InstallerLock(tree: tree).held { () throws(Refusal) in
+      try guardDeparture(unless: departure)
       let recovered = try recoverFiles()
       switch recovered {
       case .nothing, .unconfirmed: break

@@ -264,11 +264,7 @@ struct Staging {
   private static let askedAhead = 64
 
   static func accounts(_ tree: NodeTree) throws(Refusal) -> Accounts {
-    try asRefusal { () throws(NodeFailure) in
-      Accounts(
-        passwd: try tree.read("etc/passwd", limit: Accounts.fileLimit) ?? [],
-        group: try tree.read("etc/group", limit: Accounts.fileLimit) ?? [])
-    }
+    try asRefusal { () throws(NodeFailure) in try Accounts(tree) }
   }
 
   private static func owner(

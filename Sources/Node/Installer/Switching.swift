@@ -22,7 +22,8 @@ struct Switching {
   /// Starts a transaction: finds what is to be done to the node's tree, and has it in the log, at once and on the
   /// disk. `adopt`: foreign files that may be moved away. `hidden`: files that get these names. `leaves`: what `previous` names in the end.
   mutating func begin(
-    old: String?, new: InstalledRelease, stages: Bool, adopt: Set<String>, hidden: [String: String] = [:],
+    old: InstalledRelease?, new: InstalledRelease, stages: Bool, adopt: Set<String>,
+    hidden: [String: String] = [:],
     leaves: String?
   ) throws(NodeFailure) {
     // What stands here is of no transaction: each ends without any.
@@ -34,6 +35,9 @@ struct Switching {
         kept.append((path, try freeName(for: path)))
       }
     }
+    var setAside = try SetAsideFiles(tree)
+    try setAside.note(kept, from: old, to: new)
+    let old: String? = old?.id
     let walk = FolderWalk(tree)
     var isThere: [String: Bool] = [:]
     for (path, target) in new.links.sorted(by: { $0.key < $1.key }) {
@@ -146,6 +150,7 @@ struct Switching {
   /// transaction ends.
   func finish(from old: InstalledRelease?, to new: InstalledRelease, leaves: String?) throws(NodeFailure) {
     try FormerFiles(tree, of: old, after: new).discard()
+    if old != nil { try MadeFolders(tree: tree).prune(beside: new) }
     if let old {
       try point(Places.previous, to: leaves, by: leaves == old.id ? Places.previous : Places.staged)
       if leaves != old.id {

@@ -57,6 +57,11 @@ public enum BundleEmission {
       toolVersion: build.toolVersion, fingerprint: fingerprint)
     let frames = fleet.release.compression.value == .zstd ? frames(of: contents, build) : [:]
     manifest.files = contents.map { $0.manifestFile(frames) }
+    manifest.host.keptLines = manifest.host.madeFiles.sorted().compactMap { path -> KeptLines? in
+      let recipe: BundleFile? = contents.first { $0.path.relative == FileRecipe.path(of: path) }
+      guard case .bytes(let bytes)? = recipe?.content else { return nil }
+      return FileRecipe(reading: bytes).flatMap { KeptLines(of: $0, at: path) }
+    }
     manifest.units = BundleUnits(node: node, table: units).units(in: manifest)
     let statements = BundleAttestations(
       node: node, fleet: fleet, files: manifest.files, toolVersion: build.toolVersion,

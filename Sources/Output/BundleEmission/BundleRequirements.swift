@@ -63,6 +63,11 @@ struct BundleRequirements {
     if node.target.hasApt { host.packages = node.allPackages.map(\.value) }
     if node.outputs.contains(.units) {
       host.masks = Set(node.services.flatMap(\.replacedUnits).map(\.value)).sorted()
+      host.states = node.services.filter { $0.existingUnit != nil }.flatMap { service in
+        service.statePaths.map {
+          BundleManifest.State(path: "var/lib/" + $0, unit: service.unit, user: service.user?.description)
+        }
+      }
     }
     guard node.outputs.contains(.files) else { return host }
     host.madeFiles = node.services.flatMap(\.files).filter(\.isMadeOnNode).map(\.path.value.relative)

@@ -69,7 +69,7 @@ extension SystemFiles {
         lines: admins.map { "u \($0.value) - \"\($0.value)\" /home/\($0.value) /bin/bash" },
         origin: admins.first?.origin ?? origin, meaning: ChangeMeaning(.content, "creates accounts")),
       File(
-        path: "/etc/sudoers.d/imagegen-admins",
+        path: "/" + BundleManifest.HostChanges.sudoSettings,
         lines: admins.map { "\($0.value) ALL=(ALL:ALL) NOPASSWD: ALL" },
         origin: admins.first?.origin ?? origin, meaning: ChangeMeaning(.port, "changes who can become root"),
         mode: 0o440),

@@ -58,6 +58,8 @@ public struct NextCommands: Sendable {
 
   func remove(_ node: String) -> String { line(["remove", "\(fleet)/\(node)"]) }
 
+  func eject(_ node: String) -> String { line(["eject", "\(fleet)/\(node)"]) }
+
   func restart(_ service: String) -> String { line(["restart", service, fleet], decisions) }
 
   func restore(_ secret: String) -> String { line(["secrets", "restore", "\(fleet)/\(secret)"], decisions) }

@@ -1,7 +1,8 @@
+internal import Bundles
+
 /// What happens on a node that leaves its clusters, and on one that returns.
 extension NodeShell {
-  /// While this file exists, the node's cluster services do not start: without their data they might form a second cluster.
-  static let removalMarker = "/var/lib/imagegen/removed"
+  static let removalMarker = "/var/lib/imagegen/" + DeparturePlan.retirementMarker
 
   /// Stops units for good, and renames what a former member must not return with. Nothing is deleted.
   ///

@@ -1,4 +1,4 @@
-internal import Bundles
+public import Bundles
 public import Diagnostics
 internal import Encodings
 
@@ -30,6 +30,10 @@ public struct NodeAnswer: Hashable, Sendable {
   public let isBusy: Bool
   /// Whether the node was removed from its clusters.
   public let isRemoved: Bool
+  /// How imagegen has begun to leave it.
+  public let departure: DeparturePlan.Kind?
+  /// Whether its tasks after an update have not succeeded since its last step.
+  public let owesUpdateTasks: Bool
   /// Whether the installed kernel or libraries take effect only after a reboot.
   public let needsReboot: Bool
   /// SHA-256 of the secret files that exist, by path.
@@ -75,6 +79,8 @@ public struct NodeAnswer: Hashable, Sendable {
     failingUnits = UnitStates(lists["units"] ?? []).failing
     arrays = RunningArray.all(in: lines)
     isRemoved = values["removed"] != nil
+    departure = values["leaving"].flatMap(DeparturePlan.Kind.init)
+    owesUpdateTasks = values["owed"] != nil
     let running = KernelRelease(values["kernel"]?[...] ?? "")
     let installed = (values["kernels"] ?? "").split(separator: " ").map(KernelRelease.init)
     needsReboot = values["reboot"] != nil || installed.contains { $0.updates(running) }

@@ -75,10 +75,24 @@ extension NodeShell {
     guard !isApart else {
       // Through a descriptor, so that the process list shows none of the words.
       let text: String = Self.setting(words) + "\n" + Resource.runTask
-      let call: String = "exec 3<&0 </dev/null; exec unshare --mount sh -c 'eval \"$(cat <&3)\"'\n"
-      return try await run(call, input: Array(text.utf8), on: host, seconds: seconds + 30)
+      let call: String = """
+        exec 4<&0
+        printf %s "$1" | unshare --mount --propagation slave sh -c 'eval "$(cat <&3)"' 3<&0 <&4 4<&-
+
+        """
+      return try await run(call, [text], on: host, seconds: seconds + 30)
     }
     return try await run(Resource.runTask, words, on: host, seconds: seconds + 30)
+  }
+
+  /// While this file exists, the tasks after an update have yet to succeed.
+  static let owedTasksMarker: String = "/var/lib/imagegen/after-update"
+
+  /// Has the node remember whether they are due, for a run after one that was cut off.
+  public func owe(tasks isOwed: Bool, on host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
+    let script: String =
+      isOwed ? #"umask 022 && mkdir -p "${1%/*}" && : >"$1" && sync "$1" "${1%/*}""# : #"rm -f "$1""#
+    return try await command(script + "\n", [Self.owedTasksMarker], on: host)
   }
 
   /// Has the node reboot after this command has ended.

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Host
 
 /// What a node is asked, with one command that changes nothing.
@@ -27,12 +28,19 @@ public struct NodeQuestion: Hashable, Sendable {
 }
 
 extension NodeShell {
+  private static let describeMarkers: String = """
+    [ ! -e \(owedTasksMarker) ] || echo owed yes
+    [ ! -e /\(DeparturePlan.marker) ] || echo "leaving $(head -n 1 /\(DeparturePlan.marker))"
+
+    """
+
   /// Asks a node what it runs.
   public func ask(
     _ host: RemoteHost, _ question: NodeQuestion = NodeQuestion(), route: Route = .shared, seconds: Int = 120
   ) async throws(ConnectionFailure) -> NodeAnswer {
     let script =
-      Resource.unitStates + Resource.describeArrays + Resource.describeSecrets + Resource.describeNode
+      Self.describeMarkers + Resource.unitStates + Resource.describeArrays + Resource.describeSecrets
+      + Resource.describeNode
       + (question.describesNixOS ? Self.nixosScript(checks: question.checks) : "")
     let result = try await step(script, question.arguments, on: host, route: route, seconds: seconds)
     let answer = NodeAnswer(result.output, to: question)

@@ -51,6 +51,15 @@ public enum StackRules {
     example: "pg_dump: error: could not write to output file",
     instead: "systemctl start postgresql-dump.service  # on the node, once it is mended")
 
+  /// A change that does not arrive.
+  public static let keptLine: Rule = Rule(
+    "RO131", "kept-line", .warning,
+    finds:
+      "A line of a file that the profile has added, changed or dropped, and that `keep` leaves to the daemon.",
+    why: "The rollout succeeds, and the daemon goes on with the former line.",
+    example: "sentinel monitor main 10.0.0.1 6379 3  # was 2, with keep: [sentinel monitor]",
+    instead: "imagegen deploy cache --overwrite-kept 'sentinel monitor'")
+
   /// All of them, in order of code.
-  public static let all: [Rule] = [invalid, circle, handover, exampleKey, outdated, failedSchedule]
+  public static let all: [Rule] = [invalid, circle, handover, exampleKey, outdated, failedSchedule, keptLine]
 }

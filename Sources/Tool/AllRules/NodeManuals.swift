@@ -464,6 +464,18 @@ extension NodeRule {
         example: "access: {authorized-keys: [ssh-ed25519 AAAA… lost@laptop, ssh-ed25519 AAAA… you@laptop]}",
         instead: "access: {authorized-keys: [ssh-ed25519 AAAA… you@laptop]}",
         skipWhen: "Every key that the refusal names may log in.")
+    case .foreignData:
+      NodeManual(
+        "ND063", "data-would-change-owner",
+        finds:
+          "A directory with data that imagegen did not create, and that the release would give another owner or mode.",
+        why: """
+          systemd gives a state directory, with all that is in it, to the user of the service. The program that has used \
+          the data so far is then locked out, and no rollback gives the files their owners back.
+          """,
+        example: "state: {data: {path: postgresql}}",
+        instead: "user: postgres\nwrites: [/var/lib/postgresql]",
+        skipWhen: "The data is meant for this service, and nothing else uses it.")
     }
   }
 }

@@ -37,7 +37,10 @@ extension Command {
   }
 
   private static var changing: [Command] {
-    [ToolTable.deploy, ToolTable.rollback, ToolTable.restart, ToolTable.upgrade, ToolTable.remove].map(
+    [
+      ToolTable.deploy, ToolTable.rollback, ToolTable.restart, ToolTable.upgrade, ToolTable.remove,
+      ToolTable.eject,
+    ].map(
       rollout) + [
         Command(DiskCommand.spec, .outside, reads: .all, waiting: DiskCommand.run),
         Command(ToolTable.lab, .lab, reads: [.profiles, .out, .talk], waiting: LabCommand.run),

@@ -81,12 +81,25 @@ extension ToolTable {
     ])
 
   static let remove: CommandSpec = CommandSpec(
-    RolloutJob.remove.verb, summary: "take a node out of its clusters, to retire or replace it",
+    RolloutJob.remove.verb, summary: "take a node out of its clusters, and its release off the host",
     discussion: """
-      Runs each cluster's remove-member task on another voter, and stops the node's part in it. Refuses if a group \
-      would lose its majority. Shows its plan; at a terminal it then asks, and --yes answers.
+      Runs each cluster's remove-member task on another voter. Then it stops the node's services, and takes its releases, \
+      secrets, logins and firewall off the host. The host's former files return; data, accounts and packages stay. \
+      Refuses if a group would lose its majority, or if the node has a secret that the store lacks. Shows its plan; at a \
+      terminal it then asks, and --yes answers.
       """,
     operands: [OperandSpec("NODE", .one, help: "node name, or FLEET/NODE")],
     options: RolloutOptions.of(.remove),
     examples: [.init("imagegen remove etcd/node02", "show how node02 would leave, and ask")])
+
+  static let eject: CommandSpec = CommandSpec(
+    RolloutJob.eject.verb, summary: "take imagegen off hosts, and leave their services running",
+    discussion: """
+      Turns the release of each node into plain files at the same paths, and deletes the releases and imagegen-install. \
+      Services, timers, the firewall, logins and secrets stay. A service whose program comes with other files restarts \
+      once, on one node at a time. Shows its plan; at a terminal it then asks, and --yes answers.
+      """,
+    operands: [OperandSpec("NODE", .oneOrMore, help: runningNodes.help)],
+    options: RolloutOptions.of(.eject),
+    examples: [.init("imagegen eject web1 web2", "show what would change on two hosts, and ask")])
 }

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Diagnostics
 internal import FleetModel
 internal import SystemdUnits
@@ -7,7 +8,7 @@ internal import SystemdUnits
 /// The password has to be in /etc/shadow, where the emergency shell finds it although no other file system is mounted. So it
 /// stays when the unit stops, unless the release has taken its file away: root then gets back what it had before.
 struct ConsolePasswordUnit {
-  static let name = "imagegen-console-password.service"
+  static let name = BundleManifest.Unit.consolePassword
 
   let password: ConsolePassword
 

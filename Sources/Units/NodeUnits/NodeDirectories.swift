@@ -74,9 +74,9 @@ extension NodeUnits {
       lines[home]?.isLeftAlone = written.usesTemporaryFiles
     }
     for service in node.services {
-      for path in service.ownedDirectories {
+      for path in service.ownedDirectories where written.leavesToTemporaryFiles(service) {
         add(.directory, path, FileMode(0o700), service.user ?? .root)
-        lines[path.value]?.isLeftAlone = false
+        lines[path.value]?.isLeftAlone = written.usesTemporaryFiles
       }
       for file in service.files where file.owner.value != .root && !file.isMadeOnNode {
         add(.rights, file.path, file.mode.value, file.owner.value)

@@ -79,7 +79,7 @@ extension Service {
 
   /// State and runtime directories that systemd would not make for its user: a package's unit may start as root.
   var ownedDirectories: [Sourced<TargetPath>] {
-    guard !isGenerated, user != nil || isFilesOnly else { return [] }
+    guard !isGenerated else { return [] }
     let paths: [Sourced<String>] =
       state.map { $0.path.map { "/var/lib/" + $0 } }
       + [runtimeDirectory?.map { "/run/" + $0 }].compactMap(\.self)

@@ -49,7 +49,7 @@ struct ScheduledUnits {
       "ExecStart",
       UnitQuoting.execLine(["/bin/sh", "-euc", task.script, "\(service.name.value).\(task.name)"]),
       task.span.map(Origin.profile) ?? origin)
-    if let user = service.user { lines.add("User", user.description, origin) }
+    addIdentity(&lines)
     if let path = service.workingDirectory {
       lines.addText("WorkingDirectory", path.value.description, path.origin)
     }
@@ -69,6 +69,18 @@ struct ScheduledUnits {
     lines.add("TimeoutStartSec", task.timeout.description, origin)
     report.merge(lines.report)
     return file(name + ".service", [("Unit", unit), ("Service", lines)])
+  }
+
+  private func addIdentity(_ lines: inout UnitLines) {
+    let origin: Origin = schedule.origin
+    guard task.runner != .root else { return }
+    if let user = service.user { return lines.add("User", user.description, origin) }
+    guard task.runner == .service, let user = service.dynamicUser else { return }
+    // Units that name the same dynamic user share it.
+    lines.add("DynamicUser", "yes", origin)
+    lines.add("User", user.description, origin)
+    for path in service.statePaths { lines.addWord("StateDirectory", path, origin) }
+    if !service.state.isEmpty { lines.add("StateDirectoryMode", "0700", .standard("unit.state-mode")) }
   }
 
   private func file(_ name: String, _ sections: [(String, UnitLines)]) -> UnitFile {

@@ -32,13 +32,12 @@ struct ServiceUnit {
     for uri in service.documentation { unit.addText("Documentation", uri.value, uri.origin) }
     addDependencies(&unit)
     addMounts(&unit)
-    let optional: Set<TargetPath> = addPreparation(&lines)
+    let optional: Set<TargetPath> = addOwnedDirectories(&lines).union(addPreparation(&lines))
     addReload(&lines)
     if let path = service.workingDirectory {
       lines.addText("WorkingDirectory", Self.text(of: path.value, optional), path.origin)
     }
     addEnvironment(&lines)
-    if service.ownedDirectories.isEmpty { addDirectories(&lines, &report) }
     for path in service.ownedDirectories + service.writablePaths {
       lines.addWord("ReadWritePaths", Self.text(of: path.value, optional), path.origin)
     }
@@ -155,6 +154,22 @@ struct ServiceUnit {
     return lines
   }
 
+  /// Creates those that systemd-tmpfiles cannot, and returns them. `StateDirectory=` would give a directory that exists, with
+  /// all that is in it, to the unit's user, and that is root for many a package.
+  private func addOwnedDirectories(_ lines: inout UnitLines) -> Set<TargetPath> {
+    guard !WrittenDirectories(plan.node).leavesToTemporaryFiles(service) else { return [] }
+    // systemd sets USER to the unit's own, also for a command that runs as root.
+    let owner: String = service.user?.description ?? "${USER:-root}"
+    let script: String =
+      #"test -e "$1" || exec install -d -m \#(service.user == nil ? "0755" : "0700") -o "\#(owner)" -g "$(id -g "\#(owner)")" "$1""#
+    for path in service.ownedDirectories {
+      lines.add(
+        "ExecStartPre", "+" + UnitQuoting.execLine(["/bin/sh", "-c", script, "sh", path.value.description]),
+        path.origin)
+    }
+    return Set(service.ownedDirectories.map(\.value))
+  }
+
   /// Returns the directories that it creates. systemd looks for these before ExecStartPre= too, when they may still be missing.
   private func addPreparation(_ lines: inout UnitLines) -> Set<TargetPath> {
     let created = WrittenDirectories(plan.node).created(by: service)
@@ -224,9 +239,7 @@ struct ServiceUnit {
     switch service.identity {
     case .dynamic(let origin):
       lines.add("DynamicUser", "yes", origin)
-      let name = service.name.value.description
-      // Longer names are none of useradd's; systemd then makes one up of the unit's name.
-      if AccountName(name) != nil, name != "root" { lines.add("User", name, origin) }
+      if let name = service.dynamicUser { lines.add("User", name.description, origin) }
     case .account(let account):
       lines.add("User", account.value.description, account.origin)
       lines.add("Group", account.value.description, account.origin)
@@ -240,7 +253,7 @@ struct ServiceUnit {
       lines.addWord("StateDirectory", directory.path.value, suffix: suffix, directory.path.origin)
       checkMountPoint(directory, &report)
     }
-    if !service.state.isEmpty, service.isGenerated {
+    if !service.state.isEmpty {
       lines.add("StateDirectoryMode", "0700", .standard("unit.state-mode"))
     }
     if let directory = service.runtimeDirectory {
@@ -249,7 +262,7 @@ struct ServiceUnit {
   }
 
   private func checkMountPoint(_ directory: StateDirectory, _ report: inout Report) {
-    guard service.isGenerated, case .dynamic = service.identity, let disk = plan.node.disk else { return }
+    guard case .dynamic = service.identity, let disk = plan.node.disk else { return }
     let path = "/var/lib/" + directory.path.value
     for volume in disk.mountedVolumes where volume.mountPoint.value == path {
       report.add(

@@ -44,6 +44,11 @@ class ShopCase(unittest.TestCase):
         for text in texts:
             self.assertIn(text, " ".join(said.split()))
 
+    def assertNeedsNoInstaller(self, node):
+        found = self.stack.on(node, """set +e; command -v imagegen-install; ls -d /var/lib/imagegen /etc/imagegen/{sets,keys.d} 2>/dev/null
+            find / -xdev -lname '*imagegen/current*'; grep -rlE 'imagegen-install|imagegen/current' /etc""", None)
+        self.assertEqual(found, "")
+
     @contextlib.contextmanager
     def no_request_fails(self, *nodes):
         stop = self.stack.directory / "stop"
@@ -196,3 +201,12 @@ class Shop(ShopCase):
         self.stack.release(("services/nginx.yaml", "ports:", f"files: {{site: {{path: {SITE}, text: '# ours'}}}}\nports:"))
         self.assertSays(self.stack.type("imagegen lab deploy web1 --yes", 1), "ND040", SITE)
         self.assertEqual(self.stack.on("web1", f"tail -n 1 {SITE}"), "# mine")
+
+    def test_9_then_the_shop_serves_after_eject_and_a_reboot(self):
+        self.stack.type("imagegen lab eject db1 web2 --yes")
+        self.stack.type("imagegen lab off db1 web2; imagegen lab on db1 web2")
+        self.assertIn(" items", self.page("web2", options="--fail --retry 60 --retry-delay 1 --retry-all-errors"))
+        self.stack.on("db1", "systemctl start postgresql-dump.service; nft list table inet imagegen")
+        for node in "db1", "web2":
+            self.assertNeedsNoInstaller(node)
+            self.assertEqual(self.stack.on(node, "systemctl --failed --no-legend"), "")

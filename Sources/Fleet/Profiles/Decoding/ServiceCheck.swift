@@ -187,6 +187,12 @@ struct ServiceCheck {
           at: node["one-way"]?.span,
           help: "set `when: before-rollout`, or remove one-way")
       }
+      if let steps = node["also-before"], trigger != .beforeUpdate {
+        add(
+          ProfileRules.contradiction, "also-before only works with when: before-update", at: steps.span,
+          help: "set `when: before-update`, or remove also-before")
+      }
+      checkRunner(of: task, node)
       if trigger == .stepDown, tree["health"]?["leader"] == nil {
         add(
           ProfileRules.contradiction,
@@ -194,6 +200,33 @@ struct ServiceCheck {
           at: node["when"]?.span, help: "add health.leader")
       }
     }
+  }
+
+  /// With a static user, every choice works.
+  private mutating func checkRunner(of task: Sourced<Name>, _ node: YAMLNode) {
+    guard tree["user"] == nil else { return }
+    let isFilesOnly: Bool = ServiceShape.isFilesOnly(tree)
+    guard let runner = node["run-as"] else {
+      guard !isFilesOnly, !tree.named("state").isEmpty else { return }
+      return add(
+        IntentRules.taskAsRoot,
+        "task \(task.value) runs as root, so \(name) cannot write to what it creates in `state`",
+        at: task.span, help: "add `run-as: service` to the task, or `run-as: root` if it needs root")
+    }
+    guard runner.scalarText == ServiceTask.Runner.service.rawValue else { return }
+    if isFilesOnly {
+      return add(
+        ProfileRules.contradiction,
+        "task \(task.value) runs as its service, but \(name) has no unit and no user",
+        at: runner.span, help: "set `user` for the service, or remove run-as")
+    }
+    // Only the node knows the account then, and the unit of a timer is written here.
+    let isUnnamed: Bool = tree["existing-unit"] != nil || (AccountName(name) ?? .root) == .root
+    guard isUnnamed, node["schedule"] != nil else { return }
+    add(
+      ProfileRules.contradiction,
+      "the scheduled task \(task.value) needs the name of the account that \(name) runs as",
+      at: runner.span, help: "set `user` for the service")
   }
 
   // MARK: Cluster

@@ -4,7 +4,7 @@ internal import Diagnostics
 enum IntentRules {
   /// All of them, in order of code.
   static let all: [Rule] = [
-    idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning,
+    idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning, taskAsRoot,
   ]
 
   static let idleKey = Rule(
@@ -57,6 +57,17 @@ enum IntentRules {
     instead: "override: {app: {files: {config: {toml=: {level: warn}}}}}  # or toml+ to keep the other keys",
     ignoreWhen:
       "Today's meaning is the one you want. Add `imagegen: 0.2.0` to `fleet` in fleet.yaml to say so.")
+  static let taskAsRoot = Rule(
+    "PR143", "task-runs-as-root", .warning,
+    finds: "A task without `run-as` in a service that has `state` and no `user`.",
+    why: """
+      The task runs as root and the service does not. A directory or a database that the task creates belongs to root, \
+      so the service cannot write to it, although the rollout succeeds.
+      """,
+    example: "state: {data: 1GiB}\ntasks: {migrate: {when: before-rollout, script: ./migrate}}",
+    instead:
+      "state: {data: 1GiB}\ntasks: {migrate: {when: before-rollout, run-as: service, script: ./migrate}}",
+    ignoreWhen: "The task needs root. Say so with `run-as: root`.")
 }
 
 extension Diagnostic {

@@ -64,6 +64,8 @@ struct AppProfiles {
       \(credentials)\(environment)
       # The app can write only to /tmp. For data that stays, add this, and `DATA: {state: data}` to its environment:
       # state: {data: 1GiB}
+      # A task that writes there, such as a migration, has to run as the app does:
+      # tasks: {migrate: {when: before-rollout, run-as: service, script: 'mkdir -p "$DATA/uploads"'}}
       sandbox: {preset: application}
 
       # A node goes back to its last release unless the app answers so. If it has a page for that, name it in `path`

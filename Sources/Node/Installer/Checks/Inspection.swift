@@ -73,6 +73,7 @@ struct Inspection {
       if bundle != nil { try units() }
       if bundle != nil || options.secrets != nil { try certificates() }
       try layout()
+      try data()
       if isLive {
         try ports()
         try addresses()

@@ -109,7 +109,8 @@ extension Inspection {
   private func restarts(_ unit: String) -> Bool {
     guard let current, !isActive else { return false }
     let texts = texts
-    let restarts = current.change(to: manifest, brought: brought, texts: { texts[$0] }, in: tree).restarts
+    let restarts = current.change(to: manifest, brought: brought, edited: [], texts: { texts[$0] }, in: tree)
+      .restarts
     let isRestarted = manifest.units.contains { row in
       UnitText.runs(row, as: unit) && row.startedNames.contains { restarts.contains($0) }
     }

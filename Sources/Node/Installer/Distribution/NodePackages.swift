@@ -7,7 +7,7 @@ struct NodePackages {
   private let tree: NodeTree
 
   /// The script's own records, and where it works.
-  private static let state: String = "var/lib/imagegen/packages"
+  static let state: String = "var/lib/imagegen/packages"
   private static let work: String = "run/imagegen/apt"
 
   /// `nil` for a root that does not run, or has no apt.

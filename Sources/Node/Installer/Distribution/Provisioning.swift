@@ -68,14 +68,35 @@ extension Session {
     let (known, ours): ([String], [String]) = (
       activation.hostUnits, (active?.units.names ?? []) + (active?.packageUnits ?? [])
     )
-    let found: [String] = (manifest.units.filter { $0.isExisting }.map { $0.name } + manifest.host.masks)
-      .filter {
-        !known.contains($0) && !ours.contains($0) && activation.manager.state($0) == "active"
-      }
+    var names: [String] = manifest.host.masks
+    for unit in manifest.units where unit.isExisting || unit.role != .job && unit.role != .step {
+      // Also one that a release would replace with its own, unless that is of a release which cannot be read.
+      let path: String = Places.units + unit.name
+      let link: String? = try asRefusal { () throws(NodeFailure) in try tree.link(path) }
+      if link != Places.target(of: path) { names += unit.startedNames }
+    }
+    let found: [String] = names.filter {
+      !known.contains($0) && !ours.contains($0) && activation.manager.state($0) == "active"
+    }
     guard !found.isEmpty else { return }
     let text: String = (known + found).map { $0 + "\n" }.joined()
     try asRefusal { () throws(NodeFailure) in
       try tree.replace(Places.hostUnits, with: Array(text.utf8), mode: 0o644, owner: (0, 0))
+    }
+  }
+
+  /// Remembers which data directories of a release are not the host's.
+  func noteDirectories(of bundle: OpenBundle, _ active: InstalledRelease?) throws(Refusal) {
+    guard options.root == "/" else { return }
+    var texts: [String: [UInt8]] = [:]
+    let temporary: [String] = bundle.manifest.temporaryFiles
+    for file in bundle.manifest.files where UnitText.isUnit(file.path) || temporary.contains(file.path) {
+      texts[file.path] = try bundle.text(of: file, limit: UnitText.limit)
+    }
+    try asRefusal { () throws(NodeFailure) in
+      var known: DataDirectories = try DataDirectories(tree, active: active)
+      try known.note(
+        DataDirectory.all(of: bundle.manifest) { texts[$0] }, of: bundle.manifest, try Accounts(tree))
     }
   }
 

@@ -36,8 +36,9 @@ struct ReleaseView {
         try tree.remove(path)
       }
       for path in added { try tree.makeLink(links[path] ?? "", at: path) }
-      for path in gone where try tree.status(FormerFiles.original(path)) != nil {
-        try tree.rename(FormerFiles.original(path), to: path)
+      for (path, name) in try FormerFiles(tree, of: active, after: staged).returning()
+      where gone.contains(path) {
+        try tree.rename(name, to: path)
       }
       try tree.makeLink("sets/" + staged.id, at: Places.current)
     }
@@ -58,7 +59,7 @@ struct ReleaseView {
 
   /// With their owners, before the view makes any for root. The switch reports what fails here.
   private func makeDirectories() {
-    let files: [String] = staged.temporaryFiles.map { "/" + Places.stored($0, in: staged.id) }
+    let files: [String] = staged.manifest.temporaryFiles.map { "/" + Places.stored($0, in: staged.id) }
     guard !files.isEmpty else { return }
     _ = tree.calls.run(
       ["systemd-tmpfiles", "--create"] + files, input: [], outputLimit: 0, milliseconds: 60_000)

@@ -19,7 +19,11 @@ extension DrilledFleet {
       )
       let time: Int = try await wait(limit, "after it was killed") { () async throws(DrillEnd) in
         if await property("SubState", of: units, on: node).contains("failed") {
-          throw .failed("systemd does not start \(placement.name) on \(node) again; see its start.restart")
+          let remedy: String =
+            service.isGenerated
+            ? "`start: {restart: on-failure}`" : "`unit: {Service: {Restart: on-failure}}`"
+          throw .failed(
+            "systemd does not start \(placement.name) on \(node) again; give the service \(remedy)")
         }
         let isOld: Bool = await property("InvocationID", of: units, on: node).contains(where: before.contains)
         return isOld ? "\(placement.name) on \(node) has not restarted" : await flaw(of: node)

@@ -105,7 +105,8 @@ struct WatchedUpdate: Sendable {
     let gaps: [String] = fleet.names.map {
       "\($0) \(secondsText(milliseconds: availability.longestGap(of: $0)))"
     }
-    return "fewest ready: \(served.joined(separator: ", ")); longest gap: \(gaps.joined(separator: ", "))"
+    return (served.isEmpty ? "" : "fewest ready: \(served.joined(separator: ", ")); ")
+      + "longest gap: \(gaps.joined(separator: ", "))"
   }
 
   /// The drill `closed-ports`.

@@ -47,7 +47,7 @@ struct HistoryWriter: Sendable {
   }
 
   private func change(of step: DeploymentStep, hasTasks: Bool) -> NodeChange? {
-    guard step.action != .reboot, let release = step.next, step.answer != nil else { return nil }
+    guard step.switches, let release = step.next, step.answer != nil else { return nil }
     let action: NodeChange.Action =
       if step.rollback != nil {
         .rollback

@@ -67,6 +67,7 @@ extension DeploymentPlan {
     }
     // The history has neither reboots, nor runs that were refused before they began.
     if let finding, finding.code != RolloutRules.interrupted.code { return .failed }
+    if step.action == .tasks { return answer.owesUpdateTasks ? .notStarted : .done }
     let isDone =
       step.action == .reboot
       ? answer.bootID != step.answer?.bootID

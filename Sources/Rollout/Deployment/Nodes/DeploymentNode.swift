@@ -93,6 +93,8 @@ public struct DeploymentNode: Sendable {
 
   var tasks: [NodeTask] { services.flatMap(\.tasks) }
 
+  var tasksAfterUpdate: [NodeTask] { tasks.filter { $0.declared.trigger == .afterUpdate } }
+
   func service(of group: QuorumGroup) -> Service? { services.first { $0.name == group.service.value } }
 
   /// The services that make the node a member of a cluster.

@@ -2,6 +2,7 @@ internal import Encodings
 internal import FleetModel
 internal import Host
 internal import NodeConnections
+internal import NodeUnits
 
 /// A task of a service, as one node runs it.
 struct NodeTask: Sendable {
@@ -9,17 +10,20 @@ struct NodeTask: Sendable {
   let name: String
   let declared: ServiceTask
   private let directory: String
-  private let user: String?
+  private var user: String?
+  /// How the node finds another user than that, and whether it takes mounts to be that one.
+  private var identity: [String] = []
+  private var needsMounts: Bool = false
   /// As run-task.sh takes them.
   private let variables: [String]
   /// What the service has while it runs, and a task of a staged release needs in its place.
   private let places: [String]
 
-  init(_ task: ServiceTask, of service: Service, on system: any NodeSystem) {
+  init(_ task: ServiceTask, of service: Service, on system: any NodeSystem, usesState: Bool = true) {
     name = "\(service.name.value).\(task.name)"
     declared = task
     directory = service.workingDirectory?.value.description ?? "/"
-    user = service.user?.description
+    user = task.runner == .root ? nil : service.user?.description
     places =
       service.state.flatMap { ["--state", "/var/lib/" + $0.path.value] }
       + service.credentials.flatMap {
@@ -32,6 +36,24 @@ struct NodeTask: Sendable {
     variables =
       system.taskPreparation(for: service) + task.secretVariables.flatMap(Self.words)
       + plain.map { "\($0.name.value)=\($0.value.value)" }
+    if let unit = service.startedUnits.first { chooseUser(like: unit, of: service, usesState: usesState) }
+  }
+
+  /// The state of a service belongs to the user that it runs as now, who is not the profile's until a new `user` has arrived.
+  private mutating func chooseUser(like unit: String, of service: Service, usesState: Bool) {
+    let isUnnamed: Bool = service.user == nil
+    guard service.isGenerated else {
+      if isUnnamed, declared.runner == .service { identity = ["--like", unit] }
+      if isUnnamed, !service.state.isEmpty { identity += ["--owner", unit] }
+      return
+    }
+    if isUnnamed, declared.runner == .service {
+      (user, identity) = (service.dynamicUser?.description, ["--dynamic"])
+    } else if user == nil || service.state.isEmpty || !usesState {
+      return
+    }
+    identity += ["--like", unit] + service.statePaths.flatMap { ["--private", $0] }
+    needsMounts = !service.state.isEmpty
   }
 
   /// A service's `validate`, which runs as its tasks do.
@@ -40,7 +62,7 @@ struct NodeTask: Sendable {
     let line: String = service.validation.map { shellWord($0.value) }.joined(separator: " ")
     var task: ServiceTask = ServiceTask(name: name, script: "exec " + line)
     task.secretVariables = service.secretEnvironment?.variables ?? []
-    self.init(task, of: service, on: system)
+    self.init(task, of: service, on: system, usesState: false)
   }
 
   /// The node reads the secret from its own file. So a task needs no key, and before an update it has the secret that the
@@ -73,10 +95,12 @@ struct NodeTask: Sendable {
     let names: [String] = [
       occasion.member.map { "MEMBER=\($0)" }, occasion.successor.map { "SUCCESSOR=\($0)" },
     ].compactMap(\.self)
-    let values = (occasion.release.map { ["--view", $0] + places } ?? []) + variables + names
+    let values: [String] =
+      identity + (occasion.release.map { ["--view", $0] + places } ?? []) + variables + names
     return try await shell.runTask(
       name, script: declared.script, arguments: arguments, variables: values, directory: directory,
       user: user,
-      seconds: max(1, declared.timeout.milliseconds / 1000), isApart: occasion.release != nil, on: host)
+      seconds: max(1, declared.timeout.milliseconds / 1000), isApart: needsMounts || occasion.release != nil,
+      on: host)
   }
 }

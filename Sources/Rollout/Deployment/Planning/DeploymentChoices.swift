@@ -56,6 +56,8 @@ public struct DeploymentChoices: Sendable {
   public var secrets = SecretChoices()
   /// Rules of the nodes that are waived.
   public var skipped: [String] = []
+  /// Entries of `keep` whose lines become the profile's.
+  public var overwritten: [String] = []
   /// Whether nodes take a release although they have run a later one.
   public var allowsDowngrade = false
   /// Units that may fail under the new release.
@@ -72,10 +74,19 @@ public struct DeploymentChoices: Sendable {
     confirmWithin ?? min(max(120, node.startSeconds + 30), 86_400)
   }
 
+  /// Those that a node's files have.
+  func overwrittenLines(of node: DeploymentNode) -> [String] {
+    overwritten.filter { beginning in
+      node.profile.services.flatMap(\.files).contains { $0.keep.map(\.value).contains(beginning) }
+    }
+  }
+
   /// What the installer is told to overlook.
   func waivers(for step: DeploymentStep) -> [String] {
     let sequence = allowsDowngrade && step.action == .install ? step.next?.sequence : nil
-    return skipped.flatMap { ["--skip", $0] } + (sequence.map { ["--allow-downgrade", "\($0)"] } ?? [])
+    let lines: [String] = step.action == .install ? overwrittenLines(of: step.node) : []
+    return skipped.flatMap { ["--skip", $0] } + lines.map { "--overwrite-kept=" + $0 }
+      + (sequence.map { ["--allow-downgrade", "\($0)"] } ?? [])
   }
 
   /// What decides the order.

@@ -93,12 +93,11 @@ public struct DeploymentPlan: Sendable {
         && (earlier?.isComplete == false || !steps.values.contains { $0.action == .secrets })
   }
 
-  /// Tasks that a node runs before it gets another release. A service that is down has nothing to save, and a
-  /// node without a release lacks the programs.
+  /// Tasks that a node runs before it gets another release, or before a step that they name. A service that is down has
+  /// nothing to save, and a node without a release lacks the programs.
   func tasks(before step: DeploymentStep) -> [NodeTask] {
-    guard step.action == .install, step.former?.digest != step.target, step.answer?.isUnmanaged != true else {
-      return []
-    }
+    guard step.answer?.isUnmanaged != true else { return [] }
+    let isUpdate: Bool = step.action == .install && step.former?.digest != step.target
     return step.node.services.filter { service in
       guard let survey else { return true }
       if let group = step.node.groups.first(where: { $0.service.value == service.name }) {
@@ -107,7 +106,10 @@ public struct DeploymentPlan: Sendable {
       guard !step.isFirst, let status = step.answer?.status else { return false }
       return !status.down.contains(where: service.units.contains)
         && (status.services.isEmpty || status.services.contains { service.units.contains($0.unit) })
-    }.flatMap(\.tasks).filter { $0.declared.trigger == .beforeUpdate }
+    }.flatMap(\.tasks).filter {
+      $0.declared.trigger == .beforeUpdate
+        && (isUpdate || !$0.declared.otherSteps.isDisjoint(with: step.kinds))
+    }
   }
 
   /// Whether every node of the fleet has the release that was built, once the plan is carried out.

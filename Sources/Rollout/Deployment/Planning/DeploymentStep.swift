@@ -17,6 +17,8 @@ struct DeploymentStep: Sendable {
     /// It upgrades its packages, and restarts the services that run what those have replaced.
     case upgrade
     case restart(units: [String])
+    /// It only runs the tasks that should have followed its last step.
+    case tasks
   }
 
   let node: DeploymentNode
@@ -43,6 +45,7 @@ struct DeploymentStep: Sendable {
     case .release:
       let isCurrent =
         node.release?.isActive(in: status) == true && status?.isSettled == true && answer?.isRemoved == false
+        && choices.overwrittenLines(of: node).isEmpty
       action = !isCurrent ? .install : secrets.isEmpty ? nil : .secrets
     case .secrets:
       // The active release does not know the secrets of a later one.
@@ -66,9 +69,28 @@ struct DeploymentStep: Sendable {
       action = units.isEmpty || answer?.isRemoved == true ? nil : .restart(units: units)
     }
     let reboots = choices.reboot == .always || choices.reboot == .needed && answer?.needsReboot == true
-    guard let action = action ?? (reboots ? .reboot : nil) else { return nil }
+    let owes: Bool =
+      choices.goal == .release && answer?.owesUpdateTasks == true && !node.tasksAfterUpdate.isEmpty
+    guard let action = action ?? (reboots ? .reboot : owes ? .tasks : nil) else { return nil }
     reboot = choices.reboot
     (self.node, self.action, self.answer, self.secrets) = (node, action, answer, secrets)
+  }
+
+  /// Whether the node has anything to switch, or to record.
+  var switches: Bool { action != .reboot && action != .tasks }
+
+  /// What it does besides a new release, as a task names that.
+  var kinds: Set<ServiceTask.Step> {
+    let kind: ServiceTask.Step? =
+      switch action {
+      case .upgrade: .upgrade
+      case .restart: .restart
+      case .rollback: .rollback
+      case .secrets: .secrets
+      case .install: secrets.isEmpty ? nil : .secrets
+      case .reboot, .tasks: nil
+      }
+    return Set([kind, mayReboot ? .reboot : nil].compactMap(\.self))
   }
 
   /// Whether a node that has answered gets another NixOS system.
@@ -95,7 +117,7 @@ struct DeploymentStep: Sendable {
   var next: NodeStatus.Release? {
     switch action {
     case .install: node.release?.identity
-    case .secrets, .reboot, .upgrade, .restart: former
+    case .secrets, .reboot, .upgrade, .restart, .tasks: former
     case .rollback(let target): target.release
     }
   }
@@ -140,6 +162,7 @@ struct DeploymentStep: Sendable {
     guard let status = answer?.status, status.unconfirmed == nil, !status.isInterrupted, !isFirst, !mayReboot
     else { return false }
     if case .restart = action { return true }
+    if action == .tasks { return true }
     // A new version often leaves the system of a node as it is. A dry run does not tell what stops with a unit,
     // or what an activation script or a new network does to the others.
     if node.system.isWholeSystem { return former?.digest == target && secrets.isEmpty }
@@ -147,7 +170,7 @@ struct DeploymentStep: Sendable {
     case .install, .rollback: return effect != nil
     // Who reads a secret is known of the release that this version has built, not of an earlier one.
     case .secrets: return node.release?.isActive(in: status) == true && former?.builder == ToolVersion.number
-    case .reboot, .upgrade, .restart: return false
+    case .reboot, .upgrade, .restart, .tasks: return false
     }
   }
 

@@ -96,6 +96,7 @@ extension DeploymentPlan {
     cells += tasks.filter { $0.units != nil && $0.node.name == step.node.name }.map {
       "with task \($0.task.name)"
     }
+    cells += step.node.tasksAfterUpdate.map { "then task \($0.name)" }
     let led = step.node.services(ledIn: step.answer?.status).filter { step.interrupts(any: [$0]) }
     if !led.isEmpty { cells.append("leads \(led.sorted().listed) now") }
     if step.mayReboot, step.action != .reboot {
@@ -130,6 +131,7 @@ extension DeploymentPlan {
       case .reboot: "reboot"
       case .upgrade: "upgrade"
       case .restart: "restart"
+      case .tasks: "tasks"
       }
     let version = step.action == .install || step.rollback != nil ? step.next?.version : nil
     return .object([
@@ -148,6 +150,8 @@ extension DeploymentPlan {
       "stayingSecrets": step.rollback == nil ? nil : .strings(step.stayingSecrets),
       "restoredSecrets": step.rollback == nil ? nil : .strings(step.restoredSecrets),
       "secrets": .strings(step.secrets), "tasks": .strings(tasks(before: step).map(\.name)),
+      "tasksAfter": .strings(ifAny: step.node.tasksAfterUpdate.map(\.name)),
+      "heldLines": step.effect?.json["heldLines"],
       "secretChanges": step.answer != nil && step.sendsSecrets ? SecretDelivery(step).value : nil,
     ])
   }
@@ -164,7 +168,7 @@ extension DeploymentStep {
     case .rollback(let target): return "\(from)-> \(target.release.version)"
     case .reboot: return "reboots"
     case .upgrade: return "\(from)with the newest packages"
-    case .restart: return former?.version ?? "as it is"
+    case .restart, .tasks: return former?.version ?? "as it is"
     }
   }
 }

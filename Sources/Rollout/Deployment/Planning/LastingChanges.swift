@@ -18,6 +18,9 @@ extension DeploymentPlan {
     }
     lines += told { $0.stayingSettings.map { "\($0) keeps its value until the next boot" } }
     lines += told { $0.granted.map { "gains access as " + $0 } + $0.revoked.map { "loses access as " + $0 } }
+    lines += told {
+      $0.heldLines.map { "/\($0.path) \($0.stays ? "keeps" : "does not get") the line `\($0.line)`" }
+    }
     return lines
       + tasks.filter(\.task.declared.isOneWay).map {
         "task \($0.task.name) is one-way: a node that goes back by itself meets the new data"

@@ -16,6 +16,9 @@ struct PlanCheck {
     var report = Report()
     for node in plan.nodes {
       report.merge(access(to: node))
+      if plan.choices.nodes.contains(node.name), let answer = plan.survey?[node.name] {
+        report.merge(node.departureFindings(answer, next))
+      }
       if let step = plan.steps[node.name] {
         report.merge(material(of: step))
         report.merge(refusals(of: step))
@@ -35,6 +38,7 @@ struct PlanCheck {
     if !report.diagnostics.contains(where: { causes.contains($0.code) }) { report.merge(majorities) }
     report.merge(SequenceCheck(plan: plan, next: next).report)
     report.merge(ActivationCheck(plan: plan, next: next).report)
+    report.merge(KeptLineCheck(plan: plan, next: next).report)
     report.merge(newGroups)
     report.merge(lastNodes)
     report.merge(SecretCheck(plan: plan, fleet: fleet, next: next).report)

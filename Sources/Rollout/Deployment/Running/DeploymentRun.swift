@@ -130,16 +130,25 @@ struct DeploymentRun: Sendable {
   }
 
   private func change(_ wave: RolloutPlan.Wave, after earlier: ArraySlice<RolloutPlan.Wave>) async -> Report {
+    var (report, begun): (Report, [UpdateTasks]) = (Report(), [])
+    for step in wave.nodes.compactMap({ plan.steps[$0] })
+    where !HostInterruption.isWanted && !report.hasErrors {
+      let tasks: UpdateTasks = UpdateTasks(step: step, plan: plan, context: context)
+      begun.append(tasks)
+      report.merge(await tasks.before())
+    }
+    if !report.hasErrors { report.merge(await switchNodes(of: wave, after: earlier)) }
+    let hasFailed: Bool = report.hasErrors
+    for tasks in begun { report.merge(await tasks.after(hasFailed: hasFailed)) }
+    return report
+  }
+
+  private func switchNodes(of wave: RolloutPlan.Wave, after earlier: ArraySlice<RolloutPlan.Wave>) async
+    -> Report
+  {
     let steps = wave.nodes.compactMap { plan.steps[$0] }
     let nodes = steps.map(\.node)
-    var report = Report()
-    for step in steps where !HostInterruption.isWanted {
-      for task in plan.tasks(before: step) where !report.hasErrors {
-        report.merge(await context.run(task, on: step.node))
-      }
-    }
-    guard !report.hasErrors else { return report }
-    report = await relapses(in: earlier)
+    var report = await relapses(in: earlier)
     if !report.hasErrors, !HostInterruption.isWanted, plan.choices.goal == .upgrade {
       report = await context.each(nodes) { node throws(ConnectionFailure) in
         try await switches[node.name]?.upgrade() ?? Report()

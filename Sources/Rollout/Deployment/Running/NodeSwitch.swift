@@ -83,7 +83,7 @@ struct NodeSwitch: Sendable {
 
   func run() async throws(ConnectionFailure) -> Report {
     let held = try await context.hold(node)
-    guard !held.hasErrors, step.action != .reboot else { return held }
+    guard !held.hasErrors, step.switches else { return held }
     await shell.prepareToReconnect(node.host, within: window)
     context.tell(node, "\(step.isTrialBoot ? "reboots" : "switches"): \(step.change)")
     let clock = Stopwatch()

@@ -14,7 +14,7 @@ struct SecretCheck {
     var report = Report()
     let deliveries = plan.deliveries
     for node in plan.nodes where plan.choices.nodes.contains(node.name) { report.merge(missing(for: node)) }
-    for delivery in deliveries where delivery.step.action != .reboot {
+    for delivery in deliveries where delivery.step.switches {
       if let answer = delivery.step.answer { report.merge(delivery.step.node.recordFindings(answer)) }
       report.merge(unreadVariables(delivery))
     }

@@ -94,7 +94,7 @@ struct SecretDelivery: Sendable {
 
   /// Has the node keep the values that it has, and note those that it is about to get.
   func announce(_ context: RunContext) async throws(ConnectionFailure) -> Report {
-    guard step.action != .reboot, !node.secrets.files.isEmpty || history?.files.isEmpty == false else {
+    guard step.switches, !node.secrets.files.isEmpty || history?.files.isEmpty == false else {
       return Report()
     }
     let answer = try await context.shell.ask(node.host, node.question)

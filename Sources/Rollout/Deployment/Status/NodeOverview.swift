@@ -33,6 +33,7 @@ struct NodeOverview {
       add("reason", .string(failure.message), note: failure.message)
     case .success(let answer):
       report = node.identityFindings(answer)
+      report.merge(node.departureFindings(answer, next))
       add("reachable", .bool(true))
       add("system", .string(answer.system))
       describe(answer.history)

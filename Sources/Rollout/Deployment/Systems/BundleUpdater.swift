@@ -61,7 +61,7 @@ struct BundleUpdater: NodeUpdater {
       return try await shell.begin(
         installer: ["secrets", "--from", NodeShell.secretsDirectory] + options, secrets: order.secrets,
         on: host)
-    case .secrets, .reboot: return try await shell.begin(installer: ["recover"], on: host)
+    case .secrets, .reboot, .tasks: return try await shell.begin(installer: ["recover"], on: host)
     case .rollback:
       // A release under which nothing serves is not worth returning to.
       let services = step.answer?.status?.services ?? []

@@ -1,31 +1,82 @@
 #!/bin/sh
-# run-task NAME SCRIPT DIRECTORY USER SECONDS [PLACE]… [VARIABLE]… -- [ARGUMENT]…: runs a task of a service. USER may be empty.
+# run-task NAME SCRIPT DIRECTORY USER SECONDS [IDENTITY]… [PLACE]… [VARIABLE]… -- [ARGUMENT]…: runs a task of a service. USER may be empty.
+# An IDENTITY is `--dynamic`, if systemd allocates USER; `--like UNIT`, for that unit's user instead, if the node has the unit;
+# `--private DIRECTORY` for each one below /var/lib that a dynamic user has; or `--owner UNIT`, for whose user `--state` is made.
 # A PLACE is `--directory PATH`, `--state PATH` for the user, or `--link TARGET PATH`, and is made if it is missing. In a mount
 # namespace of its own, `--view RELEASE` shows a staged release, and then `--credential FILE PATH` is what systemd would pass.
 # A VARIABLE is NAME=VALUE, or `--secret COUNT NAME FILE line|exact PART…` with COUNT parts: +TEXT, or the encoding in which the
 # secret follows (none, url). Only builtins get a secret as an argument, so it is in no command line.
 # The task may have variables of any name, and a PATH of its own: so these have a prefix, and programs are looked up first.
 imagegen_name=$1 imagegen_script=$2 imagegen_directory=$3 imagegen_user=$4 imagegen_seconds=$5
-imagegen_group=$(id -g "${imagegen_user:-root}") || exit
 imagegen_timeout=$(command -v timeout) imagegen_setpriv=$(command -v setpriv)
+imagegen_dynamic=no imagegen_private='' imagegen_owner='' imagegen_mode=700
 shift 5
+
+property() { systemctl show --value --property="$2" -- "$1"; }
+
+while :; do
+  case $1 in
+    --dynamic) imagegen_dynamic=yes; shift ;;
+    --like)
+      if [ "$(property "$2" LoadState)" = loaded ]; then
+        imagegen_user=$(property "$2" User) && imagegen_dynamic=$(property "$2" DynamicUser) || exit
+      fi
+      shift 2
+      ;;
+    --private) imagegen_private="$imagegen_private $2"; shift 2 ;;
+    --owner) imagegen_owner=$(property "$2" User) imagegen_mode=755; shift 2 ;;
+    *) break ;;
+  esac
+done
+
+# Only root can pass /var/lib/private. systemd 257 and later leave the files there to `nobody`, and map that to the user.
+show_private() (
+  umask 022
+  cd /var/lib/private && mount -t tmpfs -o mode=755 none /var/lib/private || exit
+  for directory in $imagegen_private; do
+    options=bind owner=$(stat -c %u:%g "./$directory") || exit
+    [ "${owner%:*}" = "$imagegen_id" ] ||
+      options="bind,X-mount.idmap=u:${owner%:*}:$imagegen_id:1 g:${owner#*:}:$imagegen_group:1"
+    mkdir -p "/var/lib/private/$directory" &&
+      mount --no-canonicalize -o "$options" "./$directory" "/var/lib/private/$directory" || exit
+  done
+)
+
+if [ "$imagegen_dynamic" = yes ]; then
+  # A unit with the same user and directories keeps both for as long as this script runs, whatever the service does.
+  imagegen_holder=imagegen-task-$$.service imagegen_groups=--clear-groups
+  systemd-run --quiet --collect --unit=$imagegen_holder --service-type=exec --description="imagegen: user of $imagegen_name" \
+    --property=DynamicUser=yes --property="User=$imagegen_user" --property="StateDirectory=${imagegen_private# }" \
+    --property=StateDirectoryMode=0700 "$(command -v tail)" --pid=$$ --sleep-interval=0.2 -f /dev/null || exit
+  imagegen_id=$(property $imagegen_holder UID) && imagegen_group=$(property $imagegen_holder GID) || exit
+  [ -z "$imagegen_private" ] || show_private || exit
+else
+  imagegen_groups=--init-groups
+  imagegen_id=$(id -u "${imagegen_user:-root}") && imagegen_group=$(id -g "${imagegen_user:-root}") || exit
+fi
+
+make_state() {
+  [ -z "$imagegen_owner" ] || set -- "$1" "$imagegen_owner" "$(id -g "$imagegen_owner")"
+  install -d -m $imagegen_mode -o "${2:-$imagegen_id}" -g "${3:-$imagegen_group}" "$1"
+}
+
 while :; do
   case $1 in
     --directory) (umask 022 && mkdir -p "$2"); shift 2 ;;
     --link) [ -e "$3" ] || [ ! -e "$2" ] || (umask 022 && mkdir -p "${3%/*}/" && ln -sfn "$2" "$3"); shift 3 ;;
-    --state) [ -e "$2" ] || install -d -m 700 -o "${imagegen_user:-root}" -g "$imagegen_group" "$2" || exit; shift 2 ;;
+    --state) [ -e "$2" ] || make_state "$2" || exit; shift 2 ;;
     --view)
       imagegen-install view "$2" && mkdir -p /run/credentials && mount -t tmpfs -o mode=755 none /run/credentials || exit
       shift 2
       ;;
-    --credential) install -D -m 400 -o "${imagegen_user:-root}" "$2" "$3" || exit; shift 3 ;;
+    --credential) install -D -m 400 -o "$imagegen_id" "$2" "$3" || exit; shift 3 ;;
     *) break ;;
   esac
 done
 cd "$imagegen_directory" || exit
 if [ -n "$imagegen_user" ]; then
   HOME=$(getent passwd "$imagegen_user" | cut -d : -f 6)
-  export HOME USER="$imagegen_user" LOGNAME="$imagegen_user"
+  export HOME="${HOME:-/}" USER="$imagegen_user" LOGNAME="$imagegen_user"
 fi
 
 percent_encoded() {
@@ -78,7 +129,7 @@ while [ "$1" != -- ]; do
 done
 shift
 set -- /bin/sh -euc "$imagegen_script" "$imagegen_name" "$@"
-[ -z "$imagegen_user" ] || set -- "$imagegen_setpriv" --reuid "$imagegen_user" --regid "$imagegen_group" --init-groups "$@"
+[ "$imagegen_id" = 0 ] || set -- "$imagegen_setpriv" --reuid "$imagegen_id" --regid "$imagegen_group" "$imagegen_groups" "$@"
 "$imagegen_timeout" --kill-after=10 "$imagegen_seconds" "$@"
 status=$?
 [ $status != 124 ] || echo "killed after $imagegen_seconds s" >&2

@@ -18,6 +18,9 @@ struct DeployOptions {
 
   var isAnswered: Bool { arguments.flag("yes") }
   var isOffline: Bool { arguments.flag("offline") }
+  var removal: MemberRemoval.Scope {
+    job == .remove ? .host(discarding: arguments.values("discard-secret")) : .clusters
+  }
   private var isDeploy: Bool { arguments.verb == RolloutJob.release.verb }
   /// Whether a person who sees the plan may say yes to it. `deploy` has only ever asked before a rollout.
   var mayAsk: Bool { !isAnswered && !isOffline && !arguments.flag("dry-run") && (job.isRollout || !isDeploy) }
@@ -32,9 +35,12 @@ struct DeployOptions {
   /// What follows the job's verb for the same plan.
   func words(for part: FleetSelection.Part) -> [String] {
     let selector: [String] =
-      job.verb == RolloutJob.release.verb ? [job.selector].compactMap(\.self) : takesLastBack ? ["last"] : []
+      job.verb == RolloutJob.release.verb && job != .leaveClusters
+      ? [job.selector].compactMap(\.self) : takesLastBack ? ["last"] : []
     let flags: [String] = read(["allow-downgrade"]) + selector + read(["yes"])
-    return operands.words(for: part) + arguments.words(of: "canary", "replace-key") + flags.map { "--" + $0 }
+    return operands.words(for: part)
+      + arguments.words(of: "canary", "replace-key", "overwrite-kept", "discard-secret")
+      + flags.map { "--" + $0 }
   }
 
   /// Options that hold for the next rollout as well.
@@ -109,8 +115,9 @@ struct DeployOptions {
   /// Names of nodes and groups are one fleet's: another would refuse them after the first has changed.
   func check(fleets: Int) throws(CommandFailure) {
     guard fleets > 1 else { return }
-    if let named = ["canary", "without", "interrupt", "together", "pin", "replace-key"].first(
-      where: arguments.flag)
+    if let named = ["canary", "without", "interrupt", "together", "pin", "replace-key", "overwrite-kept"]
+      .first(
+        where: arguments.flag)
     {
       throw .usage("--\(named) cannot be used with several fleets", help: "name one fleet at a time")
     }
@@ -126,7 +133,7 @@ struct DeployOptions {
     var choices = DeploymentChoices()
     choices.secrets.replacedKeys = try Self.secrets(arguments.values("replace-key"), of: deployment.fleet)
     switch job {
-    case .release, .install, .remove: break
+    case .release, .install, .leaveClusters, .remove, .eject: break
     case .resume: choices.resumes = true
     case .sendSecrets: choices.goal = .secrets
     case .upgrade: choices.goal = .upgrade
@@ -157,6 +164,7 @@ struct DeployOptions {
       if arguments.values("together").contains(word) { choices.together.insert(name) }
     }
     choices.atOnce = atOnce ?? deployment.fleet.atOnce?.value
+    choices.overwritten = arguments.values("overwrite-kept")
     choices.jobs = jobs
     choices.skipped = arguments.values("skip")
     for word in arguments.values("allow-failed") {

@@ -23,7 +23,7 @@ struct JobOperands {
       return
     }
     switch job {
-    case .remove:
+    case .remove, .leaveClusters:
       (subjects, nodes) = (words, try NodeOperands(words, arguments, takesFleets: false))
     case .restart:
       subjects = words[0].split(separator: ",", omittingEmptySubsequences: false).map(String.init)
@@ -45,7 +45,7 @@ struct JobOperands {
       nodes = try NodeOperands(
         Array(words.dropLast(version == nil ? 0 : 1)), arguments,
         form: "FLEET" + (version.map { " " + $0 } ?? ""))
-    case .install, .upgrade, .resume, .sendSecrets, .release:
+    case .install, .eject, .upgrade, .resume, .sendSecrets, .release:
       (subjects, nodes) = ([], try NodeOperands(words, arguments))
     }
   }
@@ -58,10 +58,12 @@ struct JobOperands {
     let qualified: [String] = subjects.map { "\(fleet)/" + $0.trimmingPrefix("\(fleet)/") }
     return switch job {
     case .remove: qualified.suffix(1)
+    case .leaveClusters: qualified.suffix(1).flatMap { [$0, "--remove", $0] }
     case .restart: [subjects.joined(separator: ",")] + chosen
     case .restoreSecrets, .recoverSecrets: qualified + named
     case .adoptNodes: [fleet] + named
-    case .install, .upgrade, .rollback, .resume, .sendSecrets, .release: chosen + [version].compactMap(\.self)
+    case .install, .eject, .upgrade, .rollback, .resume, .sendSecrets, .release:
+      chosen + [version].compactMap(\.self)
     }
   }
 

@@ -1,10 +1,11 @@
 internal import CommandLineKit
 internal import Diagnostics
 
-/// What a command does to running nodes. Each job was once an option of `deploy`, and that spelling still works.
+/// What a command does to running nodes. Most jobs were once options of `deploy`, and that spelling still works.
 enum RolloutJob: CaseIterable {
   // Of two jobs on one command line, the earlier one refuses the later.
-  case install, remove, adoptNodes, recoverSecrets, upgrade, restart, rollback, restoreSecrets, resume,
+  case install, leaveClusters, remove, eject, adoptNodes, recoverSecrets, upgrade, restart, rollback,
+    restoreSecrets, resume,
     sendSecrets, release
 
   /// The command that does it.
@@ -12,13 +13,14 @@ enum RolloutJob: CaseIterable {
     switch self {
     case .install: "install"
     case .remove: "remove"
+    case .eject: "eject"
     case .adoptNodes: "secrets adopt"
     case .recoverSecrets: "secrets recover"
     case .upgrade: "upgrade"
     case .restart: "restart"
     case .rollback: "rollback"
     case .restoreSecrets: "secrets restore"
-    case .resume, .sendSecrets, .release: "deploy"
+    case .leaveClusters, .resume, .sendSecrets, .release: "deploy"
     }
   }
 
@@ -26,7 +28,7 @@ enum RolloutJob: CaseIterable {
   var selector: String? {
     switch self {
     case .install: "install"
-    case .remove: "remove"
+    case .leaveClusters: "remove"
     case .adoptNodes: "start-anew"
     case .recoverSecrets: "recover-secret"
     case .upgrade: "upgrade"
@@ -35,7 +37,7 @@ enum RolloutJob: CaseIterable {
     case .restoreSecrets: "restore-secret"
     case .resume: "resume"
     case .sendSecrets: "secrets-only"
-    case .release: nil
+    case .remove, .eject, .release: nil
     }
   }
 
@@ -43,14 +45,19 @@ enum RolloutJob: CaseIterable {
   var options: [String] {
     switch self {
     case .install: Self.consent + ["wipe", "kexec", "mirror"]
-    case .remove: Self.consent
+    case .leaveClusters: Self.consent
+    case .remove: Self.consent + ["discard-secret"]
+    case .eject: Self.consent + ["interrupt"]
     case .adoptNodes, .recoverSecrets: Self.consent + ["without"]
     case .upgrade, .restart: Self.consent + Self.steps + ["offline"]
     case .rollback: Self.consent + Self.steps
     case .restoreSecrets: Self.consent + Self.steps + ["replace-key"]
-    case .resume: Self.consent + Self.steps + ["replace-key", "allow-downgrade"]
+    case .resume: Self.consent + Self.steps + ["replace-key", "allow-downgrade", "overwrite-kept"]
     case .sendSecrets: Self.consent + Self.steps + ["replace-key", "offline"]
-    case .release: Self.consent + Self.steps + ["replace-key", "allow-downgrade", "offline", "variation"]
+    case .release:
+      Self.consent + Self.steps + [
+        "replace-key", "allow-downgrade", "offline", "variation", "overwrite-kept",
+      ]
     }
   }
 
@@ -60,12 +67,14 @@ enum RolloutJob: CaseIterable {
     case .adoptNodes, .recoverSecrets:
       Self.steps.filter { !["canary", "without"].contains($0) } + ["allow-downgrade"]
     case .restoreSecrets: ["allow-downgrade", "secrets-only"]
-    case .install, .remove, .upgrade, .restart, .rollback, .resume, .sendSecrets, .release: []
+    case .install, .leaveClusters, .remove, .eject, .upgrade, .restart, .rollback, .resume, .sendSecrets,
+      .release:
+      []
     }
   }
 
   /// Whether it can be done to the nodes of several fleets.
-  var takesAllNodes: Bool { ![.install, .remove, .adoptNodes].contains(self) }
+  var takesAllNodes: Bool { ![.install, .leaveClusters, .remove, .eject, .adoptNodes].contains(self) }
 
   /// Whether it changes nodes step by step, and the hook gets its result.
   var isRollout: Bool { options.contains("at-once") }

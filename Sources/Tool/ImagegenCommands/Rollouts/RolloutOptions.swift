@@ -12,8 +12,9 @@ enum RolloutOptions {
   static var ofDeploy: [OptionSpec] {
     let own: [String] = RolloutJob.allCases.filter { $0.verb == RolloutJob.release.verb }
       .flatMap { $0.options + [$0.selector].compactMap(\.self) }
+    let former: [String] = RolloutJob.allCases.filter { $0.selector != nil }.flatMap(\.options)
     return [all]
-      + (read + selectors).map { option in
+      + (read.filter { (own + former).contains($0.long) } + selectors).map { option in
         var option: OptionSpec = option
         option.isHidden = option.isHidden || !own.contains(option.long)
         return option
@@ -55,6 +56,12 @@ enum RolloutOptions {
     OptionSpec(
       "replace-key", .many("NAME"), help: "allow this key32 to change, although data may be encrypted with it"
     ),
+    OptionSpec(
+      "overwrite-kept", .many("BEGINNING"),
+      help: "replace the lines that this entry of `keep` leaves to a daemon with the profile's, once"),
+    OptionSpec(
+      "discard-secret", .many("NAME"),
+      help: "delete this secret from the node although the store lacks its value"),
     OptionSpec("variation", .one("NAME"), help: "in a lab: the release of a drill", isHidden: true),
     OptionSpec(
       "wipe", .many("DISK"),
@@ -71,7 +78,9 @@ enum RolloutOptions {
     OptionSpec("install", help: "the same as `imagegen install`"),
     OptionSpec("upgrade", help: "the same as `imagegen upgrade`"),
     OptionSpec("restart", .many("SERVICE"), help: "the same as `imagegen restart SERVICE`"),
-    OptionSpec("remove", .one("NODE"), help: "the same as `imagegen remove NODE`"),
+    OptionSpec(
+      "remove", .one("NODE"), help: "take this node out of its clusters, and leave its release on it",
+      isHidden: true),
     OptionSpec("restore-secret", .many("NAME"), help: "the same as `imagegen secrets restore NAME`"),
     OptionSpec("recover-secret", .many("NAME"), help: "the same as `imagegen secrets recover NAME`"),
     OptionSpec("start-anew", help: "the same as `imagegen secrets adopt`"),

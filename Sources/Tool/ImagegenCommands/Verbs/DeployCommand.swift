@@ -39,7 +39,7 @@ struct DeployCommand {
     let (job, members) = (options.job, installation ?? [])
     var selection = try options.operands.nodes.select(
       in: session.profiles, places: session.places, reading: job == .rollback ? .salvaging : .strict)
-    if job == .remove { selection = try selection.having(.members) }
+    if job == .leaveClusters { selection = try selection.having(.members) }
     if options.isAboutSecrets { selection = try selection.having(.secrets) }
     if let variation = try options.variation() { selection.vary(variation.apply) }
     try options.check(fleets: selection.parts.count)
@@ -76,14 +76,23 @@ struct DeployCommand {
     guard !obstacles.hasErrors else { return obstacles }
     report.merge(deployment.caveat)
     try await pin(options.pins, of: deployment)
-    guard options.job == .remove, let word = options.operands.subjects.last else {
+    if options.job == .eject {
+      let choices = try options.choices(for: deployment, nodes: part.nodes, jobs: session.jobs)
+      return try await end(in: deployment) { () async throws(CommandFailure) in
+        try await FleetEjection(choices, of: deployment)
+      }
+    }
+    guard [.remove, .leaveClusters].contains(options.job), let word = options.operands.subjects.last else {
       return try await update(part.nodes, of: deployment, hook: RolloutHook(part.context))
     }
     let node = try deployment.node(word)
     guard part.nodes.contains(node.name) else {
       throw .usage("--remove names \(word), and the operands do not", help: "run `imagegen remove \(word)`")
     }
-    return try await remove(node, from: deployment)
+    let scope = options.removal
+    return try await end(in: deployment) { () async throws(CommandFailure) in
+      try await MemberRemoval(of: node, from: deployment, scope)
+    }
   }
 
   private nonisolated(nonsending) func build(_ part: FleetSelection.Part) async throws(CommandFailure)
@@ -177,27 +186,24 @@ struct DeployCommand {
     return report
   }
 
-  private nonisolated(nonsending) mutating func remove(
-    _ node: DeploymentNode, from deployment: FleetDeployment
+  private nonisolated(nonsending) mutating func end(
+    in deployment: FleetDeployment, _ planning: @Sendable () async throws(CommandFailure) -> any FinalPlan
   ) async throws(CommandFailure) -> Report {
-    let removal = try await MemberRemoval(of: node, from: deployment)
-    var report = removal.report
-    try show(removal.text, removal.value, isOffered: !report.hasErrors && !asks, of: deployment)
-    guard !report.hasErrors, options.isAnswered || asks else { return report }
+    let plan = try await planning()
+    var report = plan.report
+    let isPossible = !report.hasErrors && !plan.isEmpty
+    try show(plan.text, plan.value, isOffered: isPossible && !asks, of: deployment)
+    guard isPossible, options.isAnswered || asks else { return report }
     if asks {
       self.report.merge(report)
       report = Report()
-      guard try agrees(to: removal.text, of: deployment) else { return report }
+      guard try agrees(to: plan.text, of: deployment) else { return report }
       // Voters may have failed while the question was open.
-      let current = try await MemberRemoval(of: node, from: deployment)
+      let current = try await planning()
       guard !current.report.hasErrors else { return current.report }
     }
-    report.merge(try await removal.carryOut(in: deployment, talk: session.rolloutTalk))
-    if !report.hasErrors {
-      session.tell(
-        "removed \(node.name); delete it from the profiles or replace its machine, then run `\(deployment.next.command("deploy"))`"
-      )
-    }
+    report.merge(try await plan.carryOut(in: deployment, talk: session.rolloutTalk))
+    if !report.hasErrors { session.tell(plan.summary(deployment.next)) }
     return report
   }
 

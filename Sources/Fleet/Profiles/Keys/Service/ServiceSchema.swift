@@ -69,7 +69,8 @@ enum ServiceSchema {
       example: "{api: {tcp: 2379, from: [clients]}}"),
     Field(
       "state", .map(key: Grammar.name, value: .either(.scalar(Grammar.size), .object(state))),
-      "Directories in /var/lib, with their expected size.", example: "{data: 10GiB}"),
+      "Directories in /var/lib, with their expected size. One that imagegen did not create keeps its owner and mode.",
+      example: "{data: 10GiB}"),
     Field(
       "writes", .list(.scalar(Grammar.path), minimum: 0),
       "Other directories that the service writes to. A missing one is created for its user; an existing one stays as it is.",

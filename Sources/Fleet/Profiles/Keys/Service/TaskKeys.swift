@@ -10,17 +10,23 @@ extension ServiceSchema {
     [
       Field(
         "script", .scalar(Grammar.lines), required: true,
-        """
-        Shell script, run with `sh -eu` in the service's working directory and with its variables: as the service's \
-        static user, or else as root.
-        """, example: "'store backup \"$@\"'"),
+        "Shell script, run with `sh -eu` in the service's working directory and with its variables.",
+        example: "'store backup \"$@\"'"),
       Field(
         "when", .scalar(Grammar.choice(ServiceTask.Trigger.self)),
         """
-        When `imagegen deploy` runs it: on each node before its update; on one node before or after a rollout; on the \
-        leader $MEMBER to hand over to $SUCCESSOR; or on another voter to remove the node $MEMBER. The runbook's chaos \
-        drill uses a drill task to write and read.
+        When `imagegen deploy` runs it: on each node before its update, or after that and after its way back; on one \
+        node before or after a rollout; on the leader $MEMBER to hand over to $SUCCESSOR; or on another voter to remove \
+        the node $MEMBER. The runbook's chaos drill uses a drill task to write and read.
         """, default: .value("manual"), example: "before-update"),
+      Field(
+        "also-before", .list(.scalar(Grammar.choice(ServiceTask.Step.self)), minimum: 0),
+        "With `when: before-update`: the steps that it runs before, besides a new release.",
+        example: "[upgrade]"),
+      Field(
+        "run-as", .scalar(Grammar.choice(ServiceTask.Runner.self)),
+        "As whom it runs: the account that the service runs as, even a dynamic one, or root.",
+        default: .described("the service's `user`, or else root"), example: "service"),
       Field(
         "one-way", .scalar(Grammar.boolean),
         "With `when: before-rollout`: earlier releases cannot work with its result, so a rollback past it is refused.",
@@ -59,6 +65,8 @@ extension ServiceResolution {
         task.trigger = trigger.value
       }
       if let timeout = node.sourced("timeout", TimeSpan.init) { task.timeout = timeout.value }
+      task.runner = node.sourced("run-as", ServiceTask.Runner.init(rawValue:))?.value
+      task.otherSteps = Set(node.list("also-before", ServiceTask.Step.init(rawValue:)).map(\.value))
       task.description = node.text("description")?.value
       task.example = node.list("example") { $0 }.map(\.value)
       let variables = node["environment"]?.entries ?? []

@@ -53,21 +53,26 @@ environment:
   ETCDCTL_KEY: {key: client}
 working-directory: /opt/etcd
 tasks:
-  members: {description: List the members and the leader., script: ./etcdctl endpoint status --cluster --write-out table}
+  members: {description: List the members and the leader., run-as: root, script: ./etcdctl endpoint status --cluster --write-out table}
   backup:
     description: Save a snapshot as /var/backups/etcd.db.
     when: before-update
+    also-before: [upgrade]
+    run-as: root
     script: umask 077 && ./etcdctl snapshot save /var/backups/etcd.db
   write:
     description: Write a value and read it.
     when: drill
+    run-as: root
     script: ./etcdctl put /drill $$ && test "$(./etcdctl get --print-value-only /drill)" = $$
   step-down:
     when: step-down
+    run-as: root
     script: |
       ./etcdctl move-leader "$(./etcdctl member list | awk -F ', ' -v name="$SUCCESSOR" '$3 == name { print $1 }')"
   leave:
     when: remove-member
+    run-as: root
     environment:
       PEERS: {each: etcd, port: peer, as: "{name}=https://{address}:{port}", join: " "}
     # Also by its address: a member that never started has no name.

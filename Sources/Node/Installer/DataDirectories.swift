@@ -1,0 +1,139 @@
+internal import Bundles
+internal import InstallerCalls
+
+/// Knows which data directories imagegen has created, and for whom. Those follow their service's user; all others are the
+/// host's, and keep their owner and mode.
+struct DataDirectories {
+  private let tree: NodeTree
+  /// The user that each one was last given to, by path.
+  private var users: [String: String]
+  private let isRecorded: Bool
+
+  private static let dynamic: String = "-"
+  /// A change of owner has begun, and may not have ended.
+  private static let mixed: String = "?"
+
+  /// Earlier installers kept no record, and their releases have taken what they name.
+  init(_ tree: NodeTree, active: InstalledRelease?) throws(NodeFailure) {
+    self.tree = tree
+    let recorded: [String: String]? = try tree.wordsByPath(in: Places.directories)
+    (users, isRecorded) = (recorded ?? [:], recorded != nil)
+    guard recorded == nil, let active else { return }
+    for directory in DataDirectory.all(of: active, in: tree) where directory.isTaken {
+      users[directory.path] = directory.user ?? Self.dynamic
+    }
+  }
+
+  /// What is there, if it is data of the host that a release would give another owner or mode.
+  func endangered(_ directory: DataDirectory, by manifest: BundleManifest, _ accounts: Accounts)
+    throws(NodeFailure) -> NodeStatus?
+  {
+    guard directory.isTaken, let status = try foreign(directory, manifest) else { return nil }
+    let owner: (user: UInt32, group: UInt32)? = directory.user.flatMap { accounts.owner($0) }
+    let isSame: Bool = owner.map { $0 == (status.owner, status.group) } ?? false
+    return isSame && status.mode == directory.mode ?? status.mode ? nil : status
+  }
+
+  /// `nil` for a directory that is imagegen's or is about to be.
+  private func foreign(_ directory: DataDirectory, _ manifest: BundleManifest) throws(NodeFailure)
+    -> NodeStatus?
+  {
+    guard users[directory.path] == nil, let place = try tree.resolved(directory.path),
+      let status = try tree.status(place), status.kind == .directory
+    else { return nil }
+    guard directory.isTaken else { return status }
+    // Only a dynamic user's data is there, and the profile's own volumes may outlive an installation.
+    let isOwn: Bool =
+      place == "var/lib/private/" + directory.path.dropFirst("var/lib/".utf8.count)
+      || manifest.mounts.contains { $0.path != "/" && ("/" + place + "/").hasPrefix($0.path + "/") }
+    if isOwn { return nil }
+    return try tree.list(place).allSatisfy { $0 == "lost+found" } ? nil : status
+  }
+
+  /// Before anything creates the directories of a release that the rules have let pass.
+  mutating func note(_ directories: [DataDirectory], of manifest: BundleManifest, _ accounts: Accounts)
+    throws(NodeFailure)
+  {
+    let before: [String: String] = users
+    for directory in directories
+    where users[directory.path] == nil && directory.hasOwner {
+      if try tree.resolved(directory.path) == nil {
+        users[directory.path] = directory.user ?? Self.dynamic
+        continue
+      }
+      let (found, waived) = (
+        try foreign(directory, manifest), try endangered(directory, by: manifest, accounts)
+      )
+      if found == nil || waived != nil { users[directory.path] = Self.mixed }
+    }
+    guard users != before || !isRecorded && !(users.isEmpty && directories.isEmpty) else { return }
+    try tree.record(users, in: Places.directories)
+  }
+
+  /// Gives imagegen's directories to the users that the active release names. systemd does not do that for those of
+  /// tmpfiles.d, or for one that it has mapped for a dynamic user.
+  mutating func follow(_ release: InstalledRelease, _ manager: ServiceManager, isWayBack: Bool)
+    throws(Activation.Failure)
+  {
+    guard isRecorded else { return }
+    for directory in DataDirectory.all(of: release, in: tree) where directory.hasOwner {
+      let named: String? = directory.user ?? directory.ownerUnit.flatMap(manager.user)
+      let user: String = named ?? Self.dynamic
+      guard let known = users[directory.path], known != user else { continue }
+      do throws(NodeFailure) {
+        // A full disk must not stand in the way back.
+        do throws(NodeFailure) { try record(Self.mixed, directory) } catch { if !isWayBack { throw error } }
+        if let user = named, let status = try give(directory, to: user, release, manager),
+          status != 0
+        {
+          throw NodeFailure("give \(user) the files in", directory.path, .notPermitted)
+        }
+      } catch {
+        throw Activation.Failure(code: .rolledBack, message: error.message, unit: directory.unit)
+      }
+      _ = lenient { () throws(NodeFailure) in try record(user, directory) }
+    }
+  }
+
+  private mutating func record(_ user: String, _ directory: DataDirectory) throws(NodeFailure) {
+    users[directory.path] = user
+    try tree.record(users, in: Places.directories)
+  }
+
+  /// The status of chown(1), which changes the directory itself last; `nil` if there is nothing to do.
+  private func give(
+    _ directory: DataDirectory, to user: String, _ release: InstalledRelease, _ manager: ServiceManager
+  ) throws(NodeFailure) -> Int32? {
+    guard let place = try tree.resolved(directory.path), let status = try tree.status(place),
+      let owner = try Accounts(tree).owner(user), owner.user != status.owner
+    else { return nil }
+    // The old process would go on creating files.
+    if let unit = directory.unit {
+      manager.stopRemoved([unit], seconds: release.units.filter { $0.name == unit }.stopSeconds)
+    }
+    // Several accounts may write to a directory that is not one unit's.
+    let chosen: [String] = directory.unit == nil ? ["--from=\(status.owner)"] : []
+    return tree.calls.run(
+      ["chown", "-R", "-P", "-h"] + chosen + ["\(owner.user):\(owner.group)", "/" + place], input: [],
+      outputLimit: 0, milliseconds: 3_600_000
+    ).status
+  }
+}
+
+extension Inspection {
+  /// No data of the host gets another owner or mode.
+  mutating func data() throws(NodeFailure) {
+    let directories: [DataDirectory] = DataDirectory.all(of: manifest) { texts[$0] }.filter { $0.isTaken }
+    guard !directories.isEmpty else { return }
+    let (known, accounts) = (try DataDirectories(tree, active: current), try Accounts(tree))
+    for directory in directories {
+      guard let status = try known.endangered(directory, by: manifest, accounts) else { continue }
+      let owner: String = accounts.name(of: status.owner) ?? "\(status.owner)"
+      refuse(
+        .foreignData,
+        "this data of \(owner) has mode \(String(status.mode, radix: 8)), and would go to "
+          + "\(directory.user ?? "a dynamic user") with mode \(String(directory.mode ?? status.mode, radix: 8))",
+        directory.path, help: "set `user: \(owner)`, and name the directory in `writes` instead of `state`")
+    }
+  }
+}

@@ -1,0 +1,77 @@
+internal import Bundles
+internal import InstallerCalls
+
+/// A directory that systemd creates for a release. It is read from the units and from tmpfiles.d(5), as systemd reads it: a
+/// profile may also ask for one with a directive of its own.
+struct DataDirectory {
+  let path: String
+  /// `nil` for a dynamic user, and where nothing is said.
+  let user: String?
+  let mode: UInt32?
+  /// The unit whose `StateDirectory=` it is.
+  let unit: String?
+  /// Whether one that exists gets this user and mode too.
+  let isTaken: Bool
+  /// The existing unit whose user it is for, as only the node knows that.
+  var ownerUnit: String?
+
+  /// Whether it is for a service to write to.
+  var hasOwner: Bool { isTaken || user != nil || ownerUnit != nil }
+
+  static func all(of release: InstalledRelease, in tree: NodeTree) -> [DataDirectory] {
+    all(of: release.manifest) { release.text(of: $0, in: tree) }
+  }
+
+  static func all(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [DataDirectory] {
+    var found: [DataDirectory] = []
+    for row in manifest.units where !row.isExisting {
+      let lines: [(key: String, value: String)] = UnitText.assignments(text(Places.units + row.name) ?? [])
+      let last = { (key: String) -> String? in lines.last { $0.key == key }?.value }
+      let isDynamic: Bool = ["yes", "true", "on", "1"].contains(last("DynamicUser") ?? "")
+      for word in lines.filter({ $0.key == "StateDirectory" }).flatMap({ words(of: $0.value) }) {
+        for (index, unit) in row.startedNames.enumerated() {
+          let isOfInstance: Bool = word.hasSuffix("/%i") && index < row.instances.count
+          found.append(
+            DataDirectory(
+              path: "var/lib/" + (isOfInstance ? Places.parent(word) + "/" + row.instances[index] : word),
+              user: isDynamic ? nil : last("User") ?? "root",
+              mode: UInt32(last("StateDirectoryMode") ?? "755", radix: 8), unit: unit, isTaken: true))
+        }
+      }
+    }
+    for line in manifest.temporaryFiles.flatMap({ text($0) ?? [] }).split(separator: 10) {
+      let fields: [String] = words(of: String(decoding: line, as: UTF8.self))
+      guard fields.count > 3, fields[0] == "d", fields[1].hasPrefix("/") else { continue }
+      let plain = { (field: String) -> String in field.hasPrefix(":") ? String(field.dropFirst()) : field }
+      let user: String? = fields[3] == "-" ? nil : plain(fields[3])
+      found.append(
+        DataDirectory(
+          path: String(fields[1].dropFirst()), user: user, mode: UInt32(plain(fields[2]), radix: 8),
+          unit: nil,
+          isTaken: user == fields[3]))
+    }
+    for state in manifest.host.states where !found.contains(where: { $0.path == state.path }) {
+      found.append(
+        DataDirectory(
+          path: state.path, user: state.user, mode: nil, unit: nil, isTaken: false,
+          ownerUnit: state.user == nil ? state.unit : nil))
+    }
+    return found.filter { BundleManifest.isPath($0.path) }
+  }
+
+  /// Without their quotation marks.
+  private static func words(of text: String) -> [String] {
+    var (words, word, isQuoted): ([String], [UInt8], Bool) = ([], [], false)
+    for byte in Array(text.utf8) + [32] {
+      if byte == 34 {
+        isQuoted.toggle()
+      } else if byte != 32 || isQuoted {
+        word.append(byte)
+      } else if !word.isEmpty {
+        words.append(String(decoding: word, as: UTF8.self))
+        word = []
+      }
+    }
+    return words
+  }
+}

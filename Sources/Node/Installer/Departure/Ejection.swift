@@ -1,0 +1,117 @@
+internal import BundleReading
+internal import Bundles
+internal import InstallerCalls
+
+/// Leaves the services of a release to their host, with plain files that need neither the installer nor the release.
+struct Ejection {
+  let session: Session
+  let release: InstalledRelease
+
+  private typealias Host = BundleManifest.HostChanges
+  private var tree: NodeTree { session.tree }
+  private var manifest: BundleManifest { release.manifest }
+
+  /// The units of the first boot, which run the installer.
+  private var steps: [String] { manifest.units.filter { $0.role == .step }.map { $0.name } }
+
+  /// What only the installer or a rollout has a use for.
+  private var dropped: Set<String> {
+    let units: [String] = steps.map { Places.units + $0 }
+    let fixed: [String] =
+      units + manifest.host.madeFiles.map { FileRecipe.path(of: $0) } + Host.upgradeHolds + [
+        FirstBootPlan.path
+      ]
+    return release.paths.filter { path in
+      fixed.contains(path) || Places.parent(path) == Host.taskStamps
+        || release.enabled[path].map { units.contains(String($0.dropFirst())) } == true
+    }
+  }
+
+  /// Daemons whose program comes with other files. They have resolved its link, and look for those in the release.
+  private var restarts: [String] {
+    let table: UnitTable = UnitTable(manifest.units)
+    let texts: [BundleManifest.File] = manifest.files.filter { $0.fileClass != .environment }
+    var files: [String] = []
+    for program in manifest.files where program.fileClass == .program {
+      let folder: String = Places.parent(program.path) + "/"
+      guard texts.contains(where: { $0.path != program.path && $0.path.hasPrefix(folder) }) else { continue }
+      files += manifest.namesReaders ? table.readers(of: program.path) : manifest.units.map { $0.name }
+    }
+    files += manifest.units.map { $0.name }.filter { name in
+      ProbeAnswer.contains(release.text(of: Places.units + name, in: tree) ?? [], Self.activeFiles)
+    }
+    let daemons: [ReleaseUnit] = release.units.filter { $0.role == .daemon }
+    let reached: [String] = table.effect(
+      on: files.filter { file in daemons.contains { $0.row.name == file } }
+    ).restarts
+    return release.units.filter { unit in
+      reached.contains(unit.name) && unit.role != .step
+        && (session.options.noStart || session.activation.manager.state(unit.name) != "inactive")
+    }.names
+  }
+
+  private static var activeFiles: [UInt8] { Array(("=/" + BundleManifest.activeFiles).utf8) }
+
+  var plan: DeparturePlan {
+    var plan: DeparturePlan = DeparturePlan()
+    plan.restarts = restarts
+    plan.endsUpgradeHolds = Host.upgradeHolds.contains(where: release.paths.contains)
+    return plan
+  }
+
+  /// Returns why a service does not run again. It has its plain files then, so the ejection ends all the same.
+  func run(_ departure: Departure) throws(Refusal) -> Activation.Failure? {
+    let dropped: Set<String> = dropped
+    try asRefusal { () throws(NodeFailure) in
+      try departure.write(to: tree)
+      let plain: PlainFiles = PlainFiles(tree: tree, release: release)
+      for path in manifest.files.map({ $0.path }) + release.secrets where !dropped.contains(path) {
+        let text: [UInt8]? = path.hasPrefix(Places.units) ? release.text(of: path, in: tree) : nil
+        try plain.make(path, with: text.map(independent))
+      }
+    }
+    var failure: Activation.Failure?
+    if !session.options.noStart {
+      // Units that were stopped by an interrupted run are still announced.
+      session.activation.announce(restarts: restarts)
+      do throws(Activation.Failure) { try session.activation.run(from: release, to: release) } catch {
+        failure = error
+      }
+      if !steps.isEmpty { session.activation.manager.stopRemoved(steps, seconds: 0) }
+    }
+    try asRefusal { () throws(NodeFailure) in
+      let links: [String: String] = release.links
+      for path in dropped.sorted() where try tree.hasFolders(above: path) {
+        if try tree.link(path) == links[path] { try tree.remove(path) }
+      }
+    }
+    guard !session.options.noStart else { return nil }
+    for step in steps where session.activation.manager.state(step) == "failed" {
+      session.activation.manager.attempt(["reset-failed", step])
+    }
+    do throws(Activation.Failure) { try session.activation.manager.run(["daemon-reload"]) } catch {
+      throw Refusal(.manager, error.message)
+    }
+    return failure
+  }
+
+  /// A unit without the lines that need the installer, and with plain paths.
+  private func independent(_ text: [UInt8]) -> [UInt8] {
+    var lines: [[UInt8]] = []
+    let steps: [String] = steps
+    for line in text.split(separator: 10, omittingEmptySubsequences: false).map({ Array($0) }) {
+      guard let (key, value) = UnitText.assignments(line).first, line.last != 92 else {
+        lines.append(line)
+        continue
+      }
+      let words: [String] = UnitText.values(of: key, in: line)
+      let isFill: Bool =
+        key == "ExecStartPre" && value.hasPrefix("+") && words.count > 2 && words[1] == "fill"
+        && !manifest.host.madeFiles.isEmpty
+      if isFill || ["Requires", "Wants", "After"].contains(key) && steps.contains(value) { continue }
+      let prefix: [UInt8] = Array(key.utf8) + Self.activeFiles
+      lines.append(line.starts(with: prefix) ? Array(key.utf8) + [61] + line.dropFirst(prefix.count) : line)
+    }
+    return Array(lines.joined(separator: [10]))
+  }
+}

@@ -1,0 +1,157 @@
+internal import BundleReading
+internal import Bundles
+internal import InstallerCalls
+
+/// Takes a release off its host: its services stop, its files go, and the host's own return.
+struct Removal {
+  let session: Session
+  let release: InstalledRelease
+
+  private typealias Host = BundleManifest.HostChanges
+  private var tree: NodeTree { session.tree }
+  private var manifest: BundleManifest { release.manifest }
+  private var activation: Activation { session.activation }
+
+  private var units: [String] {
+    Set(manifest.units.flatMap { $0.startedNames } + release.otherUnits).sorted()
+  }
+  /// The host ran them before any release did.
+  private var returning: [String] { units.filter(activation.hostUnits.contains) }
+  private var stopping: [String] {
+    let own: [String] = activation.hostUnits
+    return units.filter { !own.contains($0) && !manifest.host.masks.contains($0) }
+  }
+
+  /// Those that are there as files of their own, as an installation of the system has delivered them.
+  private var looseSecrets: [String] {
+    manifest.secrets.map { $0.path }.filter { !release.secrets.contains($0) && !Self.isHostKey($0) }
+  }
+
+  /// sshd does not start without it, and the operator has pinned it.
+  private static func isHostKey(_ path: String) -> Bool { path.hasPrefix("etc/ssh/ssh_host_") }
+
+  func plan() throws(NodeFailure) -> DeparturePlan {
+    var plan: DeparturePlan = DeparturePlan()
+    let started: [String] = release.units.filter { $0.role != .step }.names + release.packageUnits
+    (plan.stops, plan.restarts) = (stopping.filter(started.contains), returning)
+    plan.returning = try FormerFiles(tree, of: release, after: nil).returning().map { "/" + $0.path }
+    for login in manifest.host.logins where try !OwnKeyFiles.admit(login, in: tree) {
+      plan.logins.append("\(login.user): \(login.label)")
+    }
+    let admins: [UInt8] = release.text(of: Host.sudoSettings, in: tree) ?? []
+    for line in admins.split(separator: 10) where line.first != 35 {
+      plan.logins.append(String(decoding: line.prefix { $0 != 32 }, as: UTF8.self) + ": sudo")
+    }
+    if units.contains(BundleManifest.Unit.consolePassword) {
+      plan.logins.append("root: the console password")
+    }
+    let rules: [UInt8] = release.text(of: BundleManifest.Unit.firewallRules, in: tree) ?? []
+    for line in rules.split(separator: 10) where line.first != 35 {
+      let rule: String = String(decoding: ProbeAnswer.trimmed(line), as: UTF8.self)
+      if rule.hasSuffix(" accept") || rule.hasSuffix(" drop"), !plan.firewall.contains(rule) {
+        plan.firewall.append(rule)
+      }
+    }
+    for directory in DataDirectory.all(of: release, in: tree) where !directory.path.hasPrefix("run/") {
+      guard directory.hasOwner, let place = try tree.resolved(directory.path),
+        try tree.status(place)?.kind == .directory, try !tree.list(place).isEmpty
+      else { continue }
+      if !plan.data.contains("/" + directory.path) { plan.data.append("/" + directory.path) }
+    }
+    for path in looseSecrets where !path.hasPrefix(Places.state + "/") {
+      if try tree.find(path) != nil { plan.secrets.append("/" + path) }
+    }
+    (plan.packages, plan.settings) = (manifest.host.packages, manifest.kernelSettings)
+    return plan
+  }
+
+  /// Returns why a unit of the host does not run again. The removal has to end all the same.
+  func run(_ departure: inout Departure) throws(Refusal) -> Activation.Failure? {
+    let isLive: Bool = !session.options.noStart
+    let former: FormerFiles = try asRefusal { () throws(NodeFailure) in
+      try FormerFiles(tree, of: release, after: nil)
+    }
+    try asRefusal { () throws(NodeFailure) in
+      if try Departure(tree) == nil {
+        let returning: [String] = try former.returning().map { $0.path }
+        departure.loginFiles = manifest.files.map { $0.path }.filter { path in
+          !returning.contains(path)
+            && ([Host.sshSettings, Host.sudoSettings].contains(path)
+              || "/" + Places.parent(path) == Host.keyDirectory)
+        }
+        try departure.write(to: tree)
+      }
+      for path in departure.loginFiles + release.secrets.filter(Self.isHostKey) {
+        try PlainFiles(tree: tree, release: release).make(path)
+      }
+    }
+    // While they still have their programs and files, to stop with.
+    if isLive { try stop(release.units.filter { $0.role == .daemon || $0.role == .timer }.names) }
+    try asRefusal { () throws(NodeFailure) in
+      if !departure.hasClearedMade {
+        let own: [String] = manifest.host.madeFiles + looseSecrets.filter { $0.hasPrefix(Places.state + "/") }
+        for path in own where try tree.find(path)?.kind == .file { try tree.remove(path) }
+        try tree.syncAll(".")
+        departure.hasClearedMade = true
+        try departure.write(to: tree)
+      }
+      try former.discard()
+      for path in manifest.host.madeFiles where try tree.hasFolders(above: path) {
+        try tree.remove(Places.hidden(path, "new"))
+      }
+    }
+    session.packages?.forget(allBut: [])
+    let retired: [String] = try asRefusal { () throws(NodeFailure) in try endRetirement() }
+    guard isLive else { return nil }
+    activation.announce(from: release, to: nil)
+    do throws(Activation.Failure) { try activation.goBack(from: release, to: nil, changed: nil) } catch {
+      throw Refusal(.manager, error.message)
+    }
+    // What is still enabled is a unit of the host that has returned with its file.
+    let enabled: [String] = try asRefusal { () throws(NodeFailure) in
+      var names: [String] = []
+      for path in release.enabled.keys where try tree.find(path) != nil { names.append(Places.name(path)) }
+      return names
+    }
+    let gone: [String] = stopping.filter { !enabled.contains($0) }
+    try stop(gone)
+    for unit in gone where activation.manager.state(unit) == "failed" {
+      activation.manager.attempt(["reset-failed", unit])
+    }
+    return returning.first { !retired.contains($0) && activation.manager.state($0) == "failed" }.map {
+      Activation.Failure(
+        code: .unhealthy,
+        message: "\($0) does not start with the host's own files; run `journalctl -u \($0)` to see why",
+        unit: $0)
+    }
+  }
+
+  /// Stops those of the units that are not the host's, and demands that they are gone.
+  private func stop(_ names: [String]) throws(Refusal) {
+    let manager: ServiceManager = activation.manager
+    let isRunning = { (unit: String) -> Bool in !["inactive", "failed"].contains(manager.state(unit)) }
+    let running: [String] = stopping.filter { names.contains($0) && isRunning($0) }
+    guard !running.isEmpty else { return }
+    manager.stopRemoved(running, seconds: release.units.stopSeconds)
+    guard let unit = running.first(where: isRunning) else { return }
+    throw Refusal(
+      .manager, "\(unit) does not stop", help: "run `systemctl status \(unit)` on the node to see why")
+  }
+
+  /// Removes the conditions that keep a former member's units from starting. Those of the host's own units stay, and
+  /// these are returned.
+  private func endRetirement() throws(NodeFailure) -> [String] {
+    let folder: String = "etc/systemd/system.control"
+    var retired: [String] = []
+    for unit in units where try tree.find("\(folder)/\(unit).d/imagegen-removed.conf") != nil {
+      guard !activation.hostUnits.contains(unit) else {
+        retired.append(unit)
+        continue
+      }
+      try tree.remove("\(folder)/\(unit).d/imagegen-removed.conf")
+      if try tree.removeEmptyFolder("\(folder)/\(unit).d") { try tree.removeEmptyFolder(folder) }
+    }
+    if retired.isEmpty { try tree.remove(Places.data + "/" + DeparturePlan.retirementMarker) }
+    return retired
+  }
+}

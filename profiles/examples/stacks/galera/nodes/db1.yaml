@@ -1,0 +1,2 @@
+node: db1
+addresses: {lan: 10.77.0.31}
