@@ -55,6 +55,7 @@ struct Activation {
   func goBack(from new: InstalledRelease, to old: InstalledRelease?, changed: ReleaseChange?) throws(Failure)
   {
     if let old { return try replace(new, by: old, changed: changed, idle: [], isWayBack: true) }
+    try reloadConfinement(from: new, to: nil, isWayBack: true)
     try reload(without: (new.manifest.units.flatMap { $0.startedNames } + new.otherUnits).sorted(), of: new)
     try reloadSystem(unsettled.reloads, for: nil)
     // What is still enabled without the release is the host's own, which the release had set aside.
@@ -127,6 +128,7 @@ struct Activation {
 
     let anchor = try writeAnchor(of: ordered)
     try reload(without: gone.sorted(), of: old, masks: new.manifest.host.masks)
+    try reloadConfinement(from: old, to: new, isWayBack: isWayBack)
     try makeState(new)
     try handOverData(to: new, isWayBack: isWayBack)
     try makeFiles(of: new, for: all + reloading)

@@ -93,7 +93,7 @@ extension Session {
   private func write(_ found: Prepared, _ bundle: OpenBundle) throws(Refusal) {
     try Staging(
       tree: tree, source: .bundle(bundle), release: found.release, secrets: found.secrets,
-      makeAccounts: makeAccounts
+      makeAccounts: makeAccounts, confinement: confinement
     ).run()
   }
 

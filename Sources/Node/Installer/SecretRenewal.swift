@@ -100,7 +100,7 @@ extension Session {
   func write(_ copy: Copy, from release: InstalledRelease) throws(Refusal) {
     try Staging(
       tree: tree, source: .installed(release.id), release: copy.release, secrets: copy.secrets,
-      makeAccounts: { _ in }
+      makeAccounts: { _ in }, confinement: confinement
     ).run()
   }
 

@@ -19,6 +19,7 @@ struct Staging {
   let secrets: [StagedSecret]
   /// Writing system accounts, where the release brings any.
   let makeAccounts: ([String]) throws(Refusal) -> Void
+  let confinement: Confinement
 
   /// A secret's bytes, and how they are kept.
   final class StagedSecret {
@@ -51,6 +52,7 @@ struct Staging {
       }
     }
     if case .bundle(let bundle) = source { try readBack(bundle) }
+    try confinement.admitReleases()
   }
 
   /// Whether a file names accounts that are to be made (sysusers.d(5)).

@@ -199,7 +199,7 @@ struct Switching {
   }
 
   /// Whether the installer gives a release, or the stage of one, such a name: a digest, a number if there are several.
-  private static func isRelease(_ name: String) -> Bool {
+  static func isRelease(_ name: String) -> Bool {
     let parts = name.utf8.split(separator: 46, omittingEmptySubsequences: false)
     let isDigest =
       parts[0].count == 64 && parts[0].allSatisfy { (48...57).contains($0) || (97...102).contains($0) }
