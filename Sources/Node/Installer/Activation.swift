@@ -283,9 +283,10 @@ struct Activation {
   /// Units of a release that a boot would start and that do not run.
   func idle(_ release: InstalledRelease?) -> [(name: String, state: String)] {
     (release?.units ?? []).compactMap { unit in
-      let state = manager.state(unit.name)
+      let state = manager.state(of: unit)
       let hasToRun = unit.role != .job && unit.role != .step
-      return state == "failed" || state == "inactive" && hasToRun ? (unit.name, state) : nil
+      let isDown = state == "failed" || state == ServiceManager.withoutRules
+      return isDown || state == "inactive" && hasToRun ? (unit.name, state) : nil
     }
   }
 

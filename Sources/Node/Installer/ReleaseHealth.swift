@@ -16,7 +16,7 @@ struct ReleaseHealth {
     let probes = ReleaseProbes(calls: tree.calls, manifest: release.manifest)
     let manager = ServiceManager(calls: tree.calls, root: root)
     return release.units.filter { $0.name != BundleManifest.Unit.clusterHealth }.compactMap { unit in
-      let state = manager.state(unit.name)
+      let state = manager.state(of: unit)
       if unit.role != .daemon,
         state == "active" || state == "inactive" && (unit.role == .job || unit.role == .step)
       {

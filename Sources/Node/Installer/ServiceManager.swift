@@ -49,6 +49,19 @@ struct ServiceManager {
     return UnitText.assignments(run.output).first.map { $0.value.isEmpty ? "root" : $0.value }
   }
 
+  /// The state of a firewall whose rules someone has flushed. Its unit has ended long ago, so systemd still calls it active.
+  static let withoutRules: String = "active, but its nftables table is gone"
+
+  /// The same as `state(_:)`, or `withoutRules`. Only root may ask nft.
+  func state(of unit: ReleaseUnit) -> String {
+    let state: String = state(unit.name)
+    guard unit.role == .firewall, state == "active", calls.user() == 0 else { return state }
+    let run: NodeRun = calls.run(
+      ["sh", "-c", "PATH=$PATH:/usr/sbin exec nft list table inet imagegen >/dev/null 2>&1"], input: [],
+      outputLimit: 0, milliseconds: 30_000)
+    return run.status == 0 ? state : Self.withoutRules
+  }
+
   /// Whether systemd has loaded a unit, and none of its files is newer.
   func isCurrent(_ name: String) -> Bool {
     guard root == "/" else { return false }
