@@ -89,6 +89,7 @@ nav:
       - reference/output.md
       - reference/machines.md
       - reference/rollouts.md
+      - reference/promises.md
       - reference/secret-store.md
       - reference/installer.md
       - reference/lint-rules.md

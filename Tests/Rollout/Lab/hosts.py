@@ -14,7 +14,7 @@ NETWORK = "10.77.0.0/24"
 class Hosts:
     """Their own fleet has only names and addresses. So the operator makes secrets and pins keys as for real servers."""
 
-    def __init__(self, directory: pathlib.Path, packages: tuple[str, ...]) -> None:
+    def __init__(self, directory: pathlib.Path, packages: tuple[str, ...], offered: tuple[str, ...] = ()) -> None:
         self.directory, self.nodes = directory, directory / "profiles/hosts/nodes"
         self.key = directory / "out/.lab/ssh/lab_key"
         self.nodes.mkdir(parents=True)
@@ -22,7 +22,8 @@ class Hosts:
             "fleet": {"schema": 1, "name": "hosts"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": NETWORK, "names": "hosts-file"}},
             "defaults": {"target": {"distribution": "debian", "version": "12"}}}))
-        self.preinstalled = [word for name in packages for word in ("--preinstall", name)]
+        self.packages = [word for option, names in (("--preinstall", packages), ("--package", offered))
+                         for name in names for word in (option, name)]
 
     def __call__(self, *words: str, check: bool = True, text: str = "") -> str:
         """Runs a verb of `imagegen lab`. $HOSTS_IMAGEGEN is for an $IMAGEGEN that is too old to have one."""
@@ -36,7 +37,7 @@ class Hosts:
         """Starts new hosts, and returns the process that holds their network."""
         for node, address in addresses.items():
             (self.nodes / f"{node}.yaml").write_text(json.dumps({"node": node, "addresses": {"lan": address}}))
-        return json.loads(self("up", *addresses, *self.preinstalled, "--format", "json"))["process"]
+        return json.loads(self("up", *addresses, *self.packages, "--format", "json"))["process"]
 
     def root(self, node: str) -> str:
         """Where this machine sees the files of a host, until that boots again."""

@@ -77,7 +77,7 @@ class Lab:
     # A pattern in a service, and what a release makes of it.
     restarting = r"\ndescription: .*", "\ndescription: release {}"
 
-    def __init__(self, example, nodes, cleanup, fleet=None, packages=BARE):
+    def __init__(self, example, nodes, cleanup, fleet=None, packages=BARE, offered=()):
         self.fleet, self.nodes, self.sequence = fleet or example.name, dict(nodes), 1
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="rollout.", dir="/tmp"))
         cleanup(subprocess.run, ["rm", "-rf", "--one-file-system", self.directory])
@@ -94,7 +94,7 @@ class Lab:
         self.commands = []
         if (self.profiles / "fetch-program").exists():
             self.run(f"{self.profiles}/fetch-program")
-        self.hosts = Hosts(self.directory / "hosts", packages)
+        self.hosts = Hosts(self.directory / "hosts", packages, offered)
         cleanup(self.hosts, "down")
         cleanup(self.end_commands)
         network = self.hosts.add(nodes)

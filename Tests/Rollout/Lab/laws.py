@@ -1,0 +1,109 @@
+"""The four laws of docs/reference/promises.md. CI runs `Exceptions`, `Hands` and `Seeds`, and scripts/proofs/host-laws the rest."""
+
+import atexit
+import itertools
+import os
+import pathlib
+import random
+import shutil
+import signal
+import tempfile
+import time
+import unittest
+import unittest.mock
+
+import law_exceptions
+from lab import figure
+from law_game import HANDS, Game, play
+from wishes import Wish
+
+SEEDS = "10"
+
+
+class Exceptions(unittest.TestCase):
+    def test_the_manual_lists_the_exceptions_that_the_tests_make(self):
+        self.assertEqual(law_exceptions.listed(), list(law_exceptions.EXCEPTIONS))
+
+
+class GameCase(unittest.TestCase):
+    def setUp(self):
+        signal.signal(signal.SIGTERM, signal.default_int_handler)
+
+    def game(self):
+        # unittest skips its cleanups when it is interrupted, and the hosts would keep running.
+        atexit.register(self.doCleanups)
+        return Game(self.addCleanup)
+
+    def holds(self, seed):
+        with self.subTest(seed=seed):
+            report = play(seed)
+            print(f"\nseed {seed}: {report or 'the laws hold'}", flush=True)
+            self.assertFalse(report, f"repeat it with `scripts/proofs/host-laws {seed}`")
+
+
+class Hands(GameCase):
+    def test_each_edit_by_hand_is_reported_and_mended(self):
+        game = self.game()
+        game.release(Wish.plain(firewall=True, somaxconn=2048, site="red", keep="red", reload=True, ledger="closed"))
+        for kind in HANDS:
+            game.by_hand(kind, game.wish)
+        self.assertFalse(game.breaches, game.report())
+
+
+class Seeds(GameCase):
+    def test_the_laws_hold(self):
+        for seed in os.environ.get("SEEDS", SEEDS).split():
+            self.holds(int(seed))
+
+
+class NewSeeds(GameCase):
+    def test_the_laws_hold_for_as_many_seeds_as_there_is_time_for(self):
+        first, end = random.randrange(10**6), time.monotonic() + 60 * float(os.environ.get("MINUTES", "60"))
+        for count in itertools.count(1):
+            self.holds(first + count)
+            if time.monotonic() > end:
+                break
+        figure("seeds", count)
+
+
+class Planted(GameCase):
+    """Each law fails for a fault in a copy of the programs."""
+
+    def faulty(self, program, right, wrong):
+        sound = pathlib.Path(os.environ["IMAGEGEN"])
+        directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for name in "imagegen", "imagegen-install":
+            shutil.copy(sound.with_name(name), directory)
+        code = (directory / program).read_bytes()
+        self.assertTrue(right in code, f"{program} no longer has {right}: plant another fault")
+        (directory / program).write_bytes(code.replace(right, wrong.ljust(len(right))))
+        self.enterContext(unittest.mock.patch.dict(os.environ, IMAGEGEN=str(directory / "imagegen"), HOSTS_IMAGEGEN=str(sound)))
+        return self.game()
+
+    def assert_broken(self, game, law, fact):
+        self.assertIn((law, fact), [(breach.law, breach.fact) for breach in game.breaches], game.report())
+
+    def test_true_fails_if_the_kernel_does_not_get_a_setting(self):
+        game = self.faulty("imagegen-install", b"exec systemd-sysctl", b"exec /usr/bin/true")
+        game.release(Wish.plain(somaxconn=2048))
+        self.assert_broken(game, "True", "sysctl net.core.somaxconn")
+
+    def test_no_memory_fails_if_a_dropped_firewall_keeps_its_rules(self):
+        game = self.faulty("imagegen", b"delete table inet", b"list table inet")
+        game.release(Wish.plain(firewall=True))
+        game.release(Wish.plain())
+        game.start_anew(dict(game.seen))
+        self.assert_broken(game, "No memory", "table inet imagegen")
+
+    def test_lasting_fails_if_a_dropped_package_keeps_its_unit_enabled(self):
+        game = self.faulty("imagegen-install", b'sync -f $state && rm "$1"', b"sync -f $state")
+        game.release(Wish.plain(cache="unit"))
+        game.release(Wish.plain())
+        game.reboot()
+        self.assert_broken(game, "Lasting", "unit memcached.service")
+
+    def test_reversible_fails_if_remove_leaves_the_rules_of_the_firewall(self):
+        game = self.faulty("imagegen", b"delete table inet", b"list table inet")
+        game.release(Wish.plain(firewall=True))
+        game.remove()
+        self.assert_broken(game, "Reversible", "table inet imagegen")

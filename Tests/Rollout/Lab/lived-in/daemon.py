@@ -1,0 +1,46 @@
+#!/usr/bin/python3 -IS
+"""daemon.py PORT: answers each request with what it was started with, what it has read, and whether it can write its data."""
+
+import json
+import os
+import resource
+import signal
+import socket
+import sys
+
+BUILD = "first"
+read: dict[str, str] = {}
+
+
+def reread(*_: object) -> None:
+    for name in "CONFIG", "SECRET":
+        if name in os.environ:
+            with open(os.environ[name]) as file:
+                read[name.lower()] = file.read().strip()
+
+
+def can_write(top: str) -> bool:
+    """Into each directory below, as a task may have made one."""
+    try:
+        for directory in [top] + [entry.path for entry in os.scandir(top) if entry.is_dir()]:
+            os.close(os.open(f"{directory}/.trial", os.O_CREAT | os.O_WRONLY))
+            os.remove(f"{directory}/.trial")
+    except OSError:
+        return False
+    return True
+
+
+reread()
+signal.signal(signal.SIGHUP, reread)
+with socket.create_server(("", int(sys.argv[1]))) as server:
+    while True:
+        link, _ = server.accept()
+        with link:
+            answer = read | {"build": BUILD, "word": os.environ.get("WORD"), "files": resource.getrlimit(resource.RLIMIT_NOFILE)[0],
+                             "writes": all(can_write(os.environ[name]) for name in ("DATA", "EXPORTS") if name in os.environ)}
+            try:
+                link.settimeout(5)
+                link.recv(4096)
+                link.sendall(b"HTTP/1.0 200 OK\r\n\r\n" + json.dumps(answer).encode())
+            except OSError:
+                pass

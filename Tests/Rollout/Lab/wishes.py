@@ -1,0 +1,208 @@
+"""What an operator may wish of a lived-in host: the profiles that say it, and the facts that a witness then has to find."""
+
+import dataclasses
+import hashlib
+import json
+import pathlib
+import random
+from typing import Any
+
+from host_witness import Facts
+
+DAEMON = (pathlib.Path(__file__).parent / "lived-in/daemon.py").read_text()
+WORDS = ("red", "green", "blue")
+CALLERS = {"local": (), "peers": ("neighbour",), "clients": ("neighbour", "stranger")}
+# Each subject's values. The first ones together are a profile that asks for nothing but the app.
+CHOICES: dict[str, tuple[Any, ...]] = {
+    "app": ("app", "shop", None),  # the unit's name
+    "build": WORDS,
+    "word": WORDS,
+    "config": WORDS,
+    "mode": ("0644", "0604"),
+    "extra": (None, "/etc/app/conf.d/extra", "/opt/notes/deep/extra", "/etc/issue.net"),
+    "reload": (False, True),
+    "port": (8000, 8001),
+    "from": tuple(CALLERS),
+    "user": (None, "app", "worker"),
+    "state": (False, True),
+    "writes": (False, True),
+    "secret": (None, "credential", "path", "file"),
+    "keep": (None, *WORDS),
+    "files": (1024, 2000),
+    "timer": (False, True),
+    "migration": (False, True),
+    "site": (None, *WORDS),
+    "ledger": (None, "unit", "state", "owned state", "closed", "replaced"),
+    "cache": (None, "package", "unit", "configured"),
+    "packages": ((), ("jq",), ("tree", "bc")),
+    "somaxconn": (None, 1024, 2048),
+    "fin-timeout": (None, 20, 30),
+    "firewall": (False, True),
+    "names": ("hosts-file", "dns"),
+    "admins": ((), ("grace",), ("ada", "grace")),
+}
+# What makes a release fail: in the order of the steps at which it does.
+FLAWS = ("package", "validate", "sysctl", "crash")
+
+
+@dataclasses.dataclass(frozen=True)
+class Wish:
+    values: dict[str, Any]
+    flaw: str | None = None
+
+    def __getitem__(self, subject: str) -> Any:
+        return self.values[subject]
+
+    @classmethod
+    def plain(cls, **values: Any) -> "Wish":
+        return cls({subject: choices[0] for subject, choices in CHOICES.items()} | values)
+
+    def changed(self, draw: random.Random, count: int) -> "Wish":
+        subjects = draw.sample(list(CHOICES), count)
+        return Wish(self.values | {name: draw.choice([other for other in CHOICES[name] if other != self[name]]) for name in subjects})
+
+    def since(self, other: "Wish") -> dict[str, Any]:
+        return {subject: value for subject, value in self.values.items() if other[subject] != value}
+
+    @property
+    def user(self) -> str | None:
+        """Secrets at a path, made files and `writes` need a static user."""
+        return self["user"] or ("app" if self["secret"] in ("path", "file") or self["keep"] or self["writes"] else None)
+
+    @property
+    def program(self) -> str:
+        return DAEMON.replace('BUILD = "first"', f'BUILD = "{self["build"]}"' + "\nsys.exit(1)" * (self.flaw == "crash"))
+
+    # The profiles
+
+    def app(self) -> dict[str, Any]:
+        variables: dict[str, Any] = {"WORD": self["word"], "CONFIG": {"file": "config"}}
+        files: dict[str, Any] = {"config": {"path": "/etc/app/config", "text": self["config"], "mode": self["mode"]}}
+        tasks: dict[str, Any] = {}
+        service = {
+            "unit-name": self["app"] or "app", "command": [{"program": "server"}, {"port": "http"}], "packages": ["python3"],
+            "program": {"server": {"payload": "payloads/server", "sha256": hashlib.sha256(self.program.encode()).hexdigest()}},
+            "ports": {"http": {"tcp": self["port"], "from": [self["from"]]}}, "sandbox": {"preset": "application"},
+            "start": {"restart-delay": "100ms"}, "health": {"ready": {"http": "http"}, "steady": "0s"},
+            "limits": {"nofile": self["files"]}, "environment": variables, "files": files}
+        if self.user:
+            service["user"] = self.user
+        if self["reload"]:
+            service["reload"] = "SIGHUP"
+        if self["extra"]:
+            files["extra"] = {"path": self["extra"], "text": "extra"}
+        if self["keep"]:
+            files["peers"] = {"path": "/etc/app/peers", "text": f"follow {self['keep']}\nword {self['keep']}\n", "keep": ["follow"]}
+        if self["state"]:
+            service["state"], variables["DATA"] = {"data": "1MiB"}, {"state": "data"}
+        if self["writes"]:
+            service["writes"], variables["EXPORTS"] = ["/srv/exports", "/srv/made"], "/srv/exports"
+        if self["secret"]:
+            service["credentials"] = {"token": {"secret": "token"} | ({"path": "/etc/app/token"} if self["secret"] == "path" else {})}
+            variables["SECRET"] = {"file": "token"} if self["secret"] == "file" else {"secret": "token", "as-path": True}
+        if self["secret"] == "file":
+            files["token"] = {"path": "/etc/app/made", "text": "@TOKEN@", "fill": {"@TOKEN@": {"secret-value": "token"}}}
+        if self["timer"]:
+            tasks["report"] = {"script": "true", "schedule": "2099-01-01"}
+        if self["migration"] and self["state"] and self.user:
+            tasks["migrate"] = {"script": 'mkdir -p "$DATA/uploads"', "when": "before-rollout"}
+        if self.flaw == "validate":
+            service["validate"] = ["/usr/bin/false"]
+        return service | ({"tasks": tasks} if tasks else {})
+
+    def services(self) -> dict[str, dict[str, Any]]:
+        ready = {"ready": {"tcp": "main"}, "steady": "0s"}
+        found: dict[str, dict[str, Any]] = {"note": {"files": {"note": {"path": "/etc/note", "text": "managed"}}}}
+        if self["app"]:
+            found["app"] = self.app()
+        if self["site"]:
+            text = f'server {{ listen 80 default_server; return 200 "{self["site"]}"; }}'
+            found["site"] = {"packages": ["nginx"], "existing-unit": "nginx", "ports": {"main": {"tcp": 80, "from": ["peers"]}},
+                             "files": {"site": {"path": "/etc/nginx/sites-available/default", "text": text}},
+                             "validate": ["/usr/sbin/nginx", "-t"], "reload": True, "health": ready}
+        if self["ledger"] == "replaced":
+            found["note"]["replaces"] = ["ledger"]
+        elif self["ledger"]:
+            ports = {"main": {"tcp": 9000, "from": ["clients"]}}
+            found["ledger"] = {"existing-unit": "ledger", "environment": {"WORD": self["word"]}, "health": ready, "ports": ports}
+            if self["ledger"] == "closed":
+                ports["former"] = {"tcp": 9001, "from": ["peers"]}
+            if "state" in self["ledger"]:
+                found["ledger"] |= {"state": {"data": "1MiB"}} | ({"user": "ledger"} if self["ledger"] == "owned state" else {})
+        if self["cache"] == "package":
+            found["note"]["packages"] = ["memcached"]
+        elif self["cache"]:
+            port = 11212 if self["cache"] == "configured" else 11211
+            found["cache"] = {"packages": ["memcached"], "existing-unit": "memcached", "health": ready,
+                              "ports": {"main": {"tcp": port, "from": ["local"]}}}
+            if self["cache"] == "configured":
+                found["cache"]["files"] = {"config": {"path": "/etc/memcached.conf", "text": f"-p {port}\n-u memcache\n-l 127.0.0.1\n"}}
+        return found
+
+    @property
+    def settings(self) -> dict[str, Any]:
+        values = {"net.core.somaxconn": self["somaxconn"], "net.ipv4.tcp_fin_timeout": self["fin-timeout"]}
+        return {name: value for name, value in values.items() if value}
+
+    def write(self, directory: pathlib.Path, sequence: int, keys: dict[str, str]) -> None:
+        """The fleet, but for its nodes."""
+        services = self.services()
+        defaults = {"target": {"distribution": "debian", "version": "12"}, "services": list(services), "firewall": self["firewall"],
+                    "packages": [*self["packages"], *["no-such-package"] * (self.flaw == "package")], "first-boot": {"enable": False},
+                    "sysctl": self.settings | ({"net.ipv4.tcp_syn_retries": 1000} if self.flaw == "sysctl" else {}),
+                    "access": {"admins": {name: [keys[name]] for name in self["admins"]}}}
+        (directory / "fleet.yaml").write_text(json.dumps({
+            "fleet": {"schema": 1, "name": directory.name}, "networks": {"lan": {"cidr": "10.77.0.0/24", "names": self["names"]}},
+            "release": {"version": f"0.{sequence}.0", "sequence": sequence, "epoch": "2026-01-01"},
+            "secrets": {"token": {"kind": "given"}}, "defaults": defaults}, indent=1))
+        for name in "services", "payloads":
+            (directory / name).mkdir(exist_ok=True)
+        for path in (directory / "services").iterdir():
+            path.unlink()
+        for name, service in services.items():
+            (directory / f"services/{name}.yaml").write_text(json.dumps({"service": name} | service, indent=1))
+        (directory / "payloads/server").write_text(self.program)
+        (directory / "payloads/server").chmod(0o755)
+
+    # The promises
+
+    def promises(self, before: Facts, token: str, nodes: dict[str, str]) -> Facts:
+        """What the manual says of these profiles, on a host that had the facts `before`. `None`: there is no such fact."""
+        own = ("rights /var/lib/ledger", "file /var/lib/ledger", "rights /srv/exports", "file /srv/exports", "name api.internal",
+               "full name", "sysctl net.ipv4.tcp_keepalive_time", "table ip own", "package tree", "account ada", "port 22 ", "answer 80",
+               "port 80 ", "answer 9000", "port 900", "unit ledger", "unit nginx", "unit ssh")
+        facts: Facts = {name: value for name, value in before.items() if name.startswith(own)}
+
+        def serves(port: int, callers: str, answer: Any) -> None:
+            facts[f"answer {port}"] = answer
+            for who in CALLERS["clients"]:
+                facts[f"port {port} for a {who}"] = True if answer and (not self["firewall"] or who in CALLERS[callers]) else None
+
+        for port in CHOICES["port"]:
+            serves(port, "local", None)
+        facts |= {f"unit {name}.service": None for name in CHOICES["app"] if name}
+        if self["app"]:
+            answer = {"config": self["config"], "build": self["build"], "word": self["word"], "files": self["files"], "writes": True}
+            serves(self["port"], self["from"], answer | ({"secret": token} if self["secret"] else {}))
+            facts[f"unit {self['app']}.service"] = "active"
+            facts[f"unit {self['app']}-report.timer"] = "active" if self["timer"] else None
+            facts["rights /etc/app/config"] = {"0644": "-rw-r--r--", "0604": "-rw----r--"}[self["mode"]] + " root:root"
+        for path in filter(None, CHOICES["extra"]):
+            facts[f"file {path}"] = "extra" if self["app"] and path == self["extra"] else before.get(f"file {path}")
+        if self["site"]:
+            serves(80, "peers", self["site"])
+        if self["ledger"] == "replaced":
+            facts |= dict.fromkeys(name for name in facts if name.startswith(("answer 9000", "port 900", "unit ledger")))
+        elif self["ledger"]:
+            serves(9000, "clients", before["answer 9000"] | {"word": self["word"]})
+            if self["ledger"] == "closed" and self["firewall"]:
+                facts["port 9001 for a stranger"] = None
+        facts |= {"answer 11211": "" if self["cache"] in ("package", "unit") else None,
+                  "answer 11212": "" if self["cache"] == "configured" else None}
+        for name in {*self["packages"], *["memcached"] * bool(self["cache"])} - {"tree"}:
+            facts[f"package {name}"] = "installed, manual"
+        facts |= {f"sysctl {name}": str(value) for name, value in self.settings.items()}
+        facts |= {"login grace": None} | {f"login {name}": "as root" for name in self["admins"]}
+        if self["names"] == "hosts-file":
+            facts |= {f"name {node}": address for node, address in nodes.items() if f"name {node}" not in before}
+        return facts | {"file /etc/note": "managed"}
