@@ -73,6 +73,7 @@ nav:
       - operating/teams.md
       - operating/access.md
       - operating/clusters.md
+      - operating/leaving.md
       - operating/certificates.md
       - operating/lab.md
       - operating/troubleshooting.md
@@ -88,6 +89,7 @@ nav:
       - reference/output.md
       - reference/machines.md
       - reference/rollouts.md
+      - reference/promises.md
       - reference/secret-store.md
       - reference/installer.md
       - reference/lint-rules.md

@@ -51,7 +51,7 @@ extension Session {
     do throws(Refusal) {
       try awaitConfirmation(of: new.release)
       try asRefusal { () throws(NodeFailure) in
-        try switching.begin(old: old.id, new: new.release, stages: true, adopt: [], leaves: leaves)
+        try switching.begin(old: old, new: new.release, stages: true, adopt: [], leaves: leaves)
       }
       try write(new, from: old)
       if let former, let previous { try write(former, from: previous) }
@@ -100,7 +100,7 @@ extension Session {
   func write(_ copy: Copy, from release: InstalledRelease) throws(Refusal) {
     try Staging(
       tree: tree, source: .installed(release.id), release: copy.release, secrets: copy.secrets,
-      makeAccounts: { _ in }
+      makeAccounts: { _ in }, confinement: confinement
     ).run()
   }
 

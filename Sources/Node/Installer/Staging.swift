@@ -19,6 +19,7 @@ struct Staging {
   let secrets: [StagedSecret]
   /// Writing system accounts, where the release brings any.
   let makeAccounts: ([String]) throws(Refusal) -> Void
+  let confinement: Confinement
 
   /// A secret's bytes, and how they are kept.
   final class StagedSecret {
@@ -51,6 +52,7 @@ struct Staging {
       }
     }
     if case .bundle(let bundle) = source { try readBack(bundle) }
+    try confinement.admitReleases()
   }
 
   /// Whether a file names accounts that are to be made (sysusers.d(5)).
@@ -264,11 +266,7 @@ struct Staging {
   private static let askedAhead = 64
 
   static func accounts(_ tree: NodeTree) throws(Refusal) -> Accounts {
-    try asRefusal { () throws(NodeFailure) in
-      Accounts(
-        passwd: try tree.read("etc/passwd", limit: Accounts.fileLimit) ?? [],
-        group: try tree.read("etc/group", limit: Accounts.fileLimit) ?? [])
-    }
+    try asRefusal { () throws(NodeFailure) in try Accounts(tree) }
   }
 
   private static func owner(
