@@ -53,6 +53,8 @@ public struct Node: Sendable {
   public var kernelArguments: [Sourced<String>]
   /// Package names of the target, without those of its services.
   public var packages: [Sourced<String>]
+  /// Packages that apt may remove to install those.
+  public var replacedPackages: [Sourced<String>] = []
   /// In order of name; none without apt.
   public var repositories: [Repository] = []
   /// Accounts made for services that ask for a static one.
@@ -137,6 +139,11 @@ public struct Node: Sendable {
       $0.url.map { _ in "ca-certificates" }
     }
     return (packages + services.flatMap(\.packages) + secure).filter { seen.insert($0.value).inserted }
+  }
+
+  /// The packages that apt may remove: its own, then those of its services.
+  public var allReplacedPackages: [Sourced<String>] {
+    replacedPackages + services.flatMap(\.replacedPackages)
   }
 
   /// The files for root alone that the build makes of the profiles. They come with the secrets.

@@ -13,6 +13,8 @@ public struct Service: Sendable {
   public var isFilesOnly: Bool = false
   /// Package names of the target.
   public var packages: [Sourced<String>] = []
+  /// Packages that apt may remove to install those.
+  public var replacedPackages: [Sourced<String>] = []
   /// Units of packages that must not run, with their suffixes.
   public var replacedUnits: [Sourced<String>] = []
   /// The command that accepts or refuses its next files; empty without one.

@@ -8,10 +8,17 @@ enum DistributionCheck {
     let refuse = { (message: String, span: Span?, help: String) in
       report.add(Diagnostic(FleetRules.unfitForDistribution, message, at: span, help: help))
     }
-    for package in node.allPackages where node.target.hasApt && !isDebianName(package.value) {
+    for package in node.allPackages + node.allReplacedPackages
+    where node.target.hasApt && !isDebianName(package.value) {
       refuse(
         "\(package.value) is not the name of a Debian package", package.span,
         "use the name that `apt-cache search` prints")
+    }
+    for package in node.allReplacedPackages
+    where node.allPackages.contains(where: { $0.value == package.value }) {
+      refuse(
+        "\(package.value) is replaced, but \(node.name.value) also has it in `packages`", package.span,
+        "remove it from one of the two lists")
     }
     for unit in node.services.flatMap(\.replacedUnits) {
       guard let owner = node.services.first(where: { !$0.isFilesOnly && $0.unit == unit.value }) else {

@@ -5,6 +5,8 @@ extension BundleManifest {
   public struct HostChanges: Sendable {
     /// Installed with apt before the release is staged. They stay when it goes.
     public var packages: [String] = []
+    /// Installed packages that apt may remove for those.
+    public var removable: [String] = []
     /// Units of the distribution that must not run. The release has an empty unit file for each, which masks it.
     public var masks: [String] = []
     /// Paths of the files that the node makes from a `FileRecipe`.
@@ -31,12 +33,26 @@ extension BundleManifest {
     public static let sudoSettings: String = "etc/sudoers.d/imagegen-admins"
     /// The files that leave the upgrades of services to a rollout.
     public static let upgradeHolds: [String] = [
-      "etc/apt/apt.conf.d/52imagegen", "etc/needrestart/conf.d/imagegen.conf",
+      "etc/apt/apt.conf.d/52imagegen", unitHolds, "etc/needrestart/conf.d/imagegen.conf",
     ]
+    /// The one of them that the node writes, for the packages of existing units.
+    public static let unitHolds: String = "etc/apt/apt.conf.d/52imagegen-units"
     /// Has a file for each task that runs before a rollout.
     public static let taskStamps: String = "etc/imagegen/tasks"
 
     public init() {}
+
+    /// Whether the package of an existing unit is kept from unattended-upgrades. A restart of sshd interrupts nobody, and its
+    /// security updates should not wait.
+    public static func awaitsUpgrade(_ unit: String) -> Bool { unit != sshUnit }
+
+    /// The line of apt.conf(5) that keeps unattended-upgrades from a package.
+    public static func exemption(of package: String) -> String {
+      let pattern: [UInt8] = package.utf8.flatMap { byte -> [UInt8] in
+        byte == 43 || byte == 46 ? [91, byte, 93] : [byte]
+      }
+      return "Unattended-Upgrade::Package-Blacklist:: \"\(String(decoding: pattern, as: UTF8.self))$\";"
+    }
 
     /// `nil` if it is empty, so that such a manifest is the same as before there were any.
     var json: JSONValue? {
@@ -45,6 +61,7 @@ extension BundleManifest {
         "packages": list(packages), "masks": list(masks), "made": list(madeFiles),
         "states": states.isEmpty ? nil : .array(states.map { .strings([$0.path, $0.unit, $0.user ?? ""]) }),
         "one_way": list(oneWayTasks), "kept": keptLines.isEmpty ? nil : .array(keptLines.map { $0.json }),
+        "removable": list(removable),
         "logins": logins.isEmpty ? nil : .array(logins.map { .strings([$0.user, $0.key, $0.label]) }),
       ])
       return value.members?.isEmpty == true ? nil : value
@@ -63,6 +80,7 @@ extension BundleManifest {
         guard parts.count == 3, BundleManifest.isPath(parts[0]) else { throw .field("states") }
         states.append(State(path: parts[0], unit: parts[1], user: parts[2].isEmpty ? nil : parts[2]))
       }
+      removable = try list("removable")
       for login in row.value["logins"]?.elements ?? [] {
         let parts: [String] = (login.elements ?? []).compactMap { $0.text }
         guard parts.count == 3, !parts[1].isEmpty else { throw .field("logins") }

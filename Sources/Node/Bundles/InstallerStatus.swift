@@ -25,6 +25,8 @@ public struct InstallerStatus: Hashable, Sendable {
   public var certificates: [Certificate] = []
   /// The quorum groups of the active release.
   public var groups: [Group] = []
+  /// Kernel settings of the active release that are not in effect, now or after a boot.
+  public var lostSettings: [LostSetting] = []
   public var keys: Keys?
   public var lastRun: Run?
 
@@ -44,6 +46,7 @@ public struct InstallerStatus: Hashable, Sendable {
       "certificates": active.map { _ in .array(certificates.map { $0.json }) },
       "groups": active.map { _ in .array(groups.map { $0.json }) }, "keys": keys?.json,
       "lastRun": lastRun?.json,
+      "lostSettings": lostSettings.isEmpty ? nil : .array(lostSettings.map { $0.json }),
     ])
   }
 
@@ -66,6 +69,7 @@ public struct InstallerStatus: Hashable, Sendable {
     services = json["services"]?.elements?.map { Service($0) }
     certificates = json["certificates"]?.elements?.map { Certificate($0) } ?? []
     groups = json["groups"]?.elements?.map { Group($0) } ?? []
+    lostSettings = json["lostSettings"]?.elements?.map { LostSetting($0) } ?? []
     keys = json["keys"].map { Keys($0) }
     lastRun = json["lastRun"].map { Run($0) }
   }

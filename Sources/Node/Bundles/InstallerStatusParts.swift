@@ -158,6 +158,37 @@ extension InstallerStatus {
     }
   }
 
+  /// A kernel setting with another value than the release's.
+  public struct LostSetting: Hashable, Sendable {
+    public var key: String
+    public var wanted: String
+    public var found: String
+    /// The file that sets `found` at a boot; `nil` if it is the running kernel that has it.
+    public var file: String?
+
+    public init(key: String, wanted: String, found: String, file: String? = nil) {
+      (self.key, self.wanted, self.found, self.file) = (key, wanted, found, file)
+    }
+
+    public var text: String {
+      file.map { "\($0) sets \(key) to \(found) at a boot, not to \(wanted)" }
+        ?? "\(key) is \(found), not \(wanted)"
+    }
+
+    public var json: JSONValue {
+      .object([
+        "key": .string(key), "wanted": .string(wanted), "found": .string(found),
+        "file": file.map { .string($0) },
+      ])
+    }
+
+    public init(_ json: JSONValue) {
+      self.init(
+        key: json.text("key"), wanted: json.text("wanted"), found: json.text("found"),
+        file: json["file"]?.text)
+    }
+  }
+
   /// The keys that may sign releases, by their identifiers.
   public struct Keys: Hashable, Sendable {
     public var trusted: [String]

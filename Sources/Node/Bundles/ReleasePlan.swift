@@ -22,10 +22,18 @@ public struct ReleasePlan: Hashable, Sendable {
   /// Packages that the node has to install, and what apt would bring with them, as far as it knows already.
   public var packages: [String] = []
   public var dependencies: [String] = []
+  /// Installed packages that apt would remove for them.
+  public var removedPackages: [String] = []
+  /// Why apt cannot tell these two with the lists that it has.
+  public var aptObstacle: String?
   /// Packages that the release no longer has, and which stay.
   public var stayingPackages: [String] = []
   /// Kernel settings that it no longer has, which keep their values until the next boot.
   public var stayingSettings: [String] = []
+  /// Those that get the host's value again, each as `KEY = VALUE`.
+  public var returningSettings: [String] = []
+  /// Kernel settings that it takes over from a file of the host, each as `KEY in PATH`.
+  public var overriddenSettings: [String] = []
   /// Keys that gain and lose access, each as `USER: FINGERPRINT COMMENT`.
   public var granted: [String] = []
   public var revoked: [String] = []
@@ -42,6 +50,9 @@ public struct ReleasePlan: Hashable, Sendable {
       "packages": .strings(ifAny: packages), "dependencies": .strings(ifAny: dependencies),
       "stayingPackages": .strings(ifAny: stayingPackages),
       "stayingSettings": .strings(ifAny: stayingSettings),
+      "returningSettings": .strings(ifAny: returningSettings),
+      "overriddenSettings": .strings(ifAny: overriddenSettings),
+      "removedPackages": .strings(ifAny: removedPackages), "aptObstacle": aptObstacle.map { .string($0) },
       "granted": .strings(ifAny: granted), "revoked": .strings(ifAny: revoked),
       "heldLines": heldLines.isEmpty ? nil : .array(heldLines.map { $0.json }),
     ])
@@ -55,6 +66,10 @@ public struct ReleasePlan: Hashable, Sendable {
     (restarts, reloads, stops) = (json.texts("restart"), json.texts("reload"), json.texts("stop"))
     (packages, dependencies) = (json.texts("packages"), json.texts("dependencies"))
     (stayingPackages, stayingSettings) = (json.texts("stayingPackages"), json.texts("stayingSettings"))
+    (returningSettings, overriddenSettings) = (
+      json.texts("returningSettings"), json.texts("overriddenSettings")
+    )
+    (removedPackages, aptObstacle) = (json.texts("removedPackages"), json["aptObstacle"]?.text)
     (granted, revoked) = (json.texts("granted"), json.texts("revoked"))
     heldLines = (json["heldLines"]?.elements ?? []).map { KeptLines.Held($0) }
     bytes = json["bytes"]?.number ?? 0

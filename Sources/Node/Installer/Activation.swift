@@ -41,7 +41,7 @@ struct Activation {
       try run(from: release, to: release, idle: idle)
     } else {
       try reload(without: unsettled.names, of: nil)
-      try reloadSystem(unsettled.reloads, for: nil)
+      try reloadSystem(unsettled.reloads, from: nil, to: nil, isWayBack: true)
       settle()
     }
     return true
@@ -56,7 +56,7 @@ struct Activation {
   {
     if let old { return try replace(new, by: old, changed: changed, idle: [], isWayBack: true) }
     try reload(without: (new.manifest.units.flatMap { $0.startedNames } + new.otherUnits).sorted(), of: new)
-    try reloadSystem(unsettled.reloads, for: nil)
+    try reloadSystem(unsettled.reloads, from: new, to: nil, isWayBack: true)
     // What is still enabled without the release is the host's own, which the release had set aside.
     let own = new.enabled.keys.filter { path in
       (lenient { () throws(NodeFailure) in try tree.link(path) } ?? nil) != nil
@@ -103,7 +103,8 @@ struct Activation {
     let interrupted = unsettled.names
     let staying = Set(new.manifest.units.flatMap { $0.startedNames } + new.packageUnits)
     let former = (old?.manifest.units ?? []).flatMap { $0.startedNames } + (old?.otherUnits ?? [])
-    let gone = Set(former + interrupted + new.manifest.host.masks).subtracting(staying)
+    let removed = tree.words(in: Places.removedUnits).flatMap { $0 }
+    let gone = Set(former + interrupted + new.manifest.host.masks + removed).subtracting(staying)
     let rereading = Set((changed?.reloads ?? []) + unsettled.reloads)
     var stale = Set((changed?.restarts ?? []) + interrupted)
     // What does not run cannot reload.
@@ -126,11 +127,12 @@ struct Activation {
     let others = units.filter { unit in !ordered.contains { $0 === unit } }
 
     let anchor = try writeAnchor(of: ordered)
-    try reload(without: gone.sorted(), of: old, masks: new.manifest.host.masks)
+    try reload(without: gone.sorted(), of: old, masks: new.manifest.host.masks + removed)
+    if !removed.isEmpty { _ = lenient { () throws(NodeFailure) in try tree.remove(Places.removedUnits) } }
     try makeState(new)
     try handOverData(to: new, isWayBack: isWayBack)
     try makeFiles(of: new, for: all + reloading)
-    try reloadSystem(rereading.subtracting(staying).sorted(), for: new)
+    try reloadSystem(rereading.subtracting(staying).sorted(), from: old, to: new, isWayBack: isWayBack)
     if !firewall.isEmpty {
       // The new rules do not close a port that only the old process listens on.
       let moving = units.filter { leavesPort($0, from: old, to: new) }
@@ -232,21 +234,33 @@ struct Activation {
     }
   }
 
-  /// Has the kernel and sshd take the release's settings.
-  private func reloadSystem(_ names: [String], for release: InstalledRelease?) throws(Failure) {
+  /// Has the kernel, sshd and apt take the release's settings, and the host's again for those that it lacks.
+  private func reloadSystem(
+    _ names: [String], from old: InstalledRelease?, to release: InstalledRelease?, isWayBack: Bool
+  ) throws(Failure) {
     typealias Host = BundleManifest.HostChanges
     guard root == "/" else { return }
     if names.contains(Host.sshUnit) { try manager.run(["try-reload-or-restart", Host.sshUnit]) }
-    guard names.contains(Host.kernelUnit), release?.links[Host.kernelSettings] != nil else { return }
-    // The unit would also put back what was changed while the system runs, such as forwarding for containers.
-    let run: NodeRun = tree.calls.run(
-      [
-        "sh", "-c", "PATH=/usr/lib/systemd:/lib/systemd exec systemd-sysctl \"$0\" 2>&1",
-        "/" + Host.kernelSettings,
-      ],
-      input: [], outputLimit: 4096, milliseconds: 60_000)
-    guard run.status != 0 else { return }
-    let cause: String = String(decoding: run.output.split(separator: 10).last ?? [], as: UTF8.self)
+    let kernel: KernelSettings = KernelSettings(tree: tree)
+    let (former, keys): ([String], [String]) = (
+      old?.manifest.kernelSettings ?? [], release?.manifest.kernelSettings ?? []
+    )
+    do throws(Refusal) {
+      let refusal: String? = try asRefusal { () throws(NodeFailure) in
+        try kernel.note(keys.filter { !former.contains($0) })
+        return try kernel.restore(allBut: keys, former: former)
+      }
+      if let refusal { console.say("WARN", "the kernel refuses a former setting: \(refusal)") }
+      try NodePackages(tree, root: root)?.claim(for: release?.manifest)
+    } catch {
+      // These take room, and a full disk must not prevent the way back.
+      guard isWayBack else { throw Failure(code: .rolledBack, message: error.message) }
+      console.say("WARN", error.message)
+    }
+    // Files of the host that were read after the release's may have set other values at the boot.
+    let isDue: Bool = names.contains(Host.kernelUnit) || old?.additions != release?.additions
+    guard isDue, release?.links[Host.kernelSettings] != nil, let cause = kernel.apply(Host.kernelSettings)
+    else { return }
     throw Failure(code: .rolledBack, message: "the kernel refuses a setting: \(cause)")
   }
 

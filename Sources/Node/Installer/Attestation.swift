@@ -44,6 +44,14 @@ struct Attestation {
         found.append(Difference(path: stored, what: "a secret is missing or has a different mode"))
       }
     }
+    for (path, bytes) in release.additions where release.text(of: path, in: tree) != bytes {
+      found.append(
+        Difference(
+          path: Places.stored(path, in: release.id), what: "content differs from what the installer wrote"))
+    }
+    if try !HostsFile(tree: tree).agrees(with: release) {
+      found.append(Difference(path: HostsFile.path, what: "the release's names were changed or contradicted"))
+    }
     var areFolders: [String: Bool] = [:]
     for (path, target) in release.links.sorted(by: { $0.key < $1.key }) {
       let parent = Places.parent(path)

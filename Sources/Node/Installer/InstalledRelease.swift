@@ -1,6 +1,7 @@
 internal import BundleReading
 internal import Bundles
 internal import Digests
+internal import Encodings
 internal import InstallerCalls
 
 /// A release on the node, as its set describes it. A class, as copies of a manifest would be a tenth of the program.
@@ -17,13 +18,15 @@ final class InstalledRelease {
   let enabled: [String: String]
   /// Those of these links that are for units of the distribution. Only the node knows them, so they are part of its set.
   let wants: [String: String]
+  /// Files that only the node can write for it, by path. They come and go as its other files do.
+  let additions: [String: [UInt8]]
   /// The units that a boot would start, in order of name.
   let units: [ReleaseUnit]
   /// The releases that stay on the node while it is active, the one that ran last first. The list is part of its set, so
   /// the switch commits it.
   let earlier: [String]
 
-  /// Reads a set; `nil` when there is none of this name.
+  /// Reads a set; `nil` when there is none of this name, or its manifest is no longer the one that gave it the name.
   init?(_ tree: NodeTree, id: String) throws(NodeFailure) {
     let folder = Places.set(id)
     guard let bytes = try tree.read(folder + "/manifest.json", limit: BundleFormat.manifestLimit) else {
@@ -32,6 +35,8 @@ final class InstalledRelease {
     do throws(BundleError) {
       manifest = try BundleManifest(reading: bytes)
     } catch {
+      // An intact one is of a later version.
+      guard id.hasPrefix(SHA256.digest(of: bytes).description) else { return nil }
       throw NodeFailure("understand", folder + "/manifest.json", .notUnderstood)
     }
     self.id = id
@@ -42,12 +47,8 @@ final class InstalledRelease {
     for file in manifest.files where UnitText.isUnit(file.path) {
       texts[file.path] = try tree.read(Places.stored(file.path, in: id), limit: UnitText.limit) ?? []
     }
-    var wants: [String: String] = [:]
-    for line in try Self.lines(tree, folder + "/wants") {
-      let words: [String] = Array(line.utf8).split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
-      if words.count == 2 { wants[words[0]] = words[1] }
-    }
-    self.wants = wants
+    wants = try Self.pairs(tree, folder + "/wants")
+    additions = try Self.pairs(tree, folder + "/additions").mapValues { Base64.decode(Array($0.utf8)) ?? [] }
     enabled = UnitText.enabled(manifest, texts, beside: wants)
     units = ReleaseUnit.all(of: manifest, texts)
   }
@@ -60,14 +61,23 @@ final class InstalledRelease {
     try tree.lines(in: path) ?? []
   }
 
+  private static func pairs(_ tree: NodeTree, _ path: String) throws(NodeFailure) -> [String: String] {
+    var pairs: [String: String] = [:]
+    for line in try lines(tree, path) {
+      let words: [String] = Array(line.utf8).split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
+      if words.count == 2 { pairs[words[0]] = words[1] }
+    }
+    return pairs
+  }
+
   /// Describes a release that is about to be.
   ///
   /// - Parameter texts: Its unit files, by path.
   init(
     id: String, manifest: BundleManifest, secrets: [String], texts: [String: [UInt8]], waived: [String],
-    earlier: [String], wants: [String: String]
+    earlier: [String], wants: [String: String], additions: [String: [UInt8]]
   ) {
-    (self.earlier, self.wants) = (earlier, wants)
+    (self.earlier, self.wants, self.additions) = (earlier, wants, additions)
     (self.id, self.manifest, self.secrets, self.waived) = (id, manifest, secrets, waived)
     enabled = UnitText.enabled(manifest, texts, beside: wants)
     units = ReleaseUnit.all(of: manifest, texts)
@@ -77,6 +87,7 @@ final class InstalledRelease {
   init(_ other: InstalledRelease, id: String, secrets: [String], earlier: [String]) {
     (self.id, self.secrets, self.earlier, wants) = (id, secrets, earlier, other.wants)
     (manifest, waived, enabled, units) = (other.manifest, other.waived, other.enabled, other.units)
+    additions = other.additions
   }
 
   /// One of its files or secrets; `nil` if it cannot be read.
@@ -127,9 +138,13 @@ final class InstalledRelease {
   /// Every link that the release has in the node's tree, and what it says.
   var links: [String: String] {
     var links = enabled
-    for file in manifest.files { links[file.path] = Places.target(of: file.path) }
-    for secret in secrets { links[secret] = Places.target(of: secret) }
+    for path in linkedFiles { links[path] = Places.target(of: path) }
     return links
+  }
+
+  /// The paths at which a link leads to one of its files or secrets. Its names go into the host's own `HostsFile`.
+  var linkedFiles: [String] {
+    manifest.files.map { $0.path }.filter { $0 != HostsFile.path } + secrets + additions.keys.sorted()
   }
 
   /// The release that a pointer names: `sets/ID`.
@@ -138,7 +153,7 @@ final class InstalledRelease {
     return String(target.dropFirst(5))
   }
 
-  /// `nil` also for a set whose manifest is damaged.
+  /// `nil` also for a set of a later version.
   static func readable(_ tree: NodeTree, id: String) throws(NodeFailure) -> InstalledRelease? {
     do throws(NodeFailure) {
       return try InstalledRelease(tree, id: id)

@@ -37,7 +37,7 @@ extension Session {
     try noteDirectories(of: bundle, old)
     if let packages { packages.forget(allBut: [bundle.manifest] + (try releases()).map { $0.manifest }) }
     if let staged, staged.waived == waived, try staged.wants == wants(of: bundle.manifest),
-      try isWhole(staged, secrets)
+      try staged.additions == additions(to: bundle), try isWhole(staged, secrets)
     {
       return (checked, Prepared(checked: checked, release: staged, secrets: secrets, isStaged: true))
     }
@@ -250,19 +250,12 @@ extension Session {
     return InstalledRelease(
       id: id, manifest: bundle.manifest, secrets: secrets, texts: texts, waived: waived,
       earlier: try releases().kept(beside: bundle.manifest).map { $0.id },
-      wants: try wants(of: bundle.manifest))
+      wants: try wants(of: bundle.manifest), additions: try additions(to: bundle))
   }
 
-  /// Foreign files where the release has links, once the rule about them was skipped. The host's /etc/hosts is always set
-  /// aside: the rule has found that nothing in it is lost.
+  /// Foreign files where the release has links, once the rule about them was skipped.
   func inTheWay(of new: InstalledRelease) throws(Refusal) -> Set<String> {
-    guard options.skipped.contains(.foreignFile) || options.skipped.contains(.edit) else {
-      let isHosts = try asRefusal { () throws(NodeFailure) in
-        guard new.links[HostsFile.path] != nil else { return false }
-        return try tree.status(HostsFile.path)?.kind == .file
-      }
-      return isHosts ? [HostsFile.path] : []
-    }
+    guard options.skipped.contains(.foreignFile) || options.skipped.contains(.edit) else { return [] }
     return try asRefusal { () throws(NodeFailure) in
       var found = Set<String>()
       // What only the release before had goes with it.
@@ -278,6 +271,9 @@ extension Session {
       let made = try InstalledRelease.at(tree, Places.current)?.manifest.host.madeFiles ?? []
       for path in new.manifest.host.madeFiles where former[path] == nil && !made.contains(path) {
         if try tree.find(path) != nil { found.insert(path) }
+      }
+      if HostsFile.isBrought(by: new.manifest), try HostsFile(tree: tree).isForeignLink() {
+        found.insert(HostsFile.path)
       }
       // A link that enables a foreign unit looks like the release's own, and has to return with that unit.
       for (path, unit) in new.enabled where former[path] == nil && found.contains(String(unit.dropFirst())) {

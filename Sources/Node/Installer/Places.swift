@@ -46,6 +46,8 @@ enum Places {
   /// Names of units that a run was about to stop and start, a line each, until it has. Gone after a reboot, which starts
   /// what the active release has.
   static let unsettled = "run/imagegen/unsettled"
+  /// Units of the packages that apt has removed, a line each. They run until the next switch.
+  static let removedUnits = "run/imagegen/removed-units"
   /// See `ReleasesInUse`.
   static let inUse = "run/imagegen/in-use"
   /// When the time to confirm a release began, by the clock of this boot.

@@ -33,8 +33,11 @@ extension Session {
     plan.reloads = plan.reloads.filter { [restarts = plan.restarts] in !restarts.contains($0) }
     plan.heldLines = try heldLines(of: bundle.manifest.host.keptLines, since: old)
     let inspection = Inspection(tree, bundle, options, current: old, brought: [:], isStaged: false)
-    plan.packages = try asRefusal { () throws(NodeFailure) in try inspection.missingPackages() }
-    plan.dependencies = packages?.dependencies(of: plan.packages) ?? []
+    plan.packages = try inspection.missingPackages()
+    if let forecast = packages?.forecast(plan.packages) {
+      (plan.dependencies, plan.removedPackages) = (forecast.dependencies, forecast.removals)
+      plan.aptObstacle = forecast.obstacle
+    }
     // The active release may come again with other secrets.
     plan.isChanged =
       old?.id.hasPrefix(bundle.digest.description) != true || !plan.restarts.isEmpty
@@ -44,10 +47,15 @@ extension Session {
       console.result(plan.json)
       return .done
     }
+    if let obstacle = plan.aptObstacle {
+      console.say("WARN", "apt cannot tell yet what it would do: " + obstacle)
+    }
     if !plan.isChanged { console.result("nothing to change: the release is already active") }
     for (verb, names) in [
       ("install package ", plan.packages + plan.dependencies), ("keep package ", plan.stayingPackages),
-      ("admit ", plan.granted), ("revoke ", plan.revoked), ("add /", plan.added), ("change /", plan.changed),
+      ("remove package ", plan.removedPackages), ("override ", plan.overriddenSettings),
+      ("set ", plan.returningSettings), ("admit ", plan.granted), ("revoke ", plan.revoked),
+      ("add /", plan.added), ("change /", plan.changed),
       ("remove /", plan.removed), ("stop ", plan.stops),
       ("reload ", plan.reloads), ("restart ", plan.restarts),
     ] {

@@ -99,6 +99,7 @@ enum Recovery {
       if try tree.status(Places.parent(path)) != nil { try tree.sync(Places.parent(path)) }
     }
     if stages { try switching.collect() }
+    if new != nil { switching.followNames(of: old) }
     // Before the log goes: what it does not speak of any more must be gone.
     try tree.sync(Places.state)
     try switching.log.remove()

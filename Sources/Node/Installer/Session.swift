@@ -266,7 +266,7 @@ struct Session {
     }
     if release == nil, let name, !options.skipped.contains(.edit) {
       throw Refusal(
-        rule: .edit, "the active release is damaged: its manifest is missing",
+        rule: .edit, "the active release is damaged: its manifest is missing or was changed",
         subject: "/" + Places.set(name), help: "run `install` with --skip ND041 to replace it")
     }
     return release

@@ -1,6 +1,7 @@
 internal import BundleReading
 internal import Bundles
 internal import Digests
+internal import Encodings
 internal import InstallerCalls
 
 /// Puts a release beside the active one: whole and on the disk before anything points at it.
@@ -78,7 +79,8 @@ struct Staging {
         Staged(file: file, path: isUnit ? "\(setStage)/units/\(unit)" : "\(releaseStage)/files/\(file.path)"))
     }
     let others = release.manifest.files.map { $0.path }.filter { !$0.hasPrefix(Places.units) }
-    try makeFolders(releaseStage, "files", others + secrets.map { $0.secret.path })
+    try makeFolders(
+      releaseStage, "files", others + secrets.map { $0.secret.path } + release.additions.keys.sorted())
     try makeFolders(setStage, "units", units)
     try describe()
     let root = Accounts(passwd: [], group: [])
@@ -124,9 +126,16 @@ struct Staging {
       texts.append(("wants", lines(release.wants.map { "\($0.key) \($0.value)" }.sorted())))
     }
     if !release.earlier.isEmpty { texts.append(("earlier", lines(release.earlier))) }
+    var files: [(String, [UInt8])] = texts.map { (setStage + "/" + $0.0, $0.1) }
+    var rows: [String] = []
+    for path in release.additions.keys.sorted() {
+      let bytes: [UInt8] = release.additions[path] ?? []
+      files.append((releaseStage + "/files/" + path, bytes))
+      rows.append(path + " " + String(decoding: Base64.standard(bytes), as: UTF8.self))
+    }
+    if !rows.isEmpty { files.append((setStage + "/additions", lines(rows))) }
     try asRefusal { () throws(NodeFailure) in
-      for (name, bytes) in texts {
-        let path = setStage + "/" + name
+      for (path, bytes) in files {
         try tree.create(path, mode: 0o644, isDurable: false) { file throws(NodeFailure) in
           try tree.write(bytes, to: file, path)
         }

@@ -18,6 +18,10 @@ extension Session {
     let isLive = options.root == "/"
     let idle = isLive ? activation.idle(release) : []
     let keys = keys(areNeeded: release != nil)
+    var lost: [InstallerStatus.LostSetting] = []
+    if isLive, tree.calls.user() == 0, let release {
+      lost = try asRefusal { () throws(NodeFailure) in try KernelSettings(tree: tree).lost(of: release) }
+    }
     if options.isJSON {
       var status = InstallerStatus()
       if let release { describe(release, in: &status) }
@@ -31,7 +35,7 @@ extension Session {
         time: Timestamp(secondsSince1970: tree.calls.seconds()).text,
         isSynchronised: tree.calls.isClockSet() > 0)
       if isLive, tree.calls.user() == 0 { status.services = release.map { services(of: $0) } }
-      status.keys = keys
+      (status.keys, status.lostSettings) = (keys, lost)
       status.lastRun = LastRun.read(tree)
       console.result(status.json)
     } else if let release {
@@ -46,6 +50,7 @@ extension Session {
     }
     if let keys { tell(keys) }
     for unit in idle { console.say("WARN", "\(unit.name) is \(unit.state)") }
+    for setting in lost { console.say("WARN", setting.text) }
     if let waiting, run != .running {
       console.say(
         "WARN",

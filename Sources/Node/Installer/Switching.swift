@@ -86,6 +86,7 @@ struct Switching {
     try point(Places.current, to: new.id, by: Places.current)
     try tree.sync(Places.state)
     try FormerFiles(tree, of: old, after: new).withdraw()
+    try HostsFile(tree: tree).follow(new)
   }
 
   /// Has the release from before active again, or none: the next recovery undoes the rest. The link that was to become
@@ -99,6 +100,12 @@ struct Switching {
     }
     try point(Places.current, to: old, by: Places.previous)
     try tree.sync(Places.state)
+  }
+
+  /// Has /etc/hosts follow the active release where a transaction ends. That takes room, and a full disk must not keep it from
+  /// ending: `attest` then reports the file.
+  func followNames(of release: InstalledRelease?) {
+    _ = lenient { () throws(NodeFailure) in try HostsFile(tree: tree).follow(release) }
   }
 
   /// Keeps a release that was written ahead, and ends the transaction that wrote it.
@@ -151,6 +158,7 @@ struct Switching {
   func finish(from old: InstalledRelease?, to new: InstalledRelease, leaves: String?) throws(NodeFailure) {
     try FormerFiles(tree, of: old, after: new).discard()
     if old != nil { try MadeFolders(tree: tree).prune(beside: new) }
+    followNames(of: new)
     if let old {
       try point(Places.previous, to: leaves, by: leaves == old.id ? Places.previous : Places.staged)
       if leaves != old.id {

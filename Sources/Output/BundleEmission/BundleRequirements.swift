@@ -60,7 +60,10 @@ struct BundleRequirements {
 
   private var host: BundleManifest.HostChanges {
     var host: BundleManifest.HostChanges = .init()
-    if node.target.hasApt { host.packages = node.allPackages.map(\.value) }
+    if node.target.hasApt {
+      host.packages = node.allPackages.map(\.value)
+      host.removable = Set(node.allReplacedPackages.map(\.value)).sorted()
+    }
     if node.outputs.contains(.units) {
       host.masks = Set(node.services.flatMap(\.replacedUnits).map(\.value)).sorted()
       host.states = node.services.filter { $0.existingUnit != nil }.flatMap { service in

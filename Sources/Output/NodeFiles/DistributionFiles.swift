@@ -10,8 +10,12 @@ extension SystemFiles {
   /// The repositories. And nothing but a rollout may upgrade or restart a service: only that keeps its group's majority.
   var aptFiles: [File] {
     guard node.target.hasApt else { return [] }
-    let services: [Service] = node.services.filter { !$0.isFilesOnly && !$0.packages.isEmpty }
-    let origin: Origin = services.first?.packages.first?.origin ?? .standard("packages")
+    let services: [Service] = node.services.filter {
+      !$0.isFilesOnly
+        && (!$0.packages.isEmpty
+          || $0.existingUnit.map { BundleManifest.HostChanges.awaitsUpgrade($0.value) } == true)
+    }
+    let origin: Origin = services.flatMap(\.packages).first?.origin ?? .standard("packages")
     let packages: [String] = Set(services.flatMap(\.packages).map(\.value)).sorted()
     let meaning: ChangeMeaning = ChangeMeaning(
       .content, "leaves the packages of services to `imagegen upgrade`")
@@ -22,9 +26,7 @@ extension SystemFiles {
     } + [
       File(
         path: "/etc/apt/apt.conf.d/52imagegen",
-        lines: packages.map {
-          "Unattended-Upgrade::Package-Blacklist:: \"\($0.map { ".+".contains($0) ? "[\($0)]" : "\($0)" }.joined())$\";"
-        },
+        lines: packages.map(BundleManifest.HostChanges.exemption),
         origin: origin, meaning: meaning),
       File(
         path: "/etc/needrestart/conf.d/imagegen.conf",

@@ -117,9 +117,9 @@ public struct FleetDeployment: Sendable {
   /// Asks all nodes what they run.
   public func survey() async -> FleetSurvey { await FleetSurvey(nodes, shell) }
 
-  /// Carries out a plan, and remembers it.
+  /// Carries out a plan, and remembers it. The summary holds if the report has no errors.
   public func carryOut(_ plan: DeploymentPlan, talk: RolloutTalk)
-    async throws(CommandFailure) -> Report
+    async throws(CommandFailure) -> (report: Report, summary: String)
   {
     let planned = Set(plan.nodes.map(\.name))
     var record = RunRecord(plan, of: plan.nodes + nodes.filter { !planned.contains($0.name) })
@@ -143,7 +143,7 @@ public struct FleetDeployment: Sendable {
     record.isComplete = !report.hasErrors
     if isRecorded, record.isComplete { try write(record) }
     if record.isComplete, plan.completes(fleet) { try removals.clear() }
-    return report
+    return (report, plan.summary(of: context.upgrades))
   }
 
   /// Takes a plan with nothing to do for the end of a rollout that had stopped: the nodes have finished by themselves.

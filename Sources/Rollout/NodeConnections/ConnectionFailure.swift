@@ -43,6 +43,8 @@ public enum ConnectionFailure: Error, Hashable, Sendable {
   case local(HostError)
   /// The command wrote more than a result holds.
   case tooMuchOutput
+  /// The node has answered, but cannot tell what it was asked.
+  case unreadable(NodeFault)
   /// The operator has interrupted the command.
   case interrupted
 
@@ -50,6 +52,8 @@ public enum ConnectionFailure: Error, Hashable, Sendable {
 
   /// Whether nothing is known of the node, because it could not be asked.
   public var isSilence: Bool { silence != nil }
+
+  public var fault: NodeFault? { if case .unreadable(let fault) = self { fault } else { nil } }
 
   /// What is wrong, without the node's name.
   public var message: String {
@@ -68,6 +72,7 @@ public enum ConnectionFailure: Error, Hashable, Sendable {
     case .noProgram(let text), .configuration(let text): "cannot be asked: \(text)"
     case .local(let error): "was cut off by an error on this machine: \(error.message)"
     case .tooMuchOutput: "wrote more than \(ScriptOutput.limit >> 20) MiB of output"
+    case .unreadable(let fault): "cannot be read: \(fault.reason)"
     case .interrupted: "stopped the command, as imagegen was interrupted"
     }
   }

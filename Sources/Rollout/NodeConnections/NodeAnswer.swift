@@ -48,9 +48,13 @@ public struct NodeAnswer: Hashable, Sendable {
   public let failingUnits: [String]
   /// Its mdraid arrays, in order of name.
   public let arrays: [RunningArray]
+  /// Why a part of this answer is missing. Only a question with `toleratesFaults` gets such an answer.
+  public let fault: NodeFault?
+  /// Whether the question's spare installer has answered, as the node's own cannot.
+  public let isBorrowed: Bool
 
   /// Reads the answer.
-  init(_ output: [UInt8], to question: NodeQuestion = NodeQuestion()) {
+  init(_ output: [UInt8], to question: NodeQuestion = NodeQuestion(), isBorrowed: Bool = false) {
     let lines = AnswerLines(output)
     let (lists, values) = (lines.lists, lines.values)
     let json = { (key: String) in values[key].flatMap { try? JSONReader.parse(Array($0.utf8)) } }
@@ -60,9 +64,23 @@ public struct NodeAnswer: Hashable, Sendable {
     let report = json("status").flatMap(InstallerStatus.init)
     installer = values["installer"].map { String($0.prefix(64)) }
     installerVersion = values["installer.version"].flatMap { $0.isEmpty ? nil : DottedVersion($0) }
+    isBusy = values["switch"] == "running" || report?.isRunning == true
+    let drift: DriftStatement? = json("attest").flatMap(DriftStatement.init)
+    // A switch may remove the files that are being compared.
+    let isUnattested: Bool = drift == nil && report?.active != nil && !isBusy
+    let unattested: String? =
+      isUnattested ? NodeFault(log: lists["attest.log"] ?? [], isBorrowed: isBorrowed).reason : nil
     status =
       NodeStatus(nixos: values, kept: lists["nixos.kept"] ?? [], lease: report?.lease)
-      ?? report.map { NodeStatus($0, drift: json("attest").flatMap(DriftStatement.init)) }
+      ?? report.map { NodeStatus($0, drift: drift, unattested: unattested) }
+    self.isBorrowed = isBorrowed
+    if let reason = lists["unreadable"]?.first {
+      fault = NodeFault(.machine, reason)
+    } else if status == nil, values["release"] != nil {
+      fault = NodeFault(log: lists["status.log"] ?? [], isBorrowed: isBorrowed)
+    } else {
+      fault = nil
+    }
     architecture = values["architecture"] ?? ""
     hostName = values["hostname"]
     system = values["system"] ?? ""
@@ -70,7 +88,6 @@ public struct NodeAnswer: Hashable, Sendable {
     identity =
       values["identity"] ?? report?.active.flatMap { active in active.fleet.map { "\($0)/\(active.node)" } }
     (trust, kept) = (NodeTrust(values), KeptSecrets(values))
-    isBusy = values["switch"] == "running" || report?.isRunning == true
     history = NodeHistory(lists["history"] ?? [], status: status, isBusy: isBusy)
     // A voter that serves none of its groups has to bootstrap or join, whatever else it runs.
     let active = lists["unmanaged"] ?? []

@@ -15,6 +15,17 @@ public struct NodeQuestion: Hashable, Sendable {
   public var checks: [String: [ScriptProbe]] = [:]
   /// Whether the answer describes a NixOS system, if it finds one. That takes a script of five times the size.
   public var describesNixOS = true
+  /// A program to ask if the node's own installer cannot read its release.
+  public var spareInstaller: [UInt8] = []
+  /// Whether an answer will do of which a part is missing.
+  public var toleratesFaults = false
+
+  /// Enough to tell which machine answers, whatever state it is in.
+  public static var identity: NodeQuestion {
+    var question = NodeQuestion()
+    question.toleratesFaults = true
+    return question
+  }
 
   /// Asks for no files.
   public init() {}
@@ -43,9 +54,17 @@ extension NodeShell {
       + Resource.describeNode
       + (question.describesNixOS ? Self.nixosScript(checks: question.checks) : "")
     let result = try await step(script, question.arguments, on: host, route: route, seconds: seconds)
-    let answer = NodeAnswer(result.output, to: question)
+    var answer = NodeAnswer(result.output, to: question)
     // Without sudo or a shell there is no answer, which is not that of a bare machine.
     guard !answer.architecture.isEmpty else { throw .noLogin(Outcome(result).message) }
+    if answer.fault?.part == .installer, !question.spareInstaller.isEmpty {
+      let again = try await step(
+        Resource.borrowInstaller + script, ["\(question.spareInstaller.count)"] + question.arguments,
+        input: question.spareInstaller, on: host, seconds: seconds)
+      let other = NodeAnswer(again.output, to: question, isBorrowed: true)
+      if !other.architecture.isEmpty { answer = other }
+    }
+    if let fault = answer.fault, !question.toleratesFaults { throw .unreadable(fault) }
     return answer
   }
 }

@@ -45,6 +45,10 @@ public struct NodeStatus: Hashable, Sendable {
   public private(set) var idle: [String] = []
   /// Files that differ from the signed release.
   public private(set) var differences: [String] = []
+  /// Why the files could not be compared with it.
+  public private(set) var unattested: String?
+  /// Kernel settings of the release that are not in effect.
+  public private(set) var lostSettings: [InstallerStatus.LostSetting] = []
   /// Whether a run was interrupted.
   public private(set) var isInterrupted = false
   /// Seconds until the node leaves an unconfirmed release.
@@ -57,7 +61,7 @@ public struct NodeStatus: Hashable, Sendable {
   public private(set) var lastRun: InstallerStatus.Run?
 
   /// - Parameter drift: `nil` if no release is installed.
-  init(_ status: InstallerStatus, drift: DriftStatement?) {
+  init(_ status: InstallerStatus, drift: DriftStatement?, unattested: String? = nil) {
     release = status.active.map {
       Release(
         id: $0.id, node: $0.node, version: $0.version, sequence: $0.sequence, builder: $0.builder,
@@ -68,6 +72,7 @@ public struct NodeStatus: Hashable, Sendable {
     (services, listsServices) = (status.services ?? [], status.services != nil)
     (floor, lease, lastRun) = (status.floor, status.lease, status.lastRun)
     differences = drift?.differences.map(\.path) ?? []
+    (self.unattested, lostSettings) = (unattested, status.lostSettings)
     isInterrupted = status.isInterrupted == true
     unconfirmed = status.unconfirmed?.seconds
     groups = Dictionary(status.groups.map { ($0.name, $0) }, uniquingKeysWith: { first, _ in first })
@@ -108,6 +113,7 @@ public struct NodeStatus: Hashable, Sendable {
   /// Whether installing the active release again would change nothing.
   public var isSettled: Bool {
     unconfirmed == nil && isBootDefault && !isInterrupted && idle.isEmpty && differences.isEmpty
+      && unattested == nil
   }
 
   /// Services and units that do not do their work.

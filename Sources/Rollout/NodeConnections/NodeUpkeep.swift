@@ -1,7 +1,11 @@
+public import Bundles
+internal import Encodings
 internal import Host
 
 /// What wears on a node under one release: programs that were replaced, versions of packages, and scheduled tasks.
 public struct NodeUpkeep: Sendable {
+  public typealias Answer = Result<NodeUpkeep, ConnectionFailure>
+
   /// What a node is asked about.
   public struct Question: Sendable {
     /// The units of services, each with the packages of its service.
@@ -66,7 +70,21 @@ extension NodeShell {
       question.units.map { "unit:" + ([$0.name] + $0.packages).joined(separator: ",") }
       + question.packages.map { "package:" + $0 } + question.tasks.map { "task:" + $0 }
     guard !words.isEmpty else { return NodeUpkeep([], to: question) }
-    return NodeUpkeep(
-      try await step(Resource.describeUpkeep, words, on: host, seconds: 120).output, to: question)
+    let result: HostProgram.Result = try await step(Resource.describeUpkeep, words, on: host, seconds: 120)
+    guard result.status == 0 else { throw .unreadable(NodeFault(.machine, Outcome(result).message)) }
+    return NodeUpkeep(result.output, to: question)
+  }
+
+  /// Has the node upgrade its packages. The result is there whenever apt has succeeded, even if something failed afterwards.
+  public func upgrade(run: String, on host: RemoteHost) async throws(ConnectionFailure) -> (
+    Outcome, UpgradeResult?
+  ) {
+    let answer: HostProgram.Result = try await step(
+      "exec imagegen-install \"$@\"\n", ["upgrade", "--run", run, "--json"], on: host, seconds: 4200)
+    let result: UpgradeResult? = (try? JSONReader.parse(answer.output)).flatMap(UpgradeResult.init)
+    guard result != nil || answer.status != 0 else {
+      throw .unreadable(NodeFault(.machine, "imagegen-install does not say what it has upgraded"))
+    }
+    return (Outcome(answer), result)
   }
 }

@@ -10,8 +10,16 @@ public struct UnitStates: Hashable, Sendable {
     case notReloaded
     /// It has ended and waits for its restart, or runs since a recent one. With the number of restarts so far.
     case restarting(Int, isRunning: Bool)
-    /// The boot waits for it.
+    /// The boot waits for it, or it ran before and systemd has a job for it.
     case starting
+    /// systemd refuses its file.
+    case unloadable
+    /// It ran before, is still wanted, and has ended without a failure.
+    case stopped
+    /// It is wanted, and systemd has not come to try it.
+    case unstarted
+    /// The activation has reported a failure of which no unit tells.
+    case unexplained
 
     /// What follows the unit's name.
     public var text: String {
@@ -20,12 +28,27 @@ public struct UnitStates: Hashable, Sendable {
       case .notReloaded: "could not reload"
       case .restarting: "keeps restarting"
       case .starting: "is still starting"
+      case .unloadable: "has a unit file that systemd cannot load"
+      case .stopped: "ran before, and no longer does"
+      case .unstarted: "was not started, as something that it needs is missing"
+      case .unexplained: "has ended with status 4 of switch-to-configuration, which no unit explains"
       }
     }
   }
 
   /// By unit.
   public private(set) var troubles: [String: Trouble] = [:]
+  /// Services with a process.
+  private var running: Set<String> = []
+  /// Daemons that an active unit wants and that do not run, each with what is wrong if it ran before.
+  private var absent: [String: Trouble] = [:]
+  /// Services that an active unit wants, and that systemd has never tried to start.
+  private var untried: Set<String> = []
+  /// Whether a NixOS activation has ended with status 4.
+  private var isIncomplete: Bool = false
+  /// What may explain that, also of units that do not count otherwise: any trouble, and restarts as `UNIT COUNT`.
+  private var hasAnyTrouble: Bool = false
+  private var restarts: Set<String> = []
 
   /// Reads what unit-states.sh prints: paragraphs of `PROPERTY=VALUE`.
   init(_ lines: [String]) {
@@ -41,19 +64,43 @@ public struct UnitStates: Hashable, Sendable {
     let connections = units.filter { $0["Accept"] == "yes" }.compactMap { $0["Id"] }.map {
       $0.dropLast(".socket".count) + "@"
     }
+    let active: Set<String> = Set(units.filter { $0["ActiveState"] == "active" }.compactMap { $0["Id"] })
+    isIncomplete = units.first?["Incomplete"] == "yes"
+    hasAnyTrouble = units.contains { Self.trouble(of: $0, recent: recent, isBooting: false) != nil }
+    for unit in units {
+      if let name = unit["Id"], let count = unit["NRestarts"], count != "0" {
+        restarts.insert("\(name) \(count)")
+      }
+    }
     for unit in units where unit["Transient"] != "yes" && unit["LoadState"] != "not-found" {
       // That step only says how the cluster was when the node booted.
       guard let name = unit["Id"], name != BundleManifest.Unit.clusterHealth,
         !connections.contains(where: { name.hasPrefix($0) })
       else { continue }
       troubles[name] = Self.trouble(of: unit, recent: recent, isBooting: isBooting)
+      guard name.hasSuffix(".service") else { continue }
+      if unit["SubState"] == "running" { running.insert(name) }
+      guard Self.isAbsent(unit, beside: active) else { continue }
+      let hasJob: Bool = unit["ActiveState"] != "inactive" || unit["Job", default: "0"] != "0"
+      if unit["Type"] != "oneshot" { absent[name] = hasJob ? .starting : .stopped }
+      if !hasJob, unit["ConditionTimestampMonotonic"] == "0" { untried.insert(name) }
     }
+  }
+
+  /// Whether a service is not active although a unit that is wants it. One that a socket or a timer starts may end when it likes.
+  private static func isAbsent(_ unit: [String: String], beside active: Set<String>) -> Bool {
+    let names = { (key: String) -> [String] in unit[key, default: ""].split(separator: " ").map(String.init) }
+    return !["active", "reloading", "refreshing"].contains(unit["ActiveState", default: "active"])
+      && unit["LoadState"] != "masked"
+      && ["WantedBy", "RequiredBy", "UpheldBy"].flatMap(names).contains(where: active.contains)
+      && !names("TriggeredBy").contains { active.contains($0) || !$0.hasSuffix(".socket") }
   }
 
   private static func trouble(of unit: [String: String], recent: String?, isBooting: Bool) -> Trouble? {
     let restarts = unit["NRestarts"].flatMap { Int($0) } ?? 0
     if unit["SubState"]?.contains("auto-restart") == true { return .restarting(restarts, isRunning: false) }
     if unit["ActiveState"] == "failed" { return .failed }
+    if ["bad-setting", "error"].contains(unit["LoadState"]) { return .unloadable }
     if unit["ReloadResult", default: "success"] != "success" { return .notReloaded }
     let isStarting = unit["ActiveState"] == "activating"
     // After the day of the week, times in UTC sort as text.
@@ -72,9 +119,19 @@ public struct UnitStates: Hashable, Sendable {
   /// What is wrong now, and was not before.
   public func troubles(since before: UnitStates) -> [String: Trouble] {
     let excused = Set(before.failing)
-    return troubles.filter { unit, trouble in
-      !excused.contains(unit) && (trouble != .notReloaded || before.troubles[unit] != .notReloaded)
+    var found: [String: Trouble] = troubles.filter { unit, trouble in
+      trouble != .notReloaded || before.troubles[unit] != .notReloaded
     }
+    let ended: [String: Trouble] = absent.filter { before.running.contains($0.key) }
+    found.merge(ended) { known, _ in known }
+    if isIncomplete {
+      let left: Set<String> = untried.subtracting(before.untried)
+      found.merge(left.map { ($0, .unstarted) }) { known, _ in known }
+      if found.isEmpty, !hasAnyTrouble, restarts.isSubset(of: before.restarts) {
+        found["imagegen-deploy.service"] = .unexplained
+      }
+    }
+    return found.filter { !excused.contains($0.key) }
   }
 }
 

@@ -6,7 +6,10 @@ public enum StackRules {
   public static let invalid: Rule = Rule(
     "RO100", "validation-failed",
     finds: "A staged release that the `validate` command of a service refuses.",
-    why: "The service would not start with these files. No node has switched.",
+    why: """
+      The service would not start with these files. No node has switched. If the command needs a file that the daemon's \
+      first start makes, `--skip RO100` waives it on the nodes that do not run the service yet.
+      """,
     example: "lisen 80;  # in the file of nginx", instead: "listen 80;")
 
   /// Nodes that cannot be ordered.

@@ -35,7 +35,7 @@ public enum RuleCatalogue {
     + LintRunRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all + RolloutRules.all
     + StoreRules.all + SecretRules.all + HistoryRules.all + ActivationRules.all + OwnFlakeRules.all
     + HookRules.all + ProfileFlawRules.all + StackRules.all + ArrayRules.all + CompanionRules.all
-    + SystemRules.all + DepartureRules.all
+    + SystemRules.all + HostRules.all + DepartureRules.all
 
   /// The rule of a code, in any case, or of a name.
   public static func rule(_ word: String) -> Rule? {

@@ -34,10 +34,17 @@ public struct NodeFirewall {
       return "\(transport.rawValue) dport { \(numbers.map(\.description).joined(separator: ", ")) } drop"
     }
     let rules = ["iifname \"lo\" accept", "ct state established,related accept"] + access.lines + closing
-    return [
-      "table inet imagegen", "delete table inet imagegen", "table inet imagegen {", "  chain input {",
-      "    type filter hook input priority filter; policy accept;",
-    ] + rules.map { "    " + $0 } + ["  }", "}"]
+    var chains: [String] = Self.chain("input", priority: "filter", rules)
+    // A packet whose destination is translated, as for a container's published port, never reaches the input hook.
+    if !closing.isEmpty {
+      chains += Self.chain("prerouting", priority: "dstnat - 10", ["fib daddr type != local accept"] + rules)
+    }
+    return ["table inet imagegen", "delete table inet imagegen", "table inet imagegen {"] + chains + ["}"]
+  }
+
+  private static func chain(_ hook: String, priority: String, _ rules: [String]) -> [String] {
+    ["  chain \(hook) {", "    type filter hook \(hook) priority \(priority); policy accept;"]
+      + rules.map { "    " + $0 } + ["  }"]
   }
 
   /// Loads the table before the network is up. Debian's nftables.service removes all tables when it starts, reloads or

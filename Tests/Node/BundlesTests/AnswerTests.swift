@@ -18,6 +18,7 @@ import Testing
     status.services = [.init(unit: "b.service", isLive: true, isReady: true, reason: "why", since: "then")]
     status.certificates = [.init(path: "/a.crt", notAfter: "later")]
     status.groups = [.init(name: "store", voters: 3, unit: "b.service", votes: true)]
+    status.lostSettings = [.init(key: "vm.swappiness", wanted: "1", found: "60", file: "/etc/sysctl.conf")]
     status.keys = .init(trusted: ["01"], revoked: ["02"], threshold: 2, problem: "what")
     status.lastRun = .init(
       operation: "install", release: "ab.2", status: 40, time: "then", run: "ci/1", message: "failed",
@@ -35,6 +36,8 @@ import Testing
     var plan = ReleasePlan()
     (plan.isChanged, plan.added, plan.changed, plan.removed, plan.bytes) = (true, ["a"], ["b"], ["c"], 4)
     (plan.restarts, plan.reloads, plan.stops) = (["d.service"], ["e.service"], ["f.service"])
+    (plan.removedPackages, plan.aptObstacle) = (["g"], "no lists")
+    (plan.returningSettings, plan.overriddenSettings) = (["h = 1"], ["i in /etc/sysctl.conf"])
     #expect(ReleasePlan(plan.json) == plan)
   }
 

@@ -193,9 +193,9 @@ import Testing
 
   @Test func `a first release that nobody confirms leaves the node as it was`() throws {
     try Demo.with { demo in
-      try HostFile.write(Array("10.1.1.1 mine\n".utf8), to: demo.root + "/etc/hosts", mode: 0o644)
+      try HostFile.write(Array("10.1.1.2 mine\n".utf8), to: demo.root + "/etc/hosts", mode: 0o644)
       var draft = Demo.draft(1)
-      draft.add("etc/hosts", "10.1.1.1 theirs\n")
+      draft.add("etc/hosts", "10.1.1.1 mine\n")
       let bundle = try demo.write(draft.bytes(demo.signer), "first")
       let manager = ActivationTests.Manager(demo)
       let installed = demo.run(
@@ -204,7 +204,7 @@ import Testing
       try #require(installed.status == 50, "\(installed.errors)")
       let outcome = demo.run("rollback", calls: manager.calls())
       #expect(outcome.status == 0 && outcome.errors.contains("removed magnus 0.1.0"), "\(outcome.errors)")
-      #expect(try HostFile.read(demo.root + "/etc/hosts", limit: 100) == Array("10.1.1.1 mine\n".utf8))
+      #expect(try HostFile.read(demo.root + "/etc/hosts", limit: 100) == Array("10.1.1.2 mine\n".utf8))
       #expect(!manager.isRunning("demo.service"))
     }
   }

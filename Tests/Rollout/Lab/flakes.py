@@ -126,6 +126,15 @@ class Rollouts(FlakeCase):
                 self.assertEqual(self.restarted(started), 1)
                 self.assertEqual(self.each("systemctl is-active web"), ["active"] * 3)
 
+    def test_a_daemon_that_is_dead_but_has_not_failed_stops_the_rollout_too(self) -> None:
+        for change, cause in (('serviceConfig.ExecStart = "bin/web"', "cannot load"), ('script = "exit 0"', "no longer does")):
+            with self.subTest(change):
+                before = self.systems()
+                self.commit(f"systemd.services.web.{change};", restarts=False)
+                self.assertRegex(self.lab.deploy(status=1), rf"RO020.*web\.service.*{cause}")
+                self.assertEqual(self.systems(), before)
+                self.assertEqual(self.each("systemctl is-active web"), ["active"] * 3)
+
     def test_the_plan_says_what_a_switch_leaves_undone(self) -> None:
         self.commit('environment.etc.note.text = "new";', restarts=False)
         said = self.lab.run("imagegen deploy prod")

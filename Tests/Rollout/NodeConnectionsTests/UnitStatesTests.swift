@@ -39,6 +39,52 @@ struct UnitStatesTests {
     #expect(states(unit, "multi-user.target,ActiveState=inactive").troubles == ["a.service": .starting])
   }
 
+  private let target = "multi-user.target,ActiveState=active"
+  private let up = "ActiveState=active,SubState=running"
+  private let down = "ActiveState=inactive,WantedBy=multi-user.target"
+
+  @Test(arguments: [
+    ("", UnitStates.Trouble.stopped), ("LoadState=bad-setting", .unloadable),
+    ("LoadState=error,WantedBy=off.target", .unloadable),
+    ("WantedBy=off.target,RequiredBy=off.target multi-user.target", .stopped),
+    ("TriggeredBy=dead.socket", .stopped),
+    ("Job=7", .starting), ("ActiveState=deactivating", .starting), ("ActiveState=failed", .failed),
+  ])
+  func `a daemon that ran and is still wanted has to run`(state: String, trouble: UnitStates.Trouble) {
+    let now = states(target, "web.service,\(down),\(state)")
+    #expect(now.troubles(since: states(target, "web.service,\(up)")) == ["web.service": trouble])
+  }
+
+  @Test(arguments: [
+    "WantedBy=off.target", "LoadState=not-found", "LoadState=masked", "Type=oneshot",
+    "TriggeredBy=web.socket", "TriggeredBy=web.timer", "ActiveState=reloading",
+  ])
+  func `a daemon that nothing needs to run now may end`(state: String) {
+    let now = states(target, "web.socket,ActiveState=active", "web.service,\(down),\(state)")
+    #expect(now.troubles(since: states(target, "web.service,\(up)")).isEmpty)
+  }
+
+  @Test func `a unit that was down or unloadable before is not the release's doing`() {
+    let before = states(target, "a.service,\(down)", "b.service,LoadState=bad-setting")
+    #expect(before.troubles(since: before).isEmpty && before.failing == ["b.service"])
+  }
+
+  @Test func `status 4 of an activation needs a cause`() {
+    let after = { (units: [String]) -> UnitStates in
+      UnitStates(
+        ["Incomplete=yes"]
+          + ([target] + units).flatMap { [""] + "Id=\($0)".split(separator: ",").map(String.init) })
+    }
+    let (old, often) = ("old.service,ActiveState=failed", "often.service,NRestarts=3")
+    let untried = "new.service,\(down),ConditionTimestampMonotonic=0"
+    let before = states(target, old, often)
+    #expect(after([often]).troubles(since: before) == ["imagegen-deploy.service": .unexplained])
+    #expect(after([old]).troubles(since: before).isEmpty)
+    #expect(after(["often.service,NRestarts=4"]).troubles(since: before).isEmpty)
+    #expect(after([old, untried]).troubles(since: before) == ["new.service": .unstarted])
+    #expect(states(target, untried).troubles(since: before).isEmpty)
+  }
+
   @Test func `one earlier restart or a failed reload does not excuse a failure`() {
     let before = states(
       "once.service,NRestarts=1,\(recent)", "often.service,NRestarts=7,\(recent)",

@@ -48,8 +48,9 @@ import Testing
     let everyone = JSONValue.object(["local": all, "peer": all, "stranger": all])
     #expect(result["before"] == everyone)
     #expect(result["loaded"] == (try JSONReader.parse(Array(wanted.utf8))))
+    #expect(result["published"] == result["loaded"])
     #expect(result["unloaded"] == everyone)
-    for key in ["reloads", "foreign", "left"] { #expect(result[key] == .bool(true), "\(key)") }
+    for key in ["reloads", "foreign", "routes", "left"] { #expect(result[key] == .bool(true), "\(key)") }
   }
 
   @Test func `only a host without NixOS that asks for it has one`() throws {

@@ -139,7 +139,9 @@ struct ServiceCheck {
       guard let path = node.scalarText, let owner = ReservedPath.owner(of: path) else { continue }
       add(
         ProfileRules.reservedPath, "\(path) is \(owner)", at: node.span,
-        help: "use a path in /etc/\(name), /opt or /srv")
+        help: path == "/etc/hosts"
+          ? "remove it, and add the names to the host's own file, where a release keeps them"
+          : "use a path in /etc/\(name), /opt or /srv")
     }
   }
 

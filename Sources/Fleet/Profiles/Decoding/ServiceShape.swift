@@ -16,14 +16,16 @@ enum ServiceShape {
     "start.timeout", "start.stop-timeout", "start.estimate")
 
   private static let ofPackage: KeySelection = ofModule.adding(
-    "packages", "replaces", "documentation", "requires", "wants", "after", "state", "writes",
+    "packages", "replaces", "replaces-packages", "documentation", "requires", "wants", "after", "state",
+    "writes",
     "runtime-directory",
     "working-directory", "user", "credentials", "environment", "environment-file", "limits", "files",
     "validate",
     "reload", "unit.Unit", "unit.Service")
 
   private static let withoutUnit: KeySelection = KeySelection(
-    "service", "description", "parameters", "packages", "replaces", "program", "requires", "state", "writes",
+    "service", "description", "parameters", "packages", "replaces", "replaces-packages", "program",
+    "requires", "state", "writes",
     "working-directory", "user", "credentials", "environment", "files", "validate", "tasks", "posture")
 
   static func isFilesOnly(_ service: YAMLNode) -> Bool {

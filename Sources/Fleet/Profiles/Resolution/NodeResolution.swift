@@ -105,6 +105,7 @@ public struct NodeResolution {
     node.bootModules = tree["kernel"]?.list("boot-modules") { $0 } ?? []
     node.kernelArguments = tree["kernel"]?.list("arguments") { $0 } ?? []
     node.packages = tree.list("packages") { $0 }
+    node.replacedPackages = tree.list("replaces-packages") { $0 }
     node.hasNetworkFiles = tree.boolean("networkd", default: false, named: "node.networkd")
     node.firewall = tree.sourced("firewall", Grammar.truth)
     report.merge(settings.report)

@@ -10,15 +10,14 @@ extension Inspection {
   ]
 
   /// In order of name; none where the installer cannot install any.
-  func missingPackages() throws(NodeFailure) -> [String] {
+  func missingPackages() throws(Refusal) -> [String] {
     guard let packages = NodePackages(tree, root: options.root) else { return [] }
     var names: [String] = manifest.host.packages.filter(NodePackages.isName)
     for command in manifest.commands {
-      if let package = BundleManifest.HostChanges.tools[command], try !hasProgram(command) {
-        names.append(package)
-      }
+      guard let package = BundleManifest.HostChanges.tools[command] else { continue }
+      if try !asRefusal({ () throws(NodeFailure) in try hasProgram(command) }) { names.append(package) }
     }
-    return packages.missing(Set(names).sorted())
+    return try packages.missing(Set(names).sorted())
   }
 
   /// Releases of 0.1.0 had no logins, so nobody has yet seen the profile's keys take effect on this node.
@@ -39,6 +38,9 @@ extension Inspection {
     if isLive, !manifest.host.packages.isEmpty, NodePackages(tree, root: options.root) == nil {
       refuse(.package, "this node has no apt", help: "remove `packages` from the profile")
     }
+    let removals: [String] = NodePackages(tree, root: options.root)?.forecast(awaited).removals ?? []
+    let conflicts: [String] = removals.filter { !manifest.host.removable.contains($0) }
+    if !conflicts.isEmpty { findings.append(NodePackages.refusal(toRemove: conflicts, for: awaited)) }
     let server: String = "etc/ssh/sshd_config"
     if !manifest.host.logins.isEmpty, !manifest.files.contains(where: { $0.path == server }),
       let place = try tree.resolved(server),

@@ -39,17 +39,16 @@ extension Inspection {
       if path == HostsFile.path, status.kind == .file {
         // With the manifest alone nobody knows.
         guard let text = texts[path] else { continue }
-        if let line = HostsFile.loss(from: try tree.read(path, limit: UnitText.limit) ?? [], to: text) {
+        if let line = try HostsFile(tree: tree).contradiction(of: text, after: current) {
           refuse(
-            .foreignFile, "this line would be lost: \(line)", path,
-            help: "remove the line, or use --skip ND040 to set the file aside")
+            .foreignFile, "this line gives a name of the release another address: \(line)", path,
+            help: "remove the line, or use --skip ND040 to make it a comment")
         }
         continue
       }
       foreign.append(path)
     }
-    let pristine =
-      NodePackages(tree, root: options.root)?.pristine(foreign.filter { !secrets.contains($0) }) ?? []
+    let pristine = NodePackages(tree, root: options.root)?.pristine(foreign) ?? []
     for path in foreign where !pristine.contains(path) {
       refuse(
         .foreignFile, "a file that does not come from a bundle is in the way", path,

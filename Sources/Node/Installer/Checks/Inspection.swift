@@ -63,8 +63,8 @@ struct Inspection {
       // Of a manifest alone only what it says itself is asked.
       texts[file.path] = try bundle?.text(of: file, limit: 1 << 20)
     }
+    awaited = try missingPackages()
     do throws(NodeFailure) {
-      awaited = try missingPackages()
       try identity()
       try distribution()
       try firstKeys()
@@ -197,9 +197,7 @@ struct Inspection {
 
   private mutating func kernel() throws(NodeFailure) {
     for setting in manifest.kernelSettings {
-      let path =
-        "proc/sys/" + setting.utf8.map { $0 == 46 ? "/" : String(decoding: [$0], as: UTF8.self) }.joined()
-      if try tree.status(path) == nil {
+      if try tree.status(KernelSettings.path(of: setting)) == nil {
         refuse(.kernel, "the kernel has no setting '\(setting)'", setting)
       }
     }

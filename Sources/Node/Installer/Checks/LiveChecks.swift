@@ -33,7 +33,7 @@ extension Inspection {
       // What the release stops gives up its ports before anything starts.
       let leaving = (current?.manifest.units ?? []).filter { !$0.isExisting }
       let ours =
-        manifest.host.masks.contains { $0 == owner }
+        (manifest.host.masks + tree.words(in: Places.removedUnits).flatMap { $0 }).contains { $0 == owner }
         || (manifest.units + leaving).contains { unit in
           owner == unit.name || unit.startedNames.contains { $0 == owner }
         }

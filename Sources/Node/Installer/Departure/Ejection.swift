@@ -65,7 +65,8 @@ struct Ejection {
     try asRefusal { () throws(NodeFailure) in
       try departure.write(to: tree)
       let plain: PlainFiles = PlainFiles(tree: tree, release: release)
-      for path in manifest.files.map({ $0.path }) + release.secrets where !dropped.contains(path) {
+      try HostsFile(tree: tree).follow(release)
+      for path in release.linkedFiles where !dropped.contains(path) {
         let text: [UInt8]? = path.hasPrefix(Places.units) ? release.text(of: path, in: tree) : nil
         try plain.make(path, with: text.map(independent))
       }

@@ -35,6 +35,9 @@ struct Removal {
     let started: [String] = release.units.filter { $0.role != .step }.names + release.packageUnits
     (plan.stops, plan.restarts) = (stopping.filter(started.contains), returning)
     plan.returning = try FormerFiles(tree, of: release, after: nil).returning().map { "/" + $0.path }
+    if HostsFile.isBrought(by: manifest) {
+      plan.returning = (plan.returning + ["/" + HostsFile.path]).sorted()
+    }
     for login in manifest.host.logins where try !OwnKeyFiles.admit(login, in: tree) {
       plan.logins.append("\(login.user): \(login.label)")
     }
@@ -61,7 +64,9 @@ struct Removal {
     for path in looseSecrets where !path.hasPrefix(Places.state + "/") {
       if try tree.find(path) != nil { plan.secrets.append("/" + path) }
     }
-    (plan.packages, plan.settings) = (manifest.host.packages, manifest.kernelSettings)
+    var settings: ReleasePlan = ReleasePlan()
+    KernelSettings(tree: tree).describe(from: manifest.kernelSettings, to: [], in: &settings)
+    (plan.packages, plan.settings) = (manifest.host.packages, settings.stayingSettings)
     return plan
   }
 
@@ -96,6 +101,7 @@ struct Removal {
         try departure.write(to: tree)
       }
       try former.discard()
+      try HostsFile(tree: tree).follow(nil)
       for path in manifest.host.madeFiles where try tree.hasFolders(above: path) {
         try tree.remove(Places.hidden(path, "new"))
       }

@@ -23,16 +23,44 @@ struct NodePackages {
     (lenient { () throws(NodeFailure) in try tree.status(Self.state + "/before") } ?? nil) != nil
   }
 
-  func missing(_ names: [String]) -> [String] { lines("missing", names) }
+  func missing(_ names: [String]) throws(Refusal) -> [String] { try answer("missing", names) }
 
-  /// What apt would bring with these.
-  func dependencies(of names: [String]) -> [String] {
-    lines("simulate", names).filter { !names.contains($0) }.sorted()
+  /// What apt would do to install packages, as far as its lists tell. They are read again before it does.
+  struct Forecast {
+    var dependencies: [String] = []
+    var removals: [String] = []
+    /// Why apt cannot tell.
+    var obstacle: String?
   }
 
-  /// Those of the files that are as their packages have made them.
+  func forecast(_ names: [String]) -> Forecast {
+    guard !names.isEmpty else { return Forecast() }
+    let result: NodeRun = run(["simulate", "--"] + names, seconds: 120)
+    guard result.status == 0 else { return Forecast(obstacle: Self.cause(of: result)) }
+    let packages = { (step: String) -> [String] in
+      Self.lines(of: result).filter { $0.hasPrefix(step) }.map { String($0.dropFirst(5)) }.sorted()
+    }
+    return Forecast(
+      dependencies: packages("Inst ").filter { !names.contains($0) }, removals: packages("Remv "))
+  }
+
+  static func refusal(toRemove packages: [String], for names: [String]) -> Refusal {
+    let list: String = packages.joined(separator: ", ")
+    return Refusal(
+      rule: .package, "apt cannot install \(names.joined(separator: ", ")) without removing \(list)",
+      help: "to allow that, add `replaces-packages: [\(list)]` beside `packages` in the profile")
+  }
+
+  /// Those of the files that are as their packages have made them. One that cannot be judged counts as edited.
   func pristine(_ paths: [String]) -> Set<String> {
-    Set(lines("pristine", paths.map { "/" + $0 }).map { String($0.dropFirst()) })
+    guard !paths.isEmpty else { return [] }
+    let result: NodeRun = run(["pristine"] + paths.map { "/" + $0 }, seconds: 120)
+    return Set(Self.lines(of: result).map { String($0.dropFirst()) })
+  }
+
+  /// The packages whose upgrade may restart the units of these files.
+  func restarters(of paths: [String]) throws(Refusal) -> [String] {
+    Set(try answer("restarters", paths.map { "/" + $0 })).filter(Self.isName).sorted()
   }
 
   /// The links with which these packages had enabled units, by path.
@@ -44,18 +72,71 @@ struct NodePackages {
     return links
   }
 
-  /// - Parameter sources: The release's sources of apt, by the name of the file.
-  func install(_ names: [String], sources: [(name: String, text: [UInt8])]) throws(Refusal) {
-    let what: String = names.isEmpty ? "read the repositories" : "install " + names.joined(separator: ", ")
-    try change(["install"] + names, sources: sources, toDo: what)
+  /// A release's sources of apt, by the name of the file.
+  typealias Sources = [(name: String, text: [UInt8])]
+
+  func install(_ names: [String], for manifest: BundleManifest, sources: Sources) throws(Refusal) {
+    let paths: [String] =
+      manifest.files.map { $0.path } + manifest.host.madeFiles + manifest.secrets.map { $0.path }
+    try prepare(sources)
+    try write(manifest.host.removable.filter(Self.isName), to: "removable")
+    try write(paths.filter { !$0.hasPrefix("etc/") }.map { "/" + $0 }, to: "paths")
+    let result: NodeRun = run(["in_unit", "install"] + names, seconds: 3600)
+    guard result.status != 0 else { return }
+    let conflicts: [String] = tree.words(in: Self.work + "/conflicts").flatMap { $0 }
+    guard conflicts.isEmpty else { throw Self.refusal(toRemove: conflicts.sorted(), for: names) }
+    throw Self.failure(
+      result, toDo: names.isEmpty ? "read the repositories" : "install " + names.joined(separator: ", "))
   }
 
-  func upgrade() throws(Refusal) { try change(["upgrade"], sources: [], toDo: "upgrade") }
+  /// Refuses sources that apt could not read beside the host's own. A package's script may add one of those at any time.
+  func check(_ sources: Sources) throws(Refusal) {
+    guard !sources.isEmpty else { return }
+    try prepare(sources, keepsLog: true)
+    let result: NodeRun = run(["sources"], seconds: 120)
+    guard result.status != 0 else { return }
+    let file: String? = Self.lines(of: result).dropFirst().first
+    throw Refusal(
+      rule: .package,
+      (file.map { "\($0) conflicts with a repository of the release" } ?? "apt cannot read its sources")
+        + ": " + Self.cause(of: result),
+      help: file.map { "remove that source from \($0) on the node, or the repository from `repositories`" }
+        ?? "correct the sources in /etc/apt on the node, or `repositories`")
+  }
+
+  func upgrade() throws(Refusal) -> UpgradeResult {
+    try prepare([])
+    let run: NodeRun = run(["in_unit", "upgrade"], seconds: 3600)
+    guard run.status == 0 else { throw Self.failure(run, toDo: "upgrade") }
+    var result: UpgradeResult = UpgradeResult()
+    for words in tree.words(in: Self.work + "/result") where words.count > 1 {
+      guard words[0] != "unread", words.count > 2 else {
+        result.unread.append(words[1])
+        continue
+      }
+      let package: UpgradeResult.Package = .init(
+        name: words[1], from: words.dropFirst(3).first, to: words[2], isHeld: words[0] == "held")
+      if words[0] == "upgraded" { result.upgraded.append(package) } else { result.keptBack.append(package) }
+    }
+    return result
+  }
+
+  /// Keeps the packages of the active release from `apt-get autoremove`. Those that were automatic before become so again when
+  /// it no longer names them.
+  func claim(for manifest: BundleManifest?) throws(Refusal) {
+    let tools: [String] = (manifest?.commands ?? []).compactMap { BundleManifest.HostChanges.tools[$0] }
+    let names: [String] = (manifest?.host.packages ?? []).filter(Self.isName) + tools
+    guard !names.isEmpty || !records("claimed").isEmpty else { return }
+    let result: NodeRun = run(["claim"] + names, seconds: 120)
+    guard result.status != 0 else { return }
+    throw Refusal(rule: .package, "apt cannot mark the packages of the release: " + Self.cause(of: result))
+  }
 
   /// Marks as automatically installed what imagegen has installed, and none of these releases has.
   func forget(allBut releases: [BundleManifest]) {
     let wanted: [String] = releases.flatMap { $0.host.packages } + BundleManifest.HostChanges.tools.values
-    _ = lines("forget", records("installed").flatMap { $0 }.filter { !wanted.contains($0) })
+    let names: [String] = records("installed").flatMap { $0 }.filter { !wanted.contains($0) }
+    if !names.isEmpty { _ = run(["forget"] + names, seconds: 120) }
   }
 
   /// Debian Policy 5.6.1. The script's words are not quoted.
@@ -66,34 +147,48 @@ struct NodePackages {
       }
   }
 
-  private func change(_ words: [String], sources: [(name: String, text: [UInt8])], toDo what: String)
-    throws(Refusal)
-  {
+  private func prepare(_ sources: Sources, keepsLog: Bool = false) throws(Refusal) {
     // A unit that an interrupted run has left behind still works in this directory.
     while ServiceManager(calls: tree.calls, root: "/").state("imagegen-packages.service") == "activating" {
       tree.calls.pause(milliseconds: 1000)
     }
     try asRefusal { () throws(NodeFailure) in
-      try tree.removeTree(Self.work)
+      try tree.removeTree(keepsLog ? Self.work + "/sources" : Self.work)
       try tree.makeFolders(Self.work + "/sources")
       try tree.writeVolatile(Resource.packages, to: Self.work + "/packages.sh")
       for (name, text) in sources {
         try tree.writeVolatile(String(decoding: text, as: UTF8.self), to: "\(Self.work)/sources/\(name)")
       }
     }
-    let result: NodeRun = run(["in_unit"] + words, seconds: 3600)
-    guard result.status != 0 else { return }
-    let cause: String = String(decoding: result.output.prefix { $0 != 10 }, as: UTF8.self)
-    throw Refusal(
-      rule: .package, "apt cannot \(what): \(cause.isEmpty ? "status \(result.status)" : cause)",
-      help: "correct the profile or the node (its /\(Self.work)/log has apt's output)")
   }
 
-  private func lines(_ verb: String, _ words: [String]) -> [String] {
-    guard !words.isEmpty else { return [] }
-    return run([verb] + words, seconds: 120).output.split(separator: 10).map {
-      String(decoding: $0, as: UTF8.self)
+  private func write(_ lines: [String], to name: String) throws(Refusal) {
+    try asRefusal { () throws(NodeFailure) in
+      _ = try tree.writeVolatile(lines.map { $0 + "\n" }.joined(), to: Self.work + "/" + name)
     }
+  }
+
+  private static func failure(_ result: NodeRun, toDo what: String) -> Refusal {
+    Refusal(
+      rule: .package, "apt cannot \(what): \(cause(of: result))",
+      help: "correct the profile or the node (its /\(work)/log has apt's output)")
+  }
+
+  private func answer(_ verb: String, _ words: [String]) throws(Refusal) -> [String] {
+    guard !words.isEmpty else { return [] }
+    let result: NodeRun = run([verb] + words, seconds: 120)
+    guard result.status != 0 else { return Self.lines(of: result) }
+    throw Refusal(
+      rule: .package, "dpkg cannot list the installed packages: " + Self.cause(of: result),
+      help: "repair the node until `dpkg-query -W` works")
+  }
+
+  private static func lines(of result: NodeRun) -> [String] {
+    result.output.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }
+  }
+
+  private static func cause(of result: NodeRun) -> String {
+    lines(of: result).first ?? "status \(result.status)"
   }
 
   private func run(_ words: [String], seconds: Int) -> NodeRun {

@@ -14,29 +14,58 @@ extension Session {
     let active: InstalledRelease? = try current()
     var inspection: Inspection = Inspection(
       tree, bundle, options, current: active, brought: brought, isStaged: isStaged)
-    let missing: [String] = try asRefusal { () throws(NodeFailure) in try inspection.missingPackages() }
-    let sources: [BundleManifest.File] = bundle.manifest.files.filter { $0.fileClass == .repository }
+    let missing: [String] = try inspection.missingPackages()
+    let files: [BundleManifest.File] = bundle.manifest.files.filter { $0.fileClass == .repository }
     let hasNewSource: Bool =
       !isStaged
-      && sources.contains { file in
+      && files.contains { file in
         active?.manifest.files.contains { $0.digest == file.digest } != true
       }
+    var sources: NodePackages.Sources = []
+    for file in files {
+      sources.append((Places.name(file.path), try bundle.text(of: file, limit: UnitText.limit) ?? []))
+    }
+    try packages.check(sources)
     guard !missing.isEmpty || hasNewSource || packages.isUnsettled else { return nil }
     try inspection.run()
     let skipped: [String] = options.skipped.map { $0.rawValue }
     guard inspection.findings.allSatisfy({ skipped.contains($0.rule ?? "") }) else {
       return tell(inspection.findings).code
     }
-    var texts: [(name: String, text: [UInt8])] = []
-    for file in sources {
-      texts.append((Places.name(file.path), try bundle.text(of: file, limit: UnitText.limit) ?? []))
-    }
     if !missing.isEmpty { console.say("INFO", "installing " + missing.joined(separator: ", ")) }
-    try packages.install(missing, sources: texts)
-    guard let name = packages.missing(missing).first else { return nil }
+    try packages.install(missing, for: bundle.manifest, sources: sources)
+    try packages.check(sources)
+    guard let name = try packages.missing(missing).first else { return nil }
     throw Refusal(
       rule: .package, "apt has not installed \(name)",
       help: "name the package itself, not one that it provides")
+  }
+
+  /// The files that a release gets from what the node knows, by path: which of its sysctl files come last, and which packages
+  /// have the existing units.
+  func additions(to bundle: OpenBundle) throws(Refusal) -> [String: [UInt8]] {
+    typealias Host = BundleManifest.HostChanges
+    var files: [String: [UInt8]] = [:]
+    if let file = bundle.manifest.files.first(where: { $0.path == Host.kernelSettings }) {
+      let path: String = try asRefusal { () throws(NodeFailure) in
+        try KernelSettings(tree: tree).lastPath(for: bundle.manifest.kernelSettings)
+      }
+      files[path] = try bundle.text(of: file, limit: UnitText.limit)
+    }
+    let units: [String] = bundle.manifest.units.filter { $0.isExisting && Host.awaitsUpgrade($0.name) }.map {
+      $0.name
+    }
+    guard let packages, !units.isEmpty else { return files }
+    let former: [String: String] = try current()?.links ?? [:]
+    let index: UnitIndex = try asRefusal { () throws(NodeFailure) in
+      try UnitIndex(tree, texts: [:], links: [:], gone: Set(former.keys))
+    }
+    // systemd makes a unit of an init script.
+    let paths: [String] =
+      units.compactMap { index.path(of: $0) } + units.map { "etc/init.d/" + $0.dropLast(8) }
+    let lines: [String] = try packages.restarters(of: paths).map { Host.exemption(of: $0) + "\n" }
+    if !lines.isEmpty { files[Host.unitHolds] = Array(lines.joined().utf8) }
+    return files
   }
 
   /// The links that enable units of the distribution for a release: its existing units, and what its packages had enabled.
@@ -65,6 +94,10 @@ extension Session {
   func noteHostUnits(of manifest: BundleManifest) throws(Refusal) {
     guard options.root == "/" else { return }
     let active: InstalledRelease? = try current()
+    // What runs under a damaged release is not the host's for that.
+    if active == nil, try asRefusal({ () throws(NodeFailure) in try tree.link(Places.current) }) != nil {
+      return
+    }
     let (known, ours): ([String], [String]) = (
       activation.hostUnits, (active?.units.names ?? []) + (active?.packageUnits ?? [])
     )
@@ -114,7 +147,7 @@ extension Session {
       }
       guard let packages else { return names }
       var taken: [String] = []
-      for path in new.manifest.files.map({ $0.path }) + made
+      for path in new.linkedFiles + made
       where former[path] == nil && !formerMade.contains(path) {
         if try tree.find(path) != nil { taken.append(path) }
       }
@@ -137,7 +170,8 @@ extension Session {
     (plan.restarts, plan.reloads) = (Set(change.restarts + returning).sorted(), change.reloads)
     plan.stops = Set(change.stops + masked).subtracting(returning).sorted()
     plan.stayingPackages = (old?.manifest.host.packages ?? []).filter { !new.host.packages.contains($0) }
-    plan.stayingSettings = (old?.manifest.kernelSettings ?? []).filter { !new.kernelSettings.contains($0) }
+    KernelSettings(tree: tree).describe(
+      from: old?.manifest.kernelSettings ?? [], to: new.kernelSettings, in: &plan)
     plan.granted = new.logins(notIn: old?.manifest).map { "\($0.user): \($0.label)" }
     plan.revoked = (old?.manifest.logins(notIn: new) ?? []).map { "\($0.user): \($0.label)" }
   }

@@ -43,8 +43,22 @@ struct ReleaseView {
       try tree.makeLink("sets/" + staged.id, at: Places.current)
     }
     try MadeFiles(tree: tree, release: staged).make(made)
+    try showNames()
     // What a task wrote here would be lost without a word.
     for folder in outermost { try mount(["-o", "remount,bind,ro", "/" + folder]) }
+  }
+
+  private func showNames() throws(Refusal) {
+    let copy: String = Self.layers + "/hosts"
+    let isOther: Bool = try asRefusal { () throws(NodeFailure) in
+      guard try tree.resolved(HostsFile.path) != nil, let text = try HostsFile(tree: tree).change(for: staged)
+      else {
+        return false
+      }
+      try tree.replace(copy, with: text, mode: 0o644, owner: (0, 0))
+      return true
+    }
+    if isOther { try mount(["--bind", "-o", "ro", "/" + copy, "/" + HostsFile.path]) }
   }
 
   private func requireOwnMounts() throws(Refusal) {

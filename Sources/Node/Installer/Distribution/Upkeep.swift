@@ -8,8 +8,20 @@ extension Session {
   func upgrade() throws(Refusal) -> ExitCode {
     guard let packages else { throw Refusal(rule: .package, "upgrade needs a running system with apt") }
     try guardConfirmation()
-    try packages.upgrade()
-    console.say("INFO", "the packages are up to date")
+    let result: UpgradeResult = try packages.upgrade()
+    if options.isJSON {
+      console.result(result.json)
+    } else {
+      if result.upgraded.isEmpty { console.result("no package was upgraded") }
+      for package in result.upgraded { console.result("upgraded " + package.text) }
+      for package in result.keptBack { console.result("kept back " + package.text) }
+      for address in result.unread { console.result("could not reach " + address) }
+    }
+    guard let release = try current() else { return .done }
+    try packages.check(
+      release.manifest.files.filter { $0.fileClass == .repository }.map {
+        (Places.name($0.path), release.text(of: $0.path, in: tree) ?? [])
+      })
     return .done
   }
 
@@ -38,9 +50,9 @@ extension Session {
 
   func view(_ name: String) throws(Refusal) -> ExitCode {
     guard options.root == "/" else { throw Refusal(.usage, "view works on the running system only") }
-    let active: InstalledRelease? = try current()
-    let staged: InstalledRelease? = try asRefusal { () throws(NodeFailure) in
-      try InstalledRelease.at(tree, Places.staged)
+    // The staged release may be there to replace a damaged one.
+    let (active, staged): (InstalledRelease?, InstalledRelease?) = try asRefusal { () throws(NodeFailure) in
+      (try InstalledRelease.at(tree, Places.current), try InstalledRelease.at(tree, Places.staged))
     }
     if let staged, staged.id.hasPrefix(name) {
       try ReleaseView(tree: tree, active: active, staged: staged).enter()

@@ -10,18 +10,54 @@ apt() {
   apt-get -q -y -o APT::Cmd::Pattern-Only=true -o DPkg::Lock::Timeout=60 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef \
     -o Dpkg::Options::=--force-confold "$@"
 }
-add() { apt install --no-install-recommends --no-upgrade --no-remove "$@"; }
+add() { apt install --no-install-recommends --no-upgrade "$@"; }
 
-# missing PACKAGE…: prints those that are neither installed nor provided.
-missing() {
+# Prints the errors in apt's output as one line.
+causes() { sed -n 's/^E: //p; /^dpkg: .*error/{N; s/\n */ /; p}' | tail -n 3 | paste -s -d ' '; }
+
+# query FORMAT: prints a line for each installed package.
+query() {
   # shellcheck disable=SC2016
-  dpkg-query -W -f '${db:Status-Status} ${Package} ${Provides}\n' |
-    awk -F '[ ,]+' -v wanted="$*" '$1 == "installed" { for (i = 2; i <= NF; i++) has[$i] }
-      END { count = split(wanted, names, " "); for (i = 1; i <= count; i++) if (!(names[i] in has)) print names[i] }'
+  rows=$(dpkg-query -W -f '${db:Status-Status} '"$1"'\n' 2>&1) || { printf '%s\n' "$rows" | tail -n 2 | paste -s -d ' '; return 1; }
+  printf '%s\n' "$rows" | sed -n 's/^installed //p'
 }
 
-# simulate PACKAGE…: prints all that apt would install, as far as its lists tell.
-simulate() { add -s -- "$@" 2>/dev/null | sed -n 's/^Inst \([^ ]*\) .*/\1/p'; }
+# with_installed FORMAT AWK-ARGUMENT…
+with_installed() {
+  table=$(query "$1") || { echo "$table"; return 1; }
+  shift
+  printf '%s\n' "$table" | awk "$@"
+}
+
+# missing PACKAGE…: prints those that are neither installed nor provided.
+# shellcheck disable=SC2016
+missing() {
+  with_installed '${Package} ${Provides}' -F '[ ,]+' -v wanted="$*" '{ for (i = 1; i <= NF; i++) has[$i] }
+    END { count = split(wanted, names, " "); for (i = 1; i <= count; i++) if (!(names[i] in has)) print names[i] }'
+}
+
+# simulate ARGUMENT…: prints `Inst PACKAGE` and `Remv PACKAGE` for all that apt would do, as far as its lists tell.
+simulate() {
+  steps=$(LC_ALL=C add -s "$@" 2>&1) || { printf '%s\n' "$steps" | causes; return 1; }
+  printf '%s\n' "$steps" | sed -En 's/^(Inst|Remv) ([^ :]*).*/\1 \2/p'
+}
+
+# owner_of PATH: the package of a file, under either of its names in a merged /usr.
+owner_of() { dpkg-query -S "${1#/usr}" "/usr${1#/usr}" 2>/dev/null | sed -n '/^diversion /d; s/[:,].*//p' | head -n 1; }
+
+# restarters PATH…: prints the packages whose upgrade may restart the units of these files. Beside the owner, those are the
+# ones that need it and have a script: nginx-common has the unit of nginx, and postgresql-common that of postgresql-15.
+# shellcheck disable=SC2016
+restarters() {
+  owners=$(for path; do owner_of "$path"; done)
+  found=$(with_installed '${Package},${Priority},${Depends}' -F ', *' -v owners="$(echo "$owners" | tr '\n' ' ')" '
+    BEGIN { count = split(owners, names, " "); for (i = 1; i <= count; i++) owner[names[i]] }
+    $1 in owner && $2 != "required" && $2 != "important" { special[$1] }
+    { for (i = 3; i <= NF; i++) if ($i !~ /\|/) { split($i, words, /[ :]/); if (words[1] in owner) needs[$1 " " words[1]] } }
+    END { for (pair in needs) { split(pair, words, " "); if (words[2] in special) print words[1] } }') || { echo "$found"; return 1; }
+  echo "$owners"
+  for name in $found; do [ -z "$(dpkg-query --control-path "$name" postinst)" ] || echo "$name"; done
+}
 
 # digest PATH, in the form of dpkg's lists. That of a link is of its target's name.
 digest() { if [ -L "$1" ]; then readlink -- "$1"; else cat -- "$1"; fi | md5sum | cut -c 1-32; }
@@ -50,13 +86,12 @@ in_unit() {
   status=$?
   [ -s $policy ] || [ -x $policy ] || rm -f $policy
   [ $status != 0 ] || return 0
-  causes=$(grep -E -m 1 "$unverified" $work/log | cut -c 4- | grep . ||
-    sed -n 's/^E: //p; /^dpkg: .*error/{N; s/\n */ /; p}' $work/log | tail -n 3 | paste -s -d ' ')
-  echo "${causes:-$(tail -n 1 $work/log | grep . || echo "$said")}"
+  cause=$(grep -E -m 1 "$unverified" $work/log | cut -c 4- | grep . || causes <$work/log)
+  echo "${cause:-$(tail -n 1 $work/log | grep . || echo "$said")}"
   return 1
 }
 
-# Another apt may hold the lists for a moment. A source of the host's own that fails is not for a release to mend.
+# Another apt may hold the lists for a moment.
 refresh() {
   for _ in $(seq 30); do
     apt update "$@" >$work/update 2>&1 && return
@@ -69,31 +104,66 @@ refresh() {
 
 mend() { [ -z "$(dpkg --audit)$(ls /var/lib/dpkg/updates)" ] || dpkg --force-confdef --force-confold --configure -a || apt -f install --no-remove; }
 
-listing() { find /etc -xdev -path /etc/imagegen -prune -o ! -type d -print | LC_ALL=C sort; }
+# All of /etc, and those of the release's other paths that exist.
+listing() {
+  {
+    find /etc -xdev -path /etc/imagegen -prune -o ! -type d -print
+    [ ! -e $state/paths ] || while IFS= read -r path; do [ ! -f "$path" ] || printf '%s\n' "$path"; done <$state/paths
+  } | LC_ALL=C sort -u
+}
 
-# install PACKAGE…, with the sources in $work/sources in place of the active release's.
+# Fills $work/parts with the host's own sources.
+link_sources() {
+  rm -rf $work/parts && mkdir $work/parts || return
+  [ ! -d /etc/apt/sources.list.d ] ||
+    find /etc/apt/sources.list.d -mindepth 1 -maxdepth 1 ! -lname '/etc/imagegen/*' -exec ln -s -t $work/parts {} +
+}
+
+# sources: fails unless apt can read the host's sources beside those in $work/sources. Its second line is the host's file that
+# is in the way, if that is known.
+sources() {
+  said=$({ link_sources && find $work/sources -type f -exec ln -sf -t $work/parts {} + &&
+    LC_ALL=C apt-get -o Dir::Etc::SourceParts=$work/parts --no-release-info indextargets; } 2>&1 >/dev/null) && return
+  said=$(printf '%s\n' "$said" | sed -n '1{s/^E: //; p}' | sed "s|$work/parts|/etc/apt/sources.list.d|")
+  echo "$said"
+  address=$(echo "$said" | sed -n 's|.* regarding source [a-z+]*:/*\([^ ]*\)/ .*|\1|p')
+  [ -z "$address" ] || find /etc/apt/sources.list /etc/apt/sources.list.d \( -name '*.list' -o -name '*.sources' \) \
+    ! -lname '/etc/imagegen/*' -exec grep -lsF -e "$address" {} + 2>/dev/null | sort | paste -s -d ' '
+  return 1
+}
+
+# install PACKAGE…, with the sources in $work/sources in place of the active release's. $work/removable has the packages that
+# may go, and $work/paths the release's paths outside /etc.
 install() {
-  { [ -e $state/before ] || { listing >$state/next && mv $state/next $state/before; }; } &&
-    printf '%s\n' "$@" >>$state/pending && sync -f $state && mkdir $work/parts || return
-  find /etc/apt/sources.list.d -mindepth 1 -maxdepth 1 ! -lname '/etc/imagegen/*' -exec ln -s -t $work/parts {} + 2>/dev/null
+  { [ -e $state/before ] || { cp $work/paths $state/paths && listing >$state/next && mv $state/next $state/before; }; } &&
+    printf '%s\n' "$@" >>$state/pending && sync -f $state && link_sources || return
   parts=Dir::Etc::SourceParts=$work/parts
   mend
+  # A source of the host's own that fails is not for a release to mend.
   refresh -o "$parts" -o APT::Get::List-Cleanup=0 >/dev/null
   fetch "$@"
   status=$?
   settle && return $status
 }
 
+# A host's own setting counts.
+error_mode() { mode=any && eval "$(apt-config shell mode APT::Update::Error-Mode)" && echo "$mode"; }
+
 fetch() {
   if [ -n "$(ls $work/sources)" ]; then
-    case " $* " in *' ca-certificates '*) add -o "$parts" ca-certificates || return ;; esac
-    # Or apt would silently take a package of the same name from elsewhere. A host's own setting counts.
-    mode=any
-    eval "$(apt-config shell mode APT::Update::Error-Mode)"
+    case " $* " in *' ca-certificates '*) add --no-remove -o "$parts" ca-certificates || return ;; esac
+    # Or apt would silently take a package of the same name from elsewhere.
     refresh -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=$work/sources -o APT::Get::List-Cleanup=0 \
-      -o "APT::Update::Error-Mode=$mode" && ! grep -E "$unverified" $work/update && ln -s $work/sources/* $work/parts || return
+      -o "APT::Update::Error-Mode=$(error_mode)" && ! grep -E "$unverified" $work/update && ln -s $work/sources/* $work/parts || return
   fi
-  add -o "$parts" -- "$@"
+  # What fails here fails again below, with apt's own words.
+  going=$(simulate -o "$parts" -- "$@" | sed -n 's/^Remv //p')
+  [ -n "$going" ] || { add --no-remove -o "$parts" -- "$@"; return; }
+  ! echo "$going" | grep -vxFf $work/removable >$work/conflicts || return
+  # Their daemons run on until the switch.
+  # shellcheck disable=SC2086
+  dpkg-query -L $going | sed -En 's,^(/usr)?/lib/systemd/system/([^/@]+\.(service|socket|timer|path))$,\2,p;
+    s,^/etc/init\.d/([^/]+)$,\1.service,p' >>/run/imagegen/removed-units && add -o "$parts" -- "$@"
 }
 
 # Notes the files that the new packages have made, and disables their units: a release enables those that it wants.
@@ -105,13 +175,13 @@ settle() {
   done >$work/added
   grep -E '^/etc/systemd/system/(multi-user|default|graphical|sysinit|timers|sockets|paths)\.target\.wants/[^ ]*$' $work/new |
     while read -r link; do withhold "$link" || exit; done || return
-  cat $work/added >>$state/installed && sync -f $state && rm $state/before $state/pending
+  cat $work/added >>$state/installed && sync -f $state && rm -f $state/before $state/pending $state/paths
 }
 
 # withhold LINK: a line of `units` has the link, its target, and the packages for whose sake it was made.
 withhold() {
   target=$(readlink "$1")
-  owner=$(dpkg-query -S "${target#/usr}" "/usr${target#/usr}" 2>/dev/null | sed -n '1s/[:,].*//p')
+  owner=$(owner_of "$target")
   [ -n "$owner" ] && [ -n "$(find /var/lib/dpkg/info \( -name "$owner.list" -o -name "$owner:*.list" \) -newer $state/before)" ] || return 0
   # shellcheck disable=SC2013
   for name in $(grep -xF "$owner" $work/added || cat $work/added); do
@@ -121,12 +191,59 @@ withhold() {
   sync -f $state && rm "$1"
 }
 
-upgrade() {
-  mend
-  refresh && apt upgrade --with-new-pkgs --no-install-recommends
+# Succeeds if all that the last `refresh` has missed are repositories of the release on a host without a way to them, whose own
+# setting allows that. Such is a host of the lab, which has copies of their packages.
+is_cut_off() {
+  [ "$(error_mode)" != any ] && ! grep -qE "$unverified" $work/update && grep '^E: Failed to fetch ' $work/update >$work/missed &&
+    ! grep -qvE 'resolv|Network is unreachable' $work/missed || return
+  cat /etc/imagegen/current/files/etc/apt/sources.list.d/imagegen-*.sources | sed -n 's/^URIs: //p' >$work/addresses
+  ! grep -qvFf $work/addresses $work/missed && grep -oFf $work/addresses $work/missed | sort -u | sed 's/^/unread /' >$work/result
 }
 
-# forget PACKAGE…: leaves packages that imagegen has installed to `apt-get autoremove`.
+# upgrade: leaves lines of `upgraded PACKAGE NEW [OLD]`, `kept|held PACKAGE NEW OLD` and `unread URL` in $work/result.
+# shellcheck disable=SC2016
+upgrade() {
+  mend
+  # By default apt only warns of a mirror that is down, and its former lists then show nothing to upgrade.
+  refresh -o APT::Update::Error-Mode=any || is_cut_off || return
+  ! grep -E "$unverified" $work/update && query '${binary:Package} ${Version}' >$work/versions &&
+    apt upgrade --with-new-pkgs --no-install-recommends || return
+  query '${binary:Package} ${Version} ${db:Status-Want}' >$work/now &&
+    cut -d ' ' -f 1 $work/now | xargs apt-cache policy >$work/policy || return
+  awk 'FILENAME ~ /versions$/ { old[$1] = $2 }
+    FILENAME ~ /now$/ { if (old[$1] != $2 "") print "upgraded", $1, $2, old[$1]; if ($3 == "hold") { held[$1]; sub(/:.*/, "", $1); held[$1] } }
+    FILENAME ~ /policy$/ && /^[^ ].*:$/ { name = substr($1, 1, length($1) - 1) }
+    FILENAME ~ /policy$/ && $1 == "Installed:" { now = $2 }
+    FILENAME ~ /policy$/ && $1 == "Candidate:" && $2 != now "" && $2 != "(none)" { print (name in held ? "held" : "kept"), name, $2, now }
+  ' $work/versions $work/now $work/policy >>$work/result
+}
+
+# apply_mark manual|auto PACKAGE…
+apply_mark() { [ $# = 1 ] || said=$(apt-mark "$@" 2>&1) || { printf '%s\n' "$said" | causes; return 1; }; }
+
+# claim [PACKAGE]…: keeps these, or what provides them, from `apt-get autoremove`. Those that an earlier call has claimed, and
+# this one does not, are automatic again. apt's own file is read, as apt-mark takes a second to start.
+# shellcheck disable=SC2016,SC2086
+claim() {
+  named=$(with_installed '${Package} ${Provides}' -F '[ ,]+' -v wanted="$*" '
+    { has[$1]; for (i = 2; i <= NF; i++) providers[$i] = providers[$i] $1 "\n" }
+    END { count = split(wanted, names, " "); for (i = 1; i <= count; i++) printf "%s", names[i] in has ? names[i] "\n" : providers[names[i]] }'
+  ) || { echo "$named"; return 1; }
+  automatic='' claimed=''
+  [ ! -e /var/lib/apt/extended_states ] || automatic=$(awk '/^Package:/ { name = $2 } /^Auto-Installed: 1/ { print name }' \
+    /var/lib/apt/extended_states | grep -xF -e "$named")
+  [ ! -e $state/claimed ] || claimed=$(cat $state/claimed) || return
+  dropped=$(echo "$claimed" | grep -vxF -e "$named" -e '')
+  [ -n "$automatic$dropped" ] || return 0
+  gone=$(missing $dropped) || { echo "$gone"; return 1; }
+  dropped=$(echo "$dropped" | grep -vxF -e "$gone" -e '')
+  { mkdir -p $state && echo "$automatic" >>$state/claimed && sync $state/claimed; } 2>&1 &&
+    apply_mark manual $automatic && apply_mark auto $dropped || return
+  grep . $state/claimed | sort -u | grep -xF -e "$named" >$state/next
+  if [ -s $state/next ]; then mv $state/next $state/claimed; else rm -f $state/next $state/claimed; fi
+}
+
+# forget PACKAGE…: leaves packages that imagegen has installed to `apt-get autoremove`. If that fails, the next release tries again.
 forget() {
   apt-mark auto -- "$@" >/dev/null 2>&1 || return 0
   printf '%s\n' "$@" | grep -vxFf - $state/installed >$state/next

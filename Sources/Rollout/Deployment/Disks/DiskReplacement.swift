@@ -34,7 +34,7 @@ public struct DiskReplacement: Sendable {
     }
     let survey: DiskSurvey
     do throws(ConnectionFailure) {
-      let identity = node.identityFindings(try await fleet.shell.ask(node.host, node.shortQuestion))
+      let identity = node.identityFindings(try await fleet.shell.ask(node.host, .identity))
       guard !identity.hasErrors else { return Checked(nil, identity) }
       survey = try await fleet.shell.surveyDisks(
         for: word, profileDisks: plan.disks.map { ("\($0.name.value)", "\($0.device.value)") }, on: node.host)

@@ -2,6 +2,7 @@ public import Diagnostics
 public import Encodings
 public import FleetModel
 internal import NodeConnections
+internal import RolloutPlanning
 internal import Bundles
 
 /// What the nodes of a fleet remember, merged.
@@ -25,6 +26,12 @@ public struct FleetHistory: Sendable {
       case .success(let answer):
         let identity = node.identityFindings(answer)
         report.merge(identity)
+        if !identity.hasErrors, answer.status?.release != nil, kept[node.name] == nil {
+          report.merge(
+            node.finding(
+              HistoryRules.notKept, "cannot list the releases that it keeps",
+              help: "run `imagegen-install releases` on the node to see why", severity: .warning))
+        }
         let usable = (kept[node.name] ?? []).filter { $0.details?.problem == nil }.map(\.release)
         if !identity.hasErrors { nodes.append((node.name, answer, usable)) }
       }

@@ -49,6 +49,9 @@ public struct DeploymentNode: Sendable {
   let placeholders: [Sourced<IPAddress>]
   /// What was built for it. Nix has to be asked for that of a NixOS node.
   public internal(set) var release: BuiltRelease?
+  /// How a rollout asks it if its own installer cannot read its release: see `NodeQuestion`.
+  var spareInstaller: [UInt8] = []
+  var isDamaged: Bool = false
 
   init(
     _ node: Node, declared: [Name: SecretDeclaration] = [:], results: String, isInLab: Bool = false,
@@ -165,6 +168,7 @@ public struct DeploymentNode: Sendable {
   var shortQuestion: NodeQuestion {
     var question = NodeQuestion()
     question.describesNixOS = system.isDescribedByScripts
+    (question.spareInstaller, question.toleratesFaults) = (spareInstaller, isDamaged)
     return question
   }
 
@@ -175,7 +179,8 @@ public struct DeploymentNode: Sendable {
     // A machine is not set up just because it runs sshd, whose settings the profile has.
     let serving = services.filter { service in
       let own = service.profile
-      return system.isWholeSystem || own.isGenerated || !own.ports.isEmpty || own.health.live != nil
+      return system.isWholeSystem || isDamaged || own.isGenerated || !own.ports.isEmpty
+        || own.health.live != nil
         || own.health.ready != nil
     }
     question.units = serving.flatMap { service in service.units.map { "\(service.name):\($0)" } }

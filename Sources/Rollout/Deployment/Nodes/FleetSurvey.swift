@@ -26,6 +26,11 @@ public struct FleetSurvey: Sendable {
   /// `nil` for a node that was not asked, or did not answer.
   subscript(node: Name) -> NodeAnswer? { try? answers[node]?.get() }
 
+  /// Why a node that has answered cannot tell its state.
+  func fault(of node: Name) -> NodeFault? {
+    if case .failure(let failure) = answers[node] { failure.fault } else { nil }
+  }
+
   /// How a node's release does in a group.
   enum Service {
     case ready, down

@@ -1,3 +1,4 @@
+internal import Bundles
 public import Diagnostics
 internal import FleetModel
 internal import NodeConnections
@@ -65,8 +66,20 @@ extension DeploymentNode {
           "add `\(host.user) ALL=(root) NOPASSWD: ALL` to /etc/sudoers.d/imagegen on the node"
         )
       case .noProgram: (RolloutRules.noAccess, "install openssh-client")
+      case .unreadable(let fault): (HostRules.unreadable, remedy(for: fault.part, next))
       }
-    return finding(rule, failure.message, help: help, severity: severity)
+    let message: String = failure.fault == nil ? failure.message : RolloutTalk.printable(failure.message)
+    return finding(rule, message, help: help, severity: severity)
+  }
+
+  private func remedy(for part: NodeFault.Part, _ next: NextCommands) -> String {
+    switch part {
+    case .installer: "run `\(next.command("deploy"))`, which brings this version's installer"
+    case .release:
+      "run `\(next.command("deploy", "--skip", NodeRule.edit.rawValue))` to install the release again"
+    case .machine:
+      "repair the node, or use a newer imagegen if one has deployed it; deploy leaves it out with --without \(name)"
+    }
   }
 
   private func remedy(for silence: ConnectionFailure.Silence) -> String {

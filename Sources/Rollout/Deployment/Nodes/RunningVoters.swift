@@ -19,7 +19,7 @@ extension RunningVoters {
     let shell = try NodeShell(hosts: nodes.map(\.host), knownHosts: knownHosts)
     let survey = await FleetSurvey(nodes, shell)
     await shell.close()
-    answering = Set(nodes.map(\.name).filter { survey[$0] != nil })
+    answering = Set(nodes.map(\.name).filter { survey[$0] != nil || survey.fault(of: $0) != nil })
     ready = nodes.reduce(into: [:]) { ready, node in
       for group in node.groups where survey.counts(node, in: group) {
         ready[group.name.value, default: 0] += 1

@@ -1,3 +1,4 @@
+internal import Diagnostics
 public import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
@@ -54,7 +55,7 @@ public struct DeploymentChoices: Sendable {
   public var jobs = 1
   /// Which secrets may change or come back.
   public var secrets = SecretChoices()
-  /// Rules of the nodes that are waived.
+  /// Rules of the nodes that are waived, and that of `validate`.
   public var skipped: [String] = []
   /// Entries of `keep` whose lines become the profile's.
   public var overwritten: [String] = []
@@ -66,6 +67,9 @@ public struct DeploymentChoices: Sendable {
   public var reboot = Reboot.never
   /// Seconds after its switch in which a node must be ready and reached; `nil` for what its services may need.
   public var confirmWithin: Int?
+
+  /// The code that waives `validate` for services that a node does not run yet.
+  public static let validation: String = StackRules.invalid.code.description
 
   /// Makes the default choices.
   public init() {}
@@ -85,7 +89,8 @@ public struct DeploymentChoices: Sendable {
   func waivers(for step: DeploymentStep) -> [String] {
     let sequence = allowsDowngrade && step.action == .install ? step.next?.sequence : nil
     let lines: [String] = step.action == .install ? overwrittenLines(of: step.node) : []
-    return skipped.flatMap { ["--skip", $0] } + lines.map { "--overwrite-kept=" + $0 }
+    return skipped.filter { $0 != Self.validation }.flatMap { ["--skip", $0] }
+      + lines.map { "--overwrite-kept=" + $0 }
       + (sequence.map { ["--allow-downgrade", "\($0)"] } ?? [])
   }
 

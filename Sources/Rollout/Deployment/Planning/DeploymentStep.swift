@@ -46,6 +46,7 @@ struct DeploymentStep: Sendable {
       let isCurrent =
         node.release?.isActive(in: status) == true && status?.isSettled == true && answer?.isRemoved == false
         && choices.overwrittenLines(of: node).isEmpty
+        && answer?.isBorrowed == false
       action = !isCurrent ? .install : secrets.isEmpty ? nil : .secrets
     case .secrets:
       // The active release does not know the secrets of a later one.
@@ -142,6 +143,15 @@ struct DeploymentStep: Sendable {
 
   /// Whether the node runs nothing that it could return to.
   var isFirst: Bool { answer?.isSetUp == false || answer?.isRemoved == true }
+
+  /// Whether the node runs a service before this step. One without a unit counts once the node has a release.
+  func runs(_ service: DeploymentNode.Service) -> Bool {
+    guard let status = answer?.status, status.release != nil else {
+      return answer?.unmanagedUnits.contains(where: service.units.contains) == true
+    }
+    return service.units.isEmpty || !status.listsServices
+      || status.services.contains { $0.isLive && service.units.contains($0.unit) }
+  }
 
   /// Units that are known to restart.
   var restarts: [String] {

@@ -46,9 +46,9 @@ extension DeploymentPlan {
   }
 
   /// What was done, once it was carried out.
-  public var summary: String {
-    Self.count(steps.count, "node")
-      + (choices.goal == .rollback ? " returned" : choices.goal == .upgrade ? " upgraded" : " updated")
+  func summary(of upgrades: UpgradeLog) -> String {
+    guard choices.goal != .upgrade else { return upgrades.summary }
+    return Self.count(steps.count, "node") + (choices.goal == .rollback ? " returned" : " updated")
   }
 
   static func count(_ number: Int, _ noun: String) -> String {
@@ -143,6 +143,7 @@ extension DeploymentPlan {
       "adds": step.system.map { .strings($0.addedUnits) }, "boot": step.bootValue,
       "packages": .strings(ifAny: step.effect?.packages ?? []),
       "dependencies": .strings(ifAny: step.effect?.dependencies ?? []),
+      "removedPackages": .strings(ifAny: step.effect?.removedPackages ?? []),
       "stayingPackages": .strings(ifAny: step.effect?.stayingPackages ?? []),
       "granted": .strings(ifAny: step.effect?.granted ?? []),
       "revoked": .strings(ifAny: step.effect?.revoked ?? []),
@@ -160,7 +161,9 @@ extension DeploymentPlan {
 extension DeploymentStep {
   /// `0.1.0 -> 0.2.0`.
   var change: String {
-    let from = former.map { $0.version + " " } ?? (answer == nil ? "" : "no release ")
+    let from =
+      former.map { $0.version + " " }
+      ?? (answer == nil ? "" : node.isDamaged ? "a damaged release " : "no release ")
     switch action {
     case .install:
       return "\(from)-> \(node.release?.version ?? node.system.unknownRelease)"

@@ -34,7 +34,7 @@ extension FleetDeployment {
     // Nobody is contacted for a fleet whose addresses are still those of the example.
     let survey =
       isOffline || PlanCheck.placeholders(of: nodes).hasErrors
-      ? nil : await settledSurvey(of: asked)
+      ? nil : await reread(&nodes, after: await settledSurvey(of: asked), choices)
     let earlier = try stillValid(record, survey, checkout, isResumed: choices.resumes)
     var report = try await admit(&nodes, survey, choices)
     let isAdmitted = !report.hasErrors
@@ -80,6 +80,7 @@ extension FleetDeployment {
       plan.report = report
       if isAdmitted {
         plan.report.merge(check.report)
+        if let survey { plan.report.merge(LeaderCheck(self, survey).report) }
         plan.report.merge(DistributionCheck(plan: plan, isInLab: secrets.isOfLab, next: next).report)
       }
       return plan
@@ -128,6 +129,27 @@ extension FleetDeployment {
         survey[$0.name]?.isBusy == true && survey[$0.name]?.status?.lease?.run == runName.text
       }
       return open.isEmpty ? true : nil
+    }
+    return survey
+  }
+
+  /// Asks nodes that cannot read their release once more, with the installer that the rollout would bring. A release that is
+  /// damaged counts as none if the operator wants it replaced, and its units as those of a host that was set up by hand.
+  private func reread(_ nodes: inout [DeploymentNode], after first: FleetSurvey, _ choices: DeploymentChoices)
+    async
+    -> FleetSurvey
+  {
+    var survey: FleetSurvey = first
+    let replaces: Bool = choices.goal == .release && choices.skipped.contains(NodeRule.edit.rawValue)
+    for part in [NodeFault.Part.installer, .release] where part == .installer || replaces {
+      let indices: [Int] = nodes.indices.filter { survey.fault(of: nodes[$0].name)?.part == part }
+      let supplies = Supplies.each(for: indices.map { nodes[$0] }, secrets)
+      for index in indices {
+        // Without an installer, the first answer stands.
+        nodes[index].spareInstaller = (try? supplies[nodes[index].name]?.get())?.installer ?? []
+        nodes[index].isDamaged = part == .release
+      }
+      survey.answers.merge(await FleetSurvey(indices.map { nodes[$0] }, shell).answers) { $1 }
     }
     return survey
   }

@@ -12,11 +12,18 @@ extension DeploymentPlan {
     if !lines.isEmpty {
       lines.append("packages are installed before any node switches, and stay if it goes back")
     }
+    lines += told { effect in
+      (effect.removedPackages.isEmpty
+        ? [] : ["removes \(effect.removedPackages.joined(separator: ", ")), which no rollback brings back"])
+        + (effect.aptObstacle.map { ["apt cannot tell more before it has read its lists again: \($0)"] } ?? [])
+    }
     if choices.goal == .upgrade { lines.append("an upgrade is not taken back") }
     lines += told {
       $0.stayingPackages.isEmpty ? [] : ["packages stay: " + $0.stayingPackages.joined(separator: ", ")]
     }
     lines += told { $0.stayingSettings.map { "\($0) keeps its value until the next boot" } }
+    lines += told { $0.returningSettings.map { "returns to the host's own \($0)" } }
+    lines += told { $0.overriddenSettings.map { "takes precedence over \($0)" } }
     lines += told { $0.granted.map { "gains access as " + $0 } + $0.revoked.map { "loses access as " + $0 } }
     lines += told {
       $0.heldLines.map { "/\($0.path) \($0.stays ? "keeps" : "does not get") the line `\($0.line)`" }

@@ -34,7 +34,9 @@ struct PlanCheck {
       }
     }
     // A node that cannot be asked for such a reason is not down: the majorities follow once it is mended.
-    let causes = [RolloutRules.hostKey, RolloutRules.otherHostKey, RolloutRules.noAccess].map(\.code)
+    let causes = [
+      RolloutRules.hostKey, RolloutRules.otherHostKey, RolloutRules.noAccess, HostRules.unreadable,
+    ].map(\.code)
     if !report.diagnostics.contains(where: { causes.contains($0.code) }) { report.merge(majorities) }
     report.merge(SequenceCheck(plan: plan, next: next).report)
     report.merge(ActivationCheck(plan: plan, next: next).report)
@@ -66,7 +68,7 @@ struct PlanCheck {
     case nil: return Report()
     case .failure(let failure):
       // A voter that is left out only counts as down.
-      return !plan.choices.nodes.contains(node.name) && failure.isSilence
+      return !plan.choices.nodes.contains(node.name) && (failure.isSilence || failure.fault != nil)
         ? Report() : node.finding(failure, next)
     case .success(let answer):
       if let lease = answer.status?.lease, lease.run != run {
@@ -116,6 +118,13 @@ struct PlanCheck {
             : "copy what you need into the profile, then run `\(next.again) --skip \(NodeRule.edit.rawValue)` to replace them",
           severity: isWaived ? .warning : nil))
     }
+    if let fault = step.answer?.fault {
+      report.merge(
+        node.finding(
+          HostRules.unreadable,
+          "gets its release again, and cannot go back: \(RolloutTalk.printable(fault.reason))",
+          help: nil, severity: .warning))
+    }
     // The plan counts the voters itself, and knows which of them it repairs first. A bare machine gets its name later.
     let settled: [NodeRule?] = [.quorum, .edit] + (step.former == nil ? [.node] : [])
     for refusal in step.preview?.refusals ?? [] where !settled.contains(refusal.rule) {
@@ -126,7 +135,9 @@ struct PlanCheck {
   }
 
   private func takeover(by step: DeploymentStep) -> Report {
-    guard let units = step.answer?.unmanagedUnits, !units.isEmpty else { return Report() }
+    guard let units = step.answer?.unmanagedUnits, !units.isEmpty, step.answer?.fault == nil else {
+      return Report()
+    }
     let group = step.node.groups.map(\.name.value).first { !plan.choices.together.contains($0) }
     return step.node.finding(
       HistoryRules.unmanaged, "runs \(units.abridged()) without a release, and counts as serving",

@@ -76,7 +76,7 @@ public enum TaskRequest: Sendable {
     let node = chosen.node
     let result: HostProgram.Result
     do throws(ConnectionFailure) {
-      let identity = node.identityFindings(try await chosen.shell.ask(node.host))
+      let identity = node.identityFindings(try await chosen.shell.ask(node.host, .identity))
       guard !identity.hasErrors else { return Checked(nil, identity) }
       let shell = chosen.shell.attended(attendance)
       if let task {

@@ -150,9 +150,10 @@ struct DeploymentRun: Sendable {
     let nodes = steps.map(\.node)
     var report = await relapses(in: earlier)
     if !report.hasErrors, !HostInterruption.isWanted, plan.choices.goal == .upgrade {
-      report = await context.each(nodes) { node throws(ConnectionFailure) in
-        try await switches[node.name]?.upgrade() ?? Report()
-      }
+      report.merge(
+        await context.each(nodes) { node throws(ConnectionFailure) in
+          try await switches[node.name]?.upgrade() ?? Report()
+        })
     }
     report.merge(await gate(nodes, waits: !report.hasErrors))
     let unchanged = Set(plan.steps.keys).subtracting(earlier.flatMap(\.nodes))
@@ -162,19 +163,21 @@ struct DeploymentRun: Sendable {
     }
     guard !report.hasErrors else { return report }
     // Nodes of one wave may wait for each other, so none waits for its turn.
-    report = await context.each(nodes, width: 256) { node throws(ConnectionFailure) in
-      let report = try await switches[node.name]?.run() ?? Report()
-      if !report.hasErrors { await deliveries[node.name]?.settle(context) }
-      return report
-    }
+    report.merge(
+      await context.each(nodes, width: 256) { node throws(ConnectionFailure) in
+        let report = try await switches[node.name]?.run() ?? Report()
+        if !report.hasErrors { await deliveries[node.name]?.settle(context) }
+        return report
+      })
     let rebooting = steps.filter(\.mayReboot).map(\.node)
     // Nodes that were down together are voters now.
     for part in wave.kind == .update ? [rebooting] : rebooting.map({ [$0] }) where !report.hasErrors {
-      report = await gate(part)
+      report.merge(await gate(part))
       guard !report.hasErrors else { break }
-      report = await context.each(part) { node throws(ConnectionFailure) in
-        try await switches[node.name]?.reboot() ?? Report()
-      }
+      report.merge(
+        await context.each(part) { node throws(ConnectionFailure) in
+          try await switches[node.name]?.reboot() ?? Report()
+        })
     }
     return report
   }

@@ -16,7 +16,8 @@ struct Handover: Sendable {
     guard wave.kind == .update, !later.isEmpty else { return nil }
     var led: Set<Name> = []
     for step in wave.nodes.compactMap({ plan.steps[$0] }) where step.node.name != plan.choices.canary {
-      led.formUnion(await ledServices(of: step))
+      // A node that cannot say may be the leader.
+      led.formUnion((try? await ledServices(of: step)) ?? checkedServices(of: step))
     }
     let tier = { (wave: RolloutPlan.Wave) -> Int? in wave.nodes.first.flatMap { plan.order.tiers[$0] } }
     return later.lastIndex { other in
@@ -33,7 +34,11 @@ struct Handover: Sendable {
   func stepDown(_ step: DeploymentStep, unchanged: Set<Name>) async -> Report {
     let node: DeploymentNode = step.node
     guard node.tasks.contains(where: { $0.declared.trigger == .stepDown }) else { return Report() }
-    var led: Set<Name> = await ledServices(of: step)
+    var led: Set<Name>
+    do throws(ConnectionFailure) { led = try await ledServices(of: step) } catch {
+      return node.finding(error, context.next)
+    }
+    // Without an answer, any of them may restart.
     if step.action == .upgrade, plan.choices.reboot == .never,
       let upkeep = try? await context.shell.upkeep(node.upkeepQuestion, on: node.host)
     {
@@ -92,14 +97,19 @@ struct Handover: Sendable {
     return Report()
   }
 
-  /// Those that its step interrupts.
-  private func ledServices(of step: DeploymentStep) async -> Set<Name> {
-    let checked: Set<Name> = Set(step.node.services.filter { $0.profile.health.leader != nil }.map(\.name))
-      .filter {
-        step.interrupts(any: [$0])
-      }
-    guard !checked.isEmpty, !step.isFirst else { return [] }
-    let status: NodeStatus? = try? await context.shell.ask(step.node.host, step.node.shortQuestion).status
+  /// Those with a check for their leader that its step interrupts.
+  private func checkedServices(of step: DeploymentStep) -> Set<Name> {
+    guard !step.isFirst else { return [] }
+    return Set(step.node.services.filter { $0.profile.health.leader != nil }.map(\.name)).filter {
+      step.interrupts(any: [$0])
+    }
+  }
+
+  /// Those of them that it leads now.
+  private func ledServices(of step: DeploymentStep) async throws(ConnectionFailure) -> Set<Name> {
+    let checked: Set<Name> = checkedServices(of: step)
+    guard !checked.isEmpty else { return [] }
+    let status: NodeStatus? = try await context.shell.ask(step.node.host, step.node.shortQuestion).status
     return checked.intersection(step.node.services(ledIn: status))
   }
 }

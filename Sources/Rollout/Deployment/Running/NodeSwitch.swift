@@ -57,6 +57,15 @@ struct NodeSwitch: Sendable {
       let result = try await check.run([], .init(release: step.target), on: node.host, shell)
       guard result.status != 0 else { continue }
       context.quote(result.output + [10] + result.errors, of: node)
+      // The command may need a file that the daemon's first start makes, and nothing can be interrupted yet.
+      let isWaivable: Bool = !step.runs(service)
+      if isWaivable, context.choices.skipped.contains(DeploymentChoices.validation) {
+        context.tell(node, "goes on without the validation of \(service.name), which does not run there yet")
+        continue
+      }
+      let waiver: String =
+        "; if the command needs what the first start of \(service.name) makes, run "
+        + "`\(context.next.again) --skip \(StackRules.invalid.code)`"
       let said = (result.errors + [10] + result.output).split(separator: 10).prefix(3).map {
         String(decoding: $0, as: UTF8.self)
       }
@@ -65,7 +74,7 @@ struct NodeSwitch: Sendable {
         "cannot take the release: \(service.name) refuses it: "
           + RolloutTalk.printable(
             said.isEmpty ? "exit status \(result.status)" : said.joined(separator: "; ")),
-        help: "correct the profile, then run `\(context.next.again)`")
+        help: "correct the profile, then run `\(context.next.again)`" + (isWaivable ? waiver : ""))
     }
     return Report()
   }
@@ -75,10 +84,14 @@ struct NodeSwitch: Sendable {
     let held = try await context.hold(node)
     guard !held.hasErrors else { return held }
     context.tell(node, "upgrades its packages")
-    let outcome = try await context.talk.waiting(node.name, for: "apt") { () throws(ConnectionFailure) in
-      try await shell.installer(["upgrade", "--run", context.name.text], on: node.host, seconds: 4200)
+    let (outcome, result) = try await context.talk.waiting(node.name, for: "apt") {
+      () throws(ConnectionFailure) in
+      try await shell.upgrade(run: context.name.text, on: node.host)
     }
-    return context.refusal(outcome, node, "cannot upgrade")
+    var report: Report = result.map { context.upgrades.add($0, of: node, context) } ?? Report()
+    report.merge(
+      context.refusal(outcome, node, result == nil ? "cannot upgrade" : "cannot finish its upgrade"))
+    return report
   }
 
   func run() async throws(ConnectionFailure) -> Report {
@@ -191,8 +204,12 @@ struct NodeSwitch: Sendable {
     if let unready { return unready }
     if let problem = await confirm(until: deadline) { return problem }
     // A release with the old secrets has the same name as with the new ones.
-    guard !step.secrets.isEmpty, let answer = try? await shell.ask(node.host, node.question)
-    else { return nil }
+    guard !step.secrets.isEmpty else { return nil }
+    guard
+      let answer = await Deadline(seconds: window).poll({ try? await shell.ask(node.host, node.question) })
+    else {
+      return SwitchProblem("it does not say whether its secrets were replaced")
+    }
     return step.secrets.first { answer.secrets[$0] == step.answer?.secrets[$0] }.map {
       SwitchProblem("\($0) was not replaced")
     }
@@ -203,8 +220,10 @@ struct NodeSwitch: Sendable {
     let deadline = Deadline(seconds: window)
     if let problem = await confirm(until: deadline) { return problem }
     if step.answer?.isRemoved == true {
-      _ = try? await shell.readmit(
-        starting: node.clusterUnits + node.services.flatMap(\.units), on: node.host)
+      let refusal = await problem(until: deadline) { () throws(ConnectionFailure) in
+        try await shell.readmit(starting: node.clusterUnits + node.services.flatMap(\.units), on: node.host)
+      }
+      if let refusal { return refusal }
     }
     return await problem(until: deadline) { () throws(ConnectionFailure) in
       try await health(seconds: window, waited: waited)

@@ -15,6 +15,7 @@ struct RunContext: Sendable {
   var recordedRun: String?
   /// The node that gets the release while no other one can have it.
   var opener: Name?
+  let upgrades: UpgradeLog = UpgradeLog()
 
   func tell(_ node: DeploymentNode, _ text: String) { talk.tell("\(node.name): \(text)") }
 

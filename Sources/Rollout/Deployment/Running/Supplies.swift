@@ -57,9 +57,11 @@ struct Supplies: Sendable {
     digest = SHA256.digest(of: installer).description
   }
 
-  /// A newer installer stays: it reads what earlier versions build, and this one may not read what it has installed.
+  /// A newer installer stays: it reads what earlier versions build, and this one may not read what it has installed. One
+  /// that fails where this one does not goes in any case.
   func replacesInstaller(of answer: NodeAnswer) -> Bool {
-    answer.installer != digest && answer.installerVersion.map { $0 <= Self.version } ?? true
+    answer.isBorrowed
+      || answer.installer != digest && answer.installerVersion.map { $0 <= Self.version } ?? true
   }
 
   /// Brings what the node lacks.

@@ -69,7 +69,12 @@ extension NodeSwitch {
     let outcome = await context.talk.waiting(node.name, for: "its services") {
       try? await health(seconds: window / 2, steady: 0)
     }
-    guard let outcome, !outcome.isDone else { return Report() }
+    guard let outcome else {
+      return node.finding(
+        RolloutRules.unhealthy, "could not be asked whether it is still ready",
+        help: "run `\(context.next.command("status"))`", severity: .warning)
+    }
+    guard !outcome.isDone else { return Report() }
     _ = await showJournal(of: outcome.units, until: nil)
     let back =
       step.action == .install
@@ -97,7 +102,10 @@ extension NodeSwitch {
   func showJournal(of units: [String], until failure: Int?) async -> SandboxSuspect? {
     var suspect: SandboxSuspect?
     for unit in units.prefix(3) {
-      let lines = (try? await shell.journal(of: unit, lines: 300, until: failure, on: node.host)) ?? []
+      guard let lines = try? await shell.journal(of: unit, lines: 300, until: failure, on: node.host) else {
+        context.tell(node, "cannot read the journal of \(unit)")
+        continue
+      }
       context.tell(node, lines.isEmpty ? "\(unit) has logged nothing" : "journal of \(unit):")
       let found = node.sandbox(of: unit).flatMap { SandboxSuspect($0, journal: lines) }
       let shown = lines.suffix(20)

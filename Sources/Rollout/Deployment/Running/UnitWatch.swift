@@ -55,8 +55,13 @@ final class UnitWatch: Sendable {
 
   /// After the way back. A unit that stayed down would also pass for one that is failing anyway in the next rollout.
   func tidyUp() async {
-    let broken = step.isFirst ? nil : try? await troubles().filter { $0.value != .starting }
-    _ = try? await context.shell.tidyUp(reviving: broken?.map(\.key) ?? [], on: step.node.host)
+    do throws(ConnectionFailure) {
+      let broken = step.isFirst ? [] : try await troubles().filter { $0.value != .starting }
+      let outcome = try await context.shell.tidyUp(reviving: broken.map(\.key), on: step.node.host)
+      if !outcome.isDone { context.tell(step.node, "cannot start its other units again: \(outcome.message)") }
+    } catch {
+      context.tell(step.node, "may have units that are still down, as it \(error.message)")
+    }
   }
 
   private func troubles() async throws(ConnectionFailure) -> [(key: String, value: UnitStates.Trouble)] {

@@ -37,7 +37,7 @@ public struct FleetOverview: Sendable {
   private init(
     _ shown: [DeploymentNode], _ shownGroups: [QuorumGroup], of deployment: FleetDeployment,
     _ survey: FleetSurvey,
-    upkeep: [Name: NodeUpkeep], now: Int
+    upkeep: [Name: NodeUpkeep.Answer], now: Int
   ) {
     let store = StoreComparison(shown, of: deployment, survey)
     let nodes = store.nodes.map { node in
@@ -47,6 +47,7 @@ public struct FleetOverview: Sendable {
         upkeep: upkeep[node.name], next: deployment.next)
     }
     report = nodes.reduce(into: store.report) { $0.merge($1.report) }
+    report.merge(LeaderCheck(deployment, survey).report)
     rows = nodes.map(\.cells)
     let source =
       deployment.flake.ownDirectory.map { "flake \($0)" }
@@ -75,7 +76,9 @@ public struct FleetOverview: Sendable {
           "majority": .integer(group.majority),
         ]))
     }
-    for line in UpkeepOverview.differences(upkeep) { text += "  \(line)\n" }
+    for line in UpkeepOverview.differences(upkeep.compactMapValues { try? $0.get() }) {
+      text += "  \(line)\n"
+    }
     members = [.init("nodes", .array(nodes.map { .object($0.members) })), .init("groups", .array(groups))]
   }
 }

@@ -19,7 +19,7 @@ struct NodeOverview {
 
   init(
     _ node: DeploymentNode, _ answer: FleetSurvey.Answer?, secrets: (NodeAnswer) -> SecretOverview,
-    upkeep: NodeUpkeep? = nil, next: NextCommands
+    upkeep asked: NodeUpkeep.Answer? = nil, next: NextCommands
   ) {
     self.node = node
     self.next = next
@@ -29,8 +29,9 @@ struct NodeOverview {
     case .failure(let failure):
       report = node.finding(failure, next)
       release = "unknown"
-      add("reachable", .bool(false))
-      add("reason", .string(failure.message), note: failure.message)
+      add("reachable", .bool(failure.fault != nil))
+      if failure.fault != nil { add("readable", .bool(false)) }
+      add("reason", .string(failure.message), note: RolloutTalk.printable(failure.message))
     case .success(let answer):
       report = node.identityFindings(answer)
       report.merge(node.departureFindings(answer, next))
@@ -49,6 +50,9 @@ struct NodeOverview {
         return
       }
       describeHealth(status)
+      describe(lost: status.lostSettings)
+      if case .failure(let failure) = asked { report.merge(node.finding(failure, next)) }
+      let upkeep: NodeUpkeep? = try? asked?.get()
       let jobs = (upkeep?.runs.keys).map { $0.map { $0 + ".service" } } ?? []
       describe(failing: answer.failingUnits.filter { !status.broken.contains($0) && !jobs.contains($0) })
       let wear = UpkeepOverview(node, status, upkeep, next: next)
@@ -96,6 +100,12 @@ struct NodeOverview {
         node.finding(
           RolloutRules.interrupted, "has an interrupted installation",
           help: "run `\(next.command("deploy", "--yes"))`"))
+    } else if let reason = status.unattested {
+      add("filesUnknown", .string(reason), note: "files not compared")
+      report.merge(
+        node.finding(
+          HostRules.unreadable, "cannot compare its files with the release: \(RolloutTalk.printable(reason))",
+          help: "run `imagegen-install attest` on the node, and repair what it cannot read"))
     } else if let first = status.differences.first {
       add(
         "changedFiles", .strings(status.differences),
@@ -121,6 +131,23 @@ struct NodeOverview {
   private mutating func describe(unmanaged units: [String]) {
     health = "running"
     add("unmanaged", .strings(units), note: "not installed by imagegen: \(units.joined(separator: ", "))")
+  }
+
+  private mutating func describe(lost settings: [InstallerStatus.LostSetting]) {
+    guard !settings.isEmpty else { return }
+    add(
+      "lostSettings", .array(settings.map(\.json)),
+      note: "sysctl differs: \(Set(settings.map(\.key)).sorted().abridged())")
+    let again: String = next.run(
+      "sysctl -p /" + BundleManifest.HostChanges.kernelSettings, on: node.name.description)
+    for setting in settings {
+      report.merge(
+        node.finding(
+          HostRules.lostSetting, "has lost a kernel setting: \(RolloutTalk.printable(setting.text))",
+          help: setting.file == nil
+            ? "run `\(again)`, or put that value into the profile"
+            : "remove the setting from that file; the next release will also take precedence over it"))
+    }
   }
 
   private mutating func describe(failing units: [String]) {

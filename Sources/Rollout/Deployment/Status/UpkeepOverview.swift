@@ -90,9 +90,14 @@ struct UpkeepOverview {
 
 extension FleetDeployment {
   /// Asks the nodes that have a release.
-  func upkeep(of nodes: [DeploymentNode], _ survey: FleetSurvey) async -> [Name: NodeUpkeep] {
-    await FleetSurvey.each(nodes.filter { survey[$0.name]?.status?.release != nil }) { node in
-      try? await shell.upkeep(node.upkeepQuestion, on: node.host)
-    }.compactMapValues(\.self)
+  func upkeep(of nodes: [DeploymentNode], _ survey: FleetSurvey) async -> [Name: NodeUpkeep.Answer] {
+    await FleetSurvey.each(nodes.filter { survey[$0.name]?.status?.release != nil }) {
+      node -> NodeUpkeep.Answer in
+      do throws(ConnectionFailure) {
+        return .success(try await shell.upkeep(node.upkeepQuestion, on: node.host))
+      } catch {
+        return .failure(error)
+      }
+    }
   }
 }

@@ -2,15 +2,31 @@
 # describe-node REMOVAL-MARKER HISTORY [--secret PATH | --certificate PATH]… [SERVICE:UNIT]…
 # Prints lines of `KEY VALUE`, and changes nothing. Files are named by their number, as paths may contain spaces.
 # unit-states.sh and describe-arrays.sh come before this script. The nixos-*.sh follow it, and describe the services.
-file() { [ ! -f "$2" ] || echo "$1 $($3 <"$2")"; }
+# A line `unreadable REASON` says that a part of the answer is missing, and not that the node lacks that part.
+file() {
+  [ -f "$2" ] || return 0
+  if value=$($3 <"$2"); then printf '%s %s\n' "$1" "$value"; else printf 'unreadable cannot read %s\n' "$2"; fi
+}
+
+# ask VERB: prints the answer of the installer, then its status and its log. borrow-installer.sh may have brought another one.
+ask() {
+  log=$({ said=$("${program:-imagegen-install}" "$1" --json); status=$?; [ -z "$said" ] || printf '%s %s\n' "$1" "$said" >&5; } 2>&1
+    exit "$status")
+  printf 'exit status %s\n%s\n' $? "$log" | sed -n "s/^./$1.log &/p"
+} 5>&1
 
 echo "switch $(systemctl show --property=SubState --value imagegen-deploy.service)"
-if program=$(command -v imagegen-install); then
-  file installer "$program" sha256sum
+if installed=$(command -v imagegen-install); then
+  file installer "$installed" sha256sum
   echo "installer.version $(imagegen-install --version 2>/dev/null)"
-  printf 'status %s\n' "$(imagegen-install status --json 2>/dev/null)"
-  printf 'attest %s\n' "$(imagegen-install attest --json 2>/dev/null)"
 fi
+is_read=
+if [ -n "$installed${program-}" ]; then
+  answer=$(ask status)
+  printf '%s\n' "$answer" | grep -q '^status {' && is_read=yes
+  printf '%s\n%s\n' "$answer" "$(ask attest)"
+fi
+[ ! -L /etc/imagegen/current ] || echo 'release linked'
 echo "architecture $(uname -m)"
 echo "hostname $(grep -m 1 '^[^#]' /etc/hostname 2>/dev/null || uname -n)"
 # shellcheck source=/dev/null
@@ -18,9 +34,13 @@ echo "hostname $(grep -m 1 '^[^#]' /etc/hostname 2>/dev/null || uname -n)"
 file boot /proc/sys/kernel/random/boot_id cat
 file identity /etc/imagegen/node cat
 file removed "$1" true
-[ ! -f "$2" ] || { sed 's/^/history /' "$2"; echo; }
+[ ! -f "$2" ] || { sed 's/^/history /' "$2" && echo; } || printf '\nunreadable cannot read %s\n' "$2"
 file reboot /run/reboot-required true
-failing_units | sed 's/^/units /'
+if units=$(failing_units); then
+  printf '%s\n' "$units" | sed 's/^/units /'
+elif [ -d /run/systemd/system ]; then
+  echo 'unreadable systemd does not list its units'
+fi
 describe_arrays
 
 kernel=$(uname -r)
@@ -42,7 +62,7 @@ while :; do
 done
 
 if [ ! -e /etc/NIXOS ]; then
-  [ -L /etc/imagegen/current ] || for unit; do
+  { [ -L /etc/imagegen/current ] && [ -n "$is_read" ]; } || for unit; do
     ! systemctl is-active --quiet "${unit#*:}" || printf 'unmanaged %s\n' "${unit#*:}"
   done
   exit 0

@@ -6,8 +6,9 @@
     [ ! -e "$file" ] || printf 'trust.%s %s\n' "$(printf %s "${file##*/}" | tr -c '!-~' '?')" "$(base64 -w 0 <"$file")"
   done
   history=/var/lib/imagegen/secrets-history
-  [ ! -e $history/record ] || echo "kept.record $(base64 -w 0 <$history/record)"
-  [ ! -d $history/values ] || (cd $history/values && echo kept.values *)
+  [ ! -e $history/record ] || { record=$(base64 -w 0 <$history/record) && echo "kept.record $record"; } ||
+    echo "unreadable cannot read $history/record"
+  [ ! -d $history/values ] || (cd $history/values && echo kept.values *) || echo "unreadable cannot read $history/values"
   # The profiles may no longer name all files of the record and of the active release.
   { sed -En 's/^(file|next) ([^ ]+) .*/\2/p' $history/record; sed 's|^|/|' /etc/imagegen/current/secrets; } | sort -u |
     xargs -r -d '\n' sha256sum --zero | tr '\0' '\n' | sed -E 's/^([^ ]+)  (.*)/kept.file.\2 \1/'

@@ -20,6 +20,14 @@ predates() {
   return 1
 }
 
+# owner UNIT: the package that has its file, which need not be one that the profile names.
+owner() {
+  path=$(property "$1" FragmentPath)
+  case $path in
+    /lib/* | /usr/lib/*) dpkg-query -S "${path#/usr}" "/usr${path#/usr}" 2>/dev/null | sed -n '/^diversion /d; s/[:,].*//p' ;;
+  esac
+}
+
 # is_untriggered TIMER: systemd makes the stamp when a timer first starts, and after a boot takes its time for that of a run.
 is_untriggered() {
   times=$(stat -c '%W %Y' "/var/lib/systemd/timers/stamp-$1" 2>/dev/null) && [ "${times% *}" -gt 0 ] &&
@@ -31,18 +39,24 @@ for word; do
   case $word in
     unit:*)
       unit=${name%%,*}
-      systemctl is-active --quiet -- "$unit" || continue
+      activity=$(property "$unit" ActiveState) || exit
+      [ "$activity" = active ] || [ "$activity" = reloading ] || continue
       # shellcheck disable=SC2046
-      if maps_deleted "$unit" || predates $(echo "$name" | tr , ' '); then printf 'outdated %s\n' "$unit"; fi
+      if maps_deleted "$unit" || predates $(echo "$name" | tr , ' ') $(owner "$unit"); then printf 'outdated %s\n' "$unit"; fi
       ;;
     package:*)
       # shellcheck disable=SC2016
-      dpkg-query -W -f '${db:Status-Status} package ${Package} ${Version}\n' -- "$name" 2>/dev/null | sed -n 's/^installed //p'
+      rows=$(dpkg-query -W -f '${db:Status-Status} package ${Package} ${Version}\n' -- "$name" 2>&1)
+      # 1: it knows no such package.
+      [ $? -le 1 ] || { printf '%s\n' "$rows" | paste -s -d ' ' >&2; exit 1; }
+      printf '%s\n' "$rows" | sed -n 's/^installed //p'
       ;;
     task:*)
-      LC_ALL=C TZ=UTC systemctl show --property=ActiveState,Result,ExecMainStatus,ExecMainStartTimestamp,LastTriggerUSec,NextElapseUSecRealtime \
-        -- "$name.timer" "$name.service" | sed -n "s/^\([A-Za-z]*\)=\(..*\)/$name:\1 \2/p"
+      rows=$(LC_ALL=C TZ=UTC systemctl show --property=ActiveState,Result,ExecMainStatus,ExecMainStartTimestamp,LastTriggerUSec,NextElapseUSecRealtime \
+        -- "$name.timer" "$name.service") || exit
+      printf '%s\n' "$rows" | sed -n "s/^\([A-Za-z]*\)=\(..*\)/$name:\1 \2/p"
       ! is_untriggered "$name.timer" || echo "$name:LastTriggerUSec n/a"
       ;;
   esac
 done
+exit 0

@@ -49,6 +49,7 @@ give_up() {
 # activate SYSTEM SECONDS strict|patient: gives up SECONDS after the last unit has stopped. A patient one goes on, up to the
 # limit, while `deploy` reaches the node: ending a migration half way may do more harm than waiting for it.
 activate() {
+  rm -f "$state/incomplete"
   launch "$1"
   told=
   while is_activating; do
@@ -61,13 +62,14 @@ activate() {
     told=$first
   done
   wait "$process"
-  # 4: some unit has failed, perhaps one that failed before. `deploy` compares them.
-  case $? in 0 | 4) ;; 124 | 137) give_up ;; *) return 1 ;; esac
+  # 4: some unit has failed, perhaps one that failed before. `deploy` compares them, and demands such a cause.
+  case $? in 0) ;; 4) touch "$state/incomplete" ;; 124 | 137) give_up ;; *) return 1 ;; esac
 }
 
 # reactivate SYSTEM: the node is back once systemd has the last jobs, which may wait for other nodes. A snippet that fails
 # (status 2) has not kept this system from running before.
 reactivate() {
+  rm -f "$state/incomplete"
   launch "$1" NIXOS_NO_CHECK=1
   waited=0
   while is_activating; do

@@ -86,5 +86,5 @@ confirm() {
     return 1
   fi
   ! has_trial || end_trial
-  rm -rf "$state/previous" "$state/backup" /nix/var/nix/gcroots/imagegen
+  rm -rf "$state/previous" "$state/backup" "$state/incomplete" /nix/var/nix/gcroots/imagegen
 }

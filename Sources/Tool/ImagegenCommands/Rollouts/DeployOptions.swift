@@ -72,8 +72,10 @@ struct DeployOptions {
     if let canary = arguments.value("canary"), arguments.values("without").contains(canary) {
       throw .usage("--canary and --without both name \(canary)", help: "remove one of them")
     }
-    if let rule = arguments.values("skip").first(where: { !$0.hasPrefix("ND") || Int($0.dropFirst(2)) == nil }
-    ) {
+    let skipped: [String] = arguments.values("skip").filter {
+      $0 != DeploymentChoices.validation
+    }
+    if let rule = skipped.first(where: { !$0.hasPrefix("ND") || Int($0.dropFirst(2)) == nil }) {
       throw .usage(
         "--skip needs a rule of the nodes such as ND041, not \(rule)", help: "use the code of a refusal")
     }

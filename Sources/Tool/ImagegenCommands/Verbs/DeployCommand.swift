@@ -171,14 +171,15 @@ struct DeployCommand {
     _ plan: DeploymentPlan, of deployment: FleetDeployment, hook: RolloutHook?
   ) async throws(CommandFailure) -> Report {
     let (start, talk) = (HostClock.milliseconds, session.talk(isTimed: true))
-    let ending: Result<Report, CommandFailure>
-    do throws(CommandFailure) { ending = .success(try await deployment.carryOut(plan, talk: talk)) } catch {
-      ending = .failure(error)
+    let outcome: Result<(report: Report, summary: String), CommandFailure>
+    do throws(CommandFailure) { outcome = .success(try await deployment.carryOut(plan, talk: talk)) } catch {
+      outcome = .failure(error)
     }
     let seconds = (HostClock.milliseconds - start) / 1000
-    if (try? ending.get())?.hasErrors == false {
-      session.tell("\(deployment.fleet.name.value): \(plan.summary) in \(seconds) s")
+    if case .success(let done) = outcome, !done.report.hasErrors {
+      session.tell("\(deployment.fleet.name.value): \(done.summary) in \(seconds) s")
     }
+    let ending: Result<Report, CommandFailure> = outcome.map(\.report)
     guard let hook else { return try ending.get() }
     let result = await deployment.result(of: plan, ending: ending, seconds: seconds)
     var report = await hook.run(with: result, talk: talk)

@@ -111,6 +111,7 @@ enum NodeSchema {
         otherwise: .installation(
           isInBootImage: false, instead: "install them with the node's package manager")),
       example: "[htop, curl]"),
+    replacedPackages,
     Field(
       "secrets-directory", .scalar(Grammar.path),
       "Default directory for delivered secrets.",
@@ -249,6 +250,12 @@ enum NodeSchema {
   ) { text in Grammar.fileName.accepts(text) && !text.contains(".") && !text.contains("+") }
 
   /// An attribute of nixpkgs, or a package of a distribution.
+  static let replacedPackages: Field = Field(
+    "replaces-packages", .list(.scalar(package), minimum: 0),
+    "Installed packages that apt may remove where one of `packages` conflicts with them. They do not come back.",
+    effect: .apt(instead: "remove it"),
+    example: "[systemd-timesyncd]")
+
   static let package = ScalarType(
     "a package such as curl or python3Packages.requests", pattern: "^[A-Za-z0-9_][A-Za-z0-9_.+-]*$",
     isUnique: true

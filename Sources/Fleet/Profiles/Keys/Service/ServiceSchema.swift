@@ -38,6 +38,7 @@ enum ServiceSchema {
       "Packages to install, besides those of the node.",
       effect: .withApt(otherwise: .nixos(instead: "install them with the node's package manager")),
       example: "[nginx]"),
+    NodeSchema.replacedPackages,
     Field(
       "replaces", .list(.scalar(ExistingUnit.grammar), minimum: 0),
       "Units of packages that must not run. They are stopped and masked.",

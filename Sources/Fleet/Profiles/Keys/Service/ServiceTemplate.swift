@@ -65,6 +65,7 @@ struct ServiceDecoder {
     service.existingUnit = tree.sourced("existing-unit", ExistingUnit.name)
     service.isFilesOnly = ServiceShape.isFilesOnly(tree)
     service.packages = tree.list("packages") { $0 }
+    service.replacedPackages = tree.list("replaces-packages") { $0 }
     service.replacedUnits = tree.list("replaces", ExistingUnit.name)
     service.programs = programs(of: name.value)
     service.runtimeDirectory = tree.text("runtime-directory")

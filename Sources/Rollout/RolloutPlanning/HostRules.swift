@@ -1,0 +1,48 @@
+public import Diagnostics
+
+/// What is said where a host is not as its records promise, or cannot tell.
+public enum HostRules {
+  /// An answer that cannot be read.
+  public static let unreadable: Rule = Rule(
+    "RO121", "node-unreadable",
+    finds: "A node that answers, but cannot say which release it runs or what state that is in.",
+    why: """
+      Its services may be running. A rollout that took it for an empty machine would restart them together with those of \
+      other nodes.
+      """,
+    example: "the active release is damaged: its manifest is missing or was changed",
+    instead: "imagegen deploy shop --skip ND041  # installs the release again")
+
+  /// An answer that cannot be true.
+  public static let leaders: Rule = Rule(
+    "RO122", "not-one-leader", .warning,
+    finds: "A service whose `health.leader` holds on none of its nodes, or on several.",
+    why: """
+      Either the cluster is in trouble, or the check is wrong. A rollout may then restart the real leader first, and \
+      cause one election after another.
+      """,
+    example: "leader: {http: api, path: /health}", instead: "leader: {http: api, path: /primary}")
+
+  /// An upgrade that is not whole.
+  public static let keptBack: Rule = Rule(
+    "RO123", "package-not-upgraded", .warning,
+    finds: "A package that an upgrade has left at its version, although there is or may be a newer one.",
+    why: """
+      The node lacks its fixes. apt keeps a package back if it is held, if its upgrade would remove another one, or if \
+      Ubuntu has not phased it in for this machine yet.
+      """,
+    example: "apt-mark hold haproxy  # on the node", instead: "apt-mark unhold haproxy")
+
+  /// A `sysctl` that does not hold.
+  public static let lostSetting: Rule = Rule(
+    "RO124", "kernel-setting-lost", .warning,
+    finds:
+      "A `sysctl` setting of the active release that the kernel does not have, or would not have after a boot.",
+    why:
+      "An operator, a program or a later file of the host has set another value, and services may depend on this one.",
+    example: "sysctl net.core.somaxconn=512  # on the node",
+    instead: "sysctl: {net.core.somaxconn: 512}  # in the profile")
+
+  /// All of them, in order of code.
+  public static let all: [Rule] = [unreadable, leaders, keptBack, lostSetting]
+}
