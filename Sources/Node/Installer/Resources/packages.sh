@@ -124,6 +124,8 @@ link_sources() {
 sources() {
   said=$({ link_sources && find $work/sources -type f -exec ln -sf -t $work/parts {} + &&
     LC_ALL=C apt-get -o Dir::Etc::SourceParts=$work/parts --no-release-info indextargets; } 2>&1 >/dev/null) && return
+  # What is wrong without the release's sources is not its doing, and stops it only if it needs apt.
+  link_sources && ! apt-get -o Dir::Etc::SourceParts=$work/parts --no-release-info indextargets >/dev/null 2>&1 && return
   said=$(printf '%s\n' "$said" | sed -n '1{s/^E: //; p}' | sed "s|$work/parts|/etc/apt/sources.list.d|")
   echo "$said"
   address=$(echo "$said" | sed -n 's|.* regarding source [a-z+]*:/*\([^ ]*\)/ .*|\1|p')

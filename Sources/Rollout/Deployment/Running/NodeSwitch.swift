@@ -66,6 +66,9 @@ struct NodeSwitch: Sendable {
       let waiver: String =
         "; if the command needs what the first start of \(service.name) makes, run "
         + "`\(context.next.again) --skip \(StackRules.invalid.code)`"
+      let limit: String =
+        context.choices.skipped.contains(DeploymentChoices.validation)
+        ? "; --skip does not waive this for a service that runs" : ""
       let said = (result.errors + [10] + result.output).split(separator: 10).prefix(3).map {
         String(decoding: $0, as: UTF8.self)
       }
@@ -74,7 +77,7 @@ struct NodeSwitch: Sendable {
         "cannot take the release: \(service.name) refuses it: "
           + RolloutTalk.printable(
             said.isEmpty ? "exit status \(result.status)" : said.joined(separator: "; ")),
-        help: "correct the profile, then run `\(context.next.again)`" + (isWaivable ? waiver : ""))
+        help: "correct the profile, then run `\(context.next.again)`" + (isWaivable ? waiver : limit))
     }
     return Report()
   }
