@@ -54,7 +54,9 @@ struct Confinement {
     } catch {
       // A profile that a boot cannot load would leave its program unconfined.
       try write(former)
-      throw error
+      // Without a former file, no confined program relies on one.
+      guard former == nil else { throw error }
+      console.say("WARN", "\(error.message); what it confines cannot read this release's files")
     }
   }
 

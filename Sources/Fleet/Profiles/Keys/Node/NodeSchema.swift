@@ -99,7 +99,7 @@ enum NodeSchema {
       example: "{serial: CZ1234567A}"),
     Field(
       "sysctl", .map(key: sysctlKey, value: .scalar(sysctlValue)),
-      "sysctl settings. One that is removed keeps its value until the next boot.",
+      "sysctl settings. On Debian and Ubuntu, one that is removed gets the value back that it had before.",
       effect: .outputs([.nixos, .files]), example: "{vm.swappiness: 10}"),
     Field(
       "kernel", .object(kernel), "Kernel modules and arguments.",
