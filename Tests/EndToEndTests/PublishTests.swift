@@ -258,6 +258,10 @@ import Testing
       #expect(
         try listed().contains("its order has --wipe for srv") && listed().contains("its order expires at"))
       #expect(try place.text("pxe/current/manifest.json").contains("imagegen.wipe=srv"))
+      #expect(try place.run(arm + ["--wipe", "srv"]).errors.contains("was armed with --expires"))
+      try place.edit("profiles/plasmacloud/nodes/node01.yaml", "{srv: rest}", "{srv: rest}, keep: true")
+      #expect(try publish(place, "plasmacloud/node01").errors.contains("is no longer armed"))
+      #expect(try !listed().contains("its order"))
     }
   }
 

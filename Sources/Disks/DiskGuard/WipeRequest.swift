@@ -17,7 +17,7 @@ public struct WipeRequest: Sendable {
     guard expires == "never" || (1...100 * 365 * 86400).contains(lifetime ?? 0) else {
       throw .usage(
         "--expires needs a span of time from one second to a hundred years, or never; not \(expires.debugDescription)",
-        help: "write it with a unit, such as --expires 12h or --expires 30d")
+        help: "write it in s, min, h or d, such as --expires 12h or --expires 30d")
     }
   }
 

@@ -71,7 +71,10 @@ extension DiskPlanner {
     if disk.partitions.contains(where: { $0.type == .biosBoot || $0.type == .efiSystem }) {
       return ("the installer writes a boot loader to it", "move that partition to the first disk")
     }
-    let system: [String] = ["/boot", "/etc", "/nix", "/nix/store", "/root", "/usr"]
+    let system: [String] = [
+      "/boot", "/etc", "/etc/imagegen", "/etc/ssh", "/nix", "/nix/store", "/root", "/usr",
+      "/var/lib/imagegen",
+    ]
     return own.mounts.first { $0.mountPoint == "/" || system.contains($0.mountPoint) }.map {
       ("the installer writes the new system to \($0.mountPoint)", "move \($0.mountPoint) to another disk")
     }

@@ -55,7 +55,9 @@ public enum SystemMounts {
         .unkeepableDisk,
         "\(disk.name.value) cannot be kept: Debian has its list of packages below \(place.value)",
         at: keep.span, related: DiskPlanner.related("mounted here", place.span),
-        help: "remove `keep`, or mount the disk where only your data is, such as /var/lib/postgresql or /srv")
+        help:
+          "remove `keep`, or set `mount` to a place where only your data is, such as /var/lib/postgresql or /srv"
+      )
     )
   }
 

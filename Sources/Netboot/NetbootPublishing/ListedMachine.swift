@@ -60,7 +60,8 @@ public struct ListedMachine: Sendable {
       let time: String = Timestamp(secondsSince1970: expiry).text
       lines.append(
         "\(name): its order "
-          + (expiry < now ? "expired at \(time); arm it again, or disarm it" : "expires at \(time)"))
+          + (expiry < now
+            ? "expired at \(time); arm it again with --expires, or disarm it" : "expires at \(time)"))
     }
     lines += (seen?.undriven ?? []).map { "\(name): the image lacks a driver or file for \($0)" }
     if let profile {

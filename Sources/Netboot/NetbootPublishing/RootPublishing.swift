@@ -274,6 +274,9 @@ public struct Publication: Sendable {
           continue
         }
         let terms: WipeTerms = request.wipe.terms(for: node, now: now)
+        notes += terms.dropped(from: plan.machine(machine.node, in: machine.fleet)?.terms ?? terms).map {
+          "\(machine.identity) was armed with \($0), which its new order lacks; repeat the option to keep that"
+        }
         try plan.arm(machine.node, in: machine.fleet, at: now, on: terms, nonce: Self.nonce)
         armed.append(
           ArmedMachine(

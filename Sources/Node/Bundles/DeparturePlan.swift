@@ -16,11 +16,16 @@ public struct DeparturePlan: Hashable, Sendable {
   /// their data they might form a second cluster.
   public static let retirementMarker: String = "removed"
 
+  /// Where `remove` leaves the release's files that were edited by hand, each below its path.
+  public static let editFolder: String = "var/backups/imagegen-edits"
+
   /// Units that stop for good.
   public var stops: [String] = []
   public var restarts: [String] = []
   /// The host's former files that return; absolute, like all paths here.
   public var returning: [String] = []
+  /// Files of the release that were edited by hand.
+  public var edits: [String] = []
   /// Logins that end, each as `USER: FINGERPRINT COMMENT`.
   public var logins: [String] = []
   /// Rules of the firewall that end, as nft has them.
@@ -43,7 +48,7 @@ public struct DeparturePlan: Hashable, Sendable {
       "endingLogins": .strings(logins), "endingFirewallRules": .strings(firewall),
       "stayingData": .strings(data), "stayingPackages": .strings(packages),
       "stayingSecrets": .strings(secrets), "stayingSettings": .strings(settings),
-      "endsUpgradeHolds": .bool(endsUpgradeHolds),
+      "endsUpgradeHolds": .bool(endsUpgradeHolds), "editedFiles": .strings(edits),
     ])
   }
 
@@ -54,7 +59,7 @@ public struct DeparturePlan: Hashable, Sendable {
     (logins, firewall) = (json.texts("endingLogins"), json.texts("endingFirewallRules"))
     (data, packages) = (json.texts("stayingData"), json.texts("stayingPackages"))
     (secrets, settings) = (json.texts("stayingSecrets"), json.texts("stayingSettings"))
-    endsUpgradeHolds = json["endsUpgradeHolds"] == .bool(true)
+    (endsUpgradeHolds, edits) = (json["endsUpgradeHolds"] == .bool(true), json.texts("editedFiles"))
   }
 
   /// A line for each thing that happens, to follow the node's name.
@@ -64,6 +69,7 @@ public struct DeparturePlan: Hashable, Sendable {
     }
     var lines: [String] = list("stops ", stops, "") + list("restarts ", restarts, "")
     lines += returning.map { "gets back its own " + $0 }
+    lines += edits.map { "keeps the edited \($0) as /\(Self.editFolder)\($0)" }
     lines += logins.map { "ends the login of " + $0 }
     lines += firewall.map { "ends the firewall rule: " + $0 }
     if endsUpgradeHolds { lines.append("no longer keeps automatic upgrades away from the services") }

@@ -14,6 +14,8 @@ public struct ReleasePlan: Hashable, Sendable {
   public var reloads: [String] = []
   /// Units that the release no longer has.
   public var stops: [String] = []
+  /// Those of `restarts` that the release no longer has, and that go on as the host's own.
+  public var returningUnits: [String] = []
   /// The size of the release's files.
   public var bytes = 0
   /// Digests of the blobs of which the node has no intact copy; `nil` if its installer does not take partial bundles.
@@ -47,6 +49,7 @@ public struct ReleasePlan: Hashable, Sendable {
       "changed": .bool(isChanged), "add": .strings(added), "change": .strings(changed),
       "remove": .strings(removed), "restart": .strings(restarts), "reload": .strings(reloads),
       "stop": .strings(stops), "bytes": .integer(bytes), "missing": missing.map { .strings($0) },
+      "returningUnits": .strings(ifAny: returningUnits),
       "packages": .strings(ifAny: packages), "dependencies": .strings(ifAny: dependencies),
       "stayingPackages": .strings(ifAny: stayingPackages),
       "stayingSettings": .strings(ifAny: stayingSettings),
@@ -64,6 +67,7 @@ public struct ReleasePlan: Hashable, Sendable {
     isChanged = json["changed"] == .bool(true)
     (added, changed, removed) = (json.texts("add"), json.texts("change"), json.texts("remove"))
     (restarts, reloads, stops) = (json.texts("restart"), json.texts("reload"), json.texts("stop"))
+    returningUnits = json.texts("returningUnits")
     (packages, dependencies) = (json.texts("packages"), json.texts("dependencies"))
     (stayingPackages, stayingSettings) = (json.texts("stayingPackages"), json.texts("stayingSettings"))
     (returningSettings, overriddenSettings) = (

@@ -6,6 +6,8 @@ struct Attestation {
   let tree: NodeTree
   let release: InstalledRelease
 
+  private static let otherContent: String = "content differs from the signed release"
+
   /// Something that is not as it was installed.
   struct Difference: Hashable {
     var path: String
@@ -30,7 +32,7 @@ struct Attestation {
         }
       }
       if digest != file.digest {
-        found.append(Difference(path: stored, what: "content differs from the signed release"))
+        found.append(Difference(path: stored, what: Self.otherContent))
       }
       let owner = accounts.owner(file.owner)
       if status.mode != UInt32(file.mode) || owner.map({ $0.user != status.owner }) ?? true {
@@ -79,6 +81,14 @@ struct Attestation {
     var places: [String: String] = [:]
     for path in release.links.keys { places[Places.stored(path, in: release.id)] = path }
     return Set(found.map { places[$0] ?? $0 }).sorted()
+  }
+
+  /// The paths of the files that someone has edited through their links, and so within the release.
+  func editedFiles() throws(NodeFailure) -> [String] {
+    let found: Set<Difference> = Set(try differences())
+    return release.manifest.files.map { $0.path }.filter {
+      found.contains(Difference(path: Places.stored($0, in: release.id), what: Self.otherContent))
+    }
   }
 
   /// Drop-ins that change a release's units and are not the release's.

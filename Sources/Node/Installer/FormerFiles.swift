@@ -53,13 +53,21 @@ struct FormerFiles {
   func withdraw() throws(NodeFailure) {
     try each(paths) { path throws(NodeFailure) in
       // A file in a link's place is somebody else's by now.
-      if let target = links[path], try tree.link(path) == target {
+      if let target = links[path], try tree.link(path) == target, try !hasReturned(path, to: target) {
         try tree.rename(path, to: Self.parked(path))
       }
       guard !newMade.contains(path), try tree.status(path) == nil, let former = try setAside.former(at: path)
       else { return }
       try tree.rename(former, to: path)
     }
+  }
+
+  /// A link by which the host enables a unit of its own looks like the release's.
+  private func hasReturned(_ path: String, to target: String) throws(NodeFailure) -> Bool {
+    guard target != Places.target(of: path), setAside.recordedName(of: path) != nil,
+      try setAside.former(at: path) == nil
+    else { return false }
+    return try tree.find(String(target.dropFirst()))?.kind == .file
   }
 
   /// Before the way back.

@@ -49,15 +49,20 @@ struct ServiceManager {
     return UnitText.assignments(run.output).first.map { $0.value.isEmpty ? "root" : $0.value }
   }
 
-  /// The state of a firewall whose rules someone has flushed. Its unit has ended long ago, so systemd still calls it active.
-  static let withoutRules: String = "active, but its nftables table is gone"
+  /// The state of a firewall whose rules someone has flushed, or added to. Its unit has ended long ago, so systemd still calls it active.
+  static let withoutRules: String = "active, but nftables does not have its rules"
 
   /// The same as `state(_:)`, or `withoutRules`. Only root may ask nft.
   func state(of unit: ReleaseUnit) -> String {
     let state: String = state(unit.name)
     guard unit.role == .firewall, state == "active", calls.user() == 0 else { return state }
+    // nft lists rules in its own spelling, so their verdicts are compared.
+    let script: String = """
+      verdicts() { grep -v '^#' | grep -oE ' (accept|drop)$'; }
+      [ "$(PATH=$PATH:/usr/sbin nft list table inet imagegen 2>/dev/null | verdicts)" = "$(verdicts <"$0")" ]
+      """
     let run: NodeRun = calls.run(
-      ["sh", "-c", "PATH=$PATH:/usr/sbin exec nft list table inet imagegen >/dev/null 2>&1"], input: [],
+      ["sh", "-c", script, "/" + BundleManifest.Unit.firewallRules], input: [],
       outputLimit: 0, milliseconds: 30_000)
     return run.status == 0 ? state : Self.withoutRules
   }

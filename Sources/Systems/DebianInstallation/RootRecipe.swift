@@ -13,6 +13,8 @@ public struct RootRecipe: Hashable, Sendable {
   public let files: [String: String]
   /// Private keys that the root may have.
   public let allowedKeys: [String]
+  /// Whether the packages come from another archive than Debian's.
+  public let hasOwnMirror: Bool
   private let release: String
 
   /// - Parameters:
@@ -29,6 +31,7 @@ public struct RootRecipe: Hashable, Sendable {
     self.release = "\(release.version.value) \(release.sequence.value)"
     allowedKeys = options.allowedKeys
     let sources = PackageSources(node.mirrors, options.mirror)
+    hasOwnMirror = sources.build != .url(Mirrors.debian)
     var files: [String: String] = ["finish": Resource.finishRoot]
     var main: String = ""
     switch sources.build {

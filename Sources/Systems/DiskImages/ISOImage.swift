@@ -50,7 +50,7 @@ public struct ISOImage {
     return steps + [
       "remove it when the machine restarts",
       hasRelease
-        ? "it restarts and installs its release; pin that key with the next one"
+        ? "it installs its release by itself; later, deploy with the key that its console shows: `imagegen deploy \(name) \(pin)`"
         : "after its restart, run `imagegen deploy \(name) \(pin) --yes`",
     ]
   }

@@ -113,14 +113,18 @@ public struct DebianRoot: Sendable {
       let isPackage: Bool = error.reason.split { " '".contains($0) }.contains {
         recipe.packages.contains(String($0))
       }
+      let help: String =
+        if isPackage {
+          "check that name in `packages`; a package from outside Debian needs its source in the fleet's `repositories`"
+        } else if recipe.hasOwnMirror {
+          "check the address in --mirror or `mirrors.main`, which must have the directory dists/\(recipe.suite)"
+        } else {
+          "check `packages` in the profiles, and use --mirror if this host cannot reach Debian's archive"
+        }
       throw CommandFailure(
         status: .environment, message: "cannot build Debian's root file system: \(error.reason)",
-        help: isPackage
-          ? "check that name in `packages`; a package from outside Debian needs its source in the fleet's `repositories`"
-          : """
-          check `packages` in the profiles, and use --mirror if this host cannot reach Debian's archive; without root, \
-          mmdebstrap needs uidmap and a range in /etc/subuid
-          """)
+        help: help
+          + (HostNetwork.isRoot ? "" : "; without root, mmdebstrap needs uidmap and a range in /etc/subuid"))
     }
   }
 }

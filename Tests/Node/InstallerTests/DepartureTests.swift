@@ -95,6 +95,32 @@ import Testing
     return root
   }
 
+  @Test func `remove keeps a file that was edited through its link`() throws {
+    try Demo.with { demo in
+      _ = try takeOver(demo)
+      let script = "echo EDIT=1 >> \"$0/etc/imagegen/current/files/\(Self.own)\""
+      try #require(try HostProgram.run(["sh", "-c", script, demo.root]).status == 0)
+      #expect(demo.run("remove", "--dry-run").output.contains("keeps the edited /\(Self.own)"))
+      #expect(demo.run("remove", "--no-start").status == 0)
+      #expect(text("\(DeparturePlan.editFolder)/\(Self.own)", in: demo.root)?.hasSuffix("EDIT=1\n") == true)
+      #expect(text(Self.own, in: demo.root) == "PORT=1\n")
+    }
+  }
+
+  @Test func `a unit of the host is enabled again when a later release drops it`() throws {
+    try Demo.with { demo in
+      let (name, link) = ("demo-cluster-join.service", "multi-user.target.wants/demo-cluster-join.service")
+      try write("[Service]\nExecStart=/bin/true\n", to: Places.units + name, demo)
+      let script = "mkdir -p \"${0%/*}\" && ln -s /\(Places.units + name) \"$0\""
+      try #require(
+        try HostProgram.run(["sh", "-c", script, "\(demo.root)/\(Places.units + link)"]).status == 0)
+      let before = try files(demo.root)[Places.units + link]
+      try install(try bundle(demo), demo, "--skip", "ND040")
+      try install(try demo.write(Demo.draft(2).bytes(demo.signer), "release2"), demo)
+      #expect(try before != nil && files(demo.root)[Places.units + link] == before)
+    }
+  }
+
   @Test func `remove leaves the files that the host had, wherever it is killed`() throws {
     try Demo.with { demo in
       let before = try takeOver(demo)

@@ -178,7 +178,7 @@ class Inverses(Album):
 
     def test_6_a_dropped_service_runs_with_the_file_of_the_host_until_a_rollback(self):
         self.stack.release(("nodes/web1.yaml", "motto, ", ""))
-        self.stack.deploy()
+        self.assertNotIn("no service restarts", self.stack.deploy())
         self.assertEqual(self.on("cat /run/motto.seen; systemctl is-active motto; ls -d /etc/motto.conf*").split(),
                          ["mine", "active", "/etc/motto.conf"])
         self.stack.type("imagegen lab rollback shop --yes")

@@ -33,6 +33,7 @@ HANDS = {
     "sysctl": ("somaxconn", "echo 77 >/proc/sys/net/core/somaxconn"),
     "add": ("app", "echo mine >/etc/app/by-hand"),
     "follow": ("app", "[ ! -e /etc/app/peers ] || sed -i 's/^follow .*/follow another/' /etc/app/peers"),
+    "empty": ("firewall", "nft flush table inet imagegen"),
 }
 TOUCHED = {"add": "/etc/app/by-hand"}
 Differences = dict[str, tuple[Any, Any]]

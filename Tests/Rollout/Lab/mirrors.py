@@ -13,7 +13,7 @@ import unittest
 from lab import NODES, ROOT, LabCase
 
 NODE = "node01"
-MARK = ROOT / "Sources/Netboot/NetbootEmission/Resources/imagegen-mark.sh"
+MARK = ROOT / "Sources/Disks/DiskGuard/Resources/imagegen-mark.sh"
 SCRIPTS = ROOT / "Sources/Rollout/NodeConnections/Resources"
 NONCE = "ab" * 16
 MIRROR = {"layout": "mirror", "firmware": "both", "volumes": {"root": "rest"}}

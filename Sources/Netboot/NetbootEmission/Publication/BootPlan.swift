@@ -96,6 +96,7 @@ public struct BootMachine: Hashable, Sendable {
     public var device: String
     public var serial: String?
     public var bytes: Int
+    public var isKept: Bool = false
   }
 
   /// The disks that an order to wipe is about, the first first; empty in roots of former versions.
@@ -353,7 +354,7 @@ extension BootMachine {
     node.machineDisks.map { disk in
       Disk(
         device: disk.device.value.description, serial: disk.expectedSerial,
-        bytes: Int(clamping: disk.size.value.bytes))
+        bytes: Int(clamping: disk.size.value.bytes), isKept: disk.keep != nil)
     }
   }
 }

@@ -118,7 +118,7 @@ extension BootMachine {
           disks.map {
             .object([
               "device": .string($0.device), "serial": $0.serial.map { .string($0) },
-              "bytes": .integer($0.bytes),
+              "bytes": .integer($0.bytes), "keep": $0.isKept ? .bool(true) : nil,
             ])
           }),
     ])
@@ -167,7 +167,9 @@ extension BootMachine {
     guard (former + [installation].compactMap(\.self)).allSatisfy(DiskMark.isOrder) else { return nil }
     for value in json["disks"]?.elements ?? [] {
       guard let device = value["device"]?.text, let bytes = value["bytes"]?.number else { return nil }
-      disks.append(Disk(device: device, serial: value["serial"]?.text, bytes: bytes))
+      disks.append(
+        Disk(
+          device: device, serial: value["serial"]?.text, bytes: bytes, isKept: value["keep"] == .bool(true)))
     }
     for value in initrds {
       guard let name = value["as"]?.text, let file = value["file"].flatMap(StoredFile.init(json:)) else {

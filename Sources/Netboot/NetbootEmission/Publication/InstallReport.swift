@@ -167,7 +167,7 @@ extension BootMachine {
     (state, former, armedAt, system) = (other.state, other.former, other.armedAt, other.system)
     (reported, installation, terms) = (other.reported, other.installation, other.terms)
     let isShown = disks.allSatisfy { disk in
-      other.disks.contains { ($0.device, $0.serial) == (disk.device, disk.serial) }
+      other.disks.contains { ($0.device, $0.serial, $0.isKept) == (disk.device, disk.serial, disk.isKept) }
     }
     // Former versions recorded no disks.
     let isRecorded = !other.disks.isEmpty || other.armedAt != nil

@@ -11,8 +11,13 @@ struct PlainFiles {
   /// - Parameter content: In place of the release's.
   func make(_ path: String, with content: [UInt8]? = nil) throws(NodeFailure) {
     guard try tree.hasFolders(above: path) else { return }
-    let (stored, fresh): (String, String) = (Places.stored(path, in: release.id), Places.hidden(path, "new"))
     guard try tree.link(path) == Places.target(of: path) else { return }
+    try copy(path, to: path, with: content)
+  }
+
+  /// Puts a file of the release at a path whose directory exists.
+  func copy(_ file: String, to path: String, with content: [UInt8]? = nil) throws(NodeFailure) {
+    let (stored, fresh): (String, String) = (Places.stored(file, in: release.id), Places.hidden(path, "new"))
     guard let status = try tree.status(stored) else { throw NodeFailure("read", stored, .missing) }
     let owner: (user: UInt32, group: UInt32) = (status.owner, status.group)
     if let content { return try tree.replace(path, with: content, mode: status.mode, owner: owner) }
@@ -29,5 +34,7 @@ struct PlainFiles {
       }
     }
     try tree.rename(fresh, to: path)
+    // Renaming does nothing if both are names of one file.
+    try tree.remove(fresh)
   }
 }

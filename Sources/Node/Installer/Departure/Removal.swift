@@ -38,6 +38,7 @@ struct Removal {
     if HostsFile.isBrought(by: manifest) {
       plan.returning = (plan.returning + ["/" + HostsFile.path]).sorted()
     }
+    plan.edits = try Attestation(tree: tree, release: release).editedFiles().map { "/" + $0 }
     for login in manifest.host.logins where try !OwnKeyFiles.admit(login, in: tree) {
       plan.logins.append("\(login.user): \(login.label)")
     }
@@ -78,6 +79,14 @@ struct Removal {
     }
     try asRefusal { () throws(NodeFailure) in
       if try Departure(tree) == nil {
+        for path in try Attestation(tree: tree, release: release).editedFiles() {
+          let copy: String = DeparturePlan.editFolder + "/" + path
+          try tree.makeFolders(Places.parent(DeparturePlan.editFolder))
+          // The directories above a file may have been all that hid it.
+          _ = try tree.makeMissingFolder(DeparturePlan.editFolder, mode: 0o700)
+          try tree.makeFolders(Places.parent(copy))
+          try PlainFiles(tree: tree, release: release).copy(path, to: copy)
+        }
         let returning: [String] = try former.returning().map { $0.path }
         departure.loginFiles = manifest.files.map { $0.path }.filter { path in
           !returning.contains(path)

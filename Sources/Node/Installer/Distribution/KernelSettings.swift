@@ -50,7 +50,8 @@ struct KernelSettings {
         continue
       }
       for name in try tree.list(place) where name.hasSuffix(".conf") && !name.hasPrefix(".") {
-        if withReleases || !name.hasSuffix("-" + Self.ending) { files[name] = place + "/" + name }
+        let path: String = place + "/" + name
+        if try withReleases ? true : tree.link(path) != Places.target(of: path) { files[name] = path }
       }
     }
     var found: [String: Setting] = [:]

@@ -160,10 +160,14 @@ extension Session {
   func describe(
     _ change: ReleaseChange, from old: InstalledRelease?, to new: BundleManifest, in plan: inout ReleasePlan
   ) {
-    let returning: [String] = activation.hostUnits.filter {
-      (change.stops.contains($0) || old?.manifest.host.masks.contains($0) == true)
-        && !new.host.masks.contains($0)
-    }
+    // A unit that no service names any more goes on for as long as the release has its package.
+    let packaged: [String] = (packages?.enabling(of: new.host.packages) ?? [:]).keys.map { Places.name($0) }
+    let returning: [String] = Set(activation.hostUnits + packaged.filter(change.stops.contains)).sorted()
+      .filter {
+        (change.stops.contains($0) || old?.manifest.host.masks.contains($0) == true)
+          && !new.host.masks.contains($0)
+      }
+    plan.returningUnits = returning
     let masked: [String] = new.host.masks.filter {
       options.root == "/" && activation.manager.state($0) == "active"
     }

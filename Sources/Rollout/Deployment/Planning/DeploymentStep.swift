@@ -185,9 +185,10 @@ struct DeploymentStep: Sendable {
   }
 
   /// Services that restart, or are down and have to come up. `nil` if any of them may be interrupted, as also by a
-  /// unit that stops for good: the profile no longer says whose that was.
+  /// unit that stops for good or returns to the host: the profile no longer says whose that was.
   var restartingServices: Set<Name>? {
-    knowsRestarts && stops.isEmpty ? node.services(withUnits: restarts + (answer?.status?.broken ?? [])) : nil
+    guard knowsRestarts, stops.isEmpty, effect?.returningUnits.isEmpty != false else { return nil }
+    return node.services(withUnits: restarts + (answer?.status?.broken ?? []))
   }
 
   /// The same with those that reload: their new files may be as wrong, so they change node by node as well.

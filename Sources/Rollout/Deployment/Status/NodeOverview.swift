@@ -113,7 +113,9 @@ struct NodeOverview {
       report.merge(
         node.finding(
           RolloutRules.edited, "has files that differ from the signed release, such as \(first)",
-          help: "run `imagegen-install attest` on the node to see them"))
+          help:
+            "run `imagegen-install attest` on the node to see them; `\(next.command("deploy", "--skip", "ND041"))` restores them"
+        ))
     }
   }
 
@@ -178,7 +180,7 @@ struct NodeOverview {
       report.merge(
         node.finding(
           RolloutRules.unhealthy, "is not ready: \(unit)\(reason)",
-          help: "run `journalctl -u \(unit)` on the node"))
+          help: "run `journalctl -u \(unit)` on the node; `\(next.command("deploy"))` starts it again"))
     }
   }
 }

@@ -62,7 +62,9 @@ enum ImageCommand {
     request.format = try ImageFormat(
       arguments.values("format").compactMap(ImageFormat.init(rawValue:)).last, for: request.file)
     if request.format != .iso, let option = ISOCommand.options.first(where: { arguments.flag($0.long) }) {
-      throw .usage("--\(option.long) has no effect without --format iso", help: "remove --\(option.long)")
+      throw .usage(
+        "--\(option.long) has no effect without --format iso",
+        help: "add --format iso for an installer; a disk image wipes nothing, and needs no --\(option.long)")
     }
     (request.root, request.installer) = (try arguments.rootOptions(), arguments.value("installer"))
     request.jobs = session.jobs

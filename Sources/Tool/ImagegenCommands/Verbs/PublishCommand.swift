@@ -172,7 +172,7 @@ enum PublishCommand {
     }
     if let expiry = machines.first?.expiry {
       text +=
-        "After \(Timestamp(secondsSince1970: expiry).text), nothing is wiped without another question.\n"
+        "The order expires at \(Timestamp(secondsSince1970: expiry).text); a later boot wipes nothing unasked.\n"
     }
     return text
   }

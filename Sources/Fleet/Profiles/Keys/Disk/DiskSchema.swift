@@ -125,7 +125,7 @@ enum DiskSchema {
         example: "{backup: rest}"),
       Field(
         "keep", .scalar(Grammar.boolean),
-        "Whether an installation formats the disk only while it is blank, and otherwise leaves it as it is.",
+        "Whether an installation formats the disk only while it is blank. The disk needs volumes or a format of its own.",
         default: .value("false"), example: "true"),
       label,
       Field(
