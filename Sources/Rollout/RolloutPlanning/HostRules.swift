@@ -21,7 +21,8 @@ public enum HostRules {
       Either the cluster is in trouble, or the check is wrong. A rollout may then restart the real leader first, and \
       cause one election after another.
       """,
-    example: "leader: {http: api, path: /health}", instead: "leader: {http: api, path: /primary}")
+    example: "health: {leader: {http: api, path: /health}}",
+    instead: "health: {leader: {http: api, path: /primary}}")
 
   /// An upgrade that is not whole.
   public static let keptBack: Rule = Rule(

@@ -98,7 +98,7 @@ import Testing
   @Test func `remove keeps a file that was edited through its link`() throws {
     try Demo.with { demo in
       _ = try takeOver(demo)
-      let script = "echo EDIT=1 >> \"$0/etc/imagegen/current/files/\(Self.own)\""
+      let script = "echo EDIT=1 | tee -a \"$0\"/\(Places.releases)/*/files/\(Self.own)"
       try #require(try HostProgram.run(["sh", "-c", script, demo.root]).status == 0)
       #expect(demo.run("remove", "--dry-run").output.contains("keeps the edited /\(Self.own)"))
       #expect(demo.run("remove", "--no-start").status == 0)
