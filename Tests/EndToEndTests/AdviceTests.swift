@@ -187,7 +187,7 @@ import Testing
           count += 1
           let verbs =
             source.path.hasPrefix("Sources/Rollout/")
-            ? ["deploy", "install", "rollback", "secrets", "status", "run", "logs", "disk"] : nil
+            ? ["deploy", "install", "rollback", "secrets", "status", "run", "logs", "disk", "remove"] : nil
           let isKnown =
             source.path.hasPrefix("Sources/Node/")
             ? try Self.installerHas(option, in: "install", place) : Self.toolHas(option, in: verbs)

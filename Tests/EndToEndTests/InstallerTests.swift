@@ -20,7 +20,7 @@ import Testing
       try #require(installed.status == 0, "\(installed.errors)")
       // What is there is what the build wrote beside the bundle, secrets as closed as they were.
       for folder in ["files", "extra-files"] {
-        for file in try place.files("out/unibus/homer/\(folder)") {
+        for file in try place.files("out/unibus/homer/\(folder)") where file != "etc/hosts" {
           let stored = try #require(try stored(file, root), "\(file)")
           let built = "\(built)/\(folder)/\(file)"
           #expect(try HostFile.read(stored, limit: 1 << 20) == HostFile.read(built, limit: 1 << 20))
@@ -28,6 +28,9 @@ import Testing
           #expect(try HostFile.status(stored)?.mode == HostFile.status(built)?.mode, "\(file)")
         }
       }
+      // The names join the host's own file.
+      let names = try place.text("out/unibus/homer/files/etc/hosts").split(separator: "\n")
+      #expect(try place.text("root/etc/hosts").contains(try #require(names.last)))
       let before = try Fingerprint.of(root)
       #expect(try node.install(["install", "--no-start"] + words).status == 0)
       #expect(try node.install(["attest"]).status == 0)

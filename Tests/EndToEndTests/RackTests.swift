@@ -53,7 +53,10 @@ import Testing
       try rack.write("lib/modules/6/modules.dep", "")
       try rack.write(
         "lib/modules/6/modules.builtin", "virtio_pci.ko\nvirtio_blk.ko\nvirtio_net.ko\nbnx2x.ko\n")
-      try rack.write("bin/mmdebstrap", "#!/bin/sh\ncd \(place.folder) && echo run >> runs && tar -c boot\n")
+      // What finish-root.sh leaves in a root without private keys.
+      try rack.write("var/lib/imagegen-os/shared-keys", "")
+      try rack.write(
+        "bin/mmdebstrap", "#!/bin/sh\ncd \(place.folder) && echo run >> runs && tar -c boot var\n")
       try rack.write(
         "rack/fleet.yaml",
         """

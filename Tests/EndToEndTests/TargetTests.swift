@@ -76,7 +76,7 @@ import Testing
   private static let others: [String: String] = [
     "": "color format help identity jobs profiles quiet version",
     // --app creates only files that are missing.
-    "init": "USER@HOST app port secret nixos flake out secrets",
+    "init": "USER@HOST app port secret nixos flake out secrets vm",
     "list": "NODE out secrets", "pin": "FLEET input missing out secrets",
     "check": "NODE explain out secrets",
     "build": "NODE all extra-files secrets signatures",
@@ -104,19 +104,19 @@ import Testing
     "operators remove": "NAME fleet out secrets", "operators list": "fleet out secrets",
     "operators key": "fleet out secrets",
     // --to needs Debian's root file system; Tests/Images tries its places.
-    "image": "NODE dry-run installer mirror out secrets to yes",
+    "image": "NODE allow-key dry-run expires installer mirror out secrets to wipe yes",
     "prove": "NODE accel firmware grub installer ipxe kernel modules out secrets server timeout",
     "publish": """
     NODE again all arm dhcp dry-run grub installer ipxe kernel modules out require-proof secrets server sign-cert \
-    sign-key uki yes discover follow mirror
+    sign-key uki yes discover follow mirror allow-key expires wipe
     """,
     // It writes results as `build` does.
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
     together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
-    dry-run install kexec mirror variation wipe upgrade restart overwrite-kept
+    dry-run install kexec mirror variation wipe upgrade restart overwrite-kept allow-key
     """,
-    "install": "NODE kexec mirror wipe " + consent, "remove": "NODE discard-secret " + consent,
+    "install": "NODE allow-key kexec mirror wipe " + consent, "remove": "NODE discard-secret " + consent,
     "eject": "NODE interrupt " + consent,
     "rollback": "NODE all fleet last " + steps,
     "upgrade": "NODE all fleet offline " + steps, "restart": "SERVICE NODE all fleet offline " + steps,
@@ -131,7 +131,7 @@ import Testing
     "boot retire": "NODE out secrets to",
     "boot arm": """
     NODE again all dhcp discover dry-run grub installer ipxe kernel mirror modules out require-proof secrets server \
-    sign-cert sign-key to uki yes
+    sign-cert sign-key to uki yes allow-key expires wipe
     """,
     // A lab writes to its own directory in the results, and to the cache.
     "lab": "out secrets", "lab up": "NODE from latency mirror out package preinstall secrets",
