@@ -56,9 +56,11 @@ enum RolloutOptions {
     OptionSpec(
       "replace-key", .many("NAME"), help: "allow this key32 to change, although data may be encrypted with it"
     ),
+    // The plan offers it with its value wherever it has an effect.
     OptionSpec(
       "overwrite-kept", .many("BEGINNING"),
-      help: "replace the lines that this entry of `keep` leaves to a daemon with the profile's, once"),
+      help: "replace the lines that this entry of `keep` leaves to a daemon with the profile's, once",
+      isHidden: true),
     OptionSpec(
       "discard-secret", .many("NAME"),
       help: "delete this secret from the node although the store lacks its value"),
