@@ -6,6 +6,9 @@ import subprocess
 import etcd
 from lab import NODES, ROOT
 
+# The earlier versions do not know this key of the example.
+WITHOUT_NEW_KEYS = "sed -i /run-as:/d profiles/etcd/services/etcd.yaml"
+
 
 def programs(commit, *products):
     """The directory with the programs of a commit, which are built if they are missing."""
@@ -23,6 +26,7 @@ class Former(etcd.EtcdCase):
 
     @classmethod
     def form(cls):
+        cls.lab.run(WITHOUT_NEW_KEYS)
         installer = programs("f6bdaba", "imagegen-install") / "imagegen-install"
         cls.lab.pin()
         # That installer reads only the manifests of its own version.
@@ -50,6 +54,7 @@ class Deployed(etcd.EtcdCase):
 
     @classmethod
     def form(cls):
+        cls.lab.run(WITHOUT_NEW_KEYS)
         cls.former = f"IMAGEGEN={programs('79f002d6', 'imagegen', 'imagegen-install')}/imagegen"
         pins = " ".join(f"--pin {node}={cls.lab.fingerprint(node)}" for node in NODES)
         cls.lab.run(f"export {cls.former}; imagegen secrets etcd; imagegen deploy etcd --yes {pins}")
