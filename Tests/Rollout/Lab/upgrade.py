@@ -6,8 +6,8 @@ import subprocess
 import etcd
 from lab import NODES, ROOT
 
-# The earlier versions do not know this key of the example.
-WITHOUT_NEW_KEYS = "sed -i /run-as:/d profiles/etcd/services/etcd.yaml"
+# The earlier versions do not know these keys of the example.
+WITHOUT_NEW_KEYS = "sed -i -E '/^ *(run-as|also-before):/d; s/ run-as: root,//' profiles/etcd/services/etcd.yaml"
 
 
 def programs(commit, *products):
