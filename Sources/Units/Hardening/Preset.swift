@@ -67,9 +67,12 @@ extension Preset {
   /// All of systemd.exec(5)'s walls that a program without devices, privileges or run-time code
   /// generation never meets.
   ///
-  /// `SystemCallErrorNumber=` turns a refused call into an error the program can handle: a runtime
-  /// that merely tries `setrlimit` at start must not die of SIGSYS. AF_NETLINK stays, because Go's
-  /// net package and glibc's getifaddrs list addresses over it, which needs no capability.
+  /// `SystemCallErrorNumber=` turns a refused call into an error the program can handle. AF_NETLINK stays, because
+  /// Go's net package and glibc's getifaddrs list addresses over it, which needs no capability.
+  ///
+  /// Two walls would cost a server capacity without an error. Behind `ProcSubset=pid`, Go cannot read
+  /// `net.core.somaxconn` and listens with a queue of 128. Without `setrlimit`, Go before 1.21 keeps the soft limit of
+  /// 1,024 open files; `prlimit64` does the same and is always allowed.
   static let networkDaemon = Preset(
     "network-daemon", "a daemon that communicates over the network and stores its state",
     settings: [
@@ -81,7 +84,6 @@ extension Preset {
       Setting("PrivateMounts", "yes"),
       Setting("PrivateTmp", "yes"),
       Setting("PrivateUsers", "yes"),
-      Setting("ProcSubset", "pid"),
       Setting("ProtectClock", "yes"),
       Setting("ProtectControlGroups", "yes"),
       Setting("ProtectHome", "yes"),
@@ -98,7 +100,7 @@ extension Preset {
       Setting("RestrictSUIDSGID", "yes"),
       Setting("SystemCallArchitectures", "native"),
       Setting("SystemCallErrorNumber", "EPERM"),
-      Setting("SystemCallFilter", "@system-service", "~@privileged @resources"),
+      Setting("SystemCallFilter", "@system-service", "~@privileged @resources", "setrlimit"),
       Setting("UMask", "0077"),
     ])
 
@@ -107,13 +109,11 @@ extension Preset {
   static let application = networkDaemon.relaxed(
     "application",
     "a program that was not written for a sandbox, such as PostgreSQL, Node.js, Java or Python",
-    without: ["MemoryDenyWriteExecute", "PrivateUsers", "ProcSubset", "ProtectClock", "ProtectProc"],
+    without: ["MemoryDenyWriteExecute", "PrivateUsers", "ProtectClock", "ProtectProc"],
     with: [Setting("SystemCallFilter", "@system-service @pkey adjtimex clock_adjtime mincore")],
     because: [
       "just-in-time compilers generate code at run time": ["MemoryDenyWriteExecute"],
-      "runtimes and monitors read /proc/stat, /proc/meminfo and the entries of other processes": [
-        "ProcSubset", "ProtectProc",
-      ],
+      "monitors read the entries of other processes in /proc": ["ProtectProc"],
       "a private user namespace shows every other local user as nobody, which breaks peer authentication": [
         "PrivateUsers"
       ],
@@ -136,7 +136,7 @@ extension Preset {
 
   static let networkController = networkDaemon.relaxed(
     "network-controller", "a daemon that creates interfaces, routes and packet filters",
-    without: ["PrivateDevices", "PrivateUsers", "ProcSubset", "ProtectKernelTunables"],
+    without: ["PrivateDevices", "PrivateUsers", "ProtectKernelTunables"],
     with: [
       Setting("AmbientCapabilities", "CAP_NET_ADMIN CAP_NET_RAW"),
       Setting("CapabilityBoundingSet", "CAP_NET_ADMIN CAP_NET_RAW"),
@@ -149,7 +149,7 @@ extension Preset {
         "AmbientCapabilities", "CapabilityBoundingSet",
       ],
       "a capability in a private user namespace has no effect on the host's network": ["PrivateUsers"],
-      "the daemon enables forwarding in /proc/sys/net": ["ProcSubset", "ProtectKernelTunables"],
+      "the daemon enables forwarding in /proc/sys/net": ["ProtectKernelTunables"],
       "the daemon creates tunnels through /dev/net/tun, the only device it may use": [
         "DeviceAllow", "DevicePolicy", "PrivateDevices",
       ],
@@ -158,7 +158,7 @@ extension Preset {
 
   static let virtualMachineManager = networkDaemon.relaxed(
     "virtual-machine-manager", "a daemon that starts virtual machines",
-    without: ["MemoryDenyWriteExecute", "PrivateDevices", "PrivateUsers", "ProcSubset"],
+    without: ["MemoryDenyWriteExecute", "PrivateDevices", "PrivateUsers"],
     with: [
       Setting("AmbientCapabilities", "CAP_NET_ADMIN"),
       Setting("CapabilityBoundingSet", "CAP_NET_ADMIN"),
@@ -179,7 +179,6 @@ extension Preset {
         [
           "DeviceAllow", "DevicePolicy", "PrivateDevices", "SupplementaryGroups",
         ],
-      "emulators read /proc/cpuinfo and /proc/meminfo": ["ProcSubset"],
       "virtual machines talk to their host over AF_VSOCK": ["RestrictAddressFamilies"],
       "pinning virtual machines to CPUs and memory needs sched_setaffinity and mbind of @resources": [
         "SystemCallFilter"
@@ -205,7 +204,7 @@ extension Preset {
     ],
     because: [
       "the agent's mounts must reach the host, but these settings give it a private mount namespace": [
-        "PrivateDevices", "PrivateMounts", "PrivateTmp", "ProcSubset", "ProtectControlGroups", "ProtectHome",
+        "PrivateDevices", "PrivateMounts", "PrivateTmp", "ProtectControlGroups", "ProtectHome",
         "ProtectKernelLogs", "ProtectKernelModules", "ProtectKernelTunables", "ProtectProc", "ProtectSystem",
       ],
       "containers inherit every restriction of the agent that starts them": [

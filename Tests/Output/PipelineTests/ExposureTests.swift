@@ -8,10 +8,10 @@ import Testing
 @Suite struct ExposureTests {
   /// In tenths. Above 20, a preset or the profile has to say what needs more.
   private static let expected = [
-    "chainfire-cluster-join": 15, "chainfire": 11, "cluster-health-check": 15, "fiberlb": 15,
-    "flaredb-cluster-join": 15, "flaredb": 11, "flashdns": 15, "iam-initial-setup": 15, "iam": 11,
+    "chainfire-cluster-join": 16, "chainfire": 12, "cluster-health-check": 16, "fiberlb": 16,
+    "flaredb-cluster-join": 16, "flaredb": 12, "flashdns": 16, "iam-initial-setup": 16, "iam": 12,
     "k8shost": 77,
-    "lightningstor": 12, "plasmavmc": 21, "prismnet": 22, "membershipd-cluster": 11,
+    "lightningstor": 12, "plasmavmc": 21, "prismnet": 23, "membershipd-cluster": 12,
   ]
 
   @Test(arguments: ["plasmacloud", "unibus"])

@@ -22,7 +22,7 @@ struct SandboxSuspectTests {
     ("Error: EROFS: read-only file system, open '/srv/a'", "ProtectSystem", "writes: ["),
     ("FATAL:  fatal llvm error: Permission denied", "MemoryDenyWriteExecute", "preset: application"),
     ("mprotect failed: Operation not permitted", "MemoryDenyWriteExecute", "preset: application"),
-    ("open /proc/stat: no such file or directory", "ProcSubset", "preset: application"),
+    ("open /proc/1/stat: no such file or directory", "ProtectProc", "preset: application"),
     ("cannot open /home/web/a: Permission denied", "ProtectHome", "except: {ProtectHome"),
   ])
   func `a line points to a directive, and to what helps`(line: String, directive: String, remedy: String)

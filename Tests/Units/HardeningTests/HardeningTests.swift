@@ -85,6 +85,15 @@ import Testing
     #expect(preset.relaxations.allSatisfy { !$0.reason.isEmpty && !$0.reason.hasSuffix(".") })
   }
 
+  @Test(arguments: Hardening.presets.map(\.name))
+  func `a server can read the kernel's settings and raise its limit of open files`(name: String) throws {
+    let directives = Hardening.directives(for: sandbox(name), identity: root, ports: []).value
+    #expect(values("ProcSubset", directives).isEmpty)
+    let filters = values("SystemCallFilter", directives)
+    #expect(
+      !filters.contains { $0.hasPrefix("~") && $0.contains("@resources") } || filters.last == "setrlimit")
+  }
+
   @Test func directivesStandInOrderOfName() {
     let exceptions = [("Delegate", ["yes"]), ("UMask", ["0022"]), ("BindPaths", ["/a", "/b"])]
     let directives =
@@ -94,7 +103,8 @@ import Testing
     let keys = directives.map(\.key)
     #expect(keys == keys.sorted())
     #expect(values("BindPaths", directives) == ["/a", "/b"])
-    #expect(values("SystemCallFilter", directives) == ["@system-service", "~@privileged @resources"])
+    #expect(
+      values("SystemCallFilter", directives) == ["@system-service", "~@privileged @resources", "setrlimit"])
   }
 
   @Test func anExceptionReplacesAllLinesOfItsDirective() {
