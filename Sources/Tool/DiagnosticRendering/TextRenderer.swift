@@ -36,7 +36,8 @@ struct TextRenderer {
     guard !findings.isEmpty else { return "" }
     var lines: [String] = []
     let groups = SameFindings.groups(of: findings)
-    for group in groups {
+    let repeats = RepeatedNotes(in: groups.map(\.first))
+    for (index, group) in groups.enumerated() where !repeats.isRepetition(index) {
       let finding = group.first
       lines.append(fitted(headline(of: finding, &sources)))
       lines += excerpt(of: finding, &sources)
@@ -47,6 +48,9 @@ struct TextRenderer {
       }
       if let others = group.others {
         lines.append(fitted("  \(palette.bold("note:")) \(HarmlessText.of(others))"))
+      }
+      if let text = Self.text(ofRepetitions: repeats.others(of: index), &sources) {
+        lines.append(fitted("  \(palette.bold("note:")) \(text)"))
       }
       if let help = finding.help {
         lines.append(fitted("  \(palette.bold("help:")) \(HarmlessText.of(help))"))
@@ -96,6 +100,14 @@ struct TextRenderer {
     guard let place = sources.place(of: label.span) else { return message }
     let stem = message.hasSuffix(" here") ? String(message.dropLast(5)) : message
     return "\(stem) at \(Self.text(of: place))"
+  }
+
+  /// "109 more like this, at a.service:3:1, b.service:4:1, …".
+  private static func text(ofRepetitions spans: [Span], _ sources: inout SourceReader) -> String? {
+    guard !spans.isEmpty else { return nil }
+    let places = spans.prefix(3).compactMap { sources.place(of: $0) }.map(text(of:))
+    let rest = spans.count > places.count ? " and elsewhere; --format json lists each" : ""
+    return "\(spans.count) more like this, at " + places.joined(separator: ", ") + rest
   }
 
   private static func text(of place: Place) -> String {
