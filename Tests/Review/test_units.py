@@ -28,6 +28,25 @@ class Boots(ReviewCase):
         self.assertEqual([failure[key] for key in ("kind", "unit", "affected", "file", "line")],
                          ["failure", "db.service", ["web.service"], "units/web.service", 2])
 
+    def test_a_refused_quadlet_does_not_start_nor_what_requires_it(self):
+        container = "[Container]\nImage=registry.example/a\n{}\n[Install]\nWantedBy=default.target\n"
+        self.write({"pods/db.container": container.format("Volume=/a:/a"), "pods/icon.container": container.format("Label=a=b"),
+                    "pods/web.container": container.format("[Unit]\nRequires=db.service\nAfter=db.service"),
+                    "pods/mail.container": container.format("[Unit]\nWants=db.service")})
+        self.settle()
+        self.edit("pods/db.container", "Volume=", "Volumes=")
+        self.edit("pods/icon.container", "a=b", "a=%23")
+        self.write({"pods/new.container": container.format("Ports=80:80")})
+        self.assertEqual([line for line in self.lines() if "starts at boot" in line], [
+            "- db.service no longer starts at boot: Podman's generator refuses it (pods/db.container)",
+            "- icon.service no longer starts at boot: systemd refuses it (pods/icon.container)",
+            "- web.service no longer starts at boot: it requires a unit that is refused (pods/web.container)"])
+
+    def test_a_unit_under_a_name_that_lint_does_not_read_is_not_called_removed(self):
+        self.user.run("git mv units/mail.service units/mail-unit")
+        (line,) = self.lines()
+        self.assertIn("not named as a unit", line)
+
     def test_a_review_that_cannot_be_written_fails(self):
         self.three_edits()
         self.assertIn("cannot write to standard output", self.user.run("imagegen review main >/dev/full", 3))

@@ -65,7 +65,7 @@ public enum NodeBuilding {
     let shape = UnitShape(unitFiles)
     report.merge(
       environment.lint.report(on: shape, of: node) {
-        var settings = LintSettings()
+        var settings = LintSettings(inFleetOf: context.fleet.toolVersion)
         settings.refusesIgnoredLines = true
         return UnitLint.run(
           UnitSet(generated: unitFiles), asked: nil, settings, stock: .standard.including(node.existingUnits))
@@ -80,7 +80,10 @@ public enum NodeBuilding {
       let emitted = entry.emit(draft)
       report.merge(emitted.report)
       draft.artifacts += emitted.value ?? []
-      if let files = emitted.value { report.merge(NodeCompanions(files, of: node).findings()) }
+      if let files = emitted.value {
+        let settings = LintSettings(inFleetOf: context.fleet.toolVersion)
+        report.merge(NodeCompanions(files, of: node).findings(settings))
+      }
     }
     guard !report.hasErrors else { return Checked(nil, report) }
     return assemble(draft, source: resolvedNode.source, report)

@@ -30,7 +30,7 @@ public struct NodeCompanions: Sendable {
   public var count: Int { written.count }
 
   /// Findings point to the line of the profile that a file comes from, and name the file's own line.
-  public func findings(_ given: LintSettings = LintSettings()) -> Report {
+  public func findings(_ given: LintSettings) -> Report {
     guard !written.isEmpty else { return Report() }
     var settings: LintSettings = given
     settings.isInstalled = true

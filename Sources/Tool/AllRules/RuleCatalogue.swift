@@ -32,7 +32,8 @@ public enum RuleCatalogue {
     + HardeningRules.all
     + NodeUnitRules.all + DiskRules.all + NetbootRules.all + BundleRules.all + CertificateRules.all
     + NixRules.all + NodeFileRules.all + PipelineRules.all + UnitLintRules.all
-    + LintRunRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all + RolloutRules.all
+    + LintRunRules.all + TagRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all
+    + RolloutRules.all
     + StoreRules.all + SecretRules.all + HistoryRules.all + ActivationRules.all + OwnFlakeRules.all
     + HookRules.all + ProfileFlawRules.all + StackRules.all + ArrayRules.all + CompanionRules.all
     + SystemRules.all + HostRules.all + DepartureRules.all + SecurityRules.all

@@ -26,6 +26,7 @@ public struct CompanionFile: Sendable {
   /// Its name once it is installed, with that of its directory for a drop-in.
   public var name: String { (path.owner.map { $0 + ".d/" } ?? "") + path.name }
   public var isQuadlet: Bool { if case .quadlet = kind { true } else { false } }
+  public var isTemplate: Bool { text.isTemplate }
   var isDropIn: Bool { path.owner != nil }
 
   /// `nil` for a file of another kind.
@@ -42,11 +43,23 @@ public struct CompanionFile: Sendable {
       ? name.installedKind
       : name.kind(of: UnitSource(bytes, source: SourceID(index: 0), isTemplate: isTemplate))
     guard let found else { return nil }
+    self.init(found, bytes, name, source: source(), isTemplate: isTemplate, isBuilt: form == .built)
+  }
+
+  private init(
+    _ found: CompanionKind, _ bytes: [UInt8], _ name: CompanionName, source: SourceID, isTemplate: Bool,
+    isBuilt: Bool
+  ) {
     let read: [UInt8] = if case .quadlet = found { Self.continuedAsByPodman(bytes) } else { bytes }
-    let text: UnitSource = UnitSource(read, source: source(), isTemplate: isTemplate)
-    (kind, self.bytes, isBuilt, self.path, self.text) = (found, bytes, form == .built, name, text)
+    let text: UnitSource = UnitSource(read, source: source, isTemplate: isTemplate)
+    (kind, self.bytes, self.isBuilt, self.path, self.text) = (found, bytes, isBuilt, name, text)
     isComplete =
       !text.isPartial && !text.elements.contains { if case .stray = $0.kind { true } else { false } }
+  }
+
+  /// One of the texts that a template may become.
+  func rendered(as bytes: [UInt8]) -> CompanionFile {
+    CompanionFile(kind, bytes, path, source: source, isTemplate: true, isBuilt: true)
   }
 
   /// Whether a file is worth reading.

@@ -7,7 +7,9 @@ public enum CompanionRules {
     .flatMap(\.self).sorted { $0.code < $1.code }
 
   /// Those whose findings may be in units.
-  static let ofUnits: [Rule] = [SysusersRules.misspeltAccount, TmpfilesRules.misspeltPath]
+  static let ofUnits: [Rule] = [
+    SysusersRules.misspeltAccount, TmpfilesRules.misspeltPath, TmpfilesRules.missingPath,
+  ]
 }
 
 /// Two rules for what is newer than the target, as SY021 and SY041 are for directives.

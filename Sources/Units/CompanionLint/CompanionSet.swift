@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import SystemdUnits
 
 /// All files beside units that a run has read, for what they say of each other.
 public final class CompanionSet: Sendable {
@@ -12,11 +13,13 @@ public final class CompanionSet: Sendable {
   let groups: [String: Span]
   /// What tmpfiles.d creates, with the directories above it.
   let paths: [String: Span]
+  /// The interfaces that .netdev files create, with their Kind=; `nil` if a build fills in a name.
+  let netdevs: [String: [(kind: String, file: CompanionFile)]]?
 
   public init(_ files: [CompanionFile], isOneHost: Bool = false) {
     self.isOneHost = isOneHost
     dropIns = Dictionary(grouping: files.filter(\.isDropIn)) { $0.path.owner ?? "" }
-    named = Dictionary(grouping: files.filter { !$0.isDropIn }, by: \.name)
+    self.named = Dictionary(grouping: files.filter { !$0.isDropIn }, by: \.name)
     let accounts: [SysusersLine.Account] = files.filter { $0.kind == .sysusers }.flatMap {
       ColumnLine.all(of: $0).flatMap { SysusersLine($0).accounts }
     }
@@ -27,6 +30,18 @@ public final class CompanionSet: Sendable {
         ColumnLine.all(of: $0).flatMap { TmpfilesLine($0).created }
       }
     ) { first, _ in first }
+    let devices: [CompanionFile] = files.filter { $0.kind == .networkd(.netdev) }
+    let named: [(name: String, kind: String, file: CompanionFile)] = devices.compactMap { file in
+      let own: [Setting] = file.settings.filter { $0.section == "NetDev" }
+      return own.last { $0.key == "Name" }.map {
+        ($0.value, own.last { $0.key == "Kind" }?.value ?? "", file)
+      }
+    }
+    let isOpen: Bool = named.contains {
+      $0.file.isTemplate && ($0.file.text.isPartial || TemplateText.hasPlace($0.name))
+    }
+    netdevs =
+      isOpen ? nil : Dictionary(grouping: named, by: \.name).mapValues { $0.map { ($0.kind, $0.file) } }
   }
 
   /// The Quadlet of a name, in any directory: the generator searches subdirectories, and an installation may join them.

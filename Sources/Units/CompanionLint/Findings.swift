@@ -19,8 +19,22 @@ struct Findings {
     switch file.kind {
     case .quadlet(let type): check(quadlet: file, type)
     case .networkd(let format): check(network: file, format)
-    case .tmpfiles: for line in ColumnLine.all(of: file) { check(TmpfilesLine(line)) }
+    case .tmpfiles:
+      let lines: [ColumnLine] = ColumnLine.all(of: file)
+      for line in lines { check(TmpfilesLine(line)) }
+      checkPaths(of: lines)
     case .sysusers: for line in ColumnLine.all(of: file) { check(SysusersLine(line)) }
+    }
+  }
+
+  /// What the files of a host say against each other.
+  mutating func compare(_ files: [CompanionFile]) {
+    // Elsewhere a file of the same kind may be for another machine, or may be meant to take the place of this one.
+    for beside in Dictionary(grouping: files.filter { !$0.isDropIn }, by: \.path.directory).values {
+      let sorted: [CompanionFile] = beside.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
+      compare(containers: sorted.compactMap { Quadlet($0, among: set) })
+      compare(networks: sorted.compactMap { NetworkFile($0, among: set) })
+      compare(accountsOf: sorted.filter { $0.kind == .sysusers })
     }
   }
 
@@ -31,16 +45,18 @@ struct Findings {
 
   func isOpen(name: String, in file: CompanionFile) -> Bool { placeholders.isIn(name: name, of: file.text) }
 
-  /// - Parameter meant: What the text at `span` was probably meant to be.
+  /// - Parameters:
+  ///   - meant: What the text at `span` was probably meant to be.
+  ///   - isNew: Whether earlier versions passed this, although they had the rule.
   mutating func add(
     _ rule: Rule, _ message: String, at span: Span, help: String, meant: String? = nil, related: [Label] = [],
-    unit: String? = nil
+    unit: String? = nil, isNew: Bool = false
   ) {
     guard settings.isReported(rule.code) else { return }
     let finding: Diagnostic = Diagnostic(
       rule, message, at: span, related: related, help: meant.map { "did you mean \($0)?" } ?? help,
       fix: meant.map { Fix(.unsafe, [Fix.Edit(span, $0)]) }, unit: unit)
-    all.append(settings.weighed(finding, of: rule))
+    all.append(settings.weighed(settings.new(finding, if: isNew), of: rule))
   }
 
   /// Reports what came with a later systemd than the files are for.
@@ -84,19 +100,7 @@ struct Findings {
   }
 }
 
-/// The rows of a generated table, each as its words. An indented line continues a row.
-func rows(of table: String) -> [[String]] {
-  var rows: [[String]] = []
-  for line in table.utf8.split(separator: 0x0a) {
-    let words: [String] = line.split(separator: 0x20).map { String(Substring($0)) }
-    if line.first == 0x20, !rows.isEmpty { rows[rows.count - 1] += words } else { rows.append(words) }
-  }
-  return rows
-}
-
 extension StringProtocol {
-  var isDigits: Bool { !isEmpty && utf8.allSatisfy { (0x30...0x39).contains($0) } }
-
   /// For a message, which has one line of moderate length.
   var quoted: String { "'" + prefix(60) + (dropFirst(60).isEmpty ? "'" : "…'") }
 }

@@ -8,13 +8,20 @@ public struct HostCompanions: Sendable {
   public let files: [CompanionFile]
   private let set: CompanionSet
   private let services: QuadletServices
+  private let layer: Int
 
   /// - Parameters:
   ///   - set: These files and all others that were read.
   ///   - layer: That of `entries`.
   public init(_ files: [CompanionFile] = [], among set: CompanionSet = CompanionSet([]), layer: Int = 0) {
-    (self.files, self.set) = (files, set)
+    (self.files, self.set, self.layer) = (files, set, layer)
     services = QuadletServices(files, among: set, layer: layer)
+  }
+
+  /// The same with one of the texts that each of some templates may become.
+  public func rendered(as texts: [SourceID: [UInt8]]) -> HostCompanions {
+    guard files.contains(where: { texts[$0.source] != nil }) else { return self }
+    return HostCompanions(files.map { texts[$0.source].map($0.rendered) ?? $0 }, among: set, layer: layer)
   }
 
   /// The services that Podman's generator writes, and their drop-ins. Each has the source of its Quadlet.
@@ -49,6 +56,7 @@ public struct HostCompanions: Sendable {
     let own: [CompanionFile] = files.filter { asked?.contains($0.source) ?? true }
     var findings: Findings = Findings(set, settings, built: files.filter(\.isBuilt).map(\.source))
     for file in own { findings.check(file) }
+    if !own.isEmpty { findings.compare(files) }
     // A drop-in is checked with each file that has it.
     let sources: Set<SourceID> = Set(own.map(\.source))
     var seen: Set<Diagnostic> = []
@@ -72,8 +80,10 @@ public struct HostCompanions: Sendable {
   private func nearMisses(in units: UnitSet, asked: Set<SourceID>?, _ settings: LintSettings) -> [Diagnostic]
   {
     let codes: [Code] = CompanionRules.ofUnits.map(\.code).filter(settings.isReported)
-    guard !codes.isEmpty, !set.groups.isEmpty || !set.paths.isEmpty else { return [] }
+    let hasPaths: Bool = !set.paths.isEmpty || units.units.contains { $0.has(.readWritePaths) }
+    guard !codes.isEmpty, !set.groups.isEmpty || hasPaths else { return [] }
     var findings: Findings = Findings(set, settings, built: Array(units.built))
+    findings.checkRuntimePaths(of: units)
     var texts: [SourceID: UnitSource] = [:]
     for unit in units.units where !unit.isMasked {
       findings.check(unit)

@@ -14,7 +14,7 @@ public enum Specifiers {
   }
 
   /// The offsets of all `%` that start a specifier, `%%` left out. A `%` at the end, or in front of
-  /// anything but a letter, stands for itself.
+  /// anything but a letter or a digit, stands for itself.
   public static func offsets(in value: String) -> [Int] {
     guard value.utf8.contains(UInt8(ascii: "%")) else { return [] }
     let bytes = Array(value.utf8)
@@ -22,13 +22,20 @@ public enum Specifiers {
     var position = 0
     while position + 1 < bytes.count {
       if bytes[position] == UInt8(ascii: "%") {
-        if isLetter(bytes[position + 1]) { found.append(position) }
+        if isAlphanumeric(bytes[position + 1]) { found.append(position) }
         position += 2
       } else {
         position += 1
       }
     }
     return found
+  }
+
+  /// The offsets of those that a version of systemd cannot expand.
+  public static func unknown(in value: String, version: Int) -> [Int] {
+    let all = offsets(in: value)
+    let bytes = all.isEmpty ? [] : Array(value.utf8)
+    return all.filter { !isKnown(bytes[$0 + 1], version: version) }
   }
 
   /// A value with the specifiers that say who a unit is filled in: `%i %I %j %J %p %P %n %N %%`.
@@ -48,6 +55,25 @@ public enum Specifiers {
     return String(decoding: expanded, as: UTF8.self)
   }
 
+  /// A value as systemd may read it on some host: `%%` is a percent sign, and what describes the host is a word. `nil`
+  /// when it has other specifiers, which may stand for anything.
+  public static func sample(of value: String) -> String? {
+    guard value.utf8.contains(UInt8(ascii: "%")) else { return value }
+    var sample: [UInt8] = []
+    var rest = value.utf8[...]
+    while let byte = rest.popFirst() {
+      guard byte == UInt8(ascii: "%"), let letter = rest.first, letter == byte || isAlphanumeric(letter)
+      else {
+        sample.append(byte)
+        continue
+      }
+      guard "%Hlmba".utf8.contains(letter) else { return nil }
+      sample += letter == byte ? [byte] : Array("host".utf8)
+      rest = rest.dropFirst()
+    }
+    return String(decoding: sample, as: UTF8.self)
+  }
+
   private static func nameSpecifier(_ letter: UInt8, _ unit: UnitName) -> [UInt8]? {
     let lastPart =
       unit.prefix.split(separator: "-", omittingEmptySubsequences: false).last.map(String.init) ?? ""
@@ -65,7 +91,8 @@ public enum Specifiers {
     }
   }
 
-  private static func isLetter(_ byte: UInt8) -> Bool {
+  private static func isAlphanumeric(_ byte: UInt8) -> Bool {
     (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte | 0x20)
+      || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
   }
 }

@@ -52,6 +52,24 @@ public enum TemplateLines {
     return starts.contains { line.starts(with: $0.utf8) } && isOneTag(line)
   }
 
+  /// Whether a line is only values that a build fills in, as `{{ image }}:{{ version }}` is.
+  static func isExpression(_ line: ArraySlice<UInt8>) -> Bool {
+    guard line.starts(with: "{{".utf8) || line.starts(with: "<%=".utf8), isControl(line), !isComment(line)
+    else { return false }
+    let text = String(decoding: line, as: UTF8.self)
+    let word = text.drop { "{<%=- ".contains($0) }.prefix(while: \.isLetter)
+    return !hasStatement(text) && !["end", "else"].contains(word)
+  }
+
+  /// Whether a text starts with `[Name]` or with `Name=`, as no argument of a command does.
+  public static func startsSettingOrSection(_ text: ArraySlice<UInt8>) -> Bool {
+    let isSection = text.first == UInt8(ascii: "[")
+    let name = text.dropFirst(isSection ? 1 : 0).prefix(while: TemplateText.isName)
+    return name.first.map { (0x41...0x5a).contains($0) } == true
+      && name.contains { (0x61...0x7a).contains($0) }
+      && text[name.endIndex...].first == UInt8(ascii: isSection ? "]" : "=")
+  }
+
   private static func isOneTag(_ line: ArraySlice<UInt8>) -> Bool {
     guard let tag = tags.first(where: { line.starts(with: $0.opening) }) else { return false }
     return (line.firstRange(of: tag.closing)?.upperBound ?? line.endIndex) == line.endIndex

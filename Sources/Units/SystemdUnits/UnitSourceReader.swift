@@ -56,7 +56,7 @@ struct UnitSourceReader {
       let part = trimmed(last.text)
       // Here `$OPTIONS` is an argument, even in a template.
       let isVariable = closing == nil && bytes[part].first == UInt8(ascii: "$")
-      if !isVariable, isComment(part) {
+      if !isVariable, !isLastArgument(part), isComment(part) {
         // A comment does not end the continuation, whatever it ends with itself.
         last.endsWithBackslash = true
       } else {
@@ -65,6 +65,21 @@ struct UnitSourceReader {
     }
     openTag(in: last.text)
     finish(logical)
+  }
+
+  /// Whether a line such as `{{ image }}` ends a continued setting, because nothing that could continue it follows.
+  private mutating func isLastArgument(_ text: Range<Int>) -> Bool {
+    guard isTemplate, closing == nil, TemplateLines.isExpression(bytes[text]) else { return false }
+    let start = position
+    defer { position = start }
+    // So many lines are enough for the ends of any blocks.
+    for _ in 0..<64 where position < bytes.count {
+      let next = bytes[trimmed(nextLine().text)]
+      guard let first = next.first else { return true }
+      if first == UInt8(ascii: "#") { continue }
+      return TemplateLines.startsSettingOrSection(next)
+    }
+    return position == bytes.count
   }
 
   /// The rest of a tag that a setting leaves open is no line of the unit.

@@ -4,7 +4,8 @@ import SystemdUnits
 enum LoadRules {
   /// Whether a unit has a bad setting, so that its load state is `bad-setting`.
   static func refuses(_ unit: LoadedUnit, as name: UnitName) -> Bool {
-    switch name.type {
+    if hasUnknownSpecifier(unit) { return true }
+    return switch name.type {
     case .service: refusesService(unit)
     case .socket:
       lastValues(unit, .socket, "Listen").isEmpty
@@ -15,6 +16,16 @@ enum LoadRules {
     case .mount: unit.value(.what) == nil || !isPlace(unit, of: name)
     case .automount: !isPlace(unit, of: name)
     default: false
+    }
+  }
+
+  /// In a command whose failure counts. The tags of a template have percent signs of their own.
+  private static func hasUnknownSpecifier(_ unit: LoadedUnit) -> Bool {
+    unit.settings.indices.contains { index in
+      let setting = unit.settings[index]
+      return setting.kind == .exec && !Specifiers.unknown(in: setting.value, version: .max).isEmpty
+        && unit.fragment(of: index).source?.isTemplate != true
+        && unit.commands(at: index).contains { !$0.ignoresFailure }
     }
   }
 

@@ -1,3 +1,4 @@
+import Diagnostics
 public import SystemdUnits
 
 /// Loads a unit and all that it leads to, in the order in which the manager of systemd 252 does
@@ -89,6 +90,12 @@ struct ManagerLoader {
   private mutating func read(_ number: Int32) {
     let name = graph.nodes[Int(number)].name
     let found = facts.facts(of: name)
+    if let source = found.unit.flatMap({ graph.set.units[$0].span?.source }),
+      graph.set.withheld.contains(source)
+    {
+      graph.nodes[Int(number)] = UnitNode(name: name, state: .missing, unit: found.unit)
+      return
+    }
     graph.nodes[Int(number)] = UnitNode(name: name, state: found.state, unit: found.unit)
     guard let said = found.facts else { return }
     hasDefaults[Int(number)] = said.hasDefaultDependencies

@@ -35,6 +35,8 @@ public struct StockKnowledge: Sendable {
   public private(set) var isOpen = false
   /// Names of the units in all directories of the repository.
   public var projectUnits: Set<String> = []
+  /// The services that settings in those directories name.
+  public var namedInProject: Set<String> = []
 
   /// The graph of the stock units alone.
   let base: UnitGraph

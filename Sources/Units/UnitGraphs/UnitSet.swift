@@ -26,6 +26,8 @@ public struct UnitFolderEntry: Sendable {
   public let isTemplate: Bool
   /// Whether it has a template's suffix, such as `.in`.
   public let isBuilt: Bool
+  /// Whether it is what a generator would write, if that did not refuse the file that it is made of.
+  public var isWithheld = false
 
   /// Makes an entry.
   public init(
@@ -42,9 +44,11 @@ public struct UnitFolderEntry: Sendable {
 
   /// The same file after an edit.
   public func withText(_ bytes: [UInt8]) -> UnitFolderEntry {
-    UnitFolderEntry(
+    var entry = UnitFolderEntry(
       path: path, content: .file(bytes), source: source, layer: layer, isTemplate: isTemplate,
       isBuilt: isBuilt)
+    entry.isWithheld = isWithheld
+    return entry
   }
 }
 
@@ -116,6 +120,8 @@ public struct UnitSet: Sendable {
   public let dropInFolders: [DropInFolder]
   /// The files with a template's suffix.
   public let built: Set<SourceID>
+  /// The files that their generator does not write. They are linted, and the manager does not find them.
+  let withheld: Set<SourceID>
   private let byName: [String: Int]
 
   /// Loads what a unit folder, or several in order of precedence, and the generator have to say.
@@ -126,6 +132,7 @@ public struct UnitSet: Sendable {
     units = loader.finish()
     links = loader.links
     built = Set(entries.lazy.filter(\.isBuilt).map(\.source))
+    withheld = Set(entries.lazy.filter(\.isWithheld).map(\.source))
     leftOver = loader.leftOver
     danglingLinks = loader.danglingLinks
     aliasLinks = loader.aliasLinks.sorted { $0.name < $1.name }

@@ -63,7 +63,8 @@ struct CompanionReader {
   private static func file(at place: String, _ bytes: [UInt8], source: () -> SourceID) -> CompanionFile? {
     let installed: String = UnitSourceNames.withoutTemplateSuffixes(place)
     return CompanionFile(
-      path: installed, bytes: bytes, form: installed == place ? .source : .built, source: source)
+      path: installed, bytes: bytes,
+      form: installed == UnitSourceNames.withoutConditions(place) ? .source : .built, source: source)
   }
 
   /// Reads a directory that is in no root.

@@ -101,6 +101,34 @@ enum FileContents: Equatable {
   /// Whether a text has a section that only units have: many languages have files named `user.service` or `x.target`.
   static func hasUnitSection(_ bytes: [UInt8]) -> Bool { !sections(of: bytes).isEmpty }
 
+  /// Those of units, Quadlets and networkd that other formats rarely have.
+  private static let headers: [[UInt8]] =
+    (UnitSection.allCases.map(\.rawValue) + ["Container", "Pod", "Kube", "NetDev", "Match"])
+    .map { Array("[\($0)]".utf8) }
+
+  /// Whether a file is a text with such a header at the start of a line. All files of a project are asked.
+  static func hasHeader(_ bytes: [UInt8]) -> Bool {
+    guard !bytes.prefix(1024).contains(0) else { return false }
+    var rest: ArraySlice<UInt8> = bytes[...]
+    while let start = rest.firstIndex(of: UInt8(ascii: "[")) {
+      rest = bytes[(start + 1)...]
+      if bytes[..<start].last(where: { $0 != 0x20 && $0 != 0x09 }) ?? 0x0a == 0x0a,
+        headers.contains(where: bytes[start...].starts)
+      {
+        return true
+      }
+    }
+    return false
+  }
+
+  /// The same for the first line that is neither a comment nor for a build.
+  static func startsWithHeader(_ bytes: [UInt8]) -> Bool {
+    UnitSource(bytes, source: SourceID(index: 0), isTemplate: true).elements
+      .first { $0.kind != .blank && $0.kind != .comment }.map {
+        headers.contains(where: bytes[$0.text].starts)
+      } ?? false
+  }
+
   /// The sections of a text that units may have.
   static func sections(of bytes: [UInt8]) -> Set<UnitSection> {
     Set(

@@ -5,6 +5,8 @@ struct LeftOut: Hashable, Sendable {
     case beyondLimit = "beyond 32 levels or 50,000 directories"
     case link = "link out of the tree"
     case packages = "packages of others"
+    case unnamed = "not named as a unit: name it on the command line, or in installed-as"
+    case embedded = "a unit inside another text"
     case otherManager = "add --user"
     case built = "its result is beside it"
     case foreign = "not for systemd"

@@ -160,6 +160,9 @@ struct UnitFolders {
     throw noUnits(
       in: path, range,
       help: path.split(separator: "/").last.map(String.init).flatMap(Self.renaming)
+        ?? passed.first { $0.reason == .unnamed }.map {
+          "\($0.path) is not named as a unit: name it on the command line"
+        }
         ?? "name unit files NAME.service, NAME.socket and so on, or use another directory")
   }
 

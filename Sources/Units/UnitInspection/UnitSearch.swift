@@ -45,9 +45,10 @@ struct UnitSearch {
     var hasUnits: Bool = false
     for entry in try HostFile.list(directory) where !Self.histories.contains(entry.name) {
       let path: String = (directory == "." ? "" : directory == "/" ? "/" : directory + "/") + entry.name
-      if !CompanionFile.hasDropIns(real), isCompanion(entry, at: path, place: real + "/" + entry.name) {
-        hasUnits = true
-      }
+      let noted: Int = leftOut.count
+      let isBeside: Bool =
+        !CompanionFile.hasDropIns(real) && isCompanion(entry, at: path, place: real + "/" + entry.name)
+      hasUnits = hasUnits || isBeside
       switch entry.kind {
       case .directory where Self.packages.contains(entry.name): leftOut.append(LeftOut(path, .packages))
       case .directory where Self.isPartOfUnit(entry.name): hasUnits = hasUnits || Self.hasDropIns(path)
@@ -64,11 +65,20 @@ struct UnitSearch {
           leftOut.append(LeftOut(path, .link))
         }
       case .file:
-        hasUnits = installedAs.contains(real + "/" + entry.name) || isUnit(entry.name, at: path) || hasUnits
+        let isRead: Bool = installedAs.contains(real + "/" + entry.name) || isUnit(entry.name, at: path)
+        hasUnits = hasUnits || isRead
+        if wantsCompanions, !isRead, !isBeside, leftOut.count == noted { noteIfLikeUnit(path) }
       case .link, .other: break
       }
     }
     return hasUnits
+  }
+
+  /// Names a text that has the section of a unit, and not the name of one.
+  private mutating func noteIfLikeUnit(_ path: String) {
+    let bytes: [UInt8] = Self.text(at: path)
+    guard FileContents.hasHeader(bytes) else { return }
+    leftOut.append(LeftOut(path, FileContents.startsWithHeader(bytes) ? .unnamed : .embedded))
   }
 
   /// Whether an entry is a file beside units, or a directory with drop-ins of one.
@@ -106,7 +116,9 @@ struct UnitSearch {
       if FileContents(bytes) == .foreign { leftOut.append(LeftOut(path, .foreign)) }
       return !bytes.isEmpty && FileContents(bytes) == .unit
     }
-    return (UnitName.resembled(by: name) != nil || UnitSourceNames.endsLikeUnit(name))
+    return
+      (UnitName.resembled(by: name) != nil || UnitSourceNames.endsLikeUnit(name)
+      || UnitSourceNames.variant(name) != nil)
       && FileContents.startsUnit(Self.text(at: path))
   }
 

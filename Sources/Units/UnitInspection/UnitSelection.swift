@@ -143,11 +143,12 @@ public struct UnitSelection: Sendable {
       HostCompanions($0.companions, among: set, layer: UnitReader.madeLayer)
     }
     let projectUnits = found.count > 1 ? Set((folders.entries + beside.flatMap(\.entries)).map(\.path)) : []
+    let named = found.count > 1 ? Self.servicesNamed(in: folders.entries + beside.flatMap(\.entries)) : []
     for (host, companions) in zip(found, beside) {
       let entries =
         host.entries.filter { !places.isClosed || $0.layer < UnitReader.linkedLayer } + companions.entries
       var stock = host.isOfUsers ? StockKnowledge.user : .standard
-      stock.projectUnits = projectUnits
+      (stock.projectUnits, stock.namedInProject) = (projectUnits, named)
       hosts.append(
         HostUnits(
           title: places.root ?? places.paths[0],
@@ -156,5 +157,23 @@ public struct UnitSelection: Sendable {
           stock: isWhole ? stock : stock.amongOthers,
           linkedFiles: folders.linkedFiles, scripts: folders.scripts, companions: companions))
     }
+  }
+
+  /// The services that some files, or links that enable them, name.
+  private static func servicesNamed(in entries: [UnitFolderEntry]) -> Set<String> {
+    var names: Set<String> = []
+    for entry in entries {
+      guard case .file(let bytes) = entry.content else {
+        names.insert(String(entry.path.split(separator: "/").last ?? ""))
+        continue
+      }
+      for line in bytes.split(separator: 0x0a) where line.first != UInt8(ascii: "#") {
+        for word in line.split(whereSeparator: { $0 <= 0x20 || $0 == UInt8(ascii: "=") })
+        where word.suffix(8).elementsEqual(".service".utf8) {
+          names.insert(String(decoding: word, as: UTF8.self))
+        }
+      }
+    }
+    return names
   }
 }

@@ -68,9 +68,15 @@ struct UnitSourceNames {
     file.split(separator: ".").dropFirst().contains { built.contains(String($0)) }
   }
 
+  /// `web.service` for `web.service##hostname.box`, which yadm links to that name on the hosts that it is for.
+  static func withoutConditions(_ path: String) -> String {
+    let start: String.Index = path.lastIndex(of: "/") ?? path.startIndex
+    return path[start...].firstRange(of: "##").map { String(path[..<$0.lowerBound]) } ?? path
+  }
+
   /// `web.container` for `web.container.j2`.
   static func withoutTemplateSuffixes(_ path: String) -> String {
-    var rest: Substring = path[...]
+    var rest: Substring = withoutConditions(path)[...]
     while let dot = rest.lastIndex(of: "."), built.contains(String(rest[dot...].dropFirst())) {
       rest = rest[..<dot]
     }
@@ -123,6 +129,9 @@ struct UnitSourceNames {
   /// What a file becomes whose name goes on behind a unit's; `nil` for units, copies of units and everything else.
   static func variant(_ file: String) -> Variant? {
     guard UnitName(file) == nil, !file.hasSuffix("~") else { return nil }
+    if file.utf8.contains(UInt8(ascii: "#")), let unit = UnitName(withoutConditions(file)) {
+      return Variant(unit: unit, isBuilt: false)
+    }
     let parts = file.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
     guard let type = parts.indices.dropFirst().last(where: { UnitType(rawValue: parts[$0]) != nil }),
       let unit = UnitName(parts[...type].joined(separator: "."))

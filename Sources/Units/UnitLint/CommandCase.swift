@@ -119,7 +119,7 @@ extension UnitCase {
 
   /// Who runs the unit's programs (systemd.exec(5), User= and DynamicUser=).
   var account: Account {
-    if context.isUser { return .named(unit.value(.user) ?? "the user") }
+    if runner == .user { return .named(unit.value(.user) ?? "the user") }
     if let user = unit.value(.user) { return user == "root" || user == "0" ? .root : .named(user) }
     return unit.flag(.dynamicUser, false) ? .dynamic : .root
   }

@@ -17,6 +17,8 @@ public struct LintSettings: Sendable {
   public var severities: [Code: Severity] = [:]
   /// What the project's build replaces, besides the forms that every project may use.
   public var placeholders: [String] = []
+  /// Templates whose build fills in tags, and so leaves `$NAME` and words in capitals as they are.
+  public var tagged: Set<SourceID> = []
   /// Whether the files are as systemd will read them, so that nothing in them is a placeholder.
   public var isInstalled: Bool = false
   /// What the project's settings call a file; `nil` where there are no settings to point to.
@@ -30,8 +32,28 @@ public struct LintSettings: Sendable {
   /// Whether a word that systemd ignores without a message is an error, as it is in a sandbox that imagegen generates.
   public var refusesIgnoredLines = false
 
+  /// Whether the files are of a fleet that does not name the version which brought the newest errors.
+  private var isOfEarlierFleet = false
+
   /// Makes settings that report everything.
   public init() {}
+
+  /// Makes the settings for what is built of a fleet.
+  ///
+  /// - Parameter version: The fleet's `imagegen`.
+  public init(inFleetOf version: DottedVersion?) {
+    isOfEarlierFleet = version.map { $0 < DottedVersion(Self.newest) } ?? true
+  }
+
+  /// The version that brought the newest errors, for `Rule.since`.
+  public static let newest: String = "0.3.0"
+
+  /// A finding about what earlier versions built: in a fleet, a warning at most until that names `newest`.
+  public func new(_ finding: Diagnostic, if isNew: Bool = true) -> Diagnostic {
+    var finding: Diagnostic = finding
+    if isNew, isOfEarlierFleet { finding.severity = min(finding.severity, .warning) }
+    return finding
+  }
 
   /// Whether a rule is switched on.
   public func isReported(_ code: Code) -> Bool {
@@ -46,7 +68,7 @@ public struct LintSettings: Sendable {
   }
 
   func weighed(_ finding: Diagnostic, of rule: Rule?, hint: SettingHint?) -> Diagnostic {
-    var finding: Diagnostic = finding
+    var finding: Diagnostic = new(finding, if: rule?.since != nil)
     if let chosen = severities[finding.code] {
       finding.severity = chosen
     } else if finding.span.flatMap({ pathInProject($0.source) }) != nil,

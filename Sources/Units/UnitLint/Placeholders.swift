@@ -8,9 +8,11 @@ struct Placeholders: Sendable {
   private let own: [String]
   private let built: Set<SourceID>
   private let isInstalled: Bool
+  private let tagged: Set<SourceID>
 
   init(_ settings: LintSettings, built: Set<SourceID>) {
     (own, self.built, isInstalled) = (settings.placeholders, built, settings.isInstalled)
+    tagged = settings.tagged
   }
 
   /// Whether the file has a template's suffix.
@@ -26,7 +28,7 @@ struct Placeholders: Sendable {
     if own.contains(where: value.contains) { return true }
     let isBuilt: Bool = built.contains(source.source)
     return (isBuilt || source.isPartial) && TemplateText.hasPlainPlace(value)
-      || isBuilt && Self.hasBareWord(name, value)
+      || isBuilt && !tagged.contains(source.source) && Self.hasBareWord(name, value)
   }
 
   /// Whether a finding holds whatever the build fills in.

@@ -178,6 +178,7 @@ class Manuals(LintCase):
         self.assertGreater(len(rules), 25)
         for rule in rules:
             words = ["--systemd-version", "252"] if rule["name"].startswith("newer-") else []
+            words += ["--systemd-version", "257"] if rule["code"] == "NW008" else []
             words += ["--root", "."] if rule["code"] == "TF004" else ["."]
             for key, expected in ("example", {rule["code"]}), ("instead", set()):
                 parts = re.split(r"(?m)^# (\S+)\n", rule[key])
@@ -240,6 +241,17 @@ class Builds(LintCase):
         self.assertIn("TF006", self.codes("--node", "homer"))
         self.fleet("# imagegen: ignore[TF006] from backports\\nd$ /a\\n")
         self.assertNotIn("TF006", self.codes("--node", "homer"))
+
+    def test_a_new_error_is_a_warning_until_the_fleet_names_this_version(self):
+        self.fleet("d /a 0755\\nd /a 0700\\n")
+        self.write({self.SERVICE: (self.top / self.SERVICE).read_text() + "unit: {Service: {MemoryHigh: '0'}}\n"}, fresh=False)
+        fleet = self.top / "profiles/unibus/fleet.yaml"
+        text = fleet.read_text()
+        for version, status, severity in ("", 0, "warning"), ("imagegen: 0.2.0, ", 0, "warning"), ("imagegen: 0.3.0, ", 1, "error"):
+            fleet.write_text(text.replace("schema: 1, ", "schema: 1, " + version))
+            done = self.imagegen("check", "homer", "--format", "json")
+            found = {(one["code"], one["severity"]) for one in json.loads(done.stdout)["diagnostics"]}
+            self.assertEqual((done.returncode, {("TF010", severity), ("SY013", severity)} - found), (status, set()), found)
 
     def test_what_is_generated_is_read_and_quiet(self):
         self.fleet("d /a - www-data\\n")

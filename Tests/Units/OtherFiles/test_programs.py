@@ -84,7 +84,9 @@ class Networkd(LintCase):
             f"f{n}.{form}": HEADS[form].replace("§", str(n)).format(kind=KINDS.get(section, "dummy")) + f"[{section}]\n{line}\n"
             for n, (form, section, line) in enumerate(settings)}
         self.write({"systemd/network/" + name: text for name, text in files.items()})
-        errors = {(Path(one["file"]).name, one["line"]) for one in self.lint(".", "--systemd-version", VERSION)}
+        # The programs only name a key that they ignore when they log more, and these files are not whole.
+        errors = {(Path(one["file"]).name, one["line"]) for one in self.lint(".", "--systemd-version", VERSION)
+                  if one["code"] < "NW008"}
         said = INSTALLED.complaints(files)
         ends = {name: (text.count("\n") - 1, text.count("\n")) for name, text in files.items()}
         return [(f"{name} {setting}", any((name, line) in errors for line in ends[name]),

@@ -107,6 +107,7 @@ enum LintHarness {
     var settings = settings
     settings.isVersionGiven = ["SY021", "SY034"].contains(code.description)
     settings.reportsHardening = code.description == "SE013"
+    if code.description == "GR056" { settings.selected = ["GR056"] }
     return settings
   }
 
@@ -116,7 +117,9 @@ enum LintHarness {
     for entry in entries where entry.path == "open.service" {
       settings.files.unitFiles[entry.source] = KnownFile(.file, mode: 0o666)
     }
-    return UnitLint.run(LintTarget(entries), settings).sorted
+    // The one rule that only runs on a part of a system is asked for alone.
+    let stock: StockKnowledge = settings.selected == ["GR056"] ? .standard.amongOthers : .standard
+    return UnitLint.run(LintTarget(entries), settings, stock: stock).sorted
   }
 
   static func codes(_ text: String) -> [String] { lint(text).map(\.code.description) }

@@ -37,7 +37,7 @@ import UnitGraphs
 /// The page's text.
 private enum RuleListPage {
   static var text: String {
-    let rules = UnitLintRules.all + CompanionRules.all
+    let rules = UnitLintRules.all + TagRules.all + CompanionRules.all
     var lines = [
       "# Lint rules", "",
       "`imagegen lint` checks systemd units with these \(rules.count) rules. `imagegen explain CODE` prints the manual of a",

@@ -14,6 +14,8 @@ enum WrongValues {
     "Alias", "Also", "RequiredBy", "WantedBy",
     // Names of capabilities that systemd skips at debug level.
     "AmbientCapabilities", "CapabilityBoundingSet",
+    // Only compared when the unit starts.
+    "AssertArchitecture", "ConditionArchitecture",
     // Not a path that a daemon may write, and an old home.
     "PIDFile", "RebootArgument",
     // No name of an instance, and no file system.

@@ -48,6 +48,8 @@ struct BootChanges {
   var directory: String?
   /// Units that come or go, and of which that is said elsewhere.
   var announced: Set<String> = []
+  /// The base's files that are still there, under a name that lint leaves out.
+  var unread: Set<String> = []
 
   init(base: HostVersion?, head: HostVersion?, renames: [String: String] = [:]) {
     (self.base, self.head) = (base, head)
@@ -65,12 +67,17 @@ struct BootChanges {
 
   private func former(_ name: String) -> String { formerNames[name] ?? name }
 
+  private func isRenamedToUnread(_ name: String) -> Bool {
+    base?.file(of: name).map { unread.contains($0.file) } ?? false
+  }
+
   private var starts: [Change] {
     let (old, new) = (base?.units ?? [:], head?.units ?? [:])
     let names = Set(old.keys).subtracting(formerNames.values).union(new.keys).subtracting(announced)
     return names.sorted().compactMap { name in
       let (before, after) = (old[former(name)]?.start ?? .never, new[name]?.start)
-      guard min(before, .never) != min(after ?? .never, .never) else { return nil }
+      guard min(before, .never) != min(after ?? .never, .never), after != nil || !isRenamedToUnread(name)
+      else { return nil }
       let words: String =
         switch after {
         case .always: before == .sometimes ? "now starts at every boot" : "now starts at boot"
@@ -78,6 +85,8 @@ struct BootChanges {
           "\(before == .always ? "may no longer" : "may now") start at boot: systemd has to break an ordering cycle"
         case .never: "no longer starts at boot"
         case .refused: "no longer starts at boot: systemd refuses it"
+        case .withheld: "no longer starts at boot: Podman's generator refuses it"
+        case .deprived: "no longer starts at boot: it requires a unit that is refused"
         case nil: "no longer starts at boot: it is removed"
         }
       return Change(

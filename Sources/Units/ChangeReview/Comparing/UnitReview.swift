@@ -71,6 +71,7 @@ struct UnitReview {
         ]
       }
       var boot = BootChanges(base: before, head: after, renames: trees.renames)
+      boot.unread = Set(trees.renames.filter { head.unread[$0.value] != nil }.keys)
       if keys.count > 1 { boot.directory = key.isFile ? key.path.directory : key.path }
       return boot.changes
     }

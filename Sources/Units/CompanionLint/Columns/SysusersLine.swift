@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import SystemdUnits
 
 /// A line of sysusers.d(5): type, name, ID, description, home directory and shell.
 struct SysusersLine {
@@ -102,9 +103,8 @@ extension Findings {
 
   private mutating func check(_ column: ColumnLine.Column, at index: Int, of kind: SysusersLine.Kind) -> Bool
   {
-    let text: String = column.text
     checkSpecifiers(in: column, SysusersLine.specifiers, SysusersRules.invalidColumn, SysusersRules.versions)
-    if index != 3, text.contains("%") { return true }
+    guard let text = index == 3 ? column.text : Specifiers.sample(of: column.text) else { return true }
     let lack: (expected: String, help: String)?
     switch index {
     case 1: lack = SysusersLine.isName(text) ? nil : ("the name of an account", SysusersLine.nameHelp)
@@ -126,8 +126,9 @@ extension Findings {
     }
     guard let lack else { return true }
     add(
-      SysusersRules.invalidColumn, "\(text.quoted) is not \(lack.expected)", at: column.span,
-      help: text.hasPrefix("#") ? "move the comment to a line of its own" : lack.help)
+      SysusersRules.invalidColumn, "\(column.text.quoted) is not \(lack.expected)", at: column.span,
+      help: text.hasPrefix("#") ? "move the comment to a line of its own" : lack.help,
+      isNew: index != 3 && column.text.contains("%"))
     return false
   }
 }

@@ -1,9 +1,11 @@
 internal import Diagnostics
+internal import UnitLint
 
 /// SU: sysusers.d.
 enum SysusersRules {
   static let all: [Rule] = [
     invalidLine, invalidColumn, surplusColumn, misspeltAccount, versions.newer, versions.recent,
+    repeatedAccount,
   ]
 
   static let invalidLine: Rule = Rule(
@@ -41,4 +43,13 @@ enum SysusersRules {
     ("SU005", "SU006"), "sysusers-syntax", thing: "A type or specifier",
     why: "Older versions refuse the line.",
     example: "# sysusers.d/web.conf\nu! web -", instead: "# sysusers.d/web.conf\nu web -")
+
+  static let repeatedAccount: Rule = Rule(
+    "SU007", "account-twice", .error, since: LintSettings.newest,
+    finds: "Two different lines for one user or group, in one file or in one directory sysusers.d.",
+    why: "systemd-sysusers ignores the second line, with its ID, home directory and shell.",
+    example: "# sysusers.d/base.conf\nu web 80\n# sysusers.d/web.conf\nu web - \"Web server\"",
+    instead: "# sysusers.d/web.conf\nu web 80 \"Web server\"",
+    ignoreWhen:
+      "The first line is meant to take the place of the second, or the files are for different machines.")
 }

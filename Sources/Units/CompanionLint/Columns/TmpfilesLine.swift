@@ -17,9 +17,9 @@ struct TmpfilesLine {
   /// The path that it creates, and the directories above it.
   var created: [(String, Span)] {
     guard let type = line[0]?.text.first, "fFdDvqQpLcbC".contains(type), let path = line[1],
-      path.text.hasPrefix("/")
+      case let text = path.text.replacing("%t", with: "/run"), text.hasPrefix("/")
     else { return [] }
-    let parts: [Substring] = Array(path.text.split(separator: "/").prefix(32))
+    let parts: [Substring] = Array(text.split(separator: "/").prefix(32))
     return parts.indices.map { ("/" + parts[...$0].joined(separator: "/"), path.span) }
   }
 
@@ -129,12 +129,15 @@ extension Findings {
     let text: String = argument.text
     if "dDevqQpxXrRzZm".contains(type) {
       let isAge: Bool = line[5] == nil && ValueReading.seconds(text) != nil
+      // Since 262 it skips the whole line.
+      let isRefused: Bool = settings.systemdVersion >= 262
       return add(
-        TmpfilesRules.ignoredArgument, "a line of type \(type) does not take the argument \(text.quoted)",
+        isRefused ? TmpfilesRules.invalidColumn : TmpfilesRules.ignoredArgument,
+        "a line of type \(type) does not take the argument \(text.quoted)",
         at: argument.span,
         help: isAge
           ? "remove a - before it: the age is the sixth column"
-          : text.hasPrefix("#") ? "move the comment to a line of its own" : "remove it")
+          : text.hasPrefix("#") ? "move the comment to a line of its own" : "remove it", isNew: isRefused)
     }
     if modifiers.contains("^") {
       if text.contains(where: "/:".contains) {

@@ -1,9 +1,11 @@
 internal import Diagnostics
+internal import UnitLint
 
 /// TF: tmpfiles.d.
 enum TmpfilesRules {
   static let all: [Rule] = [
     invalidLine, invalidColumn, ignoredArgument, missingOwner, misspeltPath, versions.newer, versions.recent,
+    missingPath, emptiedDirectory, repeatedPath,
   ]
 
   static let invalidLine: Rule = Rule(
@@ -52,4 +54,27 @@ enum TmpfilesRules {
     ("TF006", "TF007"), "tmpfiles-syntax", thing: "A type, modifier or specifier",
     why: "Older versions skip the line.",
     example: "# tmpfiles.d/web.conf\nd$ /var/lib/web", instead: "# tmpfiles.d/web.conf\nd /var/lib/web")
+
+  static let missingPath: Rule = Rule(
+    "TF008", "writable-path-not-created", .warning,
+    finds: "A directory below /run or %t in ReadWritePaths= that neither a unit nor tmpfiles.d creates.",
+    why: "These directories are empty after each boot, so the service fails with 226/NAMESPACE.",
+    example: "# web.service\n[Service]\nProtectSystem=strict\nReadWritePaths=/run/web\nExecStart=/bin/web",
+    instead: "# web.service\n[Service]\nProtectSystem=strict\nRuntimeDirectory=web\nExecStart=/bin/web",
+    ignoreWhen: "Another package creates the directory before the service starts.")
+
+  static let emptiedDirectory: Rule = Rule(
+    "TF009", "lasting-directory-emptied", .warning,
+    finds: "The type D for a directory of programs or data, such as one in /opt, /srv or /var/lib.",
+    why: "systemd-tmpfiles deletes everything in it at each boot.",
+    example: "# tmpfiles.d/web.conf\nD /opt/web 0755 root root",
+    instead: "# tmpfiles.d/web.conf\nd /opt/web 0755 root root",
+    ignoreWhen: "Nothing in the directory has to survive a boot. Write D! to say so.")
+
+  static let repeatedPath: Rule = Rule(
+    "TF010", "tmpfiles-path-twice", .error, since: LintSettings.newest,
+    finds: "Two lines of one file that create the same path in different ways.",
+    why: "systemd-tmpfiles ignores the second line.",
+    example: "# tmpfiles.d/web.conf\nd /run/web 0755\nd /run/web 0750",
+    instead: "# tmpfiles.d/web.conf\nd /run/web 0750")
 }

@@ -17,6 +17,7 @@ extension Findings {
     // An empty file masks another. A misspelt header or key has a finding of its own.
     guard !file.isDropIn, !file.text.sections.isEmpty, parts.allSatisfy(\.isComplete) else { return }
     checkSubject(of: file, format, all)
+    if let whole = NetworkFile(file, among: set) { checkSections(of: whole) }
   }
 
   /// Returns the sections that the file may have.
@@ -52,11 +53,13 @@ extension Findings {
   ) {
     let catalogue: NetworkCatalogue = NetworkCatalogue.standard
     let version: Int = settings.systemdVersion
-    let keys: [String: NetworkCatalogue.Key] = catalogue.keys(in: section, of: format) ?? [:]
-    let later: [(since: Int, grammar: NetworkGrammar?)] =
+    let keys: [String: SampledKey] = catalogue.keys(in: section, of: format) ?? [:]
+    let later: [(since: Int, grammar: SampledGrammar?)] =
       keys[setting.key]?.steps.filter { $0.since > version } ?? []
-    var grammar: NetworkGrammar? = keys[setting.key]?.grammar(in: version)
+    var grammar: SampledGrammar? = keys[setting.key]?.grammar(in: version)
     if grammar == nil, let first = later.first(where: { $0.grammar != nil }) {
+      // It came and went between two versions that were asked.
+      if first.grammar?.shapes.contains(.ignored) == true { return }
       require(first.since, for: setting.key + "=", at: setting.keySpan, NetworkRules.versions)
       grammar = first.grammar
     }
@@ -73,29 +76,58 @@ extension Findings {
     }
     let value: String = setting.value
     if section.hasPrefix("WireGuard"), setting.key.hasSuffix("Key") { return checkKey(setting) }
-    guard let part = grammar.wrongPart(of: value), !isOpen(value, in: setting.file) else { return }
+    if grammar.shapes.contains(.ignored) { return checkIgnored(setting, since: nil) }
+    if let last = later.first(where: { $0.grammar?.shapes.contains(.ignored) == true }),
+      !settings.isVersionGiven
+    {
+      checkIgnored(setting, since: last.since)
+    }
+    guard let flaw = grammar.flaw(in: value), !isOpen(value, in: setting.file) else { return }
+    let part: Substring = flaw.part
     let span: Span = setting.span(of: part, in: value)
     // A private key does not belong into a log.
     let shown: String = setting.key.hasSuffix("Key") ? "this value" : part.quoted
     let newer = later.first { step in
-      step.grammar.map { !$0.takesAnything && $0.wrongPart(of: value) == nil } == true
+      step.grammar.map { !$0.takesAnything && $0.flaw(in: value) == nil } == true
     }
     if let newer {
       return require(newer.since, for: "\(shown) in \(setting.key)=", at: span, NetworkRules.versions)
     }
     add(
-      NetworkRules.invalidValue, "\(setting.key)= does not take \(shown)", at: span,
-      help: part.hasPrefix("#") ? "move the comment to a line of its own" : grammar.help,
-      meant: Suggestion.nearest(
-        to: String(part),
-        in: grammar.words + (grammar.shapes.contains(.boolean) ? ["yes", "true", "false"] : [])))
+      NetworkRules.invalidValue,
+      value.isEmpty ? "\(setting.key)= cannot be empty" : "\(setting.key)= does not take \(shown)",
+      at: span,
+      help: part.hasPrefix("#") ? "move the comment to a line of its own" : flaw.help ?? grammar.help,
+      meant: flaw.help != nil
+        ? nil
+        : Suggestion.nearest(
+          to: String(part),
+          in: grammar.words + (grammar.shapes.contains(.boolean) ? ["yes", "true", "false"] : [])),
+      isNew: flaw.isNew)
+  }
+
+  /// - Parameter since: The later version that ignores the key; `nil` if the file's own does.
+  private mutating func checkIgnored(_ setting: Setting, since: Int?) {
+    let successor: String? =
+      setting.key == "IPForward"
+      ? "IPv4Forwarding= and IPv6Forwarding=, here and in networkd.conf" : nil
+    guard let since else {
+      return add(
+        NetworkRules.ignoredKey, "systemd \(settings.systemdVersion) ignores \(setting.key)=",
+        at: setting.keySpan,
+        help: successor.map { "replace it with " + $0 } ?? "remove the line")
+    }
+    add(
+      NetworkRules.outdatedKey, "systemd \(since) ignores \(setting.key)=", at: setting.keySpan,
+      help: "before you upgrade, "
+        + (successor.map { "add " + $0 } ?? "look up its replacement in systemd.network(5)"))
   }
 
   /// 32 bytes in Base64, or `@` and the name of a credential (systemd.netdev(5)).
   private mutating func checkKey(_ setting: Setting) {
     let key: String = setting.value.filter { !$0.isWhitespace }
     let isKey: Bool =
-      key.count == 44 && key.hasSuffix("=")
+      key.count == 44 && key.hasSuffix("=") && key.dropLast().last.map("AEIMQUYcgkosw048".contains) == true
       && key.dropLast().allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || "+/".contains($0) }
     guard !isKey, !key.isEmpty, !key.hasPrefix("@"), !isOpen(setting.value, in: setting.file) else { return }
     add(

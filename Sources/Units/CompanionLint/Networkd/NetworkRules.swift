@@ -1,9 +1,13 @@
 internal import Diagnostics
+internal import UnitLint
 
 /// NW: .network, .netdev and .link files.
 enum NetworkRules {
   static let all: [Rule] = [
     unknownKey, unknownSection, invalidValue, ignoredFile, unreadableLine, versions.newer, versions.recent,
+    ignoredKey, outdatedKey, incompleteSection, contradiction, repeatedKey, hiddenFile, hostRoute,
+    sharedSubnet,
+    missingDevice,
   ]
 
   static let unknownKey: Rule = Rule(
@@ -46,5 +50,82 @@ enum NetworkRules {
   static let versions: VersionRules = VersionRules(
     ("NW006", "NW007"), "network-setting", thing: "A key or value", why: "Older versions ignore the setting.",
     example: "# lan.network\n[Match]\nName=eth0\n[Network]\nIPv4Forwarding=yes",
-    instead: "# lan.network\n[Match]\nName=eth0\n[Network]\nIPForward=ipv4")
+    instead: "# lan.network\n[Match]\nName=eth0\n[Network]\nIPMasquerade=ipv4")
+
+  private static let lan: String = "# lan.network\n[Match]\nName=eth0\n"
+
+  static let ignoredKey: Rule = Rule(
+    "NW008", "ignored-network-key", .error, since: LintSettings.newest,
+    finds: "A key that the targeted systemd still knows, and no longer reads.",
+    why: "The setting has no effect. Without IPForward=, a router stops routing when it gets systemd 257.",
+    example: lan + "[Network]\nIPForward=yes",
+    instead: lan + "[Network]\nIPv4Forwarding=yes\nIPv6Forwarding=yes",
+    ignoreWhen: "The file is also for hosts with an older systemd, and has the replacement too.")
+
+  static let outdatedKey: Rule = Rule(
+    "NW009", "outdated-network-key", .note,
+    finds:
+      "A key that a later systemd no longer reads, in a project that does not say which version it targets.",
+    why: "The setting stops working when the host is upgraded.",
+    example: lan + "[Network]\nIPForward=yes", instead: lan + "[Network]\nIPMasquerade=both",
+    ignoreWhen: "All hosts stay with their systemd. Say so with `systemd-version`.")
+
+  static let incompleteSection: Rule = Rule(
+    "NW010", "network-key-missing", .error, since: LintSettings.newest,
+    finds: "A netdev, an address, a route or another section without a key that it needs.",
+    why: "systemd-networkd does not create the interface, or ignores the section.",
+    example: "# vlan10.netdev\n[NetDev]\nName=vlan10\nKind=vlan",
+    instead: "# vlan10.netdev\n[NetDev]\nName=vlan10\nKind=vlan\n[VLAN]\nId=10",
+    ignoreWhen: "A drop-in in another directory has the key, or a credential has the private key.")
+
+  static let contradiction: Rule = Rule(
+    "NW011", "contradictory-network-settings", .error, since: LintSettings.newest,
+    finds: "IPv4 and IPv6 in one route, address, rule or tunnel; an address twice, or on a member of a bond.",
+    why: "systemd-networkd ignores one of the settings, or the whole section.",
+    example: lan + "[Route]\nDestination=2001:db8::/64\nGateway=192.0.2.1",
+    instead: lan + "[Route]\nDestination=2001:db8::/64\nGateway=fe80::1")
+
+  static let repeatedKey: Rule = Rule(
+    "NW012", "repeated-network-key", .warning,
+    finds: "Two values for a key in a section that describes one address, route, rule or peer.",
+    why: "systemd-networkd uses only the last value.",
+    example: lan + "[Address]\nAddress=192.0.2.1/24\nAddress=192.0.2.2/24",
+    instead: lan + "[Address]\nAddress=192.0.2.1/24\n[Address]\nAddress=192.0.2.2/24")
+
+  static let hiddenFile: Rule = Rule(
+    "NW013", "network-file-never-matches", .warning,
+    finds:
+      "A .network or .link file whose interfaces all match a file before it, or a second .netdev of one name.",
+    why: "Only the first file that matches applies, in the order of their names. Digits come before letters.",
+    example: "# 99-dhcp.network\n[Match]\nName=e*\n[Network]\nDHCP=yes\n" + lan
+      + "[Network]\nAddress=192.0.2.1/24",
+    instead: "# 99-dhcp.network\n[Match]\nName=e*\n[Network]\nDHCP=yes\n"
+      + "# 10-lan.network\n[Match]\nName=eth0\n[Network]\nAddress=192.0.2.1/24",
+    ignoreWhen: "The files are for different machines, or get other names when they are installed.")
+
+  static let hostRoute: Rule = Rule(
+    "NW014", "route-without-prefix", .warning,
+    finds: "The address of a network in Destination=, without the length of its prefix.",
+    why: "systemd-networkd makes a route to this one address, and none to the network.",
+    example: lan + "[Route]\nDestination=198.51.100.0\nGateway=192.0.2.1",
+    instead: lan + "[Route]\nDestination=198.51.100.0/24\nGateway=192.0.2.1",
+    ignoreWhen: "You mean the one address. Write /32 or /128.")
+
+  static let sharedSubnet: Rule = Rule(
+    "NW015", "subnet-on-several-links", .warning,
+    finds: "Addresses of one IPv4 subnet on several interfaces, without a metric, a rule or a VRF.",
+    why: "The kernel sends all traffic for the subnet through one of them, whichever came up first.",
+    example: lan
+      + "[Network]\nAddress=192.0.2.1/24\n# wan.network\n[Match]\nName=eth1\n[Network]\nAddress=192.0.2.2/24",
+    instead: lan
+      + "[Network]\nAddress=192.0.2.1/24\n# wan.network\n[Match]\nName=eth1\n[Network]\nAddress=198.51.100.1/24",
+    ignoreWhen: "The files are for different machines, or only one of the interfaces is ever up.")
+
+  static let missingDevice: Rule = Rule(
+    "NW016", "netdev-missing", .error, since: LintSettings.newest,
+    finds: "A name in Bridge=, Bond=, VLAN= or a similar key that no .netdev file of that kind creates.",
+    why: "systemd-networkd ignores the setting, so the interface does not join the bridge or get its VLAN.",
+    example: lan + "[Network]\nBridge=br1\n# br0.netdev\n[NetDev]\nName=br0\nKind=bridge",
+    instead: lan + "[Network]\nBridge=br0\n# br0.netdev\n[NetDev]\nName=br0\nKind=bridge",
+    ignoreWhen: "Another project installs the .netdev file.")
 }

@@ -1,17 +1,24 @@
 internal import Diagnostics
 internal import SystemdUnits
+internal import UnitLint
 
 enum QuadletCatalogue {
   /// How a value gets into the generated command.
-  enum Use: Sendable { case inside, word, words }
+  struct Use: Sendable {
+    enum Place: Sendable { case inside, word, words }
+
+    let place: Place
+    /// How many of the key's last values the command has as they are.
+    let copies: Int
+  }
 
   /// By section and key.
   static let keys: [String: [String: Use]] = Dictionary(
-    uniqueKeysWithValues: rows(of: QuadletTable.keys).map { row in
+    uniqueKeysWithValues: tableRows(QuadletTable.keys).map { row in
       let keys: [(String, Use)] = row.dropFirst().map { word in
-        word.hasSuffix("+")
-          ? (String(word.dropLast()), .word)
-          : word.hasSuffix("*") ? (String(word.dropLast()), .words) : (word, .inside)
+        let place: Use.Place = word.contains("+") ? .word : word.contains("*") ? .words : .inside
+        let copies: Int = word.hasSuffix("%%") ? .max : word.hasSuffix("%") ? 1 : 0
+        return (String(word.prefix { !"+*%".contains($0) }), Use(place: place, copies: copies))
       }
       return (row[0], Dictionary(uniqueKeysWithValues: keys))
     })
@@ -67,6 +74,13 @@ struct Quadlet {
     let stem: Substring = file.name.dropLast(type.rawValue.count + 1)
     let ending: String = type == .container || type == .kube ? "" : "-" + type.rawValue
     return UnitName(stem.hasSuffix("@") ? "\(stem.dropLast())\(ending)@.service" : "\(stem)\(ending).service")
+  }
+
+  /// The settings with a `%` that the generator copies into the command.
+  var copiedSpecifiers: [Setting] {
+    let uses: [String: QuadletCatalogue.Use] = QuadletCatalogue.keys[type.section] ?? [:]
+    return Set(settings.filter { $0.value.contains("%") }.map(\.key)).sorted()
+      .flatMap { all($0).suffix(uses[$0]?.copies ?? 0) }.filter { $0.value.contains("%") }
   }
 
   var references: [Reference] {

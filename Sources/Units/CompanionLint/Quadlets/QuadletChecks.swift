@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import SystemdUnits
+internal import UnitLint
 
 extension Findings {
   mutating func check(quadlet file: CompanionFile, _ type: QuadletType) {
@@ -13,6 +14,7 @@ extension Findings {
     guard let quadlet = Quadlet(set.owner(of: file) ?? file, among: set) else { return }
     checkReferences(of: quadlet)
     checkValues(of: quadlet)
+    checkSpecifiers(of: quadlet)
     // What a lone drop-in lacks may be in its Quadlet. An empty file masks another.
     guard !quadlet.file.isDropIn, !quadlet.file.bytes.isEmpty, quadlet.parts.allSatisfy(\.isComplete) else {
       return
@@ -83,13 +85,24 @@ extension Findings {
     }
     if quadlet.type == .container || quadlet.type == .kube {
       choose(quadlet.last("Type", in: "Service"), from: ["notify", "oneshot"])
-      choose(quadlet.last("KillMode", in: "Service"), from: ["mixed", "control-group"])
+      choose(
+        quadlet.settings.last { $0.key == "KillMode" && $0.section == "Service" },
+        from: ["mixed", "control-group"])
     }
     choose(quadlet.last("RemapUsers"), from: ["auto", "keep-id"] + (quadlet.type == .kube ? [] : ["manual"]))
     if quadlet.type == .kube, let setting = quadlet.last("SetWorkingDirectory"),
       !["yaml", "unit"].contains(setting.unquoted.lowercased())
     {
       invalid(setting, help: "write yaml or unit")
+    }
+    if quadlet.type == .kube, let first = quadlet.all("Yaml").first {
+      let files: [UnitWords.Word] = quadlet.all("Yaml").flatMap { UnitWords.split($0.value, .command).words }
+      if files.isEmpty { invalid(first, help: "close the quote, or remove it") }
+      if files.count > 1, let place = quadlet.last("SetWorkingDirectory"),
+        place.unquoted.lowercased() == "yaml"
+      {
+        invalid(place, help: "write unit, or name only one file in Yaml=")
+      }
     }
     guard quadlet.type == .container else { return }
     if let pod = quadlet.last("Pod"), !pod.unquoted.hasSuffix(".pod") {
@@ -104,13 +117,20 @@ extension Findings {
       }
     }
     for mount in quadlet.all("Mount") {
-      let options: [Substring] = mount.value.split { $0 == "," || $0 == " " || $0 == "\"" }
+      checkMount(mount)
+    }
+  }
+
+  /// Each word is a mount of its own.
+  private mutating func checkMount(_ mount: Setting) {
+    for word in UnitWords.split(mount.value, .command).words {
+      let options: [Substring] = word.text.split(separator: ",")
       let types: [Substring] = options.filter { $0.hasPrefix("type=") }
       let needsSource: Bool = types.allSatisfy {
         ["volume", "bind", "glob", "image", "artifact"].contains($0.dropFirst(5))
       }
       if needsSource, !options.contains(where: { $0.hasPrefix("source=") || $0.hasPrefix("src=") }) {
-        invalid(mount, help: "write type=TYPE,source=SOURCE,destination=PATH")
+        return invalid(mount, help: "write type=TYPE,source=SOURCE,destination=PATH")
       }
     }
   }
@@ -127,6 +147,19 @@ extension Findings {
       at: setting.valueSpan, help: help)
   }
 
+  private mutating func checkSpecifiers(of quadlet: Quadlet) {
+    for setting in quadlet.copiedSpecifiers {
+      let value: String = setting.file.isTemplate ? TemplateLines.masked(setting.value) : setting.value
+      for offset in UnknownSpecifier.offsets(in: value, settings) {
+        let text: String = String(decoding: Array(value.utf8)[offset..<offset + 2], as: UTF8.self)
+        add(
+          UnknownSpecifier.rule,
+          "\(text) is not a specifier, and Podman copies it into the service's command",
+          at: setting.span(offset..<offset + 2), help: "write %\(text) for the literal text")
+      }
+    }
+  }
+
   /// systemd replaces a word that starts with `$` by the variable that all the rest names (systemd.service(5)).
   private mutating func checkVariables(of quadlet: Quadlet) {
     let hasFile: Bool = quadlet.last("EnvironmentFile", in: "Service") != nil
@@ -137,11 +170,11 @@ extension Findings {
       assigned + ["HOME", "USER", "LOGNAME", "SHELL", "PATH", "LANG", "MAINPID", "INVOCATION_ID"])
     let uses: [String: QuadletCatalogue.Use] = QuadletCatalogue.keys[quadlet.type.section] ?? [:]
     let used: Set<String> = Set(quadlet.settings.filter { $0.value.contains("$") }.map(\.key))
-    for setting in used.sorted().filter({ uses[$0, default: .inside] != .inside }).flatMap({ quadlet.all($0) }
+    for setting in used.sorted().filter({ uses[$0]?.place ?? .inside != .inside }).flatMap({ quadlet.all($0) }
     )
     where !isOpen(setting.value, in: setting.file) {
       let words: [(text: String, range: Range<Int>)] =
-        uses[setting.key] == .words
+        uses[setting.key]?.place == .words
         ? UnitWords.split(setting.value, .command).words.map { ($0.text, $0.range) }
         : [(setting.value, 0..<setting.value.utf8.count)]
       for (word, range) in words where word.hasPrefix("$") && !word.hasPrefix("${") && !word.hasPrefix("$$") {

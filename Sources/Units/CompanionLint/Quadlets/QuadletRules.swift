@@ -4,8 +4,11 @@ internal import Diagnostics
 enum QuadletRules {
   static let all: [Rule] = [
     unknownKey, unknownSection, missingKey, missingQuadlet, droppedWord, serviceUser, invalidValue,
-    unreadableLine,
+    unreadableLine, sameName, privateLabel,
   ]
+
+  /// Those for which the generator does not write the service.
+  static let refusals: [Rule] = [unknownKey, missingKey, missingQuadlet, invalidValue, unreadableLine]
 
   private static let refused: String =
     "Podman's generator does not write the service, and systemctl says that the unit is not found."
@@ -72,4 +75,26 @@ enum QuadletRules {
     why: "Podman's generator does not write this service, nor that of any other Quadlet in its directory.",
     example: "# web.container\n[Container]\nImage=registry.example/web\nExec=serve\n  --port 80",
     instead: "# web.container\n[Container]\nImage=registry.example/web\nExec=serve \\\n  --port 80")
+
+  private static func pair(_ first: String, _ second: String) -> String {
+    "# web.container\n[Container]\nImage=registry.example/web\n\(first)\n"
+      + "# worker.container\n[Container]\nImage=registry.example/web\n\(second)"
+  }
+
+  static let sameName: Rule = Rule(
+    "QD009", "container-name-twice", .warning,
+    finds: "Two Quadlets in one directory with the same ContainerName=.",
+    why: "Each service runs podman with --replace, and so removes the container of the other.",
+    example: pair("ContainerName=web", "ContainerName=web"),
+    instead: pair("ContainerName=web", "ContainerName=worker"),
+    ignoreWhen: "The two never run on one machine. If they are alternatives, say so with Conflicts=.")
+
+  static let privateLabel: Rule = Rule(
+    "QD010", "private-label-on-shared-volume", .warning,
+    finds: "The option Z on a directory or volume that a container of another pod mounts too.",
+    why:
+      "With SELinux, Z gives the files a label for this container alone, and the other one loses its access.",
+    example: pair("Volume=/srv/web:/data:Z", "Volume=/srv/web:/data:Z"),
+    instead: pair("Volume=/srv/web:/data:z", "Volume=/srv/web:/data:z"),
+    ignoreWhen: "The two never run at the same time, or the host does not use SELinux.")
 }

@@ -1,6 +1,7 @@
 internal import Diagnostics
 internal import SystemdUnits
 internal import UnitGraphs
+internal import UnitLint
 
 /// The services that Podman's generator writes, as far as the rules for units need them.
 ///
@@ -22,7 +23,7 @@ struct QuadletServices: Sendable {
 
   /// Rules that do not hold: the generator itself enables the service, Podman's manual recommends default.target, and
   /// a file does not show whether the manager of a user reads it.
-  private static let void: Set<String> = ["GR035", "IN017", "EN013", "SY032"]
+  private static let void: Set<String> = ["GR035", "GR056", "IN017", "EN013", "SY032"]
 
   /// - Parameter layer: That of the entries.
   init(_ quadlets: [CompanionFile], among set: CompanionSet, layer: Int) {
@@ -35,6 +36,7 @@ struct QuadletServices: Sendable {
       guard let pod = quadlet.last("Pod"), let name = quadlet.service, !name.isTemplate else { continue }
       members[String(pod.unquoted), default: []].append(name)
     }
+    let refused: Set<SourceID> = Self.refused(of: all, among: set)
     var names: Set<UnitName> = []
     for quadlet in all {
       guard let name = quadlet.service, names.insert(name).inserted else { continue }
@@ -43,13 +45,34 @@ struct QuadletServices: Sendable {
         files[part.source] = part
         var text: [UInt8] = Self.linesForSystemd(of: part, without: references)
         if !part.isDropIn { add(to: &text, quadlet, references, members: members[part.name] ?? [], set) }
-        entries.append(
-          UnitFolderEntry(
-            path: name.description + (part.isDropIn ? ".d/" + part.path.name : ""), content: .file(text),
-            source: part.source,
-            layer: layer, isTemplate: part.text.isTemplate, isBuilt: part.isBuilt))
+        var entry = UnitFolderEntry(
+          path: name.description + (part.isDropIn ? ".d/" + part.path.name : ""), content: .file(text),
+          source: part.source,
+          layer: layer, isTemplate: part.text.isTemplate, isBuilt: part.isBuilt)
+        entry.isWithheld = refused.contains(part.source)
+        entries.append(entry)
       }
     }
+  }
+
+  /// The Quadlets that the generator does not write a service for. A comment that ignores a finding says that it does.
+  private static func refused(of quadlets: [Quadlet], among set: CompanionSet) -> Set<SourceID> {
+    var settings: LintSettings = LintSettings()
+    settings.selected = QuadletRules.refusals.map(\.code.description)
+    var (refused, lostDirectories): (Set<SourceID>, Set<String>) = ([], [])
+    for quadlet in quadlets {
+      var findings: Findings = Findings(set, settings, built: quadlet.parts.filter(\.isBuilt).map(\.source))
+      for part in quadlet.parts { findings.check(quadlet: part, quadlet.type) }
+      guard !findings.all.isEmpty else { continue }
+      let codes: [Code] = UnitLint.unsuppressed(findings.all, in: quadlet.parts.map(\.text), settings).map(
+        \.code)
+      if !codes.isEmpty { refused.insert(quadlet.file.source) }
+      if codes.contains(QuadletRules.unreadableLine.code) {
+        lostDirectories.insert(quadlet.file.path.directory)
+      }
+    }
+    return refused.union(
+      quadlets.map(\.file).filter { lostDirectories.contains($0.path.directory) }.map(\.source))
   }
 
   /// Everything else is blank, comments too: `HostCompanions` applies those.
@@ -114,7 +137,13 @@ struct QuadletServices: Sendable {
       }
     }
     for member in members { add("Wants=\(member)\nBefore=\(member)") }
-    add("[Service]\nExecStart=/usr/bin/podman")
+    // Of the arguments, only their specifiers decide whether systemd loads the service.
+    let specifiers: [String] = quadlet.copiedSpecifiers.filter { !$0.file.isTemplate }.flatMap { setting in
+      Specifiers.unknown(in: setting.value, version: .max).prefix(1).map {
+        String(decoding: Array(setting.value.utf8)[$0..<$0 + 2], as: UTF8.self)
+      }
+    }
+    add((["[Service]\nExecStart=/usr/bin/podman"] + specifiers).joined(separator: " "))
     let defaults: KeyValuePairs<String, String> =
       switch quadlet.type {
       case .container, .kube: ["Type": "notify", "NotifyAccess": "all", "KillMode": "mixed"]

@@ -17,6 +17,7 @@ public struct LintAnswer {
   var baseline: WrittenBaseline?
   var security: SecurityTable?
   var leftOut: [LeftOut] = []
+  var judgedByLine: Set<SourceID> = []
   /// Set where `--root` may have been meant for the files of a package.
   var rootWithoutShell: String?
 
@@ -48,10 +49,12 @@ public struct LintAnswer {
 
   /// What else programs are told.
   public var members: [JSONValue.Member] {
-    (security.map { [.init("security", $0.json)] } ?? []) + LintCoverage.members(for: leftOut)
+    (security.map { [.init("security", $0.json)] } ?? []) + coverage.members
   }
 
-  private var coverage: LintCoverage { LintCoverage(hosts, leftOut: leftOut, registry) }
+  private var coverage: LintCoverage {
+    LintCoverage(hosts, leftOut: leftOut, judgedByLine: judgedByLine, registry)
+  }
 
   /// What was read and what was left out, for people.
   public var lastLine: String {

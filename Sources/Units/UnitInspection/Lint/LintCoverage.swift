@@ -17,11 +17,13 @@ struct LintCoverage {
   let directories: Int
   private let nodes: Int
   private let leftOut: [LeftOut]
+  /// Templates for which the rules about a whole file did not run.
+  private let judgedByLine: [String]
 
   /// So many paths are named for each reason; programs get all.
   private static let named: Int = 3
 
-  init(_ hosts: [HostUnits], leftOut: [LeftOut], _ registry: SourceRegistry) {
+  init(_ hosts: [HostUnits], leftOut: [LeftOut], judgedByLine: Set<SourceID>, _ registry: SourceRegistry) {
     // Other files of their directories are known too, and hosts may share some.
     let asked: [UnitFolderEntry] = hosts.flatMap { host in
       host.files.entries.filter { host.files.asked?.contains($0.source) ?? true }
@@ -46,6 +48,7 @@ struct LintCoverage {
       ).count
     nodes = hosts.count { $0.node != nil }
     self.leftOut = leftOut
+    self.judgedByLine = judgedByLine.compactMap(registry.path).sorted()
   }
 
   /// Drop-ins count for the directory of their unit.
@@ -63,6 +66,11 @@ struct LintCoverage {
     if otherFiles > 0 { read += " and " + counted(otherFiles, "other file") }
     if directories > 0 { read += " in \(directories) director\(directories == 1 ? "y" : "ies")" }
     if nodes > 0 { read += (directories > 0 ? " and" : "") + " of " + counted(nodes, "node") }
+    if !judgedByLine.isEmpty {
+      read +=
+        "; judged \(counted(judgedByLine.count, "template")) only line by line: "
+        + judgedByLine.abridged(to: Self.named)
+    }
     let groups: [String] = LeftOut.Reason.allCases.compactMap { reason in
       let paths: [String] = leftOut.filter { $0.reason == reason }.map(\.path)
       guard !paths.isEmpty else { return nil }
@@ -71,11 +79,12 @@ struct LintCoverage {
     return groups.isEmpty ? read : read + "; left out " + groups.joined(separator: ", ")
   }
 
-  static func members(for leftOut: [LeftOut]) -> [JSONValue.Member] {
+  var members: [JSONValue.Member] {
     let rows: [JSONValue] = leftOut.map {
       .object(["path": .string($0.path), "reason": .string($0.reason.rawValue)])
     }
-    return rows.isEmpty ? [] : [.init("leftOut", .array(rows))]
+    return (rows.isEmpty ? [] : [.init("leftOut", .array(rows))])
+      + (judgedByLine.isEmpty ? [] : [.init("judgedByLine", .strings(judgedByLine))])
   }
 }
 

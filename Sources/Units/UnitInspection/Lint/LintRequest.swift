@@ -56,6 +56,7 @@ public struct LintRequest: Sendable {
     let run = LintRun(setup: setup, registry: registry)
     var answer = LintAnswer(hosts: selection.hosts, registry: registry)
     answer.leftOut = selection.leftOut
+    answer.judgedByLine = Set(selection.hosts.flatMap { HostTemplates(of: $0).judgedByLine })
     if let root = units.root, !units.isPackage, !RootSurvey.hasShell(root) { answer.rootWithoutShell = root }
     let repair = LintRepair(run)
     switch task {

@@ -32,7 +32,9 @@ struct LintRun {
       settings.files = NodeKnowledge.files(of: node)
       settings.pathInProject = { _ in nil }
     }
-    var report = host.companions.lint(with: host.set, asked: host.files.asked, settings, stock: host.stock)
+    var report = HostTemplates(of: host).findings(settings) { host, settings in
+      host.companions.lint(with: host.set, asked: host.files.asked, settings, stock: host.stock)
+    }
     if let written = host.written { report.merge(written.findings(settings)) }
     return GeneratedUnits.judged(report, in: host.scripts)
   }

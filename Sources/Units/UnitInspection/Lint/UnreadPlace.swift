@@ -9,7 +9,7 @@ public struct UnreadPlace: Sendable {
 
 extension LintAnswer {
   public var unread: [UnreadPlace] {
-    leftOut.filter { $0.reason != .foreign }.map {
+    leftOut.filter { ![.foreign, .embedded].contains($0.reason) }.map {
       UnreadPlace(
         path: $0.path, reason: $0.reason.rawValue, isFailure: [.unreadable, .beyondLimit].contains($0.reason))
     }

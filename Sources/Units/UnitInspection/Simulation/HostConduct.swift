@@ -15,6 +15,10 @@ public struct HostConduct {
     case never
     /// systemd does not accept its settings.
     case refused
+    /// Podman's generator does not write it.
+    case withheld
+    /// It requires a unit that is one of these two.
+    case deprived
   }
 
   /// What a failure does to another unit, from best to worst.
@@ -98,16 +102,40 @@ public struct HostConduct {
 
   private mutating func takeStarts(of boot: Boot) {
     let ways = boot.outcomes.outcomes.map { $0.failed ? [] : Set(BootJobs(boot.graph, outcome: $0).nodes) }
+    let lost = Self.lost(in: boot.graph)
     for (index, node) in boot.graph.nodes.enumerated() {
       guard let own = node.unit else { continue }
       let count = ways.count { $0.contains(index) }
-      let start: Start =
-        node.state == .refused ? .refused : count == 0 ? .never : count == ways.count ? .always : .sometimes
+      let start: Start = lost[index] ?? (count == 0 ? .never : count == ways.count ? .always : .sometimes)
       // An instance is known by its template's file.
       var unit = units[node.name.description] ?? Unit(span: boot.graph.set.units[own].span)
-      unit.start = start == .refused ? start : min(unit.start, start)
+      unit.start = start > .never ? start : min(unit.start, start)
       units[node.name.description] = unit
     }
+  }
+
+  /// The host's own units that cannot be loaded, and those that require one, by node.
+  private static func lost(in graph: UnitGraph) -> [Int: Start] {
+    var lost: [Int: Start] = [:]
+    for (index, node) in graph.nodes.enumerated() where node.unit.map({ graph.set.units[$0].hasFile }) == true
+    {
+      if node.state == .refused {
+        lost[index] = .refused
+      } else if node.state == .missing {
+        lost[index] = .withheld
+      }
+    }
+    guard !lost.isEmpty else { return lost }
+    let needs = Dictionary(
+      grouping: graph.edges.filter { [.requires, .requisite, .bindsTo].contains($0.kind) }, by: \.to)
+    var open: [Int] = Array(lost.keys)
+    while let next = open.popLast() {
+      for edge in needs[Int32(next)] ?? [] where lost[Int(edge.from)] == nil {
+        lost[Int(edge.from)] = .deprived
+        open.append(Int(edge.from))
+      }
+    }
+    return lost
   }
 
   private mutating func takeFailures(of boot: Boot) {

@@ -146,7 +146,7 @@ enum VariablesInCommands {
             report.add(
               one.atValue(
                 login, "systemd sets \(name) only for services with User=", word.range,
-                help: "write the value itself, or set User="))
+                help: item.runner.advice("write the value itself", orInSystem: "set User=")))
           }
         }
       }

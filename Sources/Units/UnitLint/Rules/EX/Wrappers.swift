@@ -101,7 +101,11 @@ enum Wrappers {
             ? "\(item.program) is not needed: every service already runs detached"
             : "a service does not need \(isWrapped ? String(item.program) : "sudo")",
           help: isDetaching
-            ? "write only the program itself" : "set User=, or put + before a command that needs root"))
+            ? "write only the program itself"
+            : item.owner.runner == .system
+              ? "set User=, or put + before a command that needs root"
+              : "make it a unit of the system, and there set User=, or put + before a command that needs root"
+        ))
     })
 
   static let systemctlRule = UnitRule(

@@ -35,7 +35,7 @@ enum EarlyShutdown {
   private static let commands = "ExecStart=/bin/a\nExecStop=/bin/a --flush\n" + install
 
   static let unitRule = UnitRule(
-    rule, splits: [idle],
+    rule, splits: [idle], traits: [.missesDependency],
     nearMisses: [
       "[Unit]\nDefaultDependencies=no\n[Service]\nType=oneshot\nExecStart=/bin/true",
       "[Unit]\nDefaultDependencies=no\n[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true",

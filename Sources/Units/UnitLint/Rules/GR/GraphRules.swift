@@ -6,7 +6,7 @@ extension UnitLintRules {
     UnstartableUnits.rules, WeakLinks.rules,
     [
       EarlyShutdown.unitRule, FailureHandlers.unitRule, MalformedDependency.unitRule, MaskedUnits.unitRule,
-      MisnamedUnits.unitRule, SelfDependency.unitRule, UnreachableUnit.unitRule,
+      MisnamedUnits.unitRule, SelfDependency.unitRule, UnreachableUnit.unitRule, UnreachableUnit.daemonRule,
     ],
   ].flatMap { $0 }
 }

@@ -21,7 +21,12 @@ enum MalformedDependency {
       item, report in
       let names = item.names
       guard names.contains(where: isMalformed) else { return }
-      for word in UnitWords.split(item.setting.value, .names).words where isMalformed(word.text) {
+      let (words, problems) = UnitWords.split(item.setting.value, .names)
+      if !problems.isEmpty, item.setting.section == .unit, let name = names.last(where: isMalformed) {
+        let finding = item.atValue(rule, "'\(name)' is not a unit name", help: "remove the quote")
+        return report.add(item.context.settings.new(finding))
+      }
+      for word in words where isMalformed(word.text) {
         if item.setting.key == .alias, item.unit.dependant(inAlias: word.text) != nil { continue }
         let meant = proposal(for: word.text, item.context)
         report.add(
@@ -34,7 +39,7 @@ enum MalformedDependency {
     })
 
   private static func isMalformed(_ text: String) -> Bool {
-    !text.utf8.contains(UInt8(ascii: "%")) && UnitName(text) == nil
+    Specifiers.sample(of: text).map { UnitName($0) == nil } ?? false
   }
 
   /// The name that was certainly meant: the words between commas, the escaped path, or the only unit

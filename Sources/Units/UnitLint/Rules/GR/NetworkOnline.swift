@@ -24,7 +24,8 @@ enum NetworkOnline {
       "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/true")
 
   static let notPulledInRule = UnitRule(
-    notPulledIn, nearMisses: ["[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true"],
+    notPulledIn, traits: [.missesDependency],
+    nearMisses: ["[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true"],
     .unit { item, report in
       guard !item.context.isUser,
         let after = item.unit.indices(of: .after).first(where: { item.names($0, target) }),
@@ -39,7 +40,7 @@ enum NetworkOnline {
     })
 
   static let notOrderedRule = UnitRule(
-    notOrdered,
+    notOrdered, traits: [.missesDependency],
     nearMisses: [
       "# a.target\n[Unit]\nWants=network-online.target",
       "[Unit]\nWants=network-online.target\nBefore=network-online.target\n[Service]\nExecStart=/bin/true",

@@ -37,7 +37,7 @@ enum NetworkOrder {
 
   static let rules = [
     UnitRule(
-      idle,
+      idle, traits: [.missesDependency],
       nearMisses: [
         "# a.service\n[Unit]\nAfter=b.service\n[Service]\nExecStart=/bin/true\n# b.service\n[Service]\n"
           + "ExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target",
@@ -46,7 +46,7 @@ enum NetworkOrder {
         "# a.service\n[Unit]\nAfter=b.target\n[Service]\nExecStart=/bin/true\n# b.target\n[Unit]\nDescription=b",
       ], .settings(of: [.before, .after], checkIdle)),
     UnitRule(
-      dialsOut,
+      dialsOut, traits: [.missesDependency],
       nearMisses: [
         "[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/server --listen 0.0.0.0:80",
         "[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/agent --server http://127.0.0.1:80",

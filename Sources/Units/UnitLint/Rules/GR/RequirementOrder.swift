@@ -36,7 +36,7 @@ enum RequirementOrder {
   )
 
   static let requiresRule = UnitRule(
-    requires,
+    requires, traits: [.missesDependency],
     nearMisses: [
       "[Unit]\nRequires=b.target\nPartOf=b.target\n[Service]\nExecStart=/bin/true\n# b.target\n[Unit]\nDescription=b",
       "[Unit]\nRequires=basic.target dbus.socket\n[Service]\nExecStart=/bin/true",
@@ -52,7 +52,7 @@ enum RequirementOrder {
     .unit { item, report in check(item, .requires, requires, &report) })
 
   static let bindsToRule = UnitRule(
-    bindsTo, splits: [bound],
+    bindsTo, splits: [bound], traits: [.missesDependency],
     nearMisses: [
       "[Unit]\nBindsTo=dev-vda.device\nAfter=dev-vda.device\n[Service]\nExecStart=/bin/true",
       "# a.service\n[Unit]\nBindsTo=b.service\n[Service]\nExecStart=/bin/a\n"

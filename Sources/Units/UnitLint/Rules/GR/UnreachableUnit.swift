@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// GR035
+/// GR035, GR056
 enum UnreachableUnit {
   static let rule = Rule(
     "GR035", "unreachable-unit", .warning, needs: .root,
@@ -11,6 +11,40 @@ enum UnreachableUnit {
     example: "[Service]\nExecStart=/bin/true",
     instead: "[Service]\nExecStart=/bin/true\n[Install]\nWantedBy=multi-user.target",
     ignoreWhen: "The unit is meant to be started by hand, or by a program that calls systemctl.")
+
+  static let daemon = Rule(
+    "GR056", "daemon-without-install", .warning,
+    finds: "A service with Restart= that has no [Install], and that no other file of the project names.",
+    why: "systemctl enable has no effect, so the service does not start at boot.",
+    example: "[Service]\nExecStart=/bin/serverd\nRestart=always",
+    instead: "[Service]\nExecStart=/bin/serverd\nRestart=always\n[Install]\nWantedBy=multi-user.target",
+    ignoreWhen: "A program, a rule of udev or a unit of another package starts the service.")
+
+  /// In a whole system, GR035 is certain.
+  static let daemonRule = UnitRule(
+    daemon,
+    nearMisses: [
+      "[Service]\nExecStart=/bin/serverd", "[Service]\nType=oneshot\nExecStart=/bin/job\nRestart=on-failure",
+      "# a.service\n[Service]\nExecStart=/bin/a\nRestart=always\n# a.socket\n[Socket]\nListenStream=80",
+    ],
+    .units(having: [.restart]) { item, report in
+      let unit = item.unit
+      let triggers = ["socket", "timer", "path"].map { "\(unit.name.withoutType).\($0)" }
+      // A service that is bound to a device is udev's to start.
+      guard item.context.isOpen, item.isDaemon, unit.value(.restart) ?? "no" != "no", item.isStartedByNothing,
+        !unit.settings.contains(where: {
+          $0.sectionName.lowercased().hasPrefix("inst") || $0.name == "WantedBy"
+        }),
+        !unit.has(.bindsTo), !unit.has(.stopWhenUnneeded), !unit.has(.sockets),
+        item.dependants.allSatisfy(\.kind.isOrdering),
+        !item.context.stock.namedInProject.contains(unit.name.description),
+        !triggers.contains(where: item.context.stock.projectUnits.contains)
+      else { return }
+      report.add(
+        item.finding(
+          daemon, "\(unit.name) cannot be enabled, and no other file starts it", at: unit.index(of: .restart),
+          help: "add [Install] with WantedBy=\(item.runner.bootTarget)"))
+    })
 
   static let unitRule = UnitRule(
     rule,
@@ -24,15 +58,7 @@ enum UnreachableUnit {
     ],
     .unit { item, report in
       let unit = item.unit
-      // What systemd ships is started by itself, by generators or by udev.
-      guard unit.hasFile, !unit.name.isTemplate, !item.context.stock.has(unit.name),
-        [.service, .socket, .path].contains(unit.name.type),
-        let node = item.node, !item.context.index.isStarted(node), !unit.has(.busName),
-        !item.context.isAlso(unit.name), !unit.has(.partOf), !unit.isOfInitrd,
-        !item.isWantedByDevice,
-        // Others use it to be stopped and restarted together.
-        !item.dependants.contains(where: { $0.kind == .partOf })
-      else { return }
+      guard item.isStartedByNothing else { return }
       let target =
         item.context.isUser && unit.name.type == .service ? "default.target" : unit.name.type.usualTarget
       report.add(
@@ -40,6 +66,19 @@ enum UnreachableUnit {
           rule, "nothing starts \(unit.name)",
           help: "add [Install] with WantedBy=\(target), or Wants=\(unit.name) to another unit"))
     })
+}
+
+extension UnitCase {
+  fileprivate var isStartedByNothing: Bool {
+    // What systemd ships is started by itself, by generators or by udev.
+    guard unit.hasFile, !unit.name.isTemplate, !context.stock.has(unit.name),
+      [.service, .socket, .path].contains(unit.name.type), let node
+    else { return false }
+    return !context.index.isStarted(node) && !unit.has(.busName) && !context.isAlso(unit.name)
+      && !unit.has(.partOf) && !unit.isOfInitrd && !isWantedByDevice
+      // Others use it to be stopped and restarted together.
+      && !dependants.contains { $0.kind == .partOf }
+  }
 }
 
 extension UnitType {

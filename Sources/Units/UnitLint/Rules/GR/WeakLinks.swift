@@ -46,7 +46,7 @@ enum WeakLinks {
 
   static let rules = [
     UnitRule(
-      unordered,
+      unordered, traits: [.missesDependency],
       nearMisses: [
         unit("Wants=a.service b.service") + others,
         unit("Wants=a.service b.service\nAfter=a.service\nBefore=b.service") + others,
@@ -79,7 +79,7 @@ enum WeakLinks {
             help: "add [Install] with WantedBy=\(owner), or Wants=\(item.unit.name) to \(owner)"))
       }),
     UnitRule(
-      unpulled,
+      unpulled, traits: [.missesDependency],
       nearMisses: [
         unit("After=a.service b.service") + rare,
         unit("Wants=a.service\nAfter=a.service b.service") + others,

@@ -1,4 +1,5 @@
 extension UnitLintRules {
   /// IN: links, aliases and [Install].
-  static let install: [UnitRule] = LinkRules.rules + InstallSection.rules + NameRules.rules
+  static let install: [UnitRule] =
+    LinkRules.rules + InstallSection.rules + NameRules.rules + [UnitOfUser.unitRule]
 }

@@ -30,7 +30,7 @@ enum InstallSection {
   static let general = Rule(
     "IN017", "wanted-by-general-target", .note, splitFrom: "IN007",
     finds: """
-      default.target or basic.target in WantedBy= of a service, or a network target that it starts after.
+      default.target or basic.target in WantedBy= of a service of the system, or a network target that it starts after.
       """,
     why: "The service also starts in a rescue boot, or not at all if nothing pulls the target in.",
     example: "[Service]\nExecStart=/bin/a\n[Install]\nWantedBy=default.target",
@@ -158,7 +158,13 @@ enum InstallSection {
   ]
 
   @Sendable private static func checkTarget(_ item: SettingCase, _ report: inout Report) {
-    for text in item.names where !text.utf8.contains(UInt8(ascii: "%")) {
+    for text in item.names {
+      // With a specifier, only the host knows which unit it is.
+      if text.utf8.contains(UInt8(ascii: "%")),
+        Specifiers.sample(of: text).map({ UnitName($0) != nil }) ?? true
+      {
+        continue
+      }
       guard let name = UnitName(text) else {
         let guess = MalformedDependency.proposal(for: text, item.context) ?? text + ".target"
         // Names between commas are several.
@@ -174,7 +180,7 @@ enum InstallSection {
       guard !item.context.mayExist(name) else { continue }
       let meant = item.context.nearestUnit(to: name)
       let isOfSystem = item.context.stock.isOfSystemOnly(name)
-      let usual = item.context.isUser ? "default.target" : "multi-user.target"
+      let usual = item.owner.runner.bootTarget
       // With a slip in the name of one of systemd's targets, the unit starts on no system.
       let isOfBoot: Bool =
         isOfSystem
@@ -200,6 +206,9 @@ enum InstallSection {
     }) {
       ordered.append("network-online.target")
     }
+    let runner = item.owner.runner
+    // These two are what starts the units of a user.
+    if runner != .system { ordered += ["default.target", "basic.target"] }
     for name in item.names where !ordered.contains(name) {
       guard ["network-online.target", "network.target", "default.target", "basic.target"].contains(name)
       else {
@@ -211,7 +220,7 @@ enum InstallSection {
       report.add(
         item.atWord(
           name, isHarmless ? general : unusual, "\(name) is not meant to start ordinary services",
-          help: "use WantedBy=multi-user.target"))
+          help: "use WantedBy=\(runner.bootTarget)"))
     }
   }
 

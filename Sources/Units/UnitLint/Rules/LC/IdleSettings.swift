@@ -2,14 +2,14 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// LC013, LC030
+/// LC013, LC030, LC033
 enum IdleSettings {
   static let rule = Rule(
     "LC013", "setting-without-effect", .note,
     finds: """
       A setting that has no effect with the unit's other settings: WatchdogSec= or RuntimeMaxSec= of a \
-      oneshot, RestartSec= without Restart=, RestartSteps= without RestartMaxDelaySec=, Persistent= without \
-      OnCalendar=, FixedRandomDelay= without RandomizedDelaySec=, MakeDirectory= with PathExists= alone.
+      oneshot, RestartSec= without Restart=, Persistent= without OnCalendar=, FixedRandomDelay= without \
+      RandomizedDelaySec=, MakeDirectory= with PathExists= alone.
       """,
     why: "It misleads readers, who expect it to work.",
     example: "[Service]\nExecStart=/bin/serverd\nRestartSec=5s",
@@ -20,9 +20,15 @@ enum IdleSettings {
     why: "systemd applies neither to a oneshot, so a job that hangs runs forever.",
     example: "[Service]\nExecStart=/bin/a\nType=oneshot\nRuntimeMaxSec=1h",
     instead: "[Service]\nExecStart=/bin/a\nType=oneshot\nTimeoutStartSec=1h")
+  static let halfBackoff = Rule(
+    "LC033", "half-of-a-backoff", .error, splitFrom: "LC013", since: LintSettings.newest,
+    finds: "RestartSteps= without RestartMaxDelaySec=, or the other way round.",
+    why: "systemd logs a warning and ignores the setting, so the delay between restarts does not grow.",
+    example: "[Service]\nExecStart=/bin/a\nRestart=always\nRestartSteps=5",
+    instead: "[Service]\nExecStart=/bin/a\nRestart=always\nRestartSteps=5\nRestartMaxDelaySec=1min")
 
   static let unitRule = UnitRule(
-    rule, splits: [limit],
+    rule, splits: [limit, halfBackoff],
     nearMisses: [
       "# a.timer\n[Timer]\nOnCalendar=daily\nPersistent=yes\nRandomizedDelaySec=1h\nFixedRandomDelay=yes",
       "[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=1s\nRestartSteps=5\nRestartMaxDelaySec=1min\n"
@@ -31,6 +37,18 @@ enum IdleSettings {
     .unit { item, report in
       for (key, reason) in reasons(item) {
         guard let index = item.unit.index(of: key), !item.hasMisspelt(.restart) else { continue }
+        let partners: [SettingKey: SettingKey] = [
+          .restartSteps: .restartMaxDelaySec, .restartMaxDelaySec: .restartSteps,
+        ]
+        if let partner = partners[key], !item.unit.has(partner),
+          !["0", "infinity"].contains(item.unit.settings[index].value)
+        {
+          report.add(
+            item.finding(
+              halfBackoff, "systemd ignores \(key.rawValue)= without \(partner.rawValue)=", at: index,
+              help: "add \(partner.rawValue)=, or remove the line"))
+          continue
+        }
         let lacksLimit = [.runtimeMaxSec, .watchdogSec].contains(key) && item.startTimeout == nil
         report.add(
           item.finding(

@@ -22,10 +22,16 @@ enum MountNames {
       guard type == .mount || type == .automount || type == .swap,
         let index = item.unit.index(of: type == .swap ? .what : .wherePath), !item.unit.name.isTemplate
       else { return }
-      // A build names the files that it makes.
-      if item.unit.fragments.first?.source?.isTemplate == true { return }
-      let path = item.unit.settings[index].value
-      guard !path.utf8.contains(UInt8(ascii: "%")), type != .swap || path.hasPrefix("/") else { return }
+      // A build names the files that it makes. Whoever renders tags mostly keeps the name.
+      if let text = item.unit.fragments.first?.source, text.isTemplate,
+        !item.context.settings.tagged.contains(text.source)
+      {
+        return
+      }
+      let written = item.unit.settings[index].value
+      guard Specifiers.offsets(in: written).isEmpty, let path = Specifiers.sample(of: written),
+        type != .swap || path.hasPrefix("/")
+      else { return }
       let name = UnitName(path: path, type: type)
       guard name != item.unit.name else { return }
       report.add(

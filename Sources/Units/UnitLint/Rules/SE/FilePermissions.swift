@@ -97,7 +97,7 @@ enum FilePermissions {
           isShared
             ? "a program in a world-writable directory runs as root"
             : "a program in a home directory runs as root",
-          help: "install it in /usr/local or /opt, or set User="))
+          help: item.owner.runner.advice("install it in /usr/local or /opt", orInSystem: "set User=")))
     })
 
   static let noPathRule = UnitRule(

@@ -6,7 +6,8 @@ import UnitGraphs
 enum CommandQuoting {
   static let rule = Rule(
     "SY012", "unbalanced-quotes", .error,
-    finds: "An unclosed quote or an invalid escape sequence in a command line or Environment=.",
+    finds:
+      "An unclosed quote in a command line or a list, or an invalid escape sequence in a command line or Environment=.",
     why: "systemd ignores the whole setting, and refuses a service without a command.",
     example: "[Service]\nExecStart=/bin/sh -c 'echo it's on'",
     instead: "[Service]\nExecStart=/bin/sh -c \"echo it's on\"")
@@ -23,12 +24,14 @@ enum CommandQuoting {
       "[Service]\nExecStart=/bin/echo \"a\\tb\" 'c\"d'",
       "[Service]\nType=oneshot\nExecStart=/usr/bin/find /srv/x -exec rm {} \\; -print",
     ],
-    .values(of: [.exec, .environ]) { item, report in
+    fires: ["[Service]\nExecStart=/bin/a\nReadWritePaths=/srv/a \"/srv/b c"],
+    .values(of: [.exec, .environ, .paths, .bindPaths, .url, .units, .other]) { item, report in
       guard let kind = item.setting.kind,
         item.setting.value.utf8.contains(where: {
           $0 == UInt8(ascii: "\\") || $0 == UInt8(ascii: "'") || $0 == UInt8(ascii: "\"")
         })
       else { return }
+      guard kind == .exec || kind == .environ else { return checkList(item, &report) }
       for problem in UnitWords.split(item.maskedValue, .command).problems {
         switch problem {
         case .unbalancedQuote(let at):
@@ -56,4 +59,16 @@ enum CommandQuoting {
         }
       }
     })
+
+  private static func checkList(_ item: SettingCase, _ report: inout Report) {
+    let shapes = item.grammar?.shapes ?? []
+    guard
+      item.setting.kind == .url || item.setting.section == .install && item.setting.kind == .units
+        || shapes.isSuperset(of: [.quoted, .spaces]) && !shapes.contains(.unclosed),
+      case .unbalancedQuote(let at)? = UnitWords.split(item.maskedValue, .paths).problems.last
+    else { return }
+    report.add(
+      item.context.settings.new(
+        item.atValue(rule, "unclosed quote", at..<at + 1, help: "close it, or remove it")))
+  }
 }

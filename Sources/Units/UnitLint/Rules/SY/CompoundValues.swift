@@ -5,12 +5,11 @@ import SystemdUnits
 enum CompoundValues {
   /// What a value should be, when it is not; `nil` when it is fine, or the directive is not one of these.
   static func expectation(_ name: String, _ value: String) -> String? {
-    // Specifiers may stand for anything.
-    guard !value.utf8.contains(UInt8(ascii: "%")), let (wanted, accepts) = grammar(of: name) else {
-      return nil
-    }
+    guard let (wanted, accepts) = grammar(of: name) else { return nil }
     return accepts(value) ? nil : wanted
   }
+
+  static func knows(_ name: String) -> Bool { grammar(of: name) != nil }
 
   private static func grammar(of name: String) -> (wanted: String, accepts: (String) -> Bool)? {
     switch name {
@@ -22,13 +21,6 @@ enum CompoundValues {
         { $0.split(whereSeparator: \.isWhitespace).allSatisfy { AddressText.isPrefix($0) } }
       )
     case "SocketBindAllow", "SocketBindDeny": ("any, or [ipv4:|ipv6:][tcp:|udp:]PORTS", isBinding)
-    case "Delegate":
-      (
-        "yes, no, or controllers such as cpu memory, separated by spaces",
-        { ValueReading.boolean($0) != nil || each(controllers.contains)($0) }
-      )
-    case "DisableControllers":
-      ("controllers such as cpu memory, separated by spaces", each(controllers.contains))
     case "RequiresOverridable", "RequisiteOverridable": ("names of units", each { UnitName($0) != nil })
     case "BusName": ("a bus name such as org.example.App", isBusName)
     case "User", "Group", "SocketUser", "SocketGroup": ("the name or number of an account", isAccount)
@@ -177,11 +169,6 @@ enum CompoundValues {
     NAMESPACE NO_NEW_PRIVILEGES SECCOMP SELINUX_CONTEXT PERSONALITY APPARMOR ADDRESS_FAMILIES
     RUNTIME_DIRECTORY CHOWN SMACK_PROCESS_LABEL KEYRING STATE_DIRECTORY CACHE_DIRECTORY LOGS_DIRECTORY
     CONFIGURATION_DIRECTORY NUMA_POLICY CREDENTIALS BPF EXCEPTION
-    """)
-  private static let controllers: Set<String> = words(
-    """
-    cpu cpuacct cpuset io blkio memory devices pids bpf-firewall bpf-devices bpf-foreign bpf-socket-bind
-    bpf-restrict-network-interfaces
     """)
   private static let mappings: Set<String> = words(
     """

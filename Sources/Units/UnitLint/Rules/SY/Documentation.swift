@@ -27,7 +27,7 @@ enum Documentation {
     })
 
   private static func isAddress(_ word: String) -> Bool {
-    if word.utf8.first == UInt8(ascii: "%") { return true }
+    guard let word = Specifiers.sample(of: word) else { return true }
     return ["http://", "https://", "file:/", "info:", "man:"].contains {
       word.hasPrefix($0) && word.utf8.count > $0.utf8.count
     }

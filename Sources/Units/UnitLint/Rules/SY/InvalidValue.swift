@@ -50,27 +50,60 @@ enum InvalidValue {
   static func finding(in item: SettingCase) -> Diagnostic? {
     guard let kind = item.setting.kind, !item.setting.value.isEmpty else { return nil }
     let (name, value): (String, String) = (item.setting.name, item.setting.value)
+    if kind == .boolean, ValueReading.boolean(value) != nil { return nil }
+    if since(of: item) != nil { return nil }
     switch kind {
-    case .boolean:
-      guard ValueReading.boolean(value) == nil else { return nil }
-      return item.atValue(rule, "'\(value)' is not a boolean", help: "write yes or no")
+    case .boolean: return item.atValue(rule, "'\(value)' is not a boolean", help: "write yes or no")
     case .seconds:
       guard ValueReading.seconds(value) == nil else { return nil }
       return item.atValue(
         rule, "'\(value)' is not a time span", help: "write a number with a unit, such as 90s or 1min 30s")
     default:
       if let finding = choice(kind, item) { return finding }
+      guard let read = item.expandsSpecifiers ? Specifiers.sample(of: value) : value else { return nil }
       let wanted: String? =
-        ValueGrammar.expectation(kind, name, value) ?? NamedValues.expectation(kind, name, value)
-        ?? CompoundValues.expectation(name, value)
-      return wanted.map { item.atValue(rule, "\(name)= does not accept '\(value)'", help: "write \($0)") }
+        ValueGrammar.expectation(kind, name, read) ?? NamedValues.expectation(kind, name, read)
+        ?? CompoundValues.expectation(name, read)
+      guard let wanted else { return unlikeSamples(kind, item) }
+      let finding = item.atValue(rule, "\(name)= does not accept '\(value)'", help: "write \(wanted)")
+      return item.context.settings.new(finding, if: value.utf8.dropLast().contains(UInt8(ascii: "%")))
     }
   }
+
+  /// The first version, from the one that the unit is for, in which the value is one of the directive's choices.
+  private static func since(of item: SettingCase) -> Int? {
+    guard let steps = item.sampled?.steps else { return nil }
+    let first: Int = steps.lastIndex { $0.since <= item.context.settings.systemdVersion } ?? 0
+    return steps[first...].first { step in
+      step.grammar.map {
+        $0.words.contains(item.setting.value) || $0.isChoice && $0.isChosen(item.setting.value)
+      } == true
+    }?.since
+  }
+
+  /// For directives whose values no other rule reads.
+  private static func unlikeSamples(_ kind: DirectiveKind, _ item: SettingCase) -> Diagnostic? {
+    let (name, value): (String, String) = (item.setting.name, item.setting.value)
+    // No sample has the syntax of a policy, a pattern or a list that `~` inverts.
+    guard item.setting.key == nil, !value.contains("="), !value.hasPrefix("~"), sampledKinds.contains(kind),
+      !value.utf8.contains(0x20), !isProtectedName(item),
+      !CompoundValues.knows(name), name != "Timestamping",
+      let grammar = item.grammar, let flaw = grammar.flaw(in: value)
+    else { return nil }
+    return item.context.settings.new(
+      item.atValue(rule, "\(name)= does not accept '\(value)'", help: flaw.help ?? grammar.help))
+  }
+
+  private static let sampledKinds: Set<DirectiveKind> = [
+    .other, .limit, .size, .securebits, .unsigned, .integer, .long, .weight, .cpuweight, .shares, .nice,
+    .mode,
+    .oomscoreadjust, .iopriority, .cpuschedprio, .signal, .tos, .nanoseconds, .networkinterface,
+  ]
 
   static let newerRule = UnitRule(
     newer, splits: [recent], traits: [.wasWarning],
     nearMisses: ["[Service]\nType=notify\nExecStart=/a\nPrivateTmp=yes"],
-    .values(of: [.other, .servicetype, .action, .cpuschedpolicy, .exec]) { item, report in
+    .setting { item, report in
       guard let since = version(of: item),
         since > item.context.settings.systemdVersion
       else { return }
@@ -88,24 +121,26 @@ enum InvalidValue {
   private static func version(of item: SettingCase) -> Int? {
     let value = item.setting.value
     if item.setting.kind == .exec { return item.commands.contains(where: \.runsInShell) ? 258 : nil }
-    // What follows the word is a host name.
-    let word = item.setting.name == "ProtectHostname" ? String(value.prefix { $0 != ":" }) : value
-    if word != value { return 258 }
-    return newerValues[item.setting.name]?[word]
+    if isProtectedName(item) { return 258 }
+    return item.sampled?.steps.count ?? 0 > 1 && !value.isEmpty ? since(of: item) : nil
   }
 
+  /// For a value that is none of the choices of any version.
   private static func choice(_ kind: DirectiveKind, _ item: SettingCase) -> Diagnostic? {
     let value = item.setting.value
-    guard let (words, orBoolean) = ValueGrammar.words(of: kind, item.setting.name), !words.contains(value),
-      !(orBoolean && ValueReading.boolean(value) != nil), !isProtectedName(item),
-      !value.utf8.contains(UInt8(ascii: "%"))
+    // Streams may also be files, namespaces have a rule for each word, and no sample has the µ of a time stamp.
+    guard let grammar = item.grammar, grammar.isChoice, ![.input, .output, .namespaces].contains(kind),
+      item.setting.name != "Timestamping", !CompoundValues.knows(item.setting.name),
+      !isProtectedName(item)
     else { return nil }
-    let all = (orBoolean ? ["yes", "no"] : []) + words
+    let all = grammar.choices
     let meant = SpellingHints.nearest(to: value, among: all)
-    return item.atValue(
+    let finding = item.atValue(
       rule, "\(item.setting.name)= does not accept '\(value)'",
       help: meant.map { "did you mean \($0)?" } ?? "use one of \(all.joined(separator: ", "))",
       fix: meant.flatMap { item.replacing(0..<value.utf8.count, by: $0, .unsafe) })
+    let isNew = kind == .other && item.directive?.since ?? 0 > 252 || value.utf8.contains(UInt8(ascii: "%"))
+    return item.context.settings.new(finding, if: isNew)
   }
 
   /// `private:NAME` and `yes:NAME` set a host name as well (systemd.exec(5)).
@@ -116,14 +151,4 @@ enum InvalidValue {
     let word = String(item.setting.value[..<colon])
     return word == "private" || ValueReading.boolean(word) == true
   }
-
-  /// Values by the version that brought them (the NEWS of systemd).
-  private static let newerValues: [String: [String: Int]] = [
-    "Type": ["notify-reload": 253], "PrivateTmp": ["disconnected": 257],
-    "PrivateUsers": ["self": 257, "identity": 257, "full": 258], "ProtectHostname": ["private": 258],
-    "ProtectControlGroups": ["private": 257, "strict": 257], "RestartMode": ["debug": 257],
-    "FailureAction": ["soft-reboot": 254, "soft-reboot-force": 254],
-    "SuccessAction": ["soft-reboot": 254, "soft-reboot-force": 254],
-    "StartLimitAction": ["soft-reboot": 254, "soft-reboot-force": 254], "CPUSchedulingPolicy": ["ext": 258],
-  ]
 }

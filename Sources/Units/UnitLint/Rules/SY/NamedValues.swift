@@ -5,8 +5,6 @@ import SystemdUnits
 enum NamedValues {
   /// What a value should be, when it is not; `nil` when it is fine, or nothing is known of it.
   static func expectation(_ kind: DirectiveKind, _ name: String, _ value: String) -> String? {
-    // Specifiers may stand for anything.
-    if value.utf8.contains(UInt8(ascii: "%")), value.utf8.last != UInt8(ascii: "%") { return nil }
     switch kind {
     case .condition: return condition(name, value)
     case .cpuaffinity: return isSet(value, or: "numa") ? nil : "numbers and ranges of CPUs such as 0-3 5"
@@ -16,11 +14,9 @@ enum NamedValues {
     case .input: return isStream(value, inputs) ? nil : "one of " + inputs.joined(separator: ", ")
     case .output: return isStream(value, outputs) ? nil : "one of " + outputs.joined(separator: ", ")
     case .long: return isNumber(value) ? nil : "a number"
-    case .mountFlags:
-      return ["shared", "slave", "private"].contains(value) ? nil : "shared, slave or private"
     case .nanoseconds: return isSpan(value) ? nil : "a number and a unit such as 50ms"
     case .networkinterface: return isInterface(value) ? nil : "the name of a network interface"
-    case .service: return value.hasSuffix(".service") ? nil : "the name of a service unit"
+    case .service: return UnitName(value)?.type == .service ? nil : "the name of a service unit"
     case .sockets: return each(value) { $0.hasSuffix(".socket") } ? nil : "names of socket units"
     case .slice: return UnitName(value)?.type == .slice ? nil : "the name of a slice unit"
     case .unit: return UnitName(value) == nil ? "the name of a unit" : nil
@@ -51,7 +47,6 @@ enum NamedValues {
       return ValueReading.seconds(value) == nil ? "a number and a unit such as 100ms" : nil
     case "IPEgressFilterPath", "IPIngressFilterPath": return value.hasPrefix("/") ? nil : "an absolute path"
     case "Symlinks": return each(value) { $0.hasPrefix("/") || $0.hasPrefix("\"") } ? nil : "absolute paths"
-    case "MountAPIVFS": return ValueReading.boolean(value) == nil ? "yes or no" : nil
     case "SetCredential", "SetCredentialEncrypted": return value.contains(":") ? nil : "NAME:VALUE"
     case "ManagedOOMMemoryPressureLimit":
       return value.utf8.last == UInt8(ascii: "%") ? nil : "a percentage such as 50%"
@@ -74,8 +69,9 @@ enum NamedValues {
 
   /// A device and what is set for it (systemd.resource-control(5)).
   private static func device(_ kind: DirectiveKind, _ value: String) -> String? {
-    if value.utf8.contains(UInt8(ascii: "\"")) || value.utf8.contains(UInt8(ascii: "'")) { return nil }
-    let words = value.split { $0 == " " || $0 == "\t" }.map(String.init)
+    let (split, problems) = UnitWords.split(value, .names)
+    let words = split.map(\.text)
+    guard problems.isEmpty else { return "a device without a lone quote" }
     if kind == .device {
       guard let first = words.first else { return nil }
       let isDevice: Bool = ["/dev/", "/run/systemd/inaccessible/", "char-", "block-"].contains(

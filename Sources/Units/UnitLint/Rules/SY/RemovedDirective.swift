@@ -18,6 +18,14 @@ enum RemovedDirective {
     ],
     .setting { item, report in
       let version = item.context.settings.systemdVersion
+      if version >= 258, item.setting.kind == .exec,
+        item.commands.contains(where: { $0.prefixes.contains("!!") })
+      {
+        report.add(
+          item.atValue(
+            rule, "the prefix !! was removed in systemd 258, and the unit targets \(version)",
+            help: "remove it: only kernels without ambient capabilities needed it"))
+      }
       guard let row = item.setting.directive, item.context.isGone[Int(row.index)],
         let gone = item.directive?.removal, gone <= version
       else { return }

@@ -71,7 +71,7 @@ enum SpecifiersInText {
       "[Service]\nUser=root\nExecStart=/bin/serverd --home %h",
     ],
     .units(having: [.user]) { item, report in
-      guard case .named = item.account, !item.context.isUser else { return }
+      guard case .named = item.account, item.runner != .user else { return }
       for (index, setting) in item.unit.settings.enumerated() {
         guard let kind = setting.kind, kind.expandsSpecifiers || setting.key == .workingDirectory,
           setting.section != .unit, setting.section != .install,

@@ -10,7 +10,8 @@ extension UnitLintRules {
       InlineComment.unitRule, LineWithoutEquals.unitRule, MalformedSection.unitRule,
       MalformedSuppression.unitRule, MovedDirective.unitRule, NewerDirective.unitRule, RelativePaths.unitRule,
       RemovedDirective.unitRule, RepeatedSetting.unitRule, SettingBeforeSection.unitRule,
-      SwallowedSetting.unitRule, UnknownDirective.unitRule, UnknownNames.unitRule, UnknownSection.unitRule,
+      SwallowedSetting.unitRule, UnknownArchitecture.unitRule, UnknownDirective.unitRule,
+      UnknownNames.unitRule, UnknownSection.unitRule,
       UnknownSpecifier.unitRule, UnreadableLine.unitRule, UnusedSuppression.unitRule, WrongSection.unitRule,
     ],
   ].flatMap { $0 }

@@ -134,7 +134,7 @@ enum UnknownNames {
     """.split(whereSeparator: \.isWhitespace).map { "AF_" + $0 })
 
   /// systemd.unit(5), ConditionArchitecture=, and systemd.exec(5), SystemCallArchitectures=.
-  private static let architectures: Set<String> = [
+  static let architectures: Set<String> = [
     "native", "x86", "x86-64", "x32", "arm", "arm64", "alpha", "arc", "loongarch64", "mips", "mips64",
     "mips64-n32",
     "mips-le", "mips64-le", "mips64-le-n32", "parisc", "parisc64", "ppc", "ppc64", "ppc64-le", "riscv32",

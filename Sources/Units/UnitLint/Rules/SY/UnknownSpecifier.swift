@@ -1,11 +1,11 @@
-import Diagnostics
+public import Diagnostics
 import SystemdUnits
 
 /// SY018
-enum UnknownSpecifier {
-  static let rule = Rule(
+public enum UnknownSpecifier {
+  public static let rule = Rule(
     "SY018", "unknown-specifier", .error,
-    finds: "A `%` followed by a letter that is not a specifier.",
+    finds: "A `%` followed by a digit, as in a URL, or by a letter that is not a specifier.",
     why: "systemd refuses a service whose command line contains one, and ignores other settings with one.",
     example: "[Service]\nExecStart=/bin/curl -w %Q",
     instead: "[Service]\nExecStart=/bin/curl -w %%Q")
@@ -16,31 +16,50 @@ enum UnknownSpecifier {
       "[Service]\nExecStart=/bin/echo %n 100%% %%Q\nCPUQuota=50%",
       "[Service]\nExecStart=/bin/echo 5% off\nMemoryMax=80%", "[Service]\nExecStart=/bin/cat %D/web/motd",
     ],
+    fires: [
+      "[Service]\nExecStart=/bin/curl http://a/b%20c",
+      "[Service]\nExecStart=/bin/a\nWorkingDirectory=/srv/%Q",
+    ],
     .setting { item, report in
       guard let kind = item.setting.kind, item.setting.value.utf8.contains(UInt8(ascii: "%")),
-        kind.expandsSpecifiers
+        item.expandsSpecifiers
       else { return }
-      let value = item.maskedValue
+      // Only the name of a credential has specifiers.
+      let isCredential = item.setting.key == .setCredential || item.setting.key == .setCredentialEncrypted
+      let value = isCredential ? String(item.maskedValue.prefix { $0 != ":" }) : item.maskedValue
       let bytes = Array(value.utf8)
-      for offset in Specifiers.offsets(in: value)
-      where !Specifiers.isKnown(bytes[offset + 1], version: item.context.settings.systemdVersion) {
+      for offset in offsets(in: value, item.context.settings) {
         let letter = Character(Unicode.Scalar(bytes[offset + 1]))
-        // `%D/web` is a directory in a later systemd, which the unit may be for.
-        if !item.context.settings.isVersionGiven, Specifiers.isKnown(bytes[offset + 1], version: .max),
-          bytes.dropFirst(offset + 2).first == UInt8(ascii: "/")
-        {
-          continue
-        }
         // An install script may replace `%FIND_PORT`, and would leave the added % behind.
         let mayBePlaceholder =
           bytes[(offset + 1)...].prefix(3).count { (0x41...0x5a).contains($0) || $0 == 0x5f } == 3
-        report.add(
-          item.atValue(
-            rule, "%\(letter) is not a specifier", offset..<offset + 2,
-            help: "write %%\(letter) for the literal text",
-            fix: item.replacing(offset..<offset + 1, by: "%%", mayBePlaceholder ? .unsafe : .safe)))
+        let finding = item.atValue(
+          rule, "%\(letter) is not a specifier", offset..<offset + 2,
+          help: "write %%\(letter) for the literal text",
+          fix: item.replacing(offset..<offset + 1, by: "%%", mayBePlaceholder ? .unsafe : .safe))
+        // With one in a command, the unit has never started.
+        let isNew = kind != .exec && (letter.isNumber || !kind.expandsSpecifiers)
+        report.add(item.context.settings.new(finding, if: isNew))
       }
     })
+
+  /// The offsets in a value of each `%` that systemd cannot expand.
+  public static func offsets(in value: String, _ settings: LintSettings) -> [Int] {
+    let bytes = Array(value.utf8)
+    return Specifiers.unknown(in: value, version: settings.systemdVersion).filter { offset in
+      // `%D/web` is a directory in a later systemd, which the unit may be for.
+      settings.isVersionGiven || !Specifiers.isKnown(bytes[offset + 1], version: .max)
+        || bytes.dropFirst(offset + 2).first != UInt8(ascii: "/")
+    }
+  }
+}
+
+extension SettingCase {
+  /// The samples do not show that of a stream's file.
+  var expandsSpecifiers: Bool {
+    grammar.map { $0.shapes.contains(.expands) || setting.kind == .output || setting.kind == .input }
+      ?? (setting.kind?.expandsSpecifiers == true)
+  }
 }
 
 extension DirectiveKind {

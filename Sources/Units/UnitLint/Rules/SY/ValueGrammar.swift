@@ -7,8 +7,6 @@ enum ValueGrammar {
 
   /// What a value should be, when it is not; `nil` when it is fine, or nothing is known of it.
   static func expectation(_ kind: DirectiveKind, _ name: String, _ value: String) -> String? {
-    // Specifiers may stand for anything.
-    if value.utf8.contains(UInt8(ascii: "%")), value.utf8.last != UInt8(ascii: "%") { return nil }
     switch kind {
     case .mode:
       return UnitFileModes.mode(value).map { $0 <= 0o7777 } == true ? nil : "an octal mode such as 0755"
@@ -123,7 +121,9 @@ enum ValueGrammar {
 
   private static func isNumber(_ value: String, _ range: ClosedRange<Int>) -> Bool {
     guard value.utf8.count < 20 else { return false }
-    if let number = Int(value) { return range.contains(number) }
+    if Int(value) != nil {
+      return Int(value, radix: value.hasPrefix("0") ? 8 : 10).map(range.contains) == true
+    }
     // systemd takes 0x, 0o and 0b; what follows is not looked at.
     return value.hasPrefix("0x") || value.hasPrefix("0o") || value.hasPrefix("0b")
   }
@@ -153,65 +153,5 @@ enum ValueGrammar {
     "TERM", "STKFLT", "CHLD", "CLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "XCPU", "XFSZ", "VTALRM",
     "PROF",
     "WINCH", "IO", "POLL", "PWR", "SYS",
-  ]
-
-  /// The words that a choice takes (systemd.service(5), systemd.exec(5), systemd.kill(5), systemd.unit(5)); of
-  /// those that are booleans too, the words beside them.
-  static func words(of kind: DirectiveKind, _ name: String) -> (words: [String], orBoolean: Bool)? {
-    switch kind {
-    case .other:
-      if let words = booleanChoices[name] { return (words, true) }
-      return namedChoices[name].map { ($0, false) }
-    case .socketbind: return (["default", "both", "ipv6-only"], true)
-    case .policy: return name == "DevicePolicy" ? (["auto", "closed", "strict"], false) : nil
-    case .exec, .string, .units, .environ, .boolean, .seconds, .condition, .url, .path, .paths: return nil
-    default: return choices[kind].map { ($0, false) }
-    }
-  }
-
-  private static let choices: [DirectiveKind: [String]] = [
-    .servicetype: ["simple", "exec", "forking", "oneshot", "dbus", "notify", "notify-reload", "idle"],
-    .servicerestart: ["no", "on-success", "on-failure", "on-abnormal", "on-watchdog", "on-abort", "always"],
-    .serviceexittype: ["main", "cgroup"], .killmode: ["control-group", "process", "mixed", "none"],
-    .access: ["none", "main", "exec", "all"], .timeoutmode: ["terminate", "abort", "kill"],
-    .action: [
-      "none", "reboot", "reboot-force", "reboot-immediate", "poweroff", "poweroff-force",
-      "poweroff-immediate", "exit",
-      "exit-force", "soft-reboot", "soft-reboot-force", "kexec", "kexec-force", "halt", "halt-force",
-      "halt-immediate",
-    ],
-    .jobMode: [
-      "fail", "replace", "replace-irreversibly", "isolate", "flush", "ignore-dependencies",
-      "ignore-requirements",
-    ],
-    .facility: [
-      "kern", "user", "mail", "daemon", "auth", "syslog", "lpr", "news", "uucp", "cron", "authpriv", "ftp",
-      "local0",
-      "local1", "local2", "local3", "local4", "local5", "local6", "local7",
-    ],
-    .level: [
-      "emerg", "alert", "crit", "err", "warning", "notice", "info", "debug", "0", "1", "2", "3", "4", "5",
-      "6", "7",
-    ],
-    .ioclass: ["none", "realtime", "best-effort", "idle", "0", "1", "2", "3"],
-    .cpuschedpolicy: ["other", "batch", "idle", "fifo", "rr", "ext", "0", "1", "2", "3", "5", "7"],
-  ]
-
-  private static let booleanChoices: [String: [String]] = [
-    "ProtectSystem": ["full", "strict"], "ProtectHome": ["read-only", "tmpfs"],
-    "PrivateTmp": ["disconnected"],
-    "ProtectControlGroups": ["private", "strict"], "PrivateUsers": ["self", "identity", "full"],
-    "ProtectHostname": ["private"],
-    "RuntimeDirectoryPreserve": ["restart"], "PrivateMounts": [], "FileDescriptorStorePreserve": ["restart"],
-  ]
-
-  private static let namedChoices: [String: [String]] = [
-    "ProtectProc": ["default", "noaccess", "invisible", "ptraceable"], "ProcSubset": ["all", "pid"],
-    "KeyringMode": ["inherit", "private", "shared"], "OOMPolicy": ["continue", "stop", "kill"],
-    "UtmpMode": ["init", "login", "user"], "CollectMode": ["inactive", "inactive-or-failed"],
-    "ManagedOOMSwap": ["auto", "kill"], "ManagedOOMMemoryPressure": ["auto", "kill"],
-    "ManagedOOMPreference": ["none", "avoid", "omit"],
-    "NUMAPolicy": ["default", "preferred", "bind", "interleave", "local"],
-    "RestartMode": ["normal", "direct", "debug"], "SocketProtocol": ["udplite", "sctp", "mptcp"],
   ]
 }

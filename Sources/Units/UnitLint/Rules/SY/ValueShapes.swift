@@ -40,8 +40,8 @@ enum ValueShapes {
 
   static let empty = Rule(
     "SY027", "empty-choice", .error,
-    finds: "An empty value for an enumeration directive such as Type= or Restart=.",
-    why: "Only lists can be reset this way. systemd logs a warning and keeps the previous value.",
+    finds: "An empty value for a directive that cannot be reset, such as Type=, Restart= or PrivateTmp=.",
+    why: "systemd logs a warning and keeps the previous value.",
     example: "[Service]\nExecStart=/bin/true\nRestart=",
     instead: "[Service]\nExecStart=/bin/true\nRestart=no")
 
@@ -161,14 +161,15 @@ enum ValueShapes {
 
   static let emptyRule = UnitRule(
     empty, traits: [.wasWarning], nearMisses: ["[Service]\nExecStart=\nExecStart=/bin/true\nEnvironment="],
-    .values(
-      of: [.servicetype, .servicerestart, .killmode, .access, .serviceexittype, .timeoutmode]
-    ) { item, report in
-      guard item.setting.value.isEmpty else { return }
-      report.add(
-        item.atName(
-          empty, "\(item.setting.name)= cannot be empty; this line has no effect",
-          help: "set a value, or remove the line"))
+    .setting { item, report in
+      guard item.setting.value.isEmpty, let kind = item.setting.kind,
+        item.grammar?.shapes.contains(.empty) == false
+      else { return }
+      let finding = item.atName(
+        empty, "\(item.setting.name)= cannot be empty; this line has no effect",
+        help: "set a value, or remove the line")
+      let former: [DirectiveKind] = [.servicetype, .servicerestart, .access, .serviceexittype, .timeoutmode]
+      report.add(item.context.settings.new(finding, if: !former.contains(kind)))
     })
 
   static let typographicRule = UnitRule(

@@ -179,10 +179,8 @@ enum TimerRules {
   }
 
   @Sendable private static func checkCalendar(_ item: SettingCase, _ report: inout Report) {
-    guard !item.setting.value.isEmpty,
-      !item.setting.value.utf8.contains(UInt8(ascii: "%"))
-    else { return }
-    guard let event = CalendarEvent(item.setting.value) else {
+    guard !item.setting.value.isEmpty, let text = Specifiers.sample(of: item.setting.value) else { return }
+    guard let event = CalendarEvent(text) else {
       return report.add(
         item.atValue(
           calendar, "'\(item.setting.value)' is not a calendar event",

@@ -4,7 +4,7 @@ import UnitGraphs
 
 /// TI001, TI003, TI018
 enum Triggers {
-  static let rules = [noUnitRule, noSpecificationRule]
+  static let rules = [noUnitRule, noSpecificationRule, secondUnitRule]
 
   static let noUnit = Rule(
     "TI001", "nothing-to-trigger", .error, needs: .root,
@@ -64,16 +64,43 @@ enum Triggers {
     noSpecification, traits: [.restsOnFileName(.dropIn)],
     .unit { item, report in
       guard item.unit.hasFile, item.unit.fragments.first?.isKnown == true,
-        let wanted = events(of: item.unit.name.type),
-        !item.unit.settings.contains(where: { setting in
-          !setting.value.isEmpty && setting.section == UnitSection(of: item.unit.name.type)
-            && wanted.contains { setting.name.hasPrefix($0) }
-        })
+        let wanted = events(of: item.unit.name.type)
       else { return }
+      let own = item.unit.settings.filter { setting in
+        setting.section == UnitSection(of: item.unit.name.type)
+          && wanted.contains { setting.name.hasPrefix($0) }
+      }
+      // An empty value resets all lists of events, and leaves the switches.
+      let lists = own.filter { $0.kind != .boolean }
+      guard lists.last?.value.isEmpty ?? true,
+        !own.contains(where: { $0.kind == .boolean && !$0.value.isEmpty })
+      else {
+        return
+      }
       report.add(
         item.finding(
           noSpecification, "the \(item.unit.name.type.rawValue) unit has no trigger",
           help: "add one of \(wanted.map { $0 + "…=" }.joined(separator: ", "))"))
+    })
+
+  static let secondUnit = Rule(
+    "TI020", "second-unit-to-trigger", .error, since: LintSettings.newest,
+    finds: "A second Unit= in a timer or a path unit, also in a drop-in.",
+    why: "systemd keeps the first, and ignores this one.",
+    example: "# a.timer\n[Timer]\nOnCalendar=daily\nUnit=a.service\nUnit=b.service",
+    instead: "# a.timer\n[Timer]\nOnCalendar=daily\nUnit=b.service")
+
+  static let secondUnitRule = UnitRule(
+    secondUnit,
+    .units(having: [.unit]) { item, report in
+      let named = item.unit.indices(of: .unit)
+      for index in named.dropFirst() {
+        report.add(
+          item.finding(
+            secondUnit, "\(item.unit.name) can start only one unit, and already has one", at: index,
+            related: item.label("first named here", at: named[0]),
+            help: "keep one Unit=; to start several units, name a target that wants them"))
+      }
     })
 
   private static func events(of type: UnitType) -> [String]? {

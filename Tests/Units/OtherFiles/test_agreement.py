@@ -1,0 +1,16 @@
+"""A sample of what scripts/proofs/lint-agreement compares, with the systemd of this machine."""
+import unittest
+
+from agreement import Systemd, compare
+
+
+class Agreement(unittest.TestCase):
+    maxDiff = None
+
+    def test_the_linter_has_an_error_for_what_the_program_refuses_and_for_nothing_else(self):
+        for kind, count in ("units", 300), ("networkd", 300), ("tmpfiles", 100), ("sysusers", 100):
+            with self.subTest(kind):
+                result = compare(kind, Systemd(), count, seed=1)
+                self.assertGreater(min(result.refused, count - result.refused), count / 4)
+                self.assertEqual(result.listed(result.false), [])
+                self.assertGreaterEqual(result.share, 0.98, result.listed(result.missed))
