@@ -156,3 +156,31 @@ async def test_the_linter_knows_every_specifier_that_is_offered(editor):
     editor.type(".imagegen.yaml", "lint: {systemd-version: 262}\n")
     editor.type("a@.service", "[Service]\nExecStart=/a %Q " + " ".join(specifiers))
     assert [editor.covered("a@.service", found.range) for found in await editor.findings("a@.service", "SY018")] == ["%Q"]
+
+
+@pytest.mark.parametrize("name, marked, label, absent", [
+    ("web.container", "[Container]\nPubl|", "PublishPort", "ExecStart"), ("web.container", "[|", "[Container]", "[Socket]"),
+    ("web.container", "[Container]\nImage=a\n[Service]\nRest|", "Restart", "PublishPort"),
+    ("web.container", "[Container]\nImage=a\nNetwork=|", "front.network", "lan.network"),
+    ("eth0.network", "[Match]\nName=eth0\n[Network]\nGate|", "Gateway", "IPForward"),
+    ("eth0.network", "[Match]\nName=eth0\n[Network]\nDHCP=|", "ipv4", "kernel"),
+    ("eth0.network", "[Match]\nName=eth0\n[Network]\nBridge=|", "br0", "eth0"),
+    ("v.netdev", "[NetDev]\nKind=vlan\n[|", "[VLAN]", "[Bond]")])
+async def test_completion_knows_quadlets_and_networkd(editor, name, marked, label, absent):
+    editor.write("front.network", "[Network]\nDriver=bridge\n")
+    editor.write("lan.network", "[Match]\nName=eth1\n")
+    editor.write("br0.netdev", "[NetDev]\nName=br0\nKind=bridge\n")
+    proposals = await editor.proposals(name, marked)
+    assert label in proposals and absent not in proposals
+
+
+async def test_quadlets_and_networkd_lead_to_the_files_that_they_name(editor):
+    for name, text in {"front.network": "[Network]\nDriver=bridge\n", "db.container": "[Container]\nImage=a\n",
+                       "web.env": "A=1\n", "20-bridge.netdev": "[NetDev]\nName=br0\nKind=bridge\n"}.items():
+        editor.write(name, text)
+    editor.type("web.container", "[Unit]\nAfter=db.container\n[Container]\nNetwork=front.network\nEnvironmentFile=web.env\n")
+    editor.type("lan.network", "[Match]\nName=eth0\n[Network]\nBridge=br0\n")
+    for name, marked, file in [("web.container", "fro|nt", "front.network"), ("web.container", "db.con|tainer", "db.container"),
+                               ("web.container", "web.e|nv", "web.env"), ("lan.network", "br|0", "20-bridge.netdev")]:
+        assert await editor.definition(name, marked) == [file]
+    assert "podman-systemd.unit(5)" in (await editor.hover("web.container", "Net|work=")).contents.value

@@ -42,7 +42,8 @@ struct Completion {
     let bytes = around.document.text.bytes
     guard let file = around.document.place.profile else {
       let cursor = UnitCursor(at: offset, in: bytes)
-      return (cursor.word, items(at: cursor))
+      let companion = CompanionNeighbours(of: around.document.place.path, bytes: bytes)
+      return (cursor.word, companion.flatMap { self.items(at: cursor, of: $0) } ?? self.items(at: cursor))
     }
     guard let found = ProfileProposals(at: offset, in: bytes, of: file) else { return (offset..<offset, []) }
     let items = found.words.map {
@@ -51,6 +52,20 @@ struct Completion {
         ending: found.needsColon ? ": " : "")
     }
     return (found.bytes, items)
+  }
+
+  /// `nil` where a Quadlet is like a unit.
+  private func items(at cursor: UnitCursor, of file: CompanionNeighbours) -> [Item]? {
+    let sections = file.sections.map { Item(label: "[\($0)]", kind: .section) }
+    switch (cursor.part, cursor.sectionName) {
+    case (.header, _): return sections
+    case (.key, nil): return cursor.word.isEmpty ? sections : []
+    case (.key(let hasEquals), let section?):
+      return file.keys(in: section)?.map { Item(label: $0, kind: .key, ending: hasEquals ? "" : "=") }
+    case (.value, let section?) where cursor.section == nil:
+      return file.values(of: cursor.key ?? "", in: section).map { Item(label: $0, kind: .choice) }
+    default: return nil
+    }
   }
 
   private func items(at cursor: UnitCursor) -> [Item] {

@@ -4,7 +4,7 @@ internal import Profiles
 internal import SystemdUnits
 internal import UnitInspection
 
-/// The file of the unit, service, role or node that a word names.
+/// The file of the unit, Quadlet, netdev, service, role or node that a word names.
 struct Definition {
   let around: Surroundings
 
@@ -17,6 +17,9 @@ struct Definition {
     let (place, bytes) = (around.document.place, around.document.text.bytes)
     if let file = place.profile {
       return ProfileCursor(at: offset, in: bytes, of: file)?.definition.map { [$0] } ?? []
+    }
+    if let named = CompanionNeighbours(of: place.path, bytes: bytes)?.files(namedAt: offset), !named.isEmpty {
+      return named
     }
     let neighbours = UnitNeighbours(of: place.path)
     guard let name = unit(at: UnitCursor(at: offset, in: bytes), neighbours) else { return [] }

@@ -2,6 +2,7 @@ internal import AllRules
 internal import Diagnostics
 internal import Encodings
 internal import Profiles
+internal import UnitInspection
 
 /// The manuals for a place: of its findings' rules, then of its key or directive. None quotes the file.
 struct Hover {
@@ -23,6 +24,9 @@ struct Hover {
       if case .key = cursor.part, let manual = cursor.manual {
         pages.append(manual.text(asMarkdown: editor.showsMarkdown))
         bytes = cursor.word
+      } else if case .key = cursor.part, let text = around.enter({ page(ofKeyAt: cursor) }) {
+        pages.append(text)
+        bytes = cursor.word
       }
     }
     guard let bytes, !pages.isEmpty else { return .null }
@@ -31,6 +35,16 @@ struct Hover {
       "value": .string(pages.joined(separator: "\n\n---\n\n")),
     ])
     return .object(["contents": contents, "range": document.text.range(of: bytes)])
+  }
+
+  /// For a key of Podman or networkd.
+  private func page(ofKeyAt cursor: UnitCursor) -> String? {
+    guard let section = cursor.sectionName, let key = cursor.key,
+      let file = CompanionNeighbours(of: around.document.place.path, bytes: around.document.text.bytes),
+      file.keys(in: section)?.contains(key) == true
+    else { return nil }
+    let code = { (text: String) in editor.showsMarkdown ? "`\(text)`" : text }
+    return "\(code(key + "=")) in \(code("[\(section)]"))\n\n\(file.manual)"
   }
 
   private func page(_ entry: ManualEntry) -> String { editor.showsMarkdown ? entry.markdown : entry.text }

@@ -17,14 +17,16 @@ struct UnitCursor {
   private(set) var word: Range<Int>
   /// `nil` in sections that systemd does not read.
   let section: UnitSection?
+  /// As written, also where systemd does not read them.
+  let sectionName: String?
+  private(set) var key: String?
   /// Of the line's directive.
   private(set) var manual: DirectiveManual?
 
   init(at offset: Int, in bytes: [UInt8]) {
     let source = UnitSource(bytes, source: SourceID(index: 0))
-    let section = source.sections.last { $0.text.lowerBound < offset }.flatMap {
-      UnitSection(rawValue: $0.name)
-    }
+    sectionName = source.sections.last { $0.text.lowerBound < offset }?.name
+    let section = sectionName.flatMap(UnitSection.init(rawValue:))
     self.section = section
     word = Self.word(at: offset, in: bytes[...], endedBy: "=")
     let isOnLastLine = offset == bytes.count && bytes.last != 10 && bytes.last != 13
@@ -33,6 +35,7 @@ struct UnitCursor {
     case .section, .stray(.malformedSection): part = .header
     case .assignment(let index):
       let assignment = source.assignments[index]
+      key = assignment.key
       if let section, let directive = DirectiveCatalogue.standard.directive(assignment.key, in: section) {
         manual = DirectiveManual(directive, in: section)
       }
