@@ -80,7 +80,8 @@ enum NetworkRules {
 
   static let contradiction: Rule = Rule(
     "NW011", "contradictory-network-settings", .error, since: LintSettings.newest,
-    finds: "IPv4 and IPv6 in one route, address, rule or tunnel; an address twice, or on a member of a bond.",
+    finds:
+      "IPv4 and IPv6 in one route, address, rule or tunnel; an address twice, or on a member of a bond; a veth with one name.",
     why: "systemd-networkd ignores one of the settings, or the whole section.",
     example: lan + "[Route]\nDestination=2001:db8::/64\nGateway=192.0.2.1",
     instead: lan + "[Route]\nDestination=2001:db8::/64\nGateway=fe80::1")

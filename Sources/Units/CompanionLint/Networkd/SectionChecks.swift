@@ -37,7 +37,8 @@ extension Findings {
 
   mutating func checkSections(of whole: NetworkFile) {
     let known: [String] = NetworkCatalogue.standard.sections(of: whole.format)
-    for section in whole.sections where known.contains(section.name) {
+    // A header alone describes nothing.
+    for section in whole.sections where known.contains(section.name) && !section.settings.isEmpty {
       let isSound: Bool = checkFamilies(in: section)
       guard let needs = Self.needsOfSections[section.name] else { continue }
       checkNeeds(needs, of: section, whole, subject: "this section")
@@ -45,6 +46,14 @@ extension Findings {
       if section.name == "Route" { checkDestination(of: section) }
     }
     if whole.format == .network { checkNetwork(of: whole) }
+    // Earlier versions leave this to the kernel.
+    if settings.systemdVersion >= 257, let peer = whole.merged("Peer").last("Name"),
+      peer.value == whole.merged("NetDev").last("Name")?.value
+    {
+      add(
+        NetworkRules.contradiction, "both ends of the pair have this name", at: peer.valueSpan,
+        help: "give the peer a name of its own")
+    }
     // What a misspelt header hides is not missing.
     guard whole.format == .netdev, let kind = whole.merged("NetDev").last("Kind"),
       let (name, keys) = Self.needsOfKinds[kind.value],

@@ -97,7 +97,15 @@ struct Quadlet {
     }
     for setting in settings where setting.section == "Unit" && Self.dependencies.contains(setting.key) {
       for word in setting.value.split(whereSeparator: \.isWhitespace) {
-        add(setting, word, QuadletType.allCases, [setting.key])
+        // The generator takes the quotes off a name that it replaces.
+        let isQuoted: Bool =
+          word.count > 2 && word.first == word.last && "\"'".contains(word[word.startIndex])
+        let name: Substring = isQuoted ? word.dropFirst().dropLast() : word
+        guard let type = QuadletType(of: name) else { continue }
+        found.append(
+          Reference(
+            setting: setting, name: String(name), type: type, span: setting.span(of: word, in: word.base),
+            directives: [setting.key]))
       }
     }
     if type == .container || type == .volume && last("Driver")?.unquoted == "image", let image = last("Image")
@@ -127,6 +135,11 @@ struct Quadlet {
 }
 
 extension Setting {
+  /// As the command has it: the generator writes capabilities in small letters.
+  var copied: String {
+    key.hasSuffix("Capability") && value.allSatisfy(\.isASCII) ? value.lowercased() : value
+  }
+
   /// The generator takes double quotes off a single value.
   var unquoted: Substring {
     value.count > 1 && value.hasPrefix("\"") && value.hasSuffix("\"")

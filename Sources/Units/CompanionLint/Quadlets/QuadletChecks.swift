@@ -149,7 +149,7 @@ extension Findings {
 
   private mutating func checkSpecifiers(of quadlet: Quadlet) {
     for setting in quadlet.copiedSpecifiers {
-      let value: String = setting.file.isTemplate ? TemplateLines.masked(setting.value) : setting.value
+      let value: String = setting.file.isTemplate ? TemplateLines.masked(setting.copied) : setting.copied
       for offset in UnknownSpecifier.offsets(in: value, settings) {
         let text: String = String(decoding: Array(value.utf8)[offset..<offset + 2], as: UTF8.self)
         add(

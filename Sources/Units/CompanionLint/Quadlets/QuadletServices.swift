@@ -139,8 +139,8 @@ struct QuadletServices: Sendable {
     for member in members { add("Wants=\(member)\nBefore=\(member)") }
     // Of the arguments, only their specifiers decide whether systemd loads the service.
     let specifiers: [String] = quadlet.copiedSpecifiers.filter { !$0.file.isTemplate }.flatMap { setting in
-      Specifiers.unknown(in: setting.value, version: .max).prefix(1).map {
-        String(decoding: Array(setting.value.utf8)[$0..<$0 + 2], as: UTF8.self)
+      Specifiers.unknown(in: setting.copied, version: .max).prefix(1).map {
+        String(decoding: Array(setting.copied.utf8)[$0..<$0 + 2], as: UTF8.self)
       }
     }
     add((["[Service]\nExecStart=/usr/bin/podman"] + specifiers).joined(separator: " "))
