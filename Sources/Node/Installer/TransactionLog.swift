@@ -21,6 +21,8 @@ struct TransactionLog {
       case .begin(let old, let new, let stages): "begin \(old) \(new) \(stages ? "stages" : "keeps")"
       case .leaves(let id): "leaves \(id)"
       case .made(let path): "made \(path)"
+      case .kept(let path, let name) where name == FormerFiles.original(path): "hidden \(path)"
+      case .kept(let path, let name) where name == FormerFiles.parked(path): "parked \(path)"
       case .kept(let path, let name):
         // A path may have spaces: it is the last word.
         name == path + Switching.keptSuffix
@@ -38,6 +40,8 @@ struct TransactionLog {
       case "leaves": self = .leaves(rest)
       case "made": self = .made(rest)
       case "kept": self = .kept(rest, as: rest + Switching.keptSuffix)
+      case "hidden": self = .kept(rest, as: FormerFiles.original(rest))
+      case "parked": self = .kept(rest, as: FormerFiles.parked(rest))
       case "kept-as":
         let (number, path) = Self.split(rest)
         self = .kept(path, as: "\(path)\(Switching.keptSuffix).\(number)")

@@ -148,7 +148,7 @@ class Game:
         if version not in self.wishes:
             self.record("True", node, {"the version in status": (list(self.wishes), version)})
             return
-        promises = [self.wishes[version].promises(self.before[node], token, self.nodes) for token in tokens]
+        promises = [self.wishes[version].promises(self.before[node], token, {node: self.nodes[node]}) for token in tokens]
         self.demand("True", node, lambda facts: min((unmet(each, facts) for each in promises), key=len))
 
     def demand_whole(self) -> None:

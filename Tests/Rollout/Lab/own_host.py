@@ -166,3 +166,10 @@ class OwnHost(OneHost):
         self.stack.deploy("--rollback")
         self.assertEqual(self.settings(), ["2048", "31"])
         self.assertEqual(self.on("apt-mark showauto helper"), "")
+
+        greeting = self.on("cat /etc/issue.net")
+        self.write("services/clock.yaml", "service: clock\npackages: [clock]\nprogram: {main: {path: /bin/false}}\ncommand: [{program: main}]\n"
+                                          "start: {restart: 'no'}\nfiles: {greeting: {path: /etc/issue.net, text: ours}}\n")
+        self.stack.release()
+        self.assertSays(self.stack.deploy(status=1), "RO020")
+        self.assertEqual(self.on("cat /etc/issue.net"), greeting)

@@ -166,7 +166,7 @@ class Wish:
 
     # The promises
 
-    def promises(self, before: Facts, token: str, nodes: dict[str, str]) -> Facts:
+    def promises(self, before: Facts, token: str, names: dict[str, str]) -> Facts:
         """What the manual says of these profiles, on a host that had the facts `before`. `None`: there is no such fact."""
         own = ("rights /var/lib/ledger", "file /var/lib/ledger", "rights /srv/exports", "file /srv/exports", "name api.internal",
                "full name", "sysctl net.ipv4.tcp_keepalive_time", "table ip own", "package tree", "account ada", "port 22 ", "answer 80",
@@ -204,5 +204,5 @@ class Wish:
         facts |= {f"sysctl {name}": str(value) for name, value in self.settings.items()}
         facts |= {"login grace": None} | {f"login {name}": "as root" for name in self["admins"]}
         if self["names"] == "hosts-file":
-            facts |= {f"name {node}": address for node, address in nodes.items() if f"name {node}" not in before}
+            facts |= {f"name {node}": address for node, address in names.items() if f"name {node}" not in before}
         return facts | {"file /etc/note": "managed"}
