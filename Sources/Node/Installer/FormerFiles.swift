@@ -17,7 +17,12 @@ struct FormerFiles {
   private let setAside: SetAsideFiles
 
   /// Where a file waits until the transaction ends.
-  static func parked(_ path: String) -> String { Places.hidden(path, "former") }
+  static func parked(_ path: String) -> String {
+    guard path.hasPrefix("etc/apparmor.d/") else { return Places.hidden(path, "former") }
+    // AppArmor's parser fails at a link that leads nowhere, whatever its name.
+    return Places.hidden(
+      "etc/" + String(decoding: path.utf8.dropFirst(4).map { $0 == 47 ? 45 : $0 }, as: UTF8.self), "former")
+  }
 
   /// Where the file of a package waits while a release has its path.
   static func original(_ path: String) -> String { Places.hidden(path, "package") }
@@ -97,7 +102,7 @@ struct FormerFiles {
     var touched: Set<String> = []
     for path in paths where try touched.contains(Places.parent(path)) ? true : tree.hasFolders(above: path) {
       try body(path)
-      touched.insert(Places.parent(path))
+      touched.formUnion([Places.parent(path), Places.parent(Self.parked(path))])
     }
     for folder in touched.sorted() { try tree.sync(folder) }
   }
