@@ -37,6 +37,19 @@ class Format(StoreCase):
                 path.write_bytes(damaged)
                 self.assertIn("keys/token.age", self.one.run("imagegen secrets show token", 1))
 
+    def test_armour_that_age_refuses_is_refused(self):
+        self.seal()
+        path = self.one.store / "keys/token.age"
+        whole = self.one.output("head -c 100 /dev/zero | age -R secrets/shop/store.pub --armor")
+        first, *body, last = whole.splitlines()
+        text = b"".join(body)
+        for lines, is_valid in [([b"", first, *body, last, b" "], True), ([first, *body], False), ([first, text, last], False),
+                                ([first, *body, last, b"more"], False), ([first, body[0], b"", *body[1:], last], False),
+                                ([first, text[:60], *(text[at:at + 64] for at in range(60, len(text), 64)), last], False),
+                                ([first, *body, last.replace(b"AGE", b"OUR")], False)]:
+            path.write_bytes(b"\n".join(lines) + b"\n")
+            self.one.run("imagegen secrets show token", 0 if is_valid else 1)
+
     def test_damage_is_found_without_a_key(self):
         self.seal("two")
         stranger = self.clone(Checkout(self.root, "three"))

@@ -11,10 +11,16 @@ public struct AgeFile: Sendable {
     var body: [UInt8] = []
 
     var text: [UInt8] { Array("-> \(words.joined(separator: " "))\n".utf8) + encode(body) + [10] }
+
+    /// The sender's public key, if it is a stanza for an X25519 key.
+    var share: [UInt8]? { words.count == 2 && words[0] == "X25519" ? decode(Array(words[1].utf8)) : nil }
+
+    var isWellFormed: Bool { words[0] != "X25519" || share?.count == 32 && body.count == 32 }
   }
 
   private static let firstLine = Array("age-encryption.org/v1\n".utf8)
   private static let armour = Array("-----BEGIN AGE ENCRYPTED FILE-----".utf8)
+  private static let endOfArmour = Array("-----END AGE ENCRYPTED FILE-----".utf8)
   private static let lastMark = Array("---".utf8)
 
   private var stanzas: [Stanza] = []
@@ -56,17 +62,23 @@ public struct AgeFile: Sendable {
       return rest[..<end]
     }
     while rest.starts(with: "-> ".utf8) {
-      guard let words = line()?.dropFirst(3).split(separator: 32) else { return nil }
+      guard let words = line()?.dropFirst(3).split(separator: 32, omittingEmptySubsequences: false),
+        words.allSatisfy({ !$0.isEmpty && $0.allSatisfy { (33...126).contains($0) } })
+      else { return nil }
       var digits: [UInt8] = []
-      while let part = line() {
+      while true {
+        guard let part = line(), part.count <= 64 else { return nil }
         digits += part
-        if part.count != 64 { break }
+        if part.count < 64 { break }
       }
       guard let body = Self.decode(digits) else { return nil }
       stanzas.append(Stanza(words: words.map { String(decoding: $0, as: UTF8.self) }, body: body))
     }
     guard let last = line(), last.starts(with: Self.lastMark + [32]),
-      let code = Self.decode(Array(last.dropFirst(4)))
+      let code = Self.decode(Array(last.dropFirst(4))), code.count == 32, !stanzas.isEmpty,
+      stanzas.allSatisfy(\.isWellFormed),
+      // A passphrase also says who has written the file, which it would not beside other keys.
+      stanzas.count == 1 || !stanzas.contains(where: { $0.words[0] == "scrypt" })
     else { return nil }
     header = Array(bytes[..<(last.startIndex + Self.lastMark.count)])
     self.code = code
@@ -78,11 +90,10 @@ public struct AgeFile: Sendable {
 
   /// The content; `nil` if the file is for another key, or has been changed.
   public func open(with key: AgeKey) -> [UInt8]? {
-    for stanza in stanzas
-    where stanza.words.count == 2 && stanza.words[0] == "X25519" && stanza.body.count == 32 {
-      guard let share = Self.decode(Array(stanza.words[1].utf8)),
-        let secret = Primitives.sharedSecret(key.scalar, share),
-        let fileKey = Primitives.decrypt(stanza.body, key: Self.wrappingKey(secret, share, key.recipient))
+    for stanza in stanzas {
+      guard let share = stanza.share else { continue }
+      guard let secret = Primitives.sharedSecret(key.scalar, share) else { return nil }
+      guard let fileKey = Primitives.decrypt(stanza.body, key: Self.wrappingKey(secret, share, key.recipient))
       else { continue }
       return Self.code(of: header, fileKey) == code ? AgePayload.open(payload, fileKey: fileKey) : nil
     }
@@ -97,9 +108,20 @@ public struct AgeFile: Sendable {
     Primitives.hmac(header, key: Primitives.derive(from: fileKey, for: "header"))
   }
 
+  /// Strict PEM (RFC 7468, 3), with white space only around it.
   private static func withoutArmour(_ file: [UInt8]) -> [UInt8]? {
-    guard file.starts(with: armour) else { return file }
-    return Base64.decode(Array(file.split { $0 == 10 || $0 == 13 }.dropFirst().dropLast().joined()))
+    let isText = { (byte: UInt8) in ![9, 10, 13, 32].contains(byte) }
+    guard let first = file.firstIndex(where: isText), let last = file.lastIndex(where: isText),
+      file[first...].starts(with: armour)
+    else { return file }
+    let lines: [[UInt8]] = file[first...last].split(separator: 10, omittingEmptySubsequences: false).map {
+      Array($0.dropLast($0.last == 13 ? 1 : 0))
+    }
+    let body: ArraySlice<[UInt8]> = lines.dropFirst().dropLast()
+    guard lines.first == armour, lines.last == endOfArmour, body.dropLast().allSatisfy({ $0.count == 64 }),
+      (1...64).contains(body.last?.count ?? 0)
+    else { return nil }
+    return Base64.decode(Array(body.joined()))
   }
 
   /// Base64 without padding.

@@ -14,7 +14,9 @@ enum AgePayload {
     let key = Primitives.derive(from: fileKey, salt: Array(payload.prefix(saltSize)), for: "payload")
     var content: [UInt8] = []
     for (chunk, nonce) in chunks(of: payload.dropFirst(saltSize), size: chunkSize + Primitives.tagSize) {
-      guard let part = Primitives.decrypt(chunk, key: key, nonce: nonce) else { return nil }
+      // Only an empty file ends with an empty chunk.
+      guard let part = Primitives.decrypt(chunk, key: key, nonce: nonce), !part.isEmpty || content.isEmpty
+      else { return nil }
       content += part
     }
     return content

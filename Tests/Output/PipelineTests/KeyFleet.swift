@@ -117,7 +117,7 @@ struct KeyFleet {
     """,
     "own/app/server": program, "own/app/tests/a": "a", "own/other/server": program + " -e",
     "own/shop.ini": "[shop]",
-    "base/keys/old.asc": armour("b2xk"), "own/keys/apt.asc": armour("bmV3"),
+    "base/keys/old.asc": armour("mANvbGQ="), "own/keys/apt.asc": armour("mANuZXc="),
     "own/nix/postgresql.nix": "{ }", "own/nix/node01.nix": "{ }",
   ]
 

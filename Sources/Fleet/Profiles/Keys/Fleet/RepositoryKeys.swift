@@ -1,5 +1,4 @@
 internal import Diagnostics
-internal import Encodings
 internal import FleetModel
 internal import YAMLSources
 
@@ -32,10 +31,6 @@ enum RepositoryKeys {
     (1...2048).contains(text.utf8.count) && text.utf8.allSatisfy { (33...126).contains($0) }
   }
 
-  private static let (begin, end): (String, String) = (
-    "-----BEGIN PGP PUBLIC KEY BLOCK-----", "-----END PGP PUBLIC KEY BLOCK-----"
-  )
-
   static func repository(_ name: Sourced<Name>, _ tree: YAMLNode, key bytes: [UInt8]) -> Checked<Repository> {
     guard let url = tree.text("url"), let suite = tree.text("suite")?.value else { return Checked(nil) }
     let (components, isFlat): ([String], Bool) = (
@@ -49,12 +44,13 @@ enum RepositoryKeys {
             ProfileRules.contradiction, "a flat repository has no components", at: tree["components"]?.span,
             help: "remove components, or the slash at the end of the suite")))
     }
-    guard let key = armoured(bytes) else {
+    let key: [String]
+    do throws(OpenPGPKeys.Flaw) { key = try OpenPGPKeys.armoured(bytes) } catch {
       return Checked(
         nil,
         Report(
           Diagnostic(
-            ProfileRules.invalidValue, "\(tree["key"]?.scalarText ?? "") is not a public OpenPGP key",
+            ProfileRules.invalidValue, "\(tree["key"]?.scalarText ?? "") \(error.rawValue)",
             at: tree["key"]?.span,
             help: "save the repository's key there, as `gpg --export` prints it")))
     }
@@ -62,25 +58,5 @@ enum RepositoryKeys {
       Repository(
         name: name, url: url, suite: suite, components: isFlat || !components.isEmpty ? components : ["main"],
         key: key))
-  }
-
-  /// The lines of the public keys alone. A binary file begins with a public key's packet (RFC 9580, 4.2).
-  private static func armoured(_ bytes: [UInt8]) -> [String]? {
-    if let first = bytes.first, [0x98, 0x99, 0x9a, 0xc6].contains(first) {
-      let text: [UInt8] = Base64.standard(bytes)
-      let lines: [String] = stride(from: 0, to: text.count, by: 64).map {
-        String(decoding: text[$0...].prefix(64), as: UTF8.self)
-      }
-      return [begin, ""] + lines + [end]
-    }
-    var (lines, isInside): ([String], Bool) = ([], false)
-    for line in bytes.split(separator: 10, omittingEmptySubsequences: false) {
-      let text: String = String(
-        decoding: line.filter { (32...126).contains($0) }.drop { $0 == 32 }, as: UTF8.self)
-      if text.hasPrefix(begin) { isInside = true }
-      if isInside { lines.append(text) }
-      if text.hasPrefix(end) { isInside = false }
-    }
-    return lines.count > 2 && !isInside ? lines : nil
   }
 }
