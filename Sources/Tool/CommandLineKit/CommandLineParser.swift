@@ -142,7 +142,9 @@ extension ToolSpec {
   private func unknownCommand(_ verb: String, behind noun: CommandSpec? = nil) -> ParseOutcome {
     let known = noun.map { shown.verbs(of: $0.shown) } ?? shown.commands
     let caller = noun.map { under($0).name } ?? name
-    let near = Suggestion.nearest(to: verb, in: known.map(\.name))
+    // The word may be right, and only lack the noun before it.
+    let owner: CommandSpec? = known.first { $0.subcommands.contains { $0.name == verb } }
+    let near = owner.map { "\($0.name) \(verb)" } ?? Suggestion.nearest(to: verb, in: known.map(\.name))
     return failure(
       Fault(message: "no command `\(verb)`", hint: near.map { "did you mean `\(caller) \($0)`?" }),
       command: noun)
