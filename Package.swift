@@ -121,7 +121,7 @@ let package = Package(
     .systemLibrary(
       name: "CLibYAML", path: "Sources/Fleet/CLibYAML",
       providers: [.apt(["libyaml-dev"])]),
-    module("Fleet/FleetModel", ["Diagnostics", "Digests"]),
+    module("Fleet/FleetModel", ["Diagnostics", "Digests", "Encodings"]),
     module(
       "Fleet/Profiles",
       ["Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SystemdUnits", "YAMLSources"]),
@@ -135,7 +135,7 @@ let package = Package(
       ["Bundles", "COpenSSL", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SecretStore"]),
     module(
       "Fleet/SecretKeeping",
-      ["Diagnostics", "Encodings", "FleetModel", "Host", "SecretGeneration", "SecretStore"]),
+      ["Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SecretGeneration", "SecretStore"]),
     module(
       "Fleet/Starters",
       [
@@ -264,7 +264,7 @@ let package = Package(
       [
         "Artifacts", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics", "Digests",
         "Encodings", "FleetModel", "Host", "NixEmission", "NodeUnits", "Pipeline", "Profiles", "Publishing",
-        "SecretGeneration", "SecretStore",
+        "SecretGeneration", "SecretKeeping", "SecretStore",
       ]),
 
     // Node: what runs on a node without NixOS
@@ -303,7 +303,7 @@ let package = Package(
         "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel",
         "DiskPlanning", "Hardening", "Host",
         "NodeConnections", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration",
-        "SecretStore", "SystemdUnits",
+        "SecretKeeping", "SecretStore", "SystemdUnits",
       ]),
     module(
       "Rollout/MachineInstallation",
@@ -451,7 +451,7 @@ let package = Package(
       of: "Output/Publishing", ["Artifacts", "Diagnostics", "Digests", "Encodings", "Host"]),
     tests(
       of: "Output/Building", ["Diagnostics", "Digests", "Host", "Pipeline", "Repository", "SecretStore"]),
-    tests(of: "Node/Bundles", ["Digests", "Encodings", "Host"]),
+    tests(of: "Node/Bundles", ["Digests", "Encodings", "Host", "SeededRandom"]),
     tests(
       of: "Node/Installer",
       [

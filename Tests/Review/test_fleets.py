@@ -76,6 +76,24 @@ class Sources(ReviewCase):
                                         "- secrets is not reviewed: review does not read secrets or results"])
         self.assertEqual(self.user.files(), before)
 
+    def test_operators_and_secrets_of_an_encrypted_store_are_named_without_a_key(self):
+        self.edit("profiles/shop/fleet.yaml", "defaults:", "secrets: {db: {kind: password}, api: {kind: password}}\ndefaults:")
+        self.checkout("guest")
+        self.user.run("imagegen secrets shop; imagegen operators add user $KEYS/user.pub")
+        self.settle()
+        self.user.run("imagegen operators add guest $KEYS/guest.pub; imagegen secrets replace db; imagegen secrets rename api mail")
+        for _ in range(2):
+            said = self.user.run("HOME=/none imagegen review main --fail-on content", 1)
+            for line in ["operator guest is added to secrets/shop", "gets other values of db\n", "api of secrets/shop is renamed to mail"]:
+                self.assertIn(line, said)
+            self.user.run("git add -A; git commit -qm change --allow-empty")
+        self.user.run("imagegen review main --fail-on operator", 1)
+        self.settle()
+        self.user.run("imagegen secrets replace mail; imagegen review main --fail-on operator; git checkout -q .")
+        self.user.run("imagegen operators remove guest")
+        self.assertRegex(self.review(), "(?s)operator guest is removed.*gets another key.*sealed again")
+        self.assertNotIn("other values", self.review())
+
     def test_a_bare_repository_in_the_fleet_configures_nothing(self):
         trace = self.stand_in("planted")
         self.write({"profiles/shop/HEAD": "ref: refs/heads/main\n", "profiles/shop/refs/a": "", "profiles/shop/objects/a": "",

@@ -48,6 +48,19 @@ class Faults(StoreCase):
             self.one.run("for file in secrets/shop/*/*.age; do if age -d -i ~/old $file; then exit 1; fi; done")
         self.assertGreater(count, 2 * len(self.values))
 
+    def test_a_killed_rekeying_is_finished_by_the_next(self):
+        self.seal("two")
+        self.one.run("imagegen operators remove two")
+        for _ in self.faults("secrets rekey", ["rename,renameat", "renameat2", "unlink,unlinkat"], "signal=KILL"):
+            said = self.one.run("imagegen secrets rekey -q; imagegen secrets --check; ls secrets/shop/keys/former-release.*.key.age")
+            self.assertNotRegex(said, "could read the key")
+
+    def test_a_killed_rename_is_finished_by_the_next(self):
+        self.seal()
+        for _ in self.faults("secrets rename data-key storage", ["rename,renameat", "renameat2", "unlink,unlinkat"], "signal=KILL"):
+            self.one.run("imagegen secrets rename data-key storage; imagegen secrets --check")
+            self.assertEqual(self.one.show("storage"), self.values["keys/data-key"])
+
     def test_a_full_disk_changes_nothing(self):
         before, count = self.one.files(), 0
         for result in self.faults("secrets --new-keys --client app", ["write"], "error=ENOSPC"):

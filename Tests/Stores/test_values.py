@@ -1,5 +1,7 @@
 """`secrets set`, `show` and `replace`, given certificates, and offline CAs."""
 
+import re
+
 from checkout import TOKEN, StoreCase
 
 
@@ -18,7 +20,7 @@ class Values(StoreCase):
         for line, cause, status in [
                 ("false | imagegen secrets set token", "is empty", 1), ("echo | imagegen secrets set token", "is empty", 1),
                 ("imagegen secrets set token --from /dev/zero", "larger than 1 MiB", 1),
-                ("imagegen secrets set token --from missing", "missing", 3),
+                ("imagegen secrets set token --from missing.txt", "missing.txt", 3),
                 ("echo x | imagegen secrets set data-key --yes", "wrong size", 1),
                 ("echo x | imagegen secrets set tokn", "did you mean token", 1),
                 ("imagegen secrets replace token", "secrets set shop/token", 1),
@@ -31,6 +33,25 @@ class Values(StoreCase):
     def test_a_value_that_no_variable_can_hold_is_refused(self):
         self.one.edit("credentials:", "environment: {TOKEN: {secret-value: token}}\ncredentials:", "services/app.yaml")
         self.one.refuses("imagegen secrets set token", "NUL", text=b"a\0b")
+
+    def test_a_line_end_or_byte_order_mark_in_a_variable_is_named_and_stays_until_the_help_is_followed(self):
+        self.one.edit("credentials:", "environment: {TOKEN: {secret-value: token}}\ncredentials:", "services/app.yaml")
+        for given in [b"abc\n", b"abc\r\n", b"\xef\xbb\xbfabc", b"abc\nuser: me"]:
+            said = self.one.run("imagegen secrets set token --from -", text=given)
+            self.assertRegex(said, "CE063.*variable TOKEN")
+            self.assertEqual(self.one.show("token"), given)
+            self.one.run(re.search("`(imagegen secrets show .*)`", said)[1])
+            self.assertEqual(self.one.show("token"), b"abc")
+
+    def test_what_may_be_a_key_is_never_repeated_as_a_path(self):
+        self.seal()
+        key = self.one.run("base64 -w 0 ~/.ssh/id_ed25519")
+        for line in [f"IMAGEGEN_IDENTITY={key} imagegen secrets show token", f"imagegen secrets show token --identity {key}",
+                     f"imagegen secrets set token --from {key}", f"imagegen operators add three {key}",
+                     f"imagegen secrets --passphrase-file {key}", f"imagegen secrets set admin --identity {key} <<<new"]:
+            result = self.one.shell(line)
+            self.assertNotEqual(result.returncode, 0)
+            self.assertNotIn(key[100:130].encode(), result.stdout + result.stderr)
 
     def test_setting_the_same_value_changes_no_sealed_file(self):
         self.seal()
@@ -69,6 +90,31 @@ class GivenCertificates(StoreCase):
         self.one.run(f"""faketime '{time}' openssl req -x509 -newkey rsa:2048 -nodes -days 90 -subj /CN=shop.example.org \
             -addext 'subjectAltName=DNS:{name}' -keyout ~/{file}.key -out ~/{file}.crt 2>/dev/null""")
 
+    def chain(self):
+        """A root, two intermediate CAs and a leaf; `expired` is the lower CA with a certificate that has ended."""
+        self.one.run("""cd; new() { faketime "$1" openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 "${@:3}" \
+              -subj /CN=$2 -keyout $2.key -out $2.crt 2>/dev/null; }
+            new now root; new now upper -CA root.crt -CAkey root.key; new now lower -CA upper.crt -CAkey upper.key; new now stranger
+            new now leaf -CA lower.crt -CAkey lower.key -addext subjectAltName=DNS:shop.example.org -addext basicConstraints=CA:false
+            faketime '100 days ago' openssl req -x509 -key lower.key -days 90 -subj /CN=lower -CA upper.crt -CAkey upper.key -out expired.crt
+            echo '<html>502 Bad Gateway</html>' >page.crt""")
+
+    def test_every_certificate_of_a_chain_is_checked(self):
+        self.chain()
+        for file in ["expired.crt", "stranger.crt", "page.crt"]:
+            self.one.refuses(f"imagegen secrets set site --from ~/leaf.crt --from ~/leaf.key --from ~/{file}", file)
+        self.one.run("cat ~/leaf.* | imagegen secrets set site; cat ~/expired.crt >>secrets/shop/keys/given.site.crt")
+        self.assertIn("CE039", self.one.run("imagegen secrets --check"))
+
+    def test_pkcs7_and_pkcs12_give_the_same_files_as_pem(self):
+        self.chain()
+        self.one.run("""cd; cat upper.crt lower.crt >chain.pem; echo word >passphrase
+            openssl crl2pkcs7 -nocrl -certfile chain.pem -outform DER -out chain.p7b
+            openssl pkcs12 -export -in leaf.crt -inkey leaf.key -certfile chain.pem -passout file:passphrase -out all.pfx""")
+        for words in ["--from ~/leaf.crt --from ~/leaf.key --from ~/chain.p7b", "--from ~/all.pfx --passphrase-file ~/passphrase"]:
+            self.one.run(f"imagegen secrets set site {words}; cat ~/{{leaf,lower,upper}}.crt | cmp - secrets/shop/keys/given.site.crt")
+            self.one.run("cmp ~/leaf.key secrets/shop/keys/given.site.key; rm secrets/shop/keys/given.site.*")
+
     def test_a_wrong_key_name_or_date_is_refused(self):
         self.issue("good", "shop.example.org")
         self.issue("other", "*.shop.example.org")
@@ -78,10 +124,9 @@ class GivenCertificates(StoreCase):
             self.one.refuses(f"(cd; cat {files}) | imagegen secrets set site", cause)
 
     def test_the_key_never_gets_into_the_public_file(self):
-        self.issue("good", "*.example.org")
-        self.issue("chain", "ca.example.org")
-        self.one.run(r"(cd; cat chain.crt good.key good.crt) | sed 's/$/\r/' | imagegen secrets set site")
-        self.one.run("cat ~/good.crt ~/chain.crt | cmp - secrets/shop/keys/given.site.crt")
+        self.chain()
+        self.one.run(r"(cd; cat upper.crt lower.crt leaf.key leaf.crt) | sed 's/$/\r/' | imagegen secrets set site")
+        self.one.run("cat ~/{leaf,lower,upper}.crt | cmp - secrets/shop/keys/given.site.crt")
         self.assertRegex(self.one.run("imagegen secrets --check"), r"given.site.crt is valid until 2\d{3}-")
 
     def test_expired_certificates_are_replaced_one_after_another(self):

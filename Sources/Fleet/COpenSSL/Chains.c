@@ -2,6 +2,8 @@
 #include <openssl/bio.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/pkcs12.h>
+#include <openssl/pkcs7.h>
 #include <openssl/x509.h>
 #include <openssl/x509v3.h>
 #include <limits.h>
@@ -48,6 +50,65 @@ int pki_certificates_have_key(const STACK_OF(X509) *certificates, const EVP_PKEY
   for (int index = 0; index < sk_X509_num(certificates); index++)
     if (pki_certificate_has_key(sk_X509_value(certificates, index), key)) return 1;
   return 0;
+}
+
+int pki_certificate_is_signed_by(X509 *certificate, X509 *issuer) {
+  EVP_PKEY *key = X509_get0_pubkey(issuer);
+  return key && X509_check_ca(issuer) != 0 && X509_check_issued(issuer, certificate) == X509_V_OK
+    && X509_verify(certificate, key) == 1;
+}
+
+static void write_all(BIO *output, const STACK_OF(X509) *certificates) {
+  for (int index = 0; index < sk_X509_num(certificates); index++)
+    PEM_write_bio_X509(output, sk_X509_value(certificates, index));
+}
+
+static void write_one(BIO *output, X509 *certificate) {
+  if (certificate) PEM_write_bio_X509(output, certificate);
+  X509_free(certificate);
+}
+
+static void write_pkcs7(BIO *output, PKCS7 *file) {
+  if (file && PKCS7_type_is_signed(file) && file->d.sign) write_all(output, file->d.sign->cert);
+  PKCS7_free(file);
+}
+
+static void write_pkcs12(BIO *output, PKCS12 *file, const char *passphrase) {
+  EVP_PKEY *key = NULL;
+  X509 *own = NULL;
+  STACK_OF(X509) *others = NULL;
+  if (file && PKCS12_parse(file, passphrase, &key, &own, &others)) {
+    write_one(output, own);
+    write_all(output, others);
+  }
+  sk_X509_pop_free(others, X509_free);
+  EVP_PKEY_free(key);
+  PKCS12_free(file);
+}
+
+size_t pki_certificates_convert(
+  const uint8_t *bytes, size_t count, const char *passphrase, uint8_t *pem, size_t capacity) {
+  BIO *output = count <= INT_MAX ? BIO_new(BIO_s_mem()) : NULL;
+  if (!output) return 0;
+  for (int form = 0; form < 5 && BIO_pending(output) == 0; form++) {
+    BIO *input = BIO_new_mem_buf(bytes, (int)count);
+    if (!input) break;
+    switch (form) {
+      // With an empty passphrase, OpenSSL does not ask the terminal for one.
+      case 0: write_one(output, PEM_read_bio_X509_AUX(input, NULL, NULL, "")); break;
+      case 1: write_pkcs7(output, PEM_read_bio_PKCS7(input, NULL, NULL, "")); break;
+      case 2: write_one(output, d2i_X509_bio(input, NULL)); break;
+      case 3: write_pkcs7(output, d2i_PKCS7_bio(input, NULL)); break;
+      default: write_pkcs12(output, d2i_PKCS12_bio(input, NULL), passphrase); break;
+    }
+    BIO_free(input);
+  }
+  char *text = NULL;
+  long length = BIO_get_mem_data(output, &text);
+  size_t size = length > 0 && (size_t)length <= capacity ? (size_t)length : 0;
+  if (size > 0) memcpy(pem, text, size);
+  BIO_free(output);
+  return size;
 }
 
 int pki_certificate_is_self_signed(X509 *certificate) {

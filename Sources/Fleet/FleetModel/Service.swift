@@ -49,6 +49,8 @@ public struct Service: Sendable {
   public var credentials: [Credential]
   /// Where the secrets and certificates that it declares are on the node.
   public var secretPaths: [TargetPath] = []
+  /// The same for each declared secret, by the name under which the service knows it.
+  public var secretReadings: [Name: TargetPath] = [:]
   /// Variables set in the unit, in order.
   public var environment: [EnvironmentEntry]
   /// Variables kept in a file, in order; `nil` when the service has no such file.

@@ -31,6 +31,12 @@ public struct AuthorityRotation {
     }
   }
 
+  /// Whether imagegen can create the CA's successor. Without a key, one that is encrypted is not noticed.
+  public var createsSuccessor: Bool {
+    let count: Int? = try? X509Certificate(pem: read(active.certificate)).chain().count
+    return !authority.isOffline && count == 1 && (try? isForeign()) != true
+  }
+
   private func write(_ step: RotationStep) throws(MintingFailure) -> Report {
     if step == .trust {
       if try exists(new.certificate), try read(new.certificate) == read(active.certificate) { try archive() }

@@ -1,4 +1,5 @@
 public import Digests
+internal import Encodings
 public import FleetModel
 
 /// A text that is no certificate.
@@ -11,6 +12,8 @@ public struct CertificateError: Error, Hashable, Sendable {
 public struct CertificateFacts: Hashable, Sendable {
   /// SHA-256 of the DER form: how manifests name a certificate.
   public let fingerprint: SHA256Digest
+  /// The certificate alone.
+  public let pem: [UInt8]
   /// First second of its validity, since 1970.
   public let notBefore: Int
   /// Last second of its validity, since 1970.
@@ -28,6 +31,11 @@ public struct CertificateFacts: Hashable, Sendable {
   /// Identifies the key that signed it (RFC 5280 4.2.1.1).
   public let issuerKeyIdentifier: [UInt8]?
 
+  /// What identifies a CA, which keeps its key when its certificate is renewed.
+  public var identifier: String {
+    keyIdentifier.map { String(decoding: Base64.urlSafe($0), as: UTF8.self) } ?? fingerprint.description
+  }
+
   /// All certificates of a PEM text that can be read, in its order.
   public static func all(in pem: [UInt8]) -> [CertificateFacts] {
     pem.ranges(of: Array("-----BEGIN CERTIFICATE-----".utf8)).compactMap {
@@ -42,6 +50,7 @@ public struct CertificateFacts: Hashable, Sendable {
       let times = try certificate.times()
       let identities = certificate.identities()
       fingerprint = SHA256.digest(of: try certificate.der())
+      self.pem = try certificate.pem()
       notBefore = times.notBefore
       notAfter = times.notAfter
       names = identities.names

@@ -4,7 +4,7 @@ internal import Diagnostics
 extension CertificateRules {
   static let certificateRules = [
     wrongAuthority, missingNames, surplusNames, wrongUsages, expired, expiresSoon, notYetValid, notStrict,
-    incompleteChain,
+    incompleteChain, brokenChain,
   ]
 
   static let wrongAuthority = Rule(
@@ -82,6 +82,14 @@ extension CertificateRules {
     example: "node01.crt with one certificate, signed by an intermediate CA",
     instead: "node01.crt, followed by the certificates of the CAs up to the root, without the root",
     ignoreWhen: "All clients have the certificate of the intermediate CA.")
+
+  static let brokenChain = Rule(
+    "CE039", "certificate-chain-broken", .warning,
+    finds: "A certificate whose file has a CA that has expired, is out of order, or signed nothing in it.",
+    why: "Clients follow the chain from the first certificate upwards, and reject it where it breaks.",
+    example: "node01.crt, followed by an intermediate CA that expired last month",
+    instead: "node01.crt, followed by the chain that the CA delivers today",
+    ignoreWhen: "All clients find another path to a root that they trust.")
 }
 
 /// Authorities.

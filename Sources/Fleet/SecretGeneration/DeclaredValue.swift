@@ -12,14 +12,16 @@ extension DeclaredSecret {
   }
 
   /// Writes a generated value in place of the one that the store has.
-  public func regenerate(in store: SecretFolder) throws(SecretError) {
+  ///
+  /// - Parameter isFirst: See `SecretFolder.isFirstValue`.
+  public func regenerate(in store: SecretFolder, isFirst: Bool = false) throws(SecretError) {
     guard var value = try SecretError.onHost({ () throws(HostError) in try SecretValue.generate(kind) })
     else {
       throw .refused(
         "\(name) is of kind \(kind.rawValue), so imagegen cannot generate it", help: "run `\(command)`")
     }
     defer { wipe(&value) }
-    try store.replace(file, with: value)
+    try store.replace(file, withGenerated: value, isFirst: isFirst)
   }
 
   /// How it stands in a store.

@@ -29,6 +29,7 @@ struct Minter {
     }
     let declared = Dictionary(plan.request.secrets.map { ($0.name.value, $0) }) { first, _ in first }
     let (maker, folder) = (maker, folder)
+    let deleted: Set<SecretFile> = (try? folder.inventory()) ?? []
     for item in plan.items where item.isMintable {
       try attempt(item) { () throws(MintingFailure) in
         switch item.subject {
@@ -40,7 +41,9 @@ struct Minter {
         case .secret(let name, let node):
           guard let declaration = declared[name] else { return false }
           let secret = DeclaredSecret(declaration, of: node, in: plan.request.fleet)
-          try MintingFailure.store { () throws(SecretError) in try secret.regenerate(in: folder) }
+          try MintingFailure.store { () throws(SecretError) in
+            try secret.regenerate(in: folder, isFirst: !deleted.contains(secret.file))
+          }
         }
         return true
       }

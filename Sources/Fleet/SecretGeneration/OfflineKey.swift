@@ -12,16 +12,17 @@ public struct OfflineKey: Sendable {
   /// Reads the file; for a CA that does not exist yet, a missing file gets a new key.
   public init(of authority: Authority, at path: String, for store: SecretFolder) throws(SecretError) {
     let name = authority.name.value
+    guard !KeyText.hasPrivateKey(Array(path.utf8)) else {
+      throw .refused("--ca-key takes a file, not the key itself", help: "name the file, or a pipe")
+    }
     let isNew = try SecretError.onHost { () throws(HostError) in
-      try [HostFile.status(path) == nil, store.state(of: .authorityCertificate(name)) == .missing] == [
-        true, true,
-      ]
+      try store.state(of: .authorityCertificate(name)) == .missing ? try HostFile.status(path) == nil : false
     }
     self.authority = name
     newPath = isNew ? path : nil
     guard isNew else {
       bytes = try SecretError.onHost { () throws(HostError) in
-        try HostFile.readStream(path, limit: SecretFolder.limit)
+        try KeyText.read(path, namedBy: "--ca-key", limit: SecretFolder.limit)
       }
       return
     }

@@ -349,6 +349,20 @@ private func filled(_ capacity: Int, _ body: (UnsafeMutablePointer<UInt8>, Int) 
 
   // MARK: Chains
 
+  /// The certificates of one PEM block or binary file as PEM, whatever their container; `nil` if it has none.
+  static func converting(_ bytes: [UInt8], passphrase: [UInt8]) -> [UInt8]? {
+    defer { pki_forget_reasons() }
+    let text: [CChar] = passphrase.map { CChar(truncatingIfNeeded: $0) } + [0]
+    return unsafe filled(2 * bytes.count + 4096) { buffer, capacity in
+      unsafe withBytes(bytes) { unsafe pki_certificates_convert($0, $1, text, buffer, capacity) }
+    }
+  }
+
+  func isSigned(by issuer: borrowing X509Certificate) -> Bool {
+    defer { pki_forget_reasons() }
+    return unsafe pki_certificate_is_signed_by(handle, issuer.handle) == 1
+  }
+
   /// A certificate on the way from a CA to its root.
   struct Link {
     let name: String

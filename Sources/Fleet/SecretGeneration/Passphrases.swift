@@ -23,6 +23,14 @@ public final class Passphrases: Sendable {
     Array(KeyText.plain(bytes).prefix { $0 != 10 && $0 != 13 })
   }
 
+  /// The certificates of a PEM block or a binary file. Those of PKCS#12 need the passphrase that has opened its key.
+  func certificates(in bytes: [UInt8]) -> [CertificateFacts] {
+    let all: [[UInt8]] = [[]] + known.withLock { $0 }
+    return all.lazy.compactMap { X509Certificate.converting(bytes, passphrase: $0) }.first.map(
+      CertificateFacts.all)
+      ?? []
+  }
+
   /// Opens a CA's key, in any form that openssl writes.
   ///
   /// - Parameter file: The key's file, where a person may be asked for its passphrase.

@@ -11,31 +11,57 @@ public struct FleetSecrets: Sendable {
   private var nodes: [NodeSecrets] = []
   /// Nodes that get their host key from the store.
   private(set) var hosts: [HostKeyPins.Host] = []
-  /// The lines of `access.authorized-keys`, each with one of its places.
-  private(set) var logins: [String: Span?] = [:]
+  /// All nodes.
+  private(set) var machines: [HostKeyPins.Host] = []
+  private(set) var nixOSNodes: Set<Name> = []
+  /// The lines of `access` with a key.
+  private(set) var logins: Set<Login> = []
   /// For each secret whose value is in a variable, one such variable.
   private(set) var variables: [Name: VariableName] = [:]
+  /// For each secret whose value is in a line of a file, one such file.
+  private(set) var lines: [Name: TargetPath] = [:]
   /// Whether a voter has an address that is reserved for documentation. `deploy` then refuses every node.
   private(set) var hasPlaceholderVoter = false
-  private var diskPassphrases = Set<Name>()
+  private(set) var diskPassphrases = Set<Name>()
+
+  struct Login: Hashable {
+    let line: String
+    let span: Span?
+    /// `nil` for one of `authorized-keys`.
+    let admin: AccountName?
+  }
 
   public init(_ fleet: Fleet, profiles: String) { (self.fleet, self.profiles) = (fleet, profiles) }
 
   public mutating func add(_ node: Node) {
     nodes.append(NodeSecrets(node))
     if node.deliveries.contains(where: { $0.reference == .hostKey }) { hosts.append(HostKeyPins.Host(node)) }
-    for key in node.access.authorizedKeys + node.access.admins.flatMap(\.keys) {
-      logins[key.value] = .some(key.span)
+    machines.append(HostKeyPins.Host(node))
+    if node.target.isNixOS { nixOSNodes.insert(node.name.value) }
+    logins.formUnion(node.access.authorizedKeys.map { Login(line: $0.value, span: $0.span, admin: nil) })
+    for admin in node.access.admins {
+      logins.formUnion(admin.keys.map { Login(line: $0.value, span: $0.span, admin: admin.name.value) })
     }
-    for case .variables(let all) in node.deliveries.map(\.reference) {
-      for variable in all { variables[variable.secret] = variable.name }
-    }
+    for service in node.services { addUses(by: service, on: node) }
     if node.memberships.contains(where: \.votes),
       node.addresses.contains(where: \.address.value.isDocumentation)
     {
       hasPlaceholderVoter = true
     }
     diskPassphrases.formUnion((node.disk?.passphrases ?? []).map(\.secret.value))
+  }
+
+  private mutating func addUses(by service: Service, on node: Node) {
+    for variable in (service.secretEnvironment?.variables ?? []) + service.tasks.flatMap(\.secretVariables) {
+      variables[variable.secret] = variable.name
+    }
+    for file in service.files {
+      for secret in file.secrets {
+        guard let name = node.deliveries.first(where: { $0.path.value == secret.path })?.reference.declared
+        else { continue }
+        lines[name] = file.path.value
+      }
+    }
   }
 
   var name: Name { fleet.name.value }

@@ -17,7 +17,8 @@ extension FleetSecrets {
     }
     for secret in declared where secret.kind.isGiven && (try? store.state(of: secret.file)) == .missing {
       let step: StoreCompletion = try completion()
-      let outcome: StoreOutcome = try step.set(secret, to: .files(secret.dummyFiles(now: step.now)))
+      let outcome: StoreOutcome = try step.set(
+        secret, to: .files(secret.dummyFiles(now: step.now).map { SuppliedFile($0, named: "a dummy") }))
       guard !outcome.report.hasErrors else { return outcome }
     }
     return try completion().run()

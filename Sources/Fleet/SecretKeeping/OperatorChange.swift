@@ -17,7 +17,10 @@ extension StoreChange {
   /// Takes the store from an operator.
   public func remove(operator name: Name) throws(SecretError) -> StoreOutcome {
     try apply { draft, _ throws(SecretError) in
-      try seal(draft) { sealing throws(SecretError) in try sealing.remove(name) }
+      if let person = try Operators(of: draft).current.first(where: { $0.name == name }) {
+        try draft.write(Reach(of: secrets, draft).lines, as: .departure(of: person.removed))
+      }
+      return try seal(draft) { sealing throws(SecretError) in try sealing.remove(name) }
     }
   }
 

@@ -11,6 +11,8 @@ public struct StoreOutcome: Sendable {
   public var notes: [String]
   /// Whether a check has found something to create.
   public var isIncomplete = false
+  /// Whether a file of the store has changed.
+  public internal(set) var hasChanged = false
 
   public init(report: Report = Report(), notes: [String] = []) { (self.report, self.notes) = (report, notes) }
 }
@@ -79,6 +81,7 @@ public struct StoreChange {
             outcome.notes.append("created \(path): keep it offline, and out of git")
           }
         }
+        outcome.hasChanged = draft.hasChanges
         try draft.commit()
       }
     }

@@ -54,11 +54,18 @@ public struct StoreCompletion {
     try change.rehearse { draft, identity throws(SecretError) in
       var outcome = StoreOutcome(report: draft.findings(of: secrets.fleet))
       if change.ownership == .required { outcome.report.merge(try identity.findings(ofIncomplete: draft)) }
+      outcome.report.merge(identity.mergeFindings)
       guard !outcome.report.hasErrors else { return outcome }
       let plan = try plan(draft, &outcome)
       outcome.report.merge(plan?.lacks ?? Report())
       outcome.isIncomplete = plan?.mintable.isEmpty == false
       outcome.report.merge(try SharingAdvice(store: store, secrets: secrets).report())
+      outcome.report.merge(UncommittedFiles(of: store).report)
+      outcome.report.merge(try undeclared(in: draft))
+      for secret in secrets.declared {
+        guard let value = try? draft.read(secret.file) else { continue }
+        outcome.report.merge(secrets.findings(on: value, of: secret, isNew: false))
+      }
       for secret in secrets.declared where secret.kind == .givenCertificate {
         guard let facts = try? CertificateFacts(pem: draft.read(secret.pair.certificate)) else { continue }
         outcome.notes.append(
@@ -76,6 +83,7 @@ public struct StoreCompletion {
       // `secrets set` needs a second store to exist already.
       var outcome = try complete(draft, identity, waitsForValues: change.ownership == .second)
       if outcome.notes.isEmpty, rotation == nil { outcome.notes.append(nothingMissing) }
+      if change.ownership != .optional { outcome.report.merge(try undeclared(in: draft)) }
       return outcome
     }
   }
@@ -95,6 +103,8 @@ public struct StoreCompletion {
   {
     var outcome = try change.seal(draft) { sealing throws(SecretError) in try sealing.settle() }
     if change.ownership == .required { outcome.report.merge(try identity.findings(ofIncomplete: draft)) }
+    // A name that is used again is no longer one that the nodes may forget.
+    for name in secrets.fleet.secrets.keys { try draft.write(nil, as: .removal(of: name)) }
     if let rotation, !outcome.report.hasErrors {
       try checkClock()
       try draft.unlock()
@@ -156,7 +166,7 @@ public struct StoreCompletion {
 
   /// Refuses to date certificates by a clock that is clearly wrong: they would have ended before they begin, or begin after
   /// every node has given up.
-  private func checkClock() throws(SecretError) {
+  func checkClock() throws(SecretError) {
     let year = { (seconds: Int) in CalendarDate(daysSince1970: seconds / 86_400).year }
     // imagegen is younger than 2025, and no release is 20 years old.
     guard !(2025...max(2025, year(secrets.fleet.release.epoch.value)) + 20).contains(year(now)) else {

@@ -16,6 +16,13 @@ struct StoreIdentity {
   /// Identifiers of the release keys that the store has had.
   private var keys = Set<String>()
   private var files = Set<SecretFile>()
+  /// Those of them that have opened disks. The profiles no longer say so when such a secret is removed.
+  private(set) var diskPassphrases = Set<SecretFile>()
+  /// Whether a merge has left its markers around lines of files, which are all true.
+  private var hasMarkers = false
+
+  /// A comment, which earlier versions skip.
+  private static let diskMark = ["#", "opens-disks"]
 
   var path: String { secrets.profiles + "/" + Fleet.storeIdentityFile }
 
@@ -37,13 +44,14 @@ struct StoreIdentity {
       guard error.isAbsence else { throw .host(error) }
       return
     }
-    guard !KeyText.hasConflict(bytes) else {
+    hasMarkers = KeyText.hasConflict(bytes)
+    guard let all = Self.withoutMarkers(KeyText.lines(bytes)) else {
       throw .refused(
         "\(path) \(SecretFlaw.conflict.message)",
         help:
           "keep the lines `file` of both sides, and the lines `release-key` of the store that the nodes use")
     }
-    let lines = KeyText.lines(bytes).filter { !$0[0].hasPrefix("#") }
+    let lines = all.filter { !$0[0].hasPrefix("#") }
     let values = { (word: String) in lines.filter { $0.count == 2 && $0[0] == word }.map { $0[1] } }
     // The first format has no such line.
     if let format = values("format").first {
@@ -61,6 +69,31 @@ struct StoreIdentity {
     // An example that was copied, or is of an earlier version, may be tried with other stores until it can be deployed.
     isExempt = isExempt || secrets.hasPlaceholderVoter && Self.keys(of: store).isDisjoint(with: keys)
     if !isExempt { (self.keys, self.files) = (Set(keys), Set(files)) }
+    diskPassphrases = Set(all.filter { $0.dropLast() == Self.diskMark[...] }.compactMap { SecretFile($0[2]) })
+  }
+
+  /// The lines of both sides; `nil` if the sides differ in more than their files.
+  private static func withoutMarkers(_ lines: [[String]]) -> [[String]]? {
+    var (kept, isInside): ([[String]], Bool) = ([], false)
+    for words in lines {
+      if ["<<<<<<<", "|||||||", "=======", ">>>>>>>"].contains(words[0]) {
+        isInside = words[0] != ">>>>>>>"
+      } else if isInside, !["file", "#"].contains(words[0]) {
+        return nil
+      } else {
+        kept.append(words)
+      }
+    }
+    return isInside ? nil : kept
+  }
+
+  /// Says if `secrets` has a merge to mend.
+  var mergeFindings: Report {
+    guard hasMarkers else { return Report() }
+    return Report(
+      Diagnostic(
+        StoreRules.damagedStore, "\(path) \(SecretFlaw.conflict.message)", at: nil,
+        help: "run `imagegen secrets \(secrets.name)`, which keeps the lines of both sides"))
   }
 
   /// Whether the fleet's identity names this store.
@@ -93,9 +126,10 @@ struct StoreIdentity {
 
   /// Says what the fleet has and this copy of its store lacks, unless an operator has deleted it here to get another.
   func findings(ofIncomplete store: SecretFolder) throws(SecretError) -> Report {
-    let deletable = try store.inventory()
+    let lacking = try tracked(in: store, thatExist: false).filter { files.contains($0.file) }
+    let deletable = lacking.isEmpty ? [] : try store.inventory()
     var report = Report()
-    for (file, secret) in try tracked(in: store, thatExist: false) where files.contains(file) {
+    for (file, secret) in lacking {
       guard !deletable.contains(file) || secret.flatMap(secrets.risk) != nil else { continue }
       let other = secret.map {
         "run `imagegen secrets recover \(secrets.name)/\($0.name)` to fetch it from the nodes; "
@@ -105,16 +139,26 @@ struct StoreIdentity {
         Diagnostic(
           StoreRules.lostSecret, "\(store.path) lacks \(file), which the fleet has",
           at: secret?.declaration.name.span,
-          help: "restore it from an up-to-date copy of the store, or "
+          help: (store.isSealed
+            ? "pull, or ask whoever declared it to commit its file; or "
+            : "restore it from an up-to-date copy of the store, or ")
             + (other ?? "see what `imagegen secrets \(secrets.name) --start-anew` costs"),
           node: secret?.node?.description))
     }
     return report
   }
 
-  /// The files of a store that an identity lists.
+  /// The files of a store that an identity lists. Git keeps an encrypted store up to date, so of its passwords only those
+  /// are added that git lacks: `git commit -a` takes this file, and misses theirs.
   func files(in store: SecretFolder) throws(SecretError) -> Set<SecretFile> {
-    isExempt ? [] : Set(try tracked(in: store, thatExist: true).map(\.file))
+    guard !isExempt else { return [] }
+    let (isSealed, atRisk): (Bool, Set<SecretFile>) = (
+      store.isSealed, files.union(UncommittedFiles(of: store).new)
+    )
+    return Set(
+      try tracked(in: store, thatExist: true).filter { file, secret in
+        !isSealed || atRisk.contains(file) || secret.map { secrets.risk(ofReplacing: $0) != nil } ?? true
+      }.map(\.file))
   }
 
   /// Adds what a store has now. Returns whether the file has changed.
@@ -122,44 +166,56 @@ struct StoreIdentity {
     let keys = keys.union(Self.keys(of: store))
     let files = try files(in: store).union(
       files.intersection(tracked(in: store, thatExist: false).map(\.file)))
+    let disks = try SecretError.onHost { () throws(HostError) in try store.files() }.filter { file in
+      diskPassphrases.contains(file) || file.secret.map(secrets.diskPassphrases.contains) == true
+    }
     guard !isExempt, (try? store.state(of: .releaseKey)) != .missing, !keys.isEmpty,
-      keys != self.keys || files != self.files
+      keys != self.keys || files != self.files || Set(disks) != diskPassphrases || hasMarkers
     else { return false }
     let lines =
       [
         "# The public identity of this fleet's secret store. `imagegen secrets` writes it; commit it.",
         "fleet \(secrets.name)",
       ]
-      + keys.sorted().map { "release-key \($0)" } + files.sorted().map { "file \($0)" }
+      + keys.sorted().map { "release-key \($0)" }
+      + trackable.map(\.file).filter(files.contains).map { "file \($0)" }
+      + disks.map { (Self.diskMark + [$0.path]).joined(separator: " ") }
     try SecretError.onHost { () throws(HostError) in
       try HostFile.write(Array((lines.joined(separator: "\n") + "\n").utf8), to: path, mode: 0o644)
     }
     return true
   }
 
-  /// Git keeps an encrypted store up to date. Listing its passwords would only make branches conflict.
+  /// In the order of fleet.yaml, so that two branches whose profiles merge seldom conflict here.
+  private var trackable: [(file: SecretFile, secret: DeclaredSecret?)] {
+    let place = { (secret: DeclaredSecret) in (secret.declaration.name.span?.start ?? 0, secret.file) }
+    let declared = secrets.declared.filter { !$0.kind.isGiven }.sorted { place($0) < place($1) }
+    let authorities = secrets.fleet.authorities.filter { !$0.value.isOffline }.keys.sorted()
+    return authorities.map { (.authorityKey($0), nil) } + declared.map { ($0.file, $0) }
+  }
+
   private func tracked(in store: SecretFolder, thatExist: Bool) throws(SecretError)
     -> [(file: SecretFile, secret: DeclaredSecret?)]
   {
-    let isSealed = store.isSealed
     let existing = Set(try SecretError.onHost { () throws(HostError) in try store.files() })
-    let declared = secrets.declared.filter {
-      !$0.kind.isGiven && (!isSealed || secrets.risk(ofReplacing: $0) != nil)
-    }
-    let authorities = secrets.fleet.authorities.filter { !$0.value.isOffline }.keys.sorted()
-    let all: [(file: SecretFile, secret: DeclaredSecret?)] =
-      authorities.map { (.authorityKey($0), nil) } + declared.map { ($0.file, $0) }
-    return all.filter { existing.contains($0.file) == thatExist }
+    return trackable.filter { existing.contains($0.file) == thatExist }
   }
 
   /// The release keys whose private half a store has.
   private static func keys(of store: SecretFolder) -> Set<String> {
-    let files = ((try? store.releaseFiles()) ?? []).filter(\.isPrivate)
+    let files = ((try? store.releaseFiles() + store.formerReleaseKeys()) ?? []).filter(\.isPrivate)
     return Set(files.compactMap { ReleasePublicKey(of: $0, in: store)?.identifier })
   }
 }
 
 extension FleetSecrets {
+  /// Says if a merge or an editor has damaged the identity.
+  public func findings(ofIdentityFor store: SecretFolder) -> Report {
+    do throws(SecretError) { return try StoreIdentity(of: self, for: store).mergeFindings } catch {
+      return Report(error.finding(in: store))
+    }
+  }
+
   /// Says if the fleet has a store, and this checkout has nothing of it.
   public func findings(ofAbsent store: SecretFolder) -> Report {
     guard (try? store.files())?.isEmpty == true else { return Report() }

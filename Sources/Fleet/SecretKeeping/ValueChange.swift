@@ -1,6 +1,6 @@
 internal import Diagnostics
 internal import FleetModel
-internal import SecretGeneration
+public import SecretGeneration
 public import SecretStore
 
 /// What an operator supplies for a secret.
@@ -8,18 +8,26 @@ public enum SuppliedValue {
   /// From a terminal or a pipe, where a final line end is not meant.
   case line([UInt8])
   /// The contents of files, byte for byte.
-  case files([[UInt8]])
+  case files([SuppliedFile])
 
-  fileprivate var parts: [[UInt8]] {
+  fileprivate var parts: [SuppliedFile] {
     switch self {
-    case .line(let bytes): [bytes]
-    case .files(let contents): contents
+    case .line(let bytes): [SuppliedFile(bytes, named: "the input")]
+    case .files(let files): files
+    }
+  }
+
+  /// A pipe that has failed gives nothing, or the line end of `echo`.
+  fileprivate var isEmpty: Bool {
+    switch self {
+    case .line(let bytes): KeyText.lines(bytes).isEmpty
+    case .files(let files): files.contains(where: \.bytes.isEmpty)
     }
   }
 
   /// As the store keeps it: a password or hex32 ends with a line feed, as a generated one does.
   fileprivate func bytes(for secret: DeclaredSecret) throws(SecretError) -> [UInt8] {
-    var bytes = Array(parts.joined())
+    var bytes = parts.flatMap(\.bytes)
     if case .line = self, secret.kind != .key32 {
       if bytes.last == 10 { bytes.removeLast(bytes.suffix(2) == [13, 10] ? 2 : 1) }
       if !secret.kind.isGiven { bytes.append(10) }
@@ -44,7 +52,7 @@ extension StoreCompletion {
   /// Stores a value, and creates what the fleet still lacks. What stands in the way of the second does not stop the first:
   /// it may be another value that has to be set.
   public func set(_ secret: DeclaredSecret, to value: SuppliedValue) throws(SecretError) -> StoreOutcome {
-    guard !value.parts.contains(where: { KeyText.lines($0).isEmpty }) else {
+    guard !value.isEmpty else {
       throw .refused(
         "the value for \(secret.name) is empty", help: "check the command or the file that should supply it")
     }
@@ -57,6 +65,7 @@ extension StoreCompletion {
         var outcome = try complete(draft, identity, waitsForValues: true)
         obstacles = outcome.report.hasErrors ? outcome.report : nil
         outcome.notes = stored.notes + outcome.notes
+        outcome.report.merge(stored.report)
         return outcome
       }
       if obstacles == nil { return whole }
@@ -90,8 +99,9 @@ extension StoreCompletion {
   {
     var outcome = StoreOutcome()
     if secret.kind == .givenCertificate {
-      outcome.report = try GivenCertificate(value.parts, passphrases: passphrases).store(
-        as: secret, in: draft, now: now)
+      let certificate = try GivenCertificate(value.parts, passphrases: passphrases)
+      outcome = StoreOutcome(
+        report: try certificate.store(as: secret, in: draft, now: now), notes: certificate.notes)
     } else {
       let bytes = try value.bytes(for: secret)
       if let variable = secrets.variables[secret.name], let flaw = SecretVariable.flaw(of: bytes) {
@@ -100,7 +110,8 @@ extension StoreCompletion {
           help: "give the program the path of the file with {secret: …}, or store the value in base64")
       }
       if (try? draft.read(secret.file)) != bytes { outcome.notes = try keep(secret, in: draft) }
-      try draft.replace(secret.file, with: bytes)
+      try draft.replace(secret.file, withGiven: bytes)
+      outcome.report = secrets.findings(on: bytes, of: secret, isNew: true)
     }
     // Such as a directory that others can read.
     if case .flawed(let flaw)? = try? draft.state(of: secret.file) { throw .flawed(secret.file, flaw) }

@@ -1,4 +1,5 @@
 internal import Encodings
+public import Host
 
 /// Keys and certificates as editors, browsers and other systems save them.
 public enum KeyText {
@@ -29,6 +30,23 @@ public enum KeyText {
   /// Whether a text has a private key of PEM, OpenSSH or age.
   public static func hasPrivateKey(_ bytes: [UInt8]) -> Bool {
     ["PRIVATE KEY-----", "AGE-SECRET-KEY-", "AGE-PLUGIN-"].contains { plain(bytes).contains(Array($0.utf8)) }
+  }
+
+  /// Whether a word that was given for a file may be a key or a password instead, which no message may repeat.
+  public static func mayBeValue(_ word: String) -> Bool {
+    let runs = word.utf8.split { "./".utf8.contains($0) }
+    return word.utf8.count > 200 || word.utf8.contains { $0 < 32 } || hasPrivateKey(Array(word.utf8))
+      || runs.contains { $0.count >= 40 } || !word.contains(".") && !word.hasPrefix("/")
+  }
+
+  /// Reads a file or a pipe that a user has named; an error does not repeat what may be a value.
+  ///
+  /// - Parameter origin: The option or variable that names it.
+  public static func read(_ path: String, namedBy origin: String, limit: Int) throws(HostError) -> [UInt8] {
+    do throws(HostError) { return try HostFile.readStream(path, limit: limit) } catch {
+      guard mayBeValue(path), (try? HostFile.status(path)) == nil else { throw error }
+      throw HostError(operation: error.operation, path: "the file that \(origin) names", errno: error.errno)
+    }
   }
 
   /// A certificate as nodes read it: PEM. One that is PEM already keeps its bytes.

@@ -50,7 +50,7 @@ public enum SecretFlaw: Error, Hashable, Sendable {
     case .empty, .tooLarge, .damaged: "restore \(path) from git's history or a backup"
     case .conflict: SecretError.takeOneSide(of: path)
     case .moved:
-      "undo that in git; to give a value another name, pipe `imagegen secrets show` into `imagegen secrets set`"
+      "undo that in git; `imagegen secrets rename` gives a value another name"
     case .otherKey:
       "run `imagegen secrets` with an operator's identity; if \(path) is of another store, restore it from git's history"
     }

@@ -123,6 +123,19 @@ extension SecretFile {
     )
   }
 
+  /// The declared secret whose value it is, in any folder but that of the CAs.
+  public var secret: Name? {
+    let parts: [String] = name.split(separator: ".").map(String.init)
+    guard folder != Self.authorities else { return nil }
+    return parts.count == 3 && parts[0] == "given" ? Name(parts[1]) : parts.count == 1 ? Name(name) : nil
+  }
+
+  /// The same file of another declared secret.
+  public func of(secret other: Name) -> SecretFile {
+    let parts: [Substring] = name.split(separator: ".")
+    return SecretFile(folder: folder, name: parts.count == 3 ? "given.\(other).\(parts[2])" : "\(other)")
+  }
+
   /// A node's ssh host key.
   public static func hostKey(of node: Name) -> SecretFile {
     SecretFile(folder: node.description, name: "ssh_host_ed25519_key")
@@ -141,6 +154,11 @@ extension SecretFile {
   /// A further key that signs bundles, of another person or of another year: `keys/release-NAME.key`.
   public static func releaseKey(_ name: Name) -> SecretFile {
     SecretFile(folder: keys, name: "release-\(name).key")
+  }
+
+  /// A release key that was replaced. It signs nothing, and only shows nodes that have missed this whose store it is.
+  public static func formerReleaseKey(_ identifier: String) -> SecretFile {
+    SecretFile(folder: keys, name: "former-release.\(identifier).key")
   }
 
   /// Whether it is a key that signs bundles, or the public half of one.

@@ -69,6 +69,11 @@ public struct SecretFolder: Sendable {
     if case .sealed(let sealed) = try stored(file) { sealed.stamp } else { nil }
   }
 
+  /// Whether a sealed value was generated because the store had none, and not to replace one. Needs no key.
+  public func isFirstValue(_ file: SecretFile) -> Bool {
+    if case .sealed(let sealed)? = try? stored(file) { sealed.label?.origin.isFirst == true } else { false }
+  }
+
   /// The path of a file as it is on the disk, for messages.
   public func path(of file: SecretFile) -> String {
     path + "/" + ((try? directory.status(file.sealedPath)) == nil ? file.path : file.sealedPath)
@@ -85,6 +90,11 @@ public struct SecretFolder: Sendable {
   /// The keys that sign bundles and the public halves of such keys, those of others too, in order of name.
   public func releaseFiles() throws(HostError) -> [SecretFile] {
     try files(in: SecretFile.keys).filter(\.isOfRelease)
+  }
+
+  /// The private halves of the release keys that were replaced.
+  public func formerReleaseKeys() throws(HostError) -> [SecretFile] {
+    try files(in: SecretFile.keys).filter { $0.name.hasPrefix("former-release.") && $0.isPrivate }
   }
 
   /// The files in one folder or in all, in order.

@@ -28,6 +28,9 @@ public final class Console {
   /// The same of bytes that are clean.
   func result(_ bytes: [UInt8]) { write(bytes + [10], false) }
 
+  /// Another program's output, as it is.
+  func pass(_ bytes: [UInt8]) { write(bytes, false) }
+
   /// A result as one JSON document.
   func result(_ value: JSONValue) { write(value.compact + [10], false) }
 

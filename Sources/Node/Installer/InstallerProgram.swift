@@ -46,6 +46,9 @@ public enum InstallerProgram {
     Verb("hold", "RUN", 0, 1, "take or renew the lease of this node for --for TIME; --end RUN ends it"),
     Verb("status", "", 0, 0, "show the active release"),
     Verb("attest", "", 0, 0, "show what differs from the signed release"),
+    Verb(
+      "blank", "PATH...", 0, 4096,
+      "copy standard input without the secrets that the node keeps, or has at PATH"),
     Verb("recover", "", 0, 0, "finish or undo an interrupted run, and start services that should run"),
     Verb("gc", "", 0, 0, "delete releases other than the active and the previous one"),
     Verb("remove", "", 0, 0, "stop the services, and take releases, secrets and this program off the host"),
@@ -190,6 +193,7 @@ public enum InstallerProgram {
     let status = run(verb, session, console)
     if ![
       "verify", "check", "plan", "status", "releases", "attest", "hold", "gc", "fill", "view", "kexec",
+      "blank",
       "remove", "eject",
     ]
     .contains(
@@ -256,7 +260,7 @@ public enum InstallerProgram {
         "  --steady TIME          health, install, secrets, rollback --to: how long services have to stay ready",
         "  --live                 health: wait until the service is live instead of ready",
         "  --leader-srv NAME      join: ask the leaders in these DNS SRV records",
-        "  --json                 print JSON lines", "  --help, --version",
+        "  --json                 print JSON lines; blank: read those of journalctl", "  --help, --version",
       ]
   }
 }

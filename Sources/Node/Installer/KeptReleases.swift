@@ -47,6 +47,11 @@ extension Session {
     if let first = try damage(to: release).first {
       throw Refusal(.digest, first.what, subject: "/" + first.path)
     }
+    try checkRevocation(of: release)
+  }
+
+  /// Refuses a release that owes its trust to a key that is revoked by now.
+  func checkRevocation(of release: InstalledRelease) throws(Refusal) {
     let (manifest, lines) = try asRefusal { () throws(NodeFailure) in
       (
         try tree.read(Places.set(release.id) + "/manifest.json", limit: BundleFormat.manifestLimit) ?? [],

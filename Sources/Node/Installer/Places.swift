@@ -39,6 +39,8 @@ enum Places {
   /// See `MadeFolders` and `DataDirectories`.
   static let folders = "var/lib/imagegen/folders"
   static let directories = "var/lib/imagegen/directories"
+  /// Values that the node has run, and those of a rollout that has not succeeded.
+  static let keptSecrets: [String] = ["values", "tried"].map { "var/lib/imagegen/secrets-history/" + $0 }
   /// See `OverwrittenLines`.
   static let overwritten = "run/imagegen/overwritten"
   /// Everything else of each release.

@@ -13,7 +13,7 @@ struct ReleaseHealth {
   /// Every unit that should run, each asked once. Steps that are done say nothing, and the last one of a boot only repeats
   /// what is asked here.
   func services(of release: InstalledRelease, isLive: Bool = false) -> [Service] {
-    let probes = ReleaseProbes(calls: tree.calls, manifest: release.manifest)
+    let probes = ReleaseProbes(tree, manifest: release.manifest)
     let manager = ServiceManager(calls: tree.calls, root: root)
     return release.units.filter { $0.name != BundleManifest.Unit.clusterHealth }.compactMap { unit in
       let state = manager.state(of: unit)

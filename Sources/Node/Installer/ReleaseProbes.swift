@@ -5,10 +5,11 @@ internal import InstallerCalls
 struct ReleaseProbes {
   private let manifest: BundleManifest
   private let prober: Prober
+  private let tree: NodeTree
 
-  init(calls: any InstallerCalls, manifest: BundleManifest) {
-    self.manifest = manifest
-    prober = Prober(calls: calls, clients: Self.clients(calls, manifest))
+  init(_ tree: NodeTree, manifest: BundleManifest) {
+    (self.tree, self.manifest) = (tree, manifest)
+    prober = Prober(calls: tree.calls, clients: Self.clients(tree.calls, manifest))
   }
 
   /// Why a probe does not hold; `nil` if it does.
@@ -18,7 +19,12 @@ struct ReleaseProbes {
       probe.address =
         manifest.ports.first { $0.number == port.number && $0.transport == port.transport }?.address
     }
-    return prober.refusal(probe)
+    guard let reason = prober.refusal(probe) else { return nil }
+    // Only the value of a field is the service's own text.
+    guard case .http(_, let fields, _) = probe.kind, !fields.isEmpty else { return reason }
+    var blanking: Blanking = Blanking(tree, paths: manifest.secrets.filter { $0.isPrivate }.map { $0.path })
+    return lenient { () throws(NodeFailure) in try blanking.blanked(reason) }
+      ?? "its answer is not the expected one"
   }
 
   /// What this node shows to servers, and whom it trusts: each of its certificates with the authority that signed it, then

@@ -95,7 +95,7 @@ struct ServiceManager {
     /// More than that and it is broken. A service that only waits for another one needs fewer.
     var isLoop: Bool { restarts >= 5 }
 
-    var failure: Activation.Failure {
+    func failure(restarts: Int) -> Activation.Failure {
       Activation.Failure(
         code: .rolledBack,
         message: "\(name) \(end) (restarts: \(restarts)); run `journalctl -u \(name)` to see why",
@@ -138,6 +138,6 @@ struct ServiceManager {
       let found = history(of: name)
       if found.restarts > worst?.restarts ?? (found.isDown ? -1 : 0) { worst = found }
     }
-    return worst?.failure
+    return worst.map { $0.failure(restarts: $0.restarts) }
   }
 }

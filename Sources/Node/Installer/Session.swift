@@ -54,6 +54,12 @@ struct Session {
     case "view": return try view(options.words[1])
     case "kexec": return try changeKernel(Array(options.words.dropFirst()))
     case "hold": return try hold()
+    case "blank":
+      var blanking: Blanking = Blanking(tree, paths: Array(options.words.dropFirst()))
+      try asRefusal { () throws(NodeFailure) in
+        try blanking.copyInput(isJournal: options.isJSON) { console.pass($0) }
+      }
+      return .done
     case "recover":
       guard try isNode() else { return .done }
       return try withLock(isAnyones: true) { recovered throws(Refusal) in try recover(recovered) }

@@ -119,7 +119,7 @@ extension Session {
       var service = service
       if let probe = release.units.first(where: { $0.name == service.unit })?.row.leader {
         service.leads =
-          service.isLive && ReleaseProbes(calls: tree.calls, manifest: release.manifest).refusal(probe) == nil
+          service.isLive && ReleaseProbes(tree, manifest: release.manifest).refusal(probe) == nil
       }
       service.since = activation.manager.activeSince(service.unit).map {
         Timestamp(secondsSince1970: $0).text
@@ -154,6 +154,9 @@ extension Session {
     }
     for difference in differences {
       console.refuse(Refusal(rule: .edit, difference.what, subject: "/" + difference.path))
+    }
+    do throws(Refusal) { try checkRevocation(of: release) } catch {
+      console.say("WARN", "this node would no longer take the active release: \(error.message)")
     }
     if options.isJSON {
       let statement = DriftStatement(

@@ -19,6 +19,8 @@ struct UnitWatch {
     var phase = Phase.queued
     /// When it was first seen to live, and to do so ever since.
     var since: Int?
+    /// How it was last seen down. While it starts again, systemd no longer tells that.
+    var crash: ServiceManager.History?
     /// The last that was said of it.
     var told = ""
 
@@ -126,8 +128,14 @@ struct UnitWatch {
       if watched.probes.isEmpty, !isUntried || isAlone { return .done }
       phase = isUntried ? .blocked : .starting
     } else if !isActive {
-      if history.isLoop, !watched.needsOthers { throw history.failure }
-      if history.isDown, hasNotStarted, !isAlone, watched.unit.role == .daemon { throw history.failure }
+      // With a short delay between its starts, it may never be seen down.
+      if history.isDown || watched.crash == nil && history.restarts >= 10 { watched.crash = history }
+      if history.isLoop, !watched.needsOthers, let crash = watched.crash {
+        throw crash.failure(restarts: history.restarts)
+      }
+      if history.isDown, hasNotStarted, !isAlone, watched.unit.role == .daemon {
+        throw history.failure(restarts: history.restarts)
+      }
       if !isAlone || state != "activating" || history.isDown { phase = .starting }
       if history.isDown { phase = .crashed(history.end) }
     }
@@ -149,7 +157,7 @@ struct UnitWatch {
   }
 
   private func refusal(of watched: Watched) -> String? {
-    let probes = ReleaseProbes(calls: calls, manifest: release.manifest)
+    let probes = ReleaseProbes(activation.tree, manifest: release.manifest)
     for probe in watched.probes { if let answer = probes.refusal(probe) { return answer } }
     return nil
   }

@@ -5,7 +5,8 @@ internal import Installer
 
 @main struct Main {
   static func main() {
-    NodeProcess.outliveClient()
+    // A filter ends with its reader, and so ends what it reads.
+    if NodeProcess.arguments.dropFirst().first != "blank" { NodeProcess.outliveClient() }
     let status = InstallerProgram.run(
       Array(NodeProcess.arguments.dropFirst()), calls: LinuxCalls(), isJournal: NodeProcess.isJournal,
       credentials: NodeProcess.environment("CREDENTIALS_DIRECTORY")

@@ -2,6 +2,7 @@ public import Diagnostics
 internal import FleetModel
 public import Pipeline
 internal import Profiles
+internal import SecretKeeping
 public import SecretStore
 
 extension FleetSelection {
@@ -14,7 +15,10 @@ extension FleetSelection {
       let fleet = part.context.fleet
       report.merge(FleetChecking.report(on: part.nodes, in: part.context, today: today))
       report.merge(PrivateInputs.report(on: fleet, secrets: secrets.path, out: out))
-      if !fleet.hasOwnFlake { report.merge(secrets.folder(of: fleet.name.value).findings(of: fleet)) }
+      guard !fleet.hasOwnFlake else { continue }
+      let store = secrets.folder(of: fleet.name.value)
+      report.merge(store.findings(of: fleet))
+      report.merge(FleetSecrets(fleet, profiles: part.context.profiles.folder).findings(ofIdentityFor: store))
     }
     return report
   }

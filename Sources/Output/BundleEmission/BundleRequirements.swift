@@ -84,14 +84,9 @@ struct BundleRequirements {
 
   /// Named as `ssh-keygen -l` names it. A manifest is ASCII.
   private static func login(of user: AccountName, with line: String) -> BundleManifest.Login {
-    let words: [Substring] = line.split(separator: " ", maxSplits: 2)
-    let key: String = String(words.dropFirst().first ?? "")
-    let digest: String = String(
-      decoding: Base64.standard(SHA256.digest(of: Base64.decode(Array(key.utf8)) ?? []).bytes), as: UTF8.self)
-    let label: String = (["SHA256:" + digest.prefix { $0 != "=" }] + words.dropFirst(2).map(String.init))
-      .joined(separator: " ")
+    let key: LoginKey = LoginKey(line)
     return BundleManifest.Login(
-      user: user.description, key: key, label: String(label.map { $0.isASCII ? $0 : "?" }))
+      user: user.description, key: key.digits, label: String(key.label.map { $0.isASCII ? $0 : "?" }))
   }
 
   /// What a delivered certificate is asked for: the request that it is minted from, or the names that a given one declares.

@@ -117,8 +117,29 @@ public struct FleetDeployment: Sendable {
   /// Asks all nodes what they run.
   public func survey() async -> FleetSurvey { await FleetSurvey(nodes, shell) }
 
-  /// Carries out a plan, and remembers it. The summary holds if the report has no errors.
-  public func carryOut(_ plan: DeploymentPlan, talk: RolloutTalk)
+  /// Carries out a plan. The summary holds if the report has no errors.
+  public func carryOut(_ shown: DeploymentPlan, talk: RolloutTalk)
+    async throws(CommandFailure) -> (report: Report, summary: String)
+  {
+    var (plan, report): (DeploymentPlan, Report) = (shown, try await prepare(for: shown, talk: talk))
+    if !report.hasErrors, !shown.chores.before.isEmpty {
+      // The same release, for nodes that have other keys now.
+      plan = try await self.plan(shown.choices, isOffline: false, talk: talk)
+      report.merge(plan.report.errors)
+    }
+    var summary: String = plan.summary(of: UpgradeLog())
+    if !report.hasErrors, plan.hasRollout {
+      let done = try await rollOut(plan, talk: talk)
+      summary = done.summary
+      report.merge(done.report)
+    }
+    if !report.hasErrors { report.merge(try await finish(plan, talk: talk)) }
+    if !report.hasErrors { report.merge(try await deleteRemovedSecrets(after: plan, talk: talk)) }
+    return (report, summary)
+  }
+
+  /// Takes the nodes through the steps of a plan, and remembers it.
+  func rollOut(_ plan: DeploymentPlan, talk: RolloutTalk)
     async throws(CommandFailure) -> (report: Report, summary: String)
   {
     let planned = Set(plan.nodes.map(\.name))

@@ -51,6 +51,12 @@ public struct NextCommands: Sendable {
       : "restore the earlier profiles, increase release.sequence, and run `\(command("deploy"))`"
   }
 
+  /// How an old commit is deployed with the secrets of today.
+  func withTodaysStore(_ path: String) -> String {
+    "the old commit has brought back an old store: take today's with `git restore --source=origin/HEAD --staged --worktree -- "
+      + "\(shellWord(path))`, or name your branch as the source; then run `\(again)`"
+  }
+
   /// A verb for the whole fleet.
   public func command(_ verb: String, _ options: String...) -> String {
     line([verb, fleet] + options, ["deploy", "rollback"].contains(verb) ? decisions : [])
@@ -65,6 +71,13 @@ public struct NextCommands: Sendable {
   func restore(_ secret: String) -> String { line(["secrets", "restore", "\(fleet)/\(secret)"], decisions) }
 
   func recover(_ secret: String) -> String { line(["secrets", "recover", "\(fleet)/\(secret)"], absences) }
+
+  func rename(_ secret: String, to name: String) -> String {
+    line(["secrets", "rename", "\(fleet)/\(secret)", name])
+  }
+
+  /// Replaces the keys that former operators know.
+  public var rekey: String { line(["secrets", "rekey", fleet]) }
 
   /// Has the nodes trust a new store.
   public var adoptNodes: String { line(["secrets", "adopt", fleet], absences) }

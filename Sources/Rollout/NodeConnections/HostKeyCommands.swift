@@ -55,6 +55,13 @@ extension NodeShell {
     await (try? Endpoint(host, dialler.files))?.pins ?? []
   }
 
+  /// Gives sshd a private Ed25519 key, and new keys of its other types.
+  public func replaceHostKey(with key: [UInt8], on host: RemoteHost) async throws(ConnectionFailure)
+    -> Outcome
+  {
+    try await command(Resource.replaceHostKey, input: key, on: host, seconds: 300)
+  }
+
   /// Takes up pins that were written since this shell was made.
   public func readPins() throws(HostError) { try dialler.files.readPins() }
 }

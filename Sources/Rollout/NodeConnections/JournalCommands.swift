@@ -8,6 +8,7 @@ public struct JournalQuery: Sendable {
   public var since: String?
   /// Whether new ones follow, without an end.
   public var follows = false
+  public var showsSecrets: Bool = false
 
   /// Asks for all that are there.
   public init() {}
@@ -19,6 +20,10 @@ extension NodeShell {
     async throws(ConnectionFailure) -> HostProgram.Result
   {
     let choice = [query.follows ? "follow" : "once", query.lines.map(String.init) ?? "", query.since ?? ""]
+    guard query.showsSecrets else {
+      return try await run(
+        Resource.showJournal, choice + units, relaying: .journal, on: host, seconds: Self.attendedSeconds)
+    }
     return try await run(Resource.showJournal, choice + units, on: host, seconds: Self.attendedSeconds)
   }
 }

@@ -10,6 +10,8 @@ public struct KeptSecrets: Hashable, Sendable {
   public let record: String?
   /// SHA-256 of the files that the record and the active release name, by path.
   public let files: [String: String]
+  /// Digests of the bundles that the node has, active, kept or staged.
+  public let bundles: [String]
   private let marks: Set<Substring>
 
   /// Reads the lines of describe-secrets.sh.
@@ -19,6 +21,9 @@ public struct KeptSecrets: Hashable, Sendable {
     }
     marks = Set(values["kept.values"]?.split(separator: " ") ?? [])
     files = values.below("kept.file.")
+    bundles = (values["kept.sets"] ?? "").split(separator: " ").filter { $0.count >= 64 }.map {
+      String($0.prefix(64))
+    }
   }
 
   /// Where a value is; `nil` if it is not kept.
@@ -27,20 +32,41 @@ public struct KeptSecrets: Hashable, Sendable {
   }
 }
 
+extension KeptSecrets {
+  /// What changes together with the record.
+  public struct Change: Sendable {
+    /// Files of the node that are kept from now on, by mark.
+    public var copied: [String: String] = [:]
+    /// Marks of values that are no longer kept.
+    public var deleted: Set<String> = []
+    /// Values that a rollout is about to deliver, by mark. If it fails, nothing else on the node has them, and they could not be
+    /// blanked in its journal.
+    public var tried: [String: [UInt8]] = [:]
+    /// Whether those of earlier rollouts go.
+    public var dropsTried: Bool = false
+    /// Absolute paths of files that go.
+    public var leftovers: [String] = []
+
+    public init() {}
+  }
+}
+
 extension NodeShell {
   /// Replaces the record of the node's secrets.
-  ///
-  /// - Parameters:
-  ///   - copied: Files of the node that are kept from now on, by mark.
-  ///   - deleted: Marks of values that are no longer kept.
-  public func keep(record: String, copied: [String: String], deleted: Set<String>, on host: RemoteHost)
-    async throws(ConnectionFailure) -> Outcome
+  public func keep(record: String, _ change: KeptSecrets.Change, on host: RemoteHost)
+    async throws(ConnectionFailure)
+    -> Outcome
   {
-    let words = copied.map { "\($0.key)=\($0.value)" } + deleted.sorted()
+    let tried: TarArchive = change.tried.reduce(into: TarArchive()) {
+      $0.add($1.value, as: $1.key, mode: 0o600)
+    }
+    var words: [String] =
+      change.copied.map { "\($0.key)=\($0.value)" } + change.deleted.sorted() + change.leftovers
+    if change.dropsTried { words.append("drop-tried") }
+    if !change.tried.isEmpty { words.append("add-tried") }
     return try await command(
       Resource.keepSecrets, [KeptSecrets.directory, "\(record.utf8.count)"] + words,
-      input: Array(record.utf8),
-      on: host, seconds: 300)
+      input: Array(record.utf8) + (change.tried.isEmpty ? [] : tried.bytes), on: host, seconds: 300)
   }
 
   /// The contents of those of the files that can be read.

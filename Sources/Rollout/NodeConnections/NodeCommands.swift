@@ -69,7 +69,7 @@ extension NodeShell {
   public func runTask(
     _ name: String, script: String, arguments: [String], variables: [String], directory: String,
     user: String?,
-    seconds: Int, isApart: Bool = false, on host: RemoteHost
+    seconds: Int, isApart: Bool = false, relaying relay: Relay, on host: RemoteHost
   ) async throws(ConnectionFailure) -> HostProgram.Result {
     let words = [name, script, directory, user ?? "", "\(seconds)"] + variables + ["--"] + arguments
     guard !isApart else {
@@ -80,9 +80,9 @@ extension NodeShell {
         printf %s "$1" | unshare --mount --propagation slave sh -c 'eval "$(cat <&3)"' 3<&0 <&4 4<&-
 
         """
-      return try await run(call, [text], on: host, seconds: seconds + 30)
+      return try await run(call, [text], relaying: relay, on: host, seconds: seconds + 30)
     }
-    return try await run(Resource.runTask, words, on: host, seconds: seconds + 30)
+    return try await run(Resource.runTask, words, relaying: relay, on: host, seconds: seconds + 30)
   }
 
   /// While this file exists, the tasks after an update have yet to succeed.

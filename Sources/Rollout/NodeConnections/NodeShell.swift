@@ -18,6 +18,8 @@ public struct NodeShell: Sendable {
   let connections: Connections
   /// Set for a command that the operator has typed.
   var attendance: Attendance?
+  /// See `able(toBlankOn:lending:)`.
+  var lentInstaller: [UInt8] = []
 
   /// Writes the configuration.
   ///

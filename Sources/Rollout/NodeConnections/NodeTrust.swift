@@ -7,7 +7,11 @@ public struct NodeTrust: Hashable, Sendable {
   public static let directory = "/etc/imagegen/keys.d"
 
   /// Identifiers of its keys, revoked or not.
-  public private(set) var keys: Set<String> = []
+  public var keys: Set<String> { Set(files.values) }
+  /// The same by the names of their files.
+  public private(set) var files: [String: String] = [:]
+  /// Those that have signed the active bundle.
+  public let signers: Set<String>
   /// Identifiers that no longer count.
   public private(set) var revoked: Set<String> = []
   /// How many keys must have signed a bundle.
@@ -20,13 +24,14 @@ public struct NodeTrust: Hashable, Sendable {
 
   /// Reads the lines of describe-secrets.sh.
   init(_ values: [String: String]) {
+    signers = Set((values["signers"] ?? "").split(separator: " ").map(String.init))
     for (name, text) in values.below("trust.").sorted(by: >) {
       let file = Base64.decode(Array(text.utf8)) ?? []
       do throws(KeyFile.Fault) {
         switch name {
         case "revoked": revoked = try KeyFile.revoked(file)
         case "threshold": threshold = try KeyFile.threshold(file)
-        default: keys.insert(try BundleKey(file: file).keyID)
+        default: files[name] = try BundleKey(file: file).keyID
         }
       } catch {
         fault = "\(Self.directory)/\(name)\(error.line.map { ":\($0)" } ?? ""): \(error.message)"
@@ -41,6 +46,15 @@ extension NodeShell {
     async throws(ConnectionFailure) -> Outcome
   {
     try await command(Resource.replaceKeys, keepsThreshold ? [] : ["threshold"], input: keys.bytes, on: host)
+  }
+
+  /// Puts a public key in place of those in some files of `NodeTrust.directory`. All other keys stay.
+  public func trust(_ key: [UInt8], inPlaceOf files: [String], on host: RemoteHost)
+    async throws(ConnectionFailure)
+    -> Outcome
+  {
+    try await command(
+      Resource.succeedKey, [NodeTrust.directory, "\(key.count)"] + files, input: key, on: host)
   }
 }
 

@@ -16,6 +16,8 @@ public struct RemoteHost: Hashable, Sendable {
   public var jump: String?
   /// The names under which its host key may be pinned, in order.
   public var aliases: [String]
+  /// Files of the node whose contents no message may show.
+  public var secretPaths: [String] = []
 
   /// Describes a node.
   public init(node: String, destination: String, user: String) {

@@ -43,7 +43,7 @@ public struct SwitchState: Hashable, Sendable {
 extension NodeShell {
   /// Waits some seconds for the end of what `begin` began.
   public func switchState(on host: RemoteHost) async throws(ConnectionFailure) -> SwitchState {
-    SwitchState(try await step(Resource.watchSwitch, on: host, seconds: 90).output)
+    SwitchState(try await step(Self.blanking(on: host) + Resource.watchSwitch, on: host, seconds: 90).output)
   }
 
   /// The last lines that a unit wrote under the release of the last switch.
@@ -53,7 +53,7 @@ extension NodeShell {
     async throws(ConnectionFailure) -> [String]
   {
     let arguments = [unit, "\(lines)"] + (failure.map { ["\($0)"] } ?? [])
-    let result = try await step(Resource.readJournal, arguments, on: host)
+    let result = try await step(Self.blanking(on: host) + Resource.readJournal, arguments, on: host)
     return result.output.split(separator: 10).map { line in
       LogLine(bytes: Array(line))?.message ?? String(decoding: line, as: UTF8.self)
     }

@@ -12,13 +12,6 @@ public enum OwnFlakeRules {
       """,
     example: "git add --force secrets/shop", instead: "git rm -r --cached secrets/shop")
 
-  /// A checkout that lacks what the nodes run.
-  public static let staleCheckout = Rule(
-    "RO071", "stale-checkout",
-    finds: "A rollout from a checkout that does not contain what another one has deployed.",
-    why: "The nodes would lose the other operator's change.",
-    example: "imagegen deploy prod --yes", instead: "git pull && imagegen deploy prod --yes")
-
   /// All of them, in order of code.
-  public static let all = [exposure, staleCheckout]
+  public static let all = [exposure]
 }

@@ -22,7 +22,7 @@ public enum SecretRules {
   /// Another value of a `key32`.
   public static let dataKey = Rule(
     "RO052", "data-key-replaced",
-    finds: "A secret of kind `key32` that has another value in the store than on the node.",
+    finds: "A service that would read another `key32` than it does now, under the same name or another one.",
     why: "The service cannot read the data that it has encrypted with the old key.",
     example: "imagegen deploy shop --yes", instead: "imagegen deploy shop --yes --replace-key data-key")
 
@@ -49,6 +49,30 @@ public enum SecretRules {
     example: "release.key is replaced in the store, and the old release.pub stays in keys.d",
     instead: "imagegen run node01 -c 'grep -l KEY-ID /etc/imagegen/keys.d/*.pub | xargs rm'")
 
+  public static let generatedTwice: Rule = Rule(
+    "RO056", "secret-generated-twice",
+    finds: "A value that was generated because the store had none, although the nodes have that secret.",
+    why:
+      "Another operator has deployed it without a commit. The new value would replace theirs on all nodes.",
+    example: "imagegen secrets shop; imagegen deploy shop --yes  # in a second clone",
+    instead: "imagegen secrets recover shop/cache")
+
+  public static let unfinishedRekeying: Rule = Rule(
+    "RO057", "keys-not-handed-over", .warning,
+    finds: "A node that still has, trusts or admits a key that a former operator knows.",
+    why: "The store has replaced it, but only a rollout to all nodes shuts that person out.",
+    example: "imagegen secrets rekey shop  # and nothing else", instead: "imagegen deploy shop")
+
+  public static let revokedSignature: Rule = Rule(
+    "RO058", "release-signature-revoked", .warning,
+    finds: "An active release that owes its trust to a key that the node has revoked since.",
+    why: "Whoever had that key may have made the release.",
+    example: "echo KEY-ID >>/etc/imagegen/keys.d/revoked  # on the node, and nothing else",
+    instead: "deploy a new release that a trusted key has signed")
+
   /// All of them.
-  public static let all = [untrusted, stale, dataKey, record, needsRelease, unknownKey]
+  public static let all: [Rule] = [
+    untrusted, stale, dataKey, record, needsRelease, unknownKey, generatedTwice, unfinishedRekeying,
+    revokedSignature,
+  ]
 }

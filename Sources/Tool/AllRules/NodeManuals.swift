@@ -447,7 +447,8 @@ extension NodeRule {
     case .formerKey:
       NodeManual(
         "ND051", "rollback-admits-former-key",
-        finds: "A rollback to a release with an ssh key that the active release lacks.",
+        finds:
+          "A rollback, a downgrade or an outdated checkout that admits an ssh key which was removed since.",
         why: "Whoever has left, or has the lost laptop, could log in again.",
         example: "release 0.1.0 admits a key as operator",
         instead: "revert the other changes, and deploy that",

@@ -35,6 +35,7 @@ public enum RuleCatalogue {
     + LintRunRules.all + TagRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all
     + RolloutRules.all
     + StoreRules.all + SecretRules.all + HistoryRules.all + ActivationRules.all + OwnFlakeRules.all
+    + CheckoutRules.all
     + HookRules.all + ProfileFlawRules.all + StackRules.all + ArrayRules.all + CompanionRules.all
     + SystemRules.all + HostRules.all + DepartureRules.all + SecurityRules.all
 

@@ -66,9 +66,19 @@ extension Command {
             session throws(CommandFailure) in
             try SecretValueCommand.run(action, session)
           }
-        } + [ToolTable.restoreSecret, ToolTable.recoverSecret, ToolTable.adoptNodes].map(rollout),
+        } + storeChanges
+          + [ToolTable.restoreSecret, ToolTable.recoverSecret, ToolTable.adoptNodes].map(rollout),
         SecretsCommand.run),
       Command(ToolTable.operators, .fleet, reads: [.store, .talk], OperatorsCommand.run),
+    ]
+  }
+
+  private static var storeChanges: [Command] {
+    [
+      Command(SecretNameCommand.rename, .fleet, reads: [.store, .talk], SecretNameCommand.run),
+      Command(SecretNameCommand.remove, .fleet, reads: [.store, .talk], SecretNameCommand.run),
+      Command(RekeyCommand.rekey, .fleet, reads: [.store, .talk], RekeyCommand.runRekey),
+      Command(RekeyCommand.accept, .fleet, reads: [.store, .talk], RekeyCommand.runAccept),
     ]
   }
 

@@ -23,6 +23,7 @@ extension ToolTable {
       OptionSpec(
         "since", .one("TIME"),
         help: "show entries of the last 10min or 2h, or from a time in UTC on, such as '2026-01-31 12:00'"),
+      OptionSpec("show-secrets", help: "show the node's secrets too, which otherwise become [secret]"),
     ] + history.options,
     examples: [
       .init("imagegen logs -f", "follow all services on all nodes of the only fleet"),

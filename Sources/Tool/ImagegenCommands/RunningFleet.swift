@@ -7,6 +7,7 @@ internal import FleetModel
 internal import Host
 internal import Pipeline
 internal import Profiles
+internal import SecretStore
 
 extension Session {
   /// The commands that messages about a fleet offer, with the directories that were given to this one.
@@ -18,10 +19,14 @@ extension Session {
   func nextCommands(
     _ part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [String] = []
   ) -> NextCommands {
-    NextCommands(
+    // What was given for a file may be the key itself.
+    let identities: [String] = arguments.flag("identity") ? arguments.values("identity") : []
+    let files: [String] = identities.filter { !KeyText.mayBeValue($0) || (try? HostFile.status($0)) != nil }
+    return NextCommands(
       program: offers.program, fleet: part.context.fleet.name.value.description,
       words: (verb ?? arguments.verb).split(separator: " ").map(String.init) + words,
-      places: arguments.words(of: "profiles", "out", "secrets", "identity"), decisions: decisions)
+      places: arguments.words(of: "profiles", "out", "secrets") + files.flatMap { ["--identity", $0] },
+      decisions: decisions)
   }
 
   /// The warnings that `check` has for the same nodes.

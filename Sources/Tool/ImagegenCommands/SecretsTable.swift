@@ -49,7 +49,7 @@ extension ToolTable {
       .init("imagegen secrets plasmacloud --secrets staging --second-store", "create a store for staging"),
     ])
 
-  private static let authorityKeys: [OptionSpec] = [
+  static let authorityKeys: [OptionSpec] = [
     OptionSpec(
       "passphrase-file", .many("FILE"),
       help: """
@@ -64,7 +64,7 @@ extension ToolTable {
     help: "take the value from FILE, byte for byte; a given-certificate takes its chain and its key")
   private static let valueNode: OptionSpec = OptionSpec(
     "node", .one("NODE"), help: "the node, for a secret with `per: node`")
-  private static let secretName: String = "a secret of fleet.yaml; with several fleets, FLEET/NAME"
+  static let secretName: String = "a secret of fleet.yaml; with several fleets, FLEET/NAME"
 
   static func spec(of action: SecretValueCommand.Action) -> CommandSpec {
     let yes: OptionSpec = OptionSpec(

@@ -18,6 +18,7 @@ struct StoreSession {
   private(set) var secrets: FleetSecrets
   let store: SecretFolder
   let next: NextCommands
+  let profiles: ProfileSet
 
   /// `nil` if the profiles have errors, which it shows.
   ///
@@ -45,7 +46,7 @@ struct StoreSession {
     (self.session, registry, report) = (session, selection.registry, selection.report)
     secrets = FleetSecrets(part.context.fleet, profiles: part.context.profiles.folder)
     store = session.secrets.folder(of: part.context.fleet.name.value)
-    next = session.nextCommands(part, words: [])
+    (next, profiles) = (session.nextCommands(part, words: []), part.context.profiles)
     for name in part.nodes {
       let resolved = FleetLoading.node(name, in: part.context)
       report.merge(resolved.report)
@@ -57,12 +58,21 @@ struct StoreSession {
     }
   }
 
+  /// Splits `NAME` or `FLEET/NAME`.
+  static func parts(of word: String) -> (fleet: String?, name: String) {
+    let words: [String] = word.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false).map(
+      String.init)
+    return (words.dropLast().first, words[words.count - 1])
+  }
+
   /// What completes the store, with the CA keys and passphrases of the command line.
   func completion() throws(CommandFailure) -> StoreCompletion {
     let keys = try CertificateChoices.offlineKeys(session.arguments, of: secrets.fleet)
     var files: [[UInt8]] = []
     for path in session.arguments.values("passphrase-file") {
-      do throws(HostError) { files.append(try Self.input(path, limit: 4096)) } catch {
+      do throws(HostError) {
+        files.append(try Self.input(path, namedBy: "--passphrase-file", limit: 4096))
+      } catch {
         throw .environment(error)
       }
     }
@@ -83,8 +93,11 @@ struct StoreSession {
 
   /// Does the command's work, and says what came of it.
   ///
-  /// - Parameter next: What to do after a success.
-  func finish(next: String?, _ work: () throws(SecretError) -> StoreOutcome) throws(CommandFailure)
+  /// - Parameters:
+  ///   - next: What to do after a success.
+  ///   - delivery: The same, if the store has changed.
+  func finish(next: String?, delivery: String? = nil, _ work: () throws(SecretError) -> StoreOutcome)
+    throws(CommandFailure)
     -> ExitStatus
   {
     var outcome = StoreOutcome()
@@ -98,7 +111,8 @@ struct StoreSession {
     report.merge(outcome.report)
     if !report.hasErrors { outcome.notes.forEach(session.tell) }
     try session.show(report, sources: registry)
-    for note in report.hasErrors ? outcome.notes : [next].compactMap(\.self) { session.tell(note) }
+    let steps: [String?] = outcome.hasChanged ? [UncommittedFiles(of: store).advice, delivery, next] : [next]
+    for note in report.hasErrors ? outcome.notes : steps.compactMap(\.self) { session.tell(note) }
     return report.hasErrors || outcome.isIncomplete ? .findings : .done
   }
 
@@ -121,7 +135,8 @@ struct StoreSession {
   }
 
   /// A file or a pipe of the command line; `-` is standard input.
-  static func input(_ path: String, limit: Int) throws(HostError) -> [UInt8] {
-    try path == "-" ? HostStream.readStandardInput(limit: limit) : HostFile.readStream(path, limit: limit)
+  static func input(_ path: String, namedBy origin: String, limit: Int) throws(HostError) -> [UInt8] {
+    try path == "-"
+      ? HostStream.readStandardInput(limit: limit) : KeyText.read(path, namedBy: origin, limit: limit)
   }
 }

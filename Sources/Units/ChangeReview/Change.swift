@@ -13,6 +13,8 @@ struct Change: Hashable {
     case failure, exposure, time
     case nodeGoes = "node-removed"
     case nodeComes = "node-added"
+    case operators = "operator"
+    case secret
     case wipe, reboot, port, restart, reload, content
     case notReviewed = "not-reviewed"
 
@@ -34,6 +36,8 @@ struct Change: Hashable {
       case .time: ("boot time changes", "boot times change")
       case .nodeGoes: ("node is removed", "nodes are removed")
       case .nodeComes: ("node is added", "nodes are added")
+      case .operators: ("operator changes", "operators change")
+      case .secret: ("change in a store", "changes in stores")
       case .wipe: ("node needs a wipe", "nodes need a wipe")
       case .reboot: ("node needs a reboot", "nodes need a reboot")
       case .port: ("node is reached differently", "nodes are reached differently")

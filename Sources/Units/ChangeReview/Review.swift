@@ -50,7 +50,7 @@ public struct Review {
 
 /// What fails a review, as `--fail-on` names it.
 public struct ReviewLimit {
-  public static let words = ["error", "warning", "hidden"] + ChangeLimit.words
+  public static let words = ["error", "warning", "hidden", "operator", "secret"] + ChangeLimit.words
 
   let kinds: Set<Change.Kind>
   /// A part that is not reviewed may have what the limit is to keep out.
@@ -65,8 +65,10 @@ public struct ReviewLimit {
     let heavier = ChangeLimit.words.drop { $0 != word }.compactMap(Change.Kind.init(rawValue:))
     // As for `diff`, a fleet with errors reaches every class.
     kinds = Set(
-      kind == .hidden
-        ? [kind] : [kind, .broken] + heavier + (kind == .warning ? [.error, .lostDependency] : []))
+      [.hidden, .operators, .secret].contains(kind)
+        ? [kind]
+        : [kind, .broken] + heavier + (kind == .warning ? [.error, .lostDependency] : [])
+          + (kind == .content ? [.operators, .secret] : []))
     gap = heavier.isEmpty ? .findings : .nodes
   }
 }

@@ -57,14 +57,18 @@ public struct ReviewRequest: Sendable {
     var ofFleets = FleetReview(trees, places: places, scratch: scratch, jobs: jobs)
     try await ofFleets.run()
     try Self.checkInterruption()
+    let stores: StoreReview = try StoreReview(trees, in: closed, of: repository)
     return Review(
-      revisions, changes: units + ofFleets.changes + Self.uncopied(trees, closed: closed),
+      revisions,
+      changes: units + ofFleets.changes + stores.changes
+        + Self.uncopied(trees, closed: closed, besides: stores.paths),
       passedOver: ofFleets.passedOver)
   }
 
   /// Changed files that a copy lacks.
-  private static func uncopied(_ trees: TreePair, closed: [String]) -> [Change] {
-    trees.changed.compactMap { path in
+  private static func uncopied(_ trees: TreePair, closed: [String], besides reviewed: Set<String>) -> [Change]
+  {
+    trees.changed.filter { !reviewed.contains($0) }.compactMap { path in
       (trees.head.obstacles[path] ?? trees.base.obstacles[path]).map { obstacle in
         .notReviewed(closed.first(where: path.isWithin) ?? path, "\(own: obstacle.rawValue)")
       }

@@ -148,7 +148,7 @@ struct Spoiling: CustomTestStringConvertible, Sendable {
         + Spoiling.ofAuthorities)
         .flatMap(\.codes))
     // These have tests of their own.
-    let others: Set = ["CE003", "CE012", "CE013", "CE014", "CE037", "CE038", "CE042"]
+    let others: Set = ["CE003", "CE012", "CE013", "CE014", "CE037", "CE038", "CE039", "CE042"]
     #expect(found.union(others) == Set(CertificateRules.all.map(\.code.description)))
     #expect(found.isDisjoint(with: others))
   }

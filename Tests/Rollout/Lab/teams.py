@@ -14,9 +14,12 @@ NEW_RELEASE_KEY = """imagegen secrets --release-key next; cd secrets/shop/keys
     rm release.*; mv release-next.key release.key; mv release-next.pub release.pub; cd ~/fleet; imagegen secrets"""
 
 
-class Team(LabCase):
+class TeamCase(LabCase):
     example = HERE / "team"
     fleet = "shop"
+
+    def setUp(self):
+        self.said = []
 
     def by(self, name, line, status=0):
         """Runs commands in an operator's own home and clone."""
@@ -28,13 +31,15 @@ class Team(LabCase):
             cd ~/fleet; {line}""", status))
         return self.said[-1]
 
+
+class Team(TeamCase):
     def release(self, number):
         return rf"""git pull -q; sed -i 's/version: [0-9.]*, sequence: [0-9]*/version: 0.{number}.0, sequence: {number}/
             s/^description: .*/description: release {number}/' profiles/shop/fleet.yaml profiles/shop/services/app.yaml
             {PUSH}; imagegen deploy shop --yes --at-once 2"""
 
     def test_two_operators_and_ci_deploy_go_back_and_outlive_their_laptops(self):
-        lab, self.said = self.lab, []
+        lab = self.lab
         (lab.directory / "planted").write_bytes(PLANTED)
         lab.edit("fleet.yaml", "secrets:", "secrets:\n  token: {kind: given}")
         lab.edit("services/app.yaml", "credentials:",

@@ -52,10 +52,12 @@ class Former(etcd.EtcdCase):
 class Deployed(etcd.EtcdCase):
     """`deploy` of 79f002d6, with the records that it left in out/.deploy. The tests follow each other."""
 
+    commit, version = "79f002d6", "0.1.0"
+
     @classmethod
     def form(cls):
         cls.lab.run(WITHOUT_NEW_KEYS)
-        cls.former = f"IMAGEGEN={programs('79f002d6', 'imagegen', 'imagegen-install')}/imagegen"
+        cls.former = f"IMAGEGEN={programs(cls.commit, 'imagegen', 'imagegen-install')}/imagegen"
         pins = " ".join(f"--pin {node}={cls.lab.fingerprint(node)}" for node in NODES)
         cls.lab.run(f"export {cls.former}; imagegen secrets etcd; imagegen deploy etcd --yes {pins}")
         cls.lab.release()
@@ -68,13 +70,15 @@ class Deployed(etcd.EtcdCase):
         self.lab.release()
         plan = json.loads(self.lab.run("imagegen deploy etcd --format json"))["plans"][0]
         self.assertEqual([(node["restartsKnown"], "etcd.service" in node["restarts"]) for node in plan["nodes"]], [(True, True)] * 3)
-        self.assertEqual(self.installers(), {"imagegen-install 0.1.0"})
+        self.assertIn("etcd", self.lab.run("imagegen logs -n 3"))
+        self.assertEqual(self.lab.run("imagegen run node01 -c 'cat /etc/imagegen/secrets/*peers.key >&2'").strip(), "[secret]")
+        self.assertEqual(self.installers(), {f"imagegen-install {self.version}"})
 
     def test_2_its_last_rollout_is_taken_back(self):
         self.assertEqual(self.lab.run("imagegen deploy etcd --rollback --out other").count("0.2.0 -> 0.1.0"), 3)
         self.lab.deploy("--rollback")
         self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)
-        self.assertNotIn("imagegen-install 0.1.0", self.installers())
+        self.assertNotIn(f"imagegen-install {self.version}", self.installers())
 
     def test_3_they_are_updated_and_taken_back(self):
         before, version = self.starts(), self.lab.release()
@@ -83,3 +87,9 @@ class Deployed(etcd.EtcdCase):
         self.assert_all_restarted(before)
         self.lab.deploy("--rollback")
         self.assertEqual(self.lab.versions(), ["0.1.0"] * 3)
+
+
+class DeployedWithHistory(Deployed):
+    """The same with aad38e4a, whose nodes have a history and keep their secrets."""
+
+    commit, version = "aad38e4a", "0.2.0"

@@ -75,6 +75,12 @@ pki_certificate *_Nullable pki_certificates_issuer(
   const pki_certificates *certificates, pki_certificate *certificate);
 /// Whether one of them is for this key.
 int pki_certificates_have_key(const pki_certificates *certificates, const pki_key *key);
+/// Whether the issuer's key has signed it, and the issuer may sign certificates.
+int pki_certificate_is_signed_by(pki_certificate *certificate, pki_certificate *issuer);
+/// Writes the certificates of one PEM block or binary file as PEM: X.509, also with OpenSSL's trust settings, PKCS#7 or
+/// PKCS#12. Returns the number of bytes; 0 when there are none, or `capacity` is too small.
+size_t pki_certificates_convert(
+  const uint8_t *bytes, size_t count, const char *passphrase, uint8_t *pem, size_t capacity);
 int pki_certificate_is_self_signed(pki_certificate *certificate);
 /// Writes the subject's or the issuer's name as text (RFC 2253); returns its length, 0 when it failed.
 size_t pki_certificate_write_name(

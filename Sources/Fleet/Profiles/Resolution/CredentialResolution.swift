@@ -44,6 +44,7 @@ extension ServiceResolution {
         paths = take(request, entry, isOnlyAuthority: authorities.count == 1)
       }
       evaluation.credentialPaths[name.value] = paths
+      evaluation.service.secretReadings[name.value] = paths.delivered
     }
   }
 

@@ -11,7 +11,8 @@ enum PublicKeyText {
 
   /// Whether it is a type, a key of that type (RFC 4253, 6.6) and perhaps a comment. A key that was
   /// cut off while copying lets nobody in, and sshd does not say why.
-  static func isWellFormed(_ text: String) -> Bool {
+  static func isWellFormed(_ line: String) -> Bool {
+    let text: String = tidied(line)
     guard text.utf8.count <= 8192, text.utf8.allSatisfy({ $0 >= 32 && $0 != 127 }) else { return false }
     let words = text.split(separator: " ", maxSplits: 2, omittingEmptySubsequences: false)
     guard words.count >= 2, let count = types[String(words[0])],
@@ -21,6 +22,22 @@ enum PublicKeyText {
     }
     let strings = strings(in: bytes)
     return strings.count == count && strings[0].elementsEqual(words[0].utf8) && isKey(strings, type: words[0])
+  }
+
+  /// With one blank after the type, and none of the tabs that sshd takes as well.
+  static func tidied(_ line: String) -> String {
+    let text: String = line.replacing("\t", with: " ")
+    guard let blank = text.firstIndex(of: " ") else { return text }
+    return String(text[...blank] + text[blank...].drop { $0 == " " })
+  }
+
+  /// What to do about a key in a form that sshd or other programs take.
+  static func help(for line: String) -> String? {
+    if line.contains("BEGIN SSH2 PUBLIC KEY") { return "convert it with `ssh-keygen -i -f FILE`" }
+    let words: [Substring] = line.split(whereSeparator: \.isWhitespace)
+    guard let start = words.firstIndex(where: { types[String($0)] != nil }), start > 0 else { return nil }
+    return "remove the options before \(words[start]); a key that has to be restricted belongs into the "
+      + "user's own ~/.ssh/authorized_keys, which imagegen leaves alone"
   }
 
   private static func isKey(_ strings: [ArraySlice<UInt8>], type: Substring) -> Bool {

@@ -2,6 +2,7 @@
 enum Repair {
   /// The next step, where one of the usual slips is all that is wrong.
   static func help(for text: String, _ scalar: ScalarType) -> String? {
+    if let help = scalar.help?(text) { return help }
     let plain = trimmed(String(String.UnicodeScalarView(text.unicodeScalars.map { isWide($0) ? " " : $0 })))
     if text.contains("\n") {
       let lines = text.split(whereSeparator: \.isNewline).map { trimmed(String($0)) }

@@ -17,14 +17,17 @@ struct ScalarType: Sendable {
   let range: ClosedRange<Int>?
   /// Whether it names a thing, so that a list has no use for it twice.
   let isUnique: Bool
+  /// What to do about a text that does not follow the grammar, where only this type knows.
+  let help: (@Sendable (String) -> String?)?
   /// Whether the text follows the grammar.
   let accepts: @Sendable (String) -> Bool
 
   init(
     _ expected: String, _ jsonType: JSONType = .string, pattern: String? = nil,
     choices: [String] = [], range: ClosedRange<Int>? = nil, isUnique: Bool = false,
-    accepts: @escaping @Sendable (String) -> Bool
+    help: (@Sendable (String) -> String?)? = nil, accepts: @escaping @Sendable (String) -> Bool
   ) {
+    self.help = help
     self.expected = expected
     self.jsonType = jsonType
     self.pattern = pattern

@@ -52,10 +52,12 @@ struct Identity {
   }
 
   private static func content(of path: String, origin: String) throws(SecretError) -> [UInt8] {
-    do throws(HostError) { return try HostFile.readStream(path, limit: SecretFolder.limit) } catch {
+    do throws(HostError) { return try KeyText.read(path, namedBy: origin, limit: SecretFolder.limit) } catch {
       throw .locked(
         CommandFailure(
-          status: .environment, message: error.message, help: "let \(origin) name your private key"))
+          status: .environment, message: error.message,
+          help:
+            "let \(origin) name your private key; if it is the key in Base64, decode that with `base64 -d`"))
     }
   }
 }

@@ -1,5 +1,5 @@
-internal import Digests
 internal import Encodings
+internal import FleetModel
 
 /// The public key of an operator: of ssh, of age, or of one of its plugins.
 public struct OperatorKey: Hashable, Sendable, CustomStringConvertible {
@@ -15,7 +15,7 @@ public struct OperatorKey: Hashable, Sendable, CustomStringConvertible {
         "\(path) is a private key", help: "name the public one: the .pub file, or what `age-keygen -y` prints"
       )
     }
-    let lines = KeyText.lines(bytes).filter { !$0[0].hasPrefix("#") }
+    let lines = Self.lines(of: bytes)
     guard lines.count == 1, let words = lines.first else {
       throw .refused(
         "\(path) has \(lines.count) lines of keys, not one",
@@ -34,6 +34,19 @@ public struct OperatorKey: Hashable, Sendable, CustomStringConvertible {
     }
   }
 
+  /// The words of each key, from its type on: authorized_keys may have options before it, and PuTTY saves RFC 4716.
+  private static func lines(of bytes: [UInt8]) -> [[String]] {
+    let lines: [[String]] = KeyText.lines(bytes).filter { !$0[0].hasPrefix("#") }
+    guard lines.first?.starts(with: ["----", "BEGIN", "SSH2", "PUBLIC"]) == true else {
+      return lines.map { words in
+        Array(words[(words.firstIndex { ["ssh-", "ecdsa-", "sk-"].contains(where: $0.hasPrefix) } ?? 0)...])
+      }
+    }
+    let digits: String = lines.dropLast().drop { !$0[0].hasPrefix("AAAA") }.joined().joined()
+    guard let blob = Base64.decode(Array(digits.utf8)), blob.count > 4 else { return [lines[0]] }
+    return [[String(decoding: blob.dropFirst(4).prefix(Int(blob[3])), as: UTF8.self), digits]]
+  }
+
   /// An ssh key in its wire format; `nil` for other keys.
   var sshBlob: [UInt8]? {
     description.split(separator: " ").dropFirst().first.flatMap { Base64.decode(Array($0.utf8)) }
@@ -41,8 +54,6 @@ public struct OperatorKey: Hashable, Sendable, CustomStringConvertible {
 
   /// For people: an ssh key as `ssh-keygen -l` names it.
   public var fingerprint: String {
-    guard let sshBlob else { return description }
-    let digits = Base64.standard(SHA256.digest(of: sshBlob).bytes).filter { $0 != 61 }
-    return "\(description.prefix { $0 != " " }) SHA256:\(String(decoding: digits, as: UTF8.self))"
+    sshBlob == nil ? description : "\(description.prefix { $0 != " " }) \(LoginKey(description).fingerprint)"
   }
 }

@@ -17,6 +17,9 @@ public struct Operator: Sendable {
   public let key: OperatorKey
   var grant: Grant?
 
+  /// The same once they are removed.
+  public var removed: FormerOperator { FormerOperator(name: name, key: key) }
+
   var publicFile: String { "\(Operators.folder)/\(name).pub" }
   var keysFile: String { "\(Operators.folder)/\(name).age" }
 
@@ -49,7 +52,11 @@ public struct FormerOperator: Sendable {
   var successor: KeyID?
 
   /// A name can be given again, to another key.
-  var file: String { "\(Operators.folder)/\(name).\(shortDigest(of: Array(key.description.utf8))).removed" }
+  var identifier: String { "\(name).\(shortDigest(of: Array(key.description.utf8)))" }
+  var file: String { "\(Operators.folder)/\(identifier).removed" }
+
+  /// Differs for each time that an operator is removed.
+  public var removal: String { "\(identifier) \(successor?.description ?? "-")" }
 
   /// Until the successor has become the store's key, they have all of them.
   func has(_ id: KeyID, of store: StoreKey) -> Bool { !store.history.drop { $0 != successor }.contains(id) }

@@ -20,19 +20,19 @@ extension SecretFolder {
     }
   }
 
-  /// The values that removed operators can open in git's history, with their names.
-  public func exposures() throws(SecretError) -> [SecretFile: [Name]] {
+  /// The values that removed operators can open in git's history, with those operators.
+  public func exposures() throws(SecretError) -> [SecretFile: [FormerOperator]] {
     let former = try Operators(of: self).former
     guard !former.isEmpty else { return [:] }
     let key = try StoreKey(in: directory)
     return try SecretError.onHost { () throws(HostError) in
-      var found: [SecretFile: [Name]] = [:]
+      var found: [SecretFile: [FormerOperator]] = [:]
       for file in try files() {
         guard case .sealed(let sealed) = try stored(file), let first = sealed.label?.origin.key else {
           continue
         }
-        let names = Set(former.filter { $0.has(first, of: key) }.map(\.name))
-        if !names.isEmpty { found[file] = names.sorted() }
+        let readers = former.filter { $0.has(first, of: key) }
+        if !readers.isEmpty { found[file] = readers }
       }
       return found
     }

@@ -5,7 +5,7 @@ public enum StoreRules {
   /// All of them, in order of code.
   public static let all = [
     otherStore, lostSecret, missingValue, notOpened, damagedStore, earlierKey, operatorWithoutKey, plainFile,
-    knownToFormerOperator, notInGit, storedOfflineKey,
+    knownToFormerOperator, notInGit, storedOfflineKey, uncommitted, undeclared, unfitValue,
   ]
 
   public static let otherStore = Rule(
@@ -46,7 +46,7 @@ public enum StoreRules {
     finds: "A file of an encrypted store that is damaged, was moved, or has the conflict markers of a merge.",
     why: "A node would get no value, or that of another secret.",
     example: "git mv keys/old.age keys/new.age",
-    instead: "imagegen secrets show old | imagegen secrets set new")
+    instead: "imagegen secrets rename old new")
 
   public static let earlierKey = Rule(
     "CE055", "sealed-for-earlier-key",
@@ -77,7 +77,8 @@ public enum StoreRules {
     finds: "A secret that a removed operator could read, or a login that they still have.",
     why: "Their key opens the store in git's history for ever.",
     example: "imagegen operators remove laptop   # and nothing else",
-    instead: "imagegen secrets replace shop/db-password   # for each secret that the warning names")
+    instead: "imagegen secrets rekey shop   # and what each other warning says",
+    ignoreWhen: "You trust that person with it. Say so with `imagegen secrets accept NAME`.")
 
   public static let notInGit = Rule(
     "CE059", "store-not-shared", .warning,
@@ -92,4 +93,26 @@ public enum StoreRules {
     why: "Whoever can read the store can issue certificates.",
     example: "authorities: {cluster: {offline: true}}   # and authorities/cluster.key exists",
     instead: "imagegen secrets shop --ca-key /media/safe/cluster.key")
+
+  public static let uncommitted = Rule(
+    "CE061", "store-not-committed", .warning,
+    finds: "An encrypted store with files or changes that git does not have.",
+    why: "Other operators and CI lack these values, and the nodes may get the only copy.",
+    example: "imagegen secrets shop; git commit -a   # which skips new files",
+    instead: "git add -A secrets/shop; git commit")
+
+  public static let undeclared = Rule(
+    "CE062", "secret-not-declared", .note,
+    finds: "A value in the store whose secret fleet.yaml no longer declares.",
+    why: "The store and the nodes keep it until you remove it. A renamed secret gets another value.",
+    example: "secrets: {data-key: {kind: key32}}   # it was called data",
+    instead: "imagegen secrets rename data data-key   # or: imagegen secrets remove data")
+
+  public static let unfitValue = Rule(
+    "CE063", "value-has-line-end", .warning,
+    finds: "A line end or a byte order mark in a value that goes into a variable or into a line of a file.",
+    why: "The program takes it for a part of the token, and a node refuses to put it into a line (ND050).",
+    example: "imagegen secrets set mail-token --from token.txt",
+    instead: "head -n 1 token.txt | imagegen secrets set mail-token",
+    ignoreWhen: "The program expects these lines.")
 }

@@ -41,7 +41,7 @@ public struct StoreSealing {
           "\(name) is the last operator of \(store.path): nobody could open it",
           help: "run `imagegen operators add NAME PUBLIC-KEY-FILE` for another one first")
       }
-      try FormerOperator(name: name, key: person.key).write(to: directory)
+      try person.removed.write(to: directory)
     } else if !operators.former.contains(where: { $0.name == name }) {
       throw .refused(
         "\(store.path) has no operator \(name)", help: "run `imagegen operators list` to see them")
@@ -59,7 +59,7 @@ public struct StoreSealing {
       case .plain(let value) where !fleet.keepsOffline(file): try store.write(value, as: file)
       case .sealed(let sealed) where sealed.label?.key != current.id:
         let (value, origin) = try sealed.open(with: store.keyring.keys(of: directory))
-        try store.write(value, as: file, origin: origin)
+        try store.write(value, as: file, from: .stored(origin))
       default: continue
       }
       count += 1

@@ -109,6 +109,13 @@ struct Inspection {
         .floor, "sequence \(manifest.sequence) is lower than \(floor), which was already active on this node",
         help: "build a release with a higher sequence, or use --allow-downgrade \(manifest.sequence)")
     }
+    if manifest.sequence < floor, options.allowDowngrade == manifest.sequence, let current,
+      let login = manifest.logins(notIn: current.manifest).first
+    {
+      refuse(
+        .formerKey, "this earlier release admits a removed key as \(login.user): \(login.label)",
+        help: "delete that key from `access` in these profiles too")
+    }
     if let current, current.manifest.sequence == manifest.sequence,
       current.manifest.setDigest != manifest.setDigest
     {

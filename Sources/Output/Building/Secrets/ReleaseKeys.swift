@@ -30,7 +30,10 @@ struct ReleaseKeys: Sendable {
   var storeID: String? { publicKeys[.releasePublicKey]?.keyID }
 
   /// Whether results with this identifier came from the store, perhaps before it got another release key.
-  func isOfStore(_ identifier: String) -> Bool { publicKeys.values.contains { $0.keyID == identifier } }
+  func isOfStore(_ identifier: String) -> Bool {
+    publicKeys.values.contains { $0.keyID == identifier }
+      || (try? store.formerReleaseKeys())?.contains(.formerReleaseKey(identifier)) == true
+  }
 
   /// Every key that can be opened signs. `absence` says why the fleet's own cannot.
   func forBuild() -> (signing: BundleSigning, absence: Diagnostic?) {

@@ -5,27 +5,19 @@ internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// Holds the systems of the user's flake against their machines, and the checkout against what those run.
+/// Holds the systems of the user's flake against their machines.
 struct OwnFlakeCheck {
-  let checkout: Checkout
   /// Rules that the operator waives.
   let skipped: [String]
   let next: NextCommands
 
   func report(on steps: some Sequence<DeploymentStep>) -> Report {
     var report = Report()
-    var origins: [(node: Name, change: NodeChange)] = []
     for step in steps.sorted(by: { $0.node.name < $1.node.name }) where step.bringsOtherRelease {
       guard let machine = step.node.release?.machine, let answer = step.answer,
         !step.node.identityFindings(answer).hasErrors
       else { continue }
       report.merge(mismatch(of: machine, step.node, answer))
-      if let origin = answer.history.origin, !checkout.hasMade(origin) {
-        origins.append((step.node.name, origin))
-      }
-    }
-    for same in origins.grouped(by: \.change.commit) {
-      report.merge(loss(of: same[0].change, on: same.map(\.node)))
     }
     return report
   }
@@ -59,32 +51,5 @@ struct OwnFlakeCheck {
   static func label(_ name: String?) -> String? {
     let label = (name ?? "").prefix { $0 != "." }.lowercased()
     return ["", "nixos", "localhost"].contains(label) ? nil : label
-  }
-
-  /// Says if the nodes would lose what another checkout has deployed, as far as git can tell.
-  private func loss(of change: NodeChange, on nodes: [Name]) -> Report {
-    guard let commit = change.commit else { return Report() }
-    let isContained = checkout.git.line("merge-base", "--is-ancestor", "--", commit.id, "HEAD") != nil
-    guard !isContained || commit.isDirty else { return Report() }
-    let waiver = NodeRule.otherSet.rawValue
-    let (lack, help, isCertain) =
-      if isContained {
-        ("may lack uncommitted changes", "check that they were committed since", false)
-      } else if checkout.commit == nil || checkout.git.isShallow {
-        (
-          "has too little history to find the commit", "deploy from a full clone: `git fetch --unshallow`",
-          false
-        )
-      } else {
-        (
-          "lacks the commit",
-          "pull or merge it, then run `\(next.again)`; to drop it, run `\(next.again) --skip \(waiver)`", true
-        )
-      }
-    return Report(
-      Diagnostic(
-        OwnFlakeRules.staleCheckout,
-        "this checkout \(lack) of the system on \(nodes.abridged): \(change.credit)", at: nil, help: help,
-        severity: isCertain && !skipped.contains(waiver) ? nil : .warning, node: nodes[0].description))
   }
 }

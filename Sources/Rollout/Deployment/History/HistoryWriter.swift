@@ -70,6 +70,10 @@ struct HistoryWriter: Sendable {
       let names = declared.filter { $0.stored.map { sources.contains($0) } == true }.names
       if !names.isEmpty { change.secretFiles[file.path] = names }
     }
+    if step.action == .install {
+      change.readings = step.node.readings.compactMapValues(\.key)
+      change.logins = Set(step.node.logins.map(\.fingerprint)).sorted()
+    }
     change.owesTasks = hasTasks && step.sendsSecrets
     return change
   }

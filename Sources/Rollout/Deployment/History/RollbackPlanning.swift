@@ -3,6 +3,7 @@ internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
+internal import SecretStore
 
 extension FleetDeployment {
   /// The releases that nodes can return to. A node that cannot tell has no entry.
@@ -46,7 +47,7 @@ extension FleetDeployment {
       guard moving.contains(node.name), !node.identityFindings(answer).hasErrors else { continue }
       report.merge(
         obstacle(on: node, to: targets[node.name], wanted: wanted, kept: kept[node.name], answer.history))
-      if let target = targets[node.name] { report.merge(revival(on: node, by: target, answer.history)) }
+      if let target = targets[node.name] { report.merge(revival(on: node, by: target, answer)) }
     }
     return targets
   }
@@ -57,15 +58,20 @@ extension FleetDeployment {
       : next.redeployment
   }
 
-  private func revival(on node: DeploymentNode, by target: RollbackTarget, _ history: NodeHistory) -> Report {
-    history.secretFiles(onlyOf: target.release).reduce(into: Report()) { report, path in
-      let names = history.replacedSecrets(in: path).joined(separator: ", ")
-      guard !names.isEmpty else { return }
+  private func revival(on node: DeploymentNode, by target: RollbackTarget, _ answer: NodeAnswer) -> Report {
+    var causes: [String] = answer.history.secretFiles(onlyOf: target.release).compactMap { path in
+      let names = answer.history.replacedSecrets(in: path).joined(separator: ", ")
+      return names.isEmpty ? nil : "its \(path) has a replaced value of \(names)"
+    }
+    let values: [SecretHistory.Key: SecretHistory.Entry] = node.secretHistory(answer)?.entries ?? [:]
+    for (active, returning) in answer.history.otherReadings(of: target.release)
+    where values[returning].flatMap({ values[active]?.left.contains($0.value) }) == true {
+      causes.append("it reads a replaced value of \(SecretFile(active)?.name ?? active) under a former name")
+    }
+    return causes.reduce(into: Report()) { report, cause in
       report.merge(
         node.finding(
-          HistoryRules.revival,
-          "cannot return to \(target.release.version): its \(path) has a replaced value of \(names)",
-          help: redeployment))
+          HistoryRules.revival, "cannot return to \(target.release.version): \(cause)", help: redeployment))
     }
   }
 

@@ -59,7 +59,10 @@ public struct DeploymentNode: Sendable {
   ) {
     self.doubts = doubts
     name = node.name.value
-    host = isInLab ? RemoteHost(inLab: node) : RemoteHost(node)
+    secrets = DeliveredSecrets(node, declared: declared, directory: "\(results)/\(name)/extra-files")
+    var host: RemoteHost = isInLab ? RemoteHost(inLab: node) : RemoteHost(node)
+    host.secretPaths = secrets.files.filter { $0.stored?.isPrivate == true }.map(\.path)
+    self.host = host
     placeholders = isInLab ? [] : node.addresses.map(\.address).filter(\.value.isDocumentation)
     identity = "\(node.fleet)/\(name)"
     pins = HostKeyPins.Host(node)
@@ -85,7 +88,6 @@ public struct DeploymentNode: Sendable {
         tasks: tasks.map { NodeTask($0, of: service, on: node.nodeSystem) },
         validation: NodeTask(validating: service, on: node.nodeSystem), profile: service)
     }
-    secrets = DeliveredSecrets(node, declared: declared, directory: "\(results)/\(name)/extra-files")
     startSeconds = (node.services.map(\.start.timeout.value.milliseconds).max() ?? 0) / 1000
     stopSeconds = node.services.reduce(0) { $0 + min($1.start.stopTimeout.value.milliseconds / 1000, 86_400) }
     release = hasRelease ? system.release(in: "\(results)/\(name)") : nil
@@ -93,6 +95,13 @@ public struct DeploymentNode: Sendable {
 
   /// How long it may take to activate a release: its services may stop and start one after another.
   var activationSeconds: Int { 900 + stopSeconds + min(startSeconds, 86_400) * services.count }
+
+  /// The ssh keys that its release admits.
+  var logins: [LoginKey] {
+    let lines: [Sourced<String>] =
+      system.isWholeSystem ? profile.access.allKeys : system.grantedLogins(of: profile).flatMap(\.keys)
+    return lines.map { LoginKey($0.value) }
+  }
 
   var tasks: [NodeTask] { services.flatMap(\.tasks) }
 

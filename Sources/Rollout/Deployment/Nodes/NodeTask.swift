@@ -90,7 +90,8 @@ struct NodeTask: Sendable {
   }
 
   func run(
-    _ arguments: [String] = [], _ occasion: Occasion = Occasion(), on host: RemoteHost, _ shell: NodeShell
+    _ arguments: [String] = [], _ occasion: Occasion = Occasion(),
+    relaying relay: NodeShell.Relay = .everything, on host: RemoteHost, _ shell: NodeShell
   ) async throws(ConnectionFailure) -> HostProgram.Result {
     let names: [String] = [
       occasion.member.map { "MEMBER=\($0)" }, occasion.successor.map { "SUCCESSOR=\($0)" },
@@ -101,6 +102,6 @@ struct NodeTask: Sendable {
       name, script: declared.script, arguments: arguments, variables: values, directory: directory,
       user: user,
       seconds: max(1, declared.timeout.milliseconds / 1000), isApart: needsMounts || occasion.release != nil,
-      on: host)
+      relaying: relay, on: host)
   }
 }

@@ -14,7 +14,8 @@ extension NodeRefusal {
     case .higherSequence:
       let newer =
         next.isReleaseFromGit
-        ? "pull the latest commits" : "pull the latest profiles or increase release.sequence in fleet.yaml"
+        ? "pull the latest commits, or make a new one if you have them"
+        : "pull the latest profiles or increase release.sequence in fleet.yaml"
       return "\(newer), \(again); to return to an earlier release, run `\(next.command("rollback"))`"
         + (rule == .floor ? ", or `\(next.again) --allow-downgrade` for this one" : "")
     case .otherSecrets where nodeHelp == nil: return "fix the cause, \(again)"

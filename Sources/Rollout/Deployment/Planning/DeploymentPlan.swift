@@ -21,6 +21,9 @@ public struct DeploymentPlan: Sendable {
   let rollout: RolloutPlan
   /// The tasks that run once in the rollout, in order.
   private(set) var tasks: [PlannedTask] = []
+  /// What happens before and after the steps.
+  var keys: KeyHandover = KeyHandover()
+  var removedSecrets: [Name: RemovedSecrets] = [:]
   /// What speaks against it.
   public internal(set) var report = Report()
 
@@ -126,5 +129,16 @@ public struct DeploymentPlan: Sendable {
   }
 
   /// Whether there is nothing to do.
-  public var isEmpty: Bool { steps.isEmpty && !hasFinalTasks }
+  public var isEmpty: Bool { !hasRollout && chores.before.isEmpty && chores.after.isEmpty }
+
+  var hasRollout: Bool { !steps.isEmpty || hasFinalTasks }
+
+  /// For people: what comes before the steps, and after them.
+  var chores: (before: [String], after: [String]) {
+    let deletions: [String] = removedSecrets.filter { !$0.value.dueNames.isEmpty }.sorted { $0.key < $1.key }
+      .grouped(by: \.value.dueNames).map { same in
+        "then: \(same.map(\.key).abridged): deletes \(same[0].value.dueNames.joined(separator: ", ")), which no kept release needs"
+      }
+    return (keys.linesBefore, keys.linesAfter + deletions)
+  }
 }

@@ -23,7 +23,10 @@ extension DeploymentPlan {
       case .rollback: return "nothing to take back: no node runs another release\n"
       }
     }
-    var text = "\(Self.count(steps.count, "node")) in \(Self.count(waves.count, "step"))\n"
+    var text =
+      hasRollout
+      ? "\(Self.count(steps.count, "node")) in \(Self.count(waves.count, "step"))\n" : "no release changes\n"
+    text += chores.before.map { $0 + "\n" }.joined()
     var open = tasks
     for (index, wave) in waves.enumerated() {
       for planned in open.take(before: wave) { text += "task \(planned.task.name) on \(planned.node.name)\n" }
@@ -41,13 +44,15 @@ extension DeploymentPlan {
     for planned in open where planned.units == nil {
       text += "then: task \(planned.task.name) on \(planned.node.name)\n"
     }
-    if !unchanged.isEmpty { text += "unchanged: \(unchanged.listed)\n" }
+    text += chores.after.map { $0 + "\n" }.joined()
+    if !unchanged.isEmpty, hasRollout { text += "unchanged: \(unchanged.listed)\n" }
     return text + notes.map { $0 + "\n" }.joined() + secretCosts.map { "cost: \($0)\n" }.joined()
   }
 
   /// What was done, once it was carried out.
   func summary(of upgrades: UpgradeLog) -> String {
     guard choices.goal != .upgrade else { return upgrades.summary }
+    guard hasRollout else { return "done" }
     return Self.count(steps.count, "node") + (choices.goal == .rollback ? " returned" : " updated")
   }
 
@@ -118,6 +123,7 @@ extension DeploymentPlan {
         }),
       "nodes": .array(steps.sorted { $0.key < $1.key }.map { value(of: $0.value) }),
       "tasks": .strings(tasks.map(\.task.name)), "unchanged": .strings(unchanged.map(\.description)),
+      "before": .strings(ifAny: chores.before), "after": .strings(ifAny: chores.after),
       "costs": secretCosts.isEmpty ? nil : .strings(secretCosts),
     ])
   }

@@ -38,6 +38,15 @@ extension FleetDeployment {
     let earlier = try stillValid(record, survey, checkout, isResumed: choices.resumes)
     var report = try await admit(&nodes, survey, choices)
     let isAdmitted = !report.hasErrors
+    var (keys, removedSecrets): (KeyHandover, [Name: RemovedSecrets]) = (KeyHandover(), [:])
+    if isAdmitted, let survey, choices.sendsSecrets {
+      let chosen: [DeploymentNode] = nodes.filter { choices.nodes.contains($0.name) }
+      (keys, removedSecrets) = (
+        try KeyHandover(of: chosen, survey, self), self.removedSecrets(on: chosen, survey)
+      )
+      report.merge(keys.findings(on: choices, self))
+      keys.apply(to: &nodes, onlyTrust: choices.secrets.isOnlyTrust)
+    }
     var targets: [Name: RollbackTarget] = [:]
     if isAdmitted, let survey, choices.goal == .release {
       report.merge(await evaluate(&nodes, survey, width: FleetFlake.width(jobs: choices.jobs)))
@@ -54,7 +63,7 @@ extension FleetDeployment {
       steps[node.name] = DeploymentStep(node, survey?[node.name], returningTo: targets[node.name], choices)
     }
     report.merge(
-      OwnFlakeCheck(checkout: checkout, skipped: choices.skipped, next: next).report(on: steps.values))
+      OwnFlakeCheck(skipped: choices.skipped, next: next).report(on: steps.values))
     for (name, preview) in await previews(of: steps, choices) { steps[name]?.preview = preview }
     let services = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.services.map(\.name) }
     let needs = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.needs }
@@ -76,6 +85,7 @@ extension FleetDeployment {
       ) {
         BringUpPlan(fleet, nodes: starting).steps.map(\.nodes)
       }
+      (plan.keys, plan.removedSecrets) = (keys, removedSecrets)
       let check = PlanCheck(plan: plan, fleet: fleet, next: next, run: runName.text)
       plan.report = report
       if isAdmitted {

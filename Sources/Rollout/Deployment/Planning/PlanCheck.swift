@@ -38,7 +38,13 @@ struct PlanCheck {
       RolloutRules.hostKey, RolloutRules.otherHostKey, RolloutRules.noAccess, HostRules.unreadable,
     ].map(\.code)
     if !report.diagnostics.contains(where: { causes.contains($0.code) }) { report.merge(majorities) }
-    report.merge(SequenceCheck(plan: plan, next: next).report)
+    let sequences: Report = SequenceCheck(plan: plan, next: next).report
+    report.merge(sequences)
+    let refusing: [String] =
+      sequences.errors.diagnostics.compactMap(\.node)
+      + plan.orderedSteps.filter { $0.preview?.refusals.contains { $0.rule == .floor } == true }.map(
+        \.node.name.description)
+    report.merge(CheckoutCheck(plan: plan, fleet: fleet, next: next, refusing: Set(refusing)).report)
     report.merge(ActivationCheck(plan: plan, next: next).report)
     report.merge(KeptLineCheck(plan: plan, next: next).report)
     report.merge(newGroups)
@@ -126,7 +132,9 @@ struct PlanCheck {
           help: nil, severity: .warning))
     }
     // The plan counts the voters itself, and knows which of them it repairs first. A bare machine gets its name later.
-    let settled: [NodeRule?] = [.quorum, .edit] + (step.former == nil ? [.node] : [])
+    var settled: [NodeRule?] = [.quorum, .edit] + (step.former == nil ? [.node] : [])
+    // The step that comes first confirms what it has left unconfirmed itself.
+    if plan.keys.untrusting.contains(node.name) { settled.append(.unconfirmed) }
     for refusal in step.preview?.refusals ?? [] where !settled.contains(refusal.rule) {
       report.merge(
         node.finding(RolloutRules.refused, "refuses the release: \(refusal.text)", help: refusal.help(next)))

@@ -22,6 +22,11 @@ public struct ChosenNode: Sendable {
     (shell, next, self.isNamed) = (deployment.shell, deployment.next, isNamed)
   }
 
+  /// For commands whose messages lose their secrets on the node.
+  func blankingShell() async throws(ConnectionFailure) -> NodeShell {
+    try await shell.able(toBlankOn: node.host) { (try? Supplies.installer(for: node)) ?? [] }
+  }
+
   /// Gives the operator a shell, or runs a command, as ssh does. The result is its exit status.
   public func logIn(command: [String]) async throws(CommandFailure) -> Checked<Int32> {
     do throws(ConnectionFailure) {

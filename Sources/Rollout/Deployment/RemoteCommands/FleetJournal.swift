@@ -19,6 +19,7 @@ public final class FleetJournal: Sendable {
     public var since: String?
     /// Whether new ones follow until the operator ends it.
     public var follows = false
+    public var showsSecrets: Bool = false
 
     /// Asks for all that the services have written.
     public init() {}
@@ -114,8 +115,10 @@ public final class FleetJournal: Sendable {
     attendance.reader = { piece, stream in self.take(piece, of: stream, from: index) }
     var query = JournalQuery()
     (query.lines, query.since, query.follows) = (choice.lines, choice.since, choice.follows)
+    query.showsSecrets = choice.showsSecrets
     do throws(ConnectionFailure) {
-      let result = try await chosen.shell.attended(attendance).showJournal(
+      let shell: NodeShell = choice.showsSecrets ? chosen.shell : try await chosen.blankingShell()
+      let result = try await shell.attended(attendance).showJournal(
         query, units: Self.units(of: node, choice.subject) ?? [], on: node.host)
       guard result.status != 0 else { return Report() }
       let said = String(decoding: state.withLock { $0.errors[index] }, as: UTF8.self)

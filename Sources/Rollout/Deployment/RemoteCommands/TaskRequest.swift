@@ -78,13 +78,13 @@ public enum TaskRequest: Sendable {
     do throws(ConnectionFailure) {
       let identity = node.identityFindings(try await chosen.shell.ask(node.host, .identity))
       guard !identity.hasErrors else { return Checked(nil, identity) }
-      let shell = chosen.shell.attended(attendance)
+      let shell = try await chosen.blankingShell().attended(attendance)
       if let task {
-        result = try await task.run(words, on: node.host, shell)
+        result = try await task.run(words, relaying: .errors, on: node.host, shell)
       } else {
         // ssh keeps 255 for its own failures.
         result = try await shell.run(
-          "sh -c \"$1\"\nexit $(($? == 255 ? 1 : $?))\n", words, on: node.host,
+          "sh -c \"$1\"\nexit $(($? == 255 ? 1 : $?))\n", words, relaying: .errors, on: node.host,
           seconds: NodeShell.attendedSeconds)
       }
     } catch {

@@ -20,6 +20,8 @@ struct Supplies: Sendable {
   let installer: [UInt8]
   private let digest: String
   private(set) var keys: [File] = []
+  /// Identifiers of the release keys that `secrets rekey` has replaced.
+  let formerKeys: Set<String>
 
   /// Those of each node, or why it has none. The installer of an architecture is read once.
   static func each(for nodes: [DeploymentNode], _ secrets: SecretFolder) -> [Name: Result<
@@ -27,8 +29,7 @@ struct Supplies: Sendable {
   >] {
     var known: [Architecture?: Result<Supplies, CommandFailure>] = [:]
     return nodes.reduce(into: [:]) { supplies, node in
-      let architecture: Architecture? =
-        node.system.needsInstaller ? node.profile.target.architecture.value : nil
+      let architecture: Architecture? = installerArchitecture(of: node)
       if known[architecture] == nil {
         known[architecture] = Result { () throws(CommandFailure) in
           try Supplies(secrets, installerFor: architecture)
@@ -38,6 +39,16 @@ struct Supplies: Sendable {
     }
   }
 
+  /// Empty for a node that needs none.
+  static func installer(for node: DeploymentNode) throws(CommandFailure) -> [UInt8] {
+    guard let architecture = installerArchitecture(of: node) else { return [] }
+    return try InstallerFile(for: architecture).require()
+  }
+
+  private static func installerArchitecture(of node: DeploymentNode) -> Architecture? {
+    node.system.needsInstaller ? node.profile.target.architecture.value : nil
+  }
+
   private init(_ secrets: SecretFolder, installerFor architecture: Architecture?) throws(CommandFailure) {
     if let architecture {
       installer = try InstallerFile(for: architecture).require()
@@ -45,6 +56,7 @@ struct Supplies: Sendable {
       installer = []
     }
     do throws(HostError) {
+      formerKeys = try secrets.formerReleaseKeyIDs()
       // release.pub first: a run that is killed after another signer's key must not lock the fleet's store out.
       for file in try secrets.releaseFiles().reversed() where !file.isPrivate {
         if let bytes = try? secrets.read(file) {

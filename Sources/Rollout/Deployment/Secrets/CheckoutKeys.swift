@@ -22,6 +22,10 @@ struct CheckoutKeys: Sendable {
   private let store: SecretFolder
   /// Identifiers of the keys that can sign here.
   private(set) var held: Set<String> = []
+  /// Those of the keys that they have replaced, which nodes trust until their next rollout.
+  private var former: Set<String> = []
+  /// Whether the checkout is an old commit on purpose.
+  var isDowngrade: Bool = false
   /// The `.pub` files, those of other signers too.
   private(set) var published: [(name: String, key: ReleasePublicKey)] = []
 
@@ -36,6 +40,11 @@ struct CheckoutKeys: Sendable {
         held.insert(signer.publicKey.identifier)
       }
     }
+    for file in try SecretError.onHost({ () throws(HostError) in try store.formerReleaseKeys() }) {
+      if let signer = ReleaseSigner(store, key: file), signer.sign(Array("imagegen/held".utf8)) != nil {
+        former.insert(signer.publicKey.identifier)
+      }
+    }
   }
 
   /// One key is enough, whatever the node's threshold: that is for releases, and no checkout has both signers' keys.
@@ -46,7 +55,7 @@ struct CheckoutKeys: Sendable {
     if let fault = trust.fault { return .fault(fault) }
     if !held.isEmpty, held.isSubset(of: trust.revoked) { return .revoked }
     guard trust.keys.isEmpty else {
-      return held.isDisjoint(with: trust.trusted) ? .otherKeys(trust.trusted) : nil
+      return held.union(former).isDisjoint(with: trust.trusted) ? .otherKeys(trust.trusted) : nil
     }
     // The node is about to get the public keys.
     if held.isEmpty, !published.isEmpty, answer.status?.release != nil { return .otherKeys([]) }
@@ -70,7 +79,7 @@ struct CheckoutKeys: Sendable {
         names[distrust, default: []].append(node.name)
       } else if !answer.trust.keys.isEmpty {
         isTrustedElsewhere = true
-        for key in answer.trust.trusted.subtracting(published.map(\.key.identifier)) {
+        for key in answer.trust.trusted.subtracting(published.map(\.key.identifier) + former) {
           surplus[key, default: []].append(node)
         }
       }
@@ -96,8 +105,10 @@ struct CheckoutKeys: Sendable {
           SecretRules.unknownKey,
           "the release key \(key) is trusted by \(nodes.map(\.name).abridged), but is not in \(store.path)",
           at: nil,
-          help: "if another operator or signer uses it, get its .pub; if it was replaced, run "
-            + "`\(next.placed(removal))`, likewise for each node", node: nodes[0].name.description))
+          help: isDowngrade && store.isSealed
+            ? next.withTodaysStore(store.path)
+            : "pull first, as it may be a new key; if another signer uses it, get its .pub; if it was replaced, run "
+              + "`\(next.placed(removal))`, likewise for each node", node: nodes[0].name.description))
     }
   }
 
@@ -105,6 +116,9 @@ struct CheckoutKeys: Sendable {
     reason: String, help: String
   ) {
     let list = { (keys: Set<String>) in keys.sorted().joined(separator: ", ") }
+    if isDowngrade, store.isSealed, case .otherKeys = distrust {
+      return ("\(store.path) has none of their release keys", next.withTodaysStore(store.path))
+    }
     let anew = "`\(next.adoptNodes)`"
     let get = "get the fleet's current store from git, from whoever deployed last or from a backup"
     let lost =

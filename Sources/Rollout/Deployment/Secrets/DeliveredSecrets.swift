@@ -52,6 +52,23 @@ struct DeliveredSecrets: Sendable {
     return failure
   }
 
+  /// The file with the certificates of a CA.
+  func file(ofAuthority name: Name) -> DeliveredFile? { files.first { $0.role == .authority(name) } }
+
+  /// Delivers other certificates for some CAs than the store has.
+  ///
+  /// - Parameter alone: Whether nothing else is delivered.
+  mutating func trust(_ certificates: [Name: [UInt8]], alone: Bool) {
+    files = files.compactMap { file in
+      guard case .authority(let name) = file.role, let bytes = certificates[name] else {
+        return alone ? nil : file
+      }
+      var file: DeliveredFile = file
+      file.bytes = bytes
+      return file
+    }
+  }
+
   /// Whether the node has a host key that is not the store's. Other tools may decrypt their secrets with it.
   func keepsHostKey(on answer: NodeAnswer?) -> Bool {
     files.contains { file in

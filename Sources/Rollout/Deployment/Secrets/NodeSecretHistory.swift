@@ -2,6 +2,7 @@ internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
+internal import SecretStore
 
 extension NodeAnswer {
   /// As it was last written; `nil` if it cannot be read.
@@ -38,6 +39,10 @@ extension DeploymentNode {
     history.observe(
       found, isFinal: status?.unconfirmed == nil && status?.isInterrupted != true && !answer.isBusy,
       hasLeftovers: system.isWholeSystem)
+    let keys: Set<SecretHistory.Key> = Set(secrets.files.compactMap(\.key))
+    for key in history.running.subtracting(keys).sorted() {
+      if let new = newKey(of: key), keys.contains(new) { history.carry(key, to: new) }
+    }
     return history
   }
 
@@ -52,19 +57,46 @@ extension DeploymentNode {
   }
 
   /// Has the node write a history, with a copy of each value that it runs.
-  func keep(_ history: SecretHistory, _ answer: NodeAnswer, _ context: RunContext)
-    async throws(ConnectionFailure) -> Report
-  {
-    var copied: [SecretHistory.Mark: String] = [:]
+  func keep(
+    _ history: SecretHistory, _ answer: NodeAnswer, _ context: RunContext,
+    with more: KeptSecrets.Change = .init()
+  ) async throws(ConnectionFailure) -> Report {
+    var change: KeptSecrets.Change = more
     for mark in history.kept where answer.kept.path(of: mark) == nil {
-      copied[mark] = answer.path(of: mark, in: history)
+      change.copied[mark] = answer.path(of: mark, in: history)
     }
-    let isEmpty = history == SecretHistory(salt: history.salt)
-    guard !isEmpty, history.text != answer.kept.record || !copied.isEmpty else { return Report() }
-    let outcome = try await context.shell.keep(
-      record: history.text, copied: copied,
-      deleted: answer.recordedSecrets?.kept.subtracting(history.kept) ?? [],
-      on: host)
+    change.deleted = answer.recordedSecrets?.kept.subtracting(history.kept) ?? []
+    let isBlank: Bool = answer.kept.record == nil && history == SecretHistory(salt: history.salt)
+    guard !isBlank, history.text != answer.kept.record || !change.copied.isEmpty || change.dropsTried else {
+      return Report()
+    }
+    let outcome = try await context.shell.keep(record: history.text, change, on: host)
     return context.refusal(outcome, self, "cannot keep a copy of its secrets")
+  }
+
+  /// The declared secrets that its services read, by `SERVICE/CREDENTIAL`. That name stays when the store's changes.
+  var readings: [String: DeliveredFile] {
+    let files: [String: DeliveredFile] = Dictionary(secrets.files.map { ($0.path, $0) }) { first, _ in first }
+    return profile.services.reduce(into: [:]) { found, service in
+      for (name, path) in service.secretReadings where files[path.description]?.declaration != nil {
+        found["\(service.name.value)/\(name)"] = files[path.description]
+      }
+    }
+  }
+
+  /// The other secrets that services have read where they are to read a file, by its path.
+  func predecessors(_ answer: NodeAnswer?) -> [String: Set<SecretHistory.Key>] {
+    let former: [String: String] = answer?.history.readings ?? [:]
+    return readings.reduce(into: [:]) { found, reading in
+      if let key = former[reading.key], key != reading.value.key {
+        found[reading.value.path, default: []].insert(key)
+      }
+    }
+  }
+
+  /// What the store calls a secret that `secrets rename` has renamed.
+  func newKey(of key: SecretHistory.Key) -> SecretHistory.Key? {
+    guard let file = SecretFile(key), let name = file.secret else { return nil }
+    return secrets.store?.folder.newName(of: name).map { file.of(secret: $0).path }
   }
 }

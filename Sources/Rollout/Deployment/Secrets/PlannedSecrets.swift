@@ -18,7 +18,8 @@ extension DeploymentPlan {
       "\($0) gets a replaced value back, in the store too: whoever knew it can use it again, and clients with "
         + "today's value are refused"
     }
-    let keys = deliveries.grouped(\.replacedKeys).compactMap(\.file.declaration?.name).filter(chosen.contains)
+    let keys = deliveries.grouped { $0.replacedKeys.map(\.file) }.compactMap(\.file.declaration?.name).filter(
+      chosen.contains)
     return restored
       + keys.map {
         "services cannot read what they have encrypted with today's \($0); the nodes keep that key until it "

@@ -19,10 +19,14 @@ struct SecretCheck {
       report.merge(unreadVariables(delivery))
     }
     let stale = deliveries.grouped { delivery in
-      delivery.files.filter { delivery.history?.hasLeft($0) == true && !delivery.isRestored($0) }
+      delivery.files.filter { delivery.hasLeft($0) && !delivery.isRestored($0) }
     }
     for (file, nodes) in stale { report.merge(staleValue(of: file, on: nodes)) }
-    report.merge(dataKeys(deliveries, besides: stale.map(\.file.name)))
+    report.merge(
+      ReplacementCheck(plan: plan, next: next).report(on: deliveries, besides: stale.map(\.file.name)))
+    for node in plan.nodes where plan.choices.goal == .secrets && plan.choices.nodes.contains(node.name) {
+      report.merge(unreadNames(on: node))
+    }
     report.merge(TrustCheck(plan: plan, next: next).report)
     return report
   }
@@ -45,6 +49,10 @@ struct SecretCheck {
         return file.source == nil && !node.profile.outputs.contains(.extraFiles)
           ? "add extra-files to its outputs"
           : "run `\(supply)`, \(again)"
+      }
+      if let new = node.secrets.store?.folder.newName(of: name) {
+        return
+          "the store calls it \(new) now: pull; or, for an old commit, run `\(next.rename(new.description, to: name.description))`, \(again)"
       }
       guard file.key.flatMap({ history?.entries[$0] }) != nil else { return "run `\(supply)`, \(again)" }
       return "update the store, or run `\(recovery(of: name))` to copy the value from the nodes"
@@ -82,6 +90,7 @@ struct SecretCheck {
         "; if that is lost, run `\(next.command("secrets", "--rotate", name.description, "--step", "trust"))`"
     case .hostKey, .derived: break
     }
+    if plan.choices.allowsDowngrade, store.isSealed { help = next.withTodaysStore(store.path) }
     let names = nodes.map(\.name)
     return Report(
       Diagnostic(
@@ -90,29 +99,20 @@ struct SecretCheck {
         at: nil, help: help, severity: severity, node: names[0].description))
   }
 
-  private func dataKeys(_ deliveries: [SecretDelivery], besides stale: [String]) -> Report {
-    var report = Report()
-    var unused = plan.choices.secrets.replacedKeys
-    for (file, nodes) in deliveries.grouped(\.replacedKeys) {
-      guard let name = file.declaration?.name, unused.remove(name) == nil, !stale.contains(file.name),
-        !plan.choices.secrets.restored.contains(name)
-      else { continue }
-      report.add(
-        Diagnostic(
-          SecretRules.dataKey,
-          "key \(name) would be replaced on \(nodes.map(\.name).abridged), where data may be encrypted with it",
-          at: nil,
-          help: "run `\(recovery(of: name))` to keep the nodes' key; if no data needs it any more, run "
-            + "`\(next.again) --replace-key \(name)`", node: nodes[0].name.description))
+  /// The active release reads a renamed secret under its old name.
+  private func unreadNames(on node: DeploymentNode) -> Report {
+    guard let answer = plan.survey?[node.name], let history = node.secretHistory(answer) else {
+      return Report()
     }
-    for name in unused.sorted() {
-      report.add(
-        Diagnostic(
-          SecretRules.dataKey,
-          "--replace-key \(name) has no effect: this plan replaces no key32 of that name", at: nil,
-          help: "remove the option", severity: .warning))
-    }
-    return report
+    let renamed: Set<SecretHistory.Key> = Set(history.running.compactMap(node.newKey))
+    let names: [String] = node.secrets.files.filter { file in
+      guard let key = file.key, let digest = file.digest, renamed.contains(key) else { return false }
+      return answer.secrets[file.path] == nil && history.entries[key]?.value != history.mark(digest: digest)
+    }.names
+    guard !names.isEmpty else { return Report() }
+    return node.finding(
+      SecretRules.needsRelease, "runs a release that reads \(names.abridged()) under a former name",
+      help: "run `\(next.command("deploy"))` to deploy the release too")
   }
 
   /// A service's variables are in a file whose name changes with their declaration.

@@ -8,7 +8,7 @@ internal import SecretStore
 /// What a step does to the secrets of its node.
 struct SecretDelivery: Sendable {
   private enum Change: String, CaseIterable {
-    case adds, replaces, restores, drops
+    case adds, replaces, restores, renames, drops
   }
 
   let step: DeploymentStep
@@ -16,6 +16,8 @@ struct SecretDelivery: Sendable {
   let files: [DeliveredFile]
   /// `nil` if the node was not asked, or its record cannot be read.
   let history: SecretHistory?
+  /// See `DeploymentNode.predecessors`.
+  private let predecessors: [String: Set<SecretHistory.Key>]
   private var node: DeploymentNode { step.node }
 
   init(_ step: DeploymentStep) {
@@ -25,6 +27,7 @@ struct SecretDelivery: Sendable {
       step.sendsSecrets && (changed.contains($0.path) || step.answer?.secrets[$0.path] != nil)
     }
     history = step.answer.flatMap(step.node.secretHistory)
+    predecessors = step.action == .install ? step.node.predecessors(step.answer) : [:]
   }
 
   /// The files at their paths.
@@ -48,12 +51,53 @@ struct SecretDelivery: Sendable {
       || last != nil && last != history?.mark(digest: digest)
   }
 
-  /// Replaced files with which a service may have encrypted its data.
-  var replacedKeys: [DeliveredFile] {
-    files.filter { file in
-      let before = [file.key, history?.files[file.path]?.key].compactMap(\.self)
-      guard let kind = file.declaration?.kind, replaces(file) else { return false }
-      return kind == .key32 || history?.dataKeys.isDisjoint(with: before) == false
+  /// Whether a rollout has replaced the value of a file on the node, under its name or another one that its readers had.
+  func hasLeft(_ file: DeliveredFile) -> Bool {
+    guard let history, let bytes = file.bytes else { return false }
+    return history.hasLeft(file)
+      || predecessors[file.path]?.contains { history.hasLeft(bytes, of: $0) } == true
+  }
+
+  /// Files with which a service would read another key than the one that may have encrypted its data, each with the other
+  /// secret that has that key, if it is one.
+  var replacedKeys: [(file: DeliveredFile, former: SecretHistory.Key?)] {
+    files.compactMap { file in
+      guard let kind = file.declaration?.kind, let digest = file.digest else { return nil }
+      let isKey = { (keys: [SecretHistory.Key?]) -> Bool in
+        kind == .key32 || history?.dataKeys.isDisjoint(with: keys.compactMap(\.self)) == false
+      }
+      if replaces(file), isKey([file.key, history?.files[file.path]?.key]) { return (file, nil) }
+      guard let history else { return nil }
+      // Releases of earlier versions have no record of their readings, and a service may be renamed too.
+      let isNewKey: Bool = kind == .key32 && file.key.flatMap { history.entries[$0] } == nil
+      let former: SecretHistory.Key? = (predecessors[file.path]?.sorted() ?? (isNewKey ? lostKeys : [])).first
+      { key in
+        isKey([key]) && history.entries[key].map { $0.value != history.mark(digest: digest) } == true
+      }
+      return former.map { (file, $0) }
+    }
+  }
+
+  /// Secrets that the node runs with, and that the release lacks.
+  private var dropped: [SecretHistory.Key] {
+    guard step.action == .install, let history else { return [] }
+    return history.running.subtracting(node.secrets.files.compactMap(\.key) + node.secrets.paths).sorted()
+  }
+
+  /// The data keys among them that nobody has removed, and whose values go on under no other name.
+  private var lostKeys: [SecretHistory.Key] {
+    guard let history else { return [] }
+    let staying: Set<SecretHistory.Mark> = Set(files.compactMap(\.digest).map(history.mark(digest:)))
+    return dropped.filter { key in
+      history.dataKeys.contains(key) && !staying.contains(history.entries[key]?.value ?? "")
+        && node.secrets.store?.folder.hasRemoved(key) != true
+    }
+  }
+
+  /// Those of them that `secrets rename` has given another name, with that name's file.
+  private var renamed: [(key: SecretHistory.Key, file: DeliveredFile)] {
+    dropped.compactMap { key in
+      node.newKey(of: key).flatMap { new in files.first { $0.key == new } }.map { (key, $0) }
     }
   }
 
@@ -63,14 +107,19 @@ struct SecretDelivery: Sendable {
     // The secrets in a service's variables are named by their own files.
     let own = files.filter { $0.stored != nil || $0.source == nil }
     switch change {
-    case .adds: return own.filter { !replaces($0) && step.answer?.secrets[$0.path] == nil }.names
+    case .adds:
+      let renamed: [String] = renamed.map(\.file.path)
+      return own.filter {
+        !replaces($0) && step.answer?.secrets[$0.path] == nil && !renamed.contains($0.path)
+      }.names
     case .replaces: return own.filter { replaces($0) && !isRestored($0) }.names
     case .restores: return own.filter { replaces($0) && isRestored($0) }.names
+    case .renames:
+      return Set(renamed.map { "\(SecretFile($0.key)?.secret?.description ?? $0.key) to \($0.file.name)" })
+        .sorted()
     case .drops:
-      guard step.action == .install, let history else { return [] }
       // The profiles no longer have a name for them.
-      let dropped = history.running.subtracting(node.secrets.files.compactMap(\.key) + node.secrets.paths)
-      return dropped.map { SecretFile($0)?.name ?? $0 }.sorted()
+      return Set(dropped).subtracting(renamed.map(\.key)).map { SecretFile($0)?.name ?? $0 }.sorted()
     }
   }
 
@@ -113,7 +162,12 @@ struct SecretDelivery: Sendable {
       history.announced = next == history.files ? [:] : next
       if next.isEmpty { history.files = [:] }
     }
-    return try await node.keep(history, answer, context)
+    var change: KeptSecrets.Change = .init()
+    for file in files
+    where file.stored?.isPrivate == true && file.role != .hostKey && step.secrets.contains(file.path) {
+      if let bytes = file.bytes { change.tried[history.mark(of: bytes)] = bytes }
+    }
+    return try await node.keep(history, answer, context, with: change)
   }
 
   /// Has the node note what has arrived, and delete the values of two generations ago. If this fails, the next rollout does it.
@@ -121,7 +175,9 @@ struct SecretDelivery: Sendable {
     guard !step.secrets.isEmpty, let answer = try? await context.shell.ask(node.host, node.question),
       let history = node.secretHistory(answer)
     else { return }
-    _ = try? await node.keep(history, answer, context)
+    var change: KeptSecrets.Change = .init()
+    change.dropsTried = true
+    _ = try? await node.keep(history, answer, context, with: change)
   }
 }
 

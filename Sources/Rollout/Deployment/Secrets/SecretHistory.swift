@@ -92,6 +92,18 @@ struct SecretHistory: Equatable, Sendable {
     if let file = files[path], file.key == path { files[path] = File(mark: file.mark, key: key) }
   }
 
+  /// Lets a renamed secret keep its past. The old name stays for the releases that have it.
+  mutating func carry(_ key: Key, to new: Key) {
+    guard entries[new] == nil else { return }
+    entries[new] = entries[key]
+    if dataKeys.contains(key) { dataKeys.insert(new) }
+  }
+
+  mutating func forget(_ key: Key) {
+    entries[key] = nil
+    dataKeys.remove(key)
+  }
+
   private mutating func enter(_ file: File, _ generation: Int, leaves: Bool) {
     guard let key = file.key, entries[key]?.value != file.mark else { return }
     var entry = Entry(value: file.mark)

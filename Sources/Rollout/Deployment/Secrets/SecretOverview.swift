@@ -55,6 +55,27 @@ struct SecretOverview {
       add("staleSecrets", stale, note: "stale in this store: \(stale.names.abridged())")
     }
     describeCertificates(node, answer, deployment, now: now)
+    let (revoked, signers): (Set<String>, Set<String>) = (answer.trust.revoked, answer.trust.signers)
+    if !signers.isDisjoint(with: revoked),
+      signers.intersection(answer.trust.trusted).count < answer.trust.threshold
+    {
+      let keys: [String] = signers.intersection(revoked).sorted()
+      members.append(.init("revokedSignatures", .strings(keys)))
+      notes.append("signed by a revoked key")
+      report.merge(
+        node.finding(
+          SecretRules.revokedSignature,
+          "runs a release that was signed by the revoked key \(keys.joined(separator: ", "))",
+          help:
+            "change the profiles and \(deployment.next.renumbering), then run `\(deployment.next.command("deploy"))` with a trusted key"
+        ))
+    }
+    let removed: RemovedSecrets = RemovedSecrets(on: node, answer, deployment.secrets)
+    if !removed.isEmpty {
+      let names: [String] = removed.dueNames + removed.waitingNames
+      members.append(.init("removedSecrets", .strings(names)))
+      notes.append("still has the removed \(names.abridged())")
+    }
   }
 
   private mutating func add(_ key: String, _ files: [DeliveredFile], note: String?) {

@@ -1,4 +1,5 @@
 internal import Host
+internal import SecretGeneration
 internal import SecretStore
 
 /// What a command has read of a store. Each file is opened once, so a plan and its run see the same values.
@@ -38,6 +39,19 @@ struct StoreContents: Sendable {
 }
 
 extension SecretFolder {
+  /// Those of the release keys that `secrets rekey` has replaced. Needs no key.
+  func formerReleaseKeyIDs() throws(HostError) -> Set<String> {
+    Set(
+      try formerReleaseKeys().compactMap { try? read($0.publicHalf) }.compactMap {
+        ReleasePublicKey(line: $0)?.identifier
+      })
+  }
+
+  /// Whether `secrets remove` or `secrets rename` has taken a file out of it.
+  func hasRemoved(_ key: SecretHistory.Key) -> Bool {
+    SecretFile(key)?.secret.flatMap { try? lines(of: .removal(of: $0)) } != nil
+  }
+
   /// Writes values that come from the nodes.
   ///
   /// - Parameter isKept: Whether a node has the value that a file has now. If none has, it is set aside in the store.
@@ -50,7 +64,7 @@ extension SecretFolder {
         if let former = old.values[file], former != value, !isKept(former) {
           _ = try draft.setAside(file)
         }
-        try draft.replace(file, with: value)
+        try draft.replace(file, withRecovered: value)
       }
       try draft.commit()
     }

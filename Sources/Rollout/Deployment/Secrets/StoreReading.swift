@@ -33,7 +33,10 @@ extension FleetDeployment {
     // One damaged secret must not stand in the way of a rollback.
     if let failure = nodes.read(store), choices.sendsSecrets { throw failure.failure }
     guard let survey else { return Report() }
-    let report = try checkoutKeys().findings(nodes, survey, next)
+    var keys: CheckoutKeys = try checkoutKeys()
+    keys.isDowngrade = choices.allowsDowngrade
+    var report: Report = keys.findings(nodes, survey, next)
+    if choices.sendsSecrets, !choices.allowsDowngrade { report.merge(UncommittedFiles(of: secrets).report) }
     guard !report.hasErrors, !choices.secrets.restored.isEmpty else { return report }
     let chosen = nodes.filter { choices.nodes.contains($0.name) }
     let values = NodeValues(chosen, survey, of: self)

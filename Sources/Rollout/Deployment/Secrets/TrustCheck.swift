@@ -31,7 +31,9 @@ struct TrustCheck {
         !groups.isEmpty
       else { continue }
       for file in node.secrets.files {
+        // Such a node gets another file first.
         guard case .authority(let name) = file.role, let new = built[name],
+          !plan.keys.authorities.contains(where: { $0.name == name && $0.untrusting[node.name] != nil }),
           let old = answer.certificates[file.path].map(Self.keys), !Self.agree(old, new)
         else { continue }
         built[name] = nil

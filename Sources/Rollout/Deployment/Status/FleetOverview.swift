@@ -47,6 +47,7 @@ public struct FleetOverview: Sendable {
         upkeep: upkeep[node.name], next: deployment.next)
     }
     report = nodes.reduce(into: store.report) { $0.merge($1.report) }
+    report.merge(StoreOverview(store.nodes, of: deployment, survey).report)
     report.merge(LeaderCheck(deployment, survey).report)
     rows = nodes.map(\.cells)
     let source =

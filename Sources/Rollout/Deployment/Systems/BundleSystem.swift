@@ -60,7 +60,9 @@ struct BundleSystem: NodeSystem {
     var question = NodePreview.Question(head: head, options: choices.waivers(for: step))
     if let supplies {
       if supplies.replacesInstaller(of: answer) { question.installer = supplies.installer }
-      if !answer.hasKeys { question.keys = supplies.keys.map(\.bytes) }
+      if !answer.hasKeys || !answer.trust.trusted.isDisjoint(with: supplies.formerKeys) {
+        question.keys = supplies.keys.map(\.bytes)
+      }
     } else if answer.installerVersion.map({ $0 < Supplies.version }) ?? true || !answer.hasKeys {
       return nil
     }

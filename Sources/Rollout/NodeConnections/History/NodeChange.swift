@@ -57,6 +57,10 @@ public struct NodeChange: Hashable, Sendable {
   public var secrets: [String] = []
   /// Names of the declared secrets in each file that it delivers, by path.
   public var secretFiles: [String: [String]] = [:]
+  /// The file of the store that each `SERVICE/CREDENTIAL` of its release is read from.
+  public var readings: [String: String] = [:]
+  /// Fingerprints of the ssh keys that its release admits; `nil` if they were not recorded.
+  public var logins: [String]?
   /// Whether tasks are still to follow its rollout.
   public var owesTasks = false
   /// When the run began, in seconds since 1970 by the node's clock.
@@ -89,6 +93,9 @@ public struct NodeChange: Hashable, Sendable {
       "commit": commit.map { .string($0.id) }, "dirty": commit.map { .bool($0.isDirty) },
       "secrets": .strings(secrets), "tasks": .bool(owesTasks),
       "files": JSONValue.object(secretFiles.map { JSONValue.Member($0.key, .strings($0.value)) }).sorted,
+      "readings": readings.isEmpty
+        ? nil : JSONValue.object(readings.map { JSONValue.Member($0.key, .string($0.value)) }).sorted,
+      "logins": logins.map { .strings($0) },
     ])
   }
 
@@ -105,6 +112,8 @@ public struct NodeChange: Hashable, Sendable {
     for file in json["files"]?.members ?? [] {
       secretFiles[file.key] = file.value.elements?.compactMap(\.text)
     }
+    for reading in json["readings"]?.members ?? [] { readings[reading.key] = reading.value.text }
+    logins = json["logins"]?.elements?.compactMap(\.text)
     (owesTasks, self.time) = (json["tasks"] == .bool(true), time)
   }
 

@@ -75,6 +75,43 @@ public struct NodeHistory: Hashable, Sendable {
       .sorted()
   }
 
+  /// What each credential of a service is read from, or was last: see `NodeChange.readings`.
+  public var readings: [String: String] {
+    effective.reduce(into: origin?.readings ?? [:]) { found, change in
+      found.merge(change.readings) { later, _ in later }
+    }
+  }
+
+  /// The files of the store that a kept release reads in place of others of the active one.
+  public func otherReadings(of release: NodeStatus.Release) -> [(active: String, returning: String)] {
+    let now: [String: String] = readings
+    return (deployment(of: release)?.readings ?? [:]).sorted(by: <).compactMap { credential, file in
+      now[credential].flatMap { $0 == file ? nil : ($0, file) }
+    }
+  }
+
+  /// The deployment that took an ssh key's access, unless the active release admits it.
+  public func removal(ofLogin fingerprint: String) -> NodeChange? {
+    let deployments: [NodeChange] = effective.filter { $0.action == .deploy && $0.logins != nil }
+    guard origin?.logins?.contains(fingerprint) != true,
+      let last = deployments.firstIndex(where: { $0.logins?.contains(fingerprint) == true })
+    else { return nil }
+    return deployments[..<last].last
+  }
+
+  /// The names in each secret file of these releases; `nil` if one of them came without a record.
+  public func secretFiles(ofReleases digests: [String]) -> [String: [String]]? {
+    var files: [String: [String]] = [:]
+    for digest in digests {
+      let own: [NodeChange] = changes.filter {
+        $0.to.digest == digest && [.deploy, .secrets, .repair].contains($0.action)
+      }
+      guard !own.isEmpty else { return nil }
+      for change in own { files.merge(change.secretFiles, uniquingKeysWith: +) }
+    }
+    return files
+  }
+
   /// Whether the tasks that follow the rollout of the active release have not run.
   public var owesTasks: Bool { changes.contains { $0.owesTasks && $0.to.isSame(as: active) } }
 }

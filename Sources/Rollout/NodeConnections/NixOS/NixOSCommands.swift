@@ -7,7 +7,8 @@ extension NodeShell {
   /// - Parameter checks: See `NodeQuestion.checks`.
   static func nixosScript(checks: [String: [ScriptProbe]] = [:]) -> String {
     [
-      Resource.nixosSystem, Resource.nixosLease, Resource.nixosHealth, Resource.nixosActivation,
+      Resource.blank, Resource.nixosSystem, Resource.nixosLease, Resource.nixosHealth,
+      Resource.nixosActivation,
       Resource.nixosSwitch, Resource.nixosBootLoader, Resource.nixosTrial, ScriptProbe.functions(checks),
       callingArguments,
     ].joined()

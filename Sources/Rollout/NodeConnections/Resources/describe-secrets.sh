@@ -5,6 +5,8 @@
   for file in /etc/imagegen/keys.d/*.pub /etc/imagegen/keys.d/revoked /etc/imagegen/keys.d/threshold; do
     [ ! -e "$file" ] || printf 'trust.%s %s\n' "$(printf %s "${file##*/}" | tr -c '!-~' '?')" "$(base64 -w 0 <"$file")"
   done
+  echo "signers $(cut -d ' ' -f 2 /etc/imagegen/current/manifest.sig | tr '\n' ' ')"
+  [ ! -d /etc/imagegen/sets ] || (cd /etc/imagegen/sets && echo kept.sets *) || echo 'unreadable cannot read /etc/imagegen/sets'
   history=/var/lib/imagegen/secrets-history
   [ ! -e $history/record ] || { record=$(base64 -w 0 <$history/record) && echo "kept.record $record"; } ||
     echo "unreadable cannot read $history/record"

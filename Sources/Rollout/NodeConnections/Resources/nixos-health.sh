@@ -34,6 +34,9 @@ probe_http() {
 trimmed() { printf %s "$1" | sed -z 's/^[[:space:]]*//; s/[[:space:]]*$//'; }
 has_body() { [ "$(trimmed "$body")" = "$(trimmed "$1")" ] || { echo "$asked: $code, but the body is not $1"; return 1; }; }
 
+# quote TEXT: a reason with a part of a service's answer. Until its first rollout, the node's installer may not know `blank`.
+quote() { printf '%s\n' "$1" | blank 2>/dev/null || printf '%s\n' "$1"; }
+
 # has_field KEY VALUE. Nix is the one reader of JSON that every NixOS has.
 has_field() {
   file=$(mktemp -p /dev/shm) && printf %s "$body" >"$file" || return
@@ -43,7 +46,7 @@ has_field() {
       if value == null then "${key} is missing" else if text == wanted then true else "${key} is ${substring 0 80 text}, not ${wanted}"
     ' 2>/dev/null) || found='the body is not JSON'
   rm -f "$file"
-  [ "$found" = true ] || { printf '%s\n' "$asked: $code, but $found" | tr -d '"'; return 1; }
+  [ "$found" = true ] || { quote "$asked: $code, but $found" | tr -d '"'; return 1; }
 }
 
 is_loaded() { [ "$(systemctl show --property=LoadState --value -- "$1")" != not-found ]; }
@@ -58,7 +61,7 @@ ready() {
   fi
   answer=$(imagegen-install health "${1%%:*}" --timeout 0 2>&1)
   # 3: the running system has no health check for the service.
-  case $? in 0 | 3 | 127) ;; *) printf '%s\n' "${answer#"${1%%:*}": }" | head -n 1; return 1 ;; esac
+  case $? in 0 | 3 | 127) ;; *) quote "${answer#"${1%%:*}": }" | head -n 1; return 1 ;; esac
 }
 
 describe_units() {

@@ -1,6 +1,7 @@
 #!/bin/sh
 # read-journal UNIT LINES [FAILED]: prints the last lines that a unit wrote under the release of the last switch.
 # FAILED: when the switch gave up, in microseconds since 1970. The release before has written to the same journal since.
+# blank.sh comes before this script.
 unit=$1 lines=$2 failed=${3-}
 # Identifiers of systemd's messages: catalog/systemd.catalog.
 starting=MESSAGE_ID=7d4958e842da4a758f6c1cdc7b36dcc5
@@ -27,4 +28,4 @@ if [ -z "$start" ]; then
 elif [ -n "$stop" ] && [ "$stop" -lt "$start" ]; then
   since=$((stop + 1))
 fi
-log --output=cat --unit "$unit" --since "@${since}us" ${failed:+--until "@${failed}us"} --reverse | head -n "$lines" | tac
+log --output=cat --unit "$unit" --since "@${since}us" ${failed:+--until "@${failed}us"} --reverse | head -n "$lines" | tac | blank 2>&1

@@ -1,6 +1,6 @@
 #!/bin/sh
 # watch-switch: waits up to five seconds for the end of the switch. Prints its last lines as entries of the journal, then its
-# state, whether a unit of the node is stopping, and its exit status.
+# state, whether a unit of the node is stopping, and its exit status. blank.sh comes before this script.
 look() {
   properties=$(systemctl show --property=SubState,MainPID,InvocationID,ExecMainStatus imagegen-deploy.service)
   state='' process=0 invocation='' status=''
@@ -29,6 +29,6 @@ case $state in
 esac
 [ -z "$invocation" ] ||
   journalctl --no-pager --quiet --all --output=json --output-fields=MESSAGE _SYSTEMD_INVOCATION_ID="$invocation" 2>/dev/null |
-  tail -n 50
+  tail -n 50 | blank --json
 stopping=$(systemctl list-units --type=service --state=deactivating --no-legend)
 echo "$state ${stopping:+stopping }$status"

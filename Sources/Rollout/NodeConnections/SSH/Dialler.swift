@@ -68,6 +68,11 @@ struct Dialler: Sendable {
     if let next = await first.byAddress(after: failure) {
       return await tryEachWay(from: next, options, isDone)
     }
+    if let next = first.byOtherKey(after: failure),
+      case .success(let way) = await tryEachWay(from: next, options, isDone)
+    {
+      return .success(way)
+    }
     guard case .silent(let text, let cause) = failure, let standard = await first.byStandardPort() else {
       return .failure(failure)
     }

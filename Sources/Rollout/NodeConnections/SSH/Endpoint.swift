@@ -54,6 +54,17 @@ struct Endpoint: Sendable {
     return try? await Endpoint(standard, address: address, files)
   }
 
+  /// The way by another kind of pinned key. While a node's keys are replaced, its pins are not all valid at once.
+  func byOtherKey(after failure: ConnectionFailure) -> Endpoint? {
+    guard case .otherHostKey = failure, let kind = pins.first?.kind, pins.contains(where: { $0.kind != kind })
+    else {
+      return nil
+    }
+    var other: Endpoint = self
+    other.pins.removeAll { $0.kind == kind }
+    return other
+  }
+
   private var hostName: String { settings["hostname"] ?? host.destination }
   private var port: String { settings["port"] ?? "22" }
   /// A name that the operator's configuration translates is never replaced.

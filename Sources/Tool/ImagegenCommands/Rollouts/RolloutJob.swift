@@ -50,7 +50,7 @@ enum RolloutJob: CaseIterable {
     case .eject: Self.consent + ["interrupt"]
     case .adoptNodes, .recoverSecrets: Self.consent + ["without"]
     case .upgrade, .restart: Self.consent + Self.steps + ["offline"]
-    case .rollback: Self.consent + Self.steps
+    case .rollback: Self.consent + Self.steps + ["replace-key"]
     case .restoreSecrets: Self.consent + Self.steps + ["replace-key"]
     case .resume: Self.consent + Self.steps + ["replace-key", "allow-downgrade", "overwrite-kept"]
     case .sendSecrets: Self.consent + Self.steps + ["replace-key", "offline"]

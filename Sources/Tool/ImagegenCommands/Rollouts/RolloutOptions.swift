@@ -54,7 +54,9 @@ enum RolloutOptions {
     ),
     OptionSpec("allow-downgrade", help: "install the release although the nodes have run a later one"),
     OptionSpec(
-      "replace-key", .many("NAME"), help: "allow this key32 to change, although data may be encrypted with it"
+      "replace-key", .many("NAME"),
+      help:
+        "allow this key32 to change, although data may be encrypted with it; or a secret that was generated twice"
     ),
     // The plan offers it with its value wherever it has an effect.
     OptionSpec(

@@ -15,12 +15,13 @@ struct LogsOptions {
   init(_ session: Session) throws(CommandFailure) {
     let arguments = session.arguments
     choice.follows = arguments.flag("follow")
+    choice.showsSecrets = arguments.flag("show-secrets")
     choice.since = try arguments.value("since").map(Self.time)
     choice.lines = try Self.lines(arguments.value("lines") ?? (choice.since == nil ? "100" : "all"))
     (choice.subject, selection) = try Self.operands(session)
     words =
       arguments.operands + arguments.words(of: "fleet", "since", "lines")
-      + ["all", "follow"].filter(arguments.flag).map { "--" + $0 }
+      + ["all", "follow", "show-secrets"].filter(arguments.flag).map { "--" + $0 }
   }
 
   private static func lines(_ word: String) throws(CommandFailure) -> Int? {

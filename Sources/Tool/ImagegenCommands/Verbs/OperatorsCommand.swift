@@ -36,7 +36,9 @@ struct OperatorsCommand {
 
   private static func name(_ word: String) throws(CommandFailure) -> Name {
     guard let name = Name(word) else {
-      throw .usage("an operator needs a name of lower-case letters, digits and hyphens, not \(word)")
+      throw .usage(
+        "an operator needs a name of lower-case letters, digits and hyphens\(word.utf8.count < 30 ? ", not \(word)" : "")"
+      )
     }
     return name
   }
@@ -44,7 +46,7 @@ struct OperatorsCommand {
   private func add(_ name: Name, keyFile path: String) throws(CommandFailure) -> ExitStatus {
     let bytes: [UInt8]
     do throws(HostError) {
-      bytes = try StoreSession.input(path, limit: 1 << 16)
+      bytes = try StoreSession.input(path, namedBy: "the last operand", limit: 1 << 16)
     } catch {
       throw CommandFailure(
         status: .environment, message: error.message,
@@ -52,7 +54,7 @@ struct OperatorsCommand {
     }
     let next =
       store.isSealed ? "" : "; `\(fleet.next.command("build"))` takes the plain secrets out of the results"
-    return try fleet.finish(next: "\(name) is an operator: commit \(store.path)\(next)") {
+    return try fleet.finish(next: "\(name) is an operator\(next)") {
       () throws(SecretError) in
       try change.add(operator: name, key: OperatorKey(bytes, of: path))
     }
@@ -60,8 +62,8 @@ struct OperatorsCommand {
 
   private func remove(_ name: Name) throws(CommandFailure) -> ExitStatus {
     let next = """
-      \(name) is no longer an operator, but can read the old values in git's history. Commit \(store.path), and end
-      their access to the repository and to the nodes' ssh; `\(fleet.next.command("secrets", "--check"))` lists what remains.
+      \(name) is no longer an operator, but can read the old values in git's history. End their access to the
+      repository, and delete their keys from `access`. Then run `\(fleet.next.rekey)`, commit, and deploy.
       """
     return try fleet.finish(next: next) { () throws(SecretError) in try change.remove(operator: name) }
   }

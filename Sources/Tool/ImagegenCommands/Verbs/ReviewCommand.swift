@@ -9,7 +9,8 @@ enum ReviewCommand {
     discussion: """
       Compares HEAD, or the working tree, with the commit where it left BASE. Reports new errors and warnings, \
       findings that the change hides, units that no longer start, failures that reach further and weaker \
-      sandboxes; for fleets also wipes, reboots, ports and restarts. Prints nothing if there are none. Needs no \
+      sandboxes; for fleets also wipes, reboots, ports and restarts, and the operators and secrets \
+      that change in an encrypted store. Prints nothing if there are none. Needs no \
       secrets, and runs nothing that the repository names.
       """,
     operands: [
@@ -19,7 +20,8 @@ enum ReviewCommand {
     options: [
       OptionSpec(
         "fail-on", .many("LIMIT"),
-        help: "exit with 1 for a new error or warning, a hidden finding, or a class of diff; one of "
+        help:
+          "exit with 1 for a new error or warning, a hidden finding, a change in a store, or a class of diff; one of "
           + ReviewLimit.words.joined(separator: ", "))
     ],
     examples: [

@@ -4,6 +4,7 @@ internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import Host
+internal import SecretGeneration
 internal import SecretKeeping
 internal import SecretStore
 
@@ -28,12 +29,11 @@ struct SecretValueCommand {
           ? "a value comes from the terminal, standard input or --from FILE, as others can read a command line"
           : "join the fleet and the name with a slash, such as shop/db-password")
     }
-    let words = arguments.operands[0].split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-      .map(String.init)
-    guard let fleet = try StoreSession(session, fleet: words.dropLast().first, naming: "FLEET/NAME") else {
+    let words: (fleet: String?, name: String) = StoreSession.parts(of: arguments.operands[0])
+    guard let fleet = try StoreSession(session, fleet: words.fleet, naming: "FLEET/NAME") else {
       return .findings
     }
-    let command = SecretValueCommand(arguments: arguments, fleet: fleet, name: words[words.count - 1])
+    let command = SecretValueCommand(arguments: arguments, fleet: fleet, name: words.name)
     return switch action {
     case .set: try command.set()
     case .show: try command.show()
@@ -46,7 +46,7 @@ struct SecretValueCommand {
     let isNew = (try? fleet.store.state(of: secret.file)) == .missing
     if !isNew { try confirm(secret) }
     let value = try value(for: secret)
-    return try fleet.finish(next: isNew ? nil : delivery) { () throws(SecretError) in
+    return try fleet.finish(next: nil, delivery: isNew ? nil : delivery) { () throws(SecretError) in
       try completion.set(secret, to: value)
     }
   }
@@ -54,7 +54,9 @@ struct SecretValueCommand {
   private func replace() throws(CommandFailure) -> ExitStatus {
     let (values, completion) = (try values(), try fleet.completion())
     try confirm(values[0])
-    return try fleet.finish(next: delivery) { () throws(SecretError) in try completion.replace(values) }
+    return try fleet.finish(next: nil, delivery: delivery) { () throws(SecretError) in
+      try completion.replace(values)
+    }
   }
 
   private func show() throws(CommandFailure) -> ExitStatus {
@@ -75,7 +77,7 @@ struct SecretValueCommand {
   }
 
   private var delivery: String {
-    "\(fleet.store.isSealed ? "commit \(fleet.store.path), and " : "")run `\(fleet.next.command("deploy", "--secrets-only"))`"
+    "run `\(fleet.next.command("deploy", "--secrets-only"))`"
   }
 
   private func confirm(_ secret: DeclaredSecret) throws(CommandFailure) {
@@ -90,7 +92,10 @@ struct SecretValueCommand {
     guard !paths.isEmpty || !HostTerminal.isTerminal(0) else { return .line(try typedValue(for: secret)) }
     do throws(HostError) {
       guard !paths.isEmpty else { return .line(try HostStream.readStandardInput(limit: limit)) }
-      return .files(try paths.map { path throws(HostError) in try StoreSession.input(path, limit: limit) })
+      return .files(
+        try paths.map { path throws(HostError) in
+          SuppliedFile(try StoreSession.input(path, namedBy: "--from", limit: limit), named: path)
+        })
     } catch {
       guard error.isLackOfSpace else { throw .environment(error) }
       throw CommandFailure(
@@ -112,9 +117,10 @@ struct SecretValueCommand {
   private func values() throws(CommandFailure) -> [DeclaredSecret] {
     let declared = fleet.secrets.fleet.secrets.keys.map(\.description).sorted()
     guard declared.contains(name) else {
+      let renamed: String? = Name(name).flatMap(fleet.store.newName)?.description
       throw CommandFailure(
         status: .findings, message: "\(fleet.secrets.fleet.name.value) declares no secret \(name)",
-        help: Suggestion.nearest(to: name, in: declared).map { "did you mean \($0)?" }
+        help: (renamed ?? Suggestion.nearest(to: name, in: declared)).map { "did you mean \($0)?" }
           ?? "add `secrets: {NAME: {kind: given}}` to fleet.yaml")
     }
     let node = arguments.value("node")

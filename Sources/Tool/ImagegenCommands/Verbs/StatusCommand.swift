@@ -26,6 +26,8 @@ enum StatusCommand {
       }
     }
     try session.show(report, sources: selection.registry, members: members, isFitted: true)
-    return report.rolloutStatus
+    let isWarned: Bool =
+      session.arguments.value("fail-on") == "warning" && !report.only(.warning).diagnostics.isEmpty
+    return isWarned && report.rolloutStatus == .done ? .findings : report.rolloutStatus
   }
 }

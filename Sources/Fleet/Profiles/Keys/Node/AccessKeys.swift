@@ -85,7 +85,8 @@ extension NodeSchema {
   }
 
   private static let publicKey = ScalarType(
-    "an OpenSSH public key such as ssh-ed25519 AAAA… name", pattern: "^(ssh-|ecdsa-|sk-)", isUnique: true
+    "an OpenSSH public key such as ssh-ed25519 AAAA… name", pattern: "^(ssh-|ecdsa-|sk-)", isUnique: true,
+    help: { PublicKeyText.help(for: $0) }
   ) { PublicKeyText.isWellFormed($0) }
 
   /// crypt(5), without the methods that are broken.
@@ -111,12 +112,14 @@ extension NodeSettings {
     var access = Access(
       sshHost: node?.text("ssh") ?? Sourced(fullName, .standard("access.ssh")),
       user: node?.sourced("user", AccountName.init) ?? Sourced(.root, .standard("access.user")),
-      authorizedKeys: node?.list("authorized-keys") { $0 } ?? [])
+      authorizedKeys: node?.list("authorized-keys", PublicKeyText.tidied) ?? [])
     access.namesHost = node?.text("ssh") != nil
     access.port = node?.sourced("port") { Grammar.decimal($0).flatMap { PortNumber($0) } }
     access.admins = (node?["admins"]?.entries ?? []).sorted { $0.key < $1.key }.compactMap { entry in
       AccountName(entry.key).map { name in
-        Admin(name: Sourced(name, entry.origin), keys: entry.value.elements.compactMap { $0.sourced { $0 } })
+        Admin(
+          name: Sourced(name, entry.origin),
+          keys: entry.value.elements.compactMap { $0.sourced(PublicKeyText.tidied) })
       }
     }
     access.jump = node?.text("jump")

@@ -1,0 +1,58 @@
+public import Diagnostics
+internal import Encodings
+internal import Host
+
+/// How an encrypted store differs from the commit that is checked out, by paths below the store.
+public struct UncommittedFiles: Sendable {
+  private var added: [String] = []
+  private var changed: [String] = []
+  private var deleted: [String] = []
+  private let path: String
+
+  /// Nothing differs in a plain store, or outside of a repository.
+  public init(of store: SecretFolder) {
+    path = store.path
+    guard store.isSealed else { return }
+    let git: Git = Git(directory: store.path)
+    guard let untracked = git.files("--others", "--exclude-standard") else { return }
+    added = untracked
+    guard
+      let words = try? git.records([
+        "diff", "-z", "--name-status", "--no-renames", "--relative", "HEAD", "--",
+      ])
+    else {
+      // The repository has no commit yet.
+      added += git.files("--cached") ?? []
+      return
+    }
+    for index in stride(from: 1, to: words.count, by: 2) {
+      switch words[index - 1] {
+      case "A": added.append(words[index])
+      case "D": deleted.append(words[index])
+      default: changed.append(words[index])
+      }
+    }
+  }
+
+  /// Files that the commit lacks.
+  public var new: Set<SecretFile> { Set(added.compactMap(SecretFile.init(stored:))) }
+
+  /// Files that only the commit has.
+  var gone: Set<SecretFile> { Set(deleted.compactMap(SecretFile.init(stored:))) }
+
+  /// What to do after a change; `nil` if git has all of it.
+  public var advice: String? {
+    added.isEmpty && changed.isEmpty && deleted.isEmpty
+      ? nil : "run `git add -A \(shellWord(path))`, then commit and push"
+  }
+
+  /// Says if other checkouts cannot have what this one has.
+  public var report: Report {
+    guard let advice else { return Report() }
+    let message: String =
+      added.isEmpty
+      ? "\(path) has changes that are not committed: \((changed + deleted).sorted().abridged())"
+      : "git lacks files of \(path): \(added.sorted().abridged())"
+    return Report(Diagnostic(StoreRules.uncommitted, message, at: nil, help: advice))
+  }
+}
