@@ -31,7 +31,7 @@ jobs:
       cancel-in-progress: false
     steps:
       - uses: actions/checkout@v4
-        # With its tags, the clone gives a release the same version as an operator does.
+        # The history shows that this commit contains the deployed one, and the tags name the release.
         with: {fetch-depth: 0}
       - run: curl -fsSLo /tmp/imagegen.deb "$IMAGEGEN_DEB" && sudo dpkg -i /tmp/imagegen.deb
       - name: Deploy
