@@ -16,6 +16,8 @@ COMMANDS = {
 # Their effect shows only at a terminal, with several fleets, or on a machine that answers. Other tests have those.
 UNSEEN = {"all", "dry-run"}
 UNSEEN_BY_JOB = {"install": {"yes", "pin", "kexec", "wipe", "mirror"}, "remove": {"yes"}}
+# Only the new command takes these.
+GAINED = {("rollback", "replace-key")}
 
 
 class Jobs(unittest.TestCase):
@@ -54,6 +56,9 @@ class Jobs(unittest.TestCase):
         for job, option in pairs:
             with self.subTest(job=job, option=option):
                 status, said = self.former[former_line(job, option)]
+                if (job, option) in GAINED:
+                    self.assertEqual((status, now[line[job, option]][0]), (2, now[line[job, ""]][0]))
+                    continue
                 expected = 2 if "has no effect" in said else status
                 self.assertEqual(now[line[job, option]][0], expected, now[line[job, option]][1])
                 offered = [re.findall(r"`imagegen [^`]*`", text) for text in (said, now[line[job, option]][1])]

@@ -37,7 +37,8 @@ import Testing
     "secrets": ["--check plasmacloud --format json"],
     "operators": [], "operators list": ["--fleet plasmacloud --format json"], "operators add": [],
     "operators remove": [],
-    "secrets set": [], "secrets replace": [],
+    "secrets set": [], "secrets replace": [], "secrets rename": [], "secrets remove": [], "secrets rekey": [],
+    "secrets accept": [],
     // They need a store; Tests/Stores has one.
     "operators key": [], "secrets show": [],
     "publish": ["--list --to pxe"], "boot list": ["--to pxe", "--to pxe --format json"],

@@ -82,11 +82,11 @@ class Sources(ReviewCase):
         self.user.run("imagegen secrets shop; imagegen operators add user $KEYS/user.pub")
         self.settle()
         self.user.run("imagegen operators add guest $KEYS/guest.pub; imagegen secrets replace db; imagegen secrets rename api mail")
-        for _ in range(2):
+        for then in ["git add -A; git commit -qm change", "touch README"]:
             said = self.user.run("HOME=/none imagegen review main --fail-on content", 1)
             for line in ["operator guest is added to secrets/shop", "gets other values of db\n", "api of secrets/shop is renamed to mail"]:
                 self.assertIn(line, said)
-            self.user.run("git add -A; git commit -qm change --allow-empty")
+            self.user.run(then)
         self.user.run("imagegen review main --fail-on operator", 1)
         self.settle()
         self.user.run("imagegen secrets replace mail; imagegen review main --fail-on operator; git checkout -q .")

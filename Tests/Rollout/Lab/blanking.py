@@ -39,7 +39,7 @@ tasks:
 
 
 class Blanking(LabCase):
-    example, fleet, nodes = HERE / "team", "shop", {"node01": NODES["node01"]}  # noqa: RUF012
+    example, fleet, nodes = HERE / "team", "shop", {"node01": NODES["node01"]}
 
     @classmethod
     def setUpClass(cls):

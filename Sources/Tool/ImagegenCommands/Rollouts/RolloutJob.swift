@@ -99,7 +99,9 @@ enum RolloutJob: CaseIterable {
   /// Other commands have no options but their job's.
   func notes(on arguments: ParsedArguments) throws(CommandFailure) -> [String] {
     guard arguments.verb == RolloutJob.release.verb else { return [] }
-    let read: [String] = options + [selector, takesAllNodes ? "all" : nil].compactMap(\.self)
+    // The former spelling of a rollback has always refused this one.
+    let own: [String] = options.filter { self != .rollback || $0 != "replace-key" }
+    let read: [String] = own + [selector, takesAllNodes ? "all" : nil].compactMap(\.self)
     return try ToolTable.deploy.options.map(\.long).filter { arguments.flag($0) && !read.contains($0) }.map {
       option throws(CommandFailure) in
       guard let selector else {
