@@ -129,6 +129,14 @@ class Hangs(ModuleCase):
         eventually(lambda: self.lab.on(FIRST, "systemctl is-active web", check=False) == "active")
         self.assertEqual((self.systems(), self.lab.on(FIRST, "cat /etc/version")), (before, version))
 
+    def test_a_node_that_a_wrong_mount_takes_off_the_network_reboots_into_the_previous_system(self):
+        boots = self.lab.on(FIRST, "cat /var/log/boots").split()
+        self.write(service("web"), r'environment.etc.fstab.text = "tmpfs /srv/data tmpfs size=lots 0 0\n";')
+        nixos_hosts.put_boot_on(self.lab, FIRST, "part crypto_LUKS")
+        said = re.sub(r"\s+", " ", self.goes_back("has rebooted"))
+        self.assertRegex(said, f"{FIRST} .*changes the mounts /srv/data .*may need their passphrase")
+        self.assertEqual(self.lab.on(FIRST, "cat /var/log/boots").split(), [*boots, self.systems()[0]])
+
 
 class Reboots(ModuleCase):
     def setUp(self):

@@ -8,6 +8,14 @@ extension DeploymentStep {
   var dueBootChanges: [String] { isTrialBoot || mayReboot ? [] : system?.bootChanges ?? [] }
 
   var bootCells: [String] {
+    let mounts: [String] = system?.mounts ?? []
+    return
+      (mounts.isEmpty ? [] : ["changes the mounts \(RolloutTalk.printable(mounts.joined(separator: ", ")))"])
+      + rebootCells
+      + (system?.hasLockedDisks == true ? ["if it has to reboot, its disks may need their passphrase"] : [])
+  }
+
+  private var rebootCells: [String] {
     guard let system, isTrialBoot else {
       if mayReboot { return node.system.isWholeSystem ? ["a failure needs the console"] : [] }
       return dueBootChanges.isEmpty ? [] : ["reboot due for \(dueBootChanges.joined(separator: ", "))"]
@@ -26,6 +34,7 @@ extension DeploymentStep {
       .object([
         "trial": .bool(isTrialBoot), "once": .bool($0.bootsOnce), "countdown": .bool($0.countsDown),
         "inhibitors": .strings($0.inhibitors), "changes": .strings($0.bootChanges),
+        "mounts": .strings($0.mounts), "encrypted": .bool($0.hasLockedDisks),
       ])
     }
   }

@@ -27,10 +27,10 @@ struct NodeSwitch: Sendable {
     let starts = context.choices.confirmation(of: node) * (interlude.isEmpty ? 1 : 2)
     return min(starts + tasks + max(0, steadiness - Self.margin), 86_400)
   }
-  /// Seconds in which a node that nobody confirms is back.
+  /// Seconds in which a node that nobody confirms is back. For a whole system, the last way back is a reboot.
   var wayBack: Int {
     window + 60 + node.stopSeconds
-      + (step.isTrialBoot || step.answer?.status?.isOnTrial == true ? Self.bootLimit : 0)
+      + (node.system.isWholeSystem ? Self.bootLimit : 0)
   }
 
   /// Seconds that are kept for each of the last things before the countdown ends: the steadiness, and the confirmation.
@@ -117,6 +117,10 @@ struct NodeSwitch: Sendable {
         guard let (state, seconds) = await end() else { return lost }
         if let outcome = state.outcome, !outcome.isSwitched {
           return await failure(SwitchProblem(outcome, failedSwitch: state))
+        }
+        // The unit of the switch has not outlived a reboot, or emergency mode.
+        if state.outcome == nil, step.changesSystem {
+          return await failure(SwitchProblem("its switch was cut off"))
         }
         waited = seconds
       }

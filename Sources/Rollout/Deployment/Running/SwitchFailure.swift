@@ -46,6 +46,9 @@ extension NodeSwitch {
       _ = try? await updater.revert()
     }
     guard let answer = await settled() else { return lost }
+    if !step.isTrialBoot, let boot = step.answer?.bootID, boot != answer.bootID {
+      reason += ", and it has rebooted"
+    }
     let active = answer.status?.release.map { "release \($0.version) is active" } ?? "no release is active"
     guard answer.status?.isInterrupted != true, answer.status?.unconfirmed == nil else {
       return node.finding(

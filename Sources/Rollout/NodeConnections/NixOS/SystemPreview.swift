@@ -38,6 +38,10 @@ public struct SystemPreview: Hashable, Sendable {
   public let bootsOnce: Bool
   /// Whether a system that has booted can reboot into the previous one without the operator.
   public let countsDown: Bool
+  /// Mount points that come, go or change. A mount that fails takes the node off the network.
+  public let mounts: [String]
+  /// Whether the node has encrypted disks, for which a boot may ask.
+  public let hasLockedDisks: Bool
   /// Units that a target wants from now on.
   public let addedUnits: [String]
   /// Those of the units in question that the system does not have.
@@ -51,6 +55,7 @@ public struct SystemPreview: Hashable, Sendable {
     activation = status == "0" ? Activation(lists["said"] ?? []) : nil
     said = Array((lists["said"] ?? []).filter { !$0.isEmpty }.suffix(10))
     (bootChanges, missingUnits) = (lists["reboot"] ?? [], lists["lacks"] ?? [])
+    (mounts, hasLockedDisks) = (Set(lists["mounts"] ?? []).sorted(), values["disks"] != nil)
     addedUnits = Set(lists["adds"] ?? []).sorted()
     (bootsOnce, countsDown) = (values["boots"] != nil, values["counts"] != nil)
     // As NixOS does it: only what both systems name counts.

@@ -26,11 +26,32 @@ place() {
 # restart_readers FILE: units that read a secret which has changed.
 restart_readers() { xargs -r -d '\n' systemctl try-restart --no-block -- <"$1" 9>&-; }
 
+running_sshds() { timeout 5 systemctl list-units --plain --no-legend --state=active 'ssh.*' 'sshd.*' 2>/dev/null | cut -d ' ' -f 1; }
+is_in_emergency() { timeout 5 systemctl is-active --quiet emergency.target emergency.service rescue.target; }
+is_cut_off() { is_in_emergency || { [ -s "$state/sshds" ] && [ -z "$(running_sshds)" ]; }; }
+
+# stays TEST: whether it holds for ten seconds.
+stays() { for _ in 1 2 3 4 5 6 7 8 9 10; do "$1" && sleep 1 || return; done; }
+
+# The last way back. The previous system is still the boot default, and the state ends with this boot, so it happens once.
+reboot_back() {
+  echo 'nobody could reach this node, so it reboots into the previous system' >&2
+  sync
+  reboot_node || systemctl reboot --force
+}
+
 undo() {
   ! has_trial || { leave_trial; return; }
   [ -e "$state/previous" ] || return 0
+  # The new system may lack a program, or have a broken one.
+  PATH=$(cat "$state/previous")/sw/bin:$PATH
   place "$state/backup"
-  reactivate "$(cat "$state/previous")" || { echo 'the previous system cannot be activated' >&2; return 1; }
+  if ! reactivate "$(cat "$state/previous")"; then
+    echo 'the previous system cannot be activated' >&2
+    ! stays is_cut_off || reboot_back
+    return 1
+  fi
+  ! stays is_in_emergency || { reboot_back; return 1; }
   restart_readers "$state/readers"
   rm -rf "$state/previous" "$state/backup"
 }
@@ -44,7 +65,7 @@ switch() {
   lock && echo "$limit" >"$state/limit" || return
   ! is_on_trial || { continue_trial "$system" "$seconds" "$secrets" "$@"; return; }
   ! has_trial || leave_trial || return
-  [ -e "$state/previous" ] || { rm -rf "$state/backup" "$state/readers" && mkdir "$state/backup"; } || return
+  [ -e "$state/previous" ] || { rm -rf "$state/backup" "$state/readers" && mkdir "$state/backup" && running_sshds >"$state/sshds"; } || return
   for unit; do printf '%s\n' "$unit"; done >>"$state/readers"
   grant "$seconds"
   [ -e "$state/previous" ] || running_system >"$state/previous"
@@ -64,7 +85,8 @@ start_countdown() {
 
 countdown() {
   while lock && is_unconfirmed && ! is_rebooting; do
-    [ "$(seconds_left)" -gt 0 ] || { undo; return; }
+    # Emergency mode also ends the switch, and no confirmation can come.
+    if [ "$(seconds_left)" -le 0 ] || is_in_emergency; then undo; return; fi
     flock -u 9
     sleep 1
   done

@@ -66,6 +66,19 @@ fixtures() {
     grep -Eso '^[0-9]{2}\.(05|11)' "$2/nixos-version" | sed "s/^/$1.release /"
 }
 
+# mounts SYSTEM: each of its mounts, with all that is said of it after the mount point.
+mounts() {
+  grep -sv '^[[:space:]]*#' "$1/etc/fstab" | while read -r what where rest; do [ -z "$where" ] || printf '%s\n' "$where $what $rest"; done
+  for unit in "$1"/etc/systemd/system/*.mount; do
+    [ ! -f "$unit" ] || printf '%s %s\n' "$(sed -n 's/^Where=//p' "$unit" | tail -n 1)" "$(grep -E '^(What|Type|Options)=' "$unit" | tr '\n' ' ')"
+  done
+}
+
+has_locked_disks() {
+  lsblk --raw --noheadings --output FSTYPE 2>/dev/null | grep -q crypto_LUKS ||
+    zfs get -H -o value keylocation 2>/dev/null | grep -qx prompt
+}
+
 # preview SYSTEM UNIT…: lines for `SystemPreview`; none if the node does not have the system.
 preview() {
   system=$1
@@ -74,6 +87,8 @@ preview() {
   fixtures now /run/current-system
   fixtures next "$system"
   boot_changes "$system"
+  { mounts /run/current-system | sort -u; mounts "$system" | sort -u; } | sort | uniq -u | sed -n 's/^\([^ ]\+\) .*/mounts \1/p'
+  ! has_locked_disks || echo 'disks locked'
   # The dry run is silent about new units.
   for link in "$system"/etc/systemd/system/*.target.wants/*; do
     [ ! -e "$link" ] || [ -e "/run/current-system${link#"$system"}" ] || printf 'adds %s\n' "${link##*/}"
