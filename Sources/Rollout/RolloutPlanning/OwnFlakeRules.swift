@@ -1,6 +1,6 @@
 public import Diagnostics
 
-/// What is said of rollouts from the user's own flake.
+/// What is said of rollouts from a flake, above all from the user's own.
 public enum OwnFlakeRules {
   /// Files that must not enter the Nix store.
   public static let exposure = Rule(
@@ -12,6 +12,13 @@ public enum OwnFlakeRules {
       """,
     example: "git add --force secrets/shop", instead: "git rm -r --cached secrets/shop")
 
+  public static let nixWarning: Rule = Rule(
+    "RO072", "nix-warning", .warning,
+    finds: "A warning or a trace of Nix, while it evaluates or builds a node's system.",
+    why: "NixOS announces removed options that way, and Nix says so if it ignores the caches of a flake.",
+    example: "services.xserver.layout = \"de\";  # has been renamed",
+    instead: "services.xserver.xkb.layout = \"de\";")
+
   /// All of them, in order of code.
-  public static let all = [exposure]
+  public static let all = [exposure, nixWarning]
 }

@@ -246,6 +246,26 @@ class Refusals(FlakeCase):
         self.addCleanup(self.lab.run, "rm new.nix")
         self.refused("Nix does not see new.nix")
 
+    def test_a_warning_of_nix_is_in_the_plan_once(self) -> None:
+        self.commit('environment.etc.note.text = builtins.trace "services.old has been renamed" "x";', restarts=False)
+        self.assertEqual(self.lab.run("imagegen deploy prod --dry-run").count("services.old"), 1)
+        found = json.loads(self.lab.run("imagegen deploy prod --dry-run --format json"))["diagnostics"]
+        self.assertIn("Nix says of node01, node02, node03: trace: services.old has been renamed", [each["message"] for each in found])
+        self.lab.run("git reset -q --hard HEAD~")
+
+    def test_a_package_comes_from_the_cache_that_the_flake_names_if_nix_accepts_that(self) -> None:
+        lab, nix = self.lab, nixos_hosts.NIX
+        (lab.project / "stamp.nix").write_text('derivation { name = "stamp"; system = "x86_64-linux"; builder = "/bin/busybox"; args = '
+                                               '[ "sh" "-c" "/bin/busybox mkdir $out; /bin/busybox date +%s%N >$out/stamp" ]; }')
+        stamp = lab.run(f"""nix-store --generate-binary-cache-key own $LAB/cache.key $LAB/cache.pub; {nix} build -f stamp.nix --no-link
+            path=$({nix} eval -f stamp.nix --raw outPath); {nix} copy --to "file://$LAB/cache?secret-key=$LAB/cache.key" $path
+            sed -i "s|^  inputs|  nixConfig = {{ extra-substituters = [ \\"file://$LAB/cache\\" ]; extra-trusted-public-keys = [ \\"$(<$LAB/cache.pub)\\" ]; }};\\n&|" flake.nix
+            git add stamp.nix; cp $LAB/nix$path/stamp $LAB/stamp; {nix} store delete $path; echo $path""").split()[-1]
+        self.commit("environment.systemPackages = [ (import ./stamp.nix) ];", restarts=False)
+        lab.run("NIX_SETTING=$'accept-flake-config = true\\nsubstitute = true' imagegen deploy prod/node01 --dry-run")
+        self.assertEqual(lab.on("node01", f"cat {stamp}/stamp"), (lab.directory / "stamp").read_text().strip())
+        self.assertRegex(lab.run("imagegen deploy prod/node02 --dry-run; git reset -q --hard HEAD~"), "RO072.*untrusted flake configuration")
+
     def test_a_system_does_not_build(self) -> None:
         self.commit("""environment.systemPackages = [ (derivation {
             name = "bad"; system = "x86_64-linux"; builder = "/bin/busybox"; args = [ "cat" "no-source" ]; }) ];""")

@@ -9,12 +9,23 @@ struct FlakeSource: Sendable {
   var reference = "path:."
   /// Whether Nix may resolve inputs that the lock lacks. It never writes the lock.
   var mayResolve = false
+  /// Reads what Nix says meanwhile.
+  var messages: NixMessages = NixMessages()
 
   /// The result of a Nix function for an output of the flake.
   func evaluate(_ attribute: [String], applying function: String) async throws(FlakeFailure) -> JSONValue? {
+    try await nix("eval", words(for: attribute) + ["--apply", function])
+  }
+
+  /// Builds an output of the flake, with those of the flake's settings that Nix accepts.
+  func build(_ attribute: [String]) async throws(FlakeFailure) {
+    _ = try await nix("build", ["--no-link"] + words(for: attribute))
+  }
+
+  private func words(for attribute: [String]) -> [String] {
     let path = attribute.map { Self.escaped($0.contains(".") ? "\"\($0)\"" : $0) }.joined(separator: ".")
     let lock = mayResolve ? "--no-write-lock-file" : "--no-update-lock-file"
-    return try await nix("eval", [lock, "\(reference)#\(path)", "--apply", function])
+    return [lock, "\(reference)#\(path)"]
   }
 
   func build(_ derivation: String) async throws(FlakeFailure) {
@@ -55,7 +66,7 @@ struct FlakeSource: Sendable {
           "env", "--chdir", directory, "nix", "--extra-experimental-features", "nix-command flakes", verb,
           "--json", "--no-warn-dirty",
         ] + words,
-        seconds: 24 * 3600)
+        seconds: 24 * 3600, listener: messages.read)
     } catch {
       throw FlakeFailure(message: "nix \(verb) did not finish: \(error.message)")
     }

@@ -1,6 +1,7 @@
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
+internal import RolloutPlanning
 
 /// The flake with the systems of a fleet's NixOS nodes.
 actor FleetFlake {
@@ -23,6 +24,8 @@ actor FleetFlake {
   private let origin: Origin
   /// What was evaluated is built, whatever happens to the flake's files meanwhile.
   private var derivations: [Name: String] = [:]
+  /// What Nix has warned of for each node, each warning with its lines.
+  private var warnings: [Name: [[String]]] = [:]
 
   init(_ origin: Origin) { self.origin = origin }
 
@@ -47,7 +50,9 @@ actor FleetFlake {
 
   /// A node's system, without building it.
   func evaluate(_ node: Name) async throws(Failure) -> BuiltRelease {
-    let facts = try await facts(of: node)
+    let messages: NixMessages = NixMessages()
+    let facts = try await facts(of: node, messages)
+    warnings[node] = messages.warnings
     guard let path = facts?["path"]?.text, path.hasPrefix("/nix/store/"),
       let derivation = facts?["derivation"]?.text
     else { throw Failure(message: "nix eval did not print a store path") }
@@ -59,17 +64,42 @@ actor FleetFlake {
   }
 
   /// Builds the system that was evaluated for a node.
-  func build(_ node: Name) async throws(Failure) {
+  ///
+  /// - Parameter progress: Takes what is left to build and to fetch.
+  func build(_ node: Name, progress: @escaping @Sendable (String) -> Void) async throws(Failure) {
     guard let derivation = derivations[node] else { return }
-    try await FlakeSource(directory: ".").build(derivation)
+    let messages: NixMessages = NixMessages(progress: progress)
+    if case .own(let flake, let names) = origin {
+      let system: [String] = [
+        "nixosConfigurations", names[node] ?? node.description, "config", "system", "build", "toplevel",
+      ]
+      try await flake.buildWithSettings(system, messages: messages)
+    }
+    try await FlakeSource(directory: ".", messages: messages).build(derivation)
+    warnings[node, default: []] += messages.warnings
   }
 
-  private func facts(of node: Name) async throws(Failure) -> JSONValue? {
+  /// Each distinct warning once, with its nodes.
+  var report: Report {
+    let all: [(node: Name, lines: [String])] = warnings.sorted { $0.key < $1.key }.flatMap { node, own in
+      own.map { (node, $0) }
+    }
+    return all.grouped(by: \.lines).reduce(into: Report()) { report, same in
+      let message: String =
+        "Nix says of \(Set(same.map(\.node)).sorted().abridged): \(RolloutTalk.printable(same[0].lines[0]))"
+      var finding: Diagnostic = Diagnostic(OwnFlakeRules.nixWarning, message, at: nil, help: nil)
+      finding.quotation = same[0].lines.dropFirst().prefix(20).map(RolloutTalk.printable)
+      report.add(finding)
+    }
+  }
+
+  private func facts(of node: Name, _ messages: NixMessages) async throws(Failure) -> JSONValue? {
     switch origin {
     case .own(let flake, let names):
       return try await flake.evaluate(
-        ["nixosConfigurations", names[node] ?? node.description], applying: Self.facts)
-    case .generated(let flake, _): return try await flake.evaluate(node, applying: Self.facts)
+        ["nixosConfigurations", names[node] ?? node.description], applying: Self.facts, messages: messages)
+    case .generated(let flake, _):
+      return try await flake.evaluate(node, applying: Self.facts, messages: messages)
     }
   }
 }

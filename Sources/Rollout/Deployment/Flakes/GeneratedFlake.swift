@@ -40,7 +40,11 @@ public struct GeneratedFlake: Sendable {
     return Report()
   }
 
-  func evaluate(_ node: Name, applying function: String) async throws(FlakeFailure) -> JSONValue? {
+  func evaluate(_ node: Name, applying function: String, messages: NixMessages = NixMessages())
+    async throws(FlakeFailure) -> JSONValue?
+  {
+    var source: FlakeSource = source
+    source.messages = messages
     do throws(FlakeFailure) {
       return try await source.evaluate(["nixosConfigurations", node.description], applying: function)
     } catch {

@@ -39,8 +39,11 @@ public struct OwnFlake: Sendable {
     WorkingFolder.way(from: PrivateFiles.real(start), to: directory)
   }
 
-  func evaluate(_ attribute: [String], applying function: String) async throws(FlakeFailure) -> JSONValue? {
-    let source = try source()
+  func evaluate(_ attribute: [String], applying function: String, messages: NixMessages = NixMessages())
+    async throws(FlakeFailure) -> JSONValue?
+  {
+    var source: FlakeSource = try source()
+    source.messages = messages
     do throws(FlakeFailure) { return try await source.evaluate(attribute, applying: function) } catch {
       var failure = error
       let unseen = Git(directory: directory).files("--others", "--exclude-standard", "*.nix") ?? []
@@ -51,6 +54,18 @@ public struct OwnFlake: Sendable {
       }
       throw failure
     }
+  }
+
+  /// Builds an output by way of the flake if that has settings for Nix, such as its caches. That evaluates it once more.
+  func buildWithSettings(_ attribute: [String], messages: NixMessages) async throws(FlakeFailure) {
+    // Nix takes them only as a literal attribute of this file.
+    guard
+      (try? HostFile.read(directory + "/flake.nix", limit: 16 << 20))?.contains(Array("nixConfig".utf8))
+        == true
+    else { return }
+    var source: FlakeSource = try source()
+    source.messages = messages
+    try await source.build(attribute)
   }
 
   private func source() throws(FlakeFailure) -> FlakeSource {

@@ -49,7 +49,7 @@ extension DeploymentNode {
       case .needsTerminal:
         (
           RolloutRules.noAccess,
-          "add `Defaults:\(host.user) !requiretty` to /etc/sudoers.d/imagegen on the node"
+          system.sudoHelp(adding: "Defaults:\(host.user) !requiretty")
         )
       case .configuration:
         (RolloutRules.noAccess, "correct your ssh configuration, or `access` in the profile")
@@ -63,7 +63,7 @@ extension DeploymentNode {
       case .needsPassword:
         (
           RolloutRules.noAccess,
-          "add `\(host.user) ALL=(root) NOPASSWD: ALL` to /etc/sudoers.d/imagegen on the node"
+          system.sudoHelp(adding: "\(host.user) ALL=(root) NOPASSWD: ALL")
         )
       case .noProgram: (RolloutRules.noAccess, "install openssh-client")
       case .unreadable(let fault): (HostRules.unreadable, remedy(for: fault.part, next))

@@ -96,10 +96,13 @@ extension FleetDeployment {
       return plan
     }
     // Nothing is built or copied for a plan that is refused anyway.
-    let plan = assembled()
-    guard !plan.report.hasErrors, steps.values.contains(where: \.changesSystem) else { return plan }
-    report.merge(await previewSystems(of: &steps, choices, talk: talk))
-    return assembled()
+    var plan = assembled()
+    if !plan.report.hasErrors, steps.values.contains(where: \.changesSystem) {
+      report.merge(await previewSystems(of: &steps, choices, talk: talk))
+      plan = assembled()
+    }
+    plan.report.merge(await flake.report)
+    return plan
   }
 
   private func lastRollout(isResumed: Bool) throws(CommandFailure) -> RunRecord? {

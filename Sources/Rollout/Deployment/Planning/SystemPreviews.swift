@@ -48,7 +48,11 @@ extension FleetDeployment {
       return .preview(preview)
     }
     talk.update(node.name, reason: "Nix to build its system", isNews: false)
-    do throws(FlakeFailure) { try await flake.build(node.name) } catch { return .unbuilt(error) }
+    do throws(FlakeFailure) {
+      try await flake.build(node.name) {
+        talk.update(node.name, reason: "Nix to build its system: \($0)", isNews: false)
+      }
+    } catch { return .unbuilt(error) }
     talk.update(node.name, reason: "Nix to copy its system", isNews: false)
     let copied = try await shell.copy(system: step.target, to: node.host)
     if copied.isDone, let preview = try await shell.preview(system: step.target, units: units, on: node.host)

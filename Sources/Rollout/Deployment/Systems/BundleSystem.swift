@@ -15,6 +15,7 @@ struct BundleSystem: NodeSystem {
   let bootLoaderHelp: String =
     "format its ESP, correct /etc/fstab, and run `imagegen-update-boot` (for BIOS: `grub-install NEW`)"
 
+  func sudoHelp(adding line: String) -> String { "add `\(line)` to /etc/sudoers.d/imagegen on the node" }
   func grantedLogins(of node: Node) -> [Admin] { node.logins }
   func taskPreparation(for service: Service) -> [String] { [] }
   func upgradeHelp(for node: Name, _ next: NextCommands) -> String { "leave it out with --without \(node)" }

@@ -17,6 +17,10 @@ struct NixOSSystem: NodeSystem {
     "format and mount its ESP, and run `/run/current-system/bin/switch-to-configuration boot` with "
     + "NIXOS_INSTALL_BOOTLOADER=1 once the profile names the new disk and is deployed"
 
+  func sudoHelp(adding line: String) -> String {
+    "add `\(line)` to `security.sudo.extraConfig` in its NixOS configuration, and switch to that once with nixos-rebuild"
+  }
+
   func grantedLogins(of node: Node) -> [Admin] { node.access.admins }
 
   /// A task runs on the system that the node has now. One that an earlier version generated has no links to programs, and

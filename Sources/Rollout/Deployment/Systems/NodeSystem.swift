@@ -23,6 +23,8 @@ protocol NodeSystem: Sendable {
   func taskPreparation(for service: Service) -> [String]
   /// What to do about a node whose packages `upgrade` cannot upgrade.
   func upgradeHelp(for node: Name, _ next: NextCommands) -> String
+  /// How an operator gives sudo another line.
+  func sudoHelp(adding line: String) -> String
   /// How an operator makes a new disk bootable by hand.
   var bootLoaderHelp: String { get }
   /// Why `disk replace` cannot mend the node's mdraid arrays; `nil` if it can.
