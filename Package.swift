@@ -347,7 +347,8 @@ let package = Package(
       [
         "AllRules", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation", "Deployment",
         "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "Encodings", "FleetModel", "Host",
-        "Labs", "LanguageServer", "NetbootPublishing", "Pipeline", "Profiles", "SecretGeneration", "SecretKeeping", "SecretStore",
+        "Labs", "LanguageServer", "NetbootPublishing", "Pipeline", "Profiles", "SecretGeneration",
+        "SecretKeeping", "SecretStore",
         "Starters", "UnitInspection",
       ]),
     .executableTarget(

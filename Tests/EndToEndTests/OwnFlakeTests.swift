@@ -34,12 +34,38 @@ import Testing
       #expect(said.status == 0 && !said.errors.contains("warning"), "\(said.errors)")
       #expect(
         said.output.split(separator: "\n") == [
-          ".git", "it's here", "profiles", "secrets", "configuration: '1.x'", "configuration: Web_01",
+          ".git", "it's here", "profiles", "secrets", "access: {ssh: '1.x'}", "configuration: '1.x'",
+          "configuration: Web_01",
           "flake: '../../it''s here'", "fleet: {schema: 1, name: machines, imagegen: 0.3.0}", "node: 'null'",
           "node: node-1-x", "node: web-01", "node: web-01-2",
         ])
       let again = try shell("imagegen init --flake \"it's here\"", in: place)
       #expect(again.status == 1 && again.errors.contains("already exists"))
+    }
+  }
+
+  @Test func `init takes the addresses that the flake has for colmena and deploy-rs`() throws {
+    try Workplace.with { place in
+      let said = try shell(
+        """
+        git init -q; cat >flake.nix <<'END'
+        { outputs = _: {
+          nixosConfigurations = { "a.example.org" = { }; b.config.deployment = { targetHost = "10.0.0.2"; targetUser = "ops"; };
+            c = { }; d = { }; e = { }; };
+          colmena = { meta = throw "unread"; defaults.deployment.targetUser = "hive";
+            c = { name, pkgs, ... }: { deployment = { targetHost = "${name}.lan"; targetPort = 2200; }; imports = [ pkgs ]; }; };
+          deploy = { sshUser = "admin"; nodes.d = { hostname = "mx.example.org"; sshOpts = [ "-p" "2222" ]; }; };
+        }; }
+        END
+        git add .; imagegen init --flake .; imagegen check; cat profiles/machines/nodes/* | grep ^access
+        """, in: place)
+      #expect(said.status == 0 && !said.errors.contains("cannot evaluate"), "\(said.errors)")
+      #expect(
+        said.output.split(separator: "\n") == [
+          "access: {ssh: a.example.org}", "access: {ssh: 10.0.0.2, user: ops}",
+          "access: {ssh: c.lan, user: hive, port: 2200}",
+          "access: {ssh: mx.example.org, user: admin, port: 2222}",
+        ])
     }
   }
 

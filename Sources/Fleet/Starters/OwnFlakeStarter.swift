@@ -1,4 +1,6 @@
 internal import Diagnostics
+internal import FleetModel
+public import NodeConnections
 
 /// The fleet for a user's flake: a node for each of its configurations.
 public struct OwnFlakeStarter {
@@ -6,8 +8,11 @@ public struct OwnFlakeStarter {
   public private(set) var nodes: [(name: String, configuration: String)] = []
   /// Configurations that Nix's command line or a profile cannot name.
   public let leftOut: [String]
+  private let logins: [String: RemoteHost]
 
-  public init(configurations: [String]) {
+  /// - Parameter logins: What the flake says of each configuration; a part that it does not say is empty.
+  public init(configurations: [String], logins: [String: RemoteHost]) {
+    self.logins = logins
     let isUsable = { (name: String) in
       !name.isEmpty
         && name.unicodeScalars.allSatisfy {
@@ -46,17 +51,33 @@ public struct OwnFlakeStarter {
       """
     return [.fleet(text)]
       + nodes.map {
-        NewFleet.File("nodes", $0.name, Self.text(of: $0.name, $0.configuration))
+        NewFleet.File("nodes", $0.name, text(of: $0.name, $0.configuration))
       }
   }
 
-  private static func text(of name: String, _ configuration: String) -> String {
-    """
-    node: \(ProfileText.scalar(name))\(name == configuration ? "" : "\nconfiguration: " + ProfileText.scalar(configuration))
-    # Unless `ssh root@\(name)` reaches it:
-    # access: {ssh: \(name).example.internal, user: root}
-    # services: [etcd]
+  private func text(of name: String, _ configuration: String) -> String {
+    let login: RemoteHost? = logins[configuration]
+    // A name with dots is an address already.
+    let isAddress = { (text: String) -> Bool in DomainName(text) != nil || IPAddress(text) != nil }
+    let host: String? = [
+      login?.destination.lowercased(),
+      configuration.contains(".") && configuration.last?.isLetter == true ? configuration : nil,
+    ]
+    .compactMap(\.self).first(where: isAddress)
+    let parts: [String] = [
+      host.map { "ssh: " + ProfileText.scalar($0) },
+      login.flatMap { AccountName($0.user) }.map { "user: " + ProfileText.scalar("\($0)") },
+      login?.port.flatMap { (1...65535).contains($0) ? "port: \($0)" : nil },
+    ].compactMap(\.self)
+    let access: String =
+      parts.isEmpty
+      ? "# Unless `ssh root@\(name)` reaches it:\n# access: {ssh: \(name).example.internal, user: root}"
+      : "access: {\(parts.joined(separator: ", "))}"
+    return """
+      node: \(ProfileText.scalar(name))\(name == configuration ? "" : "\nconfiguration: " + ProfileText.scalar(configuration))
+      \(access)
+      # services: [etcd]
 
-    """
+      """
   }
 }

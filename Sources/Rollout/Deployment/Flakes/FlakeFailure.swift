@@ -13,6 +13,8 @@ struct FlakeFailure: Error, Hashable {
   /// Nix has no exit status for this.
   var isAboutLock: Bool { lines.contains { $0.contains("--no-update-lock-file") } }
 
+  var isAboutMissingOutput: Bool { lines.contains { $0.contains("does not provide attribute") } }
+
   /// - Parameter again: The command that has failed.
   func finding(_ subject: String, again: String, node: Name? = nil) -> Report {
     var finding = Diagnostic(

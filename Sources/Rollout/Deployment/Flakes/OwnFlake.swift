@@ -30,7 +30,12 @@ public struct OwnFlake: Sendable {
       }
       return Checked(names.compactMap(\.text))
     } catch {
-      return Checked(nil, error.finding("cannot list the machines of \(shown("flake.nix"))", again: again))
+      var failure: FlakeFailure = error
+      if failure.isAboutMissingOutput {
+        failure.remedy =
+          "give the flake `nixosConfigurations`; for a hive of colmena, that is `self.colmenaHive.nodes`"
+      }
+      return Checked(nil, failure.finding("cannot list the machines of \(shown("flake.nix"))", again: again))
     }
   }
 

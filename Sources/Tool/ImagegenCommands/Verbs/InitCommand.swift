@@ -115,10 +115,15 @@ enum InitCommand {
     let words =
       ["imagegen", "init"] + arguments.operands + arguments.words(of: "flake", "profiles", "out", "secrets")
     let found = await flake.configurations(again: words.map(shellWord).joined(separator: " "))
-    guard let starter = found.value.map(OwnFlakeStarter.init) else {
+    guard let configurations = found.value else {
       try session.show(found.report, sources: SourceRegistry())
       return HostProgram.find("nix") == nil ? .environment : .findings
     }
+    let (logins, unread) = await flake.statedLogins(of: configurations)
+    for output in unread {
+      session.tell("Nix cannot evaluate the addresses in `\(output)`, so they are left out")
+    }
+    let starter: OwnFlakeStarter = OwnFlakeStarter(configurations: configurations, logins: logins)
     let files = starter.files(fleet: name, flake: flake.path(from: folder))
     try new.write(files, directories: ["services"])
     tell(files, of: new, session)
