@@ -148,6 +148,7 @@ struct Activation {
     let watch = UnitWatch(
       activation: self, release: new, units: units.filter { !isWayBack || $0.role != .step } + reloading,
       isWayBack: isWayBack)
+    if let old, !reloading.isEmpty { redate(new, after: old) }
     for unit in reloading { try manage(["reload"], [unit]) }
     try manage(["start", "--no-block"] + anchor, ordered)
     try manage(["restart", "--no-block"], others.filter { stale.contains($0.name) })
@@ -233,6 +234,20 @@ struct Activation {
       }
     } catch {
       throw Failure(code: .rolledBack, message: (error.subject.map { $0 + ": " } ?? "") + error.message)
+    }
+  }
+
+  /// Gives the files that change today's date. Those of an earlier release are older than what a daemon has loaded, and one such
+  /// as BIND would take them for unchanged.
+  private func redate(_ release: InstalledRelease, after old: InstalledRelease) {
+    let before: Set<String> = Set(old.manifest.files.map { "\($0.digest) \($0.path)" })
+    let paths: [String] =
+      release.manifest.files.filter { !before.contains("\($0.digest) \($0.path)") }.map { $0.path }
+      + (old.id == release.id ? [] : release.secrets)
+    guard root == "/", !paths.isEmpty else { return }
+    let words: [String] = ["touch", "-c"] + paths.map { "/" + Places.stored($0, in: release.id) }
+    if tree.calls.run(words, input: [], outputLimit: 0, milliseconds: 60_000).status != 0 {
+      console.say("WARN", "cannot renew the dates of the changed files, so a daemon may not read them again")
     }
   }
 
