@@ -91,7 +91,7 @@ class Boots(ReviewCase):
 
     def test_a_cycle_makes_its_units_uncertain(self):
         self.edit("units/db.service", "[Service]", "After=web.service\n[Service]")
-        self.assertIn("- web.service may no longer start at boot: systemd has to break an ordering cycle (units/web.service)",
+        self.assertIn("- web.service may no longer start at boot: systemd has to break an ordering cycle, or cannot load a unit (units/web.service)",
                       self.lines())
 
     def test_a_longer_chain_delays_the_target(self):

@@ -94,8 +94,8 @@ class GivenCertificates(StoreCase):
         """A root, two intermediate CAs and a leaf; `expired` is the lower CA with a certificate that has ended."""
         self.one.run("""cd; new() { faketime "$1" openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90 "${@:3}" \
               -subj /CN=$2 -keyout $2.key -out $2.crt 2>/dev/null; }
-            new now root; new now upper -CA root.crt -CAkey root.key; new now lower -CA upper.crt -CAkey upper.key; new now stranger
-            new now leaf -CA lower.crt -CAkey lower.key -addext subjectAltName=DNS:shop.example.org -addext basicConstraints=CA:false
+            new yesterday root; new yesterday upper -CA root.crt -CAkey root.key; new yesterday lower -CA upper.crt -CAkey upper.key; new yesterday stranger
+            new yesterday leaf -CA lower.crt -CAkey lower.key -addext subjectAltName=DNS:shop.example.org -addext basicConstraints=CA:false
             faketime '100 days ago' openssl req -x509 -key lower.key -days 90 -subj /CN=lower -CA upper.crt -CAkey upper.key -out expired.crt
             echo '<html>502 Bad Gateway</html>' >page.crt""")
 

@@ -51,11 +51,11 @@ public struct OwnFlakeStarter {
       """
     return [.fleet(text)]
       + nodes.map {
-        NewFleet.File("nodes", $0.name, text(of: $0.name, $0.configuration))
+        NewFleet.File("nodes", $0.name, profile(of: $0.name, $0.configuration))
       }
   }
 
-  private func text(of name: String, _ configuration: String) -> String {
+  private func profile(of name: String, _ configuration: String) -> String {
     let login: RemoteHost? = logins[configuration]
     // A name with dots is an address already.
     let isAddress = { (text: String) -> Bool in DomainName(text) != nil || IPAddress(text) != nil }

@@ -68,7 +68,9 @@ struct SandboxSuspect {
       words: [["read-only file system", "erofs"]],
       remedy: "add `writes: [DIRECTORY]`, or a `state` directory,"),
     Sign(directive: "ProcSubset", effect: "hides most of /proc", words: [["/proc/"], missing]),
-    Sign(directive: "ProtectProc", effect: "hides other processes in /proc", words: [["/proc/"], missing]),
+    Sign(
+      directive: "ProtectProc", effect: "hides other processes in /proc",
+      words: [(1...9).map { "/proc/\($0)" }, missing]),
     Sign(directive: "ProtectHome", effect: "hides /home and /root", words: [["/home/", "/root/"], missing]),
     Sign(directive: "PrivateDevices", effect: "hides most of /dev", words: [["/dev/"], missing]),
     Sign(

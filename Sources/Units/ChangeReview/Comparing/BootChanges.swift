@@ -82,7 +82,7 @@ struct BootChanges {
         switch after {
         case .always: before == .sometimes ? "now starts at every boot" : "now starts at boot"
         case .sometimes:
-          "\(before == .always ? "may no longer" : "may now") start at boot: systemd has to break an ordering cycle"
+          "\(before == .always ? "may no longer" : "may now") start at boot: systemd has to break an ordering cycle, or cannot load a unit"
         case .never: "no longer starts at boot"
         case .refused: "no longer starts at boot: systemd refuses it"
         case .withheld: "no longer starts at boot: Podman's generator refuses it"

@@ -82,7 +82,13 @@ struct TemplateTree {
           pieces = []
           continue
         }
-        guard case .end(top.end) = tag.meaning else { throw unclosed(top.block, top.end) }
+        guard case .end(top.end) = tag.meaning else {
+          throw Failure(
+            problem: (
+              tag.range, "the open block has no \(top.end) before this tag",
+              "write \(top.end) in its place, or add that tag before it"
+            ))
+        }
         top.block.end = number
         if top.block.role == .lines { top.block.role = role(of: top.block) }
         pieces = top.before
