@@ -153,6 +153,15 @@ class Inverses(Album):
         self.assertSays(self.stack.follow(self.stack.deploy(status=1), "--skip"), "reloads motto.service")
         self.assertEqual(self.on("cat /run/motto.seen"), "ours")
 
+    def test_3_a_rollback_gives_a_reloading_daemon_a_newer_file(self):
+        self.stack.release(("services/motto.yaml", "text: ours", "text: later"))
+        self.stack.deploy()
+        self.on("touch /run/motto.loaded")
+        self.stack.type("imagegen lab rollback shop --yes")
+        self.assertEqual(self.on("find -L /etc/motto.conf -newer /run/motto.loaded -exec cat {} +"), "ours")
+        self.stack.release(("services/motto.yaml", "text: later", "text: ours"))
+        self.stack.deploy()
+
     def test_4_tasks_surround_other_steps_and_the_next_deploy_runs_one_that_failed(self):
         self.on("rm -f /run/steps; touch /run/stuck")
         self.assertSays(self.stack.type("imagegen lab restart motto web1 --yes", 1), "failed in task motto.undrain")
