@@ -124,7 +124,7 @@ let package = Package(
     module("Fleet/FleetModel", ["Diagnostics", "Digests", "Encodings"]),
     module(
       "Fleet/Profiles",
-      ["Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SystemdUnits", "YAMLSources"]),
+      ["Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SystemdUnits", "YAMLSources"]),
     module("Fleet/FleetRules", ["Diagnostics", "FleetModel"]),
     module("Fleet/BringUp", ["Diagnostics", "FleetModel"]),
     module("Fleet/Age", ["CAge", "Encodings"]),
@@ -154,7 +154,12 @@ let package = Package(
     module("Units/Hardening", ["Diagnostics", "FleetModel", "SystemdUnits"]),
     module("Units/BootSimulation", ["Encodings", "SystemdUnits", "UnitGraphs"]),
     module(
-      "Units/NodeUnits", ["Artifacts", "Bundles", "Diagnostics", "FleetModel", "Hardening", "SystemdUnits"]),
+      "Units/NodeUnits",
+      [
+        "Artifacts", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Hardening",
+        "SystemdUnits",
+      ],
+      resources: true),
     module(
       "Units/UnitInspection",
       [
@@ -265,7 +270,7 @@ let package = Package(
         "Artifacts", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics", "Digests",
         "Encodings", "FleetModel", "Host", "NixEmission", "NodeUnits", "Pipeline", "Profiles", "Publishing",
         "SecretGeneration", "SecretKeeping", "SecretStore",
-      ]),
+      ], resources: true),
 
     // Node: what runs on a node without NixOS
     module("Node/Bundles", ["CSodium", "Digests", "Encodings"]),
@@ -302,7 +307,8 @@ let package = Package(
       [
         "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel",
         "DiskPlanning", "Hardening", "Host",
-        "NodeConnections", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration",
+        "NodeConnections", "NodeFiles", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning",
+        "SecretGeneration",
         "SecretKeeping", "SecretStore", "SystemdUnits",
       ]),
     module(
@@ -320,7 +326,7 @@ let package = Package(
         "BootImages", "BootRoots", "BundleEmission", "Bundles", "Diagnostics", "Digests",
         "Encodings",
         "FleetModel", "Host", "NetbootCheck", "NetbootEmission", "NetbootPublishing", "NodeUnits", "Pipeline",
-        "Profiles", "SecretKeeping", "SecretStore",
+        "Profiles", "RolloutPlanning", "SecretKeeping", "SecretStore",
       ], resources: true),
 
     // Tool: the command line
@@ -347,9 +353,8 @@ let package = Package(
       [
         "AllRules", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation", "Deployment",
         "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "Encodings", "FleetModel", "Host",
-        "Labs", "LanguageServer", "NetbootPublishing", "Pipeline", "Profiles", "SecretGeneration",
-        "SecretKeeping", "SecretStore",
-        "Starters", "UnitInspection",
+        "Labs", "LanguageServer", "NetbootPublishing", "NodeConnections", "Pipeline", "Profiles",
+        "SecretGeneration", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",

@@ -63,14 +63,19 @@ nav:
       - machines/nixos.md
       - machines/nixos-own-flake.md
   - Apps:
+      - apps/recipes.md
       - apps/programs.md
+      - apps/outages.md
+      - apps/containers.md
       - apps/data-and-jobs.md
       - apps/packages.md
+      - apps/repositories.md
       - apps/from-ansible.md
   - Operating:
       - operating/deploy.md
       - operating/secrets.md
       - operating/teams.md
+      - operating/staging.md
       - operating/access.md
       - operating/clusters.md
       - operating/leaving.md

@@ -3,6 +3,7 @@
   imports = [
     ./deploy-access.nix
     ./disk-guard.nix
+    ./disk-retry.nix
     ./disk-unlock.nix
     ./disk-wait.nix
     ./existing-units.nix

@@ -150,6 +150,26 @@ let
     ) || exit
   '';
 
+  # A pool remembers the host id under which it was last imported, and the node refuses another one unless the pool was
+  # exported. So an installer takes the node's. Any other system keeps its own, which its own pools may have.
+  hasPools = config.disko.devices.zpool or { } != { } && config.networking.hostId != null;
+  # The least significant first, as on x86_64 and aarch64.
+  idBytes = map (start: "\\x${builtins.substring start 2 config.networking.hostId}") [
+    6
+    4
+    2
+    0
+  ];
+  takeHostId = lib.optionalString hasPools ''
+    (
+    etc=''${IMAGEGEN_ETC:-/etc} loaded=''${IMAGEGEN_SYS:-/sys}/module/spl/parameters/spl_hostid
+    grep -q -x -E 'VARIANT_ID="?installer"?' "$etc/os-release" || exit 0
+    # The installer's is a link into its store.
+    rm -f "$etc/hostid" && printf '${lib.concatStrings idBytes}' > "$etc/hostid" || exit
+    [ ! -e "$loaded" ] || echo 0x${config.networking.hostId} > "$loaded"
+    ) || { echo "imagegen: the installer cannot take the node's host id; check that /etc is writable" >&2; exit 1; }
+  '';
+
   scripts = config.disko.devices._scripts {
     inherit pkgs;
     checked = config.disko.checkScripts;
@@ -157,24 +177,29 @@ let
 
   # disko gets new scripts with its releases: all but those that only mount are guarded, whatever their names. Older
   # ones are files, newer ones directories with one program in bin.
-  harmless = [
+  mounting = [
     "mount"
     "mountNoDeps"
     "mountScript"
     "mountScriptNoDeps"
+  ];
+  unmounting = [
     "unmount"
     "unmountNoDeps"
   ];
   isFile = name: builtins.match ".*Script(NoDeps)?" name != null;
   guarded = lib.mapAttrs (
     name: script:
+    let
+      before = lib.optionalString (!builtins.elem name mounting) guard + takeHostId;
+    in
     lib.mkForce (
       if isFile name then
-        pkgs.writeShellScript "guarded-${name}" "${guard}exec ${script} \"$@\"\n"
+        pkgs.writeShellScript "guarded-${name}" "${before}exec ${script} \"$@\"\n"
       else
-        pkgs.writeShellScriptBin "guarded-${name}" "${guard}exec ${script}/bin/* \"$@\"\n"
+        pkgs.writeShellScriptBin "guarded-${name}" "${before}exec ${script}/bin/* \"$@\"\n"
     )
-  ) (removeAttrs scripts harmless);
+  ) (removeAttrs scripts (if hasPools then unmounting else unmounting ++ mounting));
 in
 {
   options.imagegen = {

@@ -11,6 +11,12 @@ let
   # A copy is on the boot partition, which is not encrypted: the key of the running system must not be there. Beside that
   # key it stays where the root directory starts empty.
   hostKey = "${dirOf (lib.head config.services.openssh.hostKeys).path}/initrd_host_ed25519_key";
+  # Made on the node, before the boot loader copies it: no other machine ever has it.
+  makeHostKey = pkgs.writeShellScriptBin "imagegen-initrd-host-key" ''
+    [ -s ${hostKey} ] && exit
+    ${pkgs.coreutils}/bin/mkdir -p ${dirOf hostKey} && ${pkgs.coreutils}/bin/rm -f ${hostKey} &&
+      ${pkgs.openssh}/bin/ssh-keygen -q -t ed25519 -N "" -C initrd -f ${hostKey}
+  '';
   # Network cards of servers. A hardware report names those that the machine has.
   cards = [
     "atlantic"
@@ -88,13 +94,11 @@ in
           users.root.shell = "/bin/systemd-tty-ask-password-agent";
         };
       };
-      # Made on the node, before the boot loader copies it: no other machine ever has it.
       system.activationScripts.imagegen-initrd-host-key = lib.stringAfter [ "etc" ] ''
-        if [ ! -s ${hostKey} ]; then
-          mkdir -p ${dirOf hostKey}
-          ${pkgs.openssh}/bin/ssh-keygen -q -t ed25519 -N "" -C initrd -f ${hostKey}
-        fi
+        ${makeHostKey}/bin/imagegen-initrd-host-key
       '';
+      # A trial boot activates nothing before it writes the menu, so `imagegen deploy` runs it from there.
+      environment.systemPackages = [ makeHostKey ];
     })
   ];
 }

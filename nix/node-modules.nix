@@ -7,15 +7,18 @@ let
     imports = [ inputs.disko.nixosModules.disko ];
   };
 
+  isIn =
+    directory: file:
+    let
+      prefix = "${toString directory}/";
+    in
+    builtins.substring 0 (builtins.stringLength prefix) (toString file) == prefix;
+
   modulesOf =
     name: node:
     let
       directory = ../nodes + "/${name}";
-      prefix = "${toString directory}/";
-      isOfNode =
-        module:
-        builtins.isPath module
-        && builtins.substring 0 (builtins.stringLength prefix) (toString module) == prefix;
+      isOfNode = module: builtins.isPath module && (isIn directory module || isIn ../services module);
       special = {
         inherit fleet inputs node;
         inherit (inputs) self;
@@ -49,6 +52,7 @@ let
       disks.imports = [
         disko
         ./disk-guard.nix
+        ./disk-retry.nix
         ./disk-unlock.nix
         ./disk-wait.nix
         (load "disko.nix")

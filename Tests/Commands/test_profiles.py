@@ -11,6 +11,29 @@ from project import ROOT, ProjectCase, shell
 REACHING = ["status", "history", "logs", "ssh node01 -- true", "run node01 -c true", "rollback", "rollback --last"]
 
 
+class Bases(ProjectCase):
+    def setUp(self):
+        super().setUp()
+        self.type("""imagegen secrets shop; imagegen build shop
+            cd profiles; cp -r shop base; rm -r base/nodes base/secret-store.id; sed -i 's/name: shop/name: base/' base/fleet.yaml
+            find shop -mindepth 1 -maxdepth 1 ! -name nodes ! -name secret-store.id -exec rm -r {} +
+            printf 'fleet: {schema: 1, name: shop}\\nuses: ../base\\n' >shop/fleet.yaml""")
+
+    def test_a_fleet_whose_description_moves_to_a_base_stays_the_only_one_and_the_same(self):
+        self.type("imagegen diff --fail-on reload")
+        for place in "profiles", "profiles/base":
+            self.assertIn("checked: shop (3)\n", self.type(f"imagegen check --profiles {place}"))
+
+    def test_a_base_cannot_be_named_and_needs_a_user(self):
+        for words in "build base", "secrets base", "status base", "logs --fleet base":
+            self.assertRegex(self.type(f"imagegen {words}", 1), "(?s)base has no nodes.*name one of: shop")
+        self.assertIn("PR032", self.type("rm -r profiles/shop; imagegen check", 1))
+
+    def test_two_fleets_cannot_share_the_name_of_their_base(self):
+        self.type("cd profiles; sed -i 's/, name: shop//' shop/fleet.yaml; cp -r shop staging; rm staging/secret-store.id")
+        self.assertIn("are both named base", self.type("imagegen build --all", 1))
+
+
 class Warnings(ProjectCase):
     def golden(self, case):
         """What `check` and `deploy` warn of in a golden case."""
@@ -31,6 +54,8 @@ class Warnings(ProjectCase):
     def test_the_plan_shows_the_warnings_of_every_golden_case(self):
         texts = {case: (case / "expected.txt").read_text() for case in (ROOT / "Tests/GoldenTests/Cases").iterdir()}
         cases = [case for case, text in texts.items() if "warning[" in text and "error[" not in text]
+        # `deploy` runs the build step of which `check` warns.
+        cases = [case for case in cases if "warning[FL087]" not in texts[case]]
         self.assertGreater(len(cases), 30)
         with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
             for case, (checked, planned, offline) in zip(cases, pool.map(self.golden, cases), strict=True):

@@ -68,6 +68,9 @@ class Operands(ProjectCase):
         self.assertIn("`imagegen secrets replace`", self.type("imagegen secrets replce token", 2))
         self.assertIn("one of `ls`, put `--` before", self.type("imagegen ssh node01 ls -l", 2))
         self.type("imagegen ssh node01 -- ls -l", 3)
+        for line in "exec app ls -l", "exec app node01 ls -l", "lab exec app ls -l":
+            self.assertIn("belongs to the command, put `--` before its first word", self.type(f"imagegen {line}", 2))
+        self.type("imagegen exec app -- ls -l", 3)
 
     def test_choices_that_leave_nodes_out_get_a_note(self):
         self.type("imagegen secrets shop")
@@ -100,7 +103,7 @@ class Results(ProjectCase):
     def test_the_commands_for_missing_secrets_work_in_their_order(self):
         self.edit("fleet.yaml", "\nsecrets:\n", "\nsecrets:\n  mail: {kind: given}\n")
         self.edit("services/iam.yaml", "\ncredentials:\n", "\ncredentials:\n  mail: {secret: mail}\n")
-        for command in re.findall(r"`(imagegen secrets [^`]*)`", self.type("imagegen build node01").split("missing")[-1]):
+        for command in re.findall(r"`(imagegen secrets [^`]*)`", self.type("imagegen build node01").split(" missing (")[-1]):
             self.type("echo value | " + command)
         self.assertIn("next:", self.type("imagegen build node01"))
 

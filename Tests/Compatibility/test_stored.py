@@ -58,7 +58,7 @@ class StoredFiles(unittest.TestCase):
         self.assertEqual([path for path in before if path not in gone and after[path] != before[path]], [])
 
     def test_build_keeps_the_files_of_an_old_result(self):
-        # Only the flake itself refers to its modules, and those of services are named after their text.
+        # Only the flake itself refers to its modules, and earlier versions named those of services after their text.
         before = [path for path in self.files("out") if not re.search("/flake/(modules|services)/", path)]
         self.run_line("imagegen build --all")
         after = self.files("out")

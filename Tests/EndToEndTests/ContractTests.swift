@@ -25,7 +25,11 @@ import Testing
       for node in ["node01", "node02", "node03"] {
         #expect(try place.names("out/plasmacloud/" + node) == Self.nixOS)
         let modules = try place.names("out/plasmacloud/flake/nodes/" + node)
-        #expect(modules == ["configuration.nix", "disko.nix", "hardware.nix", "network.nix", "services.nix"])
+        #expect(
+          modules == [
+            "configuration.nix", "disko.nix", "first-boot.json", "hardware.nix", "network.nix",
+            "services.nix",
+          ])
         #expect(try place.names("out/plasmacloud/\(node)/bundle") == [node + "-0.1.0.tar"])
         let mac = "mac-52-54-00-00-01-\(node.suffix(2)).ipxe"
         let netboot = try place.names("out/plasmacloud/\(node)/netboot")

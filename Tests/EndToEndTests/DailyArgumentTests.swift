@@ -1,6 +1,6 @@
 import Testing
 
-/// What `logs`, `ssh` and `run` refuse before they contact a node. Tests/Rollout/Lab has the rest.
+/// What `logs`, `ssh`, `exec` and `run` refuse before they contact a node. Tests/Rollout/Lab has the rest.
 @Suite struct DailyArgumentTests {
   @Test func `a wrong command line is refused with its cause`() throws {
     try Workplace.with { place in
@@ -16,6 +16,12 @@ import Testing
         ("run --all", 2, "either a task or --command"),
         ("run homer users -c true", 2, "every operand is a node"),
         ("run unibus nothing", 1, "has no task named nothing"),
+        ("exec iam ls", 2, "needs a command after `--`"), ("exec -- iam ls", 2, "needs a service"),
+        ("exec iam node01 node02 -- ls", 2, "at most one node"), ("exec iam -- ", 2, "the command is empty"),
+        ("exec iam  -- ls", 2, "not a valid node name"),
+        ("exec nothing -- ls", 1, "no node has a service nothing"),
+        ("exec iam homer -- ls", 1, "homer has no service iam"),
+        ("exec iam@one node01 -- ls", 1, "no instance `one`"),
       ] as [(String, Int32, String)] {
         let outcome = try place.run(
           line.split(separator: " ", omittingEmptySubsequences: false).map(String.init))

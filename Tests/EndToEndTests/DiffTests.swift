@@ -77,6 +77,7 @@ import Testing
   /// What all nodes share counts as well: modules, sources, programs.
   @Test func whatTheFlakeSharesIsCompared() throws {
     try Workplace.with { place in
+      try place.pinNixpkgs()
       try place.require("build", "--all")
       let cases: [(file: String, old: String, new: String, kind: String)] = [
         ("modules/default.nix", "./disk-guard.nix", "./other.nix", "restart"),
@@ -93,7 +94,7 @@ import Testing
         ("nodes/node01/disko.nix", "imageSize = \"100G\"", "imageSize = \"90G\"", "content"),
         ("nodes/node01/disko.nix", "\"umask=0077\"", "\"umask=0022\"", "reboot"),
         ("nodes/node01/disko.nix", "size = \"80G\"", "size = \"70G\"", "wipe"),
-        ("nodes/node01/services.nix", "--config", "--other", "restart"),
+        ("nodes/node01/services.nix", "name = \"node01\"", "name = \"other\"", "restart"),
       ]
       // A run for all files together, one for each change that a file has.
       var waiting = cases

@@ -51,6 +51,7 @@ import Testing
   @Test(arguments: ["profiles", "profiles/examples"])
   func nixTakesTheFlakeInAnIgnoredFolder(profiles: String) throws {
     try Workplace.with { place in
+      try place.pinNixpkgs()
       try checkout(place)
       try place.require("build", "--all", "--profiles", profiles)
       let flake = "path:out/plasmacloud/flake"

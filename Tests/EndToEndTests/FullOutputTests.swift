@@ -13,7 +13,7 @@ import Testing
     // It needs Debian's root file system; Tests/Images has one.
     "image": [],
     // They ask nodes; scripts/rollout has some.
-    "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [],
+    "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [], "exec": [],
     "disk": [], "disk replace": [], "install": [], "remove": [], "eject": [], "secrets restore": [],
     "secrets recover": [],
     "secrets adopt": [],

@@ -54,17 +54,19 @@ import Testing
             c = { }; d = { }; e = { }; };
           colmena = { meta = throw "unread"; defaults.deployment.targetUser = "hive";
             c = { name, pkgs, ... }: { deployment = { targetHost = "${name}.lan"; targetPort = 2200; }; imports = [ pkgs ]; }; };
-          deploy = { sshUser = "admin"; nodes.d = { hostname = "mx.example.org"; sshOpts = [ "-p" "2222" ]; }; };
+          deploy = { sshUser = "admin"; sshOpts = [ "-p" "22" ]; nodes.other.hostname = "other.example.org";
+            nodes.d = { hostname = "mx.example.org"; sshOpts = [ "-A" "-J" "bastion" "-o" "Port=2222" ]; }; };
         }; }
         END
         git add .; imagegen init --flake .; imagegen check; cat profiles/machines/nodes/* | grep ^access
         """, in: place)
       #expect(said.status == 0 && !said.errors.contains("cannot evaluate"), "\(said.errors)")
+      #expect(said.errors.contains(#"configuration: "-A""#) && said.errors.contains(#"has "other", and no"#))
       #expect(
         said.output.split(separator: "\n") == [
           "access: {ssh: a.example.org}", "access: {ssh: 10.0.0.2, user: ops}",
           "access: {ssh: c.lan, user: hive, port: 2200}",
-          "access: {ssh: mx.example.org, user: admin, port: 2222}",
+          "access: {ssh: mx.example.org, user: admin, port: 2222, jump: bastion}",
         ])
     }
   }

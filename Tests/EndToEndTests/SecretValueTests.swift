@@ -45,9 +45,10 @@ import Testing
       }
       let file = try #require(holders.first { $0.contains("/vault/") && $0.hasSuffix(".env") })
       let evaluated = try shop.require(
-        "nix-instantiate --store dummy:// --eval --strict --json out/shop/flake/services/app*")
+        "nix-instantiate --store dummy:// --eval --strict --json --arg self '{}' --arg config '{}' --arg inputs '{}' --arg thisNode '{}' -A systemd.services.app.serviceConfig.EnvironmentFile out/shop/flake/services/app.nix"
+      )
       #expect(
-        evaluated.contains("\"EnvironmentFile\":\"\(file.trimmingPrefix("out/shop/vault/extra-files"))\""))
+        evaluated.contains("\"\(file.trimmingPrefix("out/shop/vault/extra-files"))\""))
     }
   }
 

@@ -23,6 +23,10 @@ import Testing
           ["--from", "pxe", "--segment", "230.0.0.1:5", "--interface", "lo"], 2,
           "--segment uses its own network"
         ),
+        (["--exec"], 2, "--exec needs a command"),
+        (["--from", "pxe", "true"], 2, "a command only with --exec"),
+        (["--exec", "--logs", "here", "--", "true"], 2, "--logs has no effect with --exec"),
+        (["--from", "pxe", "--exec", "--", "true"], 3, "this account serves no segment from pxe"),
         (["--from", "pxe", "--interface", "none0"], 3, "network interface none0 does not exist"),
         (
           ["--from", "pxe", "--interface", "lo"], 3,

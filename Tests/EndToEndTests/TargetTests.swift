@@ -76,10 +76,10 @@ import Testing
   private static let others: [String: String] = [
     "": "color format help identity jobs profiles quiet version",
     // --app creates only files that are missing.
-    "init": "USER@HOST app port secret nixos flake out secrets vm",
+    "init": "USER@HOST app port secret nixos flake out secrets vm command build",
     "list": "NODE out secrets", "pin": "FLEET input missing out secrets",
     "check": "NODE explain out secrets",
-    "build": "NODE all extra-files secrets signatures",
+    "build": "NODE all extra-files secrets signatures rebuild",
     "diff": "NODE against fail-on out secrets signatures",
     "lint": """
     PATH baseline closed diff fail-on ignore name node out package root secrets security select systemd-version user
@@ -117,7 +117,7 @@ import Testing
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
     together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
-    dry-run install kexec mirror variation wipe upgrade restart overwrite-kept allow-key
+    dry-run install kexec mirror variation wipe upgrade restart overwrite-kept allow-key rebuild
     """,
     "install": "NODE allow-key kexec mirror wipe " + consent, "remove": "NODE discard-secret " + consent,
     "eject": "NODE interrupt " + consent,
@@ -126,7 +126,7 @@ import Testing
     "history": "NODE all fleet out secrets",
     "status": "FLEET|NODE fail-on out secrets", "run": "NODE TASK all command fleet out secrets",
     "logs": "SERVICE NODE all fleet follow lines out secrets show-secrets since",
-    "ssh": "NODE COMMAND out secrets",
+    "ssh": "NODE COMMAND out secrets", "exec": "SERVICE NODE COMMAND out secrets",
     // The commands of `boot` are those options of `publish` under other names.
     "disk": "out secrets", "disk replace": "NODE DISK dry-run erase out secrets yes",
     "boot": "out secrets", "boot list": "out secrets to", "boot collect": "out secrets to",
@@ -143,7 +143,7 @@ import Testing
     "lab forward": "PORT NODE:PORT out secrets", "lab off": "NODE out secrets", "lab on": "NODE out secrets",
     "lab cut": "NODE out secrets", "lab mend": "NODE out secrets", "lab down": "NODE out secrets",
     "lab wire": "MILLISECONDS out secrets",
-    "serve": "address from interface localaddr out secrets segment", "schema": "out secrets",
+    "serve": "COMMAND address exec from interface localaddr out secrets segment", "schema": "out secrets",
     "completions": "SHELL out secrets", "man": "out secrets",
   ]
 

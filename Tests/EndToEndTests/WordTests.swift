@@ -9,7 +9,7 @@ import Testing
     "init", "check", "build", "diff", "review", "list", "pin", "image", "install", "publish", "boot", "prove",
     "serve",
     "deploy", "rollback", "restart", "upgrade", "remove", "eject", "disk", "lab", "status", "history", "logs",
-    "ssh",
+    "ssh", "exec",
     "run", "secrets",
     "operators", "lint", "graph", "simulate", "bringup", "explain", "schema", "lsp", "completions", "man",
   ]

@@ -104,6 +104,18 @@ struct Workplace {
     try HostFile.write(Array(former.replacing(old, with: new).utf8), to: folder + "/" + path, mode: 0o644)
   }
 
+  /// Gives plasmacloud a known commit, without Nix.
+  func pinNixpkgs() throws {
+    try edit(
+      "profiles/plasmacloud/fleet.yaml", "ref: nixos-26.11",
+      """
+      ref: nixos-25.11
+          rev: 687f05a9184cad4eaf905c48b63649e3a86f5433
+          nar-hash: sha256-vZJZjLo513IeI8hjzHFc6TDezUd4uCE2Eq4SNO3DNNg=
+          last-modified: 1779102034
+      """)
+  }
+
   /// The names in a directory, but for the file that keeps it out of git.
   func names(_ path: String) throws -> [String] {
     try HostFile.list(folder + "/" + path).map(\.name).filter { $0 != ".gitignore" }

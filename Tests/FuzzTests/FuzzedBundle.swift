@@ -90,6 +90,7 @@ struct FuzzedBundle {
       "etc/systemd/system/demo.service",
       "[Unit]\nRequires=network.target\n[Service]\nUser=demo\nEnvironmentFile=/etc/demo.env\n"
         + "ExecStart=/opt/demo/demo ${PORT}\n[Install]\nWantedBy=multi-user.target\n", .unit)
+    draft.addTree("opt/demo/lib", ["a/b": "b\n", "a/c d": "#!/bin/sh\n", "é": ""], links: ["a/e": "../é"])
     if let frame = ZstdFrame.compress(Array(repeating: 65, count: 5000)) {
       let digest = SHA256.digest(of: Array(repeating: 65, count: 5000))
       draft.blobs[digest] = frame

@@ -13,7 +13,7 @@ enum FuzzedReader: String, CaseIterable {
   case profiles, units
   // What the installer reads on a node.
   case accounts, archive, certificate, cluster, dns, elf, json, keys, log, manifest, node, plan, recipe,
-    response, unitText, zstd
+    response, tree, unitText, zstd
 
   func check(_ bytes: [UInt8]) {
     switch self {
@@ -54,6 +54,16 @@ enum FuzzedReader: String, CaseIterable {
         precondition((try? manifest.encoded()) == bytes, "a manifest has one way to be written")
       }
     case .node: Self.node(bytes)
+    case .tree:
+      _ = try? TreeList.parts(in: bytes)
+      guard let entries = try? TreeList.entries(in: bytes) else { return }
+      var census = TreeCensus()
+      for entry in entries {
+        precondition(
+          (entry.folder.isEmpty || BundleManifest.isPath(entry.folder)) && BundleManifest.isPath(entry.name),
+          "a path stays inside")
+        try? census.add(Array(entry.path.utf8), entry.kind)
+      }
     case .plan: _ = try? FirstBootPlan(reading: bytes).encoded
     case .recipe:
       guard let recipe = FileRecipe(reading: bytes) else { return }

@@ -126,6 +126,7 @@ extension FuzzedReader {
         Array(
           "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nA: b\r\n\r\n{\"status\":\"ok\",\"load\":0.5}".utf8)
       ]
+    case .tree: return FuzzedBundle.draft.ofTrees.sorted { $0.key < $1.key }.map(\.value)
     case .unitText:
       return [
         "[Unit]\n# x\nA=b \\\n c\n[Service]\nExecStart=/x ${A} $${B}\n[Install]\nWantedBy=x.target y.target\n"

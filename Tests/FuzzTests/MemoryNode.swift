@@ -177,9 +177,9 @@ final class MemoryNode: InstallerCalls {
   func exchange(_ address: String, port: Int, _ question: [UInt8], limit: Int, milliseconds: Int) -> [UInt8] {
     []
   }
-  func linkFile(_ folder: Int32, _ path: String, at other: String) -> Int32 {
+  func linkFile(_ folder: Int32, _ path: String, in otherFolder: Int32, at other: String) -> Int32 {
     guard case .success((_, let entry)) = find(folder, path) else { return -2 }
-    return make(folder, other, entry)
+    return make(otherFolder, other, entry)
   }
   func random() -> UInt64 { 7 }
   func seconds() -> Int { 1_800_000_000 }

@@ -59,6 +59,8 @@ import YAMLSources
     "NB057": "only an installation is given a mirror: see SourceTests",
     "NB058": "only the build of a root file system asks mirrors: see scripts/proofs/machines-virtual",
     "CE045": "build reads its previous results, and check does not: see BuiltSecretTests",
+    "FL088": "check runs no build step: see Tests/Shipping",
+    "FL110": "check gets no image: see Tests/Shipping", "FL111": "check gets no image: see Tests/Shipping",
     "BU001": "checking builds with a key of its own: whether a release key is there is no matter of profiles",
     "BU003": "a bundle over its limits needs thousands of files",
     "BU004": "nothing that profiles can ask for is of a kind that bundles do not have",

@@ -1,5 +1,8 @@
 """The release that nixpkgs follows."""
 
+import pathlib
+import re
+
 from project import ProjectCase
 
 
@@ -22,6 +25,13 @@ class Releases(ProjectCase):
     def test_neither_results_nor_a_fleet_without_nixos_depend_on_the_date(self) -> None:
         self.user.run("imagegen build shop; IMAGEGEN_TODAY=2040-01-01 imagegen build shop --out later; diff -r out later")
         self.assertNotIn("NX045", self.user.run("imagegen init; IMAGEGEN_TODAY=2040-01-01 imagegen check starter"))
+
+    def test_plasmacloud_follows_a_supported_release_and_only_lacks_its_pin(self) -> None:
+        self.user.run(f"cp -r {pathlib.Path(__file__).resolve().parents[2]}/profiles/plasmacloud profiles")
+        said = self.user.run("IMAGEGEN_TODAY=2027-06-30 imagegen check plasmacloud")
+        self.assertEqual(re.findall(r"\w+\[\w+\]", said), ["note[NX004]"])
+        self.follow_help(said)
+        self.assertNotIn("[NX", self.user.run("IMAGEGEN_TODAY=2027-06-30 imagegen check plasmacloud"))
 
     def test_an_upgrade_moves_nixpkgs_and_systemd_but_not_the_state_version(self) -> None:
         self.user.edit('  target: {nixos: "26.11"}\n', "")

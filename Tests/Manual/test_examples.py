@@ -4,7 +4,7 @@
   the block must be that file.
 - In a `console` block, each line that begins with `$ ` is run. Each line below it must be in its output, in this
   order. A command may fail only if the page shows what it prints.
-- At the end, each fleet of which the page has shown a profile must pass `check` and `build`.
+- At the end, each fleet of which the page has shown a profile must pass `check`, and `build` unless it has containers.
 
 A page without a fleet of its own gets the example fleets, with their secrets. Unless the page runs `git init`, the
 directory is a git repository that tracks the page's files. Unless it runs `git commit`, they are also committed.
@@ -92,7 +92,9 @@ class Visit:
             self.fault(f"{block.line}: $ {step.command}", complaints, result.stdout)
 
     def build(self, fleet: pathlib.Path) -> None:
-        for verb in ("check", "build --all"):
+        # The image of a container would come from the internet.
+        has_images = any(re.search(r"(?m)^container:", path.read_text()) for path in fleet.glob("services/*.yaml"))
+        for verb in ("check",) if has_images else ("check", "build --all"):
             command = f"imagegen {verb} --profiles profiles/{fleet.name}"
             result = self.reader.type(f"cd {fleet.parents[1]}; {command}")
             if result.returncode:

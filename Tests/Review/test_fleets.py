@@ -35,6 +35,14 @@ class Sources(ReviewCase):
         self.user.run("imagegen review main --fail-on reload", 1)
         self.user.run("imagegen review main --fail-on port --fail-on error")
 
+    def test_a_base_is_reviewed_with_the_fleets_that_use_it(self):
+        self.user.run("cd profiles; mkdir base; git mv shop/fleet.yaml shop/services base")
+        self.write({"profiles/shop/fleet.yaml": "fleet: {schema: 1, name: shop}\nuses: ../base\n"})
+        self.assertEqual(self.user.run("imagegen review main --fail-on restart --fail-on error"), "")
+        self.settle()
+        self.edit("profiles/base/services/shop.yaml", "ports:", "environment: {MODE: new}\nports:")
+        self.assertEqual(self.lines(), ["- shop/web1, shop/web2: restarts shop.service"])
+
     def test_compressed_bundles_are_compared(self):
         self.edit("profiles/shop/fleet.yaml", "{from: git}", "{from: git, compression: zstd}")
         self.settle()

@@ -51,8 +51,17 @@ class ShopCase(unittest.TestCase):
 
     def shipped(self, *arguments: str) -> dict[str, str]:
         """The mode of each file of the program."""
-        return {file["path"].removeprefix("opt/shop/"): file["mode"] for file in self.manifest(*arguments)["files"]
+        return {file["path"].removeprefix("opt/shop/"): file.get("mode", "tree") for file in self.manifest(*arguments)["files"]
                 if file["path"].startswith("opt/")}
+
+    def listed(self, *arguments: str) -> dict[str, str]:
+        """What the lists of the program's tree say of each path: f, x, or -> and a link's target."""
+        [index] = [file["sha256"] for file in self.manifest(*arguments)["files"] if file["type"] == "tree"]
+        with tarfile.open(self.bundle()) as archive:
+            def lines(digest: str) -> list[str]:
+                return archive.extractfile(f"trees/{digest}").read().decode().splitlines()
+            rows = [line for part in lines(index) for line in lines(part)]
+        return dict((row.split("\t")[1], "-> " + row.split("\t")[0][2:]) if row[0] == "l" else (row.split(" ", 3)[3], row[0]) for row in rows)
 
     def content(self, path: str) -> str:
         [blob] = [file["blob"] for file in self.manifest()["files"] if file["path"] == path]

@@ -89,6 +89,13 @@ class Refusals(ShopCase):
         self.user.edit("server.py}", f"server.py, exclude: [{', '.join(found)}]}}".replace("static/prod.env", "static/"), SERVICE)
         self.assertFalse(found & self.shipped().keys())
 
+    def test_a_source_of_many_files_keeps_its_own_links_and_copies_what_others_lead_to(self) -> None:
+        self.user.run("mkdir -p app/modules/.bin common; git mv server.py app; touch app/modules/{1..300} common/words; "
+                      "ln -s ../7 app/modules/.bin/tool; ln -s ../common app/common; git add .")
+        self.user.edit("source: ../..", "source: ../../app", SERVICE)
+        listed = self.listed()
+        self.assertEqual((len(listed), listed["modules/.bin/tool"], listed["common/words"]), (302, "-> ../7", "f"))
+
     def test_links_stay_among_the_tracked_files(self) -> None:
         self.user.run("imagegen secrets shop; touch untracked")
         for target, pattern in [("secrets/shop/keys/release.key", "FL081.*in the secret store"), ("secrets", "FL081.*secret store"),

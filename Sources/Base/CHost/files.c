@@ -12,6 +12,7 @@
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 _Static_assert(LINUX_HERE == AT_FDCWD, "the working directory's number");
@@ -184,6 +185,7 @@ static int take_status(int result, const struct stat *found, struct linux_status
   status->device = found->st_dev;
   status->inode = found->st_ino;
   status->changed = (int64_t)found->st_ctim.tv_sec * 1000000000 + found->st_ctim.tv_nsec;
+  status->modified = (int64_t)((uint64_t)found->st_mtim.tv_sec * 1000000000 + (uint64_t)found->st_mtim.tv_nsec);
   return 0;
 }
 
@@ -231,6 +233,14 @@ int linux_rename_new(int folder, const char *name, int to_folder, const char *to
 
 int linux_exchange(int folder, const char *name, int to_folder, const char *to_name) {
   RETURN_CALL(int, (int)syscall(SYS_renameat2, folder, name, to_folder, to_name, 2 /* RENAME_EXCHANGE */));
+}
+
+long linux_read_note(int descriptor, const char *name, void *buffer, size_t count) {
+  RETURN_CALL(long, fgetxattr(descriptor, name, buffer, count));
+}
+
+int linux_write_note(int descriptor, const char *name, const void *bytes, size_t count) {
+  RETURN_CALL(int, fsetxattr(descriptor, name, bytes, count, 0));
 }
 
 int linux_sync(int descriptor) { RETURN_CALL(int, fsync(descriptor)); }

@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include "CHost.h"
+#include "children.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -7,7 +8,9 @@
 #include <pthread.h>
 #include <signal.h>
 #include <spawn.h>
+#include <stdatomic.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -89,6 +92,7 @@ int linux_spawn(struct linux_child *child, const char *program, char *const *arg
   fcntl(pipes[0][1], F_SETFL, O_NONBLOCK);
   fcntl(pipes[1][0], F_SETFL, O_NONBLOCK);
   fcntl(pipes[2][0], F_SETFL, O_NONBLOCK);
+  note_child(process);
   child->process = process;
   child->exit = (int)syscall(SYS_pidfd_open, process, 0);
   child->input = pipes[0][1];
@@ -126,8 +130,14 @@ int linux_seek(int descriptor, int64_t offset) { return lseek(descriptor, offset
 
 void linux_child_signal(const struct linux_child *child, int signal) { kill(child->process, signal); }
 
-int linux_replace(const char *program, char *const *arguments) {
-  execv(program, arguments);
+int linux_replace(const char *program, char *const *arguments, char *const *variables) {
+  size_t added = 0, own = 0;
+  while (variables[added]) added++;
+  while (environ[own]) own++;
+  char *all[added + own + 1];
+  memcpy(all, variables, added * sizeof *all);
+  memcpy(all + added, environ, (own + 1) * sizeof *all);
+  execve(program, arguments, all);
   return -errno;
 }
 
@@ -161,6 +171,7 @@ int linux_catch_signals(void) {
 void linux_release_signals(int descriptor) {
   const int signals[] = {SIGHUP, SIGINT, SIGTERM};
   for (int index = 0; index < 3; index++) signal(signals[index], SIG_DFL);
+  linux_pass_on_signals();
   close(caught);
   close(descriptor);
   caught = -1;
@@ -189,6 +200,10 @@ void linux_child_kill(const struct linux_child *child) { kill(child->process, SI
 int linux_child_reap(struct linux_child *child) {
   int status = 0;
   pid_t ended;
+  // Until it is reaped, no other process can get its number.
+  siginfo_t end;
+  while (waitid(P_PID, (id_t)child->process, &end, WEXITED | WNOWAIT) < 0 && errno == EINTR) continue;
+  forget_child(child->process);
   do ended = waitpid(child->process, &status, 0);
   while (ended < 0 && errno == EINTR);
   int error = ended < 0 ? -errno : 0;
@@ -264,10 +279,15 @@ int linux_start_thread(void (*body)(void *), void *context) {
   return -error;
 }
 
-static volatile sig_atomic_t interruptions;
+// When the first signal came; 0 before that.
+static _Atomic int64_t interrupted;
 
 static void count_interruption(int signal) {
-  if (interruptions++) _exit(128 + signal);
+  // timeout(1) sends its signal to the program and then to its group, which is one request.
+  int64_t first = 0, now = linux_milliseconds();
+  if (atomic_compare_exchange_strong(&interrupted, &first, now) || now - first < 100) return;
+  linux_end_children();
+  _exit(128 + signal);
 }
 
 int linux_count_interruptions(void) {
@@ -279,4 +299,4 @@ int linux_count_interruptions(void) {
   return 0;
 }
 
-int linux_interruptions(void) { return interruptions; }
+int linux_interruptions(void) { return interrupted != 0; }

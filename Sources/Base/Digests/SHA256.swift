@@ -18,6 +18,9 @@ public struct SHA256Digest: Hashable, Comparable, Sendable, CustomStringConverti
   /// Reads 64 lower-case hexadecimal digits.
   public init?(_ text: String) { self.init(digits: text.utf8) }
 
+  /// Reads the 64 digits at a place of a text.
+  public init?(digits: [UInt8], at start: Int) { self.init(digits: digits.dropFirst(start).prefix(64)) }
+
   init?(digits: some Collection<UInt8>) {
     guard digits.count == 64 else { return nil }
     var words: (UInt64, UInt64, UInt64, UInt64) = (0, 0, 0, 0)

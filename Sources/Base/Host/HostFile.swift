@@ -35,6 +35,8 @@ public struct FileStatus: Hashable, Sendable {
   public let inode: UInt64
   /// When content or status last changed, in nanoseconds since 1970; unlike the time of writing nobody can set it.
   public let changed: Int
+  /// When its content was last written, in the same way.
+  public let modified: Int
 }
 
 /// Files by path. Every path may be relative to the working directory; a path with a NUL byte is

@@ -37,6 +37,21 @@ public struct HostReader: ~Copyable, Sendable {
     try descriptor.fill(count, path: path)
   }
 
+  /// `count` bytes from a place in it; fewer only at the end.
+  public func read(_ count: Int, at offset: Int) throws(HostError) -> [UInt8] {
+    try descriptor.fill(count, at: offset, path: path)
+  }
+
+  /// What `HostWriter.note` has said of it, unless it was written to since.
+  public var note: String? {
+    var bytes: [UInt8] = Array(repeating: 0, count: 256)
+    let count: Int = unsafe linux_read_note(descriptor.number, HostWriter.noteName, &bytes, 256)
+    let (text, stamp): (String, String) = (
+      String(decoding: bytes.prefix(max(0, count)), as: UTF8.self), status.stamp
+    )
+    return text.hasPrefix(stamp) ? String(text.dropFirst(stamp.count)) : nil
+  }
+
   /// All bytes from here to the end; EFBIG when there are more than `limit`.
   public func readAll(limit: Int) throws(HostError) -> [UInt8] {
     guard status.size <= limit else {
@@ -59,6 +74,14 @@ public struct HostWriter: ~Copyable, Sendable {
 
   /// Writes all bytes.
   public func write(_ bytes: [UInt8]) throws(HostError) { try descriptor.write(bytes, path: path) }
+
+  static let noteName: String = "user.imagegen"
+
+  /// Keeps a short text with the finished file, if its file system has extended attributes.
+  public func note(_ text: String) throws(HostError) {
+    let bytes: [UInt8] = Array((try descriptor.status(path: path).stamp + text).utf8)
+    _ = unsafe linux_write_note(descriptor.number, Self.noteName, bytes, bytes.count)
+  }
 
   /// Sends the file to the disk.
   public func sync() throws(HostError) { try descriptor.sync(path: path) }
@@ -86,4 +109,8 @@ public struct HostScratch: ~Copyable, Sendable {
   public func read(_ count: Int, at offset: Int) throws(HostError) -> [UInt8] {
     try descriptor.fill(count, at: offset, path: folder)
   }
+}
+
+extension FileStatus {
+  fileprivate var stamp: String { "\(size) \(modified) " }
 }

@@ -117,6 +117,17 @@ public enum HostInterruption {
     _ = try HostError.check("catch", "signals", linux_count_interruptions())
   }
 
+  /// From here on, a signal that ends this program ends those that it has started too.
+  public static func passOn() { linux_pass_on_signals() }
+
+  /// Ends all programs that this one has started, so that nothing waits for them.
+  public static func endChildren() { linux_end_children() }
+
+  /// Has such a signal remove a directory, and end this program with status 3; `nil` takes that back.
+  public static func remove(_ directory: String?) {
+    unsafe linux_remove_when_interrupted(directory)
+  }
+
   /// Whether the work should end.
   public static var isWanted: Bool { linux_interruptions() > 0 }
 }

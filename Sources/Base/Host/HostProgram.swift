@@ -98,13 +98,19 @@ public enum HostProgram {
   }
 
   /// Runs a program in place of this one; returns only where that fails.
-  public static func replace(by argv: [String]) -> HostError {
+  ///
+  /// - Parameter variables: `NAME=VALUE`, for names that this program does not have.
+  public static func replace(by argv: [String], adding variables: [String] = []) -> HostError {
     guard let name = argv.first, let program = find(name), argv.allSatisfy({ !$0.utf8.contains(0) }) else {
       return HostError(operation: "run", path: argv.first ?? "", errno: linux_ENOENT)
     }
     let arguments = unsafe CStrings(argv)
-    defer { unsafe arguments.free() }
-    let result = unsafe program.withCString { unsafe linux_replace($0, arguments.start) }
+    let added: CStrings = unsafe CStrings(variables)
+    defer {
+      unsafe arguments.free()
+      unsafe added.free()
+    }
+    let result = unsafe program.withCString { unsafe linux_replace($0, arguments.start, added.start) }
     return HostError(operation: "run", path: name, errno: -result)
   }
 

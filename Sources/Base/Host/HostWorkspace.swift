@@ -66,10 +66,12 @@ public struct HostWorkspace: Sendable {
   /// What is known of a file that only the editor has, or of a directory that saving it would create.
   static func status(ofUnsaved path: String) -> FileStatus? {
     if let bytes = try? unsaved(at: path, limit: .max) {
-      return FileStatus(kind: .file, size: bytes.count, mode: 0o644, owner: 0, links: 1, inode: 0, changed: 0)
+      return FileStatus(
+        kind: .file, size: bytes.count, mode: 0o644, owner: 0, links: 1, inode: 0, changed: 0, modified: 0)
     }
     guard !unsaved(in: path).isEmpty else { return nil }
-    return FileStatus(kind: .directory, size: 0, mode: 0o755, owner: 0, links: 1, inode: 0, changed: 0)
+    return FileStatus(
+      kind: .directory, size: 0, mode: 0o755, owner: 0, links: 1, inode: 0, changed: 0, modified: 0)
   }
 
   /// The names in a directory that lead to unsaved texts.

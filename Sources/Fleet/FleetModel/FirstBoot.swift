@@ -22,6 +22,8 @@ public struct Health: Sendable {
     public var origin: Origin
     /// The group whose majority it waits for: such a probe is no proof of one node's life.
     public var quorum: Name?
+    /// The parts of its URL, if it asks over HTTP without TLS.
+    public var plainRequest: (host: String, port: PortNumber, path: String)?
     /// Statuses that an answer over HTTP may have; none for 200 alone.
     public var statuses: [Sourced<Int>] = []
     /// Headers of a request over HTTP, in order of name. Names differ by more than case; values are printable ASCII.

@@ -8,6 +8,8 @@ public struct KnownSystem: Hashable, Sendable {
     public let basePackages: [String]
     /// Its kernels.
     public let kernels: Kernels
+    /// The version of its python3.
+    public let python: String
   }
 
   /// The packages that bring a distribution's kernel.
@@ -39,10 +41,12 @@ public struct KnownSystem: Hashable, Sendable {
   /// Every row.
   public static let all = [debian12, debian13, ubuntu2204, ubuntu2404, nixos]
 
-  public static let debian12 = debian("12", "bookworm", systemd: 252, adding: [])
-  public static let debian13 = debian("13", "trixie", systemd: 257, adding: ["login", "systemd-cryptsetup"])
-  public static let ubuntu2204 = ubuntu("22.04", "jammy", systemd: 249, adding: [])
-  public static let ubuntu2404 = ubuntu("24.04", "noble", systemd: 255, adding: ["systemd-resolved"])
+  public static let debian12 = debian("12", "bookworm", systemd: 252, python: "3.11", adding: [])
+  public static let debian13 = debian(
+    "13", "trixie", systemd: 257, python: "3.13", adding: ["login", "systemd-cryptsetup"])
+  public static let ubuntu2204 = ubuntu("22.04", "jammy", systemd: 249, python: "3.10", adding: [])
+  public static let ubuntu2404 = ubuntu(
+    "24.04", "noble", systemd: 255, python: "3.12", adding: ["systemd-resolved"])
   public static let nixos = KnownSystem(
     id: "nixos", version: nil, title: "NixOS", systemdVersion: 258, apt: nil, installsItself: false)
 
@@ -61,25 +65,29 @@ public struct KnownSystem: Hashable, Sendable {
     "shim-signed", "sudo", "systemd-sysv", "systemd-timesyncd", "udev", "xfsprogs", "zstd",
   ]
 
-  private static func debian(_ version: String, _ suite: String, systemd: Int, adding: [String])
+  private static func debian(
+    _ version: String, _ suite: String, systemd: Int, python: String, adding: [String]
+  )
     -> KnownSystem
   {
     KnownSystem(
       id: "debian", version: version, title: "Debian \(version)", systemdVersion: systemd,
       apt: Apt(
         suite: suite, basePackages: (commonPackages + ["systemd-resolved"] + adding).sorted(),
-        kernels: .debian),
+        kernels: .debian, python: python),
       installsItself: true)
   }
 
-  private static func ubuntu(_ version: String, _ suite: String, systemd: Int, adding: [String])
+  private static func ubuntu(
+    _ version: String, _ suite: String, systemd: Int, python: String, adding: [String]
+  )
     -> KnownSystem
   {
     KnownSystem(
       id: "ubuntu", version: version, title: "Ubuntu \(version)", systemdVersion: systemd,
       apt: Apt(
         suite: suite, basePackages: (commonPackages + adding).sorted(),
-        kernels: .ubuntu),
+        kernels: .ubuntu, python: python),
       installsItself: false)
   }
 }

@@ -7,10 +7,8 @@ public struct Service: Sendable {
   public var name: Sourced<Name>
   /// The unit's name without `.service`; the service's own unless the profile says otherwise.
   public var unitName: Sourced<String>
-  /// A unit that the node's system brings, with its suffix. imagegen watches it, and without NixOS gives it a drop-in.
-  public var existingUnit: Sourced<String>?
-  /// Whether it has no unit: only packages, files and tasks.
-  public var isFilesOnly: Bool = false
+  /// What runs, and whose unit that is.
+  public var kind: Kind = .generated
   /// Package names of the target.
   public var packages: [Sourced<String>] = []
   /// Packages that apt may remove to install those.
@@ -63,6 +61,8 @@ public struct Service: Sendable {
   public var limits: [(name: String, value: Sourced<String>)]
   /// Configuration files, in order of name.
   public var files: [ConfigurationFile]
+  /// Those of its `files` that are directories, in order of name.
+  public var directories: [ServiceDirectory] = []
   /// How its health shows.
   public var health: Health
   /// How it joins its cluster.
@@ -75,6 +75,8 @@ public struct Service: Sendable {
   public var posture: [PostureFact]
   /// Directives added as they are: the raw way out, marked in the report.
   public var rawDirectives: [RawDirective]
+  /// With `try-first`: what has to become ready before a new release stops it.
+  public var twin: Twin?
   /// Instances of a template unit; empty for an ordinary one.
   public var instances: [Sourced<String>]
 
@@ -106,6 +108,26 @@ public struct Service: Sendable {
     instances = []
   }
 
+  public enum Kind: Sendable {
+    /// A command, in a unit of imagegen's.
+    case generated
+    /// A unit that the node's system brings, with its suffix. imagegen watches it, and without NixOS gives it a drop-in.
+    case existing(Sourced<String>)
+    /// No unit: only packages, files and tasks.
+    case files
+    /// An image, in a unit of imagegen's.
+    case container(Container)
+  }
+
+  public var existingUnit: Sourced<String>? { if case .existing(let unit) = kind { unit } else { nil } }
+  public var container: Container? { if case .container(let container) = kind { container } else { nil } }
+  public var isFilesOnly: Bool { if case .files = kind { true } else { false } }
+
+  /// Those of the service and of its tasks.
+  public var allSecretVariables: [SecretVariable] {
+    (secretEnvironment?.variables ?? []) + tasks.flatMap(\.secretVariables)
+  }
+
   /// How a service reads its files again.
   public enum Reload: Hashable, Sendable {
     /// By the ExecReload= that its unit has already.
@@ -119,7 +141,12 @@ public struct Service: Sendable {
   public var user: AccountName? { if case .account(let account) = identity { account.value } else { nil } }
 
   /// Whether imagegen writes its unit.
-  public var isGenerated: Bool { existingUnit == nil && !isFilesOnly }
+  public var isGenerated: Bool {
+    switch kind {
+    case .generated, .container: true
+    case .existing, .files: false
+    }
+  }
 
   /// The file that holds the unit: `chainfire.service`, or the template `worker@.service`.
   public var unitFileName: String { instances.isEmpty ? unit : unitName.value + "@.service" }
@@ -206,17 +233,12 @@ public struct Program: Sendable {
   public var nix: Sourced<FlakeAttribute>?
   /// Where bundles take it from.
   public var payload: Payload?
-  /// What comes with it, in order of name.
-  public var companions: [PayloadFile] = []
+  /// Its files, the executable included, if the payload or the source is a directory.
+  public var directory: ShippedDirectory?
+  /// What makes `payload` and `directory`. Until it has run, there are none.
+  public var build: BuildStep?
   /// Whether these are a repository's files, many of which have no use on a node.
   public var isFromSource = false
-
-  /// Where a host without NixOS has a companion: as far from the program as in the payload's directory.
-  public func path(of companion: PayloadFile) -> TargetPath? {
-    let path = path.value.description
-    guard path.hasSuffix("/" + executable.value) else { return nil }
-    return TargetPath.root.holding(path.dropFirst().dropLast(executable.value.utf8.count) + companion.name)
-  }
 
   /// Makes a program.
   public init(
@@ -287,6 +309,8 @@ public struct StartPolicy: Sendable {
   public var restart: Sourced<Restart>
   /// The pause before that.
   public var restartDelay: Sourced<TimeSpan>
+  /// After how many exits of a new release the node goes back; `nil` for the installer's own limit.
+  public var attempts: Int?
   /// The file with the main process's number; for `forking`.
   public var pidFile: Sourced<TargetPath>?
 
@@ -375,6 +399,8 @@ public struct Port: Sendable {
   public var network: Sourced<Name>?
   /// Who may reach it.
   public var scopes: [Sourced<Scope>]
+  /// Set if systemd listens on it, and passes the socket to the program.
+  public var socket: PortSocket?
 
   /// Makes a port.
   public init(
@@ -401,6 +427,11 @@ public struct StateDirectory: Sendable {
   public var path: Sourced<String>
   /// How much it is expected to hold.
   public var size: Sourced<ByteCount>?
+  /// Where a container has it, if not where the host does.
+  public var mountPoint: Sourced<TargetPath>?
+
+  /// Where the service finds it.
+  public var seenPath: String { mountPoint?.value.description ?? "/var/lib/" + path.value }
 
   /// Makes a directory.
   public init(name: Sourced<Name>, path: Sourced<String>, size: Sourced<ByteCount>?) {

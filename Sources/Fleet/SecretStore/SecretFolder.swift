@@ -122,9 +122,12 @@ public struct SecretFolder: Sendable {
 
   /// A sealed file wins over a plain one of the same name: git keeps only the first up to date.
   func stored(_ file: SecretFile) throws(HostError) -> Stored {
-    if let folder = try directory.status(file.folder), folder.kind != .directory {
+    let folder = try directory.status(file.folder)
+    if let folder, folder.kind != .directory {
       return .flawed(.folderNotReal(path: path + "/" + file.folder))
     }
+    // A build without a store asks for every secret of every node.
+    if folder == nil, !directory.isInTransaction, try directory.status(".") == nil { return .missing }
     guard file.isPrivate, let status = try directory.status(file.sealedPath) else { return try plain(file) }
     guard status.kind == .file, let content = try directory.read(file.sealedPath) else {
       return .flawed(.notRegular)

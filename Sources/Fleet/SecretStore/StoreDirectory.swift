@@ -33,6 +33,8 @@ struct StoreDirectory: Sendable {
 
   var hasChanges: Bool { transaction?.changes.withLock { !$0.ordered.isEmpty } ?? false }
 
+  var isInTransaction: Bool { transaction != nil }
+
   mutating func begin() { transaction = Transaction() }
 
   /// `nil` if there is no such file. A link is not followed.

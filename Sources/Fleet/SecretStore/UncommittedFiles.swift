@@ -8,14 +8,21 @@ public struct UncommittedFiles: Sendable {
   private var changed: [String] = []
   private var deleted: [String] = []
   private let path: String
+  /// Why git cannot tell.
+  private var failure: String?
 
   /// Nothing differs in a plain store, or outside of a repository.
   public init(of store: SecretFolder) {
     path = store.path
     guard store.isSealed else { return }
     let git: Git = Git(directory: store.path)
-    guard let untracked = git.files("--others", "--exclude-standard") else { return }
-    added = untracked
+    guard IgnoreFile.isInRepository(HostFile.real(store.path)) else { return }
+    do throws(Git.Failure) {
+      added = try git.records(["ls-files", "-z", "--others", "--exclude-standard"])
+    } catch {
+      failure = error.message
+      return
+    }
     guard
       let words = try? git.records([
         "diff", "-z", "--name-status", "--no-renames", "--relative", "HEAD", "--",
@@ -48,6 +55,12 @@ public struct UncommittedFiles: Sendable {
 
   /// Says if other checkouts cannot have what this one has.
   public var report: Report {
+    if let failure {
+      return Report(
+        Diagnostic(
+          StoreRules.uncommitted, "git cannot tell whether \(path) is committed: \(failure)", at: nil,
+          help: "make `git status` work in that directory"))
+    }
     guard let advice else { return Report() }
     let message: String =
       added.isEmpty

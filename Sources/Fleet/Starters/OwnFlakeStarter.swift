@@ -68,11 +68,13 @@ public struct OwnFlakeStarter {
       host.map { "ssh: " + ProfileText.scalar($0) },
       login.flatMap { AccountName($0.user) }.map { "user: " + ProfileText.scalar("\($0)") },
       login?.port.flatMap { (1...65535).contains($0) ? "port: \($0)" : nil },
+      login?.jump.map { "jump: " + ProfileText.scalar($0) },
     ].compactMap(\.self)
     let access: String =
       parts.isEmpty
       ? "# Unless `ssh root@\(name)` reaches it:\n# access: {ssh: \(name).example.internal, user: root}"
-      : "access: {\(parts.joined(separator: ", "))}"
+      : (host == nil ? "# imagegen has found no address. Unless its name is one, add `ssh: ADDRESS`:\n" : "")
+        + "access: {\(parts.joined(separator: ", "))}"
     return """
       node: \(ProfileText.scalar(name))\(name == configuration ? "" : "\nconfiguration: " + ProfileText.scalar(configuration))
       \(access)

@@ -22,4 +22,11 @@ enum ProfileText {
     let words = text.lowercased().prefix(50).split { !$0.isASCII || !($0.isLetter || $0.isNumber) }
     return ((words.first?.first?.isLetter == true ? [] : [stem[...]]) + words).joined(separator: "-")
   }
+
+  /// A key and its entries after an empty line; nothing without entries.
+  static func mapping(_ key: String, _ entries: [(String, String)], comment: String? = nil) -> String {
+    guard !entries.isEmpty else { return "" }
+    let lines = entries.map { "  \(scalar($0)): \($1)\n" }
+    return "\n" + (comment.map { "# \($0)\n" } ?? "") + key + ":\n" + lines.joined()
+  }
 }

@@ -1,4 +1,5 @@
 internal import Bundles
+internal import Digests
 internal import InstallerCalls
 
 /// The bytes of an open bundle. Read, never mapped: a file that shrinks meanwhile is an error and no signal.
@@ -101,7 +102,17 @@ struct MemberReader {
 
   /// The content of the member of this name, which must come next.
   mutating func member(_ name: String) throws(Refusal) -> OpenBundle.Extent {
-    let header = try source.read(at: offset, count: UstarHeader.blockSize)
+    try member(name, header: try source.read(at: offset, count: UstarHeader.blockSize))
+  }
+
+  /// The next member, if it is of a tree.
+  mutating func treeMember() throws(Refusal) -> (digest: SHA256Digest, extent: OpenBundle.Extent)? {
+    let header: [UInt8] = try source.read(at: offset, count: UstarHeader.blockSize)
+    guard let digest = BundleLayout.digest(in: header, below: BundleFormat.treeFolder) else { return nil }
+    return (digest, try member(BundleLayout.treeName(digest), header: header))
+  }
+
+  private mutating func member(_ name: String, header: [UInt8]) throws(Refusal) -> OpenBundle.Extent {
     guard let size = UstarHeader.size(header), Self.isEncoded(header, name, size) else {
       throw Refusal(.malformed, "byte \(offset) of the bundle is not the header of '\(name)'")
     }

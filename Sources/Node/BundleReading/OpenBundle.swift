@@ -26,6 +26,8 @@ public final class OpenBundle {
   public let digest: SHA256Digest
   /// Whether only its beginning is known: then it has no contents.
   public let isHead: Bool
+  /// The lists and files of its trees.
+  public let trees: OpenTrees
   private let source: BundleSource
   private var blobs: [SHA256Digest: Extent] = [:]
   private var attestations: [(digest: SHA256Digest, extent: Extent)] = []
@@ -58,8 +60,10 @@ public final class OpenBundle {
     self.isHead = isHead
     let total = try source.size()
     var reader = MemberReader(source: source, total: total)
-    let magic = try reader.member(BundleFormat.magicName)
-    guard magic.size == BundleFormat.magic.count, try source.bytes(magic) == BundleFormat.magic else {
+    trees = OpenTrees(in: source)
+    let first = try reader.member(BundleFormat.magicName)
+    let magic: [UInt8] = first.size == BundleFormat.magic.count ? try source.bytes(first) : []
+    guard magic == BundleFormat.magic || magic == Array(BundleFormat.treeIdentifier.utf8) + [10] else {
       throw Refusal(
         .malformed, "not a bundle, or not of a format this installer supports",
         help: "if a later imagegen has built it, use the imagegen-install of that version")
@@ -84,6 +88,9 @@ public final class OpenBundle {
       throw error.refusal
     }
     digest = SHA256.digest(of: manifestBytes)
+    guard magic == manifest.magic else {
+      throw Refusal(.malformed, "the manifest is of another format than the bundle")
+    }
     if !isHead { try locate(&reader, isPartial: isPartial) }
   }
 
@@ -101,7 +108,7 @@ public final class OpenBundle {
   /// Finds every member that the manifest names, in the one order, and that there is nothing else.
   private func locate(_ reader: inout MemberReader, isPartial: Bool) throws(Refusal) {
     var files: [SHA256Digest: BundleManifest.File] = [:]
-    for file in manifest.files {
+    for file in manifest.files where file.tree == nil {
       if let other = files.updateValue(file, forKey: file.digest) {
         guard other.size == file.size, other.encoding == file.encoding else {
           throw Refusal(.malformed, "the manifest lists a blob with two different sizes", subject: file.path)
@@ -127,7 +134,9 @@ public final class OpenBundle {
       }
       blobs[digest] = extent
     }
+    try trees.locate(manifest.trees, &reader)
     try reader.finish()
+    if !isPartial { try trees.check(manifest, isPartial: false) }
   }
 
   /// Takes a blob that is left out from a file of the node, which the caller has held against its digest.
@@ -176,9 +185,12 @@ public final class OpenBundle {
     try source.pieces(extent, body)
   }
 
-  /// A piece of a file's content, without checking it against its digest; `nil` where it is compressed or not as long.
+  /// Whether a file can only be read from its start.
+  public func isPacked(_ file: BundleManifest.File) -> Bool { file.isCompressed && blobs[file.digest] != nil }
+
+  /// A piece of a file's content, without checking it against its digest; `nil` where it is packed or not as long.
   public func piece(of file: BundleManifest.File, at offset: Int, count: Int) throws(Refusal) -> [UInt8]? {
-    guard case .raw = file.encoding, offset >= 0, count >= 0, offset <= file.size, count <= file.size - offset
+    guard !isPacked(file), offset >= 0, count >= 0, offset <= file.size, count <= file.size - offset
     else { return nil }
     if let extent = blobs[file.digest] { return try source.read(at: extent.offset + offset, count: count) }
     var bytes: [UInt8]?
@@ -198,11 +210,12 @@ public final class OpenBundle {
   public func verifyContent() throws(Refusal) {
     var seen: [SHA256Digest: Extent] = [:]
     for file in manifest.files
-    where copies[file.digest] == nil
+    where file.tree == nil && copies[file.digest] == nil
       && seen.updateValue(Extent(offset: 0, size: 0), forKey: file.digest) == nil
     {
       try content(of: file) { _ throws(Refusal) in }
     }
+    try trees.verifyContent()
     try verifyAttestations()
   }
 
@@ -247,13 +260,13 @@ public final class OpenBundle {
 
 extension BundleError {
   /// The refusal of a bundle in which this was found.
-  var refusal: Refusal {
+  public var refusal: Refusal {
     switch self {
     case .refused(let code, let message): Refusal(ExitCode(rawValue: code) ?? .fault, message)
-    case .path, .mode: Refusal(.hostile, message)
+    case .path, .mode, .link: Refusal(.hostile, message)
     case .manifestSize, .memberSize, .fileCount: Refusal(.limit, message)
     case .signature: Refusal(.signature, message)
-    case .memberName, .pathConflict, .text, .json, .field, .notCanonical: Refusal(.malformed, message)
+    case .memberName, .pathConflict, .text, .json, .field, .notCanonical, .list: Refusal(.malformed, message)
     }
   }
 }

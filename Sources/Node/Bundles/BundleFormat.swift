@@ -1,4 +1,4 @@
-/// Names, limits and the magic of the bundle format, version 1: what generator and installer agree on.
+/// Names, limits and the magic of the bundle format: what generator and installer agree on.
 ///
 /// A bundle is an uncompressed ustar archive, so that any tar lists it, but only one sequence of
 /// bytes is the bundle of given contents: see `UstarHeader` and `BundleLayout`.
@@ -9,6 +9,8 @@ public enum BundleFormat {
   public static let magic = Array("imagegen.bundle/1\n".utf8)
   /// The value of the manifest's `format`.
   public static let identifier = "imagegen.bundle/1"
+  /// The same for a bundle with trees, which earlier installers cannot read.
+  public static let treeIdentifier: String = "imagegen.bundle/2"
   /// Name of the second member: what is installed and what it needs.
   public static let manifestName = "manifest.json"
   /// Name of the third member, if the bundle is signed.
@@ -17,6 +19,8 @@ public enum BundleFormat {
   public static let attestationFolder = "attest/"
   /// Folder of blobs, each named by the SHA-256 of what it holds.
   public static let blobFolder = "blobs/"
+  /// Folder of the lists and the files of trees, named in the same way.
+  public static let treeFolder: String = "trees/"
   /// What stands before the manifest's bytes in the signed message, so that a signature made for
   /// anything else is none for a bundle.
   public static let signatureDomain = Array("imagegen/bundle/v1\0".utf8)
@@ -29,7 +33,7 @@ public enum BundleFormat {
   public static let nameLimit = 100
   /// Most bytes of a member: eleven octal digits.
   public static let memberLimit = 0o77_777_777_777
-  /// Most files and directories.
+  /// Most rows of a list in the manifest.
   public static let fileLimit = 16_384
   /// Most bytes of a path on the node.
   public static let pathLimit = 1024
@@ -53,7 +57,7 @@ public enum BundleError: Error, Hashable, Sendable {
   /// Two paths are one on a file system that ignores case, or one lies inside the other's file.
   case pathConflict(String, with: String)
   /// There are more files than a node takes.
-  case fileCount(Int)
+  case fileCount(Int, limit: Int)
   /// A text of the manifest is not ASCII, and is not a file's path.
   case text
   /// The manifest has more bytes than a node takes.
@@ -68,6 +72,10 @@ public enum BundleError: Error, Hashable, Sendable {
   case mode(String)
   /// Encoding the manifest again gives other bytes: a member is unknown, out of order or contradicts others.
   case notCanonical
+  /// The list of a tree is not one that the generator writes: what is wrong with it.
+  case list(String)
+  /// A link of a tree may lead out of it.
+  case link(String)
   /// Somebody who was asked whether it is trusted said no: with which exit status, and why.
   case refused(code: Int32, String)
 
@@ -78,7 +86,7 @@ public enum BundleError: Error, Hashable, Sendable {
     case .memberSize(let name): "member \(name) is larger than 8 GiB"
     case .path(let path): "path '\(path)' must be relative, normalised and without control characters"
     case .pathConflict(let path, let other): "path '\(path)' conflicts with '\(other)'"
-    case .fileCount(let count): "\(count) files exceed the limit of \(BundleFormat.fileLimit)"
+    case .fileCount(let count, let limit): "\(count) files exceed the limit of \(limit)"
     case .text: "the manifest contains non-ASCII text"
     case .manifestSize(let size):
       "the manifest has \(size) bytes; the limit is \(BundleFormat.manifestLimit)"
@@ -86,6 +94,8 @@ public enum BundleError: Error, Hashable, Sendable {
     case .json(let message, let offset): "the manifest is not valid JSON: \(message) at byte \(offset)"
     case .field(let name): "the manifest's '\(name)' is missing or has the wrong type"
     case .mode(let path): "the mode of '\(path)' has bits other than permission bits"
+    case .list(let flaw): "the list of a tree \(flaw)"
+    case .link(let path): "the link '\(path)' leads out of its tree"
     case .refused(_, let message): message
     case .notCanonical: "the manifest is not in canonical form or has unknown members"
     }

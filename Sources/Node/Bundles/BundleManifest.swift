@@ -75,6 +75,8 @@ public struct BundleManifest: Sendable {
     public var encoding: Encoding
     /// Of its content without the comments that imagegen puts at its top; `nil` if it has none.
     public var body: SHA256Digest?
+    /// Set if the path is a directory of many files. Size and digest are then those of its index; see `TreeList`.
+    public var tree: TreeList.Summary?
 
     /// Makes a file.
     public init(
@@ -220,6 +222,8 @@ public struct BundleManifest: Sendable {
     public var address: String?
     /// The unit that binds it.
     public var unit: String
+    /// The socket unit that does so on its behalf.
+    public var socket: String?
 
     /// Makes a port.
     public init(transport: String, number: Int, address: String?, unit: String) {

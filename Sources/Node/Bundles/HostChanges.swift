@@ -13,11 +13,15 @@ extension BundleManifest {
     public var madeFiles: [String] = []
     /// Of those among them that have `keep`, in order of path.
     public var keptLines: [KeptLines] = []
-    /// The state directories of existing units, which their drop-ins or tmpfiles.d create.
+    /// The state directories of existing units and containers, which drop-ins, tmpfiles.d or scripts create.
     public var states: [State] = []
     /// Paths of the files that stand for one-way tasks. The task has run whenever its file has changed.
     public var oneWayTasks: [String] = []
     public var logins: [Login] = []
+    /// Paths of the scripts that run containers. Each unpacks the image beside it.
+    public var containers: [String] = []
+    /// Existing units that Podman's generator makes of the release's own Quadlets.
+    public var quadletUnits: [String] = []
 
     /// The package for each program that imagegen itself may need. It is installed only where the program is missing.
     public static let tools: [String: String] = ["curl": "curl", "nft": "nftables", "sudo": "sudo"]
@@ -61,7 +65,7 @@ extension BundleManifest {
         "packages": list(packages), "masks": list(masks), "made": list(madeFiles),
         "states": states.isEmpty ? nil : .array(states.map { .strings([$0.path, $0.unit, $0.user ?? ""]) }),
         "one_way": list(oneWayTasks), "kept": keptLines.isEmpty ? nil : .array(keptLines.map { $0.json }),
-        "removable": list(removable),
+        "removable": list(removable), "containers": list(containers), "quadlets": list(quadletUnits),
         "logins": logins.isEmpty ? nil : .array(logins.map { .strings([$0.user, $0.key, $0.label]) }),
       ])
       return value.members?.isEmpty == true ? nil : value
@@ -81,6 +85,8 @@ extension BundleManifest {
         states.append(State(path: parts[0], unit: parts[1], user: parts[2].isEmpty ? nil : parts[2]))
       }
       removable = try list("removable")
+      (containers, quadletUnits) = (try list("containers"), try list("quadlets"))
+      guard containers.allSatisfy({ BundleManifest.isPath($0) }) else { throw .field("containers") }
       for login in row.value["logins"]?.elements ?? [] {
         let parts: [String] = (login.elements ?? []).compactMap { $0.text }
         guard parts.count == 3, !parts[1].isEmpty else { throw .field("logins") }

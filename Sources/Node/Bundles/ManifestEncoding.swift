@@ -1,4 +1,4 @@
-import Digests
+public import Digests
 public import Encodings
 
 extension BundleManifest {
@@ -23,6 +23,15 @@ extension BundleManifest {
     return bytes
   }
 
+  /// The rows of `files` that stand for trees.
+  public var trees: [File] { files.filter { $0.tree != nil } }
+
+  /// The earliest format that can hold it.
+  public var format: String { trees.isEmpty ? BundleFormat.identifier : BundleFormat.treeIdentifier }
+
+  /// The content of the bundle's first member.
+  public var magic: [UInt8] { Array(format.utf8) + [10] }
+
   /// The directories that files lie in, in order; made where they are missing, left as they are where
   /// they are not.
   public var directories: [String] {
@@ -35,7 +44,7 @@ extension BundleManifest {
   public var json: JSONValue {
     let directories = directories
     return .object([
-      "format": .string(BundleFormat.identifier),
+      "format": .string(format),
       "name": .string(target.node),
       "version": .string(version),
       "sequence": .integer(sequence),
@@ -93,7 +102,9 @@ extension BundleManifest {
   /// Files and secrets are checked together: a secret must not replace a file, nor lie inside one.
   private func checkPaths() throws(BundleError) {
     let paths = files.map { $0.path } + secrets.map { $0.path } + host.madeFiles
-    guard paths.count <= BundleFormat.fileLimit else { throw .fileCount(paths.count) }
+    guard paths.count <= BundleFormat.fileLimit else {
+      throw .fileCount(paths.count, limit: BundleFormat.fileLimit)
+    }
     // Units and secrets are named in unit files and command lines.
     let named = secrets.map { $0.path } + paths.filter { $0.utf8.starts(with: ReleaseChange.unitFolder.utf8) }
     if let path = named.first(where: { !Self.isPlain($0) }) { throw .path(path) }
@@ -104,11 +115,17 @@ extension BundleManifest {
         throw .pathConflict(path, with: other)
       }
     }
+    // Files may lie among those of a tree, but another tree may not.
+    let roots: [String] = trees.map { $0.path }
     for path in paths {
       for parent in Self.parents(of: path) {
-        if let other = taken[Self.lowercased(parent)] { throw .pathConflict(path, with: other) }
+        guard let other = taken[Self.lowercased(parent)] else { continue }
+        guard other == parent, roots.contains(other), !roots.contains(path) else {
+          throw .pathConflict(path, with: other)
+        }
       }
     }
+    if let root = roots.first(where: { !TreeList.canBe(at: $0) }) { throw .path(root) }
   }
 
   /// A text with its ASCII letters in lower case. Unicode's tables for the others would be a hundredth of
@@ -154,7 +171,14 @@ extension BundleManifest.Target {
 
 extension BundleManifest.File {
   var json: JSONValue {
-    .object([
+    if let tree {
+      return .object([
+        "path": .string(path), "type": .string("tree"), "size": .integer(size),
+        "sha256": .string(digest.description), "files": .integer(tree.files), "dirs": .integer(tree.folders),
+        "bytes": .integer(tree.bytes),
+      ])
+    }
+    return .object([
       "path": .string(path), "type": .string("file"), "class": .string(fileClass.rawValue),
       "mode": .string(octal(mode)), "user": .string(owner), "group": .string(owner),
       "size": .integer(size), "sha256": .string(digest.description),
@@ -162,6 +186,15 @@ extension BundleManifest.File {
       "body_sha256": body.map { .string($0.description) }, "csize": isCompressed ? .integer(storedSize) : nil,
     ])
   }
+
+  /// The row of a tree with this index.
+  public init(tree: TreeList.Summary, at path: String, size: Int, digest: SHA256Digest) {
+    self.init(path: path, fileClass: .data, mode: 0o755, owner: "root", size: size, digest: digest)
+    self.tree = tree
+  }
+
+  /// Whether it is a tree that a path lies in.
+  public func encloses(_ other: String) -> Bool { tree != nil && other.utf8.starts(with: (path + "/").utf8) }
 
   /// Whether the blob is a zstd frame.
   public var isCompressed: Bool { encoding != .raw }
@@ -212,11 +245,19 @@ extension BundleManifest.Unit {
       "after": conduct.map { .strings($0.after.sorted()) },
       "start_seconds": conduct.map { .integer($0.startSeconds) },
       "stop_seconds": conduct.map { .integer($0.stopSeconds) },
+      "attempts": conduct?.attempts.map { .integer($0) },
     ])
   }
 }
 
 extension BundleManifest.Probe {
+  /// The operand of `imagegen-install probe`.
+  public var operand: String {
+    String(
+      decoding: JSONValue.object(["probe": json, "addr": address.map(JSONValue.string)]).compact,
+      as: UTF8.self)
+  }
+
   var json: JSONValue {
     let quorum = self.quorum.map(JSONValue.string)
     switch kind {
@@ -246,7 +287,7 @@ extension BundleManifest.Port {
   var json: JSONValue {
     .object([
       "proto": .string(transport), "port": .integer(number),
-      "addr": address.map(JSONValue.string), "unit": .string(unit),
+      "addr": address.map(JSONValue.string), "unit": .string(unit), "socket": socket.map(JSONValue.string),
     ])
   }
 }

@@ -55,9 +55,11 @@ extension BundleManifest {
       User(name: try row.text("name"), isMade: try row.flag("create"))
     }
     ports = try requires.list("ports") { row throws(BundleError) in
-      Port(
+      var port: Port = Port(
         transport: try row.text("proto"), number: try row.count("port"), address: row.optional("addr"),
         unit: try row.text("unit"))
+      port.socket = row.optional("socket")
+      return port
     }
     peers = try requires.list("peers") { row throws(BundleError) in
       Peer(
@@ -71,7 +73,21 @@ extension BundleManifest {
     }
   }
 
+  private static func tree(_ row: ManifestObject) throws(BundleError) -> File {
+    let summary: TreeList.Summary = TreeList.Summary(
+      files: try row.count("files"), folders: try row.count("dirs"), bytes: try row.count("bytes"))
+    guard summary.files <= TreeList.fileLimit else {
+      throw .fileCount(summary.files, limit: TreeList.fileLimit)
+    }
+    let (path, size): (String, Int) = (try row.text("path"), try row.count("size"))
+    guard size <= TreeList.indexLimit, summary.bytes <= BundleFormat.memberLimit,
+      summary.folders <= summary.files * BundleFormat.partLimit
+    else { throw .memberSize(path) }
+    return File(tree: summary, at: path, size: size, digest: try row.digest("sha256"))
+  }
+
   private static func file(_ row: ManifestObject) throws(BundleError) -> File {
+    if row.optional("type") == "tree" { return try tree(row) }
     guard let fileClass = FileClass(rawValue: try row.text("class")) else { throw .field("class") }
     let isCompressed = try row.text("enc") == "zstd"
     let path = try row.text("path")
@@ -124,7 +140,18 @@ extension BundleManifest {
     // A larger number is not written again as it was, so the manifest is refused.
     conduct.startSeconds = min(try row.count("start_seconds"), Unit.Conduct.longestWait)
     conduct.stopSeconds = min(try row.count("stop_seconds"), Unit.Conduct.longestWait)
+    if row.value["attempts"] != nil { conduct.attempts = try row.count("attempts") }
     return conduct
+  }
+
+  /// Reads `Probe.operand`.
+  public static func probe(operand: String) -> Probe? {
+    guard let value = try? JSONReader.parse(Array(operand.utf8)), var found = try? probe(value["probe"])
+    else {
+      return nil
+    }
+    found.address = value["addr"]?.text
+    return found
   }
 
   private static func probe(_ value: JSONValue?) throws(BundleError) -> Probe? {

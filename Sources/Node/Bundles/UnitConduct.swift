@@ -11,6 +11,8 @@ extension BundleManifest.Unit {
     case firewall
     /// It stays active, and starts a job that is not enabled itself.
     case timer
+    /// It holds a port of a daemon, and stays active while that restarts.
+    case socket
   }
 
   /// What the generator knows of a unit, so that nobody has to guess it from the unit's text.
@@ -27,6 +29,8 @@ extension BundleManifest.Unit {
     /// How long systemd lets it start and stop, up to `longestWait`.
     public var startSeconds = 0
     public var stopSeconds = 0
+    /// After how many exits a release on trial is given up; `nil` for the installer's own limit.
+    public var attempts: Int?
 
     /// A day, in seconds.
     public static let longestWait = 86_400

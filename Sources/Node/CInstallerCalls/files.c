@@ -139,6 +139,7 @@ static void fill(struct node_status *status, const struct stat *found) {
   status->size = found->st_size;
   status->device = found->st_dev;
   status->inode = found->st_ino;
+  status->modified = (int64_t)((uint64_t)found->st_mtim.tv_sec * 1000000000 + (uint64_t)found->st_mtim.tv_nsec);
 }
 
 int node_descriptor_status(int descriptor, struct node_status *status) {
@@ -180,6 +181,11 @@ int node_make_folder(int folder, const char *path, uint32_t mode) {
 
 int node_change_mode(int descriptor, uint32_t mode) { RETURN_CALL(int, fchmod(descriptor, mode)); }
 
+int node_change_time(int descriptor, int64_t modified) {
+  const struct timespec times[] = {{.tv_nsec = UTIME_OMIT}, {.tv_sec = modified / 1000000000, .tv_nsec = modified % 1000000000}};
+  RETURN_CALL(int, futimens(descriptor, times));
+}
+
 int node_change_owner(int descriptor, uint32_t owner, uint32_t group) {
   RETURN_CALL(int, fchown(descriptor, owner, group));
 }
@@ -189,24 +195,26 @@ int node_symlink(const char *target, int folder, const char *path) {
 }
 
 // Gives what a path names another name: in the place of the first, or beside it.
-static int rename_or_link(int folder, const char *path, const char *to, bool keeps) {
+static int rename_or_link(int folder, const char *path, int to_folder, const char *to, bool keeps) {
   const char *last, *to_last;
   int here = enter(folder, path, &last);
   if (here < 0) return here;
-  int there = enter(folder, to, &to_last);
+  int there = enter(to_folder, to, &to_last);
   int result = there < 0 ? there : 0;
   if (result == 0) {
     int done = keeps ? linkat(here, last, there, to_last, 0) : renameat(here, last, there, to_last);
     if (done < 0) result = -errno;
   }
-  if (there >= 0) leave(there, folder);
+  if (there >= 0) leave(there, to_folder);
   leave(here, folder);
   return result;
 }
 
-int node_rename(int folder, const char *path, const char *to) { return rename_or_link(folder, path, to, false); }
+int node_rename(int folder, const char *path, const char *to) { return rename_or_link(folder, path, folder, to, false); }
 
-int node_link(int folder, const char *path, const char *to) { return rename_or_link(folder, path, to, true); }
+int node_link(int folder, const char *path, int to_folder, const char *to) {
+  return rename_or_link(folder, path, to_folder, to, true);
+}
 
 int node_remove(int folder, const char *path) { WITH_PARENT(int, unlinkat(here, last, 0)); }
 

@@ -7,6 +7,7 @@ struct Activation {
   let tree: NodeTree
   let root: String
   let console: Console
+  let manager: ServiceManager
   /// The operator's limit on the wait for services, in seconds.
   var timeout: Int?
   /// How long the operator wants services to stay ready, in seconds.
@@ -23,7 +24,6 @@ struct Activation {
     var unit: String?
   }
 
-  var manager: ServiceManager { ServiceManager(calls: tree.calls, root: root) }
   private var unsettled: UnsettledUnits { UnsettledUnits(tree: tree, console: console) }
 
   // MARK: Forwards
@@ -83,8 +83,8 @@ struct Activation {
   }
 
   /// Has the unit run that goes back unless the release is confirmed.
-  func startCountdown() throws(Failure) {
-    if !manager.isCurrent(ConfirmationUnit.name) { try manager.run(["daemon-reload"], .manager) }
+  func startCountdown(isRewritten: Bool) throws(Failure) {
+    if isRewritten { try manager.run(["daemon-reload"], .manager) }
     try manager.run(["restart", ConfirmationUnit.name], .manager)
   }
 
@@ -108,6 +108,7 @@ struct Activation {
     let gone = Set(former + interrupted + new.manifest.host.masks + removed).subtracting(staying)
     let rereading = Set((changed?.reloads ?? []) + unsettled.reloads)
     var stale = Set((changed?.restarts ?? []) + interrupted)
+    manager.know(new.units.names)
     // What does not run cannot reload.
     let reloading = new.units.filter {
       $0.role == .daemon && rereading.contains($0.name) && !stale.contains($0.name)
@@ -128,7 +129,11 @@ struct Activation {
     let others = units.filter { unit in !ordered.contains { $0 === unit } }
 
     let anchor = try writeAnchor(of: ordered)
-    try reload(without: gone.sorted(), of: old, masks: new.manifest.host.masks + removed)
+    let loaded: LoadedUnits = LoadedUnits(tree: tree)
+    if isWayBack || anchor.isNew || !gone.isEmpty || old === new || !loaded.areThose(of: new) {
+      try reload(without: gone.sorted(), of: old, masks: new.manifest.host.masks + removed)
+      if root == "/" { loaded.note(new) }
+    }
     if !removed.isEmpty { _ = lenient { () throws(NodeFailure) in try tree.remove(Places.removedUnits) } }
     try reloadConfinement(from: old, to: new, isWayBack: isWayBack)
     try makeState(new)
@@ -141,16 +146,26 @@ struct Activation {
       try manage(["stop"], moving, seconds: moving.stopSeconds)
       try manage(["reload-or-restart"], firewall)
     }
-    let stopping = ordered.filter { stale.contains($0.name) }
+    // systemd would restart them with what they require, before their turn.
+    let held: [ReleaseUnit] = deferred.filter { later in
+      units.contains { stale.contains($0.name) && later.follows($0) && manager.state($0.name) == "active" }
+    }
+    let stopping = held + ordered.filter { stale.contains($0.name) }
     try manage(["stop"], stopping, seconds: stopping.stopSeconds)
-    // systemd keeps the number of restarts until the next start: crashes of the other release would count for this one.
-    if !units.isEmpty { manager.attempt(["reset-failed"] + units.names) }
     let watch = UnitWatch(
-      activation: self, release: new, units: units.filter { !isWayBack || $0.role != .step } + reloading,
+      activation: self, release: new, units: units.filter { !isWayBack || $0.role != .step },
+      reloading: reloading, former: isWayBack ? [] : former,
       isWayBack: isWayBack)
+    // systemd keeps the number of restarts until the next start: crashes of the other release would count for this one.
+    let isClean = { (unit: ReleaseUnit) -> Bool in
+      let history: ServiceManager.History = manager.history(of: unit.name)
+      return unit.role == .daemon && !unit.row.isExisting && history.state == "active"
+        && history.restarts == 0
+    }
+    if !units.allSatisfy(isClean) { manager.attempt(["reset-failed"] + units.names) }
     if let old, !reloading.isEmpty { redate(new, after: old) }
     for unit in reloading { try manage(["reload"], [unit]) }
-    try manage(["start", "--no-block"] + anchor, ordered)
+    try manage(["start", "--no-block"] + anchor.names, ordered)
     try manage(["restart", "--no-block"], others.filter { stale.contains($0.name) })
     try manage(["start", "--no-block"], others.filter { !stale.contains($0.name) })
     let added = new.packageUnits.filter { interrupted.contains($0) || !former.contains($0) }
@@ -173,8 +188,8 @@ struct Activation {
 
   /// systemctl(1) asks for one unit after the other, and the first one would not wait for the second. Starting a target that
   /// wants them all is one transaction, which systemd orders as it does a boot.
-  private func writeAnchor(of units: [ReleaseUnit]) throws(Failure) -> [String] {
-    guard units.count > 1 else { return [] }
+  private func writeAnchor(of units: [ReleaseUnit]) throws(Failure) -> (names: [String], isNew: Bool) {
+    guard units.count > 1 else { return ([], false) }
     let text = """
       # Written by imagegen-install.
       [Unit]
@@ -184,7 +199,14 @@ struct Activation {
       \(units.map { "Wants=\($0.name)\n" }.joined())
       """
     do throws(NodeFailure) {
-      return try tree.writeVolatile(text, to: Places.anchor) ? [Places.name(Places.anchor)] : []
+      let names: [String] = [Places.name(Places.anchor)]
+      if try tree.find(Places.anchor) != nil,
+        try tree.read(Places.anchor, limit: UnitText.limit) == Array(text.utf8)
+      {
+        return (names, false)
+      }
+      try LoadedUnits(tree: tree).forget()
+      return try tree.writeVolatile(text, to: Places.anchor) ? (names, true) : ([], false)
     } catch {
       throw Failure(code: .rolledBack, message: error.message)
     }
@@ -193,7 +215,7 @@ struct Activation {
   private func leavesPort(_ unit: ReleaseUnit, from old: InstalledRelease?, to new: InstalledRelease) -> Bool
   {
     (old?.manifest.ports ?? []).contains { port in
-      UnitText.runs(unit.row, as: port.unit)
+      (UnitText.runs(unit.row, as: port.unit) || unit.name == port.socket)
         && !new.manifest.ports.contains {
           $0.number == port.number && $0.transport == port.transport && $0.unit == port.unit
         }
@@ -242,7 +264,9 @@ struct Activation {
   private func redate(_ release: InstalledRelease, after old: InstalledRelease) {
     let before: Set<String> = Set(old.manifest.files.map { "\($0.digest) \($0.path)" })
     let paths: [String] =
-      release.manifest.files.filter { !before.contains("\($0.digest) \($0.path)") }.map { $0.path }
+      release.manifest.files.filter { $0.tree == nil && !before.contains("\($0.digest) \($0.path)") }.map {
+        $0.path
+      }
       + (old.id == release.id ? [] : release.secrets)
     guard root == "/", !paths.isEmpty else { return }
     let words: [String] = ["touch", "-c"] + paths.map { "/" + Places.stored($0, in: release.id) }
@@ -290,6 +314,8 @@ struct Activation {
   private func reload(without gone: [String], of release: InstalledRelease?, masks: [String] = [])
     throws(Failure)
   {
+    _ = lenient { () throws(NodeFailure) in try LoadedUnits(tree: tree).forget() }
+    manager.know(gone)
     let returning = hostUnits.filter { gone.contains($0) && !masks.contains($0) }
     // One that is not loaded has stopped, which systemctl(1) calls a failure.
     let running = gone.filter { !returning.contains($0) && manager.state($0) != "inactive" }
@@ -297,6 +323,12 @@ struct Activation {
     for isFirewall in [false, true] {
       let names = running.filter { ($0 == BundleManifest.Unit.firewall) == isFirewall }
       if !names.isEmpty { manager.stopRemoved(names, seconds: seconds) }
+    }
+    // It has gone as it should, and would stay among the host's failed units.
+    manager.know(running)
+    for name in running.filter({ manager.state($0) == "failed" }) {
+      console.say("WARN", "\(name), which the release no longer has, has failed; see `journalctl -u \(name)`")
+      manager.attempt(["reset-failed", name])
     }
     try manager.run(["daemon-reload"], .manager)
     guard !returning.isEmpty else { return }
@@ -311,8 +343,10 @@ struct Activation {
 
   /// Units of a release that a boot would start and that do not run.
   func idle(_ release: InstalledRelease?) -> [(name: String, state: String)] {
-    (release?.units ?? []).compactMap { unit in
-      let state = manager.state(of: unit)
+    manager.know(release?.units.names ?? [])
+    let histories: [ServiceManager.History] = (release?.units ?? []).map { manager.history(of: $0.name) }
+    return zip(release?.units ?? [], histories).compactMap { unit, history in
+      let state = manager.state(of: unit, history)
       let hasToRun = unit.role != .job && unit.role != .step
       let isDown = state == "failed" || state == ServiceManager.withoutRules
       return isDown || state == "inactive" && hasToRun ? (unit.name, state) : nil

@@ -1,11 +1,14 @@
 internal import Bundles
+internal import Digests
 internal import InstallerCalls
 
 /// Holds what is on the node against the manifest of the active release.
 struct Attestation {
   let tree: NodeTree
   let release: InstalledRelease
+  let digests: FileDigests
 
+  static let missing: String = "missing from the release"
   private static let otherContent: String = "content differs from the signed release"
 
   /// Something that is not as it was installed.
@@ -18,26 +21,17 @@ struct Attestation {
   func differences() throws(NodeFailure) -> [Difference] {
     var found: [Difference] = []
     let accounts = try Accounts(tree)
-    var buffer = Staging.buffer()
     let walk = FolderWalk(tree)
     for file in release.manifest.files {
-      let stored = Places.stored(file.path, in: release.id)
-      guard let status = try tree.status(stored), status.kind == .file else {
-        found.append(Difference(path: stored, what: "missing from the release"))
+      guard file.tree == nil else {
+        found += try differences(in: file)
         continue
       }
-      let digest = try walk.inFolder(of: stored) { folder, name throws(NodeFailure) in
-        try folder.withFile(name) { descriptor throws(NodeFailure) in
-          try Staging.digest(of: descriptor, tree, stored, size: file.size, through: &buffer)
-        }
-      }
-      if digest != file.digest {
-        found.append(Difference(path: stored, what: Self.otherContent))
-      }
-      let owner = accounts.owner(file.owner)
-      if status.mode != UInt32(file.mode) || owner.map({ $0.user != status.owner }) ?? true {
-        found.append(Difference(path: stored, what: "mode or owner differs from the signed release"))
-      }
+      let stored = Places.stored(file.path, in: release.id)
+      found += try flaws(
+        of: stored, in: tree, digest: file.digest, mode: UInt32(file.mode),
+        owner: accounts.owner(file.owner)?.user
+      ).map { Difference(path: stored, what: $0) }
     }
     for secret in release.manifest.secrets where release.secrets.contains(secret.path) {
       let stored = Places.stored(secret.path, in: release.id)
@@ -74,21 +68,41 @@ struct Attestation {
     return found.sorted { ($0.path, $0.what) < ($1.path, $1.what) }
   }
 
+  /// What is wrong with a file.
+  func flaws(of path: String, in folder: NodeTree, digest: SHA256Digest, mode: UInt32, owner: UInt32?)
+    throws(NodeFailure) -> [String]
+  {
+    guard let status = try folder.status(path), status.kind == .file else { return [Self.missing] }
+    var flaws: [String] =
+      try digests.digest(of: path, status, in: folder) == digest ? [] : [Self.otherContent]
+    if status.mode != mode || status.owner != owner {
+      flaws.append("mode or owner differs from the signed release")
+    }
+    return flaws
+  }
+
   /// The paths at which services have read something else than the release says.
   func editedPaths() throws(NodeFailure) -> [String] {
     let found: [String] = try differences().map { $0.path }
     guard !found.isEmpty else { return [] }
     var places: [String: String] = [:]
-    for path in release.links.keys { places[Places.stored(path, in: release.id)] = path }
-    return Set(found.map { places[$0] ?? $0 }).sorted()
+    for path in release.links.keys + release.manifest.files.map({ $0.path }) {
+      places[Places.stored(path, in: release.id)] = path
+    }
+    let trees: [BundleManifest.File] = release.manifest.trees
+    let paths: [String] = found.map { path in
+      let place: String = places[path] ?? release.path(ofStored: path) ?? path
+      // Units read a tree as a whole.
+      let isOwn: Bool = release.manifest.files.contains { $0.path == place }
+      return isOwn ? place : trees.first { $0.encloses(place) }?.path ?? place
+    }
+    return Set(paths).sorted()
   }
 
   /// The paths of the files that someone has edited through their links, and so within the release.
   func editedFiles() throws(NodeFailure) -> [String] {
-    let found: Set<Difference> = Set(try differences())
-    return release.manifest.files.map { $0.path }.filter {
-      found.contains(Difference(path: Places.stored($0, in: release.id), what: Self.otherContent))
-    }
+    try differences().filter { $0.what == Self.otherContent }.compactMap { release.path(ofStored: $0.path) }
+      .sorted()
   }
 
   /// Drop-ins that change a release's units and are not the release's.

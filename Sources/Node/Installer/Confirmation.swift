@@ -143,8 +143,8 @@ struct ConfirmationUnit {
     _ = lenient { () throws(NodeFailure) in if try tree.status(fresh) != nil { try tree.remove(fresh) } }
   }
 
-  /// Writes the unit where it differs, and has it on the disk.
-  static func write(to tree: NodeTree, program: String) throws(NodeFailure) {
+  /// Writes the unit where it differs, and has it on the disk. Says whether it has differed.
+  static func write(to tree: NodeTree, program: String) throws(NodeFailure) -> Bool {
     let bytes = Array(text(program: program).utf8)
     let isFile = try tree.status(path)?.kind == .file
     let written = isFile ? try tree.read(path, limit: UnitText.limit) : nil
@@ -158,10 +158,11 @@ struct ConfirmationUnit {
       try tree.sync(Places.parent(path))
     }
     try tree.makeFolders(Places.parent(link))
-    guard try tree.link(link) != "/" + path else { return }
+    guard try tree.link(link) != "/" + path else { return written != bytes }
     try tree.remove(link)
     try tree.makeLink("/" + path, at: link)
     try tree.sync(Places.parent(link))
     try tree.sync(Places.parent(Places.parent(link)))
+    return true
   }
 }

@@ -24,6 +24,9 @@ struct DataDirectories {
     }
   }
 
+  /// Of all releases so far, in order.
+  var paths: [String] { users.keys.sorted() }
+
   /// What is there, if it is data of the host that a release would give another owner or mode.
   func endangered(_ directory: DataDirectory, by manifest: BundleManifest, _ accounts: Accounts)
     throws(NodeFailure) -> NodeStatus?
@@ -78,6 +81,11 @@ struct DataDirectories {
     guard isRecorded else { return }
     for directory in DataDirectory.all(of: release, in: tree) where directory.hasOwner {
       let named: String? = directory.user ?? directory.ownerUnit.flatMap(manager.user)
+      if named == nil, let unit = directory.ownerUnit {
+        if isWayBack { continue }
+        throw Activation.Failure(
+          code: .manager, message: "systemd does not say which user \(unit) runs as", unit: unit)
+      }
       let user: String = named ?? Self.dynamic
       guard let known = users[directory.path], known != user else { continue }
       do throws(NodeFailure) {

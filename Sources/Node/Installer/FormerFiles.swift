@@ -15,6 +15,8 @@ struct FormerFiles {
   private let newMade: [String]
   private let oldMade: [String]
   private let setAside: SetAsideFiles
+  /// See `ReplacedFolders`. The transaction parks them, and has them return.
+  private let replaced: [String]
 
   /// Where a file waits until the transaction ends.
   static func parked(_ path: String) -> String {
@@ -41,8 +43,11 @@ struct FormerFiles {
       !former.contains($0) && staying[$0] == nil && old?.owns(dropIn: $0) == true
         && new?.owns(dropIn: $0) != true
     }
+    let replaced: [String] = old == nil ? [] : ReplacedFolders(tree, of: old).paths(for: new)
+    self.replaced = replaced
     paths =
-      links.keys.filter { staying[$0] == nil }.sorted() + oldMade.filter { !made.contains($0) } + dropIns
+      links.keys.filter { staying[$0] == nil && !replaced.contains($0) }.sorted()
+      + oldMade.filter { !made.contains($0) } + dropIns
   }
 
   /// The paths that get a former file back, with its present name.
@@ -96,6 +101,7 @@ struct FormerFiles {
   func discard() throws(NodeFailure) {
     try withdraw()
     try each(paths) { path throws(NodeFailure) in try tree.remove(Self.parked(path)) }
+    try each(replaced) { path throws(NodeFailure) in try tree.removeTree(Self.parked(path)) }
   }
 
   private func each(_ paths: [String], _ body: (String) throws(NodeFailure) -> Void) throws(NodeFailure) {

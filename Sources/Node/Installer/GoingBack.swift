@@ -149,14 +149,15 @@ extension Session {
           help: "copy this program to /\(program)")
       }
     }
-    try asRefusal { () throws(NodeFailure) in
-      try ConfirmationUnit.write(to: tree, program: program)
+    let isRewritten: Bool = try asRefusal { () throws(NodeFailure) in
+      let isRewritten: Bool = try ConfirmationUnit.write(to: tree, program: program)
       try Confirmation(release: new.id, seconds: seconds).announce(tree)
+      return isRewritten
     }
     guard !options.noStart else { return }
     do throws(Activation.Failure) {
       _ = lenient { () throws(NodeFailure) in try Confirmation.count(tree) }
-      try activation.startCountdown()
+      try activation.startCountdown(isRewritten: isRewritten)
     } catch {
       throw Refusal(error.code, error.message)
     }
@@ -213,7 +214,7 @@ extension Session {
           if case .kept(let path, _) = record { path } else { nil }
         } ?? []
       return try renamed.filter { old.links[$0] != nil || old.owns(dropIn: $0) }
-        + Attestation(tree: tree, release: old).editedPaths()
+        + Attestation(tree: tree, release: old, digests: digests).editedPaths()
     } ?? []
   }
 

@@ -51,6 +51,12 @@ final class InstallOptions {
   var overwritten: [String] = []
   /// `remove` and `eject` only say what they would do.
   var isDryRun = false
+  /// `plan` checks as well.
+  var checks: Bool = false
+  /// The digest that the bundle must have.
+  var release: String?
+  /// Where `view` leaves its layers.
+  var layers: String?
   /// What else stands on the line.
   var words: [String] = []
 
@@ -67,13 +73,13 @@ final class InstallOptions {
       switch name {
       case "--": options.words += Array(rest); rest = []
       case "--json", "--no-start", "--live", "--for-good", "--unless-confirmed", "--if-unconfirmed",
-        "--partial", "--dry-run":
+        "--partial", "--dry-run", "--check":
         guard inline == nil else { return .failure(UsageError("\(name) takes no value")) }
         options.set(name)
       case "--root", "--keys", "--secrets", "--from", "--skip", "--allow-downgrade", "--timeout",
         "--leader-srv",
         "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest", "--to", "--only",
-        "--overwrite-kept":
+        "--overwrite-kept", "--release", "--layers":
         guard let value = inline ?? rest.popFirst(), !value.isEmpty else {
           return .failure(UsageError("\(name) needs a value"))
         }
@@ -89,6 +95,7 @@ final class InstallOptions {
     root = Self.absolute(root, in: directory)
     keys = keys.map { Self.absolute($0, in: directory) }
     secrets = secrets.map { Self.absolute($0, in: directory) }
+    layers = layers.map { Self.absolute($0, in: directory) }
     if let path = manifest, path != "-" { manifest = Self.absolute(path, in: directory) }
   }
 
@@ -121,6 +128,7 @@ final class InstallOptions {
     case "--live": isLive = true
     case "--partial": isPartial = true
     case "--dry-run": isDryRun = true
+    case "--check": checks = true
     case "--for-good": isForGood = true
     case "--unless-confirmed": unlessConfirmed = true
     case "--if-unconfirmed": ifUnconfirmed = true
@@ -134,6 +142,8 @@ final class InstallOptions {
     case "--keys": keys = value
     case "--secrets", "--from": secrets = value
     case "--to": target = value
+    case "--release": release = value
+    case "--layers": layers = value
     case "--only": only.append(value)
     case "--overwrite-kept": overwritten.append(value)
     case "--manifest": manifest = value

@@ -20,6 +20,8 @@ final class InstalledRelease {
   let wants: [String: String]
   /// Files that only the node can write for it, by path. They come and go as its other files do.
   let additions: [String: [UInt8]]
+  /// The paths at which links show its trees; see `TreeLinks`.
+  let treeLinks: [String]
   /// The units that a boot would start, in order of name.
   let units: [ReleaseUnit]
   /// The releases that stay on the node while it is active, the one that ran last first. The list is part of its set, so
@@ -43,6 +45,7 @@ final class InstalledRelease {
     secrets = try Self.lines(tree, folder + "/secrets")
     waived = try Self.lines(tree, folder + "/waived")
     earlier = try Self.earlier(tree, than: id)
+    treeLinks = manifest.trees.isEmpty ? [] : try Self.lines(tree, folder + "/trees")
     var texts: [String: [UInt8]] = [:]
     for file in manifest.files where UnitText.isUnit(file.path) {
       texts[file.path] = try tree.read(Places.stored(file.path, in: id), limit: UnitText.limit) ?? []
@@ -75,9 +78,9 @@ final class InstalledRelease {
   /// - Parameter texts: Its unit files, by path.
   init(
     id: String, manifest: BundleManifest, secrets: [String], texts: [String: [UInt8]], waived: [String],
-    earlier: [String], wants: [String: String], additions: [String: [UInt8]]
+    earlier: [String], wants: [String: String], additions: [String: [UInt8]], treeLinks: [String]
   ) {
-    (self.earlier, self.wants, self.additions) = (earlier, wants, additions)
+    (self.earlier, self.wants, self.additions, self.treeLinks) = (earlier, wants, additions, treeLinks)
     (self.id, self.manifest, self.secrets, self.waived) = (id, manifest, secrets, waived)
     enabled = UnitText.enabled(manifest, texts, beside: wants)
     units = ReleaseUnit.all(of: manifest, texts)
@@ -87,13 +90,32 @@ final class InstalledRelease {
   init(_ other: InstalledRelease, id: String, secrets: [String], earlier: [String]) {
     (self.id, self.secrets, self.earlier, wants) = (id, secrets, earlier, other.wants)
     (manifest, waived, enabled, units) = (other.manifest, other.waived, other.enabled, other.units)
-    additions = other.additions
+    (additions, treeLinks) = (other.additions, other.treeLinks)
   }
 
   /// One of its files or secrets; `nil` if it cannot be read.
   func text(of path: String, in tree: NodeTree) -> [UInt8]? {
     lenient { () throws(NodeFailure) in try tree.read(Places.stored(path, in: id), limit: UnitText.limit) }
       ?? nil
+  }
+
+  /// The lists of its trees.
+  func trees(in tree: NodeTree) -> OpenTrees {
+    OpenTrees { [id] digest throws(Refusal) in
+      try asRefusal { () throws(NodeFailure) in
+        try tree.read(Places.list(digest, in: id), limit: TreeList.indexLimit)
+      }
+    }
+  }
+
+  /// The inverse of `Places.stored`.
+  func path(ofStored stored: String) -> String? {
+    for start in ["", Places.units] {
+      let prefix: String = Places.stored(start, in: id)
+      guard stored.utf8.starts(with: prefix.utf8) else { continue }
+      return start + String(decoding: Array(stored.utf8.dropFirst(prefix.utf8.count)), as: UTF8.self)
+    }
+    return nil
   }
 
   /// The recipe of a file that it makes.
@@ -144,7 +166,8 @@ final class InstalledRelease {
 
   /// The paths at which a link leads to one of its files or secrets. Its names go into the host's own `HostsFile`.
   var linkedFiles: [String] {
-    manifest.files.map { $0.path }.filter { $0 != HostsFile.path } + secrets + additions.keys.sorted()
+    manifest.linkedPaths(beside: treeLinks).filter { $0 != HostsFile.path } + secrets
+      + additions.keys.sorted()
   }
 
   /// The release that a pointer names: `sets/ID`.
@@ -170,6 +193,14 @@ final class InstalledRelease {
 }
 
 extension BundleManifest {
+  /// The paths that get a link: these of its trees, and those of the files that are not behind one of them.
+  func linkedPaths(beside treeLinks: [String]) -> [String] {
+    let paths: [String] = files.filter { $0.tree == nil }.map { $0.path }
+    guard !treeLinks.isEmpty else { return paths }
+    let links: Set<String> = Set(treeLinks)
+    return paths.filter { !Places.parents($0).contains(where: links.contains) } + treeLinks
+  }
+
   /// Paths of its tmpfiles.d(5), in order.
   var temporaryFiles: [String] {
     files.map { $0.path }.filter { path in

@@ -32,6 +32,7 @@ public enum InstallerProgram {
     Verb("verify", "BUNDLE", 1, 1, "check signature, manifest and all digests; writes nothing"),
     Verb("check", "BUNDLE", 0, 1, "check whether this node can run the bundle; writes nothing"),
     Verb("plan", "BUNDLE", 0, 1, "show what `install` would change; writes nothing"),
+    Verb("missing", "", 0, 0, "print those digests of standard input whose content no kept release has"),
     Verb("stage", "BUNDLE", 1, 1, "verify, check and write the release, and do not switch to it"),
     Verb(
       "install", "BUNDLE", 1, 1, "verify, check, install and start the release; roll back if a service fails"),
@@ -43,6 +44,7 @@ public enum InstallerProgram {
     Verb("restart", "UNIT...", 1, 4096, "restart units of the active release, and wait until they live"),
     Verb("fill", "PATH...", 1, 4096, "make files of the active release that have secrets or kept lines"),
     Verb("view", "RELEASE", 1, 1, "show the staged release at its paths, in a mount namespace of your own"),
+    Verb("probe", "JSON...", 1, 64, "ask these probes once; print why one does not hold, and exit with 1"),
     Verb("hold", "RUN", 0, 1, "take or renew the lease of this node for --for TIME; --end RUN ends it"),
     Verb("status", "", 0, 0, "show the active release"),
     Verb("attest", "", 0, 0, "show what differs from the signed release"),
@@ -71,15 +73,16 @@ public enum InstallerProgram {
     _ words: [String], calls: any InstallerCalls, isJournal: Bool = false, credentials: String? = nil,
     write: @escaping ([UInt8], Bool) -> Void
   ) -> Int32 {
-    let console = Console(calls: calls, write: write)
+    // These two texts are the program's own, and need no console to clean them.
     if words.contains("--help") || words.first == "help" {
-      for line in help { console.result(line) }
+      for line in help { write(Array("\(line)\n".utf8), false) }
       return ExitCode.done.rawValue
     }
     if words.contains("--version") {
-      console.result("imagegen-install \(version)")
+      write(Array("imagegen-install \(version)\n".utf8), false)
       return ExitCode.done.rawValue
     }
+    let console = Console(calls: calls, write: write)
     console.isJSON = isJournal || words.contains("--json")
     // Who waits for a step of the first boot knows its own statuses alone.
     let step = words.lazy.compactMap { FirstBootVerb($0) }.first
@@ -112,6 +115,7 @@ public enum InstallerProgram {
         case "confirm", "view": "one release"
         case "restart": "units"
         case "fill": "paths"
+        case "probe": "probes"
         case "hold": "one run"
         default: FirstBootVerb(verb.name) == nil ? "one bundle" : "one step"
         }
@@ -149,8 +153,8 @@ public enum InstallerProgram {
     if options.steady != nil, !switches, verb.name != "health" || count != 0 {
       return "--steady is an option of health without STEP, of install and secrets, and of rollback with --to"
     }
-    if !options.only.isEmpty, verb.name != "install" || options.noStart {
-      return "--only is an option of install, without --no-start"
+    if !options.only.isEmpty, !["install", "secrets"].contains(verb.name) || options.noStart {
+      return "--only is an option of install and secrets, without --no-start"
     }
     if options.isDryRun, DeparturePlan.Kind(rawValue: verb.name) == nil {
       return "--dry-run is an option of remove and eject"
@@ -158,9 +162,11 @@ public enum InstallerProgram {
     if !options.overwritten.isEmpty, !["check", "plan", "stage", "install"].contains(verb.name) {
       return "--overwrite-kept is an option of check, plan, stage and install"
     }
-    if options.isPartial, !["verify", "stage", "install"].contains(verb.name) {
-      return "--partial is an option of verify, stage and install"
+    if options.isPartial || options.release != nil, !["verify", "stage", "install"].contains(verb.name) {
+      return "\(options.isPartial ? "--partial" : "--release") is an option of verify, stage and install"
     }
+    if options.layers != nil, verb.name != "view" { return "--layers is an option of view" }
+    if options.checks, verb.name != "plan" { return "--check is an option of plan" }
     return nil
   }
 
@@ -181,8 +187,11 @@ public enum InstallerProgram {
       guard options.root == "/" else {
         return usage("without STEP, health asks the running system and not \(options.root)", console, 3)
       }
-      return ReleaseHealth(tree: tree, root: options.root, console: console).wait(options)
+      return ReleaseHealth(
+        tree: tree, manager: ServiceManager(calls: calls, root: options.root), console: console
+      ).wait(options)
     }
+    if verb == "probe" { return ReleaseProbes.ask(Array(options.words.dropFirst()), tree, console) }
     if let step = FirstBootVerb(verb) {
       var run = FirstBootRun(
         tree: tree, options: options, credentials: credentials, console: console
@@ -193,7 +202,7 @@ public enum InstallerProgram {
     let status = run(verb, session, console)
     if ![
       "verify", "check", "plan", "status", "releases", "attest", "hold", "gc", "fill", "view", "kexec",
-      "blank",
+      "blank", "missing",
       "remove", "eject",
     ]
     .contains(
@@ -239,7 +248,7 @@ public enum InstallerProgram {
         "  --keys DIR             trusted keys; default: ROOT/etc/imagegen/keys.d",
         "  --secrets DIR          secrets to install with the bundle, at their paths on the node",
         "  --no-start             do not start, stop or reload any unit",
-        "  --only UNIT            install: start only these units, and leave the others to `recover`",
+        "  --only UNIT            install, secrets: start only these units, and leave the others to `recover`",
         "  --overwrite-kept TEXT  install: the lines that this entry of `keep` holds become the release's, once",
         "  --dry-run              remove, eject: only say what would happen",
         "  --skip RULE            skip a check; can be any of "
@@ -253,7 +262,10 @@ public enum InstallerProgram {
         "  --if-unconfirmed       rollback: do nothing unless the active release is unconfirmed",
         "  --manifest FILE        check, plan: use the beginning of a bundle; - is standard input",
         "  --partial              verify, stage, install: take what the bundle leaves out from the node's releases",
+        "  --release DIGEST       verify, stage, install: refuse the bundle unless its manifest has this digest",
+        "  --check                plan: go on with what `check` does",
         "  --from DIR             secrets: the new files, at their paths on the node",
+        "  --layers DIR           view: leave its layers in DIR, and show the files of DIR/files in place of the release's",
         "  --for TIME             hold: how long; ends by itself",
         "  --end RUN              hold: end the lease of RUN",
         "  --timeout SECONDS      time limit for health and cluster-health, and for the services of install and secrets",

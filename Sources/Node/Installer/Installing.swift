@@ -37,10 +37,12 @@ extension Session {
     try noteDirectories(of: bundle, old)
     if let packages { packages.forget(allBut: [bundle.manifest] + (try releases()).map { $0.manifest }) }
     if let staged, staged.waived == waived, try staged.wants == wants(of: bundle.manifest),
-      try staged.additions == additions(to: bundle), try isWhole(staged, secrets)
+      try staged.additions == additions(to: bundle), try staged.treeLinks == treeLinks(of: bundle),
+      try isWhole(staged, secrets)
     {
       return (checked, Prepared(checked: checked, release: staged, secrets: secrets, isStaged: true))
     }
+    if staged != nil { try verify(bundle) }
     let new = try release(
       bundle, try freeName(bundle.digest.description), secrets.map { $0.secret.path }, waived)
     if options.root == "/" {
@@ -60,7 +62,8 @@ extension Session {
   }
 
   func stage(_ bundle: OpenBundle) throws(Refusal) -> ExitCode {
-    try verify(bundle)
+    // It may have come a long way, and is not worth an installation of packages if it was damaged.
+    try bundle.verifyContent()
     let old = try current()
     if let old, try isSame(old, bundle, try brought(bundle, nil)) {
       return staged(old.id, isChanged: false, .done)
@@ -92,13 +95,15 @@ extension Session {
 
   private func write(_ found: Prepared, _ bundle: OpenBundle) throws(Refusal) {
     try Staging(
-      tree: tree, source: .bundle(bundle), release: found.release, secrets: found.secrets,
+      tree: tree, source: .bundle(bundle), release: found.release, kept: try keptBlobs(),
+      secrets: found.secrets,
       makeAccounts: makeAccounts, confinement: confinement
     ).run()
+    try images.unpack(found.release)
   }
 
   func install(_ bundle: OpenBundle) throws(Refusal) -> ExitCode {
-    try verify(bundle)
+    if try staged(bundle) == nil { try verify(bundle) }
     let old = try current()
     if let old, try isSame(old, bundle, try brought(bundle, nil)) { return complete(old, .done) }
     let (status, found) = try prepare(bundle, old)
@@ -172,7 +177,7 @@ extension Session {
   /// What differs in a release's own files, wherever links lead.
   func damage(to release: InstalledRelease) throws(Refusal) -> [Attestation.Difference] {
     try asRefusal { () throws(NodeFailure) in
-      try Attestation(tree: tree, release: release).differences().filter {
+      try Attestation(tree: tree, release: release, digests: digests).differences().filter {
         $0.path.hasPrefix(Places.set(release.id) + "/") || $0.path.hasPrefix(Places.release(release.id) + "/")
       }
     }
@@ -187,13 +192,15 @@ extension Session {
       guard old.secrets.contains(path), try secret(path, of: old) == bytes else { return false }
     }
     return try asRefusal { () throws(NodeFailure) in
-      try Attestation(tree: tree, release: old).differences().isEmpty
+      try Attestation(tree: tree, release: old, digests: digests).differences().isEmpty
     }
   }
 
   /// Where somebody has changed a release on the node.
   func edits(of release: InstalledRelease) throws(Refusal) -> [String] {
-    try asRefusal { () throws(NodeFailure) in try Attestation(tree: tree, release: release).editedPaths() }
+    try asRefusal { () throws(NodeFailure) in
+      try Attestation(tree: tree, release: release, digests: digests).editedPaths()
+    }
   }
 
   /// The same for an installation, which a rule refuses unless there are none or the operator has skipped it.
@@ -250,7 +257,14 @@ extension Session {
     return InstalledRelease(
       id: id, manifest: bundle.manifest, secrets: secrets, texts: texts, waived: waived,
       earlier: try releases().kept(beside: bundle.manifest).map { $0.id },
-      wants: try wants(of: bundle.manifest), additions: try additions(to: bundle))
+      wants: try wants(of: bundle.manifest), additions: try additions(to: bundle),
+      treeLinks: try treeLinks(of: bundle))
+  }
+
+  private func treeLinks(of bundle: OpenBundle) throws(Refusal) -> [String] {
+    guard !bundle.manifest.trees.isEmpty else { return [] }
+    let texts: [String: [UInt8]] = try directoryTexts(of: bundle)
+    return try TreeLinks.all(of: bundle, in: tree, after: try current()) { texts[$0] }
   }
 
   /// Foreign files where the release has links, once the rule about them was skipped.
@@ -262,9 +276,7 @@ extension Session {
       let former = try InstalledRelease.at(tree, Places.current)?.links ?? [:]
       found.formUnion(try Attestation.dropIns(tree, of: new.manifest).filter { former[$0] == nil })
       for (path, target) in new.links.sorted(by: { $0.key < $1.key }) {
-        var isThere = true
-        for folder in Places.parents(path) where try tree.status(folder) == nil { isThere = false }
-        guard isThere, let status = try tree.status(path) else { continue }
+        guard let status = try tree.find(path) else { continue }
         let isOurs = try status.kind == .link ? tree.link(path) == target : false
         if !isOurs { found.insert(path) }
       }
@@ -332,6 +344,9 @@ extension Session {
   ) throws(Refusal) {
     let restarts: [String] = try asRefusal { () throws(NodeFailure) in
       try OverwrittenLines(tree: tree).order(options.overwritten, for: new)
+    }
+    if options.noStart || switching.changesLinks || !edited.isEmpty {
+      try asRefusal { () throws(NodeFailure) in try LoadedUnits(tree: tree).forget() }
     }
     if !options.noStart { activation.announce(from: old, to: new, edited: edited) }
     if !options.noStart, !restarts.isEmpty { activation.announce(restarts: restarts) }

@@ -10,7 +10,7 @@ struct MadeFolders {
     let known: Set<String> = Set(try tree.lines(in: Places.folders) ?? [])
     var all: Set<String> = known
     for folder in Set(release.paths.flatMap { Places.parents($0) }).subtracting(known) {
-      if try tree.find(folder) == nil { all.insert(folder) }
+      if try tree.find(folder)?.kind != .directory { all.insert(folder) }
     }
     if all != known { try tree.record(all.sorted(), in: Places.folders) }
   }

@@ -1,4 +1,5 @@
 internal import Bundles
+internal import Digests
 internal import InstallerCalls
 
 /// Where the installer keeps what on a node; all relative to its root.
@@ -56,6 +57,8 @@ enum Places {
   static let counting = "run/imagegen/unconfirmed-since"
   /// Who holds the node; see `Lease`.
   static let lease = "run/imagegen/lease"
+  /// See `LoadedUnits`.
+  static let loaded: String = "run/imagegen/loaded"
   /// What the last run did.
   static let lastRun = "run/imagegen/last-run"
   /// A target that wants the units which start together; see `Activation`.
@@ -65,6 +68,12 @@ enum Places {
 
   static func set(_ id: String) -> String { sets + "/" + id }
   static func release(_ id: String) -> String { releases + "/" + id }
+
+  /// Where a release holds the lists of its trees.
+  static func lists(of id: String) -> String { release(id) + "/lists" }
+  static func list(_ digest: SHA256Digest, in id: String) -> String {
+    lists(of: id) + "/" + digest.description
+  }
 
   /// Where a release holds the file of a path, whether it is a unit and so in the set or not.
   static func stored(_ path: String, in id: String) -> String {

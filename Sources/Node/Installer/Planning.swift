@@ -25,14 +25,14 @@ extension Session {
       }
     }
     plan.removed = before.keys.sorted()
-    plan.bytes = bundle.manifest.files.reduce(0) { $0 + $1.size }
+    plan.bytes = bundle.manifest.files.reduce(0) { $0 + ($1.tree?.bytes ?? $1.size) }
     let change = try change(to: bundle, from: old, edited: edited)
     describe(change, from: old, to: bundle.manifest, in: &plan)
     plan.restarts = Set(plan.restarts + OverwrittenLines.restarts(for: overwritten, in: bundle.manifest))
       .sorted()
     plan.reloads = plan.reloads.filter { [restarts = plan.restarts] in !restarts.contains($0) }
     plan.heldLines = try heldLines(of: bundle.manifest.host.keptLines, since: old)
-    let inspection = Inspection(tree, bundle, options, current: old, brought: [:], isStaged: false)
+    let inspection = Inspection(self, bundle, current: old, brought: [:], isStaged: false)
     plan.packages = try inspection.missingPackages()
     if let forecast = packages?.forecast(plan.packages) {
       (plan.dependencies, plan.removedPackages) = (forecast.dependencies, forecast.removals)

@@ -81,22 +81,22 @@ enum Recovery {
     let tree = switching.tree
     try switching.goBack(to: old?.id)
     try switching.removeLinks(of: new, notOf: old)
+    // The innermost folder first; one that somebody uses by now stays.
+    for record in records.reversed() {
+      guard case .made(let path) = record, try tree.hasFolders(above: path) else { continue }
+      if try tree.status(path)?.kind == .directory { try tree.removeEmptyFolder(path) }
+      try tree.sync(Places.parent(path))
+    }
     let (theirs, ours) = (old?.links ?? [:], new?.links ?? [:])
     for record in records {
       guard case .kept(let path, let kept) = record else { continue }
       guard try tree.status(kept) != nil else { continue }
       // What was not moved yet is still there, and what has the name it would get is from another time.
-      if try tree.status(path) != nil {
-        guard try tree.link(path) == ours[path] ?? theirs[path] else { continue }
+      if let status = try tree.status(path) {
+        guard status.kind != .directory, try tree.link(path) == ours[path] ?? theirs[path] else { continue }
       }
       try tree.rename(kept, to: path)
       try tree.sync(Places.parent(path))
-    }
-    // The innermost folder first; one that somebody uses by now stays.
-    for record in records.reversed() {
-      guard case .made(let path) = record, try tree.status(Places.parent(path)) != nil else { continue }
-      try tree.removeEmptyFolder(path)
-      if try tree.status(Places.parent(path)) != nil { try tree.sync(Places.parent(path)) }
     }
     if stages { try switching.collect() }
     if new != nil { switching.followNames(of: old) }

@@ -5,18 +5,27 @@ internal import InstallerCalls
 /// How the services of the active release are.
 struct ReleaseHealth {
   let tree: NodeTree
-  let root: String
+  let manager: ServiceManager
   let console: Console
 
   typealias Service = InstallerStatus.Service
 
+  /// With the moment at which the unit last became active.
+  typealias UnitState = (unit: ReleaseUnit, state: String, entered: Int?)
+
+  /// All at once, as probes may take long.
+  func states(of release: InstalledRelease) -> [UnitState] {
+    manager.know(release.units.names)
+    let units: [ReleaseUnit] = release.units.filter { $0.name != BundleManifest.Unit.clusterHealth }
+    let histories: [ServiceManager.History] = units.map { manager.history(of: $0.name) }
+    return zip(units, histories).map { ($0, manager.state(of: $0, $1), $1.entered) }
+  }
+
   /// Every unit that should run, each asked once. Steps that are done say nothing, and the last one of a boot only repeats
   /// what is asked here.
-  func services(of release: InstalledRelease, isLive: Bool = false) -> [Service] {
+  func services(of release: InstalledRelease, _ states: [UnitState], isLive: Bool = false) -> [Service] {
     let probes = ReleaseProbes(tree, manifest: release.manifest)
-    let manager = ServiceManager(calls: tree.calls, root: root)
-    return release.units.filter { $0.name != BundleManifest.Unit.clusterHealth }.compactMap { unit in
-      let state = manager.state(of: unit)
+    return states.compactMap { unit, state, _ in
       if unit.role != .daemon,
         state == "active" || state == "inactive" && (unit.role == .job || unit.role == .step)
       {
@@ -33,6 +42,8 @@ struct ReleaseHealth {
 
   /// As often may a service fail while it is watched.
   private static let patience = 3
+  /// Milliseconds between two questions to systemd while all services are ready.
+  private static let interval: Int = 5000
 
   /// Waits until all of them are ready, and stay so for a while: the exit status of `health`.
   func wait(_ options: InstallOptions) -> Int32 {
@@ -50,17 +61,37 @@ struct ReleaseHealth {
     var since: Int?
     var breaks = 0
     var told = ""
+    // By unit, the exits before this wait.
+    var earlier: [String: Int] = [:]
+    var (states, asked): ([UnitState], Int) = ([], began)
     while true {
-      let services = services(of: release, isLive: options.isLive)
+      // While all is well, systemd is asked now and then and at the end: it tells of a restart in between.
+      let isDue: Bool = since.map { calls.milliseconds() >= min($0 + steady, asked + Self.interval) } ?? true
+      let former: [UnitState] = states
+      if isDue {
+        manager.look(at: release.units.names)
+        (states, asked) = (self.states(of: release), calls.milliseconds())
+      }
+      let crash: Activation.Failure? = isDue && steady > 0 ? crash(in: release, since: &earlier) : nil
+      var services = services(of: release, states, isLive: options.isLive)
+      for (old, new) in zip(former, states)
+      where since != nil && new.unit.role == .daemon && old.entered != new.entered {
+        guard let index = services.firstIndex(where: { $0.unit == new.unit.name && $0.isReady }) else {
+          continue
+        }
+        services[index] = Service(
+          unit: new.unit.name, isLive: true, isReady: false, reason: "it has restarted")
+      }
       let failed = services.filter { !$0.isReady }
       let now = calls.milliseconds()
       if failed.isEmpty {
         since = since ?? now
-        if now - (since ?? now) >= steady { return end(services, nil) }
+        if isDue, now - (since ?? now) >= steady { return end(services, nil) }
       } else {
         let reason = failed.map { "\($0.unit) (\($0.reason ?? ""))" }.joined(separator: "; ")
         if since != nil { breaks += 1 }
         since = nil
+        if let crash { return end(services, "not steady: \(crash.message)") }
         if breaks == Self.patience { return end(services, "not steady: \(reason)") }
         for service in failed where reason != told {
           console.waiting(for: service.unit, service.reason ?? "")
@@ -70,9 +101,24 @@ struct ReleaseHealth {
       }
       // Whoever was ready when time was up may show that it stays so.
       calls.pause(
-        milliseconds: since.map { min(1000, $0 + steady - now) }
+        milliseconds: since.map { max(0, min(1000, $0 + steady - now)) }
           ?? min(500, UnitWatch.pause(after: now - began)))
     }
+  }
+
+  /// A daemon that has used up its attempts during the wait.
+  private func crash(in release: InstalledRelease, since earlier: inout [String: Int]) -> Activation.Failure?
+  {
+    for unit in release.units {
+      guard let attempts = unit.conduct.attempts else { continue }
+      let history: ServiceManager.History = manager.history(of: unit.name)
+      let before: Int = earlier[unit.name] ?? history.restarts
+      earlier[unit.name] = before
+      if history.isDown, history.exits - before >= attempts {
+        return history.failure(restarts: history.restarts)
+      }
+    }
+    return nil
   }
 
   private func end(_ services: [Service], _ problem: String?) -> Int32 {

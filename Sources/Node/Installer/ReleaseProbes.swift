@@ -18,6 +18,7 @@ struct ReleaseProbes {
     if let port = probe.port {
       probe.address =
         manifest.ports.first { $0.number == port.number && $0.transport == port.transport }?.address
+        ?? probe.address
     }
     guard let reason = prober.refusal(probe) else { return nil }
     // Only the value of a field is the service's own text.
@@ -25,6 +26,24 @@ struct ReleaseProbes {
     var blanking: Blanking = Blanking(tree, paths: manifest.secrets.filter { $0.isPrivate }.map { $0.path })
     return lenient { () throws(NodeFailure) in try blanking.blanked(reason) }
       ?? "its answer is not the expected one"
+  }
+
+  /// The verb `probe`, with the certificates of the active release: its exit status.
+  static func ask(_ operands: [String], _ tree: NodeTree, _ console: Console) -> Int32 {
+    let probes: [BundleManifest.Probe] = operands.compactMap { BundleManifest.probe(operand: $0) }
+    guard probes.count == operands.count,
+      let release = lenient({ () throws(NodeFailure) in try InstalledRelease.at(tree, Places.current) })
+        ?? nil
+    else {
+      console.say("ERROR", probes.count == operands.count ? "cannot read the active release" : "not a probe")
+      return ExitCode.usage.rawValue
+    }
+    for probe in probes {
+      guard let reason = ReleaseProbes(tree, manifest: release.manifest).refusal(probe) else { continue }
+      console.result(reason)
+      return 1
+    }
+    return 0
   }
 
   /// What this node shows to servers, and whom it trusts: each of its certificates with the authority that signed it, then

@@ -29,6 +29,7 @@ struct ReleasesInUse {
   {
     let known: [Start] = starts
     var text: String = ""
+    manager.know(release.units.names)
     for unit in release.units where unit.role == .daemon {
       let isEnding: Bool = ending.contains(unit.name)
       let earlier: Start? = known.first { $0.unit == unit.name }

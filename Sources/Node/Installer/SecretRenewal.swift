@@ -25,7 +25,7 @@ extension Session {
       }
     }
     guard !renewed.isEmpty else { return end([], [], .done) }
-    var inspection = Inspection(tree, options, current: old, brought: renewed)
+    var inspection = Inspection(self, current: old, brought: renewed)
     try asRefusal { () throws(NodeFailure) in try inspection.certificates(areRenewed: true) }
     let (checked, _) = tell(inspection.findings)
     guard checked == .done || checked == .waived else { return checked }
@@ -99,7 +99,8 @@ extension Session {
 
   func write(_ copy: Copy, from release: InstalledRelease) throws(Refusal) {
     try Staging(
-      tree: tree, source: .installed(release.id), release: copy.release, secrets: copy.secrets,
+      tree: tree, source: .installed(release), release: copy.release,
+      kept: KeptBlobs(tree, in: [release], digests), secrets: copy.secrets,
       makeAccounts: { _ in }, confinement: confinement
     ).run()
   }

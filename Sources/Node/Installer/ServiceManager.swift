@@ -2,9 +2,14 @@ internal import Bundles
 internal import InstallerCalls
 
 /// systemd, as systemctl(1) gives access to it.
-struct ServiceManager {
+final class ServiceManager {
   let calls: any InstallerCalls
   let root: String
+  /// What the last `look` has shown, by the name that was asked for. Any command ends that, and so does a second's time.
+  private var seen: [String: History] = [:]
+  private var seenAt: Int = 0
+
+  init(calls: any InstallerCalls, root: String) { (self.calls, self.root) = (calls, root) }
 
   /// How long a command may take that waits for no service, in milliseconds.
   private static let patience = 180_000
@@ -26,6 +31,7 @@ struct ServiceManager {
   /// With the root, which systemctl(1) refuses for these verbs: units of the running system are not those of another root.
   @discardableResult
   func attempt(_ words: [String], seconds: Int = 0, through wrapper: [String] = []) -> Int32 {
+    seen = [:]
     let command = wrapper + ["systemctl"] + (root == "/" ? [] : ["--root=" + root]) + words
     return calls.run(command, input: [], outputLimit: 4096, milliseconds: Self.patience + seconds * 1000)
       .status
@@ -37,24 +43,22 @@ struct ServiceManager {
   }
 
   /// `active`, `failed` or another word of systemctl(1), is-active; empty if there is no manager to ask.
-  func state(_ name: String) -> String {
-    let run = calls.run(["systemctl", "is-active", name], input: [], outputLimit: 64, milliseconds: 30_000)
-    return String(decoding: run.output.filter { $0 > 32 }, as: UTF8.self)
+  func state(_ name: String) -> String { history(of: name).state }
+
+  func active(among names: [String]) -> [String] {
+    know(names)
+    return names.filter { state($0) == "active" }
   }
 
   /// The account that a unit runs as; `nil` if systemd does not say.
-  func user(of name: String) -> String? {
-    let run = calls.run(
-      ["systemctl", "show", "--property=User", name], input: [], outputLimit: 512, milliseconds: 30_000)
-    return UnitText.assignments(run.output).first.map { $0.value.isEmpty ? "root" : $0.value }
-  }
+  func user(of name: String) -> String? { history(of: name).user }
 
   /// The state of a firewall whose rules someone has flushed, or added to. Its unit has ended long ago, so systemd still calls it active.
   static let withoutRules: String = "active, but nftables does not have its rules"
 
   /// The same as `state(_:)`, or `withoutRules`. Only root may ask nft.
-  func state(of unit: ReleaseUnit) -> String {
-    let state: String = state(unit.name)
+  func state(of unit: ReleaseUnit, _ history: History) -> String {
+    let state: String = history.state
     guard unit.role == .firewall, state == "active", calls.user() == 0 else { return state }
     // nft lists rules in its own spelling, so their verdicts are compared.
     let script: String = """
@@ -67,19 +71,12 @@ struct ServiceManager {
     return run.status == 0 ? state : Self.withoutRules
   }
 
-  /// Whether systemd has loaded a unit, and none of its files is newer.
-  func isCurrent(_ name: String) -> Bool {
-    guard root == "/" else { return false }
-    let run = calls.run(
-      ["systemctl", "show", "--property=LoadState,NeedDaemonReload", name], input: [], outputLimit: 128,
-      milliseconds: 30_000)
-    let lines = UnitText.assignments(run.output).map { $0.key + "=" + $0.value }
-    return lines.contains("LoadState=loaded") && lines.contains("NeedDaemonReload=no")
-  }
-
   /// What has become of a unit, and what is about to.
   struct History {
     let name: String
+    /// See `state(_:)` and `user(of:)`.
+    let state: String
+    let user: String?
     /// How often systemd has started it again by itself.
     let restarts: Int
     /// It failed, or is down until systemd starts it again.
@@ -95,6 +92,9 @@ struct ServiceManager {
     /// More than that and it is broken. A service that only waits for another one needs fewer.
     var isLoop: Bool { restarts >= 5 }
 
+    /// How often its process has ended since it was started.
+    var exits: Int { restarts + (isDown ? 1 : 0) }
+
     func failure(restarts: Int) -> Activation.Failure {
       Activation.Failure(
         code: .rolledBack,
@@ -104,13 +104,47 @@ struct ServiceManager {
   }
 
   func history(of name: String) -> History {
-    let properties =
-      "NRestarts,SubState,ExecMainCode,ExecMainStatus,Result,Job,ConditionTimestampMonotonic,ActiveEnterTimestampMonotonic"
-    let run = calls.run(
-      ["systemctl", "show", "--property=" + properties, name], input: [], outputLimit: 512,
-      milliseconds: 30_000)
-    var values: [String: String] = [:]
-    for (key, value) in UnitText.assignments(run.output) { values[key] = value }
+    know([name])
+    return seen[name] ?? Self.history(of: name, [:])
+  }
+
+  /// Asks for these units, unless the last look has shown them just now.
+  func know(_ names: [String]) {
+    guard calls.milliseconds() - seenAt >= 1000 || names.contains(where: { seen[$0] == nil }) else { return }
+    look(at: names)
+  }
+
+  /// Asks for all these units with one process: each takes the node 10 ms.
+  func look(at names: [String]) {
+    guard !names.isEmpty else { return }
+    let properties: String =
+      "ActiveState,User,NRestarts,SubState,ExecMainCode,ExecMainStatus,Result,Job,ConditionTimestampMonotonic,ActiveEnterTimestampMonotonic"
+    let run: NodeRun = calls.run(
+      ["systemctl", "show", "--property=" + properties, "--"] + names, input: [],
+      outputLimit: 512 * names.count,
+      milliseconds: 30_000 + 100 * names.count)
+    // A paragraph for each name, in order.
+    var paragraphs: [[String: String]] = [[:]]
+    for line in run.output.split(separator: 10, omittingEmptySubsequences: false).dropLast() {
+      if line.isEmpty { paragraphs.append([:]) }
+      for (key, value) in UnitText.assignments(Array(line)) { paragraphs[paragraphs.count - 1][key] = value }
+    }
+    var found: [String: History] = [:]
+    for (index, name) in names.enumerated() {
+      if run.status == 0, paragraphs.count == names.count {
+        found[name] = Self.history(of: name, paragraphs[index])
+      } else if names.count > 1, run.status != Self.timedOut {
+        // systemctl stops at a name that it refuses.
+        look(at: [name])
+        found[name] = seen[name]
+      } else {
+        found[name] = Self.history(of: name, [:])
+      }
+    }
+    (seen, seenAt) = (found, calls.milliseconds())
+  }
+
+  private static func history(of name: String, _ values: [String: String]) -> History {
     let number = { (key: String) in values[key].flatMap { Int($0) } }
     // 1 is CLD_EXITED of waitid(2); the others are signals.
     let how = number("ExecMainCode") == 1 ? "exit status" : "signal"
@@ -118,7 +152,8 @@ struct ServiceManager {
     // The main process is not the cause if it never ran, or if systemd ended it after a timeout.
     let cause = status == 0 || result == "timeout" ? "result \(result)" : "\(how) \(status)"
     return History(
-      name: name, restarts: number("NRestarts") ?? 0,
+      name: name, state: values["ActiveState"] ?? "", user: values["User"].map { $0.isEmpty ? "root" : $0 },
+      restarts: number("NRestarts") ?? 0,
       isDown: ["auto-restart", "failed"].contains(values["SubState"] ?? ""),
       end: result == "success" && status == 0 ? "does not keep running" : "fails with " + cause,
       hasJob: number("Job") ?? 0 > 0, tried: number("ConditionTimestampMonotonic"),
@@ -126,13 +161,14 @@ struct ServiceManager {
   }
 
   /// When a unit became active, in seconds since 1970.
-  func activeSince(_ name: String) -> Int? {
-    guard let moment = history(of: name).entered, moment > 0 else { return nil }
+  func date(of entered: Int?) -> Int? {
+    guard let moment = entered, moment > 0 else { return nil }
     return calls.seconds() - (calls.milliseconds() - moment / 1000) / 1000
   }
 
   /// The unit that fails most often: others may only have failed because they need it.
   func crash(among names: [String]) -> Activation.Failure? {
+    know(names)
     var worst: History?
     for name in names {
       let found = history(of: name)

@@ -9,6 +9,13 @@ struct Session {
   let tree: NodeTree
   let options: InstallOptions
   let console: Console
+  let digests: FileDigests = FileDigests()
+  let manager: ServiceManager
+
+  init(tree: NodeTree, options: InstallOptions, console: Console) {
+    (self.tree, self.options, self.console) = (tree, options, console)
+    manager = ServiceManager(calls: tree.calls, root: options.root)
+  }
 
   func run(_ verb: String) throws(Refusal) -> ExitCode {
     switch verb {
@@ -16,17 +23,18 @@ struct Session {
       return try withBundle { bundle throws(Refusal) in
         try fill(bundle)
         try bundle.verifyContent()
+        try verifyKeptFiles(of: bundle)
         return verified(bundle)
       }
-    case "check":
+    case "check": return try withBundle { bundle throws(Refusal) in try check(bundle) }
+    case "plan":
       return try withBundle { bundle throws(Refusal) in
-        if !bundle.isHead { try bundle.verifyContent() }
-        let staged = try staged(bundle)
-        let checked = try check(bundle, try brought(bundle, staged), isStaged: staged != nil)
-        if checked.code == .done || checked.code == .waived { console.result("this node can run the bundle") }
-        return checked.code
+        guard options.checks else { return try plan(bundle) }
+        // What keeps it from planning is among the findings, or is said first.
+        do throws(Refusal) { _ = try plan(bundle) } catch { console.say("WARN", error.message) }
+        return try check(bundle)
       }
-    case "plan": return try withBundle { bundle throws(Refusal) in try plan(bundle) }
+    case "missing": return try listMissing()
     case "stage", "install":
       // The bundle first: one that nobody may install changes nothing, not even on an empty root.
       return try withBundle { bundle throws(Refusal) in
@@ -93,24 +101,31 @@ struct Session {
   private func withBundle(_ body: (OpenBundle) throws(Refusal) -> ExitCode) throws(Refusal) -> ExitCode {
     let calls = tree.calls
     if let path = options.manifest {
-      return try body(OpenBundle(head: head(path), calls: calls, trust: try trust()))
+      return try body(
+        OpenBundle(head: input(path, limit: OpenBundle.headLimit), calls: calls, trust: try trust()))
     }
     let path = options.words[1]
     let file = calls.openNamed(path, isFolder: false)
     guard file >= 0 else { throw Refusal(.unreadable, "cannot open \(path): \(NodeErrno(-file).text)") }
     defer { _ = calls.close(file) }
-    return try body(OpenBundle(file, calls: calls, trust: try trust(), isPartial: options.isPartial))
+    let bundle: OpenBundle = try OpenBundle(
+      file, calls: calls, trust: try trust(), isPartial: options.isPartial)
+    guard options.release.map({ $0 == bundle.digest.description }) ?? true else {
+      throw Refusal(
+        .malformed, "the bundle is not release \(options.release ?? ""); it may have been built again")
+    }
+    return try body(bundle)
   }
 
-  /// As many bytes of a file or of standard input as can come before a bundle's contents.
-  private func head(_ path: String) throws(Refusal) -> [UInt8] {
+  /// The first bytes of a file, or of standard input for `-`.
+  func input(_ path: String, limit: Int) throws(Refusal) -> [UInt8] {
     let calls = tree.calls
     let file = path == "-" ? 0 : calls.openNamed(path, isFolder: false)
     guard file >= 0 else { throw Refusal(.unreadable, "cannot open \(path): \(NodeErrno(-file).text)") }
     defer { if path != "-" { _ = calls.close(file) } }
     var bytes: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 1 << 16)
-    while bytes.count < OpenBundle.headLimit {
+    while bytes.count < limit {
       let count = unsafe buffer.withUnsafeMutableBytes {
         unsafe path == "-" ? calls.readInput($0) : calls.read(file, $0, at: bytes.count)
       }
@@ -173,6 +188,7 @@ struct Session {
       case .old: console.say("WARN", "undid an interrupted run; installed: \(try installedName())")
       case .new: console.say("WARN", "finished an interrupted run; installed: \(try installedName())")
       }
+      defer { if departure == nil { images.sweep() } }
       return try body(recovered)
     }
   }
@@ -203,7 +219,8 @@ struct Session {
 
   var activation: Activation {
     Activation(
-      tree: tree, root: options.root, console: console, timeout: options.timeout, steady: options.steady,
+      tree: tree, root: options.root, console: console, manager: manager, timeout: options.timeout,
+      steady: options.steady,
       only: options.only)
   }
 
@@ -220,7 +237,10 @@ struct Session {
       let isOwn = try asRefusal { () throws(NodeFailure) in
         guard let status = try tree.status(path) else { return true }
         let isPointer = [Places.current, Places.previous, Places.staged].contains(path)
-        return isPointer ? try InstalledRelease.name(tree, path) != nil : status.kind == .file
+        guard isPointer else { return status.kind == .file }
+        if try InstalledRelease.name(tree, path) != nil { return true }
+        // The run that has the lock may just have removed it.
+        return try tree.status(path) == nil
       }
       guard isOwn else {
         throw Refusal(
@@ -245,20 +265,29 @@ struct Session {
 
   // MARK: verify, check
 
+  private func check(_ bundle: OpenBundle) throws(Refusal) -> ExitCode {
+    if !bundle.isHead { try bundle.verifyContent() }
+    let staged = try staged(bundle)
+    let checked = try check(bundle, try brought(bundle, staged), isStaged: staged != nil)
+    if checked.code == .done || checked.code == .waived { console.result("this node can run the bundle") }
+    return checked.code
+  }
+
   private func verified(_ bundle: OpenBundle) -> ExitCode {
     let manifest = bundle.manifest
+    let count: Int = manifest.files.reduce(0) { $0 + ($1.tree?.files ?? 1) }
     if options.isJSON {
       console.result(
         .object([
           "digest": .string(bundle.digest.description), "fleet": .string(manifest.target.fleet),
           "node": .string(manifest.target.node), "version": .string(manifest.version),
-          "sequence": .integer(manifest.sequence), "files": .integer(manifest.files.count),
+          "sequence": .integer(manifest.sequence), "files": .integer(count),
         ]))
     } else {
       console.result(
         """
         \(manifest.target.fleet)/\(manifest.target.node) \(manifest.version), sequence \(manifest.sequence), \
-        \(manifest.files.count) files: signature and contents are valid
+        \(count) files: signature and contents are valid
         """
       )
     }
@@ -283,7 +312,7 @@ struct Session {
     _ bundle: OpenBundle, _ brought: [String: [UInt8]], isStaged: Bool
   ) throws(Refusal) -> (code: ExitCode, waived: [String]) {
     let active = try current()
-    var inspection = Inspection(tree, bundle, options, current: active, brought: brought, isStaged: isStaged)
+    var inspection = Inspection(self, bundle, current: active, brought: brought, isStaged: isStaged)
     try inspection.run()
     if !inspection.awaited.isEmpty {
       console.say(

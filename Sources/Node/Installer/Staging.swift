@@ -10,12 +10,14 @@ struct Staging {
   enum Source {
     case bundle(OpenBundle)
     /// A release that is there, by its name: the same files, with other secrets.
-    case installed(String)
+    case installed(InstalledRelease)
   }
 
   let tree: NodeTree
   let source: Source
   let release: InstalledRelease
+  /// What the node has already.
+  let kept: KeptBlobs
   /// Secrets that come with it: their bytes' places, by path.
   let secrets: [StagedSecret]
   /// Writing system accounts, where the release brings any.
@@ -41,7 +43,7 @@ struct Staging {
         try tree.removeTree(leftover)
       }
     }
-    try write()
+    let written: [ReadBack.File] = try write()
     try asRefusal { () throws(NodeFailure) in
       // Nothing is there: `run` has removed it, and the lock keeps others away.
       try tree.rename(releaseStage, to: Places.release(id))
@@ -52,7 +54,7 @@ struct Staging {
         try tree.syncAll(Places.sets)
       }
     }
-    if case .bundle(let bundle) = source { try readBack(bundle) }
+    try readBack(written)
     try confinement.admitReleases()
   }
 
@@ -70,31 +72,67 @@ struct Staging {
   }
 
   /// Accounts are made last, and only what belongs to them comes after: they stay if the file system refuses the rest.
-  private func write() throws(Refusal) {
+  /// Returns the files that are new on the disk.
+  private func write() throws(Refusal) -> [ReadBack.File] {
     var files: [Staged] = []
     var units: [String] = []
-    for file in release.manifest.files {
+    for file in release.manifest.files where file.tree == nil {
       let isUnit = file.path.hasPrefix(Places.units)
       let unit = String(file.path.dropFirst(isUnit ? Places.units.utf8.count : 0))
       if isUnit { units.append(unit) }
       files.append(
         Staged(file: file, path: isUnit ? "\(setStage)/units/\(unit)" : "\(releaseStage)/files/\(file.path)"))
     }
-    let others = release.manifest.files.map { $0.path }.filter { !$0.hasPrefix(Places.units) }
+    // A slash makes a tree a directory.
+    let others = release.manifest.files.map { $0.path + ($0.tree == nil ? "" : "/") }.filter {
+      !$0.hasPrefix(Places.units)
+    }
     try makeFolders(
       releaseStage, "files", others + secrets.map { $0.secret.path } + release.additions.keys.sorted())
     try makeFolders(setStage, "units", units)
     try describe()
+    var written: [ReadBack.File] = try writeTrees()
     let root = Accounts(passwd: [], group: [])
-    try write(files.filter { $0.isRoots }, secrets.filter { $0.secret.owner == "root" }, root)
+    try write(files.filter { $0.isRoots }, secrets.filter { $0.secret.owner == "root" }, root, &written)
     try makeAccounts(files.filter { Self.makesAccounts($0.file) }.map { $0.path })
     try write(
-      files.filter { !$0.isRoots }, secrets.filter { $0.secret.owner != "root" }, try Self.accounts(tree))
+      files.filter { !$0.isRoots }, secrets.filter { $0.secret.owner != "root" }, try Self.accounts(tree),
+      &written)
+    return written
   }
 
-  private func write(_ files: [Staged], _ secrets: [StagedSecret], _ accounts: Accounts) throws(Refusal) {
+  private func writeTrees() throws(Refusal) -> [ReadBack.File] {
+    guard !release.manifest.trees.isEmpty else { return [] }
+    try asRefusal { () throws(NodeFailure) in try tree.makeFolder(releaseStage + "/lists", mode: 0o755) }
+    let trees: OpenTrees =
+      switch source {
+      case .bundle(let bundle): bundle.trees
+      case .installed(let other): other.trees(in: tree)
+      }
+    var written: [ReadBack.File] = []
+    for row in release.manifest.trees {
+      let files: [ReadBack.File] = try TreeStaging(row: row, trees: trees, kept: kept, stage: releaseStage)
+        .run()
+      written = written.isEmpty ? files : written + files
+    }
+    return written
+  }
+
+  private func write(
+    _ files: [Staged], _ secrets: [StagedSecret], _ accounts: Accounts, _ written: inout [ReadBack.File]
+  ) throws(Refusal) {
     let walk = FolderWalk(tree)
-    for staged in files { try write(staged.file, to: staged.path, accounts, walk) }
+    for (index, staged) in files.enumerated() {
+      let file: BundleManifest.File = staged.file
+      let owner = try Self.owner(file.owner, accounts, file.path)
+      if let twin = twin(of: file, owner: owner.user, after: files[..<index]),
+        tree.linkFile(twin, at: staged.path)
+      {
+        continue
+      }
+      try write(file, to: staged.path, owner: owner, walk)
+      written.append(ReadBack.File(path: file.path, size: file.size, digest: file.digest))
+    }
     for staged in secrets {
       let owner = try Self.owner(staged.secret.owner, accounts, staged.secret.path)
       let path = releaseStage + "/files/" + staged.secret.path
@@ -115,7 +153,7 @@ struct Staging {
       texts += [("manifest.json", bundle.manifestBytes), ("manifest.sig", bundle.signatureBytes)]
     case .installed(let other):
       for name in ["manifest.json", "manifest.sig"] {
-        let path = Places.set(other) + "/" + name
+        let path = Places.set(other.id) + "/" + name
         let bytes = try asRefusal { () throws(NodeFailure) in
           try tree.read(path, limit: BundleFormat.manifestLimit)
         }
@@ -127,6 +165,7 @@ struct Staging {
     if !release.wants.isEmpty {
       texts.append(("wants", lines(release.wants.map { "\($0.key) \($0.value)" }.sorted())))
     }
+    if !release.treeLinks.isEmpty { texts.append(("trees", lines(release.treeLinks))) }
     if !release.earlier.isEmpty { texts.append(("earlier", lines(release.earlier))) }
     var files: [(String, [UInt8])] = texts.map { (setStage + "/" + $0.0, $0.1) }
     var rows: [String] = []
@@ -156,123 +195,78 @@ struct Staging {
     }
   }
 
-  private func write(
-    _ file: BundleManifest.File, to path: String, _ accounts: Accounts, _ walk: FolderWalk
-  ) throws(Refusal) {
-    let owner = try Self.owner(file.owner, accounts, file.path)
-    if case .installed(let other) = source, tree.linkFile(Places.stored(file.path, in: other), at: path) {
-      return
+  /// Files with several names share their damage. Nobody edits one of this size in place.
+  static let largeSize: Int = 1 << 20
+
+  /// A file of the node that can be this one too.
+  private func twin(of file: BundleManifest.File, owner: UInt32, after earlier: ArraySlice<Staged>) -> String?
+  {
+    if case .installed(let other) = source { return Places.stored(file.path, in: other.id) }
+    guard file.size > Self.largeSize else { return nil }
+    if let copy = kept.copy(of: file), copy.status.mode == UInt32(file.mode), copy.status.owner == owner {
+      return copy.path
     }
-    var problem: Refusal?
-    do throws(NodeFailure) {
-      try walk.inFolder(of: path) { tree, name throws(NodeFailure) in
-        try tree.create(name, mode: UInt32(file.mode), owner: owner, isDurable: false) {
-          descriptor throws(NodeFailure) in
-          do throws(Refusal) {
-            try copy(file) { piece throws(Refusal) in
-              try asRefusal { () throws(NodeFailure) in try tree.write(piece, to: descriptor, name) }
-            }
-          } catch {
-            problem = error
-            throw NodeFailure("write", path, .io)
-          }
-        }
-      }
-    } catch {
-      throw problem ?? error.refusal
-    }
+    return earlier.first {
+      ($0.file.digest, $0.file.mode, $0.file.owner) == (file.digest, file.mode, file.owner)
+    }?.path
   }
 
-  /// Gives a file's content to `body`, piece by piece. One that is on the disk already is held against its digest on the way.
+  private func write(
+    _ file: BundleManifest.File, to path: String, owner: (user: UInt32, group: UInt32), _ walk: FolderWalk
+  ) throws(Refusal) {
+    let date: Int? = LoadedUnits.date(of: file, after: kept.releases.first, kept)
+    var problem: Refusal?
+    try asRefusal { () throws(NodeFailure) in
+      try walk.inFolder(of: path) { folder, name throws(NodeFailure) in
+        do throws(Refusal) {
+          try folder.create(name, mode: UInt32(file.mode), owner: owner, modified: date) {
+            put throws(Refusal) in
+            try copy(file, put)
+          }
+        } catch {
+          problem = error
+        }
+      }
+    }
+    if let problem { throw problem }
+  }
+
+  /// Gives a file's content to `body`, piece by piece.
   private func copy(
     _ file: BundleManifest.File, _ body: ([UInt8]) throws(Refusal) -> Void
   ) throws(Refusal) {
     switch source {
     case .bundle(let bundle): try bundle.copy(file, body)
     case .installed(let other):
-      let path = Places.stored(file.path, in: other)
-      var hash = SHA256()
       var problem: Refusal?
       try asRefusal { () throws(NodeFailure) in
-        try tree.withFile(path) { descriptor throws(NodeFailure) in
-          var buffer = Self.buffer()
-          var offset = 0
-          while problem == nil {
-            let count = try tree.fill(&buffer, from: descriptor, at: offset, path)
-            if count == 0 { break }
-            let piece = Array(buffer.prefix(count))
-            hash.update(piece)
-            offset += count
-            do throws(Refusal) { try body(piece) } catch { problem = error }
-          }
+        try tree.pieces(of: Places.stored(file.path, in: other.id)) { piece throws(NodeFailure) in
+          do throws(Refusal) { if problem == nil { try body(piece) } } catch { problem = error }
         }
       }
       if let problem { throw problem }
-      guard hash.finish() == file.digest else {
-        throw Refusal(rule: .edit, "content differs from the signed release", subject: "/" + path)
-      }
     }
   }
 
-  /// Reads everything again, past the kernel's memory where that can be: what the disk gives is what was signed
-  /// (decision record 0013). Nothing leads to it before, so that writing need not reckon digests as well.
-  private func readBack(_ bundle: OpenBundle) throws(Refusal) {
-    let files = release.manifest.files
-    let (own, rest) = (files[..<(files.count / 2)], files[(files.count / 2)...])
-    // Half of it by another processor.
-    let helper = tree.calls.fork {
-      do throws(Refusal) {
-        try readBack(rest, bundle)
-        return true
-      } catch {
-        return false
-      }
+  private func readBack(_ files: [ReadBack.File]) throws(Refusal) {
+    let damaged: String? = try asRefusal { () throws(NodeFailure) in
+      try ReadBack(tree: tree, id: id).firstDamaged(of: files)
     }
-    do throws(Refusal) {
-      try readBack(own, bundle)
-    } catch {
-      if helper > 0 { _ = tree.calls.join(helper) }
-      throw error
-    }
-    // What it found is found again here, where it can be said.
-    if helper < 0 || !tree.calls.join(helper) { try readBack(rest, bundle) }
-  }
-
-  private func readBack(
-    _ files: ArraySlice<BundleManifest.File>, _ bundle: OpenBundle
-  ) throws(Refusal) {
-    let files = files.map { (file: $0, path: Places.stored($0.path, in: id)) }
-    var buffer = Self.buffer()
-    let walk = FolderWalk(tree)
-    // Open, and on their way from the disk.
-    var coming: [Int32] = []
-    defer { for file in coming { _ = tree.calls.close(file) } }
-    for (index, (file, path)) in files.enumerated() {
-      let digest = try asRefusal { () throws(NodeFailure) in
-        while coming.count < Self.askedAhead, index + coming.count < files.count {
-          let next = files[index + coming.count].path
-          let opened = try walk.inFolder(of: next) { folder, name throws(NodeFailure) in
-            tree.calls.openFile(folder.root, name)
-          }
-          // As many as this process may have open: the rest is asked for later.
-          if opened == -NodeErrno.tooManyOpen.number, !coming.isEmpty { break }
-          guard opened >= 0 else { throw NodeFailure("open", next, NodeErrno(-opened)) }
-          coming.append(opened)
-          _ = tree.calls.reread(opened)
-        }
-        return try Self.digest(of: coming[0], tree, path, size: file.size, through: &buffer)
-      }
-      _ = tree.calls.close(coming.removeFirst())
-      guard digest == file.digest else {
-        // Which of the two it was: a bundle that somebody changed meanwhile refuses here, as it would have before.
+    guard let damaged else { return }
+    switch source {
+    case .installed(let other):
+      throw Refusal(
+        rule: .edit, "content differs from the signed release",
+        subject: "/" + Places.stored(damaged, in: other.id))
+    case .bundle(let bundle):
+      // Which of the two it was: a bundle that somebody changed meanwhile refuses here, as it would have before.
+      if let file = release.manifest.files.first(where: { $0.path == damaged }) {
         try bundle.content(of: file) { _ throws(Refusal) in }
-        throw Refusal(.io, "the disk returns different data than was written", subject: file.path)
       }
+      try bundle.trees.verifyContent()
+      throw Refusal(.io, "the disk returns different data than was written", subject: damaged)
     }
   }
-
-  /// How many files are on their way from the disk at a time.
-  private static let askedAhead = 64
 
   static func accounts(_ tree: NodeTree) throws(Refusal) -> Accounts {
     try asRefusal { () throws(NodeFailure) in try Accounts(tree) }
@@ -286,25 +280,34 @@ struct Staging {
     }
     return owner
   }
+}
 
-  /// The digest of an open file that should have so many bytes, read through a buffer that serves for many: making one
-  /// takes longer than hashing most files.
-  static func digest(
-    of file: Int32, _ tree: NodeTree, _ path: String, size: Int, through buffer: inout [UInt8]
-  ) throws(NodeFailure) -> SHA256Digest {
-    var hash = SHA256()
-    var offset = 0
-    while true {
-      let count = try tree.fill(&buffer, from: file, at: offset, path)
-      unsafe buffer.withUnsafeBytes { unsafe hash.update(UnsafeRawBufferPointer(rebasing: $0[..<count])) }
-      offset += count
-      // Less than was asked for, and nothing is missing: there is no more.
-      if count == 0 || offset >= size && count < buffer.count { return hash.finish() }
+extension NodeTree {
+  /// Makes a file of what `content` puts. It is not on the disk yet.
+  ///
+  /// - Parameter modified: Its date, if not now.
+  func create(
+    _ path: String, mode: UInt32, owner: (user: UInt32, group: UInt32), modified: Int? = nil,
+    content: (_ put: ([UInt8]) throws(Refusal) -> Void) throws(Refusal) -> Void
+  ) throws(Refusal) {
+    var problem: Refusal?
+    do throws(NodeFailure) {
+      try create(path, mode: mode, owner: owner, isDurable: false) { file throws(NodeFailure) in
+        do throws(Refusal) {
+          try content { piece throws(Refusal) in
+            try asRefusal { () throws(NodeFailure) in try write(piece, to: file, path) }
+          }
+        } catch {
+          problem = error
+          throw failure("write", path, .io)
+        }
+        // With today's date, systemd only reloads once more.
+        if let modified { _ = calls.changeTime(file, modified) }
+      }
+    } catch {
+      throw problem ?? error.refusal
     }
   }
-
-  /// What files are read through.
-  static func buffer() -> [UInt8] { [UInt8](repeating: 0, count: 1 << 17) }
 }
 
 extension NodeFailure {

@@ -115,13 +115,15 @@ extension Session {
   }
 
   private func services(of release: InstalledRelease) -> [InstallerStatus.Service] {
-    ReleaseHealth(tree: tree, root: options.root, console: console).services(of: release).map { service in
+    let health: ReleaseHealth = ReleaseHealth(tree: tree, manager: manager, console: console)
+    let states: [ReleaseHealth.UnitState] = health.states(of: release)
+    return health.services(of: release, states).map { service in
       var service = service
       if let probe = release.units.first(where: { $0.name == service.unit })?.row.leader {
         service.leads =
           service.isLive && ReleaseProbes(tree, manifest: release.manifest).refusal(probe) == nil
       }
-      service.since = activation.manager.activeSince(service.unit).map {
+      service.since = manager.date(of: states.first { $0.unit.name == service.unit }?.entered).map {
         Timestamp(secondsSince1970: $0).text
       }
       return service
@@ -150,7 +152,7 @@ extension Session {
   func attest() throws(Refusal) -> ExitCode {
     guard let release = try current() else { throw Refusal(.layout, "no release is installed") }
     let differences = try asRefusal { () throws(NodeFailure) in
-      try Attestation(tree: tree, release: release).differences()
+      try Attestation(tree: tree, release: release, digests: digests).differences()
     }
     for difference in differences {
       console.refuse(Refusal(rule: .edit, difference.what, subject: "/" + difference.path))

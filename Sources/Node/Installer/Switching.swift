@@ -19,6 +19,11 @@ struct Switching {
     log = TransactionLog(tree)
   }
 
+  /// Whether it changes more than the pointer among the units of the node.
+  var changesLinks: Bool {
+    (added.map { $0.path } + kept.map { $0.path }).contains { $0.hasPrefix(Places.units) }
+  }
+
   /// Starts a transaction: finds what is to be done to the node's tree, and has it in the log, at once and on the
   /// disk. `adopt`: foreign files that may be moved away. `hidden`: files that get these names. `leaves`: what `previous` names in the end.
   mutating func begin(
@@ -51,7 +56,9 @@ struct Switching {
       added.append((path, target))
     }
     let folders = Set(added.flatMap { Places.parents($0.path) })
-    for folder in folders.sorted() where try tree.status(folder) == nil { made.append(folder) }
+    for folder in folders.sorted() where try hidden[folder] != nil ? true : tree.find(folder) == nil {
+      made.append(folder)
+    }
     let begin = TransactionLog.Record.begin(old: old ?? "-", new: new.id, stages: stages)
     let left = leaves == old ? [] : [TransactionLog.Record.leaves(leaves ?? "-")]
     try log.begin([begin] + left + made.map { .made($0) } + kept.map { .kept($0.path, as: $0.name) })
@@ -70,12 +77,11 @@ struct Switching {
   /// links after a crash learns from it which they are.
   func run(from old: InstalledRelease?, to new: InstalledRelease) throws(NodeFailure) {
     var touched = Set<String>()
+    for (path, name) in kept { try tree.rename(path, to: name) }
+    // Before anything takes their names.
+    for folder in Set(kept.map { Places.parent($0.path) }).sorted() { try tree.sync(folder) }
     for folder in made where try tree.makeMissingFolder(folder, mode: 0o755) {
       touched.insert(Places.parent(folder))
-    }
-    for (path, name) in kept {
-      try tree.rename(path, to: name)
-      touched.insert(Places.parent(path))
     }
     let walk = FolderWalk(tree)
     for (path, target) in added {

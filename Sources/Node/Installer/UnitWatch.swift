@@ -16,11 +16,15 @@ struct UnitWatch {
     /// It may crash until other nodes are there.
     let needsOthers: Bool
     let before: ServiceManager.History
+    /// What `invocation(of:)` said then; `nil` for a unit that is not about to start.
+    var invocation: String?
     var phase = Phase.queued
     /// When it was first seen to live, and to do so ever since.
     var since: Int?
     /// How it was last seen down. While it starts again, systemd no longer tells that.
     var crash: ServiceManager.History?
+    /// See `Conduct.attempts`.
+    var attempts: Int?
     /// The last that was said of it.
     var told = ""
 
@@ -60,14 +64,19 @@ struct UnitWatch {
   private var calls: any InstallerCalls { activation.tree.calls }
   private var manager: ServiceManager { activation.manager }
 
-  init(activation: Activation, release: InstalledRelease, units: [ReleaseUnit], isWayBack: Bool) {
+  /// - Parameter former: The units of the release to go back to. A new one may have to wait for what starts with it.
+  init(
+    activation: Activation, release: InstalledRelease, units: [ReleaseUnit], reloading: [ReleaseUnit],
+    former: [String], isWayBack: Bool
+  ) {
     self.activation = activation
     self.release = release
     let forms = release.manifest.formsQuorum
     isAlone = isWayBack || forms
     timeout = isWayBack ? nil : activation.timeout
     steady = isWayBack ? nil : activation.steady
-    self.units = units.map { unit in
+    activation.manager.know((units + reloading).names)
+    self.units = (units + reloading).map { unit in
       // What tells that it lives; never a quorum.
       var probes = [unit.row.live].compactMap { $0 }
       if let ready = unit.row.ready, ready.quorum == nil { probes.append(ready) }
@@ -75,6 +84,10 @@ struct UnitWatch {
       return Watched(
         unit, probes: probes, needsOthers: forms && unit.row.live == nil,
         before: activation.manager.history(of: unit.name))
+    }
+    for watched in self.units.prefix(units.count) {
+      watched.invocation = invocation(of: watched.unit.name)
+      if former.contains(watched.unit.name) { watched.attempts = watched.unit.conduct.attempts }
     }
   }
 
@@ -85,6 +98,8 @@ struct UnitWatch {
     var deadline = began + patience * 1000
     var waiting = units
     while true {
+      awaitStart(of: waiting)
+      manager.look(at: waiting.map { $0.unit.name })
       for unit in waiting { unit.phase = try look(at: unit) }
       let count = waiting.count
       waiting.removeAll { $0.phase == .done }
@@ -106,13 +121,52 @@ struct UnitWatch {
       if now - began >= 1000 { for unit in late { tell(unit) } }
       // A process that dies at once was active for a moment: it is asked again a second later.
       calls.pause(milliseconds: late.isEmpty ? 1000 : Self.pause(after: now - began))
+      awaitProbes(of: waiting, since: began, until: min(deadline, now + 1000))
+    }
+  }
+
+  /// Changes with each start of a unit, and takes no process. It is not a documented interface, so it only says when to ask.
+  private func invocation(of name: String) -> String? {
+    let tree: NodeTree = activation.tree
+    return lenient { () throws(NodeFailure) -> String? in
+      guard activation.root == "/", try tree.find("run/systemd/units") != nil else { return nil }
+      return try tree.link("run/systemd/units/invocation:" + name) ?? ""
+    } ?? nil
+  }
+
+  /// Waits up to a second while none of the units has begun to start.
+  private func awaitStart(of waiting: [Watched]) {
+    let end: Int = calls.milliseconds() + 1000
+    guard waiting.allSatisfy({ $0.invocation != nil && ($0.phase == .queued || $0.phase == .stopping) })
+    else { return }
+    var hasBegun: Bool = false
+    while !hasBegun, calls.milliseconds() < end {
+      hasBegun = waiting.contains { ![$0.invocation, ""].contains(invocation(of: $0.unit.name)) }
+      // Most are active a moment later.
+      calls.pause(milliseconds: hasBegun ? 60 : 10)
+    }
+  }
+
+  /// Asking systemd takes a process, and most probes take none. While all that is left runs and does not answer, only they
+  /// are repeated.
+  private func awaitProbes(of waiting: [Watched], since began: Int, until end: Int) {
+    let areSilent = { () -> Bool in
+      waiting.allSatisfy { watched in
+        guard case .unready = watched.phase, !watched.probes.contains(where: { $0.startsProcess }) else {
+          return false
+        }
+        return refusal(of: watched) != nil
+      }
+    }
+    while calls.milliseconds() < end, areSilent() {
+      calls.pause(milliseconds: Self.pause(after: calls.milliseconds() - began))
     }
   }
 
   private func look(at watched: Watched) throws(Activation.Failure) -> Phase {
     let name = watched.unit.name
     let history = manager.history(of: name)
-    let state = manager.state(name)
+    let state = history.state
     // Both are unknown where systemd has not answered.
     let isUntried = history.tried != nil && history.tried == watched.before.tried
     let hasNotStarted = history.entered != nil && history.entered == watched.before.entered
@@ -130,7 +184,8 @@ struct UnitWatch {
     } else if !isActive {
       // With a short delay between its starts, it may never be seen down.
       if history.isDown || watched.crash == nil && history.restarts >= 10 { watched.crash = history }
-      if history.isLoop, !watched.needsOthers, let crash = watched.crash {
+      let isLoop: Bool = watched.attempts.map { history.exits >= $0 } ?? history.isLoop
+      if isLoop, !watched.needsOthers, let crash = watched.crash {
         throw crash.failure(restarts: history.restarts)
       }
       if history.isDown, hasNotStarted, !isAlone, watched.unit.role == .daemon {
@@ -211,4 +266,8 @@ struct UnitWatch {
       }
     return Activation.Failure(code: .rolledBack, message: "\(name) \(message)", unit: name)
   }
+}
+
+extension BundleManifest.Probe {
+  fileprivate var startsProcess: Bool { if case .command = kind { true } else { false } }
 }

@@ -47,6 +47,9 @@ public final class LinuxCalls: InstallerCalls {
     unsafe node_make_folder(folder, path, mode)
   }
   public func changeMode(_ descriptor: Int32, _ mode: UInt32) -> Int32 { node_change_mode(descriptor, mode) }
+  public func changeTime(_ descriptor: Int32, _ modified: Int) -> Int32 {
+    node_change_time(descriptor, Int64(modified))
+  }
   public func changeOwner(_ descriptor: Int32, _ owner: UInt32, _ group: UInt32) -> Int32 {
     node_change_owner(descriptor, owner, group)
   }
@@ -56,8 +59,8 @@ public final class LinuxCalls: InstallerCalls {
   public func rename(_ folder: Int32, _ path: String, to other: String) -> Int32 {
     unsafe node_rename(folder, path, other)
   }
-  public func linkFile(_ folder: Int32, _ path: String, at other: String) -> Int32 {
-    unsafe node_link(folder, path, other)
+  public func linkFile(_ folder: Int32, _ path: String, in otherFolder: Int32, at other: String) -> Int32 {
+    unsafe node_link(folder, path, otherFolder, other)
   }
   public func remove(_ folder: Int32, _ path: String) -> Int32 { unsafe node_remove(folder, path) }
   public func removeFolder(_ folder: Int32, _ path: String) -> Int32 {
@@ -80,7 +83,7 @@ public final class LinuxCalls: InstallerCalls {
   }
 
   public func list(_ descriptor: Int32) -> Result<[String], NodeErrno> {
-    var size = 1 << 16
+    var size = 1 << 12
     while true {
       var buffer = [UInt8](repeating: 0, count: size)
       let used = unsafe buffer.withUnsafeMutableBytes {
@@ -206,15 +209,15 @@ extension NodeStatus {
     let kinds: [NodeKind] = [.file, .directory, .link, .other]
     self.init(
       kind: kinds[Int(found.kind)], mode: found.mode, owner: found.owner, group: found.group,
-      size: Int(found.size), device: found.device, inode: found.inode)
+      size: Int(found.size), device: found.device, inode: found.inode, modified: Int(found.modified))
   }
 }
 
 /// The process itself, as its `main` needs it.
 public enum NodeProcess {
-  /// The words of the command line, the program's own name among them.
+  /// The words of the command line behind the program's name.
   public static var arguments: [String] {
-    (0..<node_argument_count()).map { unsafe String(cString: node_argument($0)) }
+    (1..<max(1, node_argument_count())).map { unsafe String(cString: node_argument($0)) }
   }
 
   /// A variable of the environment.

@@ -19,12 +19,15 @@ public struct NodeStatus: Hashable, Sendable {
   public var device: UInt64
   /// Its number there; 0 if unknown.
   public var inode: UInt64
+  /// When it was last written to, in nanoseconds since 1970.
+  public var modified: Int
 
   /// Makes a status.
   public init(
     kind: NodeKind, mode: UInt32, owner: UInt32, group: UInt32, size: Int, device: UInt64 = 0,
-    inode: UInt64 = 0
+    inode: UInt64 = 0, modified: Int = 0
   ) {
+    self.modified = modified
     self.device = device
     self.inode = inode
     self.kind = kind
@@ -87,11 +90,13 @@ public protocol InstallerCalls: AnyObject {
   func readLink(_ folder: Int32, _ path: String) -> Result<String, NodeErrno>
   func makeFolder(_ folder: Int32, _ path: String, mode: UInt32) -> Int32
   func changeMode(_ descriptor: Int32, _ mode: UInt32) -> Int32
+  /// Sets when it was last written to, in nanoseconds since 1970.
+  func changeTime(_ descriptor: Int32, _ modified: Int) -> Int32
   func changeOwner(_ descriptor: Int32, _ owner: UInt32, _ group: UInt32) -> Int32
   func makeLink(_ target: String, _ folder: Int32, _ path: String) -> Int32
   func rename(_ folder: Int32, _ path: String, to other: String) -> Int32
   /// Gives a file another name beside its own; not every file system has that.
-  func linkFile(_ folder: Int32, _ path: String, at other: String) -> Int32
+  func linkFile(_ folder: Int32, _ path: String, in otherFolder: Int32, at other: String) -> Int32
   func remove(_ folder: Int32, _ path: String) -> Int32
   func removeFolder(_ folder: Int32, _ path: String) -> Int32
   func sync(_ descriptor: Int32) -> Int32
@@ -140,9 +145,11 @@ extension InstallerCalls {
   /// For nodes of which every path is absolute.
   public func workingDirectory() -> String { "" }
   /// For file systems where a file has one name.
-  public func linkFile(_ folder: Int32, _ path: String, at other: String) -> Int32 {
+  public func linkFile(_ folder: Int32, _ path: String, in otherFolder: Int32, at other: String) -> Int32 {
     -NodeErrno.notPermitted.number
   }
+  /// For file systems without dates.
+  public func changeTime(_ descriptor: Int32, _ modified: Int) -> Int32 { -NodeErrno.notPermitted.number }
   /// For nodes without a kernel of their own.
   public func loadKernel(_ kernel: Int32, initrd: Int32, commandLine: String) -> Int32 {
     -NodeErrno.notImplemented.number

@@ -238,8 +238,8 @@ public struct NodeTree {
   }
 
   /// Gives a file another name too; says whether its file system can do that.
-  public func linkFile(_ path: String, at other: String) -> Bool {
-    calls.linkFile(root, path, at: other) >= 0
+  public func linkFile(_ path: String, in folder: NodeTree? = nil, at other: String) -> Bool {
+    calls.linkFile(root, path, in: folder?.root ?? root, at: other) >= 0
   }
 
   /// Removes a file or link; that there is none is no failure.
@@ -272,7 +272,10 @@ public struct NodeTree {
   public func removeTree(_ path: String) throws(NodeFailure) {
     guard let status = try status(path) else { return }
     guard status.kind == .directory else { return try remove(path) }
-    for name in try list(path) { try removeTree(Self.path(of: name, in: path)) }
+    try inFolder(path) { folder throws(NodeFailure) in
+      let inner = NodeTree(calls: calls, root: folder, above: path == "." ? above : above + path + "/")
+      for name in try inner.list(".") { try inner.removeTree(name) }
+    }
     try removeEmptyFolder(path)
   }
 }

@@ -5,10 +5,11 @@ internal import Installer
 
 @main struct Main {
   static func main() {
+    let words = NodeProcess.arguments
     // A filter ends with its reader, and so ends what it reads.
-    if NodeProcess.arguments.dropFirst().first != "blank" { NodeProcess.outliveClient() }
+    if words.first != "blank" { NodeProcess.outliveClient() }
     let status = InstallerProgram.run(
-      Array(NodeProcess.arguments.dropFirst()), calls: LinuxCalls(), isJournal: NodeProcess.isJournal,
+      words, calls: LinuxCalls(), isJournal: NodeProcess.isJournal,
       credentials: NodeProcess.environment("CREDENTIALS_DIRECTORY")
     ) { NodeProcess.print($0, toErrors: $1) }
     NodeProcess.exit(status)

@@ -32,6 +32,19 @@ public struct Artifact: Sendable {
     /// The zstd frame of the file with this digest, so many bytes, then zeros up to a multiple of 512. It was made
     /// when its size was asked for.
     case frame(of: SHA256Digest, size: Int)
+    case run(Run)
+  }
+
+  /// Pieces that are too many to be held, and that many archives share.
+  public struct Run: Sendable {
+    /// Two runs with the same one have the same bytes.
+    public let identity: SHA256Digest
+    public let count: Int
+    public let pieces: @Sendable (Int) -> [Piece]
+
+    public init(identity: SHA256Digest, count: Int, pieces: @escaping @Sendable (Int) -> [Piece]) {
+      (self.identity, self.count, self.pieces) = (identity, count, pieces)
+    }
   }
 
   /// Relative to the node's folder, or to the fleet's for what belongs to no node.

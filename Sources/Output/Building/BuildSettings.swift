@@ -12,6 +12,14 @@ public struct BuildSettings: Sendable {
   public var jobs: Int
   /// Whether the secrets of an encrypted store are written in plain text, as those of a plain store always are.
   public var decrypts = false
+  /// Which build steps run; `nil` for none, as in a stranger's commit.
+  public var steps: Steps? = .outdated
+  /// Takes each line that they print.
+  public var tell: @Sendable (String) -> Void = { _ in }
+
+  public enum Steps: Sendable {
+    case outdated, all
+  }
 
   public init(secrets: SecretStores, out: String, signatures: String?, jobs: Int) {
     self.secrets = secrets

@@ -46,6 +46,8 @@ public struct FleetBuild {
   public nonisolated(nonsending) func run(progress: () -> Void = {}) async throws(CommandFailure) -> Outcome {
     let found = inputs.store.findings(of: part.context.fleet)
     guard !found.hasErrors else { return Outcome(report: found) }
+    let steps: Report = try BuildSteps(part: part, settings: settings).run()
+    guard !steps.hasErrors else { return Outcome(report: steps) }
     do throws(SecretError) {
       if settings.decrypts || inputs.store.keyring.isExplicit { try inputs.store.unlock() }
     } catch {
@@ -86,7 +88,8 @@ public struct FleetBuild {
     try sources.frames.check()
     if outcome.report.hasErrors { return outcome }
     outcome.report.merge(job.dates.report(on: part.context.fleet))
-    outcome.report.merge(try keepOthers(in: stage, job.services, &gathering, &shared))
+    let others: Set<String> = try writeServices(in: stage, job, &shared)
+    outcome.report.merge(try keepOthers(in: stage, inFlake: others, &gathering))
     outcome.report.merge(try writeFleet(gathering, job, &shared))
     if outcome.report.hasErrors { return outcome }
     try stage.writeSums(of: shared.written, kept: shared.kept)
@@ -156,28 +159,57 @@ public struct FleetBuild {
     return outcome
   }
 
+  /// Writes what nodes share of the flake, and takes over the flake's directories of those that are not built now.
+  ///
+  /// - Returns: The nodes whose directory it has taken over.
+  private func writeServices(
+    in stage: borrowing FleetStage, _ job: NodeJob, _ shared: inout SharedFiles
+  ) throws(PublishingError) -> Set<String> {
+    let chosen: Set<String> = Set(part.nodes.map(\.description))
+    let others: [String] = Set(try stage.former()).intersection(
+      part.context.fleet.roster.map(\.name.value.description)
+    )
+    .subtracting(chosen).sorted()
+    for name in others {
+      try job.services.keep(name) { path throws(PublishingError) in try stage.former(path) }
+    }
+    let (files, nodes) = job.services.settled()
+    let lists: [Artifact] = nodes.filter { chosen.contains($0.key) || $0.value.isRenamed }.map(\.value.list)
+    var kept: Set<String> = []
+    for name in others {
+      var paths: [String] = ["flake/nodes/\(name)"]
+      // Its services stay the same, in files that are now called otherwise.
+      if nodes[name]?.isRenamed == true {
+        let folder: String = paths[0]
+        let entries = try PublishingError.host { () throws(HostError) in
+          try HostFile.list("\(inputs.former)/\(folder)")
+        }
+        paths = entries.map { "\(folder)/\($0.name)" }.filter { $0 != SharedServices.list(of: name) }
+      }
+      for path in paths.compactMap({ ArtifactPath($0) }) where try stage.keep(path) {
+        shared.kept.append(path)
+        kept.insert(name)
+      }
+    }
+    var collisions: [ArtifactPath] = []
+    shared.written += try job.writer.write(ArtifactTree(files + lists, collisions: &collisions)).files
+    return kept
+  }
+
   /// Takes over the results of nodes that are not built now.
   private func keepOthers(
-    in stage: borrowing FleetStage, _ services: StagedPaths, _ gathering: inout FleetGathering,
-    _ shared: inout SharedFiles
+    in stage: borrowing FleetStage, inFlake: Set<String>, _ gathering: inout FleetGathering
   ) throws(PublishingError) -> Report {
     guard !part.isWhole else { return Report() }
     var report = Report()
     let chosen = Set(part.nodes)
     let former = Set(try stage.former())
     for name in part.context.fleet.roster.map(\.name.value) where !chosen.contains(name) {
-      var hasFlakeFolder = false
+      let hasFlakeFolder: Bool = inFlake.contains(name.description)
       if former.contains(name.description) {
         if let path = ArtifactPath(name.description), try stage.keep(path) {
           gathering.add(resultsOf: name, findings: try stage.former("\(name)/report/findings.json"))
           if inputs.withholdsSecrets { try withdrawSecrets(of: name, in: stage) }
-        }
-        if let path = ArtifactPath("flake/nodes/\(name)"), try stage.keep(path) {
-          hasFlakeFolder = true
-          shared.kept.append(path)
-          for module in SharedServices.imports(of: try stage.former("\(path)/services.nix") ?? []) {
-            if services.claim(module), try stage.keep(module) { shared.kept.append(module) }
-          }
         }
       }
       guard gathering.needs(name, hasFlakeFolder: hasFlakeFolder) else { continue }

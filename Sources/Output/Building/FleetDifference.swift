@@ -51,25 +51,33 @@ public struct FleetDifference {
     let identity = InputIdentity.fleet(part.context)
     var report = Report()
     var gathering = FleetGathering(part.context.fleet)
-    var nodes: [(changes: NodeChanges, use: FlakeUse?)] = []
+    var nodes: [(changes: NodeChanges, inFlake: Node?, own: [Artifact])] = []
+    let services: ServiceNames = ServiceNames()
     for name in part.nodes {
       let built = NodeBuilding.build(name, in: part.context, inputs: identity, environment: environment)
       report.merge(built.report)
       guard let products = built.value else { continue }
       gathering.add(products.node)
-      let use = products.node.target.isNixOS ? FlakeUse(products.node) : nil
-      nodes.append((try changes(products), use))
+      let own: [Artifact] = services.take(from: products.flake, of: name.description)
+      nodes.append((try changes(products), products.node.target.isNixOS ? products.node : nil, own))
     }
     try sources.frames.check()
     if gathering.hasFlake { report.merge(NixEmission.report(onLockOf: part.context.fleet).errors) }
     guard !report.hasErrors else { return Checked(nil, report) }
     let shared = try sharedChanges(&gathering)
-    return Checked(
-      nodes.map { changes, use in
-        var changes = changes
-        if let use { changes.entries += shared.map { entry($0.change, $0.meaning?(use)) } }
-        return changes
-      }, report)
+    let shares: [String: ServiceNames.Share] = try shares(of: services)
+    var all: [NodeChanges] = []
+    for (var changes, node, own) in nodes {
+      if let node {
+        let use: FlakeUse = FlakeUse(node)
+        if let share = shares[node.name.value.description] {
+          changes.entries += try entries(of: share, beside: own, on: node)
+        }
+        changes.entries += shared.map { entry($0.change, $0.meaning?(use)) }
+      }
+      all.append(changes)
+    }
+    return Checked(all, report)
   }
 
   private func changes(_ products: NodeProducts) throws(PublishingError) -> NodeChanges {
@@ -86,8 +94,9 @@ public struct FleetDifference {
     let changes =
       try files
       + changes(
-        products.flake, among: tree, of: name, in: "flake/nodes/" + name, shownIn: "flake/nodes/\(name)/")
-      + editedServices(of: name, among: tree)
+        products.flake, among: tree, of: name, in: "flake/nodes/" + name, shownIn: "flake/nodes/\(name)/"
+      )
+      .filter { $0.path != SharedServices.list(of: name) || $0.kind != .changed }
     return NodeChanges(
       node: "\(part.context.fleet.name.value)/\(name)",
       entries: changes.map { entry($0, NodeBuilding.meaning(of: $0, on: node)) },
@@ -96,17 +105,47 @@ public struct FleetDifference {
       units: NodeUnits.table(for: node))
   }
 
-  /// Shared modules that a node goes on importing, and that are not as a build wrote them. Other changes of its units show
-  /// in its `services.nix`.
-  private func editedServices(of node: String, among tree: [Artifact]) -> [FileChange] {
-    let (old, new) = (written(for: node), ComparedFiles(tree))
-    return SharedServices.imports(of: old.bytes(of: "flake/nodes/\(node)/services.nix") ?? []).compactMap {
-      path in
-      let (was, next) = (old.bytes(of: path.description), new.bytes(of: path.description))
-      guard next != nil, was != next else { return nil }
-      return FileChange(path.description, was == nil ? .added : .changed, former: old, next: new)
+  // MARK: Services of NixOS
+
+  /// The names that a build would give, beside the nodes that it would keep.
+  private func shares(of services: ServiceNames) throws(PublishingError) -> [String: ServiceNames.Share] {
+    let chosen: Set<Name> = Set(part.nodes)
+    for name in part.context.fleet.roster.map(\.name.value) where !chosen.contains(name) {
+      try services.keep(name.description, read: formerBytes)
+    }
+    return services.settled().nodes
+  }
+
+  /// Changes of a node's `services.nix`, and of the shared files that it goes on using.
+  private func entries(of share: ServiceNames.Share, beside own: [Artifact], on node: Node)
+    throws(PublishingError) -> [NodeChanges.Entry]
+  {
+    guard let list = try formerBytes(share.list.path.description) else { return [] }
+    var changed: [(path: String, kind: FileChange.Kind)] = []
+    let named: Set<String> = Set(SharedServices.paths(in: list))
+    for file in [share.list] + share.files.filter({ named.contains($0.path.description) }) {
+      let was: [UInt8]? = try formerBytes(file.path.description)
+      if case .bytes(let bytes) = file.content, bytes != was {
+        changed.append((file.path.description, was == nil ? .added : .changed))
+      }
+    }
+    let (old, new) = (
+      written(for: node.name.value.description), ComparedFiles([share.list] + share.files + own)
+    )
+    return changed.map { path, kind in
+      let change: FileChange = FileChange(path, kind, former: old, next: new)
+      return entry(change, NodeBuilding.meaning(of: change, on: node))
     }
   }
+
+  private func formerBytes(_ path: String) throws(PublishingError) -> [UInt8]? {
+    do throws(HostError) { return try HostFile.read("\(former)/\(path)", limit: 64 << 20) } catch {
+      if error.isAbsence { return nil }
+      throw .host(error)
+    }
+  }
+
+  // MARK: The flake
 
   /// Changes of what all nodes of the flake share. As a build does, it keeps the nodes that are not asked about.
   private func sharedChanges(

@@ -9,14 +9,6 @@ internal import Pipeline
 internal import Profiles
 internal import Publishing
 internal import SecretGeneration
-internal import Synchronization
-
-/// Files that several nodes have: the first to ask puts one into the stage.
-final class StagedPaths: Sendable {
-  private let paths = Mutex<Set<ArtifactPath>>([])
-
-  func claim(_ path: ArtifactPath) -> Bool { paths.withLock { $0.insert(path).inserted } }
-}
 
 /// What every node's task needs.
 struct NodeJob: Sendable {
@@ -38,7 +30,7 @@ struct NodeJob: Sendable {
   let writer: StageWriter
   let origins: OriginTexts
   let dates: CertificateDates
-  let services = StagedPaths()
+  let services: ServiceNames = ServiceNames()
   private var context: FleetContext { inputs.context }
 
   func run(_ name: Name) -> Result<Outcome, PublishingError> {
@@ -54,7 +46,7 @@ struct NodeJob: Sendable {
         tree, node: name.description, header: header(of: products), footer: secrets.manifest,
         origin: texts.text)
       var collisions: [ArtifactPath] = []
-      let new = products.flake.filter { !SharedServices.contains($0) || services.claim($0.path) }
+      let new: [Artifact] = services.take(from: products.flake, of: name.description)
       let flake = try writer.write(ArtifactTree(new, collisions: &collisions))
       var report = built.report
       report.merge(dates.report(on: products.node))

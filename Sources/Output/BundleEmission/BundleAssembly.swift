@@ -11,11 +11,11 @@ struct BundleAssembly {
 
   /// Adds all members.
   mutating func add(
-    manifest: [UInt8], signature: [UInt8]?, attestations: [(name: String, bytes: [UInt8])],
+    magic: [UInt8], manifest: [UInt8], signature: [UInt8]?, attestations: [(name: String, bytes: [UInt8])],
     files: [BundleFile], frames: [SHA256Digest: Int]
   ) throws(BundleError) {
     var members: [String: BundleFile.Content] = [
-      BundleFormat.magicName: .bytes(BundleFormat.magic),
+      BundleFormat.magicName: .bytes(magic),
       BundleFormat.manifestName: .bytes(manifest),
     ]
     if let signature { members[BundleFormat.signatureName] = .bytes(signature) }
@@ -35,8 +35,12 @@ struct BundleAssembly {
     }
   }
 
-  /// The pieces, with the end marker.
-  mutating func finish() -> [Artifact.Piece] {
+  /// The pieces, with the trees and the end marker.
+  mutating func finish(with trees: BundleTrees?) -> [Artifact.Piece] {
+    if let trees {
+      pieces += [.bytes(bytes), trees.piece]
+      bytes = []
+    }
     bytes += BundleLayout.endMarker
     pieces.append(.bytes(bytes))
     bytes = []

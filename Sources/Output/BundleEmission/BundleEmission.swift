@@ -19,12 +19,17 @@ public enum BundleEmission {
     public var frame: FrameSize
     /// Whether the bundle gets its bill of materials and its provenance. Nothing is found in them.
     public var attests: Bool
+    /// The same for all nodes of a build.
+    public var trees: BundleTrees.Shared
+    /// The units that Podman's generator makes of the node's Quadlets.
+    public var quadletUnits: [String] = []
 
     /// Makes a build.
     public init(
       toolVersion: String, inputs: SHA256Digest?, frame: @escaping FrameSize = { _, _, _ in nil },
-      attests: Bool = true
+      attests: Bool = true, trees: BundleTrees.Shared = BundleTrees.Shared()
     ) {
+      self.trees = trees
       self.attests = attests
       self.toolVersion = toolVersion
       self.inputs = inputs
@@ -56,12 +61,19 @@ public enum BundleEmission {
     var manifest = requirements.manifest(
       toolVersion: build.toolVersion, fingerprint: fingerprint)
     let frames = fleet.release.compression.value == .zstd ? frames(of: contents, build) : [:]
-    manifest.files = contents.map { $0.manifestFile(frames) }
+    let shipped: ShippedTrees = ShippedTrees(node)
+    let trees: BundleTrees?
+    do throws(BundleTrees.Flaw) { trees = try build.trees.trees(shipped, beside: contents) } catch {
+      let span: Span? = shipped.all.first { $0.path == error.tree }?.origin.span
+      return Checked(nil, Report(finding(error.error, node: node, contents: contents, at: span)))
+    }
+    manifest.files = contents.map { $0.manifestFile(frames) } + (trees?.rows ?? [])
     manifest.host.keptLines = manifest.host.madeFiles.sorted().compactMap { path -> KeptLines? in
       let recipe: BundleFile? = contents.first { $0.path.relative == FileRecipe.path(of: path) }
       guard case .bytes(let bytes)? = recipe?.content else { return nil }
       return FileRecipe(reading: bytes).flatMap { KeptLines(of: $0, at: path) }
     }
+    manifest.host.quadletUnits = node.existingUnits.filter(build.quadletUnits.contains)
     manifest.units = BundleUnits(node: node, table: units).units(in: manifest)
     let statements = BundleAttestations(
       node: node, fleet: fleet, files: manifest.files, toolVersion: build.toolVersion,
@@ -76,10 +88,11 @@ public enum BundleEmission {
       try signatures.add(signing)
       var assembly = BundleAssembly()
       try assembly.add(
-        manifest: bytes, signature: signatures.file, attestations: attestations, files: contents,
+        magic: manifest.magic, manifest: bytes, signature: signatures.file, attestations: attestations,
+        files: contents,
         frames: frames)
       let artifact = Artifact(
-        path, kind: .bundle, content: .concatenation(assembly.finish()), origin: node.name.origin)
+        path, kind: .bundle, content: .concatenation(assembly.finish(with: trees)), origin: node.name.origin)
       return Checked([artifact], signatures.report)
     } catch {
       return Checked(nil, Report(finding(error, node: node, contents: contents)))
@@ -96,11 +109,12 @@ public enum BundleEmission {
   }
 
   private static func finding(
-    _ error: BundleError, node: Node, contents: [BundleFile]
+    _ error: BundleError, node: Node, contents: [BundleFile], at fallback: Span? = nil
   ) -> Diagnostic {
     let place = { (path: String) in
       contents.last { $0.path.relative == path }?.origin.span
         ?? node.deliveries.first { $0.path.value.relative == path }?.path.span
+        ?? ShippedTrees(node).all.first { $0.path.relative == path }?.origin.span
     }
     let (rule, span): (Rule, Span?) =
       switch error {
@@ -109,11 +123,13 @@ public enum BundleEmission {
       case .path(let path): (BundleRules.content, place(path))
       case .memberSize, .fileCount, .manifestSize: (BundleRules.limit, nil)
       case .memberName, .text, .signature, .json, .field, .mode, .notCanonical,
-        .refused:
+        .refused, .list, .link:
         (BundleRules.content, nil)
       }
     return Diagnostic(
-      rule, "bundle of \(node.name.value): \(error.message)", at: span ?? node.name.span,
+      rule, "bundle of \(node.name.value): \(error.message)", at: span ?? fallback ?? node.name.span,
+      help: rule.code == BundleRules.limit.code
+        ? "leave out files that the node does not need, or put them into one program's directory" : nil,
       node: node.name.value.description)
   }
 }

@@ -48,6 +48,14 @@ public struct BundleFile: Sendable {
     }
   }
 
+  /// In place of an output that has not been built, so that `diff` and `review` can say what will restart. No node gets it:
+  /// a build runs the step first.
+  init(standingFor step: BuildStep, at path: TargetPath) {
+    self.init(
+      path: path, fileClass: .data, mode: FileMode(0o644), owner: .root, content: .bytes(step.version.bytes),
+      origin: step.output.origin)
+  }
+
   /// Its size in bytes.
   var size: Int {
     switch content {
@@ -117,9 +125,17 @@ public enum BundleContents {
       places[file.path] = files.count
       files.append(file)
     }
+    let trees: ShippedTrees = ShippedTrees(node)
     for service in node.services {
+      for directory in service.directories where directory.content == nil {
+        if let step = directory.build { add(BundleFile(standingFor: step, at: directory.path.value)) }
+      }
       for program in service.programs {
         guard let payload = program.payload else {
+          if let step = program.build {
+            add(BundleFile(standingFor: step, at: program.path.value))
+            continue
+          }
           // A package may bring it, which the node checks.
           if !node.target.isNixOS, service.packages.isEmpty {
             report.add(
@@ -131,12 +147,14 @@ public enum BundleContents {
           }
           continue
         }
+        let isInTree: Bool = trees.tree(of: program) != nil
         add(
           BundleFile(
-            path: program.path.value, fileClass: .program, mode: FileMode(0o755), owner: .root,
+            path: isInTree ? program.resolvedPath : program.path.value, fileClass: .program,
+            mode: FileMode(0o755), owner: .root,
             content: .file(path: payload.path.value, digest: payload.digest.value, size: payload.size),
             origin: payload.path.origin))
-        for companion in program.companions {
+        for companion in isInTree ? [] : program.companions {
           guard let path = program.path(of: companion) else { continue }
           // A repository has scripts for other interpreters, and texts with <PLACEHOLDERS> for their readers.
           let fileClass: BundleManifest.FileClass =
@@ -170,6 +188,13 @@ public enum BundleContents {
   ) -> [TargetPath: (AccountName, BundleManifest.FileClass)] {
     var known: [TargetPath: (AccountName, BundleManifest.FileClass)] = [:]
     for service in node.services {
+      // The files of packages and images have a syntax of their own, such as <HOST> for fail2ban.
+      let fileClass: BundleManifest.FileClass =
+        switch service.kind {
+        case .generated: .configuration
+        case .existing, .files, .container: .data
+        }
+      if let launcher = service.container?.launcher { known[launcher] = (.root, .data) }
       for file in service.files {
         guard !file.isMadeOnNode else {
           if let recipe = TargetPath("/" + FileRecipe.path(of: file.path.value.relative)) {
@@ -177,8 +202,7 @@ public enum BundleContents {
           }
           continue
         }
-        // The files of packages have a syntax of their own, such as <HOST> for fail2ban.
-        known[file.path.value] = (file.owner.value, service.isGenerated ? .configuration : .data)
+        known[file.path.value] = (file.owner.value, fileClass)
         if case .environment = file.content {
           known[file.path.value] = (file.owner.value, .environment)
         }

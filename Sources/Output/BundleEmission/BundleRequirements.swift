@@ -40,7 +40,7 @@ struct BundleRequirements {
     if node.machine.memory.span != nil { manifest.memory = Int(clamping: node.machine.memory.bytes) }
     manifest.users = users
     if !node.target.isNixOS { manifest.host = host }
-    manifest.ports = node.services.flatMap(ports)
+    manifest.ports = node.services.flatMap(node.portRows)
     manifest.spaces = node.services.flatMap { service in
       service.state.compactMap { state in
         state.size.map {
@@ -66,13 +66,19 @@ struct BundleRequirements {
     }
     if node.outputs.contains(.units) {
       host.masks = Set(node.services.flatMap(\.replacedUnits).map(\.value)).sorted()
-      host.states = node.services.filter { $0.existingUnit != nil }.flatMap { service in
-        service.statePaths.map {
-          BundleManifest.State(path: "var/lib/" + $0, unit: service.unit, user: service.user?.description)
+      host.states = node.services.flatMap { service -> [BundleManifest.State] in
+        switch service.kind {
+        // Units and tmpfiles.d name them.
+        case .generated, .files: []
+        case .existing, .container:
+          service.statePaths.map {
+            BundleManifest.State(path: "var/lib/" + $0, unit: service.unit, user: service.user?.description)
+          }
         }
       }
     }
     guard node.outputs.contains(.files) else { return host }
+    host.containers = node.services.compactMap { $0.container?.launcher.relative }
     host.madeFiles = node.services.flatMap(\.files).filter(\.isMadeOnNode).map(\.path.value.relative)
     host.oneWayTasks = node.services.flatMap { service in service.tasks.filter(\.isOneWay).map(service.stamp)
     }
@@ -165,17 +171,6 @@ struct BundleRequirements {
     }
   }
 
-  private func ports(of service: Service) -> [BundleManifest.Port] {
-    service.ports.map { port in
-      let address = port.network.flatMap { network in
-        node.addresses.first { $0.network.name.value == network.value }
-      }
-      return BundleManifest.Port(
-        transport: port.transport.rawValue, number: Int(port.number.value.value),
-        address: address?.address.value.description, unit: service.unit)
-    }
-  }
-
   /// The other voters, at the ports that the group's service opens to its peers.
   private func peers(of membership: Membership) -> [BundleManifest.Peer] {
     let service = node.services.first { $0.name.value == membership.group.service.value }
@@ -220,13 +215,29 @@ extension BundleManifest.Probe {
 }
 
 extension Node {
+  /// The ports of one of its services, as the manifest says them.
+  public func portRows(of service: Service) -> [BundleManifest.Port] {
+    service.ports.map { port in
+      let address = port.network.flatMap { network in
+        addresses.first { $0.network.name.value == network.value }
+      }
+      var row: BundleManifest.Port = BundleManifest.Port(
+        transport: port.transport.rawValue, number: Int(port.number.value.value),
+        address: address?.address.value.description, unit: service.unit)
+      row.socket = port.socket?.unit
+      return row
+    }
+  }
+
   /// Programs that probes run, and curl where one asks over HTTPS or a first-boot step does.
   public var requiredCommands: [String] {
     var found = Set<String>()
     if stepsSpeakHTTPS { found.insert("curl") }
-    if !target.isNixOS, hasFirewall.value { found.insert("nft") }
+    let hasTwinPorts: Bool = services.contains { $0.twin != nil && !$0.ports.isEmpty }
+    if !target.isNixOS, hasFirewall.value || hasTwinPorts { found.insert("nft") }
     if !target.isNixOS, access.consolePassword != nil { found.insert("chpasswd") }
     if target.hasApt, !access.admins.isEmpty { found.insert("sudo") }
+    if services.contains(where: { $0.container != nil }) { found.formUnion(["bash", "podman"]) }
     for probe in services.flatMap({ [$0.health.live, $0.health.ready, $0.health.leader] }) {
       switch probe?.kind {
       case .http(_, let isSecure, _, _): if isSecure { found.insert("curl") }

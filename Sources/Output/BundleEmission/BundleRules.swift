@@ -25,10 +25,10 @@ public enum BundleRules {
   /// More than a node takes.
   public static let limit = Rule(
     "BU003", "bundle-limit",
-    finds: "A bundle with more or larger files than the format allows, or with a manifest over 1 MiB.",
+    finds: "A bundle with more than 200,000 files in one directory, or with a manifest over 1 MiB.",
     why: "Nodes read bundles within fixed limits, so that a hostile bundle cannot exhaust their memory.",
-    example: "program: {server: {payload: image-of-nine-gigabytes}}",
-    instead: "program: {server: {payload: server}}")
+    example: "program: {server: {source: ../..}, admin: {source: ../../admin}}  # 250,000 files in /opt/shop",
+    instead: "program: {server: {source: ../.., exclude: [tests]}, admin: {source: ../../admin}}")
 
   /// Text that is not ASCII, or a link.
   public static let content = Rule(

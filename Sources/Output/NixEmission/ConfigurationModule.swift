@@ -32,14 +32,12 @@ struct ConfigurationModule {
     module.add(["services", "openssh"], to: .set(ssh), .standard("nixos.ssh"), startsGroup: true)
     addUsers(to: &module)
     if !node.allPackages.isEmpty {
-      let packages = node.allPackages.map { package in
-        NixExpression.select(.name("pkgs"), Self.path(package.value), fallback: nil)
-      }
+      let packages = node.allPackages.map { Self.package($0.value) }
       module.add(
         ["environment", "systemPackages"], to: .list(packages), node.allPackages[0].origin, startsGroup: true)
     }
     module.add(
-      ["time", "timeZone"], to: .literal("UTC").asStrongDefault, .standard("nixos.time-zone"),
+      "time", "timeZone", strongDefault: .literal("UTC"), .standard("nixos.time-zone"),
       startsGroup: true)
     if node.hasDiskLayout { addUpkeep(to: &module) }
     let arguments = ["lib"] + (node.allPackages.isEmpty ? [] : ["pkgs"])
@@ -78,8 +76,8 @@ struct ConfigurationModule {
       : .path([.literal("./"), .interpolation(.literal(module.place))])
   }
 
-  private static func path(_ text: String) -> [NixKey] {
-    text.split(separator: ".").map { .literal(String($0)) }
+  static func package(_ name: String) -> NixExpression {
+    .select(.name("pkgs"), name.split(separator: ".").map { .literal(String($0)) }, fallback: nil)
   }
 
   private var boot: NixSet {
@@ -125,7 +123,7 @@ struct ConfigurationModule {
     case .systemdBoot(let mountPoint):
       options.add("enable", to: .boolean(true), firmware.origin)
       options.add(
-        "configurationLimit", to: .integer(plan.generations.value).asStrongDefault, plan.generations.origin)
+        "configurationLimit", strongDefault: .integer(plan.generations.value), plan.generations.origin)
       options.add("editor", to: .boolean(false), .standard("nixos.loader-editor"))
       loader.add("systemd-boot", set: options)
       loader.add("efi", "canTouchEfiVariables", flag: true, .standard("nixos.efi-variables"))
@@ -133,7 +131,7 @@ struct ConfigurationModule {
     case .grub(let mountPoints):
       options.add("enable", to: .boolean(true), firmware.origin)
       options.add(
-        "configurationLimit", to: .integer(plan.generations.value).asStrongDefault, plan.generations.origin)
+        "configurationLimit", strongDefault: .integer(plan.generations.value), plan.generations.origin)
       // disko adds the devices of the BIOS boot partitions.
       let devices = plan.disks.filter { $0.partitions.contains { $0.type == .biosBoot } }.map(\.device)
       if mountPoints.count > 1 {
@@ -172,7 +170,7 @@ struct ConfigurationModule {
     }
     options.add("enable", to: .boolean(true), firmware.origin)
     options.add(
-      "configurationLimit", to: .integer(own.generations.value).asStrongDefault, own.generations.origin)
+      "configurationLimit", strongDefault: .integer(own.generations.value), own.generations.origin)
     if firmware.value == .uefi {
       options.add("editor", to: .boolean(false), .standard("nixos.loader-editor"))
       loader.add("systemd-boot", set: options)
@@ -193,13 +191,13 @@ struct ConfigurationModule {
       ["efi", "efiSysMountPoint"], to: .literal(mountPoint), .standard("nixos.esp"))
   }
 
-  /// A module of the user's mostly names the disk as well, and NixOS refuses one that is named twice. `lib.mkForce`
-  /// there still counts for more.
+  /// A module of the user's mostly names the disk as well.
   private func addDevices(_ devices: [Sourced<TargetPath>], to options: inout NixSet) {
     guard !node.ownModules.isEmpty else { return }
     let list = NixExpression.literals(devices.map(\.value.description))
     options.add(
-      "devices", to: .apply(.reference("lib", "mkOverride"), [.integer(60), list]),
+      ["devices"], to: list, priority: 60,
+      because: "Replaces a plain list of yours, as NixOS refuses a disk that is named twice; mkForce wins.",
       devices.first?.origin ?? .standard("nixos.mirrored-boots"))
   }
 
@@ -223,7 +221,7 @@ struct ConfigurationModule {
     var settings = NixSet()
     settings.add("PasswordAuthentication", to: .boolean(false), origin)
     settings.add("KbdInteractiveAuthentication", to: .boolean(false), origin)
-    settings.add("PermitRootLogin", to: .literal("prohibit-password").asStrongDefault, origin)
+    settings.add("PermitRootLogin", strongDefault: .literal("prohibit-password"), origin)
     var set = NixSet()
     set.add("enable", to: .boolean(true), origin)
     if let ports = node.access.listeningPorts {
@@ -264,7 +262,7 @@ struct ConfigurationModule {
     var users = NixSet()
     // A machine that runs already would lose the accounts and passwords that were set by hand.
     if node.hasDiskLayout || node.access.consolePassword != nil {
-      users.add("mutableUsers", to: .boolean(false).asStrongDefault, .standard("nixos.users"))
+      users.add("mutableUsers", strongDefault: .boolean(false), .standard("nixos.users"))
     }
     users.add("users", set: accounts)
     module.add("users", set: users, startsGroup: true)

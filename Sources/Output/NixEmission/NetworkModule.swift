@@ -34,7 +34,7 @@ struct NetworkModule {
     }
     set.add("hostId", node.hostID)
     set.add("useNetworkd", to: .boolean(true), .standard("nixos.networkd"))
-    set.add("useDHCP", to: .boolean(false).asStrongDefault, .standard("nixos.networkd"))
+    set.add("useDHCP", strongDefault: .boolean(false), .standard("nixos.networkd"))
     set.add("nftables", "enable", flag: true, .standard("nixos.firewall"))
     set.add("firewall", set: Firewall(node).options(&report), startsGroup: true)
     set.add("hosts", set: hosts, startsGroup: true)

@@ -46,12 +46,12 @@ enum OwnModuleCheck {
   // MARK: Options
 
   /// Single values that a user's module sets otherwise than a generated one: NixOS refuses both.
-  static func report(on node: Node, beside files: [Artifact]) -> Report {
+  static func report(on node: Node, beside files: [Artifact], values: NodeValues) -> Report {
     var report = Report()
     guard !node.ownModules.isEmpty else { return report }
     var generated: [NixOutline.Path: String] = [:]
-    for case .bytes(let bytes) in files.map(\.content) {
-      for setting in NixSettings(bytes).all where isSingle(setting.value) {
+    for file in files where file.kind == .nix {
+      for setting in NixSettings(values.filled(module: file.inlineBytes)).all where isSingle(setting.value) {
         generated[setting.option] = setting.value
       }
     }

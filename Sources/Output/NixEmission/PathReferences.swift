@@ -6,6 +6,9 @@
 struct PathReferences {
   private var entries: [(path: [UInt8], place: [NixStringPart])] = []
 
+  /// What else is taken out of those values, and out of variables.
+  var words: NodeWords = NodeWords()
+
   var isEmpty: Bool { entries.isEmpty }
 
   mutating func add(_ path: String, _ place: [NixStringPart]) {
@@ -14,6 +17,7 @@ struct PathReferences {
 
   /// A directive's value, its paths replaced.
   func replace(in value: String, of key: String) -> NixExpression {
+    if key == "Environment" { return .string(words.parts(of: value)) }
     guard key.hasPrefix("Exec") || key == "LoadCredential" else { return .literal(value) }
     let bytes = Array(value.utf8)
     var parts: [NixStringPart] = []
@@ -24,13 +28,13 @@ struct PathReferences {
         index += 1
         continue
       }
-      if start < index { parts.append(.literal(String(decoding: bytes[start..<index], as: UTF8.self))) }
+      if start < index { parts += words.parts(of: String(decoding: bytes[start..<index], as: UTF8.self)) }
       parts += entry.place
       index += entry.path.count
       start = index
     }
     if start < bytes.count || parts.isEmpty {
-      parts.append(.literal(String(decoding: bytes[start...], as: UTF8.self)))
+      parts += words.parts(of: String(decoding: bytes[start...], as: UTF8.self))
     }
     // A path alone is the string itself.
     if parts.count == 1, case .interpolation(let expression) = parts[0] { return expression }

@@ -46,10 +46,18 @@ struct ProgramPathCheck {
         node: node.name.value.description))
   }
 
+  private static let separators: [UInt8] = Array(" \t\"'`;&|<>()".utf8)
+
   /// Only paths that the script spells out.
   private mutating func examine(_ task: ServiceTask, of service: Service) {
-    let lines = task.script.split(separator: "\n").filter { !$0.drop(while: \.isWhitespace).hasPrefix("#") }
-    let words = lines.flatMap { $0.split(whereSeparator: " \t\"'`;&|<>()".contains) }.map(String.init)
+    // By bytes: this runs for every task of every node.
+    let lines = Array(task.script.utf8).split(separator: 10).filter {
+      $0.first { $0 != 32 && $0 != 9 } != 35 && $0.contains(47)
+    }
+    let words = lines.flatMap { $0.split(whereSeparator: Self.separators.contains) }.filter {
+      $0.first == 47 || $0.first == 46
+    }
+    .map { String(decoding: $0, as: UTF8.self) }
     let directory = service.workingDirectory?.value.description ?? ""
     let paths = Set(words.map { $0.hasPrefix("./") ? directory + $0.dropFirst() : $0 })
     for path in paths.subtracting(provided).sorted() {

@@ -8,16 +8,11 @@ struct Programs {
   typealias Package = (attribute: Program.FlakeAttribute, expression: Sourced<NixExpression>)
 
   private let system: String
-  private var services: [(name: String, packages: NixSet)] = []
+  private var packages: [(path: [String], value: Sourced<NixExpression>)] = []
   private var byPath: [TargetPath: Package] = [:]
-  private var seen = Set<Program.FlakeAttribute>()
   private var places: [(unit: String, path: String, place: [NixStringPart])] = []
-  /// Lines of tmpfiles.d(5) that link programs to where tasks and configuration files expect them.
-  private(set) var links: [Sourced<NixExpression>] = []
-  /// Each package once, for the profile of the system: plain units and people find programs there.
-  private(set) var profile: [Sourced<NixExpression>] = []
-  private(set) var usesSelf = false
-  private(set) var usesInputs = false
+  private var links: [Name: [Sourced<NixExpression>]] = [:]
+  private var profile: [Name: [Package]] = [:]
 
   init(of node: Node, _ report: inout Report) {
     system = node.target.architecture.value.nixSystem
@@ -26,11 +21,19 @@ struct Programs {
     }
   }
 
-  /// The binding `packages`.
-  var packages: NixSet {
-    var set = NixSet()
-    for service in services { set.add(service.name, set: service.packages) }
+  /// The bindings below `packages` that a module needs.
+  func bindings(among used: Set<[String]>) -> NixSet {
+    var set: NixSet = NixSet()
+    for (path, value) in packages where used.contains(path) { set.add(path, to: value.value, value.origin) }
     return set
+  }
+
+  /// Lines of tmpfiles.d(5) that link a service's programs to where other systems have them, and each of its packages once,
+  /// for the profile of the system: plain units and people find programs there.
+  func installed(for service: Service) -> (
+    links: [Sourced<NixExpression>], packages: [Sourced<NixExpression>]
+  ) {
+    (links[service.name.value] ?? [], profile[service.name.value]?.map(\.expression) ?? [])
   }
 
   private mutating func add(_ program: Program, of service: Service, node: Node, _ report: inout Report) {
@@ -52,16 +55,17 @@ struct Programs {
           node: node.name.value.description))
       return
     }
-    if services.last?.name != serviceName { services.append((serviceName, NixSet())) }
-    services[services.count - 1].packages.add(name, to: package(nix.value), nix.origin)
+    packages.append((["packages", serviceName, name], Sourced(package(nix.value), nix.origin)))
     let package = NixExpression.reference("packages", serviceName, name)
     for link in program.linksOnNixOS where byPath[link.path] == nil {
-      links.append(Sourced(Self.line(link, into: package), nix.origin))
+      links[service.name.value, default: []].append(Sourced(Self.line(link, into: package), nix.origin))
     }
     for path in program.paths where byPath[path] == nil {
       byPath[path] = (nix.value, Sourced(package, nix.origin))
     }
-    if seen.insert(nix.value).inserted { profile.append(Sourced(package, nix.origin)) }
+    if !profile[service.name.value, default: []].contains(where: { $0.attribute == nix.value }) {
+      profile[service.name.value, default: []].append((nix.value, Sourced(package, nix.origin)))
+    }
     let place = [NixStringPart.interpolation(package), .literal("/bin/" + program.executable.value)]
     for path in [program.path.value.description, program.commandOnNixOS] {
       places.append((service.unitFileName, path, place))
@@ -88,13 +92,11 @@ struct Programs {
 
   /// As the `nix` command looks attributes up: `packages` first, then `legacyPackages`, which is where
   /// nixpkgs has them.
-  private mutating func package(_ nix: Program.FlakeAttribute) -> NixExpression {
+  private func package(_ nix: Program.FlakeAttribute) -> NixExpression {
     let tail = [NixKey.literal(system), .literal(nix.attribute)]
     if nix.input == "self" {
-      usesSelf = true
       return .select(.name("self"), [.literal("packages")] + tail, fallback: nil)
     }
-    usesInputs = true
     let legacy =
       [NixKey.literal("legacyPackages"), .literal(system)]
       + nix.attribute.utf8.split(separator: UInt8(ascii: ".")).map { .literal(String(Substring($0))) }

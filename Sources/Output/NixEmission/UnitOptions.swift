@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import FleetModel
+internal import NodeUnits
 internal import SystemdUnits
 
 /// A unit file as the NixOS option that writes the same file (systemd.unit(5); NixOS's
@@ -20,7 +21,9 @@ struct UnitOptions {
     self.kind = kind.attribute
     name = String(unit.name.dropLast(kind.suffix.utf8.count + 1))
     var options = NixSet()
-    for var section in unit.sections {
+    // When it runs comes before the long part, which says how.
+    let isLong = { (section: UnitFile.Section) -> Bool in section.name == kind.section }
+    for var section in unit.sections.filter({ !isLong($0) }) + unit.sections.filter(isLong) {
       section.directives = section.directives.filter(isTaken)
       switch section.name {
       case "Unit": Self.addUnit(section, to: &options, references)
@@ -28,7 +31,14 @@ struct UnitOptions {
         // Instances are wanted, never the template.
         if !name.hasSuffix("@") { Self.addLists(section, Self.installs, to: &options) }
       default:
-        options.add(kind.option, set: Self.config(section.directives, references))
+        let isOption = { (directive: UnitFile.Directive) -> Bool in
+          directive.key == NodeUnits.stopsIfChanged && directive.value == "false" && kind.suffix == "service"
+        }
+        if let found = section.directives.first(where: isOption) {
+          options.add("stopIfChanged", to: .boolean(false), found.origin)
+          section.directives.removeAll(where: isOption)
+        }
+        options.add(kind.option, set: Self.config(section.directives, references), startsGroup: true)
       }
     }
     self.options = options
@@ -75,7 +85,12 @@ struct UnitOptions {
     }
     addLists(section, lists, to: &options)
     let others = section.directives.filter { $0.key != "Description" && lists[$0.key] == nil }
-    options.add("unitConfig", set: config(others, references))
+    let set: NixSet = config(others, references)
+    if set.bindings.count == 1, case .value(let path, let value) = set.bindings[0].content {
+      options.add(["unitConfig"] + path, to: value, set.bindings[0].origin)
+    } else {
+      options.add("unitConfig", set: set)
+    }
   }
 
   private static func addLists(

@@ -86,8 +86,11 @@ extension SystemFiles {
           ["\(program.path.value) \(program.payload?.digest.value.description ?? "")"]
             + program.companions.map { "\($0.name) \($0.digest)" }
         }
+        let directories: [String] = service.directories.map {
+          "\($0.path.value) \($0.content?.digest ?? .zero)"
+        }
         let digest: SHA256Digest = SHA256.digest(
-          of: Array(([task.script] + programs).joined(separator: "\0").utf8))
+          of: Array(([task.script] + programs + directories).joined(separator: "\0").utf8))
         return File(
           path: "/" + service.stamp(of: task), lines: [digest.description],
           origin: task.span.map(Origin.profile) ?? service.name.origin,

@@ -29,6 +29,21 @@ public enum NodeFiles {
     return checked
   }
 
+  /// The files that a service's twin needs in place of the release's, by their paths in the release.
+  public static func replacements(for twin: Twin, of service: Service, on node: Node) -> [String: [UInt8]] {
+    let contents = { (service: Service) -> [String: [UInt8]] in
+      var collector: Collector = Collector(node: node)
+      collector.addFiles(of: service)
+      return collector.artifacts.reduce(into: [:]) {
+        if case .bytes(let bytes) = $1.content {
+          $0[String($1.path.description.trimmingPrefix("files/"))] = bytes
+        }
+      }
+    }
+    let own: [String: [UInt8]] = contents(service)
+    return contents(twin.service).filter { own[$0.key] != $0.value }
+  }
+
   /// What each of the node's artifacts with the content `.secret` is.
   public static func secrets(of node: Node) -> [ArtifactPath: SecretReference] {
     var collector = Collector(node: node)
@@ -71,31 +86,39 @@ private struct Collector {
     }
   }
 
-  mutating func addConfiguration() {
-    for service in node.services {
-      for file in service.files {
-        let content = ConfigurationContent.bytes(of: file.content)
-        report.merge(content.report)
-        guard let bytes = content.value else { continue }
-        guard !file.isMadeOnNode else {
-          let recipe: [UInt8] = ConfigurationContent.recipe(of: file, with: bytes).bytes
-          add(
-            "files", "/" + FileRecipe.path(of: file.path.value.relative), mode: 0o600, kind: .configuration,
-            .bytes(recipe), file.path.origin)
-          continue
-        }
+  mutating func addFiles(of service: Service) {
+    for file in service.files {
+      let content = ConfigurationContent.bytes(of: file.content)
+      report.merge(content.report)
+      guard let bytes = content.value else { continue }
+      guard !file.isMadeOnNode else {
+        let recipe: [UInt8] = ConfigurationContent.recipe(of: file, with: bytes).bytes
         add(
-          "files", file.path.description, mode: file.mode.bits, kind: kind(of: file.content), .bytes(bytes),
-          file.path.origin)
+          "files", "/" + FileRecipe.path(of: file.path.value.relative), mode: 0o600, kind: .configuration,
+          .bytes(recipe), file.path.origin)
+        continue
       }
-      if let file = service.environmentFile {
-        let content = ConfigurationContent.environment(file.entries)
-        report.merge(content.report)
-        add(
-          "files", file.path.description, mode: file.mode.bits, kind: .environment,
-          .bytes(content.value ?? []), file.path.origin)
-      }
+      add(
+        "files", file.path.description, mode: file.mode.bits, kind: kind(of: file.content), .bytes(bytes),
+        file.path.origin)
     }
+    if let launcher = ContainerLauncher(service) {
+      add(
+        "files", launcher.path.description, mode: 0o755, kind: .configuration,
+        .bytes(Array(launcher.text.utf8)),
+        service.container?.origin ?? service.name.origin)
+    }
+    if let file = service.environmentFile {
+      let content = ConfigurationContent.environment(file.entries)
+      report.merge(content.report)
+      add(
+        "files", file.path.description, mode: file.mode.bits, kind: .environment,
+        .bytes(content.value ?? []), file.path.origin)
+    }
+  }
+
+  mutating func addConfiguration() {
+    for service in node.services { addFiles(of: service) }
     if node.firstBoot.isEnabled.value {
       var steps = FirstBootText(node: node)
       let bytes = steps.bytes()

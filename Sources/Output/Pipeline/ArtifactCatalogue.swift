@@ -50,7 +50,7 @@ enum ArtifactCatalogue {
           on: draft.node, plan: draft.plan, units: draft.units, contents: contents(of: draft)))
     }
     let nix = NixEmission.nodeFiles(
-      for: draft.node, plan: draft.plan, units: draft.units, contents: contents(of: draft),
+      for: draft.node, of: draft.fleet, plan: draft.plan, units: draft.units, contents: contents(of: draft),
       hardwareReport: draft.node.hardware.flatMap { draft.environment.text($0.path.value) },
       shared: draft.environment.services)
     let plan = NixEmission.installPlan(for: draft.node)
@@ -64,13 +64,16 @@ enum ArtifactCatalogue {
       NodeUnits.hasHeader($0, on: draft.node)
     }
     guard let files = contents.value else { return Checked(nil, contents.report) }
+    var build: BundleEmission.Build = BundleEmission.Build(
+      toolVersion: draft.environment.toolVersion, inputs: draft.inputs, frame: draft.environment.frame,
+      attests: draft.environment.makesViews, trees: draft.environment.trees)
+    if !draft.node.existingUnits.isEmpty {
+      build.quadletUnits = NodeCompanions(draft.artifacts, of: draft.node).units
+    }
     let bundle = BundleEmission.artifacts(
       for: draft.node, of: draft.fleet, contents: files,
       units: NodeUnits.table(for: draft.node, units: draft.units),
-      build: BundleEmission.Build(
-        toolVersion: draft.environment.toolVersion, inputs: draft.inputs, frame: draft.environment.frame,
-        attests: draft.environment.makesViews),
-      signing: draft.environment.signing,
+      build: build, signing: draft.environment.signing,
       fingerprint: { draft.environment.fingerprint($0, draft.node.name.value) })
     contents.report.merge(bundle.report)
     return Checked(bundle.value, contents.report)

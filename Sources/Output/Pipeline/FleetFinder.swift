@@ -1,4 +1,6 @@
+internal import Diagnostics
 public import Host
+public import Profiles
 
 /// Finds fleets: a folder with a `fleet.yaml`, or one of the folders directly in it that have one.
 public enum FleetFinder {
@@ -11,5 +13,13 @@ public enum FleetFinder {
       if try HostFile.status(folder + "/fleet.yaml") != nil { folders.append(folder) }
     }
     return folders
+  }
+
+  /// The folders of the fleets beside one without nodes that use it, which makes it a base. Where none can be seen, its
+  /// lack of nodes is an error.
+  public static func users(ofBase base: ProfileSet) -> [String] {
+    guard base.nodes.isEmpty, let beside = try? folders(in: base.parentFolder) else { return [] }
+    var registry: SourceRegistry = SourceRegistry()
+    return beside.filter { ProfileLoader.load(folder: $0, registry: &registry).value?.uses(base) == true }
   }
 }

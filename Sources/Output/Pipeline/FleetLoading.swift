@@ -24,6 +24,12 @@ public enum FleetLoading {
     if let node = checked.value, !checked.report.hasErrors {
       checked.report.merge(NodeCheck.report(on: node.node))
     }
+    if let outputs = context.builtOutputs, !context.abridgesFiles, var resolved = checked.value,
+      !checked.report.hasErrors
+    {
+      checked.report.merge(outputs.fill(&resolved.node))
+      checked.value = resolved
+    }
     if let variation = context.variation, var resolved = checked.value {
       variation(&resolved.node)
       checked.value = resolved

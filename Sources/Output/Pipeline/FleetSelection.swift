@@ -47,7 +47,7 @@ public struct FleetSelection {
       }
       wanted.append((words.count == 2 ? words[0] : nil, name, word))
     }
-    let candidates = try Self.candidates(in: profiles, reading, &registry)
+    let candidates = try Self.candidates(in: profiles, reading, &registry, named: operands)
     var chosen: [Int: Set<Name>] = [:]
     var whole = Set<Int>()
     for (fleet, node, word) in wanted {
@@ -71,7 +71,7 @@ public struct FleetSelection {
     profiles: String, fleet: String, places: ProjectPlaces? = nil, reading: ProfileReading = .strict
   ) throws(CommandFailure) {
     self.places = places
-    let candidates = try Self.candidates(in: profiles, reading, &registry)
+    let candidates = try Self.candidates(in: profiles, reading, &registry, named: [fleet])
     guard let candidate = candidates.first(where: { $0.isCalled(fleet) }) else {
       let known = candidates.map(\.name)
       let nearest = Suggestion.nearest(to: fleet, in: known)
@@ -90,7 +90,7 @@ public struct FleetSelection {
     throws(CommandFailure)
   {
     var registry = SourceRegistry()
-    let candidates: [Candidate] = try Self.candidates(in: profiles, reading, &registry)
+    let candidates: [Candidate] = try Self.candidates(in: profiles, reading, &registry, named: [word])
     let node: Name? = word.split(separator: "/").last.flatMap { Name(String($0)) }
     if candidates.contains(where: { $0.isCalled(word) }) {
       try self.init(profiles: profiles, fleet: word, places: places, reading: reading)
@@ -128,6 +128,13 @@ public struct FleetSelection {
     }
   }
 
+  /// From here on, it has only that node.
+  public mutating func narrow(to node: Name, of fleet: Name) {
+    parts = parts.filter { $0.context.fleet.name.value == fleet && $0.nodes.contains(node) }.map {
+      Part(context: $0.context, nodes: [node], isWhole: $0.context.profiles.nodes.count == 1, isByName: true)
+    }
+  }
+
   /// From here on, each node is what the function makes of it.
   public mutating func vary(_ variation: @escaping @Sendable (inout Node) -> Void) {
     for index in parts.indices { parts[index].context.variation = variation }
@@ -158,10 +165,21 @@ public struct FleetSelection {
     func isCalled(_ name: String) -> Bool {
       folder.split(separator: "/").last.map(String.init) == name || profiles.value?.name == name
     }
+
+    func has(_ node: String) -> Bool { Name(node).flatMap { profiles.value?.has($0) } ?? false }
+
+    /// Empty unless it is a base.
+    func users(among all: [Candidate]) -> [Candidate] {
+      guard let own = profiles.value, own.nodes.isEmpty else { return [] }
+      return all.filter { $0.profiles.value?.uses(own) == true }
+    }
   }
 
+  /// A base is not among them, and its directory stands for the fleets that use it.
+  ///
+  /// - Parameter words: Those of the command line that may name a fleet.
   private static func candidates(
-    in folder: String, _ reading: ProfileReading, _ registry: inout SourceRegistry
+    in folder: String, _ reading: ProfileReading, _ registry: inout SourceRegistry, named words: [String] = []
   ) throws(CommandFailure) -> [Candidate] {
     let folders: [String]
     do throws(HostError) {
@@ -176,8 +194,34 @@ public struct FleetSelection {
         status: .findings, message: "no fleet in \(folder): none of its directories contains a fleet.yaml",
         help: "run `imagegen init \(folder)/mycluster` to create a starter fleet")
     }
-    return folders.map {
-      Candidate(folder: $0, profiles: ProfileLoader.load(folder: $0, reading: reading, registry: &registry))
+    let load = { (folder: String, registry: inout SourceRegistry) -> Candidate in
+      Candidate(
+        folder: folder, profiles: ProfileLoader.load(folder: folder, reading: reading, registry: &registry))
+    }
+    var all: [Candidate] = folders.map { load($0, &registry) }
+    if folders == [folder], let own = all[0].profiles.value {
+      all += FleetFinder.users(ofBase: own).map { load($0, &registry) }
+    }
+    let fleets: [Candidate] = all.filter { $0.users(among: all).isEmpty }
+    for word in words where !fleets.contains(where: { $0.isCalled(word) || $0.has(word) }) {
+      guard let base = all.first(where: { $0.isCalled(word) }) else { continue }
+      throw CommandFailure(
+        status: .findings, message: "\(word) has no nodes, and only describes the fleets that use it",
+        help: "name one of: " + base.users(among: all).map(\.name).joined(separator: ", "))
+    }
+    for base in all where words.isEmpty { try requireOwnNames(of: base.users(among: all)) }
+    return fleets
+  }
+
+  /// The name of a base is inherited, and a name stands for a store and for results.
+  private static func requireOwnNames(of users: [Candidate]) throws(CommandFailure) {
+    for (index, user) in users.enumerated() {
+      guard let other = users[..<index].first(where: { $0.name == user.name }) else { continue }
+      throw CommandFailure(
+        status: .findings,
+        message:
+          "\(other.folder) and \(user.folder) are both named \(user.name), and would share their secrets",
+        help: "give each its own `name` under `fleet` in its fleet.yaml")
     }
   }
 

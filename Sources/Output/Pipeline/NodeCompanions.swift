@@ -3,6 +3,7 @@ internal import CompanionLint
 public import Diagnostics
 public import FleetModel
 internal import NodeFiles
+internal import UnitGraphs
 public import UnitLint
 
 /// What a build writes for a node's networkd, tmpfiles.d, sysusers.d and Podman, be it generated or a file of a service.
@@ -28,6 +29,13 @@ public struct NodeCompanions: Sendable {
   }
 
   public var count: Int { written.count }
+
+  /// The services that its Quadlets become.
+  var units: [String] {
+    let files: [CompanionFile] = written.map(\.file).filter(\.isQuadlet)
+    guard !files.isEmpty else { return [] }
+    return HostCompanions(files, among: CompanionSet(files, isOneHost: true)).entries.map(\.path)
+  }
 
   /// Findings point to the line of the profile that a file comes from, and name the file's own line.
   public func findings(_ given: LintSettings) -> Report {

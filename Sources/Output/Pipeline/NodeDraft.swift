@@ -53,6 +53,8 @@ public struct BuildEnvironment: Sendable {
   let lint = LintMemo()
   /// Modules of units that are printed already.
   let services = SharedServices()
+  /// Trees that are listed already.
+  let trees: BundleTrees.Shared = BundleTrees.Shared()
   /// Scores that are known already.
   let exposures = ExposureMemo()
   /// The same for all units of a node.

@@ -1,6 +1,8 @@
 internal import Artifacts
+internal import Compression
 internal import Digests
 internal import Host
+internal import Synchronization
 
 /// Where the bytes of artifacts come from.
 public struct ArtifactSources: Sendable {
@@ -8,6 +10,7 @@ public struct ArtifactSources: Sendable {
   public let profiles: String
   /// The fleet's payloads, compressed.
   public let frames: PayloadFrames
+  let verified: VerifiedFiles = VerifiedFiles()
 
   /// Makes the sources of a fleet.
   ///
@@ -28,6 +31,16 @@ public struct ArtifactSources: Sendable {
   }
 }
 
+/// The files that a run has held against their digests, as they were then. Other nodes need not do that again.
+final class VerifiedFiles: Sendable {
+  private let known: Mutex<[SHA256Digest: FileStatus]> = Mutex([:])
+
+  func contains(_ status: FileStatus, with digest: SHA256Digest) -> Bool {
+    known.withLock { $0[digest] == status }
+  }
+  func add(_ status: FileStatus, with digest: SHA256Digest) { known.withLock { $0[digest] = status } }
+}
+
 /// The bytes of an artifact that is too large to be held: pieces that are read as they are needed.
 struct PieceStream {
   /// How much is held at once, in bytes.
@@ -43,6 +56,49 @@ struct PieceStream {
   /// Hands over all bytes in order, as long as `body` wants more; says whether it wanted all of them.
   /// A file that is not what its digest says is an error, thrown before the last of its bytes counts.
   func read(_ body: ([UInt8]) throws(PublishingError) -> Bool) throws(PublishingError) -> Bool {
+    // The headers and files of a tree would each be a write of their own.
+    var gathered: [UInt8] = []
+    let isWanted: Bool = try read(pieces) { bytes throws(PublishingError) in
+      if gathered.isEmpty, bytes.count == Self.chunk { return try body(bytes) }
+      gathered += bytes
+      guard gathered.count >= Self.chunk || bytes.count == Self.chunk else { return true }
+      defer { gathered.removeAll(keepingCapacity: true) }
+      return try body(gathered)
+    }
+    return isWanted && !gathered.isEmpty ? try body(gathered) : isWanted
+  }
+
+  /// Stands for all bytes, and takes reading none of the files.
+  private var identity: SHA256Digest {
+    var hash: SHA256 = SHA256()
+    for piece in pieces {
+      switch piece {
+      case .bytes(let bytes): hash.update(Array("bytes \(bytes.count)\n".utf8) + bytes)
+      case .padded(_, let digest, _): hash.update(Array("file \(digest) \(isPadded)\n".utf8))
+      case .frame(let digest, let size):
+        hash.update(Array("frame \(digest) \(size) \(ZstdFrame.libraryVersion)\n".utf8))
+      case .run(let run): hash.update(Array("run \(run.identity)\n".utf8))
+      }
+    }
+    return hash.finish()
+  }
+
+  /// Lets a later build know a large file without reading it, for as long as nobody writes to it.
+  func mark(_ file: borrowing HostWriter, size: Int, digest: SHA256Digest) throws(HostError) {
+    if size > Self.chunk { try file.note("\(identity) \(digest)") }
+  }
+
+  /// The digest of a file that was marked as having these bytes.
+  private func digest(ofMarked file: borrowing HostReader) -> SHA256Digest? {
+    guard file.status.size > Self.chunk, let words = file.note?.split(separator: " "), words.count == 2,
+      words[0] == identity.description
+    else { return nil }
+    return SHA256Digest(String(words[1]))
+  }
+
+  private func read(
+    _ pieces: [Artifact.Piece], _ body: ([UInt8]) throws(PublishingError) -> Bool
+  ) throws(PublishingError) -> Bool {
     for piece in pieces {
       switch piece {
       case .bytes(let bytes):
@@ -51,6 +107,8 @@ struct PieceStream {
         guard try read(path: sources.path(of: path), digest: digest, size: size, body) else { return false }
       case .frame(let digest, let size):
         guard try sources.frames.read(digest, body), try pad(size, body) else { return false }
+      case .run(let run):
+        for index in 0..<run.count where try !read(run.pieces(index), body) { return false }
       }
     }
     return true
@@ -61,6 +119,7 @@ struct PieceStream {
   ) throws(PublishingError) -> Bool {
     let reader = try PublishingError.host { () throws(HostError) in try HostReader(path) }
     guard reader.status.size == size else { throw .changed(path: path) }
+    let isVerified: Bool = size > Self.chunk && sources.verified.contains(reader.status, with: digest)
     var hash = SHA256()
     var left = size
     while left > 0 {
@@ -68,11 +127,18 @@ struct PieceStream {
       let bytes = try PublishingError.host { () throws(HostError) in try reader.read(wanted) }
       // Shorter than it was a moment ago.
       guard bytes.count == wanted else { throw .changed(path: path) }
-      hash.update(bytes)
+      if !isVerified { hash.update(bytes) }
       left -= wanted
       guard try body(bytes) else { return false }
     }
-    guard hash.finish() == digest else { throw .changed(path: path) }
+    if isVerified {
+      let status: FileStatus = try PublishingError.host { () throws(HostError) in try HostReader(path).status
+      }
+      guard status == reader.status else { throw .changed(path: path) }
+    } else {
+      guard hash.finish() == digest else { throw .changed(path: path) }
+      if size > Self.chunk { sources.verified.add(reader.status, with: digest) }
+    }
     return try pad(size, body)
   }
 
@@ -83,15 +149,16 @@ struct PieceStream {
     return isPadded && rest != 0 ? try body([UInt8](repeating: 0, count: Self.block - rest)) : true
   }
 
-  /// Size and digest of all bytes.
-  func measure() throws(PublishingError) -> (size: Int, digest: SHA256Digest) {
-    var size = 0
+  /// The digest of a file, if it has just these bytes.
+  func digest(ofFile file: borrowing HostReader) throws(PublishingError) -> SHA256Digest? {
+    if let digest = digest(ofMarked: file) { return digest }
     var hash = SHA256()
-    _ = try read { bytes throws(PublishingError) in
+    var size = 0
+    let isEqual = try read { bytes throws(PublishingError) in
       size += bytes.count
       hash.update(bytes)
-      return true
+      return try PublishingError.host { () throws(HostError) in try file.read(bytes.count) } == bytes
     }
-    return (size, hash.finish())
+    return isEqual && size == file.status.size ? hash.finish() : nil
   }
 }

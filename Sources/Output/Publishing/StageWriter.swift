@@ -185,7 +185,9 @@ public final class StageWriter: Sendable {
       hash.update(bytes)
       return true
     }
-    return .file(size: size, digest: hash.finish())
+    let digest: SHA256Digest = hash.finish()
+    do throws(HostError) { try stream.mark(file, size: size, digest: digest) } catch { throw .host(error) }
+    return .file(size: size, digest: digest)
   }
 
   /// Size and digest of the stream when the former file has the same bytes, mode and owner.
@@ -196,14 +198,9 @@ public final class StageWriter: Sendable {
     guard let status, status.kind == .file, status.mode == mode, status.links == 1, status.owner == owner
     else { return nil }
     let reader = try PublishingError.host { () throws(HostError) in try old.openBelow(name) }
-    var hash = SHA256()
-    var size = 0
-    let isEqual = try stream.read { bytes throws(PublishingError) in
-      size += bytes.count
-      hash.update(bytes)
-      return try PublishingError.host { () throws(HostError) in try reader.read(bytes.count) } == bytes
+    return try stream.digest(ofFile: reader).map { [size = reader.status.size] in
+      .file(size: size, digest: $0)
     }
-    return isEqual && size == reader.status.size ? .file(size: size, digest: hash.finish()) : nil
   }
 }
 

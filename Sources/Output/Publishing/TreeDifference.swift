@@ -50,12 +50,17 @@ public struct TreeDifference: Hashable, Sendable {
     for artifact in tree.artifacts {
       let path = artifact.path.description
       let kind = former.removeValue(forKey: path)
-      guard let facts = try Facts(of: artifact, sources: sources) else { continue }
+      guard let facts = Facts(of: artifact, sources: sources) else { continue }
       guard let kind else {
         entries.append(Entry(path: path, change: .added))
         continue
       }
-      if let change = try Self.change(from: folder + "/" + path, kind: kind, to: facts, mode: artifact.mode) {
+      if case .stream(let stream) = facts, kind == .file {
+        let change: Change? = try Self.change(from: folder + "/" + path, to: stream, mode: artifact.mode)
+        entries += change.map { [Entry(path: path, change: $0)] } ?? []
+      } else if let change = try Self.change(
+        from: folder + "/" + path, kind: kind, to: facts, mode: artifact.mode)
+      {
         entries.append(Entry(path: path, change: change))
       }
     }
@@ -74,6 +79,14 @@ public struct TreeDifference: Hashable, Sendable {
         found[path] = entry.kind
       }
     }
+  }
+
+  private static func change(from path: String, to stream: PieceStream, mode: UInt16) throws(PublishingError)
+    -> Change?
+  {
+    let reader = try PublishingError.host { () throws(HostError) in try HostReader(path) }
+    guard try stream.digest(ofFile: reader) != nil else { return .content }
+    return reader.status.mode == mode ? nil : .mode(from: reader.status.mode, to: mode)
   }
 
   private static func change(
@@ -105,17 +118,17 @@ public struct TreeDifference: Hashable, Sendable {
 private enum Facts {
   case file(size: Int, digest: SHA256Digest)
   case link(target: String)
+  case stream(PieceStream)
 
   /// Computes it; `nil` for a secret whose bytes are not known, which is not compared.
-  init?(of artifact: Artifact, sources: ArtifactSources) throws(PublishingError) {
+  init?(of artifact: Artifact, sources: ArtifactSources) {
     switch artifact.content {
     case .bytes(let bytes): self = .file(size: bytes.count, digest: SHA256.digest(of: bytes))
     case .file(_, let digest, let size): self = .file(size: size, digest: digest)
     case .link(let target): self = .link(target: target)
     case .secret: return nil
     case .concatenation(let pieces):
-      let facts = try PieceStream(pieces: pieces, isPadded: true, sources: sources).measure()
-      self = .file(size: facts.size, digest: facts.digest)
+      self = .stream(PieceStream(pieces: pieces, isPadded: true, sources: sources))
     }
   }
 }

@@ -18,7 +18,9 @@ struct NodePageRows {
       + node.links.flatMap(automatic)
     let ports = node.services.flatMap(\.ports)
     let open = ports.count { port in port.scopes.contains { $0.value != .local } }
-    let worst = units.filter { $0.exposure != nil }.max { ($0.exposure ?? 0) < ($1.exposure ?? 0) }
+    let worst = units.filter { $0.exposure != nil && !runsPodman($0.name) }.max {
+      ($0.exposure ?? 0) < ($1.exposure ?? 0)
+    }
     let facts: [(String, String)] = [
       (
         "System", "\(system) on \(target.architecture.value.rawValue), systemd \(target.systemdVersion.value)"
@@ -42,10 +44,21 @@ struct NodePageRows {
     let services = units.filter { $0.exposure != nil }
     return services.sorted { ($1.exposure ?? 0, $0.name) < ($0.exposure ?? 0, $1.name) }.map { unit in
       let tenths = unit.exposure ?? 0
+      guard !runsPodman(unit.name) else {
+        let text: String = "\(Self.score(tenths)) for Podman, which does not describe the container"
+        return [.code(unit.name), .words(text)] + (hasNextSteps ? [.words("")] : [])
+      }
       let text = "\(Self.score(tenths)) \(Self.word(tenths))"
       let score: HTML.Cell = tenths >= 50 ? .mark(text) : .words(text)
       let steps = HTML.Cell.words(unit.nextSteps.joined(separator: ", "))
       return [.code(unit.name), score] + (hasNextSteps ? [steps] : [])
+    }
+  }
+
+  private func runsPodman(_ unit: String) -> Bool {
+    node.services.contains { service in
+      service.container != nil
+        && (service.unit == unit || service.tasks.contains { service.unitName(of: $0) + ".service" == unit })
     }
   }
 
@@ -78,16 +91,22 @@ struct NodePageRows {
       + node.ownModules.map { [HTML.Cell.words(""), .words(""), .mark("nix"), .code($0.path.value)] }
   }
 
+  private static func start(of service: Service) -> String {
+    let time: String = ", about \(service.start.estimate.value)"
+    return switch service.kind {
+    case .generated: service.start.kind.value.rawValue + time
+    case .existing: "existing unit" + time
+    case .container: "container" + time
+    case .files: "only files and tasks"
+    }
+  }
+
   var services: [[HTML.Cell]] {
     node.services.map { service in
       [
         .code(service.name.value.description),
         service.isFilesOnly ? .words("none") : .code(service.startedUnit),
-        .words(
-          service.isFilesOnly
-            ? "only files and tasks"
-            : "\(service.existingUnit == nil ? service.start.kind.value.rawValue : "existing unit"), about \(service.start.estimate.value)"
-        ),
+        .words(Self.start(of: service)),
         .words(
           service.dependencies.map {
             "\($0.strength.rawValue) \($0.service.value) \($0.point.rawValue)"

@@ -15,16 +15,21 @@ struct RunbookBringUp {
           : "The fleet is running (`formed: true`). For a new node, see Growth.")
       return passphrases(&page)
     }
+    pinInputs(&page)
     givenSecrets(&page)
+    page.paragraph("Create the keys, certificates and passwords:")
     page.commands(
       ["imagegen secrets \(fleet)"]
         + (facts.hasCluster ? ["imagegen bringup \(fleet)    # show the order of the start"] : []))
     order(&page)
+    let rehearsal: RunbookRehearsal? = RunbookRehearsal(facts: facts)
+    if rehearsal != nil { page.heading(3, "On real machines") }
     startBootServer(&page)
-    if facts.nodes.contains(where: Self.getsNixOS) { install(&page) }
+    if facts.nodes.contains(where: \.getsNixOS) { install(&page) }
+    rehearsal?.write(to: &page)
     installDebian(&page)
     startWithoutBootServer(&page)
-    if facts.nodes.contains(where: { !Self.getsNixOS($0) }) {
+    if facts.nodes.contains(where: { !$0.getsNixOS }) {
       page.paragraph(
         """
         For new hosts, `deploy` first prints their SSH host keys and the command that pins them. Compare the keys \
@@ -34,10 +39,24 @@ struct RunbookBringUp {
     }
     passphrases(&page)
     if facts.services.contains(where: { $0.service.join != nil }) {
+      if rehearsal != nil { page.heading(3, "When the cluster runs") }
       page.paragraph(
-        "Then set `formed: true` in fleet.yaml and \(facts.fleet.release.commit != nil ? "commit that" : "increase `release.sequence`"), so that no node can start a second cluster."
+        "Once `status` finds the cluster healthy, set `formed: true` in fleet.yaml and \(facts.fleet.release.commit != nil ? "commit that" : "increase `release.sequence`"), so that no node can start a second cluster."
       )
     }
+  }
+
+  private func pinInputs(_ page: inout Markdown) {
+    let floating: [FlakeInput] = facts.fleet.flakeInputs.filter { $0.pin == nil }
+    guard facts.fleet.lock == nil, !floating.isEmpty,
+      facts.nodes.contains(where: {
+        $0.target.isNixOS && $0.outputs.contains(.nixos) && $0.ownConfiguration == nil
+      })
+    else { return }
+    let names: String = RunbookFacts.names(floating.map(\.name.value.description))
+    page.paragraph(
+      "Pin \(names), so that all nodes get the same commit. Keep the new `flake.lock` with the profiles.")
+    page.commands(["imagegen pin \(fleet) --missing"])
   }
 
   private func givenSecrets(_ page: inout Markdown) {
@@ -51,11 +70,11 @@ struct RunbookBringUp {
     page.list(Set(commands).sorted().map { "`\($0)`" })
   }
 
-  private static func getsNixOS(_ node: Node) -> Bool { node.target.isNixOS && node.hasDiskLayout }
-
   private func startBootServer(_ page: inout Markdown) {
-    guard facts.nodes.contains(where: { $0.hasDiskLayout && $0.outputs.contains(.netboot) }) else { return }
-    page.paragraph("Start the boot server, on a machine in the nodes' network:")
+    guard facts.bootsFromNetwork else { return }
+    page.paragraph(
+      "Start the boot server. It has to be in the nodes' network, so run this and the `boot` commands on such a machine, with a copy of this directory:"
+    )
     page.commands([
       "imagegen publish \(fleet) --to /srv/pxe", "sudo sh /srv/pxe/state/systemd/boot-server enable",
     ])
@@ -78,18 +97,19 @@ struct RunbookBringUp {
   private func install(_ page: inout Markdown) {
     page.paragraph(
       """
-      **Installing NixOS wipes the disks.** Arm the machines and boot them from the network. `kexec.tar.gz` is the \
-      kexec installer of nix-community/nixos-images. `deploy` shows host keys to compare with the consoles. For a lab, \
-      `imagegen serve` is a boot server and `out/\(fleet)/NODE/vm/launch` a machine.
+      **Installing NixOS wipes the disks.** Arm the machines, and then boot them from the network.
       """)
     let nodes =
-      facts.nodes.allSatisfy(Self.getsNixOS) && facts.joining.isEmpty
-      ? fleet.description : facts.founders.filter(Self.getsNixOS).map(\.operand).joined(separator: " ")
+      facts.nodes.allSatisfy(\.getsNixOS) && facts.joining.isEmpty
+      ? fleet.description : facts.founders.filter(\.getsNixOS).map(\.operand).joined(separator: " ")
     guard !nodes.isEmpty else { return }
-    page.commands([
-      "imagegen boot arm \(nodes) --to /srv/pxe",
-      "imagegen install \(nodes) --kexec kexec.tar.gz",
-    ])
+    page.commands(["imagegen boot arm \(nodes) --to /srv/pxe"])
+    page.paragraph(
+      """
+      When all consoles say `IMAGEGEN-READY`, install. The first run changes nothing, and prints a `--pin` option for each \
+      machine. Compare these with the lines `IMAGEGEN-HOSTKEY` on the consoles, and run the command again with them.
+      """)
+    page.commands(["imagegen install \(nodes) --kexec kexec.tar.gz"])
   }
 
   private func installDebian(_ page: inout Markdown) {
@@ -128,6 +148,15 @@ struct RunbookBringUp {
         return "\(node.name.value): `imagegen secrets show \(fleet)/\(passphrase.secret.value)\(option)`"
       }
     }
+    // Of the other nodes, the page knows only names and addresses.
+    let mayBeOthers: Bool =
+      facts.nodes.count < facts.fleet.roster.count && facts.nodes.contains(where: \.hasDiskLayout)
+    guard mayBeOthers || !encrypted.isEmpty else { return }
+    page.paragraph(
+      """
+      A machine with an encrypted disk waits for its passphrase when it boots. `imagegen secrets show` prints that, and the \
+      manual's page "Disks" describes how to unlock it by ssh or with a TPM.
+      """)
     guard !encrypted.isEmpty else { return }
     page.paragraph("Passphrases of encrypted disks: " + encrypted.joined(separator: ", ") + ".")
   }

@@ -36,6 +36,8 @@ struct RunbookFacts {
   /// Whether nodes form anything together. Those of a web app only run side by side.
   var hasCluster: Bool { !groups.isEmpty || nodes.contains(where: \.isInCluster) }
 
+  var bootsFromNetwork: Bool { nodes.contains { $0.hasDiskLayout && $0.outputs.contains(.netboot) } }
+
   func node(_ name: Name) -> Node? { places[name].map { nodes[$0] } }
 
   /// The group's voters that are known in full, in the group's order.
@@ -63,6 +65,8 @@ struct RunbookFacts {
 }
 
 extension Node {
+  var getsNixOS: Bool { target.isNixOS && hasDiskLayout }
+
   var isInCluster: Bool { !memberships.isEmpty || services.contains { $0.join != nil } }
 
   /// `-p 2200 root@magnus`, as ssh takes it.

@@ -13,6 +13,8 @@ extension NodeShell {
     public var reader: Reader?
     /// Whether it should end, as after Ctrl-C.
     public var isOver: @Sendable () -> Bool = { false }
+    /// See `ScriptCall`.
+    var keepsAnyStatus: Bool = false
 
     /// Without input.
     public init() {}
@@ -37,6 +39,7 @@ extension NodeShell {
     call.output = output
     call.leadsSession = true
     call.source = attendance.input
+    call.keepsAnyStatus = attendance.keepsAnyStatus
     let isOver: @Sendable () -> Bool = { HostInterruption.isWanted || attendance.isOver() }
     // A node that is reached late does not begin what the others have ended.
     _ = try await connections.connection(to: host, .shared)

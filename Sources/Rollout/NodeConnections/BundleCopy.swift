@@ -1,4 +1,5 @@
 internal import Digests
+internal import Host
 
 /// What a node gets of a bundle.
 public struct BundleCopy: Hashable, Sendable {
@@ -22,6 +23,13 @@ public struct BundleCopy: Hashable, Sendable {
   var cached: String {
     let selection = SHA256.digest(of: Array(ranges.map(\.description).joined(separator: " ").utf8))
     return "\(Self.directory)/\(digest)-\(selection.description.prefix(16)).tar"
+  }
+
+  func bytes() throws(HostError) -> [UInt8] {
+    let reader: HostReader = try HostReader(path)
+    var all: [UInt8] = []
+    for range in ranges { all += try reader.read(range.count, at: range.lowerBound) }
+    return all
   }
 
   /// What is left to send once the node has so many bytes.

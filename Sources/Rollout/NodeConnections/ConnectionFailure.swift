@@ -31,8 +31,12 @@ public enum ConnectionFailure: Error, Hashable, Sendable {
   case jumpHost(String, reason: String)
   /// The login works, but its shell or sudo(8) does not start the command.
   case noCommand(String)
-  /// sudo(8) wants a password, or does not know the account.
+  /// sudo(8) wants a password, or does not know the account, and the operator has given none.
   case needsPassword
+  /// sudo(8) has refused the operator's password.
+  case wrongPassword
+  /// sudo(8) wants a password, but another node has refused it.
+  case untriedPassword(refusedBy: String)
   /// sudo(8) has `requiretty`.
   case needsTerminal
   /// ssh could not be run here.
@@ -55,6 +59,13 @@ public enum ConnectionFailure: Error, Hashable, Sendable {
 
   public var fault: NodeFault? { if case .unreadable(let fault) = self { fault } else { nil } }
 
+  /// How to give a password, as the start of a help line.
+  public static let passwordHelp: String = "type it at a terminal, or set \(SudoPassword.variable)"
+  /// What to do when it was refused.
+  public static let refusalHelp: String =
+    "run the command again with the right password, at a terminal or in \(SudoPassword.variable); "
+    + "name nodes with different passwords in separate commands"
+
   /// What is wrong, without the node's name.
   public var message: String {
     switch self {
@@ -68,6 +79,8 @@ public enum ConnectionFailure: Error, Hashable, Sendable {
     case .jumpHost(let name, let reason): "cannot be reached through \(name): \(reason)"
     case .noCommand(let text): "accepts the login, but does not run commands: \(text)"
     case .needsPassword: "asks for a sudo password"
+    case .wrongPassword: "refuses the sudo password"
+    case .untriedPassword(let node): "was not given the sudo password, because \(node) has refused it"
     case .needsTerminal: "allows sudo only at a terminal"
     case .noProgram(let text), .configuration(let text): "cannot be asked: \(text)"
     case .local(let error): "was cut off by an error on this machine: \(error.message)"

@@ -8,6 +8,8 @@ public struct WaitReason: Hashable, Sendable {
   /// Its last answer: `GET /up: 400`.
   public let text: String
 
+  init(unit: String, text: String) { (self.unit, self.text) = (unit, text) }
+
   /// `nil` for a line about something else.
   init?(_ line: LogLine) {
     guard !line.isError, let unit = line.subject, let answer = line.answer else { return nil }
@@ -44,7 +46,7 @@ extension NodeShell {
     async throws(ConnectionFailure) -> Outcome
   {
     try await health(
-      wait, Self.nixosScript(checks: question.checks),
+      wait, Self.blanking(on: host) + Self.nixosScript(checks: question.checks),
       ["steady", "\(wait.seconds)", "\(wait.steady)", isNew ? "new" : "earlier"] + question.units, on: host)
   }
 

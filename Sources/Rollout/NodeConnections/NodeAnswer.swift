@@ -64,7 +64,8 @@ public struct NodeAnswer: Hashable, Sendable {
     let report = json("status").flatMap(InstallerStatus.init)
     installer = values["installer"].map { String($0.prefix(64)) }
     installerVersion = values["installer.version"].flatMap { $0.isEmpty ? nil : DottedVersion($0) }
-    isBusy = values["switch"] == "running" || report?.isRunning == true
+    let units: UnitStates = UnitStates(lists["units"] ?? [])
+    isBusy = units.isSwitching || report?.isRunning == true
     let drift: DriftStatement? = json("attest").flatMap(DriftStatement.init)
     // A switch may remove the files that are being compared.
     let isUnattested: Bool = drift == nil && report?.active != nil && !isBusy
@@ -93,7 +94,7 @@ public struct NodeAnswer: Hashable, Sendable {
     let active = lists["unmanaged"] ?? []
     unmanagedUnits =
       question.votingUnits.isEmpty || question.votingUnits.contains(where: active.contains) ? active : []
-    failingUnits = UnitStates(lists["units"] ?? []).failing
+    failingUnits = units.failing
     arrays = RunningArray.all(in: lines)
     isRemoved = values["removed"] != nil
     departure = values["leaving"].flatMap(DeparturePlan.Kind.init)

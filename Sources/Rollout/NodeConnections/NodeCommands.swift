@@ -25,42 +25,6 @@ extension NodeShell {
       Resource.addFile, [path, "\(bytes.count)"], input: bytes, on: host)
   }
 
-  /// Takes or renews the node's lease; without `seconds`, gives it back.
-  public func hold(_ run: String, seconds: Int?, hasInstaller: Bool, on host: RemoteHost)
-    async throws(ConnectionFailure) -> Outcome
-  {
-    guard hasInstaller else {
-      return try await nixos(
-        ["hold", run, "\(ExitCode.busy.rawValue)"] + (seconds.map { ["\($0)"] } ?? []), on: host, seconds: 60)
-    }
-    return try await installer(
-      seconds.map { ["hold", run, "--for", "\($0)"] } ?? ["hold", "--end", run], on: host)
-  }
-
-  /// Runs the installer.
-  public func installer(
-    _ words: [String], on host: RemoteHost, route: Route = .shared, seconds: Int = 60
-  ) async throws(ConnectionFailure) -> Outcome {
-    try await command(
-      Self.installerScript, words, on: host, route: route, seconds: seconds)
-  }
-
-  /// Begins a script as a unit of the node's own, which no lost connection can end.
-  ///
-  /// - Parameter secrets: A tar archive, which the script finds unpacked in `secretsDirectory`.
-  func begin(_ script: String, _ words: [String], secrets: [UInt8], on host: RemoteHost)
-    async throws(ConnectionFailure) -> Outcome
-  {
-    // systemd would expand `$` and backslashes in arguments, so they are part of the file. The script may call itself.
-    let start = "[ $# != 0 ] || { trap 'rm -rf /run/imagegen-deploy' EXIT; \(Self.setting(words)); }\n"
-    let file = Array((Self.path + start + script).utf8)
-    let successes = Outcome.switched.map { "\($0.rawValue)" }.joined(separator: " ")
-    return try await command(
-      Resource.beginSwitch,
-      ["\(file.count)", Self.secretsDirectory, "\(secrets.count)", "\(ExitCode.busy.rawValue)", successes],
-      input: file + secrets, on: host)
-  }
-
   /// Runs a task of a service.
   ///
   /// - Parameters:
@@ -73,16 +37,22 @@ extension NodeShell {
   ) async throws(ConnectionFailure) -> HostProgram.Result {
     let words = [name, script, directory, user ?? "", "\(seconds)"] + variables + ["--"] + arguments
     guard !isApart else {
-      // Through a descriptor, so that the process list shows none of the words.
       let text: String = Self.setting(words) + "\n" + Resource.runTask
-      let call: String = """
-        exec 4<&0
-        printf %s "$1" | unshare --mount --propagation slave sh -c 'eval "$(cat <&3)"' 3<&0 <&4 4<&-
-
-        """
-      return try await run(call, [text], relaying: relay, on: host, seconds: seconds + 30)
+      return try await run(Self.apart(), [text], relaying: relay, on: host, seconds: seconds + 30)
     }
     return try await run(Resource.runTask, words, relaying: relay, on: host, seconds: seconds + 30)
+  }
+
+  /// Runs its argument as a script in a mount namespace of its own. That goes through a descriptor, so that the process list
+  /// shows none of its words.
+  ///
+  /// - Parameter launcher: The command that starts the script's shell.
+  static func apart(through launcher: String = "") -> String {
+    """
+    exec 4<&0
+    printf %s "$1" | \(launcher)unshare --mount --propagation slave sh -c 'eval "$(cat <&3)"' 3<&0 <&4 4<&-
+
+    """
   }
 
   /// While this file exists, the tasks after an update have yet to succeed.
@@ -100,5 +70,41 @@ extension NodeShell {
     try await command(
       "systemd-run --quiet --on-active=1 --timer-property=AccuracySec=100ms \"$(command -v systemctl)\" reboot\n",
       on: host)
+  }
+}
+
+extension NodeCommand {
+  /// Takes or renews the node's lease; without `seconds`, gives it back.
+  public static func hold(_ run: String, seconds: Int?, hasInstaller: Bool) -> NodeCommand {
+    guard hasInstaller else {
+      return nixos(
+        ["hold", run, "\(ExitCode.busy.rawValue)"] + (seconds.map { ["\($0)"] } ?? []), seconds: 60)
+    }
+    return installer(seconds.map { ["hold", run, "--for", "\($0)"] } ?? ["hold", "--end", run])
+  }
+
+  public static func installer(_ words: [String]) -> NodeCommand {
+    NodeCommand(script: NodeShell.installerScript, arguments: words)
+  }
+
+  /// The process of a switch. See watch-switch.sh.
+  static let switchProcess: String = "/run/imagegen-deploy/process"
+
+  /// Begins a script as a unit of the node's own, which no lost connection can end.
+  ///
+  /// - Parameter secrets: A tar archive, which the script finds unpacked in `secretsDirectory`.
+  static func begin(_ script: String, _ words: [String], secrets: [UInt8]) -> NodeCommand {
+    // systemd would expand `$` and backslashes in arguments, so they are part of the file. The script may call itself.
+    let start =
+      "[ $# != 0 ] || { trap 'rm -rf /run/imagegen-deploy' EXIT; echo $$ >\(switchProcess); \(NodeShell.setting(words)); }\n"
+    let file = Array((NodeShell.path + start + script).utf8)
+    let successes = NodeShell.Outcome.switched.map { "\($0.rawValue)" }.joined(separator: " ")
+    return NodeCommand(
+      script: Resource.beginSwitch,
+      arguments: [
+        "\(file.count)", NodeShell.secretsDirectory, "\(secrets.count)", "\(ExitCode.busy.rawValue)",
+        successes,
+      ],
+      input: file + secrets)
   }
 }

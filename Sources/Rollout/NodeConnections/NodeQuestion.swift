@@ -52,7 +52,7 @@ extension NodeShell {
     let script =
       Self.describeMarkers + Resource.unitStates + Resource.describeArrays + Resource.describeSecrets
       + Resource.describeNode
-      + (question.describesNixOS ? Self.nixosScript(checks: question.checks) : "")
+      + (question.describesNixOS ? Self.blanking(on: host) + Self.nixosScript(checks: question.checks) : "")
     let result = try await step(script, question.arguments, on: host, route: route, seconds: seconds)
     var answer = NodeAnswer(result.output, to: question)
     // Without sudo or a shell there is no answer, which is not that of a bare machine.

@@ -16,6 +16,7 @@ public struct NodeShell: Sendable {
 
   let dialler: Dialler
   let connections: Connections
+  let password: SudoPassword = .shared
   /// Set for a command that the operator has typed.
   var attendance: Attendance?
   /// See `able(toBlankOn:lending:)`.
@@ -98,10 +99,19 @@ public struct NodeShell: Sendable {
     async throws(ConnectionFailure)
     -> HostProgram.Result
   {
+    if call.asRoot, host.needsSudo { return try await performWithSudo(call, on: host, route: route) }
+    return try await send(call, on: host, route: route) { [] }
+  }
+
+  func send(_ call: ScriptCall, on host: RemoteHost, route: Route = .shared, sudo: ScriptCall.Sudo)
+    async throws(ConnectionFailure) -> HostProgram.Result
+  {
     let connection = try await connections.connection(to: host, route)
     do throws(ConnectionFailure) {
-      if call.sharesSession { return try await connections.serve(call, on: host, through: connection) }
-      return try await call.run(on: host, options: connection.options)
+      if call.sharesSession {
+        return try await connections.serve(call, on: host, through: connection, sudo: sudo)
+      }
+      return try await call.run(on: host, options: connection.options, sudo: try await sudo())
     } catch {
       if error.isSilence { await disconnect(host) }
       throw call.output.isTooLarge ? .tooMuchOutput : error

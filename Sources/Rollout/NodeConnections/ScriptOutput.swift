@@ -32,6 +32,9 @@ final class ScriptOutput: HostProgram.Filter {
     return [HostStream.standardOutput, .standardError].flatMap { texts[$0]?.textLines ?? [] }
   }
 
+  /// For another attempt to start the script.
+  func forgetPreamble() { state.withLock { $0.preambles = [:] } }
+
   func keep(_ piece: [UInt8], of stream: HostStream) throws(HostError) -> [UInt8] {
     let own = afterMark(piece, of: stream)
     if let reader {

@@ -38,8 +38,10 @@ public struct UnitStates: Hashable, Sendable {
 
   /// By unit.
   public private(set) var troubles: [String: Trouble] = [:]
+  /// Whether the unit of a switch runs.
+  private(set) var isSwitching: Bool = false
   /// Services with a process.
-  private var running: Set<String> = []
+  fileprivate var running: Set<String> = []
   /// Daemons that an active unit wants and that do not run, each with what is wrong if it ran before.
   private var absent: [String: Trouble] = [:]
   /// Services that an active unit wants, and that systemd has never tried to start.
@@ -50,7 +52,7 @@ public struct UnitStates: Hashable, Sendable {
   private var hasAnyTrouble: Bool = false
   private var restarts: Set<String> = []
 
-  /// Reads what unit-states.sh prints: paragraphs of `PROPERTY=VALUE`.
+  /// Reads what unit-states.sh prints: paragraphs of `PROPERTY=VALUE`. A unit that is well may have only its states.
   init(_ lines: [String]) {
     let units: [[String: String]] = lines.split(separator: "").map { paragraph in
       paragraph.reduce(into: [:]) { properties, line in
@@ -65,6 +67,7 @@ public struct UnitStates: Hashable, Sendable {
       $0.dropLast(".socket".count) + "@"
     }
     let active: Set<String> = Set(units.filter { $0["ActiveState"] == "active" }.compactMap { $0["Id"] })
+    isSwitching = units.contains { $0["Id"] == "imagegen-deploy.service" && $0["SubState"] == "running" }
     isIncomplete = units.first?["Incomplete"] == "yes"
     hasAnyTrouble = units.contains { Self.trouble(of: $0, recent: recent, isBooting: false) != nil }
     for unit in units {
@@ -149,8 +152,10 @@ extension NodeShell {
   }
 
   /// The units of a node after its switch.
-  public func unitsNow(on host: RemoteHost) async throws(ConnectionFailure) -> UnitStates {
-    try await units(["all_units", "\(Self.calmAfter)"], on: host)
+  public func unitsNow(since before: UnitStates?, on host: RemoteHost) async throws(ConnectionFailure)
+    -> UnitStates
+  {
+    try await units(["all_units", "\(Self.calmAfter)"] + (before?.running.sorted() ?? []), on: host)
   }
 
   /// Forgets a failed switch, and starts those of the units again that were running before the rollout.

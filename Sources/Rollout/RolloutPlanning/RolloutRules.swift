@@ -34,8 +34,9 @@ public enum RolloutRules {
   /// A login or privileges that are missing.
   public static let noAccess = Rule(
     "RO004", "no-access",
-    finds: "A node that refuses the login, or an account that cannot become root without a password.",
-    why: "Releases are installed as root, and no one is there to type a password during a rollout.",
+    finds: "A node that refuses the login, or an account that cannot become root.",
+    why:
+      "Releases are installed as root. If sudo wants a password, it comes from the terminal or from IMAGEGEN_SUDO_PASSWORD.",
     example: "access: {user: operator}  # without a line in sudoers",
     instead: "operator ALL=(root) NOPASSWD: ALL  # in /etc/sudoers.d/imagegen on the node")
 

@@ -63,6 +63,19 @@ public enum StackRules {
     example: "sentinel monitor main 10.0.0.1 6379 3  # was 2, with keep: [sentinel monitor]",
     instead: "imagegen deploy cache --overwrite-kept 'sentinel monitor'")
 
+  /// A release whose twin does not become ready.
+  public static let failedTwin: Rule = Rule(
+    "RO106", "twin-failed",
+    finds:
+      "A staged release of a service with `try-first` whose twin exits, does not become ready, or cannot be started.",
+    why: """
+      The service would fail in the same way, so the rollout ends before the node has stopped anything. If the release \
+      only fails as a twin, such as one that needs a new service beside it, `--skip RO106` switches without twins.
+      """,
+    example: "import requets  # in the new release", instead: "import requests")
+
   /// All of them, in order of code.
-  public static let all: [Rule] = [invalid, circle, handover, exampleKey, outdated, failedSchedule, keptLine]
+  public static let all: [Rule] = [
+    invalid, circle, handover, exampleKey, outdated, failedSchedule, keptLine, failedTwin,
+  ]
 }

@@ -113,17 +113,17 @@ extension ToolSpec {
           let offered: OptionSpec? = command.common?.first { $0.long == options[index].long }
           faults += [choiceFault(offered ?? options[index], value)].compactMap(\.self)
         }
-      case .unknown(let typed)
-      where command.operands.last?.isPassedOn == true && operands.count >= command.operands.count:
-        faults.append(
-          Fault(
-            message: "no option `\(typed)`",
-            hint: "if it is one of `\(operands[command.operands.count - 1])`, put `--` before that word"))
+      case .unknown(let typed) where command.passesOn(after: operands):
+        faults.append(Fault(message: "no option `\(typed)`", hint: command.dashesHint(operands)))
       default: if let fault = fault(of: item, options) { faults.append(fault) }
       }
     }
     if let fault = faults.first ?? operandFault(operands, command) { return failure(fault, command: command) }
-    return .run(ParsedArguments(verb: command.name, operands: operands, given: given, options: options))
+    var arguments = ParsedArguments(verb: command.name, operands: operands, given: given, options: options)
+    arguments.operandsAfterDashes = words.firstIndex(of: "--").map {
+      min(words.count - $0 - 1, operands.count)
+    }
+    return .run(arguments)
   }
 
   // MARK: What can be wrong
@@ -216,5 +216,20 @@ extension ToolSpec {
       }
     }
     return nil
+  }
+}
+
+extension CommandSpec {
+  /// Whether the words for another program may have begun among these operands.
+  fileprivate func passesOn(after words: [String]) -> Bool {
+    operands.last?.isPassedOn == true && words.count > operands.dropLast().count { $0.arity == .one }
+  }
+
+  /// It names the word at which they begin only where no other reading is possible.
+  fileprivate func dashesHint(_ words: [String]) -> String {
+    let last: Int = operands.count - 1
+    return usage?.contains("|") != true && operands.dropLast().allSatisfy { $0.arity == .one }
+      ? "if it is one of `\(words[last])`, put `--` before that word"
+      : "if it belongs to the \(operands[last].name.lowercased()), put `--` before its first word"
   }
 }

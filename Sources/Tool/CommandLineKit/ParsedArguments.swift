@@ -6,6 +6,8 @@ public struct ParsedArguments: Sendable {
   public internal(set) var under: String?
   /// What it works on, as typed, in order.
   public let operands: [String]
+  /// How many of them follow `--`; `nil` without that word.
+  public internal(set) var operandsAfterDashes: Int?
   private let given: [String: [String]]
   private let standards: [String: String]
 

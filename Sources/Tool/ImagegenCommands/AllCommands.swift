@@ -53,6 +53,7 @@ extension Command {
       Command(ToolTable.history, .fleet, reads: [.project, .jobs, .talk], waiting: HistoryCommand.run),
       Command(ToolTable.logs, .fleet, reads: [.project, .jobs, .talk], waiting: LogsCommand.run),
       Command(ToolTable.ssh, .fleet, reads: [.project, .quiet, .color], passing: SSHCommand.run),
+      Command(ToolTable.exec, .fleet, reads: [.project, .quiet, .color], passing: ExecCommand.run),
       Command(ToolTable.run, .fleet, reads: [.project, .jobs, .talk], waiting: RunCommand.run),
     ]
   }

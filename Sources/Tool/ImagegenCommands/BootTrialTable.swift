@@ -42,9 +42,13 @@ extension ToolTable {
       Ctrl-C. Prints each request as it happens: node, step (dhcp, ipxe, script, kernel, initrd, report), \
       bytes and path; with --format json, one JSON object per line. Refuses to serve a root with errors, and \
       switches to each new generation as it is published. With --segment it needs neither root nor a network \
-      interface: QEMU machines on that multicast group boot from it, as vm/launch starts them.
+      interface: QEMU machines on that multicast group boot from it, as vm/launch starts them. The segment is a \
+      private network: a second `imagegen serve --exec` runs a command in it, and exits with that command's status.
       """,
-    usage: "--from DIR [--interface NAME | --segment GROUP:PORT]",
+    usage: "--from DIR [--interface NAME | --segment GROUP:PORT] | --exec -- COMMAND...",
+    operands: [
+      OperandSpec("COMMAND", .any, isPassedOn: true, help: "with --exec: a program and its arguments")
+    ],
     options: [
       OptionSpec("from", .one("DIR"), help: "boot server root created by publish"),
       OptionSpec(
@@ -60,10 +64,14 @@ extension ToolTable {
         help: "host address used to join the group; with 127.0.0.1 no traffic leaves this host"),
       OptionSpec(
         "logs", .one("DIR"), help: "directory for logs and leases; default: state/serve in the root"),
+      OptionSpec(
+        "exec", .flag,
+        help: "run COMMAND inside the segment that you are serving; --from chooses one of several"),
     ],
     examples: [
       .init("imagegen serve --from /srv/pxe --interface eth1", "boot the machines connected to eth1"),
       .init("imagegen serve --from pxe --segment 230.0.0.1:1234", "boot QEMU machines on this host"),
+      .init("imagegen serve --exec -- imagegen status", "ask the nodes on those machines"),
       .init("imagegen serve --from /srv/pxe --format json", "print one line of JSON per request"),
     ])
 }

@@ -51,6 +51,28 @@ extension ToolTable {
         "imagegen ssh etcd/node01 -- systemctl is-active etcd", "run a program, and exit with its status"),
     ])
 
+  static let exec = CommandSpec(
+    "exec", summary: "run a command as a service, on one running node",
+    discussion: """
+      The command gets the user, the variables, the secrets and the working directory of the service as it is deployed, \
+      and runs outside of its sandbox. It has a terminal if you have one, and your standard input. The exit status is \
+      that of the command; before its start it is one of those below.
+      """,
+    usage: "SERVICE [NODE] -- COMMAND...",
+    operands: [
+      OperandSpec("SERVICE", .one, help: "service name, or SERVICE@INSTANCE; default: its first instance"),
+      OperandSpec(
+        "NODE", .optional,
+        help: "node name, FLEET/NODE or a fleet's name; default: the first node with the service"),
+      OperandSpec(
+        "COMMAND", .any, isPassedOn: true,
+        help: "a program and its arguments, or one word that is a line for the shell"),
+    ],
+    examples: [
+      .init("imagegen exec etcd etcd/node01 -- bash", "open a shell as the service"),
+      .init("imagegen exec etcd etcd -- env", "show its variables on the first node of the fleet etcd"),
+    ])
+
   static let run = CommandSpec(
     "run", summary: "run a task of a service, or a command, on running nodes",
     discussion: """

@@ -62,15 +62,19 @@ extension ToolTable {
     ])
 
   private static let labExec: CommandSpec = CommandSpec(
-    "exec", summary: "run a program in the lab's network, or at a host's console",
-    discussion: "The nodes' names resolve, and ssh has the lab's key. Exits with the program's status.",
-    usage: "[--on NODE] -- COMMAND...",
+    "exec", summary: "run a program in the lab's network, on a host or as a service",
+    discussion: """
+      The nodes' names resolve, and ssh has the lab's key. With a service before `--`, this is `imagegen exec` for the \
+      lab's hosts. Exits with the program's status.
+      """,
+    usage: "[--on NODE | SERVICE [NODE]] -- COMMAND...",
     operands: [OperandSpec("COMMAND", .oneOrMore, isPassedOn: true, help: "a program and its arguments")],
     options: [
       OptionSpec("on", .one("NODE"), help: "run a program of this host as root, also without its network")
     ],
     examples: [
       .init("imagegen lab exec -- curl web1:8000", "ask a service with this machine's curl"),
+      .init("imagegen lab exec shop -- bash", "open a shell as the service shop"),
       .init("imagegen lab exec --on web1 -- journalctl -b", "read the journal of a host whose cable is cut"),
     ])
 

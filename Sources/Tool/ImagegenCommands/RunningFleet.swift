@@ -50,7 +50,8 @@ extension Session {
     of part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [String] = [],
     _ work: nonisolated(nonsending) (FleetDeployment) async throws(CommandFailure) -> Report
   ) async throws(CommandFailure) -> Report {
-    try await FleetDeployment.with(
+    try LabCommand.requireHosts(of: part)
+    return try await FleetDeployment.with(
       part.context, out: out, secrets: secrets, jobs: jobs,
       next: nextCommands(part, verb: verb, words: words, decisions: decisions), talk: rolloutTalk, work)
   }

@@ -47,8 +47,9 @@ struct StoreSession {
     secrets = FleetSecrets(part.context.fleet, profiles: part.context.profiles.folder)
     store = session.secrets.folder(of: part.context.fleet.name.value)
     (next, profiles) = (session.nextCommands(part, words: []), part.context.profiles)
+    let outline: FleetContext = part.context.withoutFileContents
     for name in part.nodes {
-      let resolved = FleetLoading.node(name, in: part.context)
+      let resolved = FleetLoading.node(name, in: outline)
       report.merge(resolved.report)
       if let node = resolved.value?.node { secrets.add(node) }
     }

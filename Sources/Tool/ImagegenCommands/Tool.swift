@@ -1,15 +1,23 @@
 internal import CommandLineKit
 internal import Diagnostics
 internal import Host
+internal import NodeConnections
 
 /// The program's inside: from words to an exit status.
 public enum Tool {
   /// Runs the command line of this process and returns the exit status. It stays where it is called, but for a command
   /// that waits.
   ///
-  /// - Parameter commit: What the program was built from, as `--version` names it.
-  public nonisolated(nonsending) static func run(commit: String, isOptimised: Bool) async -> Int32 {
+  /// - Parameters:
+  ///   - commit: What the program was built from, as `--version` names it.
+  ///   - unset: Removes a variable from this process, so that no program inherits it. That is safe only before threads start.
+  public nonisolated(nonsending) static func run(commit: String, isOptimised: Bool, unset: (String) -> Void)
+    async -> Int32
+  {
     HostStream.hold()
+    SudoPassword.shared.set(HostEnvironment.value(SudoPassword.variable))
+    unset(SudoPassword.variable)
+    HostInterruption.passOn()
     let words = GivenWords.all
     var tool = ToolTable.tool
     tool.commit = commit

@@ -75,10 +75,16 @@ enum ToolTable {
       OptionSpec(
         "app", .one("PATH"),
         help:
-          "write a fleet that runs this program of a git repository; to profiles/NAME, after its directory, if DIR is left out"
+          "write a fleet that runs this program, this Dockerfile, this Cargo, Go, Python or Node project or these pages; to profiles/NAME, after its directory, if DIR is left out"
       ),
       OptionSpec(
         "port", .one("N"), help: "with --app: port on which the program answers HTTP; it gets it as $PORT"),
+      OptionSpec(
+        "command", .one("COMMAND"),
+        help: "with --app DIRECTORY: line for sh that starts the app there, on the node"),
+      OptionSpec(
+        "build", .one("COMMAND"),
+        help: "with --app PATH: line for sh that makes this program or directory of pages, on your machine"),
       OptionSpec(
         "secret", .many("VARIABLE"),
         help: "with --app: variable whose value you give to `imagegen secrets set`"),
@@ -97,6 +103,8 @@ enum ToolTable {
       .init(
         "imagegen init --app ./server.py --port 8000 --secret API_TOKEN root@192.0.2.11",
         "run your app on a server"),
+      .init(
+        "imagegen init --app . --port 8000", "write a fleet for the project here, with a node for the lab"),
       .init("imagegen init profiles/mycluster", "create a fleet called mycluster"),
       .init("imagegen init profiles/web --vm", "create a virtual machine, ready for `imagegen image`"),
       .init("imagegen init --nixos profiles/mycluster", "create one whose machines run NixOS"),
@@ -135,6 +143,7 @@ enum ToolTable {
     usage: "[NODE... | --all]", operands: [nodes],
     options: [
       OptionSpec("all", short: "a", help: "build all nodes of all fleets"), signatures,
+      RolloutOptions.rebuild,
       OptionSpec(
         "extra-files",
         help: "write the secrets of an encrypted store to extra-files/ and disk-keys/, for nixos-anywhere"),
@@ -305,14 +314,17 @@ enum ToolTable {
     ])
 
   static let pin = CommandSpec(
-    "pin", summary: "lock a fleet's flake inputs at the latest commits of their branches",
+    "pin", summary: "lock a fleet's flake inputs and container images at their latest versions",
     discussion: """
       Runs `nix flake lock`, so Nix must be installed and reach the inputs. The lock is flake.lock beside fleet.yaml: \
-      keep it in git. Inputs with `github` also get their rev, nar-hash and last-modified in fleet.yaml.
+      keep it in git. Inputs with `github` also get their rev, nar-hash and last-modified in fleet.yaml. The digests of \
+      the images that services name in `container.from` go to images.lock; skopeo, podman or docker looks them up, and a \
+      fleet of such services without NixOS needs no Nix.
       """,
     operands: [fleetOperand],
     options: [
-      OptionSpec("input", .many("NAME"), help: "move only this input; may be repeated"),
+      OptionSpec(
+        "input", .many("NAME"), help: "move only this input, or the image of this service; may be repeated"),
       OptionSpec("missing", help: "lock only new and changed inputs; move no other"),
     ],
     examples: [

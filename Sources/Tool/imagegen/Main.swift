@@ -14,7 +14,9 @@ internal import ImagegenCommands
 
   /// What never waits runs here to its end: on the first thread, whose heap grows in place, and no other is made.
   static func main() {
-    Task.immediate { exit(await Tool.run(commit: builtCommit, isOptimised: isOptimised)) }
+    Task.immediate {
+      exit(await Tool.run(commit: builtCommit, isOptimised: isOptimised) { _ = unsafe unsetenv($0) })
+    }
     dispatchMain()
   }
 }

@@ -43,11 +43,13 @@ public struct ReviewRequest: Sendable {
     }
     guard old.entries != new.entries else { return Review(revisions) }
     let scratch = try onHost { () throws(HostError) in
-      // So that the copies are removed after Ctrl-C too.
-      try HostInterruption.hold()
-      return HostFile.real(try HostFile.makeTemporaryDirectory(prefix: "imagegen-review"))
+      HostFile.real(try HostFile.makeTemporaryDirectory(prefix: "imagegen-review"))
     }
-    defer { try? HostFile.removeTree(scratch) }
+    HostInterruption.remove(scratch)
+    defer {
+      try? HostFile.removeTree(scratch)
+      HostInterruption.remove(nil)
+    }
     let closed = places.closed(for: fleets)
     let trees = TreePair(
       base: try Snapshot(old, of: repository, at: scratch + "/base", closed: closed),
@@ -56,7 +58,6 @@ public struct ReviewRequest: Sendable {
     let units = UnitReview(trees).changes
     var ofFleets = FleetReview(trees, places: places, scratch: scratch, jobs: jobs)
     try await ofFleets.run()
-    try Self.checkInterruption()
     let stores: StoreReview = try StoreReview(trees, in: closed, of: repository)
     return Review(
       revisions,
@@ -72,12 +73,6 @@ public struct ReviewRequest: Sendable {
       (trees.head.obstacles[path] ?? trees.base.obstacles[path]).map { obstacle in
         .notReviewed(closed.first(where: path.isWithin) ?? path, "\(own: obstacle.rawValue)")
       }
-    }
-  }
-
-  static func checkInterruption() throws(CommandFailure) {
-    if HostInterruption.isWanted {
-      throw CommandFailure(status: .environment, message: "interrupted", help: nil)
     }
   }
 }

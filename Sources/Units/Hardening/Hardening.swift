@@ -31,7 +31,7 @@ public enum Hardening {
     let preset = resolve(sandbox.preset, &report)
     checkAccount(identity, preset, sandbox.preset, &report)
     var directives = preset.directives
-    let privileged = ports.first { $0.number.value.isPrivileged }?.number
+    let privileged = ports.first { $0.number.value.isPrivileged && $0.socket == nil }?.number
     guard privileged != nil || !sandbox.exceptions.isEmpty else { return Checked(directives, report) }
     if let privileged { grantPort(privileged, to: identity, &directives) }
     for exception in sandbox.exceptions {

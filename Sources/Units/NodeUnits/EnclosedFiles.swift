@@ -79,6 +79,16 @@ public enum EnclosedFiles {
       && file.path.value.steps.dropLast().last == directory
   }
 
+  /// A file of a tree for each directory inside it that a service writes to.
+  private static func samples(of program: Program, _ trees: ShippedTrees, _ node: Node) -> [TargetPath] {
+    guard trees.tree(of: program) != nil, let top = program.directoryPath else { return [] }
+    return node.services.flatMap(\.writablePaths).map(\.value).filter { $0.isAtOrBelow(top) }.compactMap {
+      written in
+      let start: [UInt8] = Array((written.description + "/").utf8.dropFirst(top.description.utf8.count + 1))
+      return program.directory?.files.first { $0.name.utf8.starts(with: start) }.flatMap(program.path(of:))
+    }
+  }
+
   private static func files(of node: Node) -> [File] {
     var files = node.deliveries.map {
       File(path: $0.path, place: $0.path.span, isConfiguration: false, owner: $0.owner)
@@ -86,16 +96,20 @@ public enum EnclosedFiles {
     if let path = node.clusterConfig?.path {
       files.append(File(path: path, place: path.span, isConfiguration: false, owner: .root))
     }
+    let trees: ShippedTrees = ShippedTrees(node)
     for service in node.services {
       files += service.files.filter { !$0.isMadeOnNode }.map {
         File(path: $0.path, place: $0.path.span ?? $0.name.span, isConfiguration: true, owner: $0.owner.value)
+      }
+      files += service.directories.map {
+        File(path: $0.path, place: $0.path.span ?? $0.name.span, isConfiguration: true, owner: .root)
       }
       if let file = service.environmentFile {
         files.append(
           File(path: file.path, place: file.path.span, isConfiguration: true, owner: file.owner.value))
       }
       for program in service.programs where program.payload != nil && !node.target.isNixOS {
-        files += ([program.path.value] + program.companions.compactMap(program.path(of:))).map {
+        files += (trees.paths(of: program) + samples(of: program, trees, node)).map {
           File(
             path: Sourced($0, program.path.origin), place: program.path.span ?? program.name.span,
             isConfiguration: true, owner: .root)

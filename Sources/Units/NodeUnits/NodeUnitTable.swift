@@ -31,8 +31,8 @@ private struct UnitRows {
   private let services: [String: Int]
   /// Unit files, by the names that dependencies have for them.
   private var files: [String: String] = [:]
-  /// The units of scheduled tasks.
-  private var scheduled: [String: BundleManifest.Unit.Role] = [:]
+  /// The units of sockets and of scheduled tasks.
+  private var roles: [String: BundleManifest.Unit.Role] = [:]
   /// By unit file, those that say `Before=` of it.
   private var predecessors: [String: [String]] = [:]
 
@@ -47,9 +47,10 @@ private struct UnitRows {
       }
     (self.node, self.units, inputs) = (node, units, ServiceInputs(node))
     for service in node.services {
+      for unit in service.socketUnits { roles[unit] = .socket }
       for task in service.tasks where task.schedule != nil {
         (
-          scheduled[service.unitName(of: task) + ".timer"], scheduled[service.unitName(of: task) + ".service"]
+          roles[service.unitName(of: task) + ".timer"], roles[service.unitName(of: task) + ".service"]
         ) = (.timer, .job)
       }
     }
@@ -70,7 +71,7 @@ private struct UnitRows {
         node.target.isNixOS ? UnitEscaping.escape($0.value) : $0.value
       }
       var row = BundleManifest.Unit(
-        name: unit.name, isEnabled: scheduled[unit.name] != .job, instances: instances ?? [], live: nil,
+        name: unit.name, isEnabled: roles[unit.name] != .job, instances: instances ?? [], live: nil,
         ready: nil)
       row.isExisting = service?.existingUnit != nil
       row.conduct = conduct(of: unit, service)
@@ -79,11 +80,12 @@ private struct UnitRows {
   }
 
   private func conduct(of unit: UnitFile, _ service: Service?) -> Conduct {
-    var conduct = Conduct(scheduled[unit.name] ?? .step)
+    var conduct = Conduct(roles[unit.name] ?? .step)
     if let service {
       conduct.role = unit.values("Type", in: "Service").last == "oneshot" ? .job : .daemon
       conduct.reads = inputs[service].map(\.relative)
       conduct.reloads = service.reloadedPaths?.map(\.relative)
+      conduct.attempts = service.start.attempts
     } else if unit.name == BundleManifest.Unit.firewall {
       conduct.role = .firewall
       conduct.reads = [BundleManifest.Unit.firewallRules]

@@ -45,10 +45,23 @@ struct ScheduledUnits {
     unit.add("Wants", "network-online.target", origin)
     for earlier in ["network-online.target"] + service.startedUnits { unit.add("After", earlier, origin) }
     lines.add("Type", "oneshot", origin)
+    let launcher: ContainerLauncher? = ContainerLauncher(service)
+    let words: [String] = ["/bin/sh", "-euc", task.script, "\(service.name.value).\(task.name)"]
     lines.add(
-      "ExecStart",
-      UnitQuoting.execLine(["/bin/sh", "-euc", task.script, "\(service.name.value).\(task.name)"]),
+      "ExecStart", UnitQuoting.execLine((launcher?.words(before: task) ?? []) + words),
       task.span.map(Origin.profile) ?? origin)
+    if launcher == nil { addSurroundings(&lines) }
+    if let path = task.secretEnvironment {
+      lines.addText("EnvironmentFile", path.value.description, path.origin)
+    }
+    if launcher == nil { lines.addCredentials(service.credentials) }
+    lines.add("TimeoutStartSec", task.timeout.description, origin)
+    report.merge(lines.report)
+    return file(name + ".service", [("Unit", unit), ("Service", lines)])
+  }
+
+  private func addSurroundings(_ lines: inout UnitLines) {
+    let origin: Origin = schedule.origin
     addIdentity(&lines)
     if let path = service.workingDirectory {
       lines.addText("WorkingDirectory", path.value.description, path.origin)
@@ -62,13 +75,6 @@ struct ScheduledUnits {
         Credential.directory(of: service.unit), with: Credential.directory(of: name + ".service"))
       lines.addVariable(entry)
     }
-    if let path = task.secretEnvironment {
-      lines.addText("EnvironmentFile", path.value.description, path.origin)
-    }
-    lines.addCredentials(service.credentials)
-    lines.add("TimeoutStartSec", task.timeout.description, origin)
-    report.merge(lines.report)
-    return file(name + ".service", [("Unit", unit), ("Service", lines)])
   }
 
   private func addIdentity(_ lines: inout UnitLines) {

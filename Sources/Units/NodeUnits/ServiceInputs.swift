@@ -11,12 +11,15 @@ public struct ServiceInputs: Sendable {
   private var paths: [Name: [TargetPath]] = [:]
 
   public init(_ node: Node) {
-    let owned = node.services.map(Self.declared)
+    let trees: ShippedTrees = ShippedTrees(node)
+    let owned = node.services.map { Self.declared(by: $0, trees) }
     let others = [node.clusterConfig?.path.value].compactMap(\.self)
     var known = Dictionary((owned.joined() + others).map { ($0.description, $0) }) { first, _ in first }
     for file in node.services.flatMap(\.files) { known[file.path.value.description] = file.pathInRelease }
     for (service, own) in zip(node.services, owned) {
-      let named = Self.commandsAndVariables(of: service).flatMap(Self.paths).compactMap { known[$0] }
+      let named = Self.commandsAndVariables(of: service).flatMap(Self.paths).compactMap {
+        known[$0] ?? (trees.all.isEmpty ? nil : TargetPath($0).flatMap(trees.tree(at:)))
+      }
       paths[service.name.value] = Set(own + named).sorted()
     }
   }
@@ -24,10 +27,10 @@ public struct ServiceInputs: Sendable {
   /// What a service reads, in order.
   public subscript(service: Service) -> [TargetPath] { paths[service.name.value] ?? [] }
 
-  private static func declared(by service: Service) -> [TargetPath] {
+  private static func declared(by service: Service, _ trees: ShippedTrees) -> [TargetPath] {
     service.files.map(\.pathInRelease) + [service.environmentFile?.path.value].compactMap(\.self)
-      + service.secretPaths
-      + service.programs.flatMap(\.paths)
+      + service.secretPaths + [service.container?.launcher].compactMap(\.self)
+      + service.programs.flatMap(trees.paths(of:)) + service.directories.map(trees.path(of:))
   }
 
   private static func commandsAndVariables(of service: Service) -> [String] {
@@ -63,11 +66,6 @@ public struct ServiceInputs: Sendable {
   private static let separators = Set(" \t\n\"'`=:,;&|<>()[]{}?".utf8)
 }
 
-extension Program {
-  /// Where a host without NixOS has it, and what comes with it.
-  public var paths: [TargetPath] { [path.value] + companions.compactMap(path(of:)) }
-}
-
 extension ConfigurationFile {
   /// Its own path, or that of its recipe.
   public var pathInRelease: TargetPath {
@@ -78,6 +76,9 @@ extension ConfigurationFile {
 extension Service {
   /// What it reads again on a reload; `nil` if it has none.
   public var reloadedPaths: [TargetPath]? {
-    reload.map { _ in files.filter { !$0.restarts }.map(\.pathInRelease) }
+    reload.map { _ in
+      files.filter { !$0.restarts }.map(\.pathInRelease)
+        + directories.filter { !$0.restarts }.map(\.path.value)
+    }
   }
 }

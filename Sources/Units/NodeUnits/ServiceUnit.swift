@@ -15,8 +15,13 @@ struct ServiceUnit {
   }
 
   func make(_ report: inout Report) -> UnitFile {
+    let lines: UnitLines =
+      switch service.kind {
+      case .generated, .existing, .files: serviceLines(&report)
+      case .container(let container): containerLines(container, &report)
+      }
     var sections = [
-      section("Unit", unitLines(), &report), section("Service", serviceLines(&report), &report),
+      section("Unit", unitLines(), &report), section("Service", lines, &report),
       section("Install", installLines(), &report),
     ]
     let known = Set(sections.map(\.name))
@@ -77,6 +82,9 @@ struct ServiceUnit {
     if usesNetwork {
       lines.add("Wants", "network-online.target", .standard("unit.network-online"))
       lines.add("After", "network-online.target", .standard("unit.network-online"))
+    }
+    for socket in service.ports.compactMap(\.socket) {
+      for key in ["Requires", "After"] { lines.add(key, socket.unit, socket.address.origin) }
     }
     addDependencies(&lines)
     addMounts(&lines)
@@ -151,6 +159,35 @@ struct ServiceUnit {
     addStart(&lines, &report)
     addLimits(&lines)
     addSandbox(&lines, optional: optional, &report)
+    // NixOS would stop it before it loads the new unit, and a connection would start the old one again.
+    if plan.node.target.isNixOS, let socket = service.ports.lazy.compactMap(\.socket).first {
+      lines.add(NodeUnits.stopsIfChanged, "false", socket.address.origin)
+    }
+    return lines
+  }
+
+  /// Podman runs as root, and confines the container itself. `StateDirectory=` would give the image's data to root.
+  private func containerLines(_ container: Container, _ report: inout Report) -> UnitLines {
+    var lines: UnitLines = UnitLines()
+    let (origin, isJob): (Origin, Bool) = (container.origin, service.start.kind.value == .oneshot)
+    lines.add("Type", isJob ? "oneshot" : "notify", origin)
+    lines.add(isJob ? "RemainAfterExit" : "NotifyAccess", isJob ? "yes" : "all", origin)
+    _ = addPreparation(&lines)
+    lines.add(
+      "ExecStart", ExecWord.line(ContainerLauncher(service)?.startWords ?? [], paths: .native), origin)
+    if !isJob {
+      // Podman sends the image's own signal. A program that this ends has stopped as it should.
+      lines.add("ExecStop", ContainerLauncher.line("stop", of: service), origin)
+      lines.add("SuccessExitStatus", "130 143", origin)
+    }
+    lines.add("ExecStopPost", ContainerLauncher.line("clean", of: service), origin)
+    if let path = service.secretEnvironment?.path {
+      // Optional, as it may be gone before the unit stops. The script demands its variables.
+      lines.addText("EnvironmentFile", "-" + path.value.description, path.origin)
+    }
+    lines.add("Delegate", "yes", origin)
+    addStart(&lines, &report)
+    addLimits(&lines)
     return lines
   }
 

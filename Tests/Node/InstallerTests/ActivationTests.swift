@@ -206,7 +206,12 @@ import Testing
         (["install", releases[1]], true, 42),
       ] as [([String], Bool, Int32)] {
         let cut = manager.calls()
-        cut.before = { name, call in if name == "run", cut.programs.isEmpty { cut.killBefore = call - 1 } }
+        cut.before = { name, call in
+          let isSwitched = cut.changes.contains {
+            if case .rename(_, Places.current) = $0 { true } else { false }
+          }
+          if name == "run", isSwitched, cut.killBefore == nil { cut.killBefore = call - 1 }
+        }
         demo.run("install", releases[1], calls: cut)
         #expect(cut.isDead)
         #expect(demo.run("status").errors.contains("a run was interrupted"))

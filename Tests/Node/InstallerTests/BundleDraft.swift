@@ -6,6 +6,9 @@ import Digests
 struct BundleDraft {
   var manifest: BundleManifest
   var blobs: [SHA256Digest: [UInt8]] = [:]
+  var ofTrees: [SHA256Digest: [UInt8]] = [:]
+  /// The digests of the files of its trees, by path.
+  var treeFiles: [String: SHA256Digest] = [:]
   var attestations: [(name: String, bytes: [UInt8])] = []
 
   /// Adds a file with its blob.
@@ -27,6 +30,26 @@ struct BundleDraft {
         path: path, fileClass: fileClass, mode: mode, owner: "root", size: bytes.count, digest: digest))
   }
 
+  /// Adds a tree of these texts and links.
+  mutating func addTree(_ path: String, _ texts: [String: String], links: [String: String] = [:]) {
+    var entries: [(path: String, kind: TreeList.Kind)] = links.map { ($0, .link(target: $1)) }
+    for (name, text) in texts {
+      let digest = SHA256.digest(of: Array(text.utf8))
+      (ofTrees[digest], treeFiles[path + "/" + name]) = (Array(text.utf8), digest)
+      entries.append(
+        (name, .file(.init(digest: digest, size: text.utf8.count, isExecutable: text.hasPrefix("#!")))))
+    }
+    guard let list = try? TreeListWriter(entries) else { preconditionFailure("not a tree") }
+    addTree(path, parts: list.parts, list.summary)
+  }
+
+  /// Adds a tree with these lists, whatever they say.
+  mutating func addTree(_ path: String, parts: [[UInt8]], _ summary: TreeList.Summary) {
+    let index = parts.flatMap { Array("\(SHA256.digest(of: $0))\n".utf8) }
+    for list in parts + [index] { ofTrees[SHA256.digest(of: list)] = list }
+    manifest.files.append(.init(tree: summary, at: path, size: index.count, digest: SHA256.digest(of: index)))
+  }
+
   /// The members, signed, in order.
   func members(_ signer: ReleaseSigner, manifest text: [UInt8]? = nil) throws -> [(
     name: String, bytes: [UInt8]
@@ -36,10 +59,13 @@ struct BundleDraft {
     let signature =
       signer.sign(BundleSignature.message(for: bytes)) ?? [UInt8](repeating: 0, count: 64)
     let line = try BundleSignature(signature, publicKey: signer.publicKey.bytes)
-    return [
-      (BundleFormat.magicName, BundleFormat.magic), (BundleFormat.manifestName, bytes),
+    let head: [(name: String, bytes: [UInt8])] = [
+      (BundleFormat.magicName, manifest.magic), (BundleFormat.manifestName, bytes),
       (BundleFormat.signatureName, BundleSignature.file([line])),
-    ] + attestations + blobs.sorted { $0.key < $1.key }.map { (BundleLayout.blobName($0.key), $0.value) }
+    ]
+    return head + attestations
+      + blobs.sorted { $0.key < $1.key }.map { (BundleLayout.blobName($0.key), $0.value) }
+      + ofTrees.sorted { $0.key < $1.key }.map { (BundleLayout.treeName($0.key), $0.value) }
   }
 
   /// The whole bundle.

@@ -56,7 +56,7 @@ struct Demo {
   }
 
   /// The first release, or the one after it: some files stay, change, go and come.
-  static func draft(_ version: Int) -> BundleDraft {
+  static func draft(_ version: Int, hasTree: Bool = false) -> BundleDraft {
     var manifest = BundleManifest(
       version: "0.\(version).0", sequence: version, epoch: 1_765_497_600, toolVersion: "0.1.0",
       target: BundleManifest.Target(
@@ -74,8 +74,13 @@ struct Demo {
     var draft = BundleDraft(manifest: manifest)
     draft.add("opt/demo/bin/demo", "#!/bin/sh\nexec sleep \(version)\n", .program, mode: 0o755)
     draft.add("opt/demo/demo.env", "PORT=80\(version)0\n", .environment, mode: 0o640)
-    for number in (version - 1)..<(version + 5) {
-      draft.add("opt/demo/data/\(number)", String(repeating: "\(number) ", count: 300 * number))
+    let data = ((version - 1)..<(version + 5)).map { ("\($0)", String(repeating: "\($0) ", count: 300 * $0)) }
+    if hasTree {
+      let others = [("deep/er/\(version)", "moved\n"), ("deep/run", "#!/bin/sh\n")]
+      draft.addTree(
+        "opt/demo/data", Dictionary(uniqueKeysWithValues: data + others), links: ["deep/four": "../4"])
+    } else {
+      for (name, text) in data { draft.add("opt/demo/data/" + name, text) }
     }
     if version > 1 { draft.add("opt/demo/more/deep/new", "new\n") }
     draft.add(

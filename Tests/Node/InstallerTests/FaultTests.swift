@@ -1,3 +1,4 @@
+import Bundles
 import Digests
 import Glibc
 import Host
@@ -22,6 +23,11 @@ import Testing
     case unconfirmed, confirm
     /// Back to a release that is named, as a rollout asks for it.
     case named
+    /// An update between two trees, from single files to a tree, and back to those.
+    case tree, toTree, fromTree
+
+    /// Which of the two releases have a tree.
+    var trees: [Bool] { [self == .tree, [.tree, .toTree, .fromTree].contains(self)] }
 
     /// Whether another release is active afterwards.
     var switches: Bool { self != .stage }
@@ -29,14 +35,16 @@ import Testing
 
   /// A root in the state that a case begins from, the words it says, and what must hold.
   private func prepare(_ what: Case, _ demo: Demo) throws -> (words: [String], invariants: Invariants) {
-    let releases = try demo.releases()
+    let drafts = [1, 2].map { Demo.draft($0, hasTree: what.trees[$0 - 1]) }
+    let releases = try drafts.map { try demo.write($0.bytes(demo.signer), $0.manifest.version) }
+    let digests = try drafts.map { SHA256.digest(of: try $0.manifest.encoded()).description }
     let install = releases.map { ["install", $0, "--secrets", demo.secrets, "--no-start"] }
     let waiting = install[1] + ["--confirm-within", "2"]
     let (before, words): ([[String]], [String]) =
       switch what {
       case .first: ([], install[0])
-      case .upgrade: ([install[0]], install[1])
-      case .rollback: (install, ["rollback", "--no-start"])
+      case .upgrade, .tree, .toTree: ([install[0]], install[1])
+      case .rollback, .fromTree: (install, ["rollback", "--no-start"])
       case .stage: ([install[0]], ["stage", releases[1]])
       case .staged: ([install[0], ["stage", releases[1]]], install[1])
       case .secrets: (install, ["secrets", "--from", demo.folder + "/renewed", "--no-start"])
@@ -58,14 +66,14 @@ import Testing
       try #require(outcome.status == 0, "\(words): \(outcome.errors)")
     }
     let (one, two) = (
-      (name: demo.digests[0], files: Invariants.files(Demo.draft(1))),
-      (name: demo.digests[1], files: Invariants.files(Demo.draft(2)))
+      (name: digests[0], files: Invariants.files(drafts[0])),
+      (name: digests[1], files: Invariants.files(drafts[1]))
     )
     let snapshot = try Demo.snapshot(demo.root)
     let invariants =
       switch what {
       case .first: Invariants(demo: demo, before: snapshot, old: nil, new: one)
-      case .rollback, .forGood, .revert, .expiry, .withdrawal:
+      case .rollback, .fromTree, .forGood, .revert, .expiry, .withdrawal:
         Invariants(demo: demo, before: snapshot, old: two, new: one)
       case .secrets:
         Invariants(demo: demo, before: snapshot, old: two, new: (name: two.name + ".2", files: two.files))

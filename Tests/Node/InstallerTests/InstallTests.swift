@@ -21,12 +21,10 @@ import Testing
       #expect(
         calls.programs.filter { !$0.contains("show") } == [
           ["systemctl", "--root=\(demo.root)", "daemon-reload"],
-          ["systemctl", "--root=\(demo.root)", "reset-failed", "demo.service"],
           ["systemctl", "--root=\(demo.root)", "restart", "--no-block", "demo.service"],
-          ["systemctl", "is-active", "demo.service"],
-          // Once more: it lives on.
-          ["systemctl", "is-active", "demo.service"],
         ])
+      // Twice: it lives on.
+      #expect(calls.programs.drop { !$0.contains("restart") }.count { $0.contains("show") } == 2)
       let content = try content(demo, "opt/demo/data/4")
       #expect(content == Array(String(repeating: "4 ", count: 1200).utf8))
       #expect(try self.content(demo, "opt/demo/secrets/key") == Demo.secret)
@@ -74,9 +72,9 @@ import Testing
       #expect(demo.run("install", releases[0], "--secrets", demo.secrets).status == 0)
       let calls = LabCalls()
       var asked = 0
-      calls.answer = { words in
+      calls.answer = { [unowned calls] words in
         guard words.contains("is-active") else { return NodeRun(status: 0, output: []) }
-        asked += 1
+        if calls.programs.contains(where: { $0.contains("restart") }) { asked += 1 }
         return asked == 2
           ? NodeRun(status: 3, output: Array("failed\n".utf8))
           : NodeRun(status: 0, output: Array("active\n".utf8))
@@ -113,9 +111,9 @@ import Testing
       let before = try Demo.snapshot(demo.root)
       let calls = LabCalls()
       var asked = 0
-      calls.answer = { words in
+      calls.answer = { [unowned calls] words in
         guard words.contains("is-active") else { return NodeRun(status: 0, output: []) }
-        asked += 1
+        if calls.programs.contains(where: { $0.contains("restart") }) { asked += 1 }
         return asked == 1
           ? NodeRun(status: 3, output: Array("failed\n".utf8))
           : NodeRun(status: 0, output: Array("active\n".utf8))

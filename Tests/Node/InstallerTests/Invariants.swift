@@ -31,8 +31,8 @@ struct Invariants {
 
   /// The digests of a draft's files by path.
   static func files(_ draft: BundleDraft) -> [String: SHA256Digest] {
-    var found: [String: SHA256Digest] = [:]
-    for file in draft.manifest.files { found[file.path] = file.digest }
+    var found = draft.treeFiles
+    for file in draft.manifest.files where file.tree == nil { found[file.path] = file.digest }
     return found
   }
 
@@ -102,7 +102,9 @@ struct Invariants {
     }
     // I6: no stage, no log, no half-made pointer, no release that nobody names.
     for path in after.keys
-    where path.contains(".stage") || path.hasSuffix(".new") || path == "etc/imagegen/log" {
+    where path.contains(".stage") || path.hasSuffix(".new") || path.contains(".former~")
+      || path == "etc/imagegen/log"
+    {
       Issue.record("\(label()): \(path) is left")
     }
     let list = (try? HostFile.read(root + "/etc/imagegen/current/earlier", limit: 4096)) ?? []
@@ -157,7 +159,11 @@ struct Invariants {
 
   /// The file that a path of the node leads to: through `current`, whose links begin at the node's root.
   private static func resolved(_ path: String, _ root: String) throws -> String {
-    let target = try HostFile.target(of: root + "/" + path)
+    let link = try #require(
+      (BundleManifest.parents(of: path) + [path]).first {
+        (try? HostFile.status(root + "/" + $0))?.kind == .link
+      })
+    let target = try HostFile.target(of: root + "/" + link) + path.dropFirst(link.count)
     let set = root + "/etc/imagegen/" + (try HostFile.target(of: root + "/etc/imagegen/current"))
     let rest = target.dropFirst("/etc/imagegen/current/".utf8.count)
     guard rest.hasPrefix("files/") else { return set + "/" + rest }

@@ -176,6 +176,9 @@ final class LabCalls: InstallerCalls {
   func changeMode(_ descriptor: Int32, _ mode: UInt32) -> Int32 {
     step("changeMode") ?? change(real.changeMode(descriptor, mode), .mode(paths[descriptor] ?? "", mode))
   }
+  func changeTime(_ descriptor: Int32, _ modified: Int) -> Int32 {
+    step("changeTime") ?? real.changeTime(descriptor, modified)
+  }
   /// Whoever runs the tests plays root: files stay theirs.
   func changeOwner(_ descriptor: Int32, _ owner: UInt32, _ group: UInt32) -> Int32 {
     step("changeOwner") ?? 0
@@ -189,11 +192,12 @@ final class LabCalls: InstallerCalls {
       ?? change(
         real.rename(folder, path, to: other), .rename(self.path(folder, path), to: self.path(folder, other)))
   }
-  func linkFile(_ folder: Int32, _ path: String, at other: String) -> Int32 {
+  func linkFile(_ folder: Int32, _ path: String, in otherFolder: Int32, at other: String) -> Int32 {
     if let result = step("linkFile") { return result }
     guard hasHardLinks else { return -1 }
     return change(
-      real.linkFile(folder, path, at: other), .name(self.path(folder, path), at: self.path(folder, other)))
+      real.linkFile(folder, path, in: otherFolder, at: other),
+      .name(self.path(folder, path), at: self.path(otherFolder, other)))
   }
   func readInput(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
     let count = min(buffer.count, input.count)
@@ -227,7 +231,16 @@ final class LabCalls: InstallerCalls {
   func run(_ words: [String], input: [UInt8], outputLimit: Int, milliseconds: Int) -> NodeRun {
     if let result = step("run") { return NodeRun(status: result, output: []) }
     programs.append(words)
-    return answer(words)
+    guard words.starts(with: ["systemctl", "show"]), let end = words.firstIndex(of: "--") else {
+      return answer(words)
+    }
+    // Tests answer for one unit at a time, and give its state as `is-active` does.
+    let paragraphs = words[(end + 1)...].map { name in
+      let state = answer(["systemctl", "is-active", name]).output
+      return Array("ActiveState=".utf8) + (state.isEmpty ? [10] : state)
+        + answer(["systemctl", "show", name]).output
+    }
+    return NodeRun(status: 0, output: Array(paragraphs.joined(separator: [10])))
   }
   func connect(_ address: String, port: Int, milliseconds: Int) -> Int32 {
     step("connect") ?? (hasPeers && !closedPorts.contains(port) ? 0 : -111)

@@ -30,8 +30,9 @@ import Testing
     let head =
       try BundleDraft.archive(Array(draft.members(demo.signer).prefix(3))).count
       - BundleLayout.endMarker.count
-    let ranges = try #require(
-      BundleLayout.partial(of: draft.manifest, head: head, size: bytes.count, blobs: Set(blobs)))
+    let members = try #require(
+      BundleMembers(head: head, size: bytes.count) { Array(bytes[$0...].prefix(512)) })
+    let ranges = members.ranges(of: Set(blobs.compactMap { SHA256Digest($0) }))
     return try demo.write(ranges.flatMap { bytes[$0] }, "partial")
   }
 

@@ -10,6 +10,14 @@ import Testing
 
   @Test func `another ref changes no packages while the revision is pinned`() async throws {
     try await Workshop.with("plasmacloud") { place in
+      try place.edit(
+        "fleet.yaml", "ref: nixos-26.11",
+        """
+        ref: nixos-25.11
+            rev: 687f05a9184cad4eaf905c48b63649e3a86f5433
+            nar-hash: sha256-vZJZjLo513IeI8hjzHFc6TDezUd4uCE2Eq4SNO3DNNg=
+            last-modified: 1779102034
+        """)
       try await place.build()
       try place.edit("fleet.yaml", "ref: nixos-25.11", "ref: nixos-26.05")
       let changes = try place.changes(of: "node01")
@@ -210,31 +218,6 @@ import Testing
       // The other nodes keep their results.
       try await place.build("homer")
       for node in ["homer", "magnus", "datardos"] { #expect(try place.changes(of: node).entries.isEmpty) }
-    }
-  }
-
-  // MARK: Shared services
-
-  @Test func `nodes share a unit's module, and keep theirs until they are built`() async throws {
-    try await Workshop.with("plasmacloud") { place in
-      let results = place.settings.out + "/plasmacloud"
-      func modules() throws -> [String] {
-        try HostFile.list(results + "/flake/services").map(\.name).filter { $0.hasPrefix("k8shost-") }
-      }
-      try await place.build()
-      let first = try modules()
-      try #require(first.count == 1)
-      try place.edit("services/k8shost.yaml", "description: ", "description: New ")
-      try await place.build("node01")
-      #expect(try modules().count == 2)
-      let changes = try place.changes(of: "node02")
-      #expect(changes.words("flake/nodes/node02/services.nix") == "restarts k8shost.service")
-      #expect(!changes.entries.contains { $0.path.hasPrefix("flake/services/") })
-      try await place.build("node02", "node03")
-      let last = try modules()
-      try #require(last.count == 1 && last != first)
-      try HostFile.removeTree(results + "/flake/services/" + last[0])
-      #expect(try place.changes(of: "node01").entries.map(\.path) == ["flake/services/" + last[0]])
     }
   }
 }

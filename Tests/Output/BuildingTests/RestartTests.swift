@@ -69,9 +69,10 @@ import Testing
 
   @Test func `NixOS has a file among the triggers of the same services`() async throws {
     try await with("plasmacloud", "node01") { place in
-      let path = place.folder + "/out/plasmacloud/flake/nodes/node01/services.nix"
-      let text = String(decoding: try HostFile.read(path, limit: 1 << 20), as: UTF8.self)
-      #expect(text.ranges(of: "config.environment.etc.\"web/config.toml\".source").count == 2)
+      let readers = try place.flake().filter {
+        $0.value.contains("config.environment.etc.\"web/config.toml\".source")
+      }
+      #expect(readers.keys.sorted() == ["services/proxy.nix", "services/web.nix"])
     }
   }
 

@@ -45,13 +45,35 @@ struct Workshop {
   }
 
   /// What building a node again would change.
-  func changes(of node: String) throws -> NodeChanges {
-    let selection = try selection([node])
+  func changes(of node: String) throws -> NodeChanges { try #require(changes(ofAll: [node]).first) }
+
+  /// The same for one build of these nodes; of all for none.
+  func changes(ofAll nodes: [String] = []) throws -> [NodeChanges] {
+    let selection = try selection(nodes)
     let part = try #require(selection.parts.first)
     let difference = FleetDifference(
       part, registry: selection.registry, settings: settings, against: settings.out)
     let checked = try difference.nodes()
-    return try #require(checked.value?.first, "\(checked.report.diagnostics.map(\.message))")
+    return try #require(checked.value, "\(checked.report.diagnostics.map(\.message))")
+  }
+
+  /// The texts of the flake's modules and of what they read, by their paths in it.
+  func flake() throws -> [String: String] {
+    var texts: [String: String] = [:]
+    func add(_ path: String) throws {
+      for entry in try HostFile.list("\(settings.out)/\(fleet)/flake/\(path)") where entry.name != "payloads"
+      {
+        if entry.kind == .directory {
+          try add("\(path)\(entry.name)/")
+        } else {
+          let bytes: [UInt8] = try HostFile.read(
+            "\(settings.out)/\(fleet)/flake/\(path)\(entry.name)", limit: 1 << 20)
+          texts[path + entry.name] = String(decoding: bytes, as: UTF8.self)
+        }
+      }
+    }
+    try add("")
+    return texts
   }
 
   /// Replaces a text that a file of the profiles must have.

@@ -147,6 +147,7 @@ struct Fixture {
         #expect(path == "payloads/membershipd" && size == payload.count)
         #expect(digest == SHA256.digest(of: payload))
         bytes += payload + [UInt8](repeating: 0, count: BundleLayout.padding(after: size))
+      case .run: Issue.record("the fixture has no tree")
       case .frame(let digest, let size):
         #expect(digest == SHA256.digest(of: payload) && size == frame?.count)
         bytes += (frame ?? []) + [UInt8](repeating: 0, count: BundleLayout.padding(after: size))

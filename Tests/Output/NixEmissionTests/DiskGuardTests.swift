@@ -15,11 +15,14 @@ import Testing
   /// - Parameters:
   ///   - said: What the profile says of its disks.
   ///   - known: What disko has evaluated.
-  private static func expression(said: String = disks, known: String = "", _ result: String) -> String {
+  private static func expression(
+    said: String = disks, known: String = "", pools: String = "", _ result: String
+  ) -> String {
     """
     (import \(Repository.root)/Tests/Output/NixEvaluation/disk-guard-scripts.nix {
       module = \(Repository.root)/nix/disk-guard.nix;
       disks = { \(known) };
+      pools = { \(pools) };
       imagegen = { disks = { \(said) }; diskOwner = "plasmacloud/node01"; diskFirmware = "uefi"; };
     })\(result)
     """
@@ -30,8 +33,9 @@ import Testing
   /// - Parameter machine: Name, serial number and bytes of each disk.
   private func run(
     _ machine: [(String, String, Int)] = [("vda", "node01", 1024), ("vdb", "", 512)], said: String = disks,
-    known: String = "", mark: String = "", hasUEFI: Bool = true
-  ) throws -> (status: Int32, said: String, mark: String) {
+    known: String = "", mark: String = "", hasUEFI: Bool = true, pools: String = "",
+    script: String = "diskoScript", variant: String = "installer"
+  ) throws -> (status: Int32, said: String, mark: String, hostID: [UInt8]) {
     let tool = try NixTool()
     defer { try? tool.remove() }
     let sector = Array(mark.utf8) + [UInt8](repeating: 0, count: 4096 - mark.utf8.count)
@@ -41,7 +45,8 @@ import Testing
       try tool.write(Array("\(bytes / 512)\n".utf8), to: "block/\(name)/size")
       try tool.write(Array(serial.utf8), to: "block/\(name)/serial")
     }
-    let json = try tool.json(of: Array(Self.expression(said: said, known: known, ".diskoScript").utf8))
+    let json = try tool.json(
+      of: Array(Self.expression(said: said, known: known, pools: pools, "." + script).utf8))
     try tool.write(Array(try #require(JSONReader.parse(Array(json.utf8)).text).utf8), to: "guard")
     // No block device can be made where tests run.
     for (name, script) in [
@@ -51,8 +56,10 @@ import Testing
       try HostFile.write(Array("#!/bin/sh\n\(script)\n".utf8), to: "\(tool.folder)/\(name)", mode: 0o755)
     }
     try HostFile.makeDirectories(tool.folder + "/sys/firmware" + (hasUEFI ? "/efi" : ""), mode: 0o755)
+    try tool.write(Array("ID=nixos\nVARIANT_ID=\(variant)\n".utf8), to: "etc/os-release")
+    try tool.write([1, 1, 1, 1], to: "etc/hostid")
     var environment = ["PATH": tool.folder + ":/usr/bin:/bin:/usr/sbin:/sbin", "IMAGEGEN_DISK_TEST": "-f"]
-    for (name, path) in ["SYS": "sys", "RUN": "run", "DEVICES": "dev", "BLOCK": "block"] {
+    for (name, path) in ["SYS": "sys", "RUN": "run", "DEVICES": "dev", "BLOCK": "block", "ETC": "etc"] {
       environment["IMAGEGEN_" + name] = "\(tool.folder)/\(path)"
     }
     let result = try HostProgram.run(
@@ -62,7 +69,7 @@ import Testing
     }
     return (
       result.status, String(decoding: result.output + result.errors, as: UTF8.self),
-      String(decoding: left, as: UTF8.self)
+      String(decoding: left, as: UTF8.self), try HostFile.read(tool.folder + "/etc/hostid", limit: 64)
     )
   }
 
@@ -94,6 +101,21 @@ import Testing
     let foreign = "IMAGEGEN-NONCE 0123\nIMAGEGEN-OWNER staging/node01\n"
     let other = try run(mark: foreign)
     #expect(other.status == 1 && other.said.contains("belongs to staging/node01") && other.mark == foreign)
+  }
+
+  @Test(arguments: ["diskoScript", "mountScript"])
+  func `An installer has the node's host id before disko touches a pool`(script: String) throws {
+    let done = try run(pools: "tank = { };", script: script)
+    #expect(done.said == "wiped\n" && done.hostID == [0x00, 0x2c, 0x1b, 0x0a], "\(done)")
+    #expect(done.mark.isEmpty == (script == "mountScript"))
+  }
+
+  @Test func `The host id stays on another system, without a pool, and after a refusal`() throws {
+    let runs = [
+      try run(pools: "tank = { };", variant: "server"), try run(),
+      try run(hasUEFI: false, pools: "tank = { };"),
+    ]
+    #expect(runs.map(\.status) == [0, 0, 1] && runs.allSatisfy { $0.hostID == [1, 1, 1, 1] })
   }
 
   @Test func `Firmware of the wrong kind stops it`() throws {

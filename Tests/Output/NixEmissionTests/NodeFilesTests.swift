@@ -27,6 +27,15 @@ import Testing
     try tool.write(Array("import \(merge) ./flake/nodes/node01/services.nix".utf8), to: "services.nix")
   }
 
+  @Test func `A service finds the programs of its packages`() throws {
+    var node = Fixture.node()
+    for index in node.services.indices {
+      node.services[index].packages = [Sourced("git", .standard("packages"))]
+    }
+    let module = try text("services/\(node.services[0].name.value).nix", in: files(node))
+    #expect(module.contains("path = [ pkgs.git ];") && module.contains("pkgs,"), "\(module)")
+  }
+
   @Test func `Every file of a node parses`() throws {
     let tool = try NixTool()
     let files = try files()
@@ -38,7 +47,7 @@ import Testing
     for file in files {
       try tool.write(Array(#require(file.text).utf8), to: file.path.description)
     }
-    try tool.parse(files.map { tool.folder + "/" + $0.path.description })
+    try tool.parse(files.filter { $0.kind == .nix }.map { tool.folder + "/" + $0.path.description })
     try tool.remove()
   }
 
@@ -121,7 +130,7 @@ import Testing
     """#
 
   @Test func `Units that name the profile of the running system come from the store as well`() throws {
-    let text = try text("services.nix", in: files(units: Fixture.units))
+    let texts: [String?] = try files(units: Fixture.units).map(\.text)
     var units = Fixture.units
     for unit in units.indices {
       for section in units[unit].sections.indices {
@@ -137,7 +146,7 @@ import Testing
         }
       }
     }
-    #expect(try self.text("services.nix", in: files(units: units)) == text)
+    #expect(try files(units: units).map(\.text) == texts)
   }
 
   @Test func `Instances of a template are wanted, the template is not`() throws {
@@ -324,13 +333,13 @@ import Testing
   @Test func `texts that differ only in their bytes get modules of their own`() throws {
     let shared = SharedServices()
     let plan = Fixture.node().disk.flatMap { DiskPlanner.plan($0).value }
-    let paths = try ["\u{e9}", "e\u{301}"].map { text in
+    let texts: [[UInt8]] = try ["\u{e9}", "e\u{301}"].map { text in
       let unit = Fixture.unit(
         "chainfire.service", [("Unit", [("Description", text)]), ("Service", [("ExecStart", "/bin/a")])])
       let files = NixEmission.nodeFiles(for: Fixture.node(), plan: plan, units: [unit], shared: shared).value
-      return try #require(files?.first(where: SharedServices.contains)).path.description
+      return Array(try #require(files?.first(where: SharedServices.contains)?.text).utf8)
     }
-    #expect(paths[0] != paths[1])
+    #expect(texts[0] != texts[1])
   }
 
   @Test(arguments: ["nobody", "admin"])

@@ -30,17 +30,14 @@ import Testing
     var report = Report()
     let plan = try #require(DiskPlanner.plan(Fixture.disk).value)
     var services = ServicesModule(
-      node, units: Fixture.units, contents: Fixture.contents, shared: SharedServices())
-    let shared = Fixture.units.compactMap { unit in
-      UnitOptions(unit, references: PathReferences()) { !$0.namesNode }
-    }
+      node, units: Fixture.units, contents: Fixture.contents, shared: SharedServices(), &report)
     let trees = [
       ConfigurationModule(node, plan: plan).expression,
       HardwareModule(node, plan: plan).expression,
       NetworkModule(node).expression(&report), DiskoModule(plan, of: node).expression,
       services.expression(&report),
     ]
-    let found = Set((trees + shared.map { .set($0.options) }).flatMap(origins))
+    let found = Set((trees + services.imported).flatMap(origins))
     for case .standard(let name) in found { #expect(name.contains(".")) }
     let lines = [
       "host", "hostid", "mac", "192.168.100.11", "192.168.100.1", "lan.ntp", "port 2379", "port 2380", "key",

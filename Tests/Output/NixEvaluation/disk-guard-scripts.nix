@@ -6,6 +6,8 @@
   imagegen,
   # disko.devices.disk, as far as a test needs it.
   disks ? { },
+  # disko.devices.zpool.
+  pools ? { },
   # The scripts that disko offers (lib/default.nix of March 2026).
   scripts ?
     let
@@ -42,6 +44,8 @@ let
       disks = builtins.mapAttrs (_: disk: { serial = null; } // disk) imagegen.disks;
     };
     config.disko.devices.disk = disks;
+    config.disko.devices.zpool = pools;
+    config.networking.hostId = "0a1b2c00";
     config.disko.checkScripts = false;
     config.disko.devices._scripts =
       { pkgs, checked }:

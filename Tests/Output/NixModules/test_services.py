@@ -79,6 +79,14 @@ class Stacks(FleetCase):
         self.assertEqual(job["serviceConfig"]["User"], "store")
         self.assertIn("./server backup", job["serviceConfig"]["ExecStart"])
 
+    def test_a_port_with_a_socket_is_a_socket_unit_that_a_switch_leaves_open(self) -> None:
+        self.edit("services/store.yaml", "from: [clients]}", "from: [clients], socket: true}")
+        self.edit("services/store.yaml", "{tcp: api}", "{http: api}")
+        socket, service = self.ask(SYSTEM, '{ inherit (systemd.sockets."store-api-0.0.0.0:7000") socketConfig wantedBy; }',
+                                   "{ inherit (systemd.services.store) stopIfChanged requires; }")
+        self.assertEqual((socket["socketConfig"]["ListenStream"], socket["wantedBy"]), ("0.0.0.0:7000", ["sockets.target"]))
+        self.assertEqual(service, {"stopIfChanged": False, "requires": ["store-api-0.0.0.0:7000.socket"]})
+
     def test_a_filled_file_reloads_its_service_unless_it_says_restart(self) -> None:
         self.edit("services/shell.yaml", "command:", """reload: SIGHUP
 files:

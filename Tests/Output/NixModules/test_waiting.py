@@ -75,6 +75,11 @@ class LatePassphrase(FleetCase):
         [after] = self.ask(f"system [ zfs {SYSTEMD_INITRD} ]", "boot.initrd.systemd.services.zfs-import-pool.after")
         self.assertIn(unit.name, after)
 
+    def test_luks_asks_again_without_limit_unless_the_user_sets_one(self) -> None:
+        for module, tries in (("", ["0"]), ('{ boot.initrd.luks.devices.crypt.crypttabExtraOpts = [ "tries=5" ]; }', ["0", "5"])):
+            [unit] = self.unlocking(f"btrfs {module}").glob("*.service")
+            self.assertEqual(re.findall(r"tries=(\d+)", unit.read_text()), tries)
+
     def test_luks_above_luks_has_no_limit(self) -> None:
         units = self.unlocking('lvm { boot.initrd.luks.devices.inner.device = "/dev/pool/inner"; }')
         [file] = units.glob("dev-pool-inner.device.d/*")

@@ -27,7 +27,11 @@ struct KeyFleet {
     if name == "secrets.NAME.names" { lines = ["secrets:", "  site:"] + lines.suffix(1) }
     // The context has the layout.
     if key.path[0] == "disk", name != "disk.layout" { lines.removeAll { $0 == "  layout: lvm" } }
-    if key.place == .service { lines = ["override:", "  store:"] + lines.map { "    " + $0 } }
+    // That service has the source of its image.
+    if context == Self.boxed, key.path[0] == "container" { lines = ["container:"] + lines.suffix(1) }
+    // A member of a cluster can have no twin.
+    let service: String = name == "try-first" ? "cache" : context == Self.boxed ? "box" : "store"
+    if key.place == .service { lines = ["override:", "  \(service):"] + lines.map { "    " + $0 } }
     let text = lines.joined(separator: "\n")
     let without = try known[context] ?? fleet(context: context)
     known[context] = without
@@ -107,6 +111,7 @@ struct KeyFleet {
     program: {main: {path: /usr/bin/cache, nix: "nixpkgs#cache"}}
     command: [{program: main}]
     """,
+    "base/services/box.yaml": "service: box\ncontainer: {from: box}\nstate: {data: 1GiB}",
     "base/nodes/node02.yaml":
       "node: node02\nroles: [all, peer]\naddresses: {lan: 192.168.100.22}",
     "base/nodes/node03.yaml":
@@ -123,6 +128,8 @@ struct KeyFleet {
 
   private static let ownSource =
     "override: {store: {program: {server: {payload: null, sha256: null, source: app, executable: server}}}}"
+
+  private static let boxed: String = "services+: [box]"
 
   /// A role that a key and the keys below it need beside the base. The last that matches counts.
   private static let contexts: KeyValuePairs<String, String> = [
@@ -307,6 +314,7 @@ struct KeyFleet {
     """,
     "firewall": "firewall: false", "machine.virtual": "machine: {virtual: false}",
     "start.notifies": "override: {store: {start: {type: notify}}}",
+    "ports.NAME.socket": "override: {store: {ports: {api: {socket: false}}}}",
     "start.pid-file": "override: {store: {start: {type: forking}}}",
     "credentials.NAME.paths":
       "override: {store: {credentials: {tls: {paths: {certificate: /etc/a, key: /etc/b, authority: /etc/c}}}}}",
@@ -315,7 +323,14 @@ struct KeyFleet {
     "files.NAME.toml": "override: {store: {files: {config: {json: null, toml: {a: 1}}}}}",
     "files.NAME.env": "override: {store: {files: {config: {json: null, env: {A: b}}}}}",
     "files.NAME.source": "override: {store: {files: {config: {json: null, source: nix/node01.nix}}}}",
+    "container.entrypoint": boxed, "container.user": boxed, "container.capabilities": boxed,
+    "container.init": boxed, "state.NAME.at": boxed,
     "program.NAME.source": ownSource, "program.NAME.exclude": ownSource,
+    "program.NAME.build": ownSource.replacing(
+      "server}}}}", with: "server, build: {command: [a], output: a}}}}}"),
+    "files.NAME.build":
+      "override: {store: {files: {config: {json: null, source: app, build: {command: [a], output: a}}}}}",
+    "files.NAME.exclude": "override: {store: {files: {config: {json: null, source: app}}}}",
     "files.NAME.text": "override: {store: {files: {config: {json: null, text: a}}}}",
     "ports.NAME.udp": "override: {store: {join: {to: leader.admin}, setup: {port: admin}}}",
     "health.live.dns": "override: {store: {health: {live: {dns: dns, name: a.example}}}}",
@@ -346,7 +361,7 @@ struct KeyFleet {
     "requires": "[cache]",
     "environment": "{COLOUR: red}",
     "files": "{more: {text: a}}",
-    "files.NAME.source": "shop.ini", "program.NAME.source": "other",
+    "files.NAME.source": "shop.ini", "program.NAME.source": "other", "files.NAME.exclude": "[tests]",
     "files.NAME.mode": "'0444'",
     "links.NAME.addresses": "{lan: 192.168.100.11}",
     "links.NAME.vlan": "30",

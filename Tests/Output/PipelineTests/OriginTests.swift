@@ -46,7 +46,7 @@ import Testing
       let units = try ProjectFleet.units(of: node)
       let disk = try #require(node.disk)
       let plan = try #require(DiskPlanner.plan(disk).value)
-      var services = ServicesModule(node, units: units, contents: [:], shared: SharedServices())
+      var services = ServicesModule(node, units: units, contents: [:], shared: SharedServices(), &report)
       let modules: [(String, NixExpression)] = [
         ("configuration", ConfigurationModule(node, plan: plan).expression),
         ("hardware", HardwareModule(node, plan: plan).expression),
@@ -54,8 +54,9 @@ import Testing
         ("disko", DiskoModule(plan, of: node).expression),
         ("services", services.expression(&report)),
       ]
+      let imported: [NixExpression] = services.imported
       for (name, module) in modules {
-        let bindings = bindings(of: module)
+        let bindings = ([module] + (name == "services" ? imported : [])).flatMap { self.bindings(of: $0) }
         #expect(bindings.count > 1, "\(name)")
         for binding in bindings {
           #expect(isReason(binding.origin, fleet), "\(node.name.value) \(name) \(binding)")

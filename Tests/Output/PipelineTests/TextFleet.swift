@@ -116,6 +116,7 @@ struct TextFleet {
         switch piece {
         case .bytes(let bytes): SHA256.digest(of: bytes).description
         case .padded(_, let digest, _), .frame(let digest, _): digest.description
+        case .run(let run): run.identity.description
         }
       }.joined()
     }

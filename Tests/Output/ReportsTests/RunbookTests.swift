@@ -55,6 +55,35 @@ import Testing
         "imagegen boot arm demo --to /srv/pxe\nimagegen install demo --kexec kexec.tar.gz\n"))
   }
 
+  @Test func `only a fleet with a floating input begins with pin`() throws {
+    var fixture = try Fixture(system: Self.nixos)
+    for index in fixture.nodes.indices { fixture.nodes[index].outputs = [.nixos] }
+    #expect(commands(text(fixture)).hasPrefix("imagegen pin demo --missing\n"))
+    for var input in fixture.fleet.flakeInputs {
+      input.pin = said(FlakeInput.Pin(revision: "a", narHash: "b", lastModified: 1))
+      fixture.fleet.inputs[input.name.value] = input
+    }
+    #expect(!text(fixture).contains("imagegen pin"))
+    #expect(!text(try Fixture(system: Self.debian)).contains("imagegen pin"))
+  }
+
+  @Test func `virtual machines are offered only where the commands can work`() throws {
+    for (joining, outputs, isOffered): (Int, Set<Output>, Bool) in [
+      (0, [.netboot, .vm], true), (0, [.netboot], false), (1, [.netboot, .vm], false),
+    ] {
+      var fixture = try Fixture(system: Self.nixos, joining: joining)
+      for index in fixture.nodes.indices { fixture.nodes[index].outputs = outputs }
+      #expect(commands(text(fixture)).contains("--exec -- imagegen install demo") == isOffered)
+    }
+  }
+
+  @Test func `the key of the examples is named until it is replaced`() throws {
+    var fixture = try Fixture(system: Self.nixos)
+    #expect(!text(fixture).contains("parts of an example"))
+    fixture.nodes[1].access.authorizedKeys = [said("ssh-ed25519 " + Admin.exampleKey)]
+    #expect(text(fixture).contains("- `ssh-ed25519 \(Admin.exampleKey)` with your own public key"))
+  }
+
   @Test func `nodes without NixOS are installed, updated and taken back by deploy`() throws {
     let shell = commands(text(try Fixture(system: Self.debian)))
     #expect(shell.contains("imagegen deploy demo --yes\n"))

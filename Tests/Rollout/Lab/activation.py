@@ -169,6 +169,22 @@ class Reboots(ModuleCase):
         self.lab.follow(self.lab.run("imagegen rollback bare --yes", 1), "--reboot needed")
         self.assertEqual(self.systems(), old)
 
+    def test_a_trial_boots_only_when_its_initrd_has_its_secrets(self):
+        secret = 'boot.initrd.secrets."/key" = "/var/lib/initrd-key";'
+        self.addCleanup(self.lab.on, FIRST, "rm -f /var/lib/initrd-key")
+        generations = self.generations()
+        self.inhibit(service("web"), secret)
+        self.goes_back("lacks a secret.*/var/lib/initrd-key", "--reboot needed")
+        self.assertEqual((self.boots(), self.generations()), ([], generations))
+        maker = """environment.systemPackages = [ (derivation { name = "key"; system = "x86_64-linux"; builder = "/bin/busybox";
+            program = builtins.toFile "key" "#!/bin/sh\\necho new >/var/lib/initrd-key"; PATH = "/build"; args = [ "sh" "-ec"
+              "/bin/busybox --install -s /build; mkdir $out; cp $program $out/imagegen-initrd-host-key; chmod +x $out/*" ]; }) ];"""
+        self.inhibit(service("web"), secret, maker)
+        self.lab.run(f"imagegen deploy bare/{FIRST} --yes --reboot needed")
+        self.assertEqual(self.boots(), self.systems()[:1])
+        self.inhibit()
+        self.lab.deploy("--reboot needed")
+
     def test_a_node_that_boots_another_generation_fails_the_rollout(self):
         self.lab.on(FIRST, "readlink -f /run/current-system >/boot/stuck")
         self.addCleanup(self.lab.on, FIRST, "rm /boot/stuck")

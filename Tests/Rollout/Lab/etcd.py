@@ -76,7 +76,7 @@ class Basics(EtcdCase):
 
     def test_a_release_that_never_lives_goes_back_and_shows_its_journal(self):
         versions, before = self.lab.versions(), self.starts()
-        first = "node03" if self.leader() == "node02" else "node02"
+        first = "node03" if self.elects and self.leader() == "node02" else "node02"
         self.lab.release()
         self.lab.edit("services/etcd.yaml", "restart: always", "restart: always, restart-delay: 1s")
         self.lab.edit("services/etcd.yaml", "initial-cluster-state: .*", "initial-cluster-state: nonsense")

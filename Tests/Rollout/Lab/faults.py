@@ -1,5 +1,6 @@
 """What can go wrong during a rollout. Each test ends with the command that imagegen offers, and with the checks of EtcdCase."""
 
+import os
 import re
 import signal
 import time
@@ -68,6 +69,9 @@ class Operator(FaultCase):
         self.assertNotIn("heldBy", self.lab.state("node02"))
 
     def test_02_killed_while_copying(self):
+        # A small bundle is sent again from its start.
+        ballast = "".join(f"  ballast{number}: {{text: x{os.urandom(30_000).hex()}}}\n" for number in range(10))
+        self.lab.edit("services/etcd.yaml", "\nfiles:\n", "\nfiles:\n" + ballast)
         path = "/usr/local/bin/dd"
         self.lab.on("node02", f"cat >{path}; chmod +x {path}", text='#!/bin/sh\nhead -c 3000 | /bin/dd "$@"; sleep 5\n')
         self.addCleanup(self.lab.on, "node02", f"rm {path}")
@@ -78,6 +82,11 @@ class Operator(FaultCase):
         self.assert_untouched()
         self.resume()
         self.assertIn("seek=3000 ", self.lab.on("node02", "cat /run/copied"))
+
+    def test_02_killed_while_copying_a_small_bundle(self):
+        self.kill_in("dd")
+        self.assert_untouched()
+        self.resume()
 
     def test_03_killed_while_staging(self):
         self.kill_in("tar")
@@ -105,6 +114,7 @@ class Operator(FaultCase):
 
     def test_06_ctrl_c_finishes_the_node_that_is_changing(self):
         said = self.lab.start(DEPLOY).until("node02: switches").signal(signal.SIGINT).end(1)
+        self.assertIn("stopping after node02", said)
         self.assert_updated("node02")
         self.assertNotIn("heldBy", self.lab.state("node01"))
         self.finish(said, "--resume")
@@ -279,7 +289,7 @@ class Node(FaultCase):
             ! imagegen-install install new.tar --skip ND035""", text=killer)
         said = self.lab.run("imagegen status etcd", 1)
         self.assertIn("node02 has an interrupted installation", said)
-        self.finish(said)
+        self.finish(said.partition("RO025")[2])
 
     def test_27_the_node_reboots_while_unconfirmed(self):
         self.switched(SOON).kill()

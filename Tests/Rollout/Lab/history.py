@@ -96,7 +96,7 @@ class Releases(DeployedCase):
         self.lab.run("rm secrets/shop/keys/admin; imagegen secrets shop; echo >>profiles/shop/fleet.yaml")
         self.lab.deploy("--secrets-only")
         password = self.lab.on("node01", PASSWORD)
-        self.assertEqual([(change["action"], change["dirty"]) for change in self.changes()[:2]], [("secrets", True), ("deploy", False)])
+        self.assertEqual([(change["action"], change["dirty"]) for change in self.changes()[:2]], [("secrets", False), ("deploy", False)])
         self.lab.run("imagegen rollback shop --yes")
         self.assertEqual((self.lab.versions(), self.lab.on("node01", PASSWORD)), (before, password))
 
@@ -208,4 +208,4 @@ class NixOS(nixos.NixOSCase):
         lab.edit("fleet.yaml", "sequence: 3", "sequence: 2")
         self.assertIn("sequence 2 is lower than 3", lab.deploy(status=1))
         self.assertEqual(re.findall(r"Z +(\w+) +(\S+) .* done", lab.run("imagegen history")),
-                         [("rollback", "0.1.0"), ("deploy", "0.3.0"), ("deploy", "0.2.0"), ("deploy", "0.1.0")])
+                         [("rollback", "0.1.0"), ("deploy", "0.3.0"), ("deploy", "0.2.0"), ("repair", "0.1.0")])

@@ -18,15 +18,16 @@ import socket
 import stat
 import subprocess
 import sys
+import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
 Facts = dict[str, Any]
 
-# What a system may lose at any time, what makes it this machine, and what other facts describe: packages and accounts.
+# What a system may lose at any time, what makes it this machine, and what other facts describe: packages, images and accounts.
 UNSEEN = {"/usr/share", "/usr/lib/python3", "/usr/lib/python3.11", "/usr/lib/x86_64-linux-gnu",
           "/dev", "/proc", "/run", "/sys", "/tmp", "/var/tmp", "/var/log", "/var/cache", "/var/backups", "/var/lib/systemd",
-          "/var/lib/apt", "/var/lib/dpkg", "/var/lib/sudo", "/etc/ld.so.cache", "/etc/.pwd.lock", "/etc/machine-id",
+          "/var/lib/apt", "/var/lib/dpkg", "/var/lib/sudo", "/var/lib/containers", "/var/lib/cni", "/etc/ld.so.cache", "/etc/.pwd.lock", "/etc/machine-id",
           "/var/lib/dbus/machine-id", "/etc/ssh/ssh_host_ed25519_key", "/etc/ssh/ssh_host_ed25519_key.pub",
           *(f"/etc/{name}{copy}" for name in ("passwd", "shadow", "group", "gshadow", "subuid", "subgid") for copy in ("", "-"))}
 # The addresses that the tests have in the lab's network.
@@ -65,8 +66,17 @@ def files(directory: str) -> Iterator[tuple[str, Any]]:
                 yield f"file {path}", content.decode(errors="replace") if len(content) < 4096 else hashlib.sha256(content).hexdigest()
 
 
+def await_countdown() -> None:
+    """It looks once a second whether its release is confirmed or gone, so it may outlive `deploy`. One that stays is described."""
+    for _ in range(50):
+        if output("systemctl", "show", "--value", "--property=ActiveState", "imagegen-unconfirmed.service") == "inactive\n":
+            return
+        time.sleep(0.1)
+
+
 def units() -> Iterator[tuple[str, Any]]:
     """A command of systemd-run that has ended well is not a unit that runs."""
+    await_countdown()
     shown = output("systemctl", "show", "--property=Id,ActiveState,SubState,Transient,InvocationID", "*.service", "*.timer", "*.socket")
     for block in shown.strip().split("\n\n"):
         unit = dict(line.split("=", 1) for line in block.splitlines())
@@ -83,6 +93,12 @@ def packages() -> Iterator[tuple[str, Any]]:
     for path in glob.glob("/var/lib/dpkg/info/*.list"):
         listed = re.sub(r"(?m)^/(?=s?bin/|lib/)", "/usr/", pathlib.Path(path).read_text())
         yield f"contents {pathlib.Path(path).stem.split(':')[0]}", listed.splitlines()
+
+
+def images() -> Iterator[tuple[str, Any]]:
+    if os.path.exists("/usr/bin/podman"):
+        yield from ((f"image {name}", True) for name in output("podman", "images", "--all", "--quiet").split())
+        yield from ((f"container {name}", True) for name in output("podman", "ps", "--all", "--format={{.Names}}").split())
 
 
 def settings() -> Iterator[tuple[str, Any]]:
@@ -150,4 +166,4 @@ def describe(console: Callable[..., str], address: str, hosts: list[str], ports:
 
 
 if __name__ == "__main__":
-    print(json.dumps(dict([*units(), *answers(), *files("/"), *packages(), *settings(), *people(), *names(sys.argv[1:])])))
+    print(json.dumps(dict([*units(), *answers(), *files("/"), *packages(), *images(), *settings(), *people(), *names(sys.argv[1:])])))

@@ -14,13 +14,13 @@ NETWORK = "10.77.0.0/24"
 class Hosts:
     """Their own fleet has only names and addresses. So the operator makes secrets and pins keys as for real servers."""
 
-    def __init__(self, directory: pathlib.Path, packages: tuple[str, ...], offered: tuple[str, ...] = ()) -> None:
+    def __init__(self, directory: pathlib.Path, packages: tuple[str, ...], offered: tuple[str, ...] = (), network: str = NETWORK) -> None:
         self.directory, self.nodes = directory, directory / "profiles/hosts/nodes"
         self.key = directory / "out/.lab/ssh/lab_key"
         self.nodes.mkdir(parents=True)
         (self.nodes.parent / "fleet.yaml").write_text(json.dumps({
             "fleet": {"schema": 1, "name": "hosts"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
-            "networks": {"lan": {"cidr": NETWORK, "names": "hosts-file"}},
+            "networks": {"lan": {"cidr": network, "names": "hosts-file"}},
             "defaults": {"target": {"distribution": "debian", "version": "12"}}}))
         self.packages = [word for option, names in (("--preinstall", packages), ("--package", offered))
                          for name in names for word in (option, name)]

@@ -14,7 +14,7 @@ import tempfile
 import time
 import unittest
 
-from hosts import BARE, Hosts
+from hosts import BARE, NETWORK, Hosts
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
@@ -77,7 +77,7 @@ class Lab:
     # A pattern in a service, and what a release makes of it.
     restarting = r"\ndescription: .*", "\ndescription: release {}"
 
-    def __init__(self, example, nodes, cleanup, fleet=None, packages=BARE, offered=()):
+    def __init__(self, example, nodes, cleanup, fleet=None, packages=BARE, offered=(), network=NETWORK):
         self.fleet, self.nodes, self.sequence = fleet or example.name, dict(nodes), 1
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="rollout.", dir="/tmp"))
         cleanup(subprocess.run, ["rm", "-rf", "--one-file-system", self.directory])
@@ -94,14 +94,14 @@ class Lab:
         self.commands = []
         if (self.profiles / "fetch-program").exists():
             self.run(f"{self.profiles}/fetch-program")
-        self.hosts = Hosts(self.directory / "hosts", packages, offered)
+        self.hosts = Hosts(self.directory / "hosts", packages, offered, network)
         cleanup(self.hosts, "down")
         cleanup(self.end_commands)
-        network = self.hosts.add(nodes)
+        process = self.hosts.add(nodes)
         cleanup(self.enter, os.open("/proc/self/ns/net", os.O_RDONLY))
-        self.enter(os.open(f"/proc/{network}/ns/net", os.O_RDONLY))
+        self.enter(os.open(f"/proc/{process}/ns/net", os.O_RDONLY))
         # The lab has routes only to the addresses that its hosts start with, and tests use others too.
-        self.run("ip address add 10.77.0.1/24 dev br0")
+        self.run(f"ip address add {network.replace('.0/', '.1/')} dev br0")
         # ssh takes the key from an agent, so nothing of this account's own is touched.
         cleanup(Command(self, 'exec ssh-agent -D -a "$SSH_AUTH_SOCK"').until("Agent pid").kill)
         self.run(f'cp {self.hosts.key} "$LAB/operator"; cp {self.hosts.key}.pub "$LAB/operator.pub"; ssh-add -q "$LAB/operator"')
@@ -159,7 +159,7 @@ class Lab:
 
     def follow(self, said, word="imagegen"):
         """Runs the first command with this word that a message offers."""
-        offered = [line for line in re.findall(r"`(imagegen [^`]*)`", said) if word in line]
+        offered = [line for line in re.findall(r"`(imagegen (?!explain)[^`]*)`", said) if word in line]
         assert offered, f"no command with '{word}' in\n{said}"
         return self.run(offered[0])
 
@@ -208,7 +208,7 @@ class LabCase(unittest.TestCase):
 
     example, nodes = "profiles/examples/clusters/etcd", NODES
     fleet = None  # Default: the name of the example's directory.
-    packages = BARE
+    packages, network = BARE, NETWORK
     # Whether etcd's election decides the order. Without it node02 changes first and node01 last, and the profile also
     # suits NixOS and earlier versions.
     elects = False
@@ -218,7 +218,7 @@ class LabCase(unittest.TestCase):
         # unittest skips its cleanups when it is interrupted, and the hosts would keep running.
         atexit.register(cls.doClassCleanups)
         signal.signal(signal.SIGTERM, signal.default_int_handler)
-        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet, cls.packages)
+        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet, cls.packages, network=cls.network)
         if cls.example == LabCase.example and not cls.elects:
             for key in ("leader", "step-down"):
                 cls.lab.edit("services/etcd.yaml", rf"\n  {key}:(\n    .*)+", "")

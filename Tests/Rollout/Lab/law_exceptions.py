@@ -8,6 +8,10 @@ from host_witness import Facts
 from lab import ROOT
 
 PAGE = ROOT / "docs/reference/promises.md"
+# What a package makes under another name than its own.
+UNLISTED = {"netbase": ("/etc/networks",), "dirmngr": ("/etc/systemd/user/sockets.target.wants",),
+            "podman": ("/etc/systemd/system/default.target.wants", "/etc/systemd/system/sockets.target.wants", "/root/.config",
+                       "/root/.config/cni", "/root/.config/cni/net.d", "/root/.config/cni/net.d/cni.lock")}
 
 
 def listed() -> list[str]:
@@ -40,8 +44,15 @@ def below(path: str, *tops: str) -> bool:
 def packages(past: Past, fact: str, path: str) -> bool:
     """With what their scripts make, which bears their name. A link that starts one of their units is not covered."""
     names = past.only_here("package")
-    if fact in past.other or ".wants/" in path:
+    if fact in past.other or (".wants/" in path and not below(path, "/etc/systemd/user")):
         return False
+    if any(path in UNLISTED.get(name, ()) for name in names):
+        return True
+    # The links of update-alternatives, and those for the managers of users, are judged by the file that they lead to.
+    if below(past.host.get(f"link {path}", ""), "/etc/alternatives"):
+        path = past.host[f"link {path}"]
+    if below(path, "/etc/alternatives", "/etc/systemd/user"):
+        path = past.host.get(f"link {path}", path)
     return any(fact == f"package {name}" or path in past.host.get(f"contents {name}", ()) or
                re.fullmatch(rf"([KS]\d\d)?{re.escape(name)}(\.conf)?", path.rpartition("/")[2]) for name in names)
 
@@ -52,7 +63,7 @@ def accounts(past: Past, fact: str, path: str) -> bool:
 
 def data(_past: Past, _fact: str, path: str) -> bool:
     """Only the directories that the profiles make. Those that the host had are not covered."""
-    return below(path, "/var/lib/app", "/var/lib/private", "/srv/made")
+    return below(path, "/var/lib/app", "/var/lib/box", "/var/lib/private", "/srv/made")
 
 
 def revoked_keys(past: Past, fact: str, path: str) -> bool:
@@ -70,10 +81,12 @@ def tasks_and_hands(past: Past, fact: str, path: str) -> bool:
     return any(path == touched or (path and fact not in past.other and below(touched, path)) for touched in past.touched)
 
 
-def records(past: Past, _fact: str, path: str) -> bool:
+def records(past: Past, fact: str, path: str) -> bool:
     """The directories of secrets, recipes and tasks belong to a release, and are not records."""
     if past.is_removed:
         return path == "/var/lib/imagegen" or below(path, "/var/lib/imagegen/packages")
+    if fact.startswith("image "):
+        return fact not in past.other
     if below(path, "/etc/imagegen/secrets", "/etc/imagegen/recipes", "/etc/imagegen/tasks"):
         return False
     return below(path, "/etc/imagegen", "/var/lib/imagegen", "/root/.cache", "/etc/apparmor.d/tunables/etc.d/imagegen")

@@ -17,9 +17,9 @@ import host_witness
 from host_witness import Facts
 from lab import HERE, NODES, Lab, eventually
 from law_exceptions import Past
-from wishes import CHOICES, DAEMON, FLAWS, Wish
+from wishes import BOX_PORT, CHOICES, DAEMON, FLAWS, Wish
 
-OFFERED = ("bc", "jq", "memcached", "nginx", "tree")
+OFFERED = ("bc", "catatonit", "jq", "memcached", "nginx", "podman", "tree")
 FLEET = "bare"
 # What a hand does, and the subject that has to be in the release for it.
 HANDS = {
@@ -69,6 +69,7 @@ class Game:
         self.wishes: dict[str, Wish] = {}  # by version
         self.wish, self.tokens, self.touched = Wish.plain(), [], set()
         self.seen: dict[str, Facts] = {}
+        self.edits: set[tuple[str, str]] = set()  # each file that a hand has changed, with its content
         self.lab = Lab(HERE / "fleets" / FLEET, self.nodes, cleanup, offered=OFFERED)
         for node, address in self.nodes.items():
             (self.lab.profiles / f"nodes/{node}.yaml").write_text(json.dumps(
@@ -104,7 +105,10 @@ class Game:
 
     def look(self, node: str) -> Facts:
         self.seen[node] = host_witness.describe(functools.partial(self.lab.on, node), self.nodes[node], ["api.internal", *self.nodes],
-                                                [80, 9000, 9001, *CHOICES["port"]], self.keys)
+                                                [80, 9000, 9001, BOX_PORT, *CHOICES["port"]], self.keys)
+        # An edit that is in a release's way is renamed, and stays the hand's.
+        self.touched |= {fact.removeprefix("file ") for fact, value in self.seen[node].items()
+                         if (copy := re.fullmatch(r"(file .*)\.before-imagegen(\.\d+)?", fact)) and (copy[1], value) in self.edits}
         return self.seen[node]
 
     def demand(self, law: str, node: str, compare: Callable[[Facts], Differences]) -> None:
@@ -182,11 +186,12 @@ class Game:
         self.lab.run(f"printf %s {self.tokens[-1]} | imagegen secrets set {FLEET}/token")
 
     def try_deploy(self) -> tuple[int, dict[str, Any]]:
-        """The operator agrees when imagegen asks to replace the host's files, or edited ones."""
+        """The operator agrees when imagegen asks to replace the host's files, or edited ones, or to do without a twin for a new user."""
         skipped: set[str] = set()
         while True:
             status, answer = self.ask(f"deploy {FLEET} --yes {self.pins} {' '.join(sorted(skipped))}")
-            offered = set(re.findall(r"--skip ND04[01]", json.dumps(answer.get("diagnostics")))) - skipped
+            said = json.dumps(answer.get("diagnostics"))
+            offered = {*re.findall(r"--skip ND04[01]", said), *["--skip RO106"] * ("changes the user of the service" in said)} - skipped
             if status == 0 or not offered:
                 return status, answer
             skipped |= offered
@@ -247,13 +252,14 @@ class Game:
         node, (subject, script) = next(iter(self.nodes)), HANDS[kind]
         version = self.status()[1][node]
         if self.wishes[version][subject]:
+            earlier = self.seen[node]
             self.lab.on(node, "set -e; " + script.format(app=self.wishes[version]["app"]))
             self.touched |= {TOUCHED[kind]} if kind in TOUCHED else set()
             if self.status()[0]:
                 self.demand_release(node, version, self.tokens)
             for help_line in re.findall(r"`(imagegen run [^`]*)`", self.helps):
                 self.lab.run(help_line)
-            self.look(node)
+            self.edits |= {(fact, value) for fact, value in self.look(node).items() if fact.startswith("file ") and value != earlier.get(fact)}
         self.wish = then
         self.deploy()
 

@@ -17,7 +17,7 @@ from lab import figure
 from law_game import HANDS, Game, play
 from wishes import Wish
 
-SEEDS = "10 67"
+SEEDS = "10 45"
 
 
 class Exceptions(unittest.TestCase):

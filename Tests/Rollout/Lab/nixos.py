@@ -2,6 +2,7 @@
 
 import etcd
 import nixos_hosts
+import passwords
 from lab import NODES
 from plans import WITHIN
 
@@ -17,7 +18,7 @@ def install(lab):
 class NixOSCase(etcd.EtcdCase):
     @classmethod
     def form(cls):
-        """node03 is reached with sudo."""
+        """node03 is reached with sudo, which wants a password."""
         lab = cls.lab
         key = (lab.directory / "operator.pub").read_text().strip()
         lab.edit("fleet.yaml", "target: .*", f'target: {{nixos: "25.11"}}\n  access: {{authorized-keys: [{key}]}}')
@@ -25,8 +26,9 @@ class NixOSCase(etcd.EtcdCase):
         lab.edit("nodes/node03.yaml", "user: root", "user: admin7")
         # NixOS restarts nothing for another description.
         lab.restarting = 'auto-compaction-retention: .*', 'auto-compaction-retention: "1{}"'
-        lab.on("node03", """set -e; useradd -m -p '*' admin7; cp -r /root/.ssh /home/admin7; chown -R admin7 /home/admin7
-            echo 'admin7 ALL=(root) NOPASSWD: ALL' >/etc/sudoers.d/admin7""")
+        lab.on("node03", "set -e; useradd -m admin7; cp -r /root/.ssh /home/admin7; chown -R admin7 /home/admin7")
+        passwords.demand_password(lab, "node03", "admin7")
+        lab.environment[passwords.VARIABLE] = passwords.PASSWORD
         install(lab)
         lab.wait_until_well()
 
@@ -35,9 +37,9 @@ class NixOSCase(etcd.EtcdCase):
 
 
 class Update(NixOSCase):
-    def goes_back(self, reason):
+    def goes_back(self, reason, options=""):
         before = self.systems()
-        self.assertRegex(self.lab.deploy("--confirm-within 30", 1), f"node02 failed: .*{reason}")
+        self.assertRegex(self.lab.deploy(f"--confirm-within 30 {options}", 1), f"node02 failed: .*{reason}")
         self.assertEqual(self.systems(), before)
 
     def health_checks(self):
@@ -81,7 +83,8 @@ class Update(NixOSCase):
 
     def test_a_system_without_sshd_goes_back_by_itself(self):
         self.lab.edit("services/etcd.yaml", "\nsandbox:", "\nunit: {Unit: {Conflicts: ssh.service}}\nsandbox:")
-        self.goes_back("reached within")
+        # The open connection would show that sshd has stopped, before a new one is tried.
+        self.goes_back("reached within", "--allow-failed ssh")
 
     def test_a_full_boot_partition_is_a_failure(self):
         self.lab.release()

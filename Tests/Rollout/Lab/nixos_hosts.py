@@ -20,7 +20,7 @@ def install(lab, flake, nodes=None):
             nix-store --store $LAB/nix --export $(nix-store --store $LAB/nix -qR $system) >{lab.hosts.root(node)}/tmp/system
             echo $system""").split()[-1]
         lab.on(node, f"""set -e; rm /sbin/init; cat >/sbin/init; chmod +x /sbin/init
-            touch /etc/NIXOS; rm /etc/os-release; echo 'ID=nixos' >/etc/os-release
+            groupadd -rf kvm; touch /etc/NIXOS; rm /etc/os-release; echo 'ID=nixos' >/etc/os-release
             mkdir -p /etc/nix /usr/local/lib/systemd; printf 'substituters =\\nbuild-users-group =\\n' >/etc/nix/nix.conf
             cp -a /etc/systemd/system /usr/local/lib/systemd; rm -r /etc/systemd/system
             nix-store --import </tmp/system; nix-env -p {PROFILE} --set {system}; {system}/bin/switch-to-configuration boot""",
@@ -30,9 +30,12 @@ def install(lab, flake, nodes=None):
 
 
 def put_boot_on(lab, node, device):
-    """Hosts have no disks, so lsblk is told the type and file system of /boot."""
-    lab.on(node, "cat >/usr/local/bin/lsblk; chmod +x /usr/local/bin/lsblk",
-           text=f'#!/bin/sh\n/usr/bin/lsblk "$@" >/dev/null && stat -c "%Hd:%Ld {device}" /boot/grub\n')
+    """Hosts have no disks, so lsblk is told the type and file system of /boot. It prints the columns that are asked for."""
+    kind, file_system = device.split()
+    lab.on(node, "cat >/usr/local/bin/lsblk; chmod +x /usr/local/bin/lsblk", text=f"""#!/bin/sh
+        /usr/bin/lsblk "$@" >/dev/null || exit
+        for columns; do :; done
+        stat -c "$(echo "$columns" | sed 's/MAJ:MIN/%Hd:%Ld/; s/FSTYPE/{file_system}/; s/TYPE/{kind}/; y/,/ /')" /boot/grub""")
 
 
 def systems(lab):

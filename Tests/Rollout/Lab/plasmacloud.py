@@ -1,7 +1,40 @@
-"""The services of the example fleet plasmacloud, with their stand-ins, on Debian hosts."""
+"""The services of the example fleet plasmacloud, with their stand-ins, on Debian hosts and on the stand-ins for NixOS."""
 
+import nixos
+import nixos_hosts
+import runbook
 from hosts import EQUIPPED
 from lab import NODES, LabCase
+
+OWN_NODES = {f"node0{number}": f"192.168.100.1{number}" for number in (1, 2, 3)}
+
+
+class AsItIs(LabCase):
+    """The fleet with its own addresses and all nine services, from where scripts/proofs/machines-runbook leaves it."""
+
+    example, packages = "profiles/plasmacloud", EQUIPPED
+    nodes, network = OWN_NODES, "192.168.100.0/24"
+
+    def test_the_runbook_verifies_updates_and_rolls_back(self):
+        lab = self.lab
+        page = lab.project / "out/plasmacloud/RUNBOOK.md"
+        lab.run("imagegen secrets plasmacloud && imagegen build plasmacloud")
+        runbook.replace_key(page, lab.profiles / "fleet.yaml", lab.directory / "operator.pub")
+        nixos.install(lab)
+        lab.wait_until_well()
+        self.assertEqual(lab.run(runbook.commands(page, "Verify")).count("3 of 3 voters ready"), 2)
+        first = nixos_hosts.systems(lab)
+
+        lab.edit("fleet.yaml", "formed: false", "formed: true")
+        lab.edit("fleet.yaml", "sequence: 1", "sequence: 2")
+        lab.edit("services/flashdns.yaml", "restart-delay: 10s", "restart-delay: 11s")
+        lab.run(runbook.commands(page, "Update"))
+        for node in lab.nodes:
+            self.assertEqual(lab.on(node, "systemctl show --value -p RestartUSec flashdns"), "11s")
+        lab.run(runbook.commands(page, "Verify"))
+
+        lab.run(runbook.commands(page, "Rollback"))
+        self.assertEqual(nixos_hosts.systems(lab), first)
 
 
 class Runbook(LabCase):

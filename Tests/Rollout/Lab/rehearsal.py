@@ -106,6 +106,8 @@ class App(UserCase):
         self.assertEqual(self.answer("web2"), "two lab-dummy-api-token")
         self.assertEqual(self.type("git status --porcelain; find . -name .lab -prune -o -name 'release*' -print"), "")
         self.type("imagegen lab exec --on web1 -- sh -c '! command -v curl && ! command -v git && exit 7'", 7)
+        self.assertEqual(self.type("imagegen lab exec shop web2 -- 'echo $USER $API_TOKEN; exit 7'", 7), "shop lab-dummy-api-token\n")
+        self.assertEqual(self.type("imagegen lab exec echo shop -- word"), "shop word\n")
         self.assertIn("the lab's keys", self.type("imagegen lab publish --all --to pxe", 2))
 
     def test_2_nothing_but_the_fleet_can_be_reached(self):
@@ -147,6 +149,12 @@ class App(UserCase):
         self.assertIn("`imagegen lab deploy shop --yes`", self.type("imagegen lab deploy"))
         self.type("imagegen lab deploy shop --yes")
         self.assertIs(json.loads((self.home / "told").read_text())["lab"], True)
+
+    def test_5_another_fleet_and_a_wrong_service_are_named(self):
+        self.assertIn("use one of: shop", self.type("imagegen lab exec shpo -- id", 1))
+        self.type("imagegen init profiles/other")
+        self.addCleanup(self.type, "git clean -qfd profiles")
+        self.assertIn("the lab runs the fleet shop, and not other", self.type("imagegen lab deploy other --yes", 1))
 
     def test_6_a_service_that_is_not_restarted_fails_a_drill(self):
         self.type("echo 'start: {restart: \"no\"}' >>profiles/shop/services/shop.yaml; git commit -qam three")

@@ -299,6 +299,17 @@ class Faults(OneHost):
         self.assertEqual(self.on("systemctl is-enabled cron", 1), "disabled")
         self.assertEqual(self.on("systemctl is-active cron", 3), "inactive")
 
+    def test_9_the_release_after_a_power_cut_does_without_the_package(self):
+        self.add("at")
+        run = self.deploy_until_apt_has_unpacked()
+        self.stack.type("imagegen lab off web1")
+        run.kill()
+        self.power_cycle()
+        eventually(lambda: self.on("systemctl is-active atd", None) == "active")
+        self.stack.release(("fleet.yaml", "packages: [at, ", "packages: ["))
+        self.stack.deploy()
+        self.assertEqual((self.on("systemctl is-enabled atd", 1), self.on("systemctl is-active atd", 3)), ("disabled", "inactive"))
+
     def power_cycle(self):
         self.stack.type("imagegen lab off web1; imagegen lab on web1")
         self.page("web1", options="--fail --retry 60 --retry-delay 1 --retry-all-errors")

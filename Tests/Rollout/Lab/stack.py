@@ -51,8 +51,8 @@ class Stack:
         return self.type(f"imagegen lab deploy {self.fleet} --yes {options}", status)
 
     def follow(self, said: str, word: str = "imagegen", status: int | None = 0) -> str:
-        """Types the first command with this word that a message offers."""
-        offered = [line for line in re.findall(r"`(imagegen [^`]*)`", said) if word in line]
+        """Types the first command with this word that a message offers, other than a pointer to `explain`."""
+        offered = [line for line in re.findall(r"`(imagegen (?!explain)[^`]*)`", said) if word in line]
         assert offered, f"no command with '{word}' in\n{said}"
         return self.type(offered[0], status)
 

@@ -74,11 +74,13 @@ defaults: {json.dumps(defaults)}
         return variables(self.lab.on(NODE, f"base64 {self.process()}/environ", check=False))
 
     def assert_arrived(self):
-        """In the service and in its task."""
+        """In the service, in its task and in `exec`."""
         shared = {"TOKEN": self.value, "PASSWORD": self.password,
                   "URL": f"smtp://app:{urllib.parse.quote(self.value, safe='')}@mail/$x"}
         self.lab.run(f"IMAGEGEN_IDENTITY= imagegen run {NODE} app.show")
+        console = self.lab.run("IMAGEGEN_IDENTITY= imagegen exec app -- 'env -0 | base64'")
         for found, own in [(self.environment(), {"SHADOWED": self.password, "OWN": "plain"}),
+                           (variables(console), {"SHADOWED": self.password, "OWN": "plain"}),
                            (variables(self.lab.on(NODE, "cat /tmp/variables")), {"SHADOWED": "plain", "OWN": f"<{self.value}>"})]:
             self.assertEqual({name: found.get(name) for name in shared | own}, shared | own)
 

@@ -132,10 +132,17 @@ class Neighbours(ShopCase):
         lab.pin()
         lab.deploy()
         self.release("services/web.yaml", "FAULT: none", "FAULT: harmless")
-        for restart, trouble in {"no": "has failed", "always": "keeps restarting"}.items():
-            lab.on("web1", "cat >/etc/systemd/system/proxy.service; systemctl daemon-reload; systemctl restart proxy", text=f"""[Service]
-                Restart={restart}
-                ExecStart=sh -c 'while sleep 3; do ! systemctl cat web | grep -q harmless || exit 1; done'""")
+        # As on a host that has been up for a while, whose units are looked at only for a reason.
+        prepare = """cat >/etc/systemd/system/proxy.service; systemctl enable proxy; systemctl restart proxy
+            touch --no-dereference --date=-1hour /run/systemd/units/*"""
+        for setting, reaction, trouble in [("ExecReload=false", "systemctl reload proxy", "could not reload"),
+                                           ("Restart=no", "exit 0", "ran before, and no longer does"),
+                                           ("Restart=no", "exit 1", "has failed"), ("Restart=always", "exit 1", "keeps restarting")]:
+            lab.on("web1", prepare, text=f"""[Install]
+                WantedBy=multi-user.target
+                [Service]
+                {setting}
+                ExecStart=sh -c 'while sleep 3; do ! systemctl cat web | grep -q harmless || {reaction}; done'""")
             said = lab.deploy(status=1)
             self.assertIn(f"web1 failed: proxy.service {trouble}; release 0.1.0 is active", said)
             eventually(lambda: lab.on("web1", "systemctl is-active proxy", check=False) == "active")
@@ -178,7 +185,7 @@ class Causes(ShopCase):
         self.lab.next_version()
         self.lab.on("web1", "touch /usr/lib/systemd/system/queue.service")
         self.addCleanup(self.lab.on, "web1", "rm /usr/lib/systemd/system/queue.service")
-        self.assertRegex(self.lab.deploy(status=1), r"cannot take the release: ND022.*\n.*help: rename the service")
+        self.assertRegex(self.lab.deploy(status=1), r"cannot take the release: ND022.*\n.*help: use it with `existing-unit`")
 
     def test_5_an_earlier_sequence_gets_help_that_deploy_can_follow(self):
         self.lab.edit("fleet.yaml", r"sequence: \d+", "sequence: 1")

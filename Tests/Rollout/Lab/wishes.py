@@ -5,12 +5,15 @@ import hashlib
 import json
 import pathlib
 import random
+import subprocess
 from typing import Any
 
+import oci
 from host_witness import Facts
 
 DAEMON = (pathlib.Path(__file__).parent / "lived-in/daemon.py").read_text()
 WORDS = ("red", "green", "blue")
+BOX_PORT = 8002
 CALLERS = {"local": (), "peers": ("neighbour",), "clients": ("neighbour", "stranger")}
 # Each subject's values. The first ones together are a profile that asks for nothing but the app.
 CHOICES: dict[str, tuple[Any, ...]] = {
@@ -23,6 +26,9 @@ CHOICES: dict[str, tuple[Any, ...]] = {
     "reload": (False, True),
     "port": (8000, 8001),
     "from": tuple(CALLERS),
+    "socket": (False, True),
+    "twin": (False, True),
+    "pages": (None, "tracked", "built"),
     "user": (None, "app", "worker"),
     "state": (False, True),
     "writes": (False, True),
@@ -34,6 +40,7 @@ CHOICES: dict[str, tuple[Any, ...]] = {
     "site": (None, *WORDS),
     "ledger": (None, "unit", "state", "owned state", "closed", "replaced"),
     "cache": (None, "package", "unit", "configured"),
+    "box": (None, *WORDS),  # what a container answers
     "packages": ((), ("jq",), ("tree", "bc")),
     "somaxconn": (None, 1024, 2048),
     "fin-timeout": (None, 20, 30),
@@ -82,7 +89,8 @@ class Wish:
         service = {
             "unit-name": self["app"] or "app", "command": [{"program": "server"}, {"port": "http"}], "packages": ["python3"],
             "program": {"server": {"payload": "payloads/server", "sha256": hashlib.sha256(self.program.encode()).hexdigest()}},
-            "ports": {"http": {"tcp": self["port"], "from": [self["from"]]}}, "sandbox": {"preset": "application"},
+            "ports": {"http": {"tcp": self["port"], "from": [self["from"]], "socket": self["socket"]}},
+            "try-first": self["twin"], "sandbox": {"preset": "application"},
             "start": {"restart-delay": "100ms"}, "health": {"ready": {"http": "http"}, "steady": "0s"},
             "limits": {"nofile": self["files"]}, "environment": variables, "files": files}
         if self.user:
@@ -91,6 +99,10 @@ class Wish:
             service["reload"] = "SIGHUP"
         if self["extra"]:
             files["extra"] = {"path": self["extra"], "text": "extra"}
+        if self["pages"]:
+            variables["PAGES"] = "/srv/pages/index"
+            step = {"command": ["sh", "-c", "mkdir made; tr a-z A-Z <index >made/index"], "output": "made"}
+            files["pages"] = {"source": "pages", "path": "/srv/pages"} | ({"build": step} if self["pages"] == "built" else {})
         if self["keep"]:
             files["peers"] = {"path": "/etc/app/peers", "text": f"follow {self['keep']}\nword {self['keep']}\n", "keep": ["follow"]}
         if self["state"]:
@@ -120,6 +132,9 @@ class Wish:
             found["site"] = {"packages": ["nginx"], "existing-unit": "nginx", "ports": {"main": {"tcp": 80, "from": ["peers"]}},
                              "files": {"site": {"path": "/etc/nginx/sites-available/default", "text": text}},
                              "validate": ["/usr/sbin/nginx", "-t"], "reload": True, "health": ready}
+        if self["box"]:
+            found["box"] = {"container": {"archive": f"payloads/{self['box']}.tar"}, "state": {"data": {"at": "/data"}}, "health": ready,
+                            "ports": {"main": {"tcp": BOX_PORT, "from": ["peers"]}}, "start": {"restart-delay": "100ms"}}
         if self["ledger"] == "replaced":
             found["note"]["replaces"] = ["ledger"]
         elif self["ledger"]:
@@ -155,14 +170,19 @@ class Wish:
             "fleet": {"schema": 1, "name": directory.name}, "networks": {"lan": {"cidr": "10.77.0.0/24", "names": self["names"]}},
             "release": {"version": f"0.{sequence}.0", "sequence": sequence, "epoch": "2026-01-01"},
             "secrets": {"token": {"kind": "given"}}, "defaults": defaults}, indent=1))
-        for name in "services", "payloads":
+        for name in "services", "payloads", "pages":
             (directory / name).mkdir(exist_ok=True)
         for path in (directory / "services").iterdir():
             path.unlink()
         for name, service in services.items():
             (directory / f"services/{name}.yaml").write_text(json.dumps({"service": name} | service, indent=1))
+        if self["box"] and not (archive := directory / f"payloads/{self['box']}.tar").exists():
+            oci.Image({"www/index.html": self["box"]}, User="app", Cmd=["httpd", "-f", "-h", "/www", "-p", str(BOX_PORT)]).save(archive)
         (directory / "payloads/server").write_text(self.program)
         (directory / "payloads/server").chmod(0o755)
+        (directory / "pages/index").write_text(self["word"])
+        (directory / "pages/.gitignore").write_text("/made\n")
+        subprocess.run(["sh", "-ec", "git init -q ../..; git add pages"], cwd=directory, check=True)
 
     # The promises
 
@@ -183,12 +203,19 @@ class Wish:
         facts |= {f"unit {name}.service": None for name in CHOICES["app"] if name}
         if self["app"]:
             answer = {"config": self["config"], "build": self["build"], "word": self["word"], "files": self["files"], "writes": True}
+            if self["pages"]:
+                answer["pages"] = self["word"].upper() if self["pages"] == "built" else self["word"]
             serves(self["port"], self["from"], answer | ({"secret": token} if self["secret"] else {}))
+            facts[f"unit {self['app']}-http.socket"] = "active" if self["socket"] else None
+            if self["socket"] and self["from"] == "local":
+                facts |= {f"port {self['port']} for a {who}": None for who in CALLERS["clients"]}
             facts[f"unit {self['app']}.service"] = "active"
             facts[f"unit {self['app']}-report.timer"] = "active" if self["timer"] else None
             facts["rights /etc/app/config"] = {"0644": "-rw-r--r--", "0604": "-rw----r--"}[self["mode"]] + " root:root"
         for path in filter(None, CHOICES["extra"]):
             facts[f"file {path}"] = "extra" if self["app"] and path == self["extra"] else before.get(f"file {path}")
+        serves(BOX_PORT, "peers", self["box"])
+        facts["unit box.service"] = "active" if self["box"] else None
         if self["site"]:
             serves(80, "peers", self["site"])
         if self["ledger"] == "replaced":

@@ -23,6 +23,8 @@ struct linux_status {
   uint64_t inode;
   // When content or status last changed, in nanoseconds since 1970: nobody can set it back.
   int64_t changed;
+  // When its content was last written, in the same way.
+  int64_t modified;
 };
 
 // Opening. `follow` says whether a link in the last part of the name is followed.
@@ -142,7 +144,7 @@ void linux_child_signal(const struct linux_child *child, int signal);
 // With this program's streams, to its end; returns its exit status.
 int linux_run_in_foreground(const char *program, char *_Nullable const *_Nullable arguments);
 // In place of this program, which goes on only where that fails.
-int linux_replace(const char *program, char *_Nullable const *_Nullable arguments);
+int linux_replace(const char *program, char *_Nullable const *_Nullable arguments, char *_Nullable const *_Nullable variables);
 
 // From here on SIGHUP, SIGINT and SIGTERM are read from a descriptor.
 int linux_catch_signals(void);
@@ -197,6 +199,14 @@ int linux_start_thread(void (*_Nonnull body)(void *_Nullable), void *_Nullable c
 
 // From here on the first SIGHUP, SIGINT or SIGTERM is only counted; the second one ends the program.
 int linux_count_interruptions(void);
+// Has SIGHUP, SIGINT and SIGTERM end the programs that this one has started, before they end this one.
+void linux_pass_on_signals(void);
+void linux_end_children(void);
+// A directory that these signals remove first; NULL for none.
+void linux_remove_when_interrupted(const char *_Nullable path);
+// An extended attribute of an open file.
+long linux_read_note(int descriptor, const char *name, void *buffer, size_t count);
+int linux_write_note(int descriptor, const char *name, const void *bytes, size_t count);
 int linux_interruptions(void);
 
 // time(2).

@@ -30,10 +30,13 @@ struct ServiceCheck {
     name = tree["service"]?.scalarText ?? "the service"
   }
 
+  /// Then commands are the image's, with its PATH and its user.
+  private var isContainer: Bool { tree["container"] != nil }
+
   // MARK: Programs
 
   private mutating func checkCommand() {
-    guard let first = tree["command"]?.elements.first, first["program"] == nil else { return }
+    guard let first = tree["command"]?.elements.first, first["program"] == nil, !isContainer else { return }
     if let text = first.scalarText, text.hasPrefix("/") { return }
     add(
       ProfileRules.commandStart, "the command of \(name) must start with a program", at: first.span,
@@ -53,6 +56,18 @@ struct ServiceCheck {
           ProfileRules.contradiction, "exclude only works with source", at: excluded.span,
           help: "set `source`, or remove exclude")
       }
+    }
+    for (_, node) in tree.named("program") + tree.named("files") where node["source"] == nil {
+      guard let build = node["build"] else { continue }
+      add(
+        ProfileRules.contradiction, "build only works with source", at: build.span,
+        help: "set `source` to the directory in which the command runs")
+    }
+    for (_, node) in tree.named("files") where node["source"] == nil {
+      guard let excluded = node["exclude"] else { continue }
+      add(
+        ProfileRules.contradiction, "exclude only works with source", at: excluded.span,
+        help: "set `source`, or remove exclude")
     }
     for (program, node) in tree.named("program")
     where !["nix", "source", "payload", "path"].contains(where: { node[$0] != nil }) {
@@ -119,7 +134,8 @@ struct ServiceCheck {
           ProfileRules.directoryTwice,
           "another state directory already has the path /var/lib/\(path)",
           at: place,
-          related: [Label("the other one is here", at: first)], help: "use a different path for each")
+          related: [Label("the other one is here", at: first)],
+          help: "give one of them a `path` of its own, relative to /var/lib, such as `path: \(name)-more`")
       }
       paths[path] = paths[path] ?? place
       if let owner = ReservedPath.owner(ofDirectory: path) { reserved("/var/lib/" + path, owner, at: place) }
@@ -155,7 +171,7 @@ struct ServiceCheck {
   private mutating func checkReaders() {
     let account = tree["user"]?.scalarText
     // Who reads the files of the others is the package's business.
-    guard account != "root", tree["command"] != nil else { return }
+    guard account != "root", tree["command"] != nil, !isContainer else { return }
     for (_, node) in tree.named("credentials") where account == nil {
       guard let path = node["path"] ?? node["paths"] else { continue }
       add(
@@ -206,7 +222,7 @@ struct ServiceCheck {
 
   /// With a static user, every choice works.
   private mutating func checkRunner(of task: Sourced<Name>, _ node: YAMLNode) {
-    guard tree["user"] == nil else { return }
+    guard tree["user"] == nil, !isContainer else { return }
     let isFilesOnly: Bool = ServiceShape.isFilesOnly(tree)
     guard let runner = node["run-as"] else {
       guard !isFilesOnly, !tree.named("state").isEmpty else { return }
@@ -325,7 +341,9 @@ struct ServiceCheck {
         ProfileRules.invalidValue, "a DNS probe must expect an IPv4 address", at: answer.span ?? node.span,
         help: "set the IPv4 address that the name resolves to")
     }
-    if let first = node["command"]?.elements.first, let word = first.scalarText, !word.hasPrefix("/") {
+    if let first = node["command"]?.elements.first, let word = first.scalarText, !word.hasPrefix("/"),
+      !isContainer
+    {
       add(
         ProfileRules.commandStart, "the probe's command must start with an absolute path",
         at: first.span,

@@ -6,7 +6,9 @@ internal import YAMLSources
 /// applied must not pass.
 enum ServiceShape {
   /// Keys with which a service needs no `program` and `command`.
-  static let alternatives: [String] = ["existing-unit", "files", "packages", "replaces", "tasks"]
+  static let alternatives: [String] = [
+    "existing-unit", "container", "files", "packages", "replaces", "tasks",
+  ]
 
   /// Keys that can run a `program`.
   static let programRunners: [String] = ["command", "tasks"]
@@ -20,7 +22,7 @@ enum ServiceShape {
     "writes",
     "runtime-directory",
     "working-directory", "user", "credentials", "environment", "environment-file", "limits", "files",
-    "validate",
+    "validate", "start.attempts",
     "reload", "unit.Unit", "unit.Service")
 
   private static let withoutUnit: KeySelection = KeySelection(
@@ -29,11 +31,13 @@ enum ServiceShape {
     "working-directory", "user", "credentials", "environment", "files", "validate", "tasks", "posture")
 
   static func isFilesOnly(_ service: YAMLNode) -> Bool {
-    service["command"] == nil && service["existing-unit"] == nil
+    service["command"] == nil && service["existing-unit"] == nil && service["container"] == nil
   }
 
   /// What is wrong on every node.
   static func report(on service: YAMLNode) -> Report {
+    let contained: Report = ContainerShape.report(on: service)
+    guard service["container"] == nil, !contained.hasErrors else { return contained }
     if service["existing-unit"] != nil {
       return refusals(
         ofPackage, in: service, help: "and set what the unit needs below `unit`, or in its NixOS module")
@@ -63,9 +67,21 @@ enum ServiceShape {
           node: name))
     }
     guard node.target.isNixOS else { return Report() }
+    // NixOS is the default, so the mistake may be in the node.
+    let choice: String =
+      node.target.system.span == nil && node.ownConfiguration == nil
+      ? "give nodes that should not run NixOS a `target`, such as {distribution: debian, version: \"13\"}; or "
+      : ""
     var report: Report = Report()
-    if service.existingUnit != nil {
-      report = refusals(ofModule, in: tree, help: "and configure the unit in its NixOS module")
+    switch service.kind {
+    case .generated, .files: break
+    case .existing: report = refusals(ofModule, in: tree, help: "and configure the unit in its NixOS module")
+    case .container(let container):
+      return Report(
+        Diagnostic(
+          OwnSystemRules.notOnNixOS, "container does not work on NixOS", at: container.origin.span,
+          help: choice
+            + "use `virtualisation.oci-containers` in a module, and name its unit in `existing-unit`"))
     }
     var lacks: [(key: String, node: YAMLNode?, instead: String)] = [
       (
@@ -76,7 +92,26 @@ enum ServiceShape {
         "health.leader", tree["health"]?["leader"],
         "remove it, and name the node that should go last in the group's `leader`"
       ),
+      (
+        "start.attempts", tree["start"]?["attempts"],
+        "remove it; `start.timeout` says how long the node waits"
+      ),
+      (
+        "try-first", tree.sourced("try-first", Grammar.truth)?.value == true ? tree["try-first"] : nil,
+        "remove it; `socket: true` on a port keeps connections waiting during a restart"
+      ),
     ]
+    for (_, program) in tree.named("program") {
+      lacks.append(
+        ("build", program["build"], "make the program a package of a flake, and name that with `nix`"))
+    }
+    for directory in service.directories {
+      lacks.append(
+        (
+          "a directory in files", tree["files"]?[directory.name.value.description],
+          "put it into the `source` of a program"
+        ))
+    }
     for (_, file) in tree.named("files") {
       lacks.append(
         (
@@ -106,7 +141,7 @@ enum ServiceShape {
       report.add(
         Diagnostic(
           OwnSystemRules.notOnNixOS, "\(lack.key) does not work on NixOS", at: lack.node?.span,
-          help: lack.instead))
+          help: choice + lack.instead))
     }
     return report
   }

@@ -7,7 +7,7 @@ public struct ProjectPlaces: Sendable {
   private let project: String
   private let profiles: String
   private let secrets: String
-  private let out: String
+  let out: String
 
   public init(project: String = "", profiles: String, secrets: String, out: String) {
     (self.project, self.profiles, self.secrets, self.out) = (project, profiles, secrets, out)

@@ -6,12 +6,28 @@ internal import Host
 /// A file of a program, read once.
 struct ScannedFile {
   let file: Program.PayloadFile
-  /// Its first bytes.
-  let start: [UInt8]
+  /// Where it is read.
+  let path: String
+  /// See `FileTree.Member`.
+  let link: String?
+  /// Whether Git LFS has left it in place of the file.
+  let isPointer: Bool
   /// Whether only its owner can read it.
   let isOwnersOnly: Bool
   /// What secret it is, such as `a private key`.
   let secret: String?
+
+  /// Reads its first bytes, which would take much room for all files.
+  func start(_ rule: Rule) throws(ShippingFlaw) -> [UInt8] {
+    do throws(HostError) { return try HostReader(path).read(PayloadContent.length) } catch {
+      throw Self.flaw(rule, error, in: file.source)
+    }
+  }
+
+  private static func flaw(_ rule: Rule, _ error: HostError, in source: String) -> ShippingFlaw {
+    let shown = HostError(operation: error.operation, path: source, errno: error.errno)
+    return ShippingFlaw(rule, "is not complete: \(shown.message)", help: "make the file readable")
+  }
 
   /// - Parameter source: Gives a member's path relative to the fleet's directory.
   static func scan(
@@ -34,12 +50,11 @@ struct ScannedFile {
           isExecutable: member.isExecutable)
         files.append(
           ScannedFile(
-            file: file, start: Array(start.prefix(PayloadContent.length)),
+            file: file, path: member.path, link: member.link, isPointer: PayloadContent.isPointer(start),
             isOwnersOnly: reader.status.mode & 0o044 == 0,
             secret: SecretContent.kind(of: start, names: [member.name, member.path].map(FileTree.name))))
       } catch {
-        let shown = HostError(operation: error.operation, path: source(member), errno: error.errno)
-        throw ShippingFlaw(rule, "is not complete: \(shown.message)", help: "make the file readable")
+        throw flaw(rule, error, in: source(member))
       }
     }
     guard size <= ProfileLimits.payloadBytes else {
@@ -49,11 +64,24 @@ struct ScannedFile {
   }
 
   /// The file as the executable of a program.
-  func payload(origin: Origin, digest digestOrigin: Origin) -> Program.Payload {
+  func payload(startingWith start: [UInt8], origin: Origin, digest digestOrigin: Origin) -> Program.Payload {
     var payload = Program.Payload(
       path: Sourced(file.source, origin), digest: Sourced(file.digest, digestOrigin), size: file.size)
     payload.architecture = PayloadContent.architecture(of: start)
     payload.interpreter = PayloadContent.interpreter(of: start)
     return payload
+  }
+}
+
+extension ShippedDirectory {
+  /// - Parameter links: Those that stay links. They lead to paths in `root`.
+  convenience init(
+    _ files: [ScannedFile], keeping links: [(name: String, path: String, target: String)], in root: String
+  ) {
+    let kept: Set<String?> = Set(links.map(\.path))
+    self.init(
+      files: files.filter { !kept.contains($0.link) }.map(\.file),
+      links: links.map { Link(name: $0.name, target: FileTree.relative($0.target, to: root) ?? "") },
+      copies: links.isEmpty ? nil : files.map(\.file))
   }
 }

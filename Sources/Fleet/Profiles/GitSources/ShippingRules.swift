@@ -3,7 +3,10 @@ public import Diagnostics
 /// What a release takes from the repository and from directories.
 public enum ShippingRules {
   /// All of them, in order of code.
-  public static let all: [Rule] = [missing, outside, secret, untracked, noCommit, futureCommit, privateFile]
+  public static let all: [Rule] = [
+    missing, outside, secret, untracked, noCommit, futureCommit, privateFile, notBuilt, failedBuild,
+    unfitImage, lostVolume,
+  ]
 
   static let missing = Rule(
     "FL080", "source-missing",
@@ -50,6 +53,34 @@ public enum ShippingRules {
     example: "program: {server: {payload: app, executable: server.py, sha256: …}}  # with app/.env",
     instead: "program: {server: {source: app, executable: server.py}}",
     ignoreWhen: "The files are public.")
+  public static let notBuilt: Rule = Rule(
+    "FL087", "output-not-built", .warning,
+    finds: "A build step that has not run since its source or its command changed.",
+    why: "Only commands that make a bundle run the step, so this one cannot look at what the nodes will get.",
+    example: "program: {server: {source: ../.., build: {command: [make], output: server}}}  # after an edit",
+    instead: "imagegen build  # then the same profile",
+    ignoreWhen: "You only want to check the profiles, as in a fresh clone.")
+  public static let failedBuild: Rule = Rule(
+    "FL088", "build-step-failed",
+    finds: "A build step that fails, or that does not leave its output.",
+    why: "The nodes would get an incomplete program, or the one of an earlier commit.",
+    example: "program: {server: {source: ../.., build: {command: [make], output: sever}}}",
+    instead: "program: {server: {source: ../.., build: {command: [make], output: server}}}")
+  public static let unfitImage: Rule = Rule(
+    "FL110", "unfit-image",
+    finds:
+      "A container's image that is damaged, incomplete or for another architecture, or an archive that is not one image.",
+    why: "Podman could not unpack it on the node, or the container could not start.",
+    example: "container: {archive: web-arm64.tar}  # for a node with x86_64",
+    instead: "container: {archive: web-amd64.tar}")
+  static let lostVolume: Rule = Rule(
+    "FL111", "volume-without-state", .warning,
+    finds: "A `VOLUME` of a container's image for which the service has no `state`.",
+    why:
+      "The container starts from its image every time, so what it has written there is lost at every restart.",
+    example: "container: {from: \"postgres:17\"}  # without state",
+    instead: "state: {data: {at: /var/lib/postgresql/data}}",
+    ignoreWhen: "The directory is only a cache.")
 }
 
 /// What is wrong with files, before it is known which profile names them.

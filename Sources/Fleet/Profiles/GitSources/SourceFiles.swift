@@ -11,6 +11,7 @@ struct SourceFiles {
   let top: String
   let isDirectory: Bool
   let files: [ScannedFile]
+  let shipped: ShippedDirectory
   /// Names of the files that git neither tracks nor ignores.
   let untracked: [String]
   /// Exclusions that match nothing.
@@ -44,7 +45,12 @@ struct SourceFiles {
     files = try ScannedFile.scan(selection.members, rule: ShippingRules.missing) {
       WorkingFolder.way(from: places.fleets[0], to: $0.path)
     }
-    let tracked = tree.tracked.entries.compactMap { FileTree.relative($0.path, to: path) }
+    // A small source is shipped file by file, which takes copies.
+    let isTree: Bool = files.count > ShippedTrees.mostListed.each
+    let inner = selection.links.filter { isTree && names([$0.target]).count == 1 }
+    shipped = ShippedDirectory(files, keeping: inner, in: path)
+    let tracked =
+      excluded.isEmpty ? [] : tree.tracked.entries.compactMap { FileTree.relative($0.path, to: path) }
     // What is behind a link has no entry of its own.
     idle = excluded.filter { name in
       !tracked.contains { FileTree.relative($0, to: name) != nil || FileTree.relative(name, to: $0) != nil }
@@ -74,7 +80,7 @@ struct SourceFiles {
             "store the secret with `imagegen secrets set NAME`, run `git rm --cached \(file)` and add the file to .gitignore"
             + (isDirectory ? "; or add \(found.file.name) to the program's `exclude`" : ""))
       }
-      guard PayloadContent.isPointer(found.start) else { return nil }
+      guard found.isPointer else { return nil }
       return ShippingFlaw(ShippingRules.missing, "\(subject) a Git LFS pointer", help: "run `git lfs pull`")
     }
   }

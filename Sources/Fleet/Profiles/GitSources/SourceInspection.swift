@@ -23,17 +23,80 @@ struct SourceInspection {
     }
     for (name, node) in template.tree.named("files") {
       guard let source = node.text("source") else { continue }
-      do throws(Diagnostic) { template.sourceTexts[name.value] = try text(of: source) } catch {
+      do throws(Diagnostic) {
+        if let directory = try directory(name, from: source, node, of: template) {
+          template.fixed.directories.append(directory)
+        } else {
+          template.sourceTexts[name.value] = try text(of: source)
+        }
+      } catch {
         reader.add(error)
       }
     }
+    if var container = template.fixed.container, let node = template.tree["container"] {
+      do throws(Diagnostic) { container.step = try ImageInspection(reader: reader).step(of: node) } catch {
+        reader.add(error)
+      }
+      template.fixed.kind = .container(container)
+    }
+    template.fixed.directories.sort { $0.name.value < $1.name.value }
     return template
+  }
+
+  /// `nil` for a single file.
+  private func directory(
+    _ name: Sourced<Name>, from source: Sourced<String>, _ node: YAMLNode, of template: ServiceTemplate
+  )
+    throws(Diagnostic) -> ServiceDirectory?
+  {
+    let (isBuilt, excluded): (Bool, [Sourced<String>]) = (
+      node["build"] != nil, node.list("exclude") { WorkingFolder.trimmed($0) }
+    )
+    let found: SourceFiles? = reader.read(
+      source, excluded: isBuilt ? [] : excluded.map(\.value), isShipped: !isBuilt)
+    guard isBuilt || found?.isDirectory == true else {
+      guard found != nil, let first = excluded.first else { return nil }
+      throw Diagnostic(
+        ProfileRules.contradiction, "source \(source.value) is a single file", at: first.span,
+        help: "remove `exclude`")
+    }
+    let allowed: [String] =
+      ["path", "source", "build", "exclude"] + (template.tree["reload"] == nil ? [] : ["restart"])
+    for entry in node.entries where !allowed.contains(entry.key) {
+      reader.add(
+        Diagnostic(
+          ProfileRules.contradiction,
+          entry.key == "restart"
+            ? "restart only works with reload" : "\(entry.key) does not work for a directory",
+          at: entry.keySpan,
+          help:
+            "remove it; a file that needs it can be another entry of `files`, with a `path` in this directory"
+        ))
+    }
+    if let found {
+      warn(of: found, source, excluded: isBuilt ? [] : excluded, output: node["build"]?["output"]?.scalarText)
+    }
+    let standard: TargetPath = TargetPath("/etc/\(template.fixed.name.value)/\(name.value)") ?? .root
+    var directory: ServiceDirectory = ServiceDirectory(
+      name: name, path: node.sourced("path", TargetPath.init, default: standard, named: "file.path"),
+      content: isBuilt ? nil : found?.shipped, build: found.flatMap { BuildStep(of: node, source: $0) })
+    directory.restarts = node.sourced("restart", Grammar.truth)?.value ?? false
+    return directory
   }
 
   private func fill(
     _ program: inout Program, from source: Sourced<String>, _ node: YAMLNode, isStarted: Bool
   ) throws(Diagnostic) {
     let excluded = node.list("exclude") { WorkingFolder.trimmed($0) }
+    if let output = node["build"]?["output"]?.scalarText {
+      guard let inputs = reader.read(source, isShipped: false) else { return }
+      (program.build, program.isFromSource) = (BuildStep(of: node, source: inputs), true)
+      warn(of: inputs, source, excluded: [], output: output)
+      if let name = node.text("executable"), let finding = PayloadDirectory.misplacement(of: name, node) {
+        throw finding
+      }
+      return
+    }
     guard let found = reader.read(source, excluded: excluded.map(\.value)) else { return }
     let subject = "source \(source.value)"
     if !found.isDirectory, let name = excluded.first {
@@ -46,27 +109,42 @@ struct SourceInspection {
         ShippingRules.missing, "\(subject) has no name that a command can start with", at: source.span,
         help: "set `executable` to the file's name on the node")
     }
-    if let flaw = PayloadContent.flaw(in: main.start, isExecuted: isStarted) {
+    let start: [UInt8]
+    do throws(ShippingFlaw) { start = try main.start(ShippingRules.missing) } catch {
+      throw error.finding(of: subject, at: source.span)
+    }
+    if let flaw = PayloadContent.flaw(in: start, isExecuted: isStarted) {
       throw Diagnostic(
         MeaningRules.payloadUnusable,
         "\(found.isDirectory ? "\(main.file.name) in " : "")\(subject) \(flaw.message)",
         at: found.isDirectory ? program.executable.span : source.span,
-        help: main.start.isEmpty ? "name the file that has the program" : flaw.help)
+        help: start.isEmpty ? "name the file that has the program" : flaw.help)
     }
-    program.payload = main.payload(origin: source.origin, digest: source.origin)
+    program.payload = main.payload(startingWith: start, origin: source.origin, digest: source.origin)
     program.isFromSource = true
-    program.companions = found.files.map(\.file).filter { $0.name != main.file.name }
+    program.directory = found.isDirectory ? found.shipped : nil
+    warn(of: found, source, excluded: excluded, output: nil)
+  }
+
+  /// - Parameter output: That of a build step, which git need not know.
+  private func warn(
+    of found: SourceFiles, _ source: Sourced<String>, excluded: [Sourced<String>], output: String?
+  ) {
+    let subject: String = "source \(source.value)"
     for name in excluded where found.idle.contains(name.value) {
       reader.add(
         Diagnostic(
           IntentRules.idleKey, "\(subject) has no tracked \(name.value)", at: name.span,
           help: "write the path relative to the source, or remove it"))
     }
-    guard !found.untracked.isEmpty else { return }
+    let untracked: [String] = found.untracked.filter { name in
+      output.flatMap { FileTree.relative(name, to: WorkingFolder.trimmed($0)) } == nil
+    }
+    guard !untracked.isEmpty else { return }
+    let effect: String = output == nil ? "the release lacks" : "the build step does not run again for"
     reader.add(
       Diagnostic(
-        ShippingRules.untracked,
-        "the release lacks what git does not track in \(subject): \(found.untracked.abridged())",
+        ShippingRules.untracked, "\(effect) what git does not track in \(subject): \(untracked.abridged())",
         at: source.span, help: "run `git add` for what the program needs, and name the rest in .gitignore"))
   }
 
@@ -86,7 +164,7 @@ struct SourceInspection {
       throw Diagnostic(
         ShippingRules.missing, "git \(isIgnored ? "ignores" : "does not track") \(name.value)", at: name.span,
         help: "run `git add \(isIgnored ? "--force " : "")\(SourceFiles.word(path, in: found.top))`"
-          + (isIgnored ? ", or use `payload` for a program that is compiled" : ""))
+          + (isIgnored ? ", or let `build` make a program that is compiled" : ""))
     }
     let near = Suggestion.nearest(to: name.value, in: found.files.map(\.file.name))
     throw Diagnostic(
@@ -102,7 +180,7 @@ struct SourceInspection {
       throw Diagnostic(
         ShippingRules.missing, "source \(source.value) is not a UTF-8 text file of at most 1 MiB",
         at: source.span,
-        help: "put directories and other files into the `source` of a program")
+        help: "put it into a directory, and name that as the `source`")
     }
     return ServiceTemplate.SourceText(text: text, isExecutable: found.files[0].file.isExecutable)
   }

@@ -16,6 +16,7 @@ final class SourceReader: Sendable {
     var sources: [[String]: Result<SourceFiles, ShippingFlaw>] = [:]
     var findings: Set<Diagnostic> = []
     var report = Report()
+    var hasBuildSteps: Bool = false
 
     var files: [SourceFiles] { sources.values.compactMap { try? $0.get() } }
   }
@@ -26,6 +27,8 @@ final class SourceReader: Sendable {
   init(_ profiles: ProfileSet) { self.profiles = profiles }
 
   var report: Report { state.withLock { $0.report } }
+
+  var hasBuildSteps: Bool { state.withLock { $0.hasBuildSteps } }
 
   /// Whether a source that was read differs from the commit.
   var hasChanges: Bool { state.withLock { $0.files.contains(where: \.hasChanges) } }
@@ -66,24 +69,36 @@ final class SourceReader: Sendable {
     return try? result.get()
   }
 
+  func noteBuildStep() { state.withLock { $0.hasBuildSteps = true } }
+
+  /// Where a path of a profile leads: absolute, without links.
+  func path(of source: Sourced<String>) -> String {
+    let folder = source.span.flatMap { profiles.folder(of: $0.source) } ?? profiles.folders[0]
+    return HostFile.real(folder.path + "/" + source.value)
+  }
+
   /// The files of a source; `nil` if there is an error in them.
-  func read(_ source: Sourced<String>, excluded: [String] = []) -> SourceFiles? {
+  ///
+  /// - Parameter isShipped: If not, they are the inputs of a build step, and may have secrets for its tests.
+  func read(_ source: Sourced<String>, excluded: [String] = [], isShipped: Bool = true) -> SourceFiles? {
     let subject = "source \(source.value)"
     guard let (tree, places) = checkout(for: subject, ShippingRules.missing, at: source.span) else {
       return nil
     }
-    let folder = source.span.flatMap { profiles.folder(of: $0.source) } ?? profiles.folders[0]
-    let path = HostFile.real(folder.path + "/" + source.value)
+    let path = self.path(of: source)
     let known = state.withLock { $0.sources[[path] + excluded] }
     let result =
       known
       ?? Result { () throws(ShippingFlaw) in
         try SourceFiles(path, excluded: excluded, in: tree, places: places)
       }
-    state.withLock { $0.sources[[path] + excluded] = result }
+    state.withLock { state in
+      state.sources[[path] + excluded] = result
+      state.hasBuildSteps = state.hasBuildSteps || !isShipped
+    }
     let flaws: [ShippingFlaw] =
       switch result {
-      case .success(let files): files.flaws
+      case .success(let files): isShipped ? files.flaws : []
       case .failure(let flaw): [flaw]
       }
     for flaw in flaws { add(flaw.finding(of: subject, at: source.span)) }

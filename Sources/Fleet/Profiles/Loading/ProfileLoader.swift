@@ -17,6 +17,7 @@ public struct ProfileLoader {
   private var folders: [ProfileFolder] = []
   private let reading: ProfileReading
   private var damage: [Damage] = []
+  private var usesBase: Bool = false
 
   /// Reads `fleet.yaml`, services and roles of `folder`, and of the fleet it uses; lists nodes.
   ///
@@ -68,7 +69,7 @@ public struct ProfileLoader {
       isWhole: isWhole || reading == .salvaging,
       services: services, roles: roles, digests: digests)
     set.lock = lock
-    (set.reading, set.damage) = (reading, damage)
+    (set.reading, set.damage, set.usesBase) = (reading, damage, usesBase)
     return set
   }
 
@@ -87,6 +88,7 @@ public struct ProfileLoader {
       }
       checkNames(in: used.folder)
       loadFolders(used.folder)
+      usesBase = nodes.isEmpty
     }
     var composition = Composition()
     var fleet = composition.merge(base.map { layer($0) }, layer(tree), as: FleetSchema.document)

@@ -41,6 +41,10 @@ public struct ProfileSet: Sendable {
   let folders: [ProfileFolder]
   /// The fleet's folder as the user gave it: `profiles/plasmacloud`.
   public var folder: String { folders[0].path }
+  /// The directory in which the fleets are that can use this one.
+  public var parentFolder: String { folders[0].neighbour("..").path }
+  /// Whether the fleet that it uses is a base: it has no nodes, so no command works on it.
+  var usesBase: Bool = false
   /// In order of name.
   public internal(set) var nodes: [NodeFile]
   /// `fleet.yaml`, put over the one it uses, without `defaults`.

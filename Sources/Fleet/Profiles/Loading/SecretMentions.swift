@@ -11,7 +11,7 @@ public struct SecretMentions {
 
   private struct File {
     let path: String
-    /// Whether it is not that of a fleet which this one `uses`.
+    /// Whether it is this fleet's or its base's, and not that of another fleet with a store.
     let isOwn: Bool
     let bytes: [UInt8]
     /// The mapping `secrets`, if it declares the secret.
@@ -28,7 +28,10 @@ public struct SecretMentions {
     keys = secret.kind.value == .givenCertificate ? ["secret", "certificate"] : ["secret"]
     let shared: [(path: String, isOwn: Bool)] = profiles.digests.filter { $0.path.hasSuffix(".yaml") }.map {
       let folder: ProfileFolder = profiles.folder(of: $0.source) ?? profiles.folders[0]
-      return (folder.path + "/" + $0.path.dropFirst(folder.prefix.count), folder.path == profiles.folder)
+      return (
+        folder.path + "/" + $0.path.dropFirst(folder.prefix.count),
+        profiles.usesBase || folder.path == profiles.folder
+      )
     }
     for (path, isOwn) in shared + profiles.nodes.map({ ($0.path, $0.folder.path == profiles.folder) }) {
       let bytes: [UInt8] = try HostFile.read(path, limit: ProfileLimits.fileBytes)
@@ -106,8 +109,12 @@ public struct SecretMentions {
 }
 
 extension ProfileSet {
-  /// Whether it is that fleet, or `uses` it.
-  public func includes(_ other: ProfileSet) -> Bool {
-    folders.contains { HostFile.real($0.path) == HostFile.real(other.folder) }
+  /// Whether a path is in its directory, or in that of the fleet which it `uses`.
+  public func includes(_ path: String) -> Bool {
+    folders.contains { FileTree.relative(HostFile.real(path), to: HostFile.real($0.path)) != nil }
+  }
+
+  public func uses(_ other: ProfileSet) -> Bool {
+    folders.dropFirst().contains { HostFile.real($0.path) == HostFile.real(other.folder) }
   }
 }

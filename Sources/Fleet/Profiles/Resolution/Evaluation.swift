@@ -21,6 +21,8 @@ struct Evaluation {
   var namedPeers: Set<Name> = []
   /// For those that it calls at a port that is bound to a network: that network.
   var peerNetworks: [Name: Sourced<Name>] = [:]
+  /// The service's own ports that references have named.
+  var namedPorts: Set<Name> = []
   /// Whether the node runs NixOS.
   var isNixOS = false
   /// The secrets in the file that is being evaluated; `nil` anywhere else.
@@ -178,16 +180,19 @@ struct Evaluation {
         return text(file.path.value.description)
       }
       let file = service.files.first { $0.name.value.description == word }
-      guard let file else {
-        return unknown(leading, "file", word, service.files.map(\.name.value.description))
+      guard
+        let path = file?.path ?? service.directories.first(where: { $0.name.value.description == word })?.path
+      else {
+        let names: [Sourced<Name>] = service.files.map(\.name) + service.directories.map(\.name)
+        return unknown(leading, "file", word, names.map(\.value.description))
       }
-      return text(file.path.value.description)
+      return text(path.value.description)
     case "state":
       let state = service.state.first { $0.name.value.description == word }
       guard let state else {
         return unknown(leading, "state directory", word, service.state.map(\.name.value.description))
       }
-      return text(path("/var/lib/" + state.path.value, in: node))
+      return text(path(state.seenPath, in: node))
     case "env":
       report.add(
         Diagnostic(
@@ -282,6 +287,7 @@ struct Evaluation {
       return .text(Sourced(address.value.description, origin))
     }
     guard let port else { return unknown(leading, "port", word, service.ports.map(\.name.value.description)) }
+    namedPorts.insert(port.name.value)
     if leading.key == "port" { return .integer(Sourced(Int(port.number.value.value), origin)) }
     if port.isLoopback { return .text(Sourced("127.0.0.1:\(port.number.value)", origin)) }
     if leading.key == "listen", let wildcard = wildcard(for: port) {
@@ -292,12 +298,23 @@ struct Evaluation {
       }
       return .text(Sourced("\(wildcard):\(port.number.value)", origin))
     }
+    return ownAddress(of: port, at: leading.value.span).map { .text(Sourced($0, origin)) }
+  }
+
+  /// What `{listen: PORT}` would say.
+  mutating func socketAddress(of port: Port, at span: Span) -> String? {
+    (port.isLoopback ? "127.0.0.1" : wildcard(for: port)).map { "\($0):\(port.number.value)" }
+      ?? ownAddress(of: port, at: span)
+  }
+
+  private mutating func ownAddress(of port: Port, at span: Span) -> String? {
     guard
       let address = entry.addresses.first(where: { port.network == nil || $0.network == port.network?.value })
     else {
-      return unreachable("\(lack(of: entry)) for port \(word)", at: leading.value.span)
+      _ = unreachable("\(lack(of: entry)) for port \(port.name.value)", at: span)
+      return nil
     }
-    return .text(Sourced("\(address.address.value.bracketed):\(port.number.value)", origin))
+    return "\(address.address.value.bracketed):\(port.number.value)"
   }
 
   /// Where a service listens that is bound to no address: all of those that the node has, or will be given. The kernel
@@ -339,6 +356,7 @@ struct Evaluation {
     }
     var words = names(of: entry)
     words.port = port?.number.value.description
+    if let port, form.value.contains("{port}") { namedPorts.insert(port.name.value) }
     if port?.isLoopback ?? false {
       words.address = "127.0.0.1"
     } else if let own = entry.addresses.first(where: { network == nil || $0.network == network }) {

@@ -34,12 +34,17 @@ public struct FleetContext: Sendable {
   let ownModules = OwnModuleReader()
   /// What a drill makes of each node, in place of an edit of the profiles.
   public var variation: (@Sendable (inout Node) -> Void)?
+  /// Whether a list of nodes in a file is cut short. Such lists make a fleet's work quadratic.
+  public private(set) var abridgesFiles: Bool = false
   let sources: SourceReader
+  private let outputs: BuiltOutputs
   /// The errors in spite of which salvaged profiles are used.
   public var flaws: Report = Report()
 
   /// What was found in sources and in the commit. Errors stop a build, and no other command.
   public var shipping: Report { sources.report }
+  /// `nil` for a fleet without build steps.
+  public var builtOutputs: BuiltOutputs? { sources.hasBuildSteps ? outputs : nil }
   /// Of all files that come from sources; `nil` without any.
   public var sourceDigest: SHA256Digest? { sources.digest }
 
@@ -52,6 +57,7 @@ public struct FleetContext: Sendable {
     self.fleet = fleet
     self.profiles = profiles
     self.sources = sources
+    outputs = BuiltOutputs(profiles)
     self.templates = templates
     unitNames = templates.mapValues(\.fixed.unit)
     secureOnLoopback = Set(templates.filter(\.value.isSecureOnLoopback).keys)
@@ -64,6 +70,13 @@ public struct FleetContext: Sendable {
     groups = Dictionary(fleet.groups.values.map { ($0.service.value, $0) }) {
       $0.name.value < $1.name.value ? $0 : $1
     }
+  }
+
+  /// For commands that write no file of a node, and read none.
+  public var withoutFileContents: FleetContext {
+    var context: FleetContext = self
+    context.abridgesFiles = true
+    return context
   }
 
   /// Whether something was found in a service already.

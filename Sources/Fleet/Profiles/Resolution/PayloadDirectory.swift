@@ -6,11 +6,12 @@ internal import YAMLSources
 
 /// A payload that is a directory: a program with what lies beside it.
 ///
-/// Its digest is that of the list which `sha256sum` prints of all files, in order of their names' bytes.
+/// Its digest is that of the list which `sha256sum` prints of all files, in order of their names' bytes. A link counts as a
+/// copy of what it leads to.
 enum PayloadDirectory {
   struct Found {
     let payload: Program.Payload
-    let companions: [Program.PayloadFile]
+    let directory: ShippedDirectory
   }
 
   static func isDirectory(_ path: String, in folder: ProfileFolder) -> Bool {
@@ -31,8 +32,8 @@ enum PayloadDirectory {
         "set `executable` to the path of the program in it")
     }
     if let finding = misplacement(of: executable, node) { return Checked(nil, Report(finding)) }
-    let files: [ScannedFile]
-    do throws(ShippingFlaw) { files = try scan(path.value, in: folder) } catch {
+    let (files, directory): ([ScannedFile], ShippedDirectory)
+    do throws(ShippingFlaw) { (files, directory) = try scan(path.value, in: folder) } catch {
       return Checked(nil, Report(error.finding(of: "payload \(path.value)", at: path.span)))
     }
     for flaw in privateFiles(among: files) {
@@ -44,7 +45,11 @@ enum PayloadDirectory {
         MeaningRules.payloadMissing, "payload \(path.value) does not contain \(executable.value)",
         executable.span, near.map { "did you mean \($0)?" })
     }
-    if let flaw = PayloadContent.flaw(in: program.start, isExecuted: true) {
+    let start: [UInt8]
+    do throws(ShippingFlaw) { start = try program.start(MeaningRules.payloadMissing) } catch {
+      return Checked(nil, Report(error.finding(of: "payload \(path.value)", at: path.span)))
+    }
+    if let flaw = PayloadContent.flaw(in: start, isExecuted: true) {
       return refuse(
         MeaningRules.payloadUnusable, "\(executable.value) in payload \(path.value) \(flaw.message)",
         executable.span, flaw.help)
@@ -60,8 +65,8 @@ enum PayloadDirectory {
         node["sha256"]?.span ?? path.span, "if its files are right, set sha256 to \(digest)")
     }
     let found = Found(
-      payload: program.payload(origin: path.origin, digest: expected.origin),
-      companions: files.map(\.file).filter { $0.name != executable.value })
+      payload: program.payload(startingWith: start, origin: path.origin, digest: expected.origin),
+      directory: directory)
     return Checked(found, report)
   }
 
@@ -74,16 +79,31 @@ enum PayloadDirectory {
       help: "write the path of the program: the other files are installed around it")
   }
 
-  private static func scan(_ path: String, in folder: ProfileFolder) throws(ShippingFlaw) -> [ScannedFile] {
+  private static func scan(_ path: String, in folder: ProfileFolder) throws(ShippingFlaw) -> (
+    [ScannedFile], ShippedDirectory
+  ) {
     let (rule, root) = (MeaningRules.payloadMissing, HostFile.real(folder.path + "/" + path))
     guard FileTree.relative(root, to: HostFile.real(folder.path)) == path else {
       throw ShippingFlaw(rule, "is behind a link", help: "copy the directory itself to \(folder.shown(path))")
     }
+    return try scan(root: root, rule: rule) { folder.prefix + path + "/" + $0 }
+  }
+
+  /// - Parameters:
+  ///   - root: Absolute, without links.
+  ///   - source: Gives a name's path relative to the fleet's directory.
+  static func scan(root: String, excluded: [String] = [], rule: Rule, source: (String) -> String)
+    throws(ShippingFlaw) -> ([ScannedFile], ShippedDirectory)
+  {
     var tree = FileTree()
     do throws(HostError) { try collect(try HostFolder(root), into: &tree) } catch {
       throw ShippingFlaw(rule, "is not complete: \(error.message)", help: "make the directory readable")
     }
-    let selection = try tree.select(root, rule: rule)
+    let selection = try tree.select(root, rule: rule) { name, path, _ in
+      [name, FileTree.relative(path, to: root) ?? name].contains { name in
+        excluded.contains { FileTree.relative(name, to: $0) != nil }
+      }
+    }
     // A link to an empty directory gives as little as the directory does.
     let stray = selection.strays.first {
       FileTree.relative($0.target, to: root) == nil || (try? HostFile.status($0.target)) == nil
@@ -98,13 +118,13 @@ enum PayloadDirectory {
           ? "a virtual environment works only where it was created: use `pip install --target DIRECTORY` instead"
           : "remove the link, or replace it with the file itself")
     }
-    return try ScannedFile.scan(selection.members, rule: rule) { folder.prefix + path + "/" + $0.name }
+    let files: [ScannedFile] = try ScannedFile.scan(selection.members, rule: rule) { source($0.name) }
+    return (files, ShippedDirectory(files, keeping: selection.links, in: root))
   }
 
   private static func collect(_ directory: borrowing HostFolder, into tree: inout FileTree) throws(HostError)
   {
-    // More than both limits together is too much in any case.
-    for entry in try directory.list() where tree.entries.count <= 2 * FileTree.mostFiles {
+    for entry in try directory.list() where tree.entries.count <= FileTree.mostFiles {
       let kind: FileTree.Kind
       switch entry.kind {
       case .directory:
@@ -119,7 +139,9 @@ enum PayloadDirectory {
   }
 
   private static func privateFiles(among files: [ScannedFile]) -> [ShippingFlaw] {
-    let isOfGit = { (found: ScannedFile) in found.file.name.split(separator: "/").contains(".git") }
+    let isOfGit = { (found: ScannedFile) in
+      found.file.name.utf8.split(separator: 47).contains { $0.elementsEqual(".git".utf8) }
+    }
     let others = files.filter { !isOfGit($0) }
     let closed = others.filter { $0.isOwnersOnly && $0.secret == nil }.map(\.file.name)
     var flaws = others.compactMap { found in

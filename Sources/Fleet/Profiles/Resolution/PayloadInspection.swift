@@ -26,7 +26,7 @@ enum PayloadInspection {
           let index = template.fixed.programs.firstIndex(where: { $0.name.value == name.value })
         {
           template.fixed.programs[index].payload = found.payload
-          template.fixed.programs[index].companions = found.companions
+          template.fixed.programs[index].directory = found.directory
         }
         continue
       }
@@ -104,10 +104,12 @@ enum PayloadInspection {
     var hash = SHA256()
     var start: [UInt8] = []
     while true {
-      let chunk = try reader.read(1 << 18)
-      if chunk.isEmpty { return (hash.finish(), start) }
-      if start.isEmpty { start = Array(chunk.prefix(length)) }
+      // Most files of a directory take one small read.
+      let count: Int = min(max(reader.status.size + 1, length), 1 << 18)
+      let chunk = try reader.read(count)
+      if start.isEmpty { start = chunk.count <= length ? chunk : Array(chunk.prefix(length)) }
       hash.update(chunk)
+      if chunk.count < count { return (hash.finish(), start) }
     }
   }
 }

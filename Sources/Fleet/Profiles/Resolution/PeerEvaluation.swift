@@ -22,7 +22,8 @@ extension Evaluation {
     }
     let isOthersOnly = node["except"]?.scalarText == "self"
     var values: [ConfigurationValue] = []
-    var peers = peers(of: name)
+    // One of two may be the node itself.
+    var peers = peers(of: name, limit: context.abridgesFiles && fileSecrets != nil ? 2 : .max)
     if node["include"]?.scalarText == "self", !peers.contains(where: { $0.name.value == entry.name.value }) {
       peers.append(entry)
     }
@@ -58,9 +59,9 @@ extension Evaluation {
   }
 
   /// The nodes a service's peers are: the voters as this node sees them, or all that run it.
-  func peers(of service: Name) -> [NodeEntry] {
+  func peers(of service: Name, limit: Int = .max) -> [NodeEntry] {
     guard let group = context.group(of: service) else {
-      return (context.runners[service] ?? []).map { context.fleet.roster[Int($0)] }
+      return (context.runners[service] ?? []).prefix(limit).map { context.fleet.roster[Int($0)] }
     }
     let names = entry.initialPeers[group.name.value] ?? group.voters
     return names.compactMap { context.entry($0.value) }

@@ -127,7 +127,7 @@ extension Evaluation {
   mutating func secretValue(_ node: YAMLNode, _ word: String) -> ConfigurationValue? {
     guard fileSecrets != nil, !isNixOS else {
       let instead: String =
-        "move it to `environment`, or write {secret: \(word)} where the program takes the path of a file"
+        "move it to `environment`; {secret: \(word)} gives the path of a file, and suits only a setting that takes one"
       add(
         fileSecrets == nil
           ? Diagnostic(

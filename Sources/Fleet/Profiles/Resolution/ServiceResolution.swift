@@ -9,6 +9,9 @@ struct ServiceResolution {
   let secretsDirectory: TargetPath
   var evaluation: Evaluation
   var deliveries: [Delivery] = []
+  var isTwin: Bool = false
+  /// The ports that the program is told of, in its command, its variables or its files.
+  private(set) var passedPorts: Set<Name> = []
 
   init(template: ServiceTemplate, secretsDirectory: TargetPath, evaluation: Evaluation) {
     self.template = template
@@ -31,20 +34,27 @@ struct ServiceResolution {
   mutating func resolve(
     nodeRequestName: (Name) -> String, altNames: (names: [String], addresses: [IPAddress])
   ) {
+    let fresh: ServiceResolution = self
     _ = ports()
+    sockets()
     evaluation.service.posture = posture()
+    evaluation.namedPorts = []
     credentials(nodeRequestName: nodeRequestName, altNames: altNames)
     files()
     environment()
     secretEnvironment()
     checkRawCommands()
     evaluation.service.command = command()
+    passedPorts = evaluation.namedPorts
     evaluation.service.validation = validation()
     evaluation.service.reload = reload()
     evaluation.service.health = health()
+    checkProbesOfSockets()
+    evaluation.service.start.attempts = attempts()
     evaluation.service.join = join()
     evaluation.service.setup = setup()
     evaluation.service.tasks = tasks()
+    shipImage()
     for directive in (template.tree["unit"]?.entries ?? []).flatMap(\.value.entries) {
       for value in [directive.value] + directive.value.elements { evaluation.checkTypedReferences(in: value) }
     }
@@ -59,6 +69,10 @@ struct ServiceResolution {
         ? Service.joinUnit(of: other)
         : evaluation.context.unitNames[other] ?? "\(other).service"
       return dependency
+    }
+    guard !isTwin else { return }
+    evaluation.service.twin = twin(of: fresh) {
+      $0.resolve(nodeRequestName: nodeRequestName, altNames: altNames)
     }
   }
 

@@ -13,7 +13,7 @@ public enum ProfileRules {
       wrongTransport, postureOfOneNode, directoryTwice, reservedPath, noHardwareReport, earlierVersion,
       olderValue, literalPlaceholder, ignoredFile, unusedService, unknownDistribution,
       unusableModule,
-    ] + IntentRules.all + SecretValueRules.all + OwnSystemRules.all
+    ] + IntentRules.all + OutageRules.all + SecretValueRules.all + OwnSystemRules.all
 
   static let unknownKey = Rule(
     "PR020", "unknown-key",

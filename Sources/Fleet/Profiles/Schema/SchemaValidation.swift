@@ -80,12 +80,13 @@ struct SchemaValidation {
           Diagnostic(
             ProfileRules.wrongType, "\(key) is a string; expected \(scalar.expected), without quotes",
             at: node.span,
-            help: scalar.accepts(text) ? "remove the quotes" : nil))
+            help: scalar.accepts(text) ? "remove the quotes" : ContainerHabits.help(for: node, of: key)))
       } else if node.isNull {
         invalid(node, "\(key) has no value", help: help(onAbsence: text), scalar)
       } else if !scalar.accepts(text) {
         invalid(
-          node, "\(quoted(text)) is not \(scalar.expected)", help: Repair.help(for: text, scalar), scalar)
+          node, "\(quoted(text)) is not \(scalar.expected)",
+          help: ContainerHabits.help(for: node, of: key) ?? Repair.help(for: text, scalar), scalar)
       } else if takesReference {
         reportPlaceholder(in: text, node)
       }
@@ -199,7 +200,8 @@ struct SchemaValidation {
       guard let field = schemas.compactMap({ $0.field(name) }).first else {
         let known = schemas.flatMap { $0.fields.map(\.key) }
         unknownKey(
-          entry, name: name, known: known.uniqued, title: schemas.map(\.title).joined(separator: " or "))
+          entry, name: name, known: known.uniqued,
+          title: schemas.map(\.title).uniqued.joined(separator: " or "))
         continue
       }
       if listOperator != nil {
@@ -218,7 +220,7 @@ struct SchemaValidation {
     report.add(
       Diagnostic(
         ProfileRules.unknownKey, "unknown key \(quoted(name)) in \(title)", at: entry.keySpan,
-        help: suggestion(for: name, among: known)))
+        help: ContainerHabits.help(forUnknown: name, in: title) ?? suggestion(for: name, among: known)))
   }
 
   private mutating func misplacedOperator(_ entry: YAMLEntry, name: String) {
@@ -232,7 +234,10 @@ struct SchemaValidation {
 
   mutating func wrongType(_ node: YAMLNode, expected: String, key: String) {
     let found = node.isNull ? "\(key) has no value" : "\(key) is \(node.kindName)"
-    let help = node.hidesMapping ? "replace the no-break space after the `:` with a normal space" : nil
+    let help =
+      node.hidesMapping
+      ? "replace the no-break space after the `:` with a normal space"
+      : ContainerHabits.help(for: node, of: key)
     report.add(
       Diagnostic(ProfileRules.wrongType, "\(found); expected \(expected)", at: node.span, help: help))
   }

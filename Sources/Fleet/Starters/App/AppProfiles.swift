@@ -1,6 +1,5 @@
 internal import Diagnostics
 internal import FleetModel
-internal import Host
 internal import NodeConnections
 
 /// The profiles of one app on its hosts. They leave the hosts' network, firewall and logins alone.
@@ -13,14 +12,17 @@ struct AppProfiles {
 
   var files: [NewFleet.File] {
     let nodes = hosts.map { NewFleet.File("nodes", $0.remote.node, text(of: $0)) }
-    return [.fleet(fleetText), NewFleet.File("services", fleet.name, serviceText)]
+    return [.fleet(fleetText), NewFleet.File("services", fleet.name, service.text)]
       + (hosts.isEmpty ? [NewFleet.File("nodes", "web1", labNodeText)] : nodes)
   }
 
+  private var service: AppService {
+    AppService(fleet: fleet, program: program, settings: settings, package: package)
+  }
   private var name: String { ProfileText.scalar(fleet.name) }
 
   private var fleetText: String {
-    let secrets = Self.mapping(
+    let secrets = ProfileText.mapping(
       "secrets", settings.secrets.map { ($0.name, "{kind: given}") },
       comment: "`imagegen secrets set NAME` stores their values.")
     return """
@@ -38,44 +40,6 @@ struct AppProfiles {
       defaults:
         services: [\(name)]
         first-boot: {cluster-health: false}
-
-      """
-  }
-
-  private var serviceText: String {
-    let source = WorkingFolder.way(from: HostFile.real(fleet.folder), to: program.directory)
-    let credentials = Self.mapping(
-      "credentials", settings.secrets.map { ($0.name, "{secret: \(ProfileText.scalar($0.name))}") })
-    let environment = Self.mapping(
-      "environment",
-      [(AppSettings.portVariable, "{port: web}")]
-        + settings.secrets.map { ($0.variable, "{secret-value: \(ProfileText.scalar($0.name))}") })
-    return """
-      service: \(name)
-
-      # Nodes get the files that git tracks in `source`, in /opt/\(fleet.name).
-      program:
-        server: {source: \(ProfileText.scalar(source)), executable: \(ProfileText.scalar(program.executable))}
-      command: [{program: server}]
-      working-directory: /opt/\(fleet.name)
-      \(package.map { "packages: [\($0)]\n" } ?? "")
-      ports:
-        web: {tcp: \(settings.port), from: [clients]}
-      \(credentials)\(environment)
-      # The app can write only to /tmp. For data that stays, add this, and `DATA: {state: data}` to its environment:
-      # state: {data: 1GiB}
-      # A task that writes there, such as a migration, has to run as the app does:
-      # tasks: {migrate: {when: before-rollout, run-as: service, script: 'mkdir -p "$DATA/uploads"'}}
-      sandbox: {preset: application}
-
-      # A node goes back to its last release unless the app answers so. If it has a page for that, name it in `path`
-      # and delete `status`. If it does not speak HTTP, write `ready: {tcp: web}`.
-      health:
-        ready:
-          http: web
-          host: localhost
-          path: /
-          status: [200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 426, 501]
 
       """
   }
@@ -108,18 +72,12 @@ struct AppProfiles {
 
   /// The package with the interpreter, if a host lacks that and all can install it. The lab's hosts have three anyway.
   var package: String? {
-    guard let package = program.interpreter?.package, hosts.allSatisfy(\.system.hasApt) else { return nil }
+    guard let package = program.recipe.interpreter?.package, hosts.allSatisfy(\.system.hasApt) else {
+      return nil
+    }
     let isLacking: Bool =
       hosts.isEmpty
       ? !["bash", "perl", "python3"].contains(package) : hosts.contains(where: \.lacksInterpreter)
     return isLacking ? package : nil
-  }
-
-  /// A key and its entries after an empty line; nothing without entries.
-  private static func mapping(_ key: String, _ entries: [(String, String)], comment: String? = nil) -> String
-  {
-    guard !entries.isEmpty else { return "" }
-    let lines = entries.map { "  \(ProfileText.scalar($0)): \($1)\n" }
-    return "\n" + (comment.map { "# \($0)\n" } ?? "") + key + ":\n" + lines.joined()
   }
 }

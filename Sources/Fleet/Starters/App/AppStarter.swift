@@ -39,13 +39,16 @@ public struct AppStarter {
     _ fleet: NewFleet, program: AppProgram, settings: AppSettings, secrets: SecretStores,
     operator user: Operator
   ) async throws(CommandFailure) {
+    if case .pages = program.recipe.start, !settings.secrets.isEmpty {
+      throw .usage("pages have no use for a secret", help: "remove --secret")
+    }
     store = secrets.folder(of: fleet.name)
     acceptsKeys = user.agrees != nil
     var hosts: [SurveyedHost] = []
     if !settings.hosts.isEmpty {
       try Self.requireRoomForPins(in: store)
       hosts = try await HostSurvey.ask(
-        HostOperand.nodes(settings.hosts), for: program.interpreter, tell: user.tell
+        HostOperand.nodes(settings.hosts), for: program.recipe.interpreter, tell: user.tell
       ) {
         host, key throws(CommandFailure) in
         try Self.trust(key, of: host, user)
@@ -102,12 +105,15 @@ public struct AppStarter {
     }
   }
 
-  /// What the hosts lack to run the program.
+  /// What the hosts lack to run the program, and what speaks against its port.
   public var warnings: [String] {
-    guard let interpreter = profiles.program.interpreter, profiles.package == nil else { return [] }
+    if case .container(let name) = profiles.program.recipe.start {
+      return AppContainer.warnings(about: name, in: profiles.program.directory, port: profiles.settings.port)
+    }
+    guard let interpreter = profiles.program.recipe.interpreter, profiles.package == nil else { return [] }
     return profiles.hosts.filter(\.lacksInterpreter).map { host in
       let lack =
-        "\(host.remote.node) lacks \(interpreter.program), which starts \(profiles.program.executable)"
+        "\(host.remote.node) lacks \(interpreter.program), which starts the app"
       guard host.system.hasApt, let package = interpreter.package else { return lack + "; install it there" }
       let sudo = host.remote.user == "root" ? "" : "sudo "
       return

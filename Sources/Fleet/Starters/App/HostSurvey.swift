@@ -119,7 +119,9 @@ struct HostSurvey: Sendable {
     let help =
       switch failure {
       case .needsPassword:
-        "add `\(host.user) ALL=(root) NOPASSWD: ALL` to /etc/sudoers.d/imagegen on the host"
+        ConnectionFailure.passwordHelp
+          + "; or add `\(host.user) ALL=(root) NOPASSWD: ALL` to /etc/sudoers.d/imagegen on the host"
+      case .wrongPassword, .untriedPassword: ConnectionFailure.refusalHelp
       case .needsTerminal: "add `Defaults:\(host.user) !requiretty` to /etc/sudoers.d/imagegen on the host"
       case .noCommand: "give \(host.user) a login shell\(host.user == "root" ? "" : " and sudo") on the host"
       case .noProgram: "install openssh-client"

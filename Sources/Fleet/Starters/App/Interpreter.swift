@@ -1,7 +1,14 @@
 /// The program that a script's `#!` line names.
 struct Interpreter: Sendable {
+  enum Language { case python, node }
+
+  static let python: Interpreter = Interpreter(program: "/usr/bin/python3")
+  static let node: Interpreter = Interpreter(program: "/usr/bin/node")
+
   /// A path, or a name that env(1) looks for.
   let program: String
+
+  private init(program: String) { self.program = program }
 
   /// - Parameter line: What follows `#!`.
   init?(line: String) {
@@ -19,6 +26,11 @@ struct Interpreter: Sendable {
     let parts = program.split(separator: "/").map(String.init)
     guard [[], ["bin"], ["usr", "bin"]].contains(Array(parts.dropLast())) else { return nil }
     return parts.last.flatMap { Self.packages[$0] }
+  }
+
+  /// `nil` for one whose libraries imagegen cannot fetch.
+  var language: Language? {
+    package.flatMap { ["python3": .python, "python-is-python3": .python, "nodejs": .node][$0] }
   }
 
   private static let packages = [

@@ -22,6 +22,8 @@ struct node_status {
   int64_t size;
   uint64_t device;
   uint64_t inode;
+  // When it was last written to, in nanoseconds since 1970.
+  int64_t modified;
 };
 
 struct node_space {
@@ -50,12 +52,13 @@ int node_look(int folder, const char *path, struct node_status *status);
 long node_read_link(int folder, const char *path, char *_Nullable buffer, size_t count);
 int node_make_folder(int folder, const char *path, uint32_t mode);
 int node_change_mode(int descriptor, uint32_t mode);
+int node_change_time(int descriptor, int64_t modified);
 int node_change_owner(int descriptor, uint32_t owner, uint32_t group);
 int node_symlink(const char *target, int folder, const char *path);
 // Replaces what has the new name. Without flags: NFS, some FUSE file systems and ZFS before 2.2 know none.
 int node_rename(int folder, const char *path, const char *to);
 // Another name for a file of the same file system; EEXIST when that is taken.
-int node_link(int folder, const char *path, const char *to);
+int node_link(int folder, const char *path, int to_folder, const char *to);
 int node_remove(int folder, const char *path);
 int node_remove_folder(int folder, const char *path);
 int node_sync(int descriptor);

@@ -57,6 +57,14 @@ extension Inspection {
     let index: UnitIndex = try UnitIndex(
       tree, texts: [:], links: [:], gone: Set(current?.links.keys.sorted() ?? []))
     for row in existing {
+      if manifest.host.quadletUnits.contains(row.name) {
+        if try tree.resolved("usr/lib/systemd/system-generators/podman-system-generator") == nil {
+          refuse(
+            .requiredUnit, "the node has no Podman that makes units of Quadlets", row.name,
+            help: "add podman to `packages`; before Podman 4.4, as on Debian 12, use `container` instead")
+        }
+        continue
+      }
       guard let unit = try index.unit(row.name) else {
         refuse(
           .requiredUnit, "the node has no such unit", row.name,

@@ -16,8 +16,13 @@ extension Inspection {
     var (absent, clear, obstacles) = (Set<String>(), Set<String>(), Set<String>())
     let made = current?.manifest.host.madeFiles ?? []
     var foreign: [String] = []
-    for path in manifest.files.map({ $0.path }) + manifest.host.madeFiles + brought.keys.sorted()
-    where known[path] == nil && !made.contains(path) {
+    let replaced: ReplacedFolders = ReplacedFolders(tree, of: current)
+    let unknown: [BundleManifest.File] = bundle == nil ? manifest.trees : []
+    let linked: [String] = manifest.linkedPaths(beside: treeLinks).filter { path in
+      !unknown.contains { $0.encloses(path) }
+    }
+    for path in linked + manifest.host.madeFiles + brought.keys.sorted()
+    where known[path] == nil && !made.contains(path) && !replaced.isBehindLink(path) {
       if path.hasPrefix(Places.state + "/"), isOwn(path) {
         refuse(.ownFolder, "this path is reserved for the installer", path)
         continue
@@ -36,6 +41,9 @@ extension Inspection {
         continue
       }
       if status.kind == .link, try tree.link(path) == Places.target(of: path) { continue }
+      if status.kind == .directory, !manifest.host.madeFiles.contains(path), try replaced.canGo(path) {
+        continue
+      }
       if path == HostsFile.path, status.kind == .file {
         // With the manifest alone nobody knows.
         guard let text = texts[path] else { continue }
@@ -86,7 +94,7 @@ extension Inspection {
 
   private mutating func drift(of release: InstalledRelease) {
     do throws(NodeFailure) {
-      for difference in try Attestation(tree: tree, release: release).differences() {
+      for difference in try Attestation(tree: tree, release: release, digests: digests).differences() {
         refuse(
           .edit, difference.what, difference.path,
           help: "restore the file, or use --skip ND041 to overwrite it")

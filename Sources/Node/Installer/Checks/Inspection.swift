@@ -14,6 +14,7 @@ struct Inspection {
   /// Where its contents are; `nil` where only the manifest is known.
   let bundle: OpenBundle?
   let options: InstallOptions
+  let digests: FileDigests
   /// The active release.
   let current: InstalledRelease?
   /// What was brought for the bundle's secrets, by path.
@@ -27,29 +28,30 @@ struct Inspection {
   /// Texts of units and environment files, by path.
   var texts: [String: [UInt8]] = [:]
 
+  /// See `TreeLinks`; none where only the manifest is known.
+  private(set) var treeLinks: [String] = []
+
   var isLive: Bool { options.root == "/" }
 
   init(
-    _ tree: NodeTree, _ bundle: OpenBundle, _ options: InstallOptions, current: InstalledRelease?,
+    _ session: Session, _ bundle: OpenBundle, current: InstalledRelease?,
     brought: [String: [UInt8]], isStaged: Bool
   ) {
     self.isStaged = isStaged
-    self.tree = tree
+    (tree, options, digests) = (session.tree, session.options, session.digests)
     manifest = bundle.manifest
     digest = bundle.digest.description
     self.bundle = bundle.isHead ? nil : bundle
-    self.options = options
     self.current = current
     self.brought = brought
   }
 
   /// Asks about new secrets of the active release.
-  init(_ tree: NodeTree, _ options: InstallOptions, current: InstalledRelease, brought: [String: [UInt8]]) {
-    self.tree = tree
+  init(_ session: Session, current: InstalledRelease, brought: [String: [UInt8]]) {
+    (tree, options, digests) = (session.tree, session.options, session.digests)
     manifest = current.manifest
     digest = current.id
     bundle = nil
-    self.options = options
     self.current = current
     self.brought = brought
     isStaged = true
@@ -62,6 +64,9 @@ struct Inspection {
       guard file.size <= (file.fileClass == .configuration ? 16 << 10 : 1 << 20) else { continue }
       // Of a manifest alone only what it says itself is asked.
       texts[file.path] = try bundle?.text(of: file, limit: 1 << 20)
+    }
+    if let bundle {
+      treeLinks = try TreeLinks.all(of: bundle, in: tree, after: current) { [texts] in texts[$0] }
     }
     awaited = try missingPackages()
     do throws(NodeFailure) {
@@ -241,12 +246,28 @@ struct Inspection {
     guard name.utf8.first != 47 else {
       let path = String(name.dropFirst())
       if manifest.files.contains(where: { $0.path == path && $0.mode & 0o111 != 0 }) { return true }
+      if let row = manifest.files.first(where: { $0.encloses(path) }), mayRun(path, in: row) { return true }
       return try isExecutable(path)
     }
     for folder in [
       "usr/local/sbin", "usr/local/bin", "usr/sbin", "usr/bin", "sbin", "bin", "run/current-system/sw/bin",
     ] where try isExecutable(folder + "/" + name) { return true }
     return false
+  }
+
+  /// Whether a tree has an executable file there, or a link on the way.
+  private func mayRun(_ path: String, in row: BundleManifest.File) -> Bool {
+    guard let bundle else { return true }
+    var isFound: Bool = false
+    do throws(Refusal) {
+      try bundle.trees.walk(row) { entry throws(Refusal) in
+        guard !isFound, (path + "/").hasPrefix(row.path + "/" + entry.path + "/") else { return }
+        if case .file(let content) = entry.kind { isFound = content.isExecutable } else { isFound = true }
+      }
+    } catch {
+      return false
+    }
+    return isFound
   }
 
   func isExecutable(_ path: String) throws(NodeFailure) -> Bool {
@@ -304,15 +325,33 @@ struct Inspection {
     }
     let folders = Set(files.flatMap { Places.parents($0.path) }).count
     // Every file takes whole blocks, every folder one; a few more for manifest, list and links.
-    let blocks = files.reduce(folders + 16) { $0 + ($1.size + space.block - 1) / space.block }
+    var (blocks, inodes): (Int, Int) = (folders + 16, folders + 16)
+    for file in files {
+      let former: BundleManifest.File? =
+        file.tree == nil && file.size <= Staging.largeSize
+        ? nil : current?.manifest.files.first { $0.path == file.path }
+      guard let tree = file.tree else {
+        if former?.digest != file.digest {
+          (blocks, inodes) = (blocks + (file.size + space.block - 1) / space.block, inodes + 1)
+        }
+        continue
+      }
+      // Most files of a tree are the active release's. If they are not, staging fails and leaves nothing.
+      let (count, bytes): (Int, Int) = (
+        max(0, tree.files - (former?.tree?.files ?? 0)), max(0, tree.bytes - (former?.tree?.bytes ?? 0))
+      )
+      (blocks, inodes) = (
+        blocks + tree.folders + bytes / space.block + count / 2, inodes + tree.folders + count
+      )
+    }
     let needed = blocks * space.block + BundleFormat.manifestLimit
     if needed > space.bytes {
       refuse(.bytes, "\(what) needs \(needed) bytes, but only \(space.bytes) are free in /\(path)", path)
     }
-    if files.count + folders + 16 > space.inodes {
+    if inodes > space.inodes {
       refuse(
         .inodes,
-        "\(what) needs \(files.count + folders + 16) inodes, but only \(space.inodes) are free in /\(path)",
+        "\(what) needs \(inodes) inodes, but only \(space.inodes) are free in /\(path)",
         path)
     }
   }

@@ -30,6 +30,11 @@ extension Inspection {
         })
       else { continue }
       let owner = socket.owner
+      // systemd itself has the socket of a socket unit open.
+      let isActivated: Bool = (current?.manifest.ports ?? []).contains { former in
+        former.number == port.number && former.transport == port.transport && former.socket != nil
+          && owner == "init.scope"
+      }
       // What the release stops gives up its ports before anything starts.
       let leaving = (current?.manifest.units ?? []).filter { !$0.isExisting }
       let ours =
@@ -37,7 +42,7 @@ extension Inspection {
         || (manifest.units + leaving).contains { unit in
           owner == unit.name || unit.startedNames.contains { $0 == owner }
         }
-      guard !ours, told.insert("\(port.transport) \(port.number)").inserted else { continue }
+      guard !ours, !isActivated, told.insert("\(port.transport) \(port.number)").inserted else { continue }
       refuse(
         .port,
         "\(port.transport) port \(port.number) is in use by \(owner ?? "a process without a unit")",

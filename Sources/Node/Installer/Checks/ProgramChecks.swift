@@ -8,8 +8,8 @@ extension Inspection {
   mutating func programs(in bundle: OpenBundle) throws(Refusal) {
     for file in manifest.files where file.fileClass == .program {
       // A program that is compressed is read as a whole, within a limit.
-      let whole = file.isCompressed ? try bundle.text(of: file, limit: 8 << 20) : nil
-      if file.isCompressed, whole == nil { continue }
+      if file.isCompressed, file.size > 8 << 20 { continue }
+      let whole = bundle.isPacked(file) ? try bundle.text(of: file, limit: file.size) : nil
       let read: (Int, Int) -> [UInt8]? = { offset, count in
         if let whole {
           guard offset >= 0, count >= 0, offset <= whole.count, count <= whole.count - offset else {

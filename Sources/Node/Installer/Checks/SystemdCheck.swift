@@ -8,7 +8,7 @@ extension Inspection {
     // Earlier builders wrote 252 for every system, also for those that have less and ran their bundles.
     guard !Self.isLower(manifest.toolVersion, "0.2.0") else { return }
     let wanted = manifest.target.systemdVersion
-    let version: Int? = if let running = runningSystemd() { running } else { try installedSystemd() }
+    let version: Int? = try installedSystemd() ?? runningSystemd()
     guard let found = version, found < wanted else { return }
     refuse(
       .system, "the bundle needs systemd \(wanted) or later, but this is systemd \(found)",
@@ -22,7 +22,7 @@ extension Inspection {
     return run.status == 0 ? Self.number(in: run.output, after: "systemd ") : nil
   }
 
-  /// No program of another root can be run, but systemd names its private library by its version.
+  /// systemd names its private library by its version, so no program has to run.
   private func installedSystemd() throws(NodeFailure) -> Int? {
     var versions: [Int] = []
     let triplet = "\(manifest.target.architecture)-linux-gnu"

@@ -143,6 +143,7 @@ extension Inspection {
       }
       return
     }
+    if manifest.host.quadletUnits.contains(name) { return }
     // Mounts, slices and devices are made by systemd itself.
     for kind in [".mount", ".slice", ".device", ".swap"] where name.hasSuffix(kind) { return }
     refuse(.requiredUnit, "\(name) is required but does not exist", path)

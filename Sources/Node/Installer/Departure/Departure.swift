@@ -96,6 +96,7 @@ extension Session {
         ? try Removal(session: self, release: release).run(&departure)
         : try Ejection(session: self, release: release).run(departure)
     }
+    if kind == .remove { images.sweep(isLeaving: true) }
     try confinement.withdraw()
     let records: OwnRecords = OwnRecords(tree: tree)
     try asRefusal { () throws(NodeFailure) in

@@ -37,6 +37,7 @@ struct Ejection {
       guard texts.contains(where: { $0.path != program.path && $0.path.hasPrefix(folder) }) else { continue }
       files += manifest.namesReaders ? table.readers(of: program.path) : manifest.units.map { $0.name }
     }
+    files += manifest.trees.flatMap { table.readers(of: $0.path) }
     files += manifest.units.map { $0.name }.filter { name in
       ProbeAnswer.contains(release.text(of: Places.units + name, in: tree) ?? [], Self.activeFiles)
     }

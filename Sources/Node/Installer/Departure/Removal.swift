@@ -38,7 +38,9 @@ struct Removal {
     if HostsFile.isBrought(by: manifest) {
       plan.returning = (plan.returning + ["/" + HostsFile.path]).sorted()
     }
-    plan.edits = try Attestation(tree: tree, release: release).editedFiles().map { "/" + $0 }
+    plan.edits = try Attestation(tree: tree, release: release, digests: session.digests).editedFiles().map {
+      "/" + $0
+    }
     for login in manifest.host.logins where try !OwnKeyFiles.admit(login, in: tree) {
       plan.logins.append("\(login.user): \(login.label)")
     }
@@ -56,11 +58,15 @@ struct Removal {
         plan.firewall.append(rule)
       }
     }
-    for directory in DataDirectory.all(of: release, in: tree) where !directory.path.hasPrefix("run/") {
-      guard directory.hasOwner, let place = try tree.resolved(directory.path),
-        try tree.status(place)?.kind == .directory, try !tree.list(place).isEmpty
+    // The record also has the directories of services that an earlier release has dropped.
+    let data: [String] =
+      try DataDirectory.all(of: release, in: tree).filter { $0.hasOwner }.map { $0.path }
+      + DataDirectories(tree, active: release).paths
+    for path in data where !path.hasPrefix("run/") && !plan.data.contains("/" + path) {
+      guard let place = try tree.resolved(path), try tree.status(place)?.kind == .directory,
+        try !tree.list(place).isEmpty
       else { continue }
-      if !plan.data.contains("/" + directory.path) { plan.data.append("/" + directory.path) }
+      plan.data.append("/" + path)
     }
     for path in looseSecrets where !path.hasPrefix(Places.state + "/") {
       if try tree.find(path) != nil { plan.secrets.append("/" + path) }
@@ -79,7 +85,7 @@ struct Removal {
     }
     try asRefusal { () throws(NodeFailure) in
       if try Departure(tree) == nil {
-        for path in try Attestation(tree: tree, release: release).editedFiles() {
+        for path in try Attestation(tree: tree, release: release, digests: session.digests).editedFiles() {
           let copy: String = DeparturePlan.editFolder + "/" + path
           try tree.makeFolders(Places.parent(DeparturePlan.editFolder))
           // The directories above a file may have been all that hid it.
@@ -100,7 +106,7 @@ struct Removal {
       }
     }
     // While they still have their programs and files, to stop with.
-    if isLive { try stop(release.units.filter { $0.role == .daemon || $0.role == .timer }.names) }
+    if isLive { try stop(release.units.filter { [.daemon, .timer, .socket].contains($0.role) }.names) }
     try asRefusal { () throws(NodeFailure) in
       if !departure.hasClearedMade {
         let own: [String] = manifest.host.madeFiles + looseSecrets.filter { $0.hasPrefix(Places.state + "/") }

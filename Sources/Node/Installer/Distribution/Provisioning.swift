@@ -13,7 +13,7 @@ extension Session {
     guard let packages else { return nil }
     let active: InstalledRelease? = try current()
     var inspection: Inspection = Inspection(
-      tree, bundle, options, current: active, brought: brought, isStaged: isStaged)
+      self, bundle, current: active, brought: brought, isStaged: isStaged)
     let missing: [String] = try inspection.missingPackages()
     let files: [BundleManifest.File] = bundle.manifest.files.filter { $0.fileClass == .repository }
     let hasNewSource: Bool =
@@ -79,6 +79,7 @@ extension Session {
       let index: UnitIndex = try UnitIndex(tree, texts: [:], links: [:], gone: Set(former.keys))
       for name in existing {
         let link: String = Places.units + "multi-user.target.wants/" + name
+        if manifest.host.quadletUnits.contains(name) { links[link] = "/run/systemd/generator/" + name }
         if links[link] == nil { links[link] = index.path(of: name).map { "/" + $0 } }
       }
       for link in links.keys.sorted() {
@@ -108,9 +109,7 @@ extension Session {
       let link: String? = try asRefusal { () throws(NodeFailure) in try tree.link(path) }
       if link != Places.target(of: path) { names += unit.startedNames }
     }
-    let found: [String] = names.filter {
-      !known.contains($0) && !ours.contains($0) && activation.manager.state($0) == "active"
-    }
+    let found: [String] = manager.active(among: names.filter { !known.contains($0) && !ours.contains($0) })
     guard !found.isEmpty else { return }
     let text: String = (known + found).map { $0 + "\n" }.joined()
     try asRefusal { () throws(NodeFailure) in
@@ -121,11 +120,7 @@ extension Session {
   /// Remembers which data directories of a release are not the host's.
   func noteDirectories(of bundle: OpenBundle, _ active: InstalledRelease?) throws(Refusal) {
     guard options.root == "/" else { return }
-    var texts: [String: [UInt8]] = [:]
-    let temporary: [String] = bundle.manifest.temporaryFiles
-    for file in bundle.manifest.files where UnitText.isUnit(file.path) || temporary.contains(file.path) {
-      texts[file.path] = try bundle.text(of: file, limit: UnitText.limit)
-    }
+    let texts: [String: [UInt8]] = try directoryTexts(of: bundle)
     try asRefusal { () throws(NodeFailure) in
       var known: DataDirectories = try DataDirectories(tree, active: active)
       try known.note(
@@ -133,7 +128,18 @@ extension Session {
     }
   }
 
-  /// Files that get another name before a switch: those of packages in the release's way, and made ones that it lacks.
+  /// The files that name data directories, by path.
+  func directoryTexts(of bundle: OpenBundle) throws(Refusal) -> [String: [UInt8]] {
+    var texts: [String: [UInt8]] = [:]
+    let temporary: [String] = bundle.manifest.temporaryFiles
+    for file in bundle.manifest.files where UnitText.isUnit(file.path) || temporary.contains(file.path) {
+      texts[file.path] = try bundle.text(of: file, limit: UnitText.limit)
+    }
+    return texts
+  }
+
+  /// Files that get another name before a switch: those of packages in the release's way, made ones that it lacks, and
+  /// `ReplacedFolders`.
   func hiddenFiles(from old: InstalledRelease?, to new: InstalledRelease) throws(Refusal) -> [String: String]
   {
     let (former, formerMade): ([String: String], [String]) = (
@@ -145,10 +151,13 @@ extension Session {
       for path in formerMade where !made.contains(path) {
         if try tree.find(path)?.kind == .file { names[path] = FormerFiles.parked(path) }
       }
+      for path in try ReplacedFolders(tree, of: old).parkable(for: new) {
+        names[path] = FormerFiles.parked(path)
+      }
       guard let packages else { return names }
       var taken: [String] = []
       for path in new.linkedFiles + made
-      where former[path] == nil && !formerMade.contains(path) {
+      where former[path] == nil && !formerMade.contains(path) && names[path] == nil {
         if try tree.find(path) != nil { taken.append(path) }
       }
       for path in packages.pristine(taken) { names[path] = FormerFiles.original(path) }
@@ -168,9 +177,7 @@ extension Session {
           && !new.host.masks.contains($0)
       }
     plan.returningUnits = returning
-    let masked: [String] = new.host.masks.filter {
-      options.root == "/" && activation.manager.state($0) == "active"
-    }
+    let masked: [String] = options.root == "/" ? manager.active(among: new.host.masks) : []
     (plan.restarts, plan.reloads) = (Set(change.restarts + returning).sorted(), change.reloads)
     plan.stops = Set(change.stops + masked).subtracting(returning).sorted()
     plan.stayingPackages = (old?.manifest.host.packages ?? []).filter { !new.host.packages.contains($0) }

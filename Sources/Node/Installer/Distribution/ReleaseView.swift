@@ -8,8 +8,11 @@ struct ReleaseView {
   let tree: NodeTree
   let active: InstalledRelease?
   let staged: InstalledRelease
+  /// Where the layers stay, for a unit: that cannot join this namespace, but it can be given the same layers. Each has a
+  /// link to the directory that it covers. What is in `files` there takes the place of the release's file at that path.
+  let kept: String?
 
-  private static let layers: String = "run/imagegen/view"
+  private var layers: String { kept.map { $0 + "/layers" } ?? "run/imagegen/view" }
 
   func enter() throws(Refusal) {
     let (former, links): ([String: String], [String: String]) = (active?.links ?? [:], staged.links)
@@ -22,18 +25,21 @@ struct ReleaseView {
     }
     try requireOwnMounts()
     makeDirectories()
+    let replaced: [(stored: String, bytes: [UInt8])] = try replacements()
     let folders: Set<String> = Set((added + gone + made + [Places.current]).map { Places.parent($0) })
+      .union(replaced.isEmpty ? [] : [Places.release(staged.id)])
     let outermost: [String] = folders.filter { !Places.parents($0).contains(where: folders.contains) }
       .sorted()
     try asRefusal { () throws(NodeFailure) in
-      for folder in outermost + [Self.layers] { try tree.makeFolders(folder) }
+      for folder in outermost + [layers] { try tree.makeFolders(folder) }
     }
-    try mount(["-t", "tmpfs", "-o", "mode=700", "none", "/" + Self.layers])
-    for (index, folder) in outermost.enumerated() { try cover(folder, with: "\(Self.layers)/\(index)") }
+    if kept == nil { try mount(["-t", "tmpfs", "-o", "mode=700", "none", "/" + layers]) }
+    for (index, folder) in outermost.enumerated() { try cover(folder, with: "\(layers)/\(index)") }
     try asRefusal { () throws(NodeFailure) in
-      for path in added + gone + made.filter({ !formerMade.contains($0) }) + [Places.current] {
+      for path in gone where try tree.hasFolders(above: path) { try tree.remove(path) }
+      for path in added + made.filter({ !formerMade.contains($0) }) + [Places.current] {
         try tree.makeFolders(Places.parent(path))
-        try tree.remove(path)
+        try tree.removeTree(path)
       }
       for path in added { try tree.makeLink(links[path] ?? "", at: path) }
       for (path, name) in try FormerFiles(tree, of: active, after: staged).returning()
@@ -41,6 +47,10 @@ struct ReleaseView {
         try tree.rename(name, to: path)
       }
       try tree.makeLink("sets/" + staged.id, at: Places.current)
+      for (path, bytes) in replaced {
+        guard let status = try tree.status(path) else { throw NodeFailure("replace", path, .missing) }
+        try tree.replace(path, with: bytes, mode: status.mode, owner: (status.owner, status.group))
+      }
     }
     try MadeFiles(tree: tree, release: staged).make(made)
     try showNames()
@@ -48,8 +58,20 @@ struct ReleaseView {
     for folder in outermost { try mount(["-o", "remount,bind,ro", "/" + folder]) }
   }
 
+  private func replacements() throws(Refusal) -> [(stored: String, bytes: [UInt8])] {
+    guard let kept else { return [] }
+    return try asRefusal { () throws(NodeFailure) in
+      var found: [(stored: String, bytes: [UInt8])] = []
+      for file in staged.manifest.files where try tree.find("\(kept)/files/\(file.path)")?.kind == .file {
+        let bytes: [UInt8]? = try tree.read("\(kept)/files/\(file.path)", limit: BundleFormat.memberLimit)
+        found.append((Places.stored(file.path, in: staged.id), bytes ?? []))
+      }
+      return found
+    }
+  }
+
   private func showNames() throws(Refusal) {
-    let copy: String = Self.layers + "/hosts"
+    let copy: String = layers + "/hosts"
     let isOther: Bool = try asRefusal { () throws(NodeFailure) in
       guard try tree.resolved(HostsFile.path) != nil, let text = try HostsFile(tree: tree).change(for: staged)
       else {
@@ -83,6 +105,7 @@ struct ReleaseView {
   private func cover(_ folder: String, with layer: String) throws(Refusal) {
     try asRefusal { () throws(NodeFailure) in
       for name in ["lower", "upper", "work"] { try tree.makeFolders(layer + "/" + name) }
+      try tree.makeLink("/" + folder, at: layer + "/folder")
       guard let status = try tree.status(folder) else { return }
       try tree.inFolder(layer + "/upper") { upper throws(NodeFailure) in
         _ = tree.calls.changeOwner(upper, status.owner, status.group)

@@ -55,7 +55,10 @@ extension Session {
       (try InstalledRelease.at(tree, Places.current), try InstalledRelease.at(tree, Places.staged))
     }
     if let staged, staged.id.hasPrefix(name) {
-      try ReleaseView(tree: tree, active: active, staged: staged).enter()
+      try ReleaseView(
+        tree: tree, active: active, staged: staged, kept: options.layers.map { String($0.dropFirst()) }
+      )
+      .enter()
     } else if active?.id.hasPrefix(name) != true {
       throw Refusal(
         .layout, "\(name) is neither staged nor active", help: "run `imagegen-install stage BUNDLE`")

@@ -1,6 +1,8 @@
 #!/bin/sh
 # packages VERB [WORD]…: all that the installer asks of apt and dpkg. A verb that fails prints the cause.
 state=/var/lib/imagegen/packages work=/run/imagegen/apt unit=imagegen-packages.service
+# Exists if the listing in $state/before is of this boot.
+listed=/run/imagegen/listed
 # apt only warns of a signature by another key, and then calls the repository unsigned, or uses its former lists.
 unverified='^[WE]: .*(GPG error|signature verification)'
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 APT_LISTCHANGES_FRONTEND=none UCF_FORCE_CONFFOLD=1
@@ -137,7 +139,7 @@ sources() {
 # install PACKAGE…, with the sources in $work/sources in place of the active release's. $work/removable has the packages that
 # may go, and $work/paths the release's paths outside /etc.
 install() {
-  { [ -e $state/before ] || { cp $work/paths $state/paths && listing >$state/next && mv $state/next $state/before; }; } &&
+  { [ -e $state/before ] || { cp $work/paths $state/paths && listing >$state/next && : >$listed && mv $state/next $state/before; }; } &&
     printf '%s\n' "$@" >>$state/pending && sync -f $state && link_sources || return
   parts=Dir::Etc::SourceParts=$work/parts
   mend
@@ -190,6 +192,8 @@ withhold() {
     [ "$name" != "$owner" ] && [ ! -e "$work/needs.$name" ] && apt-cache depends --recurse --installed --important "$name" >"$work/needs.$name"
     if [ "$name" = "$owner" ] || grep -qxF "$owner" "$work/needs.$name"; then echo "${1#/} $target $name" >>$state/units || return; fi
   done
+  # After a power cut the link has started its unit, which would then count as the host's own. One that refuses to stop has to stay.
+  [ -e $listed ] || systemctl stop "${1##*/}"
   sync -f $state && rm "$1"
 }
 

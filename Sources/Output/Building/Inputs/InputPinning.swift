@@ -7,9 +7,9 @@ public import Profiles
 /// Lets Nix lock the inputs of a fleet's flake, and keeps the lock beside fleet.yaml.
 public struct InputPinning {
   public struct Outcome {
-    public let changes: [InputChange]
+    public var changes: [InputChange]
     /// Paths of the files that have changed.
-    public let written: [String]
+    public var written: [String]
   }
 
   private let context: FleetContext
@@ -17,15 +17,18 @@ public struct InputPinning {
   private let moved: Set<String>
 
   /// - Parameter names: The inputs that move to their latest commits; `nil` for all. Others are locked if they are not yet.
-  public init(_ context: FleetContext, moving names: [String]?) throws(CommandFailure) {
+  /// - Parameter images: Other names that the operator may have meant.
+  public init(_ context: FleetContext, moving names: [String]?, besides images: [String] = [])
+    throws(CommandFailure)
+  {
     self.context = context
     inputs = context.fleet.flakeInputs
     let known = inputs.map(\.name.value.description)
     for name in names ?? [] where !known.contains(name) {
       throw CommandFailure(
         status: .findings, message: "\(context.fleet.name.value) has no input named \(name)",
-        help: Suggestion.nearest(to: name, in: known).map { "did you mean \($0)?" }
-          ?? "known: " + known.joined(separator: ", "))
+        help: Suggestion.nearest(to: name, in: known + images).map { "did you mean \($0)?" }
+          ?? "known: " + (known + images).joined(separator: ", "))
     }
     moved = Set(names ?? known)
   }

@@ -95,7 +95,8 @@ extension NixEmission {
     switch name {
     case "default.nix", "node-modules.nix": ChangeMeaning(.restart, "restarts the services it configures")
     case "deploy-access.nix", "existing-units.nix": NixOptions.checks
-    case "disk-wait.nix": ChangeMeaning(.content, "encrypted nodes wait differently at the next boot")
+    case "disk-retry.nix", "disk-wait.nix":
+      ChangeMeaning(.content, "encrypted nodes wait differently at the next boot")
     case "disk-guard", "disk-guard.nix", "disk-plan.nix":
       ChangeMeaning(.content, "changes the disk check of the next installation")
     case "disk-unlock.nix":

@@ -5,12 +5,12 @@ extension NixEmission {
   /// What a change of a node's own files in the flake, or of its `install.json`, means; `nil` for others.
   public static func meaning(of change: FileChange, on node: Node) -> ChangeMeaning? {
     if ["install.json", diskPlanName].contains(change.path) { return DiskChanges.meaning(ofPlan: change) }
-    if change.path.hasPrefix(SharedServices.directory) { return module(change, on: node) }
+    if change.path.hasPrefix(SharedServices.directory) { return services(change, on: node) }
     switch change.path(below: "flake/nodes/\(node.name.value)") {
     case HardwareModule.reportName: return ChangeMeaning(.reboot, "takes effect at the next boot")
     case "disko.nix": return DiskChanges.meaning(ofLayout: change)
-    case "configuration.nix", "hardware.nix", "network.nix", "services.nix":
-      return module(change, on: node)
+    case "configuration.nix", "hardware.nix", "network.nix": return module(change, on: node)
+    case "services.nix", ServicesModule.stepsName: return services(change, on: node)
     // `extra.nix` is from earlier versions.
     case let path? where path == "extra.nix" || path.hasPrefix("own/") || path.hasPrefix("used/"):
       return path.hasSuffix(".nix")
@@ -22,9 +22,16 @@ extension NixEmission {
 }
 
 extension NixEmission {
+  private static var tooLarge: ChangeMeaning {
+    ChangeMeaning(.reboot, "too large to compare: any option may have changed")
+  }
+
   private static func module(_ change: FileChange, on node: Node) -> ChangeMeaning {
-    ModuleChange(change, on: node)?.meaning
-      ?? ChangeMeaning(.reboot, "too large to compare: any option may have changed")
+    ModuleChange(change, on: node)?.meaning ?? tooLarge
+  }
+
+  private static func services(_ change: FileChange, on node: Node) -> ChangeMeaning {
+    ModuleChange(ofServices: change, on: node)?.meaning ?? tooLarge
   }
 }
 
@@ -33,28 +40,36 @@ struct ModuleChange {
   private let node: Node
   private let former: NixOutline
   private let next: NixOutline
+  private let changed: [NixOutline.Path]
 
   /// `nil` for files that are too large to compare.
   init?(_ change: FileChange, on node: Node) {
     guard let texts = change.texts else { return nil }
     self.node = node
-    former = Self.outline(texts.former, among: change.former)
-    next = Self.outline(texts.next, among: change.next)
+    (former, next) = (Self.outline(texts.former), Self.outline(texts.next))
+    changed = next.differences(from: former)
   }
 
-  /// A module with the shared ones that it imports.
-  private static func outline(_ text: String, among files: ComparedFiles) -> NixOutline {
-    let shared = SharedServices.imports(of: Array(text.utf8)).flatMap {
-      files.bytes(of: $0.description) ?? []
-    }
-    // Earlier versions wrote these values without a priority.
-    let plain = text.replacing("= lib.mkOverride \(NixExpression.strongPriority) ", with: "= ")
-    return NixOutline(plain + String(decoding: shared, as: UTF8.self))
+  /// `services.nix` stands for all of a node's services, and a file that it names for the options of that file.
+  init?(ofServices change: FileChange, on node: Node) {
+    let name: String = node.name.value.description
+    guard let was = ServicesOutline(of: name, among: change.former),
+      let now = ServicesOutline(of: name, among: change.next)
+    else { return nil }
+    self.node = node
+    (former, next) = (was.whole, now.whole)
+    let own: Set<NixOutline.Path> = (was.options[change.path] ?? []).union(now.options[change.path] ?? [])
+    let isList: Bool = change.path == SharedServices.list(of: name)
+    changed = now.whole.differences(from: was.whole).filter { isList || own.contains($0) }
+  }
+
+  /// Earlier versions wrote some values without a priority.
+  private static func outline(_ text: String) -> NixOutline {
+    NixOutline(text.replacing("= lib.mkOverride \(NixExpression.strongPriority) ", with: "= "))
   }
 
   var meaning: ChangeMeaning {
     let options = NixOptions(node: node, former: former, next: next)
-    let changed = next.differences(from: former)
     let meanings = changed.map { option in
       option == ["imports"]
         ? imports

@@ -6,9 +6,9 @@ struct NixOutline {
   /// An option's attribute names, without quotes: `networking`, `hosts`, `127.0.0.2`.
   typealias Path = [String]
 
-  private(set) var values: [Path: [String]] = [:]
+  var values: [Path: [String]] = [:]
   /// Lines that set nothing: arguments of the module, `inherit`, and what the outline cannot place.
-  private(set) var others: [String] = []
+  var others: [String] = []
 
   init(_ text: String) {
     var sets: [(indent: Int, path: Path)] = []
@@ -23,8 +23,10 @@ struct NixOutline {
       }
       defer { blanks = 0 }
       if let binding = open, indent > binding.indent || Self.closes(words) && indent == binding.indent {
-        // Empty lines count where they are part of a text.
-        values[binding.path, default: []] += Array(repeating: "", count: blanks) + [words]
+        // Empty lines and indentation count where they are part of a text.
+        let isText: Bool = values[binding.path]?.first == "''"
+        values[binding.path, default: []] +=
+          Array(repeating: "", count: blanks) + [isText ? String(line.dropFirst(binding.indent)) : words]
         if indent == binding.indent { open = nil }
         continue
       }

@@ -16,6 +16,7 @@ public enum ModuleTexts {
     ModuleText(name: "deploy-access.nix", text: Resource.deployAccess),
     ModuleText(name: "disk-guard.nix", text: Resource.diskGuard),
     ModuleText(name: "disk-plan.nix", text: Resource.diskPlan),
+    ModuleText(name: "disk-retry.nix", text: Resource.diskRetry),
     ModuleText(name: "disk-unlock.nix", text: Resource.diskUnlock),
     ModuleText(name: "disk-wait.nix", text: Resource.diskWait),
     ModuleText(name: "existing-units.nix", text: Resource.existingUnits),

@@ -87,10 +87,12 @@ public struct NixSet: Sendable {
     public var origin: Origin
     /// Whether an empty line is written before it.
     public var startsGroup: Bool
+    /// A line of ours above it.
+    public var comment: StaticString? = nil
   }
 
   /// In the order written.
-  public private(set) var bindings: [Binding] = []
+  public internal(set) var bindings: [Binding] = []
 
   /// Makes an empty set.
   public init() {}
@@ -112,6 +114,9 @@ public struct NixSet: Sendable {
     bindings.append(
       Binding(content: .value(path: path, value), origin: origin, startsGroup: startsGroup))
   }
+
+  /// Puts a comment above the last attribute. It is a literal, so that no value becomes code.
+  mutating func explain(_ comment: StaticString) { bindings[bindings.count - 1].comment = comment }
 
   /// Adds all that another set has.
   mutating func add(contentsOf other: NixSet) { bindings += other.bindings }

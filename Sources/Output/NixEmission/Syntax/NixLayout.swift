@@ -65,7 +65,7 @@ extension NixSet {
 
   fileprivate var isInline: Bool {
     guard let binding = bindings.first else { return true }
-    guard bindings.count == 1 else { return false }
+    guard bindings.count == 1, binding.comment == nil else { return false }
     return switch binding.content {
     case .inherit(let names, _): names.count <= Self.inheritedOnALine
     case .value(_, let value): value.isInline && !value.isNonemptySet

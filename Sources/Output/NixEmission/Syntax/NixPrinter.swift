@@ -186,6 +186,10 @@ public struct NixPrinter {
   private mutating func writeBindings(_ set: NixSet, depth: Int) {
     for (index, binding) in set.bindings.enumerated() {
       if binding.startsGroup, index > 0 { bytes.append(10) }
+      if let comment = binding.comment {
+        breakLine(depth)
+        put("# \(comment)")
+      }
       breakLine(depth)
       write(binding, depth: depth)
     }

@@ -24,6 +24,8 @@ public struct DrillResult: Sendable {
   public let verdict: Verdict
   /// What was seen, or why it has failed or was skipped.
   public let detail: String
+  /// `nil` for a drill that changes nothing, and for a fleet without a port for clients.
+  var clients: ClientFigures?
 
   /// For people.
   public var line: String {
@@ -31,12 +33,14 @@ public struct DrillResult: Sendable {
       text + String(repeating: " ", count: width - text.count)
     }
     return padded(drill.rawValue, 14) + padded(verdict == .failed ? "FAILED" : verdict.rawValue, 9) + detail
+      + (clients.map { "; " + $0.text } ?? "")
   }
 
   /// For programs.
   public var value: JSONValue {
     .object([
       "drill": .string(drill.rawValue), "result": .string(verdict.rawValue), "detail": .string(detail),
+      "clients": clients?.value,
     ])
   }
 }

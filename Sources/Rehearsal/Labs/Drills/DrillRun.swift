@@ -34,20 +34,31 @@ public struct DrillRun {
   ) async throws(CommandFailure) {
     try await restore(tell: tell)
     for drill in Drill.allCases where drills.contains(drill) {
-      let result: DrillResult
+      var result: DrillResult
+      var clients: Clients?
       do throws(DrillEnd) {
+        if drill == .badRelease, variation != nil { isCurrent = false }
+        if drill == .badRelease { try await makeCurrent() }
+        if drill != .closedPorts { clients = Clients(of: fleet) }
         result = DrillResult(drill: drill, verdict: .passed, detail: try await play(drill))
       } catch {
         switch error {
         case .failed(let reason): result = DrillResult(drill: drill, verdict: .failed, detail: reason)
         case .skipped(let reason): result = DrillResult(drill: drill, verdict: .skipped, detail: reason)
-        case .broken(let failure): throw failure
+        case .broken(let failure):
+          _ = await clients?.finish()
+          throw failure
         }
       }
+      let figures: ClientFigures? = await clients?.finish()
+      if result.verdict != .skipped { result.clients = figures }
       try show(result)
       if result.verdict == .failed { try await restore(tell: tell) }
     }
-    if variation != nil, let failure = await fleet.deploy(nil) { throw Self.notReady(failure) }
+    // After a bad release the hosts have the right one, but the results of the last build are not it.
+    if variation != nil || drills.contains(.badRelease), let failure = await fleet.deploy(nil) {
+      throw Self.notReady(failure)
+    }
   }
 
   private nonisolated(nonsending) mutating func play(_ drill: Drill) async throws(DrillEnd) -> String {
@@ -64,10 +75,7 @@ public struct DrillRun {
     case .coldStart:
       let time: String = secondsText(milliseconds: try await fleet.startCold())
       return "all ready after \(time)" + (await fleet.simulatedStart().map { "; simulated: \($0)" } ?? "")
-    case .badRelease:
-      if variation != nil { isCurrent = false }
-      try await makeCurrent()
-      return try await fleet.deployBadReleases()
+    case .badRelease: return try await fleet.deployBadReleases()
     case .distance: return try await deployFromAfar()
     }
   }

@@ -42,8 +42,14 @@ struct DrilledFleet: Sendable {
 
   // MARK: Commands
 
-  /// Its first error; `nil` if it has succeeded.
-  func imagegen(_ words: [String]) async -> String? {
+  /// The first error of a command.
+  struct Failure {
+    var code: String?
+    let message: String
+  }
+
+  /// `nil` if it has succeeded.
+  func imagegen(_ words: [String]) async -> Failure? {
     do throws(HostError) {
       let result: HostProgram.Result = try await HostProgram.runAside(
         program + ["--format", "json"] + words, seconds: 86_400)
@@ -51,14 +57,21 @@ struct DrilledFleet: Sendable {
       let answer: JSONValue? = try? JSONReader.parse(result.output)
       let error: JSONValue? = answer?["diagnostics"]?.elements?.first { $0["severity"] == .string("error") }
       let message: String? = error?["message"]?.text
-      return String(message?.prefix { $0 != "\n" } ?? "imagegen \(words[0]) has ended with \(result.status)")
+      return Failure(
+        code: error?["code"]?.text,
+        message: String(
+          message?.prefix { $0 != "\n" } ?? "imagegen \(words[0]) has ended with \(result.status)"))
     } catch {
-      return error.message
+      return Failure(message: error.message)
     }
   }
 
   /// Its first error; `nil` if it has succeeded.
   func deploy(_ variation: Variation?, first: Name? = nil) async -> String? {
+    await failure(ofDeploying: variation, first: first)?.message
+  }
+
+  func failure(ofDeploying variation: Variation?, first: Name? = nil) async -> Failure? {
     // Without this, deploy does not restart a voter of such a group.
     let interrupted: [String] = groups.filter { !$0.survivesLoss }.flatMap {
       ["--interrupt", "\($0.name.value)"]

@@ -2,6 +2,7 @@ internal import Diagnostics
 internal import FleetModel
 internal import Host
 internal import NodeUnits
+internal import RolloutPlanning
 
 /// The drills that break something. Each begins with a fleet that is ready, and says what it has seen.
 extension DrilledFleet {
@@ -94,7 +95,7 @@ extension DrilledFleet {
       try await withoutCable(victim) { () async throws(DrillEnd) in
         for task in tasks {
           try await wait(nil, "after the cable of \(victim) was cut") {
-            await imagegen(["run", "\(fleet.name.value)/\(other)", task])
+            await imagegen(["run", "\(fleet.name.value)/\(other)", task])?.message
           }
         }
       }
@@ -135,16 +136,20 @@ extension DrilledFleet {
 
   /// Deploys, for each service, a release in which its program fails.
   func deployBadReleases() async throws(DrillEnd) -> String {
-    var seen: [String] = []
+    var (seen, stopped): ([String], [String]) = ([], [])
     for placement in placements where placement.isOwnDaemon {
       let (before, runs): ([Name: String], [Name: [String]]) = (await releases(), await runs(of: placement))
-      guard let refusal = await deploy(.broken(placement.name)) else {
+      guard let refusal = await failure(ofDeploying: .broken(placement.name)) else {
         throw .failed("deploy has accepted a release in which \(placement.name) fails")
       }
       try await waitUntilReady("after a bad release of \(placement.name)")
       let touched: [Name] = await self.runs(of: placement).filter { runs[$0] != $1 }.keys.sorted()
+      if touched.isEmpty, refusal.code == StackRules.failedTwin.code.description, await releases() == before {
+        stopped.append("\(placement.name)")
+        continue
+      }
       guard let first = touched.first else {
-        throw .failed("the bad release has reached no node: \(refusal)")
+        throw .failed("the bad release has reached no node: \(refusal.message)")
       }
       guard touched.count == 1 else {
         throw .failed("a bad release of \(placement.name) has reached \(touched.count) nodes")
@@ -154,8 +159,10 @@ extension DrilledFleet {
       }
       seen.append("\(placement.name) on \(first)")
     }
-    guard !seen.isEmpty else { throw .skipped("no service has a program that imagegen starts") }
-    return "went back from the first node: " + seen.joined(separator: ", ")
+    let parts: [String] = [("went back from the first node", seen), ("stopped by its twin", stopped)]
+      .filter { !$1.isEmpty }.map { "\($0): \($1.joined(separator: ", "))" }
+    guard !parts.isEmpty else { throw .skipped("no service has a program that imagegen starts") }
+    return parts.joined(separator: "; ")
   }
 
   /// What tells each start of a service from the next.

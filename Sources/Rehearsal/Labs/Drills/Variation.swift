@@ -32,17 +32,26 @@ public enum Variation: Hashable, Sendable, CustomStringConvertible {
 
   /// Changes a node's services.
   public func apply(to node: inout Node) {
-    let origin: Origin = .standard("lab.drill")
     for index in node.services.indices where !node.services[index].isFilesOnly {
-      switch self {
-      case .changed:
-        guard let name = VariableName("IMAGEGEN_DRILL") else { return }
-        node.services[index].environment.append(
-          EnvironmentEntry(name: Sourced(name, origin), value: Sourced("1", origin)))
-      case .broken(node.services[index].name.value):
-        node.services[index].command = [CommandWord(Sourced(.text("/bin/false"), origin))]
-      case .broken: break
-      }
+      node.services[index] = varied(node.services[index])
     }
+  }
+
+  private func varied(_ service: Service) -> Service {
+    var service: Service = service
+    let origin: Origin = .standard("lab.drill")
+    switch self {
+    case .changed:
+      guard let name = VariableName("IMAGEGEN_DRILL") else { break }
+      service.environment.append(EnvironmentEntry(name: Sourced(name, origin), value: Sourced("1", origin)))
+    case .broken(service.name.value) where service.container != nil:
+      // An entry point may ignore its arguments.
+      service.rawDirectives.append(
+        RawDirective(section: "Service", key: "ExecStartPre", value: Sourced("/bin/false", origin)))
+    case .broken(service.name.value): service.command = [CommandWord(Sourced(.text("/bin/false"), origin))]
+    case .broken: break
+    }
+    service.twin = service.twin.map { Twin(varied($0.service)) }
+    return service
   }
 }

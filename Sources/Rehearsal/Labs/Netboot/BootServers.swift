@@ -82,6 +82,7 @@ public struct BootServers: Sendable {
     if advertises {
       words += ["--enable-ra", "--dhcp-range=fd00:100::,ra-only", "--ra-param=\(card),high,4,1800"]
     }
+    if card == LabNetwork.card { words = ["env", SegmentEntrance.sign + root.path] + words }
     do throws(HostError) {
       if root.isCopy {
         try HostFile.write(

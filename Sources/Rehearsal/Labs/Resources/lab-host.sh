@@ -10,6 +10,10 @@ unpack() {
   tar -C "$2.new" --exclude='./dev/*' --numeric-owner -xf "$1"
   # Without a name server, lookups fail at once.
   rm -f "$2.new"/etc/{ssh/ssh_host_*,resolv.conf,apt/sources.list,apt/sources.list.d/*} "$2.new/var/lib/dbus/machine-id"
+  # Podman's networks need that file, and its default limit needs a controller that this machine may not pass on.
+  : >"$2.new/etc/resolv.conf"
+  mkdir -p "$2.new/etc/containers/containers.conf.d"
+  printf '[containers]\npids_limit = 0\n' >"$2.new/etc/containers/containers.conf.d/lab.conf"
   # A server has a source of security updates, and `status` looks for it. This one is empty.
   mkdir -p "$2.new/var/cache/lab/debian-security" && : >"$2.new/var/cache/lab/debian-security/Packages"
   echo 'deb [trusted=yes] file:/var/cache/lab debian-security/' >"$2.new/etc/apt/sources.list.d/debian-security.list"
@@ -129,6 +133,8 @@ boot() {
   umask 022
   mount --bind "$root" "$root" && cd "$root" || return
   for name in dev run; do mount -t tmpfs -o mode=755 none "$name"; done
+  # Podman cannot put its overlays on the overlay of the root.
+  mkdir -p ../containers var/lib/containers && mount --bind ../containers var/lib/containers
   mount -t proc proc proc
   # All hosts have this machine's kernel. Only the settings of its network are a host's own.
   mount --bind proc/sys/net proc/sys/net

@@ -12,7 +12,7 @@ extension OwnFlake {
       """
       hive: let own = name: module: (if builtins.isFunction module then module (builtins.mapAttrs (_: _: throw "") \
       (builtins.functionArgs module) // { inherit name; }) else if builtins.isAttrs module then module else { }).deployment or { }; \
-      in builtins.mapAttrs (name: node: colmena (own name (hive.defaults or { }) // own name node)) (removeAttrs hive [ "meta" ])
+      in builtins.mapAttrs (name: node: colmena (own name (hive.defaults or { }) // own name node)) (removeAttrs hive [ "meta" "defaults" ])
       """
     ),
     ("colmenaHive", "hive: builtins.mapAttrs (name: colmena) hive.deploymentConfig"),
@@ -29,34 +29,72 @@ extension OwnFlake {
   private static let definitions: String = """
     let plain = value: let tried = builtins.tryEval value; in \
     if tried.success && (builtins.isString value || builtins.isInt value) then value else null; \
-    colmena = set: { host = plain (set.targetHost or null); user = plain (set.targetUser or null); port = plain (set.targetPort or null); }; in
+    colmena = set: { host = plain (set.targetHost or null); user = plain (set.targetUser or null); port = plain (set.targetPort or null); \
+    options = let tried = builtins.tryEval (set.sshOptions or [ ]); in if tried.success then map plain tried.value else [ ]; }; in
     """
 
-  /// By configuration, for those of which the flake says anything; and the outputs that Nix could not evaluate.
+  /// By configuration, for those of which the flake says anything; and a sentence for each thing that is left out.
   public func statedLogins(of configurations: [String]) async -> (
-    logins: [String: RemoteHost], unread: [String]
+    logins: [String: RemoteHost], omissions: [String]
   ) {
-    var (logins, unread): ([String: RemoteHost], [String]) = ([:], [])
+    var (logins, omissions): ([String: RemoteHost], [String]) = ([:], [])
     for (output, function) in Self.sources {
       do throws(FlakeFailure) {
-        for node in try await evaluate([output], applying: "\(Self.definitions) \(function)")?.members ?? []
-        where configurations.contains(node.key) {
-          var host: RemoteHost = logins[node.key] ?? RemoteHost(node: node.key, destination: "", user: "")
-          let options: [String] = node.value["options"]?.elements?.compactMap(\.text) ?? []
-          let port: Int? =
-            node.value["port"]?.number ?? zip(options, options.dropFirst()).first { $0.0 == "-p" }.flatMap {
-              Int($0.1)
-            } ?? host.port
-          host = RemoteHost(
-            node: node.key, destination: node.value["host"]?.text ?? host.destination,
-            user: node.value["user"]?.text ?? host.user)
-          host.port = port
+        for node in try await evaluate([output], applying: "\(Self.definitions) \(function)")?.members ?? [] {
+          guard configurations.contains(node.key) else {
+            omissions.append(
+              "`\(output)` has \(node.key.debugDescription), and no configuration has that name, so its address is left out"
+            )
+            continue
+          }
+          let former: RemoteHost? = logins[node.key]
+          let options: StatedOptions = StatedOptions(
+            node.value["options"]?.elements?.compactMap(\.text) ?? [])
+          var host: RemoteHost = RemoteHost(
+            node: node.key, destination: node.value["host"]?.text ?? former?.destination ?? "",
+            user: node.value["user"]?.text ?? former?.user ?? "")
+          (host.port, host.jump) = (
+            node.value["port"]?.number ?? options.port ?? former?.port, options.jump ?? former?.jump
+          )
           logins[node.key] = host
+          guard !options.others.isEmpty else { continue }
+          omissions.append(
+            "put these options of \(node.key.debugDescription) into your ssh configuration: \(options.others.joined(separator: " ").debugDescription)"
+          )
         }
       } catch {
-        if !error.isAboutMissingOutput { unread.append(output) }
+        if !error.isAboutMissingOutput {
+          omissions.append("Nix cannot evaluate the addresses in `\(output)`, so they are left out")
+        }
       }
     }
-    return (logins, unread)
+    return (logins, omissions)
+  }
+}
+
+/// Options for ssh. As there, the first value of each counts.
+private struct StatedOptions {
+  private(set) var port: Int?
+  private(set) var jump: String?
+  /// Those that a profile cannot have.
+  private(set) var others: [String] = []
+
+  init(_ words: [String]) {
+    var rest: ArraySlice<String> = words[...]
+    while let word = rest.popFirst() {
+      let given: [String] = ["-p", "-J", "-o"].contains(word) ? [word, rest.popFirst() ?? ""] : [word]
+      let text: String = given.joined()
+      let setting: [Substring] = text.dropFirst(2).split(maxSplits: 1) { $0 == "=" || $0 == " " }
+      let (name, value): (String, String) =
+        text.hasPrefix("-o") && setting.count == 2
+        ? (setting[0].lowercased(), String(setting[1])) : (String(text.prefix(2)), String(text.dropFirst(2)))
+      if ["-p", "port"].contains(name), let number = Int(value) {
+        port = port ?? number
+      } else if ["-J", "proxyjump"].contains(name) {
+        jump = jump ?? value
+      } else {
+        others += given
+      }
+    }
   }
 }

@@ -20,7 +20,7 @@ struct HistoryWriter: Sendable {
     // The other findings are about nodes that wait for their turn, or that cannot be reached.
     let failures = [
       RolloutRules.failed, RolloutRules.refused, RolloutRules.task, RolloutRules.unhealthy,
-      StackRules.invalid,
+      StackRules.invalid, StackRules.failedTwin,
     ].map(
       \.code)
     let causes = report.errors.diagnostics.filter { failures.contains($0.code) }
@@ -90,8 +90,17 @@ extension DeploymentPlan {
 extension RunContext {
   func record(_ event: HistoryEvent, on node: DeploymentNode) async {
     // The shared connection may not have survived the switch.
-    var outcome = try? await shell.record(event, on: node.host)
-    if outcome == nil { outcome = try? await shell.record(event, on: node.host) }
-    if outcome?.isDone != true { tell(node, "cannot add to its history: \(outcome?.message ?? "no answer")") }
+    var outcome = try? await shell.run(.record(event), on: node.host)
+    if outcome == nil { outcome = try? await shell.run(.record(event), on: node.host) }
+    if outcome?.isDone != true { tell(node, unrecorded: outcome?.message ?? "no answer") }
+  }
+
+  /// The commands that add how far this run is; none if it is not recorded.
+  func recording(_ result: NodeChange.Result) -> [NodeCommand] {
+    recordedRun.map { [.record(.reached(result, run: $0))] } ?? []
+  }
+
+  func tell(_ node: DeploymentNode, unrecorded cause: String) {
+    tell(node, "cannot add to its history: \(cause)")
   }
 }

@@ -14,7 +14,7 @@ extension DeploymentPlan {
     {
       lines.append("next: commit \(commit.text)")
     }
-    guard choices.goal == .rollback else { return lines }
+    guard choices.goal == .rollback else { return lines + programNotes }
     lines += Self.credits(
       "next", steps.compactMap { $0.answer?.history.deployment(of: $0.rollback?.release) })
     let names = { (paths: (DeploymentStep) -> [String]) in
@@ -28,6 +28,38 @@ extension DeploymentPlan {
       lines.append("needed again, with the last values that the nodes had: \(restored)")
     }
     return lines
+  }
+
+  /// Says where programs do not follow the commit.
+  private var programNotes: [String] {
+    guard let commit = checkout.commit, !commit.isDirty else { return [] }
+    var (stale, rebuilt): (Set<String>, Set<String>) = ([], [])
+    for step in orderedSteps where step.action == .install {
+      guard let former = step.answer?.history.activation?.commit, step.effect != nil else { continue }
+      let changed: [TargetPath] = step.files.compactMap(TargetPath.init)
+      let programs: [Program] = step.node.profile.services.flatMap(\.programs)
+      if former == commit {
+        let built: [TargetPath] =
+          programs.filter { $0.build != nil }.flatMap {
+            [$0.path.value, $0.directoryPath].compactMap(\.self)
+          }
+          + step.node.profile.services.flatMap(\.directories).filter { $0.build != nil }.map(\.path.value)
+        rebuilt.formUnion(built.filter(changed.contains).map(\.description))
+      } else if checkout.numbersRelease, step.effect?.restarts.isEmpty == true,
+        step.effect?.reloads.isEmpty == true
+      {
+        stale.formUnion(
+          programs.filter { $0.payload != nil && !$0.isFromSource }.map(\.path.value.description))
+      }
+    }
+    return
+      (rebuilt.isEmpty
+      ? [] : ["the same commit was built to other bytes than the nodes have: \(rebuilt.sorted().abridged())"])
+      + (stale.isEmpty
+        ? []
+        : [
+          "this commit changes no program: \(stale.sorted().abridged()) is a payload; `build` would make it from the source"
+        ])
   }
 
   private static func credits(_ label: String, _ changes: [NodeChange]) -> [String] {

@@ -16,10 +16,12 @@ struct AuthorityHandover: Sendable {
   private(set) var bridge: [UInt8]?
 
   /// `nil` unless a node has a former CA. The first certificate of a file is that of the CA which has signed the node's own.
-  init?(_ name: Name, in store: SecretFolder, nodes: [DeploymentNode], _ survey: FleetSurvey) {
+  init?(_ name: Name, in store: SecretFolder, nodes: [DeploymentNode], _ survey: FleetSurvey)
+    throws(SecretError)
+  {
     self.name = name
     // A rotation by hand may have followed.
-    guard let line = try? store.lines(of: .succession(of: name)),
+    guard let line = try store.lines(of: .succession(of: name)),
       let own = try? store.read(.authorityCertificate(name)),
       let new = line.first, CertificateFacts.all(in: own).map(\.identifier) == [new]
     else { return nil }

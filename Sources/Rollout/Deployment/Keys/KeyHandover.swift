@@ -36,8 +36,12 @@ struct KeyHandover: Sendable {
     } catch {
       throw .environment(error)
     }
-    authorities = deployment.fleet.authorities.keys.sorted().compactMap {
-      AuthorityHandover($0, in: store, nodes: known, survey)
+    do throws(SecretError) {
+      authorities = try deployment.fleet.authorities.keys.sorted().map { name throws(SecretError) in
+        try AuthorityHandover(name, in: store, nodes: known, survey)
+      }.compactMap(\.self)
+    } catch {
+      throw error.failure
     }
   }
 

@@ -64,17 +64,6 @@ public struct BuiltRelease: Sendable {
   /// All of the bundle.
   var whole: BundleCopy? { bundle.map { BundleCopy(of: $0.path, digest: digest, ranges: [0..<$0.size]) } }
 
-  /// The bundle without the blobs that a node has; `nil` if it has none, or cannot tell.
-  func part(for plan: ReleasePlan?) -> BundleCopy? {
-    guard let bundle, let missing = plan?.missing.map(Set.init), let head = try? head(),
-      let manifest = BundleStart(head).manifest,
-      manifest.files.contains(where: { !missing.contains($0.digest.description) })
-    else { return nil }
-    return BundleLayout.partial(of: manifest, head: head.count, size: bundle.size, blobs: missing).map {
-      BundleCopy(of: bundle.path, digest: digest, ranges: $0)
-    }
-  }
-
   /// The members that `BundleStart` reads, and the size of the whole file.
   private static func head(of bundle: String) throws(HostError) -> (bytes: [UInt8], size: Int) {
     let reader = try HostReader(bundle)

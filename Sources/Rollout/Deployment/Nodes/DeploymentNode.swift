@@ -125,6 +125,13 @@ public struct DeploymentNode: Sendable {
       ? [] : NodeUnits.table(for: profile).effect(ofChanging: paths.map { String($0.dropFirst()) }).restarts
   }
 
+  /// The services that read these secrets themselves.
+  func readers(ofSecrets paths: [String]) -> Set<Name> {
+    guard !paths.isEmpty else { return [] }
+    let table: UnitTable = NodeUnits.table(for: profile)
+    return services(withUnits: paths.flatMap { table.readers(of: String($0.dropFirst())) })
+  }
+
   /// Units that restart with these services.
   func restarts(of names: Set<Name>) -> [String] {
     let chosen: [FleetModel.Service] = profile.services.filter {
@@ -163,7 +170,11 @@ public struct DeploymentNode: Sendable {
 
   /// `nil` for a unit that is not a service's own.
   func sandbox(of unit: String) -> ServiceSandbox? {
-    profile.generatedServices.first { $0.startedUnits.contains(unit) }.map { ServiceSandbox($0) }
+    guard let service = profile.services.first(where: { $0.startedUnits.contains(unit) }) else { return nil }
+    return switch service.kind {
+    case .generated: ServiceSandbox(service)
+    case .existing, .files, .container: nil
+    }
   }
 
   /// Seconds for which these services, or all, have to stay ready after a restart.

@@ -63,8 +63,10 @@ extension DeploymentNode {
       case .needsPassword:
         (
           RolloutRules.noAccess,
-          system.sudoHelp(adding: "\(host.user) ALL=(root) NOPASSWD: ALL")
+          ConnectionFailure.passwordHelp + "; or "
+            + system.sudoHelp(adding: "\(host.user) ALL=(root) NOPASSWD: ALL")
         )
+      case .wrongPassword, .untriedPassword: (RolloutRules.noAccess, ConnectionFailure.refusalHelp)
       case .noProgram: (RolloutRules.noAccess, "install openssh-client")
       case .unreadable(let fault): (HostRules.unreadable, remedy(for: fault.part, next))
       }

@@ -15,15 +15,24 @@ struct NodeTask: Sendable {
   private var identity: [String] = []
   private var needsMounts: Bool = false
   /// As run-task.sh takes them.
-  private let variables: [String]
+  private var variables: [String]
   /// What the service has while it runs, and a task of a staged release needs in its place.
   private let places: [String]
+  /// That of the service's container, which gives the task its user, files and plain variables.
+  private let launcher: ContainerLauncher?
+  /// What runs in that container, before the arguments.
+  private var command: [String]
 
   init(_ task: ServiceTask, of service: Service, on system: any NodeSystem, usesState: Bool = true) {
     name = "\(service.name.value).\(task.name)"
     declared = task
     directory = service.workingDirectory?.value.description ?? "/"
     user = task.runner == .root ? nil : service.user?.description
+    (launcher, command) = (ContainerLauncher(service), ["/bin/sh", "-euc", task.script, name])
+    guard launcher == nil else {
+      (user, places, variables) = (nil, [], task.secretVariables.flatMap(Self.words))
+      return
+    }
     places =
       service.state.flatMap { ["--state", "/var/lib/" + $0.path.value] }
       + service.credentials.flatMap {
@@ -63,6 +72,33 @@ struct NodeTask: Sendable {
     var task: ServiceTask = ServiceTask(name: name, script: "exec " + line)
     task.secretVariables = service.secretEnvironment?.variables ?? []
     self.init(task, of: service, on: system, usesState: false)
+    // An image need not have a shell.
+    command = service.validation.map(\.value)
+  }
+
+  /// What `exec` runs. The node's own unit says how, as the profile may have changes that are not deployed, and does not know
+  /// a package's settings. A service without such a unit has only its profile.
+  init?(console service: Service, unit: String?, on system: any NodeSystem) {
+    guard let name = Name("exec") else { return nil }
+    var task: ServiceTask = ServiceTask(name: name, script: "")
+    task.secretVariables = service.secretEnvironment?.variables ?? []
+    self.init(task, of: service, on: system)
+    let isDescribed: Bool = unit?.hasSuffix(".service") == true
+    identity = ["--console", isDescribed ? unit ?? "" : ""]
+    let directory: String = Credential.directory(of: unit ?? service.unit)
+    variables =
+      ["--credentials", directory]
+      + service.credentials.flatMap { ["--credential", "\($0.path)", directory + $0.id.value] }
+      + (isDescribed ? system.taskPreparation(for: service) : variables)
+  }
+
+  /// Runs a command of the operator's in place of a script, and returns its exit status.
+  func attend(_ command: [String], on host: RemoteHost, _ shell: NodeShell) async throws(ConnectionFailure)
+    -> Int32
+  {
+    try await shell.runConsole(
+      name, command: (launcher?.wordsBeforeConsole ?? []) + command, variables: identity + variables,
+      directory: directory, user: user, on: host)
   }
 
   /// The node reads the secret from its own file. So a task needs no key, and before an update it has the secret that the
@@ -98,8 +134,11 @@ struct NodeTask: Sendable {
     ].compactMap(\.self)
     let values: [String] =
       identity + (occasion.release.map { ["--view", $0] + places } ?? []) + variables + names
+    let options: [String] = names.map { "--env=" + $0 } + (occasion.release == nil ? [] : ["--new"])
+    let contained: [String]? = launcher.map { $0.words(before: declared, options) + command }
     return try await shell.runTask(
-      name, script: declared.script, arguments: arguments, variables: values, directory: directory,
+      name, script: contained == nil ? declared.script : #"exec "$@""#,
+      arguments: (contained ?? []) + arguments, variables: values, directory: directory,
       user: user,
       seconds: max(1, declared.timeout.milliseconds / 1000), isApart: needsMounts || occasion.release != nil,
       relaying: relay, on: host)

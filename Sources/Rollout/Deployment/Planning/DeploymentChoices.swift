@@ -70,6 +70,10 @@ public struct DeploymentChoices: Sendable {
 
   /// The code that waives `validate` for services that a node does not run yet.
   public static let validation: String = StackRules.invalid.code.description
+  /// The code with which nodes switch without twins.
+  public static let twins: String = StackRules.failedTwin.code.description
+  /// Those that `skipped` may have besides the rules of the nodes.
+  public static let ownWaivers: [String] = [validation, twins]
 
   /// Makes the default choices.
   public init() {}
@@ -89,7 +93,7 @@ public struct DeploymentChoices: Sendable {
   func waivers(for step: DeploymentStep) -> [String] {
     let sequence = allowsDowngrade && step.action == .install ? step.next?.sequence : nil
     let lines: [String] = step.action == .install ? overwrittenLines(of: step.node) : []
-    return skipped.filter { $0 != Self.validation }.flatMap { ["--skip", $0] }
+    return skipped.filter { !Self.ownWaivers.contains($0) }.flatMap { ["--skip", $0] }
       + lines.map { "--overwrite-kept=" + $0 }
       + (sequence.map { ["--allow-downgrade", "\($0)"] } ?? [])
   }

@@ -19,6 +19,8 @@ public struct DeploymentPlan: Sendable {
   /// What decided the order, and the order.
   let order: RolloutPlan.Choices
   let rollout: RolloutPlan
+  /// The services that one node of the fleet runs alone.
+  let loneServices: Set<Name>
   /// The tasks that run once in the rollout, in order.
   private(set) var tasks: [PlannedTask] = []
   /// What happens before and after the steps.
@@ -43,6 +45,8 @@ public struct DeploymentPlan: Sendable {
       nodes, steps, survey, earlier, choices
     )
     self.checkout = checkout
+    loneServices = Set(
+      Dictionary(grouping: services.values.joined(), by: \.self).filter { $1.count == 1 }.keys)
     let states = nodes.map { node in
       survey?.state(of: node, step: steps[node.name], interrupted: choices.interrupted)
         ?? RolloutNode(node.name, .ready, isStale: steps[node.name] != nil)
@@ -67,14 +71,31 @@ public struct DeploymentPlan: Sendable {
   /// Finds those, each with the node that runs it. A rollout that stopped still owes them. They also follow new secrets: a
   /// database knows its password from such a task.
   func finalTasks() -> [(task: NodeTask, service: Name, node: DeploymentNode)] {
-    guard choices.goal == .release || choices.goal == .secrets else { return [] }
+    let waiting: Set<String> = Set(behind.flatMap(\.tasks).map(\.name))
+    return dueFinalTasks().filter { !waiting.contains($0.task.name) }
+  }
+
+  /// The final tasks that would be due, each with the nodes that it waits for. An offline plan cannot tell.
+  var postponedTasks: [(task: NodeTask, nodes: [Name])] {
+    let behind: [DeploymentNode] = behind
+    guard survey != nil, !behind.isEmpty else { return [] }
+    return dueFinalTasks().map { due in
+      (due.task, behind.filter { $0.tasks.contains { $0.name == due.task.name } }.map(\.name))
+    }.filter { !$0.nodes.isEmpty }
+  }
+
+  /// Nodes that will still lack the release that was built. A final task may need it on every node of its service.
+  private var behind: [DeploymentNode] {
     let installing: Set<Name> = choices.goal == .release ? choices.nodes : []
-    let owed = Set(earlier?.isComplete == false ? earlier?.nodes.map(\.name) ?? [] : [])
-    // What they do may need the new release on every node of the service.
-    let behind = nodes.filter {
+    return nodes.filter {
       !installing.contains($0.name) && $0.release?.isActive(in: survey?[$0.name]?.status) != true
     }
-    var seen = Set(behind.flatMap(\.tasks).map(\.name))
+  }
+
+  private func dueFinalTasks() -> [(task: NodeTask, service: Name, node: DeploymentNode)] {
+    guard choices.goal == .release || choices.goal == .secrets else { return [] }
+    let owed = Set(earlier?.isComplete == false ? earlier?.nodes.map(\.name) ?? [] : [])
+    var seen: Set<String> = []
     return nodes.flatMap { node in
       let step: DeploymentStep? = steps[node.name]
       let isOwing: Bool =

@@ -44,9 +44,13 @@ extension DeploymentPlan {
     for planned in open where planned.units == nil {
       text += "then: task \(planned.task.name) on \(planned.node.name)\n"
     }
+    for (task, nodes) in postponedTasks {
+      text += "not yet: task \(task.name), which waits until this release runs on \(nodes.abridged)\n"
+    }
     text += chores.after.map { $0 + "\n" }.joined()
     if !unchanged.isEmpty, hasRollout { text += "unchanged: \(unchanged.listed)\n" }
-    return text + notes.map { $0 + "\n" }.joined() + secretCosts.map { "cost: \($0)\n" }.joined()
+    return text + (notes + outageNotes).map { $0 + "\n" }.joined()
+      + secretCosts.map { "cost: \($0)\n" }.joined()
   }
 
   /// What was done, once it was carried out.
@@ -97,6 +101,7 @@ extension DeploymentPlan {
     if step.activation != nil, step.restarts.isEmpty, step.reloads.isEmpty {
       cells.append("its dry run restarts nothing")
     }
+    cells += twins(of: step).map { "after a twin of \($0)" }
     cells += tasks(before: step).map { "after task \($0.name)" }
     cells += tasks.filter { $0.units != nil && $0.node.name == step.node.name }.map {
       "with task \($0.task.name)"
@@ -109,6 +114,10 @@ extension DeploymentPlan {
     }
     cells += step.bootCells
     return (cells + SecretDelivery(step).cells).joined(separator: "  ")
+  }
+
+  private func twins(of step: DeploymentStep) -> [String] {
+    TwinTrial.all(of: step, choices).map(\.service.name.value.description)
   }
 
   /// The plan for programs.
@@ -124,6 +133,7 @@ extension DeploymentPlan {
       "nodes": .array(steps.sorted { $0.key < $1.key }.map { value(of: $0.value) }),
       "tasks": .strings(tasks.map(\.task.name)), "unchanged": .strings(unchanged.map(\.description)),
       "before": .strings(ifAny: chores.before), "after": .strings(ifAny: chores.after),
+      "outages": .strings(ifAny: outages.map(\.name.value.description)),
       "costs": secretCosts.isEmpty ? nil : .strings(secretCosts),
     ])
   }
@@ -158,7 +168,7 @@ extension DeploymentPlan {
       "restoredSecrets": step.rollback == nil ? nil : .strings(step.restoredSecrets),
       "secrets": .strings(step.secrets), "tasks": .strings(tasks(before: step).map(\.name)),
       "tasksAfter": .strings(ifAny: step.node.tasksAfterUpdate.map(\.name)),
-      "heldLines": step.effect?.json["heldLines"],
+      "twins": .strings(ifAny: twins(of: step)), "heldLines": step.effect?.json["heldLines"],
       "secretChanges": step.answer != nil && step.sendsSecrets ? SecretDelivery(step).value : nil,
     ])
   }

@@ -8,7 +8,8 @@ struct PlannedTask: Sendable {
   enum Moment: Hashable, Sendable {
     /// Before the first of these nodes changes.
     case before(Set<Name>)
-    /// In the switch of its node: once these units run, and before the others start. An app and its new database share that node.
+    /// In the switch of its node: once these units run, and before the others start. An app shares that node with a database
+    /// that is new, or gets a new password.
     case within(units: [String])
     case last
   }
@@ -16,6 +17,8 @@ struct PlannedTask: Sendable {
   let task: NodeTask
   let node: DeploymentNode
   let moment: Moment
+  /// Whether it tells a service that ran before of new secrets, and so has to tell it of the old ones after a way back.
+  var passesSecrets: Bool = false
 
   /// The units that it waits for in a switch.
   var units: [String]? { if case .within(let units) = moment { units } else { nil } }
@@ -27,7 +30,14 @@ struct PlannedTask: Sendable {
     let due: [(task: NodeTask, service: DeploymentNode.Service, step: DeploymentStep)] = dueBeforeRollout(
       plan, changing)
     let owed: [(task: NodeTask, service: Name, node: DeploymentNode)] = plan.finalTasks()
-    // A node starts in two parts if a task has to come between a new service and one that requires it.
+    let readers: [Name: Set<Name>] = plan.steps.mapValues {
+      $0.isFirst || $0.node.system.isWholeSystem ? [] : $0.node.readers(ofSecrets: $0.secrets)
+    }
+    let rekeyed = { (step: DeploymentStep, service: DeploymentNode.Service) in
+      step.rekeyedRequirements(of: service, readers: readers[step.node.name] ?? [])
+        .filter { plan.loneServices.contains($0.name) }
+    }
+    // A node starts in two parts if a task has to come between a service and one that requires it.
     var early: [Name: [DeploymentNode.Service]] = [:]
     for step in changing
     where due.contains(where: { $0.step.node.name == step.node.name })
@@ -39,9 +49,16 @@ struct PlannedTask: Sendable {
         }
         return step.newRequirements(of: service).filter { required in
           migrates
-            || required.profile.existingUnit != nil
-              && required.tasks.contains { $0.declared.trigger == .afterRollout }
+            || (required.profile.existingUnit != nil || required.profile.container != nil)
+              && required.hasFinalTask
         }
+      }
+    }
+    var told: Set<Name> = []
+    for step in steps {
+      for required in step.node.services.flatMap({ rekeyed(step, $0) })
+      where owed.contains(where: { $0.service == required.name }) && told.insert(required.name).inserted {
+        early[step.node.name, default: []].append(required)
       }
     }
     let within = { (node: DeploymentNode) in
@@ -49,7 +66,8 @@ struct PlannedTask: Sendable {
     }
     let after: [PlannedTask] = owed.map { task, service, node in
       if early[node.name]?.contains(where: { $0.name == service }) == true {
-        return PlannedTask(task: task, node: node, moment: within(node))
+        return PlannedTask(
+          task: task, node: node, moment: within(node), passesSecrets: told.contains(service))
       }
       let tier: Int = plan.order.tiers[node.name] ?? 0
       let waiting: [Name] = steps.map(\.node).filter {
@@ -61,9 +79,11 @@ struct PlannedTask: Sendable {
       + due.map { task, service, step in
         let nodes: [Name] = changing.map(\.node).filter { $0.services.contains { $0.name == service.name } }
           .map(\.name)
+        let waits: Bool =
+          !step.newRequirements(of: service).isEmpty
+          || rekeyed(step, service).contains { told.contains($0.name) }
         return PlannedTask(
-          task: task, node: step.node,
-          moment: step.newRequirements(of: service).isEmpty ? .before(Set(nodes)) : within(step.node))
+          task: task, node: step.node, moment: waits ? within(step.node) : .before(Set(nodes)))
       }
   }
 
@@ -94,20 +114,47 @@ struct PlannedTask: Sendable {
 }
 
 extension DeploymentStep {
-  /// The services of its node that a service requires, also through others, and that do not run there yet.
+  /// The requirements of a service that do not run on its node yet.
   fileprivate func newRequirements(of service: DeploymentNode.Service) -> [DeploymentNode.Service] {
     guard let answer else { return [] }
     let running: [String] = (answer.status?.services.map(\.unit) ?? []) + answer.unmanagedUnits
-    var (found, open): ([DeploymentNode.Service], [DeploymentNode.Service]) = ([], [service])
+    return node.requirements(of: service).filter { !$0.units.allSatisfy(running.contains) }
+  }
+
+  /// The running requirements of a service that get new secrets together with it, and have a task to take them in. One
+  /// that depends on such a task itself cannot become ready before it, and is left out.
+  ///
+  /// - Parameter readers: The services that read the new secrets.
+  fileprivate func rekeyedRequirements(of service: DeploymentNode.Service, readers: Set<Name>)
+    -> [DeploymentNode.Service]
+  {
+    guard readers.contains(service.name) else { return [] }
+    let isRekeyed = { (other: DeploymentNode.Service) -> Bool in
+      readers.contains(other.name) && other.hasFinalTask && runs(other)
+    }
+    return node.requirements(of: service).filter {
+      isRekeyed($0) && !node.requirements(of: $0).contains(where: isRekeyed)
+    }
+  }
+}
+
+extension DeploymentNode {
+  /// Its services that a service requires, also through others.
+  fileprivate func requirements(of service: Service) -> [Service] {
+    var (found, open): ([Service], [Service]) = ([], [service])
     while let next = open.popLast() {
       let names: [Name] = next.profile.dependencies.filter { $0.strength == .requires }.map(\.service.value)
-      let more: [DeploymentNode.Service] = node.services.filter { other in
+      let more: [Service] = services.filter { other in
         names.contains(other.name) && !found.contains { $0.name == other.name }
       }
       (found, open) = (found + more, open + more)
     }
-    return found.filter { !$0.units.allSatisfy(running.contains) }
+    return found
   }
+}
+
+extension DeploymentNode.Service {
+  fileprivate var hasFinalTask: Bool { tasks.contains { $0.declared.trigger == .afterRollout } }
 }
 
 extension [PlannedTask] {

@@ -38,12 +38,7 @@ struct DeploymentRun: Sendable {
   func carryOut() async -> Report {
     let nodes = plan.nodes.filter { switches[$0.name] != nil }
     let later = stagedLater
-    var report = await context.each(nodes, width: Self.copies) { node throws(ConnectionFailure) in
-      guard let change = switches[node.name] else { return Report() }
-      let staged = later.contains(node.name) ? Report() : try await change.stage()
-      if !staged.hasErrors { try await change.watch.begin() }
-      return staged
-    }
+    var report = await prepare(nodes, stagingLater: later)
     if !report.hasErrors { report.merge(await keepSecrets(of: nodes)) }
     let handover = Handover(plan: plan, context: context)
     var (waves, tasks, postponed) = (plan.rollout.waves, plan.tasks, Set<[Name]>())
@@ -70,14 +65,84 @@ struct DeploymentRun: Sendable {
     return report
   }
 
+  private func prepare(_ nodes: [DeploymentNode], stagingLater later: Set<Name>) async -> Report {
+    let first: DeploymentNode? =
+      plan.rollout.waves.first?.nodes.first.flatMap { plan.steps[$0]?.node } ?? nodes.first
+    return await interruptibly(before: first) {
+      await context.each(nodes, width: Self.copies) { node throws(ConnectionFailure) in
+        guard let change = switches[node.name], !HostInterruption.isWanted else { return Report() }
+        let staged = later.contains(node.name) ? Report() : try await change.stage()
+        if !staged.hasErrors { try await change.watch.begin() }
+        return staged
+      }
+    }
+  }
+
+  /// After the tasks that prepare for the release, and when the services of earlier waves have it.
+  private func tryTwins(of wave: RolloutPlan.Wave) async -> Report {
+    let trials: [TwinTrial] = wave.nodes.compactMap { plan.steps[$0] }.flatMap {
+      TwinTrial.all(of: $0, plan.choices)
+    }
+    let nodes: [DeploymentNode] = plan.nodes.filter { node in
+      trials.contains { $0.step.node.name == node.name }
+    }
+    guard !nodes.isEmpty, !HostInterruption.isWanted else { return Report() }
+    return await interruptibly(before: nodes.first) {
+      await context.each(nodes) { node throws(ConnectionFailure) in
+        var report: Report = Report()
+        for trial in trials where trial.step.node.name == node.name && !report.hasErrors {
+          report = try await context.hold(node)
+          if !report.hasErrors { report = try await trial.run(context) }
+        }
+        return report
+      }
+    }
+  }
+
+  /// For work that changes nothing that runs: Ctrl-C cuts the connections, which a node survives at any moment.
+  private func interruptibly(before first: DeploymentNode?, _ work: () async -> Report) async -> Report {
+    let watcher: Task<Void, Never> = Task {
+      while (try? await Task.sleep(for: .milliseconds(100))) != nil {
+        if HostInterruption.isWanted { HostInterruption.endChildren() }
+      }
+    }
+    let report: Report = await work()
+    watcher.cancel()
+    await watcher.value
+    guard HostInterruption.isWanted, let first else { return report }
+    for node in plan.nodes { await context.shell.disconnect(node.host) }
+    return interruption(before: first)
+  }
+
+  /// A switch is finished in spite of Ctrl-C, which would otherwise seem to be lost. Returns when it is cancelled.
+  private func answerInterruption(while wave: RolloutPlan.Wave) async {
+    while !HostInterruption.isWanted {
+      guard (try? await Task.sleep(for: .milliseconds(100))) != nil else { return }
+    }
+    context.talk.tell("stopping after \(wave.nodes.abridged); press Ctrl-C again to stop at once")
+  }
+
+  private var resume: String {
+    plan.choices.goal == .release && plan.steps.values.allSatisfy { $0.action == .install }
+      ? context.next.command("deploy", "--resume", "--yes") : context.next.again
+  }
+
+  private func interruption(before node: DeploymentNode) -> Report {
+    node.finding(
+      RolloutRules.interrupted, "was next when the rollout was interrupted",
+      help: "run `\(resume)` to continue")
+  }
+
   /// One after the other, up to the first that fails.
   private func run(_ tasks: [PlannedTask]) async -> Report {
     for planned in tasks {
       let isStaged = planned.task.declared.trigger == .beforeRollout
       // After Ctrl-C, the wave says where the run has stopped.
       guard !HostInterruption.isWanted || !isStaged else { break }
-      let release = isStaged ? plan.steps[planned.node.name]?.target : nil
-      let report = await context.run(planned.task, .init(release: release), on: planned.node)
+      let step: DeploymentStep? = isStaged ? plan.steps[planned.node.name] : nil
+      let report = await context.run(
+        planned.task, .init(release: step?.target), on: planned.node,
+        suspicion: step.map { SecretDelivery($0).suspicion(context.next) } ?? "")
       guard !report.hasErrors else { return report }
     }
     return Report()
@@ -130,7 +195,7 @@ struct DeploymentRun: Sendable {
   }
 
   private func change(_ wave: RolloutPlan.Wave, after earlier: ArraySlice<RolloutPlan.Wave>) async -> Report {
-    var (report, begun): (Report, [UpdateTasks]) = (Report(), [])
+    var (report, begun): (Report, [UpdateTasks]) = (await tryTwins(of: wave), [])
     for step in wave.nodes.compactMap({ plan.steps[$0] })
     where !HostInterruption.isWanted && !report.hasErrors {
       let tasks: UpdateTasks = UpdateTasks(step: step, plan: plan, context: context)
@@ -163,12 +228,15 @@ struct DeploymentRun: Sendable {
     }
     guard !report.hasErrors else { return report }
     // Nodes of one wave may wait for each other, so none waits for its turn.
+    let answer: Task<Void, Never> = Task { await answerInterruption(while: wave) }
     report.merge(
       await context.each(nodes, width: 256) { node throws(ConnectionFailure) in
         let report = try await switches[node.name]?.run() ?? Report()
         if !report.hasErrors { await deliveries[node.name]?.settle(context) }
         return report
       })
+    answer.cancel()
+    await answer.value
     let rebooting = steps.filter(\.mayReboot).map(\.node)
     // Nodes that were down together are voters now.
     for part in wave.kind == .update ? [rebooting] : rebooting.map({ [$0] }) where !report.hasErrors {
@@ -214,14 +282,7 @@ struct DeploymentRun: Sendable {
         return refusal == nil || HostInterruption.isWanted ? true : nil
       }
     }
-    let resume =
-      plan.choices.goal == .release && plan.steps.values.allSatisfy { $0.action == .install }
-      ? context.next.command("deploy", "--resume", "--yes") : context.next.again
-    guard !HostInterruption.isWanted else {
-      return first.finding(
-        RolloutRules.interrupted, "was next when the rollout was interrupted",
-        help: "run `\(resume)` to continue")
-    }
+    guard !HostInterruption.isWanted else { return interruption(before: first) }
     guard let refusal else { return Report() }
     let down = refusal.down.listed
     return (plan.steps[refusal.node]?.node ?? first).finding(

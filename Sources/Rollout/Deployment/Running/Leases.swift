@@ -46,7 +46,7 @@ struct Leases: Sendable {
       await renewal.value
     }
     let released = await FleetSurvey.each(nodes) {
-      (try? await context.lease($0, seconds: nil)) != nil
+      (try? await context.shell.run(context.lease($0, seconds: nil), on: $0.host)) != nil
     }
     if released.values.allSatisfy(\.self) { context.name.forget() }
     return report
@@ -54,10 +54,16 @@ struct Leases: Sendable {
 
   private func take(_ node: DeploymentNode, _ context: RunContext) async throws(ConnectionFailure) -> Report {
     guard let planned = survey[node.name], let supplies = supplies[node.name] else { return Report() }
-    var report = try await supplies.bring(to: node, planned, context)
-    if !report.hasErrors { report = try await context.hold(node) }
+    let report = try await supplies.bring(to: node, planned, context)
     guard !report.hasErrors else { return report }
-    // Only now can nothing else change the node; and an older installer did not name its fleet.
+    let (held, active) = try await context.shell.activeRelease(after: context.holding(node), on: node.host)
+    guard held.isDone else { return context.refusal(ofLease: held, node) }
+    // Only now can nothing else change the node. One that has said whose it is need not be described again.
+    if node.system.needsInstaller, planned.identity != nil, let id = planned.status?.release?.id, active == id
+    {
+      return report
+    }
+    // An older installer did not name its fleet.
     let answer = try await context.shell.ask(node.host, node.shortQuestion)
     guard answer.status?.release?.id == planned.status?.release?.id else {
       return node.finding(
@@ -79,12 +85,17 @@ extension RunContext {
 
   /// Takes or renews the lease of a node.
   func hold(_ node: DeploymentNode) async throws(ConnectionFailure) -> Report {
-    refusal(try await lease(node, seconds: leaseSeconds), node, "is not free")
+    refusal(ofLease: try await shell.run(holding(node), on: node.host), node)
   }
 
-  fileprivate func lease(_ node: DeploymentNode, seconds: Int?) async throws(ConnectionFailure)
-    -> NodeShell.Outcome
-  {
-    try await shell.hold(name.text, seconds: seconds, hasInstaller: node.system.needsInstaller, on: node.host)
+  /// The command for that.
+  func holding(_ node: DeploymentNode) -> NodeCommand { lease(node, seconds: leaseSeconds) }
+
+  func refusal(ofLease outcome: NodeShell.Outcome, _ node: DeploymentNode) -> Report {
+    refusal(outcome, node, "is not free")
+  }
+
+  fileprivate func lease(_ node: DeploymentNode, seconds: Int?) -> NodeCommand {
+    .hold(name.text, seconds: seconds, hasInstaller: node.system.needsInstaller)
   }
 }

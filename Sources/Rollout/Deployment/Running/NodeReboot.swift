@@ -37,7 +37,7 @@ extension NodeSwitch {
             : "it has booted another system: the boot loader did not start the new one, or that did not come up"
         ))
     }
-    _ = try? await shell.nixos(["arrive", "\(window)"], on: node.host)
+    _ = try? await shell.run(.nixos(["arrive", "\(window)"]), on: node.host)
     context.tell(node, "has booted the new system")
     return Report()
   }

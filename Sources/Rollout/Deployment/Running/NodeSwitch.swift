@@ -4,6 +4,7 @@ internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
+internal import Synchronization
 
 /// Takes one node to its next release.
 ///
@@ -43,7 +44,10 @@ struct NodeSwitch: Sendable {
     if !packages.isEmpty { context.tell(node, "installs \(packages.joined(separator: ", "))") }
     let outcome = try await context.talk.waiting(node.name, for: packages.isEmpty ? "its release" : "apt") {
       () throws(ConnectionFailure) in
-      for _ in 0..<2 { if let outcome = try? await updater.stage(), !outcome.isBusy { return outcome } }
+      for _ in 0..<2 where !HostInterruption.isWanted {
+        if let outcome = try? await updater.stage(), !outcome.isBusy { return outcome }
+      }
+      guard !HostInterruption.isWanted else { throw .interrupted }
       return try await updater.stage()
     }
     let report = context.refusal(outcome, node, "cannot take the release")
@@ -98,16 +102,12 @@ struct NodeSwitch: Sendable {
   }
 
   func run() async throws(ConnectionFailure) -> Report {
-    let held = try await context.hold(node)
-    guard !held.hasErrors, step.switches else { return held }
+    guard step.switches else { return try await context.hold(node) }
     await shell.prepareToReconnect(node.host, within: window)
-    context.tell(node, "\(step.isTrialBoot ? "reboots" : "switches"): \(step.change)")
     let clock = Stopwatch()
     let boot = step.isTrialBoot ? try await shell.ask(node.host).bootID : nil
-    // A switch that takes the network away may cut off the answer to its own start.
-    if let begun = try? await updater.begin(confirmWithin: window), !begun.isDone {
-      return context.refusal(begun, node, "cannot start the update")
-    }
+    let refusal: Report = try await begin()
+    guard !refusal.hasErrors else { return refusal }
     return await context.talk.waiting(node.name, for: "the switch") {
       var waited = 0
       if let boot {
@@ -124,7 +124,7 @@ struct NodeSwitch: Sendable {
         }
         waited = seconds
       }
-      if !interlude.isEmpty, let problem = await playInterlude() { return await failure(problem) }
+      if !interlude.isEmpty, let problem = await play(interlude) { return await failure(problem) }
       if let problem = await (step.isFirst ? keepFirst(waited) : keep(waited)) {
         return await failure(problem)
       }
@@ -133,8 +133,32 @@ struct NodeSwitch: Sendable {
     }
   }
 
+  /// Renews the lease, adds to the history and begins the switch.
+  private func begin() async throws(ConnectionFailure) -> Report {
+    let commands: [NodeCommand] =
+      [context.holding(node)] + context.recording(.inProgress) + [
+        try await updater.beginning(confirmWithin: window)
+      ]
+    let isHeld: Mutex<Bool> = Mutex(false)
+    let ending: NodeCommand.Ending
+    do throws(ConnectionFailure) {
+      ending = try await shell.run(commands, on: node.host) { outcome in
+        guard outcome.isDone, !isHeld.withLock({ exchange(&$0, with: true) }) else { return }
+        context.tell(node, "\(step.isTrialBoot ? "reboots" : "switches"): \(step.change)")
+      }
+    } catch {
+      // A switch that takes the network away may cut off the answer to its own start.
+      guard isHeld.withLock({ $0 }) else { throw error }
+      return Report()
+    }
+    for failure in ending.tolerated { context.tell(node, unrecorded: failure.message) }
+    return ending.index == 0
+      ? context.refusal(ofLease: ending.outcome, node)
+      : context.refusal(ending.outcome, node, "cannot start the update")
+  }
+
   /// Runs the tasks once their units are ready, which may take other nodes, and then starts the rest.
-  private func playInterlude() async -> SwitchProblem? {
+  func play(_ interlude: [PlannedTask]) async -> SwitchProblem? {
     let units = interlude.flatMap { $0.units ?? [] }
     let isReady = await Deadline(seconds: context.choices.confirmation(of: node)).poll(isEager: true) {
       () -> Bool? in
@@ -142,11 +166,14 @@ struct NodeSwitch: Sendable {
       return status?.broken.contains(where: units.contains) == false ? true : nil
     }
     guard isReady != nil else { return SwitchProblem("\(units.abridged()) did not become ready") }
-    for planned in interlude
-    where await context.run(planned.task, .init(release: step.target), on: node).hasErrors {
-      return SwitchProblem("task \(planned.task.name) has failed")
+    for planned in interlude {
+      // Any other task belongs beside its running service, which a container's does only without a view of the release.
+      let release: String? = planned.task.declared.trigger == .beforeRollout ? step.target : nil
+      if await context.run(planned.task, .init(release: release), on: node).hasErrors {
+        return SwitchProblem("task \(planned.task.name) has failed")
+      }
     }
-    guard (try? await shell.begin(installer: ["recover"], on: node.host))?.isDone == true,
+    guard (try? await shell.run(.begin(installer: ["recover"]), on: node.host))?.isDone == true,
       let (state, _) = await end()
     else {
       return SwitchProblem("its other services could not be started")
@@ -245,7 +272,12 @@ struct NodeSwitch: Sendable {
       return NodeShell.Outcome()
     }
     if let lockout { return lockout }
-    return await problem(until: deadline, updater.confirm)
+    return await problem(until: deadline) { () throws(ConnectionFailure) in
+      let ending: NodeCommand.Ending = try await shell.run(
+        [updater.confirmation] + context.recording(.done), on: node.host)
+      for failure in ending.tolerated { context.tell(node, unrecorded: failure.message) }
+      return ending.outcome
+    }
   }
 
   /// Repeats a command while the node cannot be reached or is busy; `nil` once it is done.

@@ -33,9 +33,10 @@ struct RunContext: Sendable {
       help: "\(outcome.isBusy ? "wait for the other run" : "fix the cause"), then run `\(next.again)`")
   }
 
-  /// Runs a task, and passes on what it prints.
-  func run(_ task: NodeTask, _ occasion: NodeTask.Occasion = .init(), on node: DeploymentNode) async -> Report
-  {
+  /// Runs a task, and passes on what it prints. `suspicion` ends the help if it fails.
+  func run(
+    _ task: NodeTask, _ occasion: NodeTask.Occasion = .init(), on node: DeploymentNode, suspicion: String = ""
+  ) async -> Report {
     tell(node, "runs task \(task.name)")
     return await node.attempt(next) { () async throws(ConnectionFailure) in
       let result = try await talk.waiting(node.name, for: "task \(task.name)") {
@@ -47,7 +48,7 @@ struct RunContext: Sendable {
       guard result.status != 0 else { return Report() }
       return node.finding(
         RolloutRules.task, "failed in task \(task.name): \(NodeShell.Outcome(result).message)",
-        help: "fix the cause, then run `\(next.again)`")
+        help: "fix the cause, then run `\(next.again)`" + suspicion)
     }
   }
 
@@ -56,6 +57,20 @@ struct RunContext: Sendable {
     for line in output.split(separator: 10).suffix(20) {
       tell(node, "| " + String(decoding: line, as: UTF8.self))
     }
+  }
+
+  /// Shows the end of what a unit has logged, and says if that points to its sandbox.
+  func show(_ journal: [String], of unit: String, in sandbox: ServiceSandbox?, on node: DeploymentNode)
+    -> SandboxSuspect?
+  {
+    tell(node, journal.isEmpty ? "\(unit) has logged nothing" : "journal of \(unit):")
+    let found: SandboxSuspect? = sandbox.flatMap { SandboxSuspect($0, journal: journal) }
+    let shown: ArraySlice<String> = journal.suffix(20)
+    if let line = found?.line, !shown.contains(line) {
+      for line in [line, "…"] { tell(node, "| \(line)") }
+    }
+    for line in shown { tell(node, "| \(line)") }
+    return found
   }
 
   /// Does something for all nodes at the same time.

@@ -45,6 +45,7 @@ extension NodeSwitch {
       context.talk.update(node.name, reason: "the way back")
       _ = try? await updater.revert()
     }
+    if let second = await passOnFormerSecrets() { reason += "; with the former secrets, \(second.reason)" }
     guard let answer = await settled() else { return lost }
     if !step.isTrialBoot, let boot = step.answer?.bootID, boot != answer.bootID {
       reason += ", and it has rebooted"
@@ -56,7 +57,8 @@ extension NodeSwitch {
         help: node.system.stuckHelp(context.next))
     }
     await watch.tidyUp()
-    let again = "then run `\(context.next.again)`"
+    // The next attempt is another release, which deserves its twin.
+    let again = "then run `\(context.next.dropping("--skip", [DeploymentChoices.twins]).again)`"
     let help =
       suspect.map { "\($0.cause); \($0.remedy), \(again)" }
       ?? problem.outcome?.refusals.first?.help(context.next) ?? "\(remedy(for: units)), \(again)"
@@ -64,7 +66,17 @@ extension NodeSwitch {
       step.isFirst || context.choices.goal != .release || context.opener == node.name
       ? "" : "; or take back the other nodes with `\(context.next.command("rollback", "--last", "--yes"))`"
     return node.finding(
-      RolloutRules.failed, "failed: \(reason); \(active)", help: help + waiver(for: problem.outcome) + back)
+      RolloutRules.failed, "failed: \(reason); \(active)",
+      help: help + waiver(for: problem.outcome) + back + SecretDelivery(step).suspicion(context.next))
+  }
+
+  /// A database keeps the password that a task has given it, so the way back is not over until the task has run again.
+  private func passOnFormerSecrets() async -> SwitchProblem? {
+    let tasks: [PlannedTask] = interlude.filter(\.passesSecrets)
+    guard !tasks.isEmpty, let active = await settled()?.status?.release, active.id == step.former?.id else {
+      return nil
+    }
+    return await play(tasks)
   }
 
   /// Says if a node that is done is no longer well. Whether the rollout can do without a silent one is for its groups to say.
@@ -90,7 +102,8 @@ extension NodeSwitch {
 
   private func remedy(for units: [String]) -> String {
     step.rollback != nil && units.contains(where: node.profile.existingUnits.contains)
-      ? "restore the service's earlier `health` if that has changed, or fix the cause" : "fix the cause"
+      ? "restore the service's earlier `health` if that has changed, or fix the cause"
+      : step.socketAdvice(for: node.services(withUnits: units)) ?? "fix the cause"
   }
 
   private func waiver(for outcome: NodeShell.Outcome?) -> String {
@@ -109,13 +122,7 @@ extension NodeSwitch {
         context.tell(node, "cannot read the journal of \(unit)")
         continue
       }
-      context.tell(node, lines.isEmpty ? "\(unit) has logged nothing" : "journal of \(unit):")
-      let found = node.sandbox(of: unit).flatMap { SandboxSuspect($0, journal: lines) }
-      let shown = lines.suffix(20)
-      if let line = found?.line, !shown.contains(line) {
-        for line in [line, "…"] { context.tell(node, "| \(line)") }
-      }
-      for line in shown { context.tell(node, "| \(line)") }
+      let found = context.show(lines, of: unit, in: node.sandbox(of: unit), on: node)
       suspect = suspect ?? found
     }
     return suspect

@@ -65,9 +65,10 @@ final class UnitWatch: Sendable {
   }
 
   private func troubles() async throws(ConnectionFailure) -> [(key: String, value: UnitStates.Trouble)] {
-    let now = try await context.shell.unitsNow(on: step.node.host)
+    let earlier: UnitStates? = before.withLock { $0 }
+    let now = try await context.shell.unitsNow(since: earlier, on: step.node.host)
     let waived = context.choices.allowedFailures.union(step.stops)
-    return (before.withLock { $0 }.map(now.troubles(since:)) ?? now.troubles)
+    return (earlier.map(now.troubles(since:)) ?? now.troubles)
       .filter { !waived.contains($0.key) }.sorted { $0.key < $1.key }
   }
 }

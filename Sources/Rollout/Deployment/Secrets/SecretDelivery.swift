@@ -141,6 +141,14 @@ struct SecretDelivery: Sendable {
 
   // MARK: In the run
 
+  /// The end of a help after a failure. A new value stays in the store, and would fail every later release too.
+  func suspicion(_ next: NextCommands) -> String {
+    let replaced: [Name] = files.filter { replaces($0) && !isRestored($0) }.compactMap(\.declaration?.name)
+    return Set(replaced).sorted().prefix(3).map {
+      "; if the new value of \($0) is the cause, `\(next.recover($0.description))` brings the old one back"
+    }.joined()
+  }
+
   /// Has the node keep the values that it has, and note those that it is about to get.
   func announce(_ context: RunContext) async throws(ConnectionFailure) -> Report {
     guard step.switches, !node.secrets.files.isEmpty || history?.files.isEmpty == false else {

@@ -15,7 +15,9 @@ struct BundleSystem: NodeSystem {
   let bootLoaderHelp: String =
     "format its ESP, correct /etc/fstab, and run `imagegen-update-boot` (for BIOS: `grub-install NEW`)"
 
-  func sudoHelp(adding line: String) -> String { "add `\(line)` to /etc/sudoers.d/imagegen on the node" }
+  func sudoHelp(adding line: String) -> String {
+    "add `\(line)` to /etc/sudoers.d/imagegen on the node, where no later file may have another rule for that user"
+  }
   func grantedLogins(of node: Node) -> [Admin] { node.logins }
   func taskPreparation(for service: Service) -> [String] { [] }
   func upgradeHelp(for node: Name, _ next: NextCommands) -> String { "leave it out with --without \(node)" }
@@ -71,6 +73,6 @@ struct BundleSystem: NodeSystem {
   }
 
   func updater(for order: UpdateOrder) -> any NodeUpdater {
-    RecordingUpdater(order: order, updater: BundleUpdater(order: order))
+    BundleUpdater(order: order)
   }
 }

@@ -6,11 +6,11 @@ internal import NodeConnections
 struct BundleUpdater: NodeUpdater {
   private let order: UpdateOrder
   /// What the node lacks of its release.
-  private let part: BundleCopy?
+  private let part: PartialBundle?
 
   init(order: UpdateOrder) {
     self.order = order
-    part = order.step.node.release?.part(for: order.step.preview?.plan)
+    part = PartialBundle(of: order.step.node.release, for: order.step.preview?.plan)
   }
 
   private var step: DeploymentStep { order.step }
@@ -22,11 +22,11 @@ struct BundleUpdater: NodeUpdater {
 
   private var whole: BundleCopy? { step.action == .install ? step.node.release?.whole : nil }
 
-  var stagedBytes: Int { (part ?? whole)?.size ?? 0 }
+  var stagedBytes: Int { part?.estimate ?? whole?.size ?? 0 }
 
   func stage() async throws(ConnectionFailure) -> Outcome {
     guard let whole else { return Outcome() }
-    if let part {
+    if let part = try await part?.copy(for: host, shell) {
       let outcome = try await stage(part)
       // A file of the node may have changed since the plan.
       guard outcome.lacksContent else { return outcome }
@@ -35,14 +35,11 @@ struct BundleUpdater: NodeUpdater {
   }
 
   private func stage(_ copy: BundleCopy) async throws(ConnectionFailure) -> Outcome {
-    let copied = try await shell.bring(copy, to: host)
-    guard copied.isDone else { return copied }
     // Who is up matters at the switch, after the repairs.
-    return try await shell.stage(
-      copy, secrets: order.secrets, options: options + Self.anyQuorum, on: host)
+    try await shell.stage(copy, secrets: order.secrets, options: options + Self.anyQuorum, on: host)
   }
 
-  func begin(confirmWithin seconds: Int) async throws(ConnectionFailure) -> Outcome {
+  func beginning(confirmWithin seconds: Int) async throws(ConnectionFailure) -> NodeCommand {
     var options =
       options + ["--confirm-within", "\(seconds)"] + (order.isWithoutMajority ? Self.anyQuorum : [])
     // `health` follows, and counts how long services stay ready.
@@ -50,44 +47,39 @@ struct BundleUpdater: NodeUpdater {
     if let limit = order.context.choices.confirmWithin { options += ["--timeout", "\(limit)"] }
     // The units of a removed node start once it has a release that joins.
     if step.answer?.isRemoved == true { options.append("--no-start") }
+    options += order.firstUnits.flatMap { ["--only", $0] }
     switch step.action {
-    case .install:
-      return try await shell.begin(
-        installing: step.target, options: options + order.firstUnits.flatMap { ["--only", $0] }, on: host)
-    case .restart(let units): return try await restart(units)
+    case .install: return .begin(installing: step.target, options: options, on: host)
+    case .restart(let units): return restart(units)
     case .upgrade:
-      return try await restart(try await shell.upkeep(step.node.upkeepQuestion, on: host).outdated)
+      return restart(try await shell.upkeep(step.node.upkeepQuestion, on: host).outdated)
     case .secrets where !step.secrets.isEmpty:
-      return try await shell.begin(
-        installer: ["secrets", "--from", NodeShell.secretsDirectory] + options, secrets: order.secrets,
-        on: host)
-    case .secrets, .reboot, .tasks: return try await shell.begin(installer: ["recover"], on: host)
+      return .begin(
+        installer: ["secrets", "--from", NodeShell.secretsDirectory] + options, secrets: order.secrets)
+    case .secrets, .reboot, .tasks: return .begin(installer: ["recover"])
     case .rollback:
       // A release under which nothing serves is not worth returning to.
       let services = step.answer?.status?.services ?? []
       let isDown = !services.isEmpty && !services.contains(where: \.isReady)
-      return try await shell.begin(
-        installer: ["rollback", "--to", step.target] + (isDown ? self.options + ["--for-good"] : options),
-        on: host)
+      return .begin(
+        installer: ["rollback", "--to", step.target] + (isDown ? self.options + ["--for-good"] : options))
     }
   }
 
-  private func restart(_ units: [String]) async throws(ConnectionFailure) -> Outcome {
+  private func restart(_ units: [String]) -> NodeCommand {
     let known: [String] = units.filter { unit in
       step.answer?.status?.services.contains { $0.unit == unit } == true
     }
-    return try await shell.begin(installer: known.isEmpty ? ["recover"] : ["restart"] + known + run, on: host)
+    return .begin(installer: known.isEmpty ? ["recover"] : ["restart"] + known + run)
   }
 
   func health(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
     try await shell.health(wait, on: host)
   }
 
-  func confirm() async throws(ConnectionFailure) -> Outcome {
-    try await shell.installer(["confirm", step.target] + run, on: host)
-  }
+  var confirmation: NodeCommand { .installer(["confirm", step.target] + run) }
 
   func revert() async throws(ConnectionFailure) -> Outcome {
-    try await shell.begin(installer: ["rollback", "--if-unconfirmed"] + run, on: host)
+    try await shell.run(.begin(installer: ["rollback", "--if-unconfirmed"] + run), on: host)
   }
 }

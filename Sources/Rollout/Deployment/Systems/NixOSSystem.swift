@@ -65,6 +65,6 @@ struct NixOSSystem: NodeSystem {
   { nil }
 
   func updater(for order: UpdateOrder) -> any NodeUpdater {
-    RecordingUpdater(order: order, updater: NixOSUpdater(order: order))
+    NixOSUpdater(order: order)
   }
 }

@@ -12,10 +12,10 @@ struct NixOSUpdater: NodeUpdater {
   let stagedBytes = 0
 
   func stage() async throws(ConnectionFailure) -> Outcome {
-    try await shell.nixos(["keep", step.target], on: host)
+    try await shell.run(.nixos(["keep", step.target]), on: host)
   }
 
-  func begin(confirmWithin seconds: Int) async throws(ConnectionFailure) -> Outcome {
+  func beginning(confirmWithin seconds: Int) -> NodeCommand {
     let patience = order.context.choices.confirmWithin == nil ? "patient" : "strict"
     let call =
       step.isTrialBoot
@@ -23,22 +23,19 @@ struct NixOSUpdater: NodeUpdater {
       : ["switch", step.target, "\(seconds)", patience, "\(step.node.activationSeconds)"]
     var restarts = step.node.restarts(forSecrets: step.secrets)
     if case .restart(let units) = step.action { restarts = units }
-    return try await shell.begin(
-      nixos: call + [NodeShell.secretsDirectory] + restarts,
-      secrets: order.secrets, on: host)
+    return .begin(nixos: call + [NodeShell.secretsDirectory] + restarts, secrets: order.secrets)
   }
 
   func health(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
     try await shell.health(wait, ofNixOS: step.node.question, isNew: step.action == .install, on: host)
   }
 
-  func confirm() async throws(ConnectionFailure) -> Outcome {
+  var confirmation: NodeCommand {
     let label = step.next.flatMap { release in release.sequence.map { [release.version, "\($0)"] } } ?? []
-    return try await shell.nixos(
-      ["confirm", step.target, "\(Outcome.otherRelease.rawValue)"] + label, on: host)
+    return .nixos(["confirm", step.target, "\(Outcome.otherRelease.rawValue)"] + label)
   }
 
   func revert() async throws(ConnectionFailure) -> Outcome {
-    try await shell.begin(nixos: ["revert"], on: host)
+    try await shell.run(.begin(nixos: ["revert"]), on: host)
   }
 }

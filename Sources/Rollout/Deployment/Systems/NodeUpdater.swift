@@ -9,11 +9,11 @@ protocol NodeUpdater: Sendable {
 
   /// Brings the release to the node; nothing that runs changes.
   func stage() async throws(ConnectionFailure) -> Outcome
-  /// Begins the switch. The node undoes it unless `confirm` follows in time.
-  func begin(confirmWithin seconds: Int) async throws(ConnectionFailure) -> Outcome
+  /// What begins the switch. The node undoes that unless `confirmation` follows in time.
+  func beginning(confirmWithin seconds: Int) async throws(ConnectionFailure) -> NodeCommand
   /// Waits until all services are ready, and stay so.
   func health(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome
-  func confirm() async throws(ConnectionFailure) -> Outcome
+  var confirmation: NodeCommand { get }
   /// Begins to undo the switch now, unless it was confirmed or undone.
   func revert() async throws(ConnectionFailure) -> Outcome
 }

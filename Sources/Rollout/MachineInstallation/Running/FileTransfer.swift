@@ -53,7 +53,7 @@ struct FileTransfer: Sendable {
     -> HostProgram.Result
   {
     let words: [String] =
-      (host.user == "root" ? [] : ["sudo", "-n", "--"])
+      try await shell.sudo(on: host)
       + ["dd", "of=\(path)", "bs=\(Self.block)", "seek=\(block)", "conv=notrunc"]
     let login: [String] = ["ssh"] + (try await shell.options(for: host)) + ["--", host.destination]
     do throws(HostError) {

@@ -36,10 +36,14 @@ public enum HistoryEvent: Hashable, Sendable {
 
 extension NodeShell {
   static let historyFile = "/var/lib/imagegen/history"
+}
 
-  /// Adds an event to a node's history.
-  public func record(_ event: HistoryEvent, on host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
-    try await command(
-      Resource.addHistory, [Self.historyFile, String(decoding: event.json.compact, as: UTF8.self)], on: host)
+extension NodeCommand {
+  /// Adds an event to a node's history. A node that cannot do so still changes.
+  public static func record(_ event: HistoryEvent) -> NodeCommand {
+    NodeCommand(
+      script: Resource.addHistory,
+      arguments: [NodeShell.historyFile, String(decoding: event.json.compact, as: UTF8.self)],
+      isOptional: true)
   }
 }

@@ -17,7 +17,8 @@ extension NodeShell {
   /// Copies a system and everything it needs into the node's Nix store.
   public func copy(system: String, to host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
     // Nix accepts unsigned paths only from root and from trusted users.
-    let program = host.needsSudo ? "?remote-program=sudo%20-n%20nix-store" : ""
+    let sudo: String = try await sudo(on: host).map { $0.replacing("=", with: "%3D") + "%20" }.joined()
+    let program: String = sudo.isEmpty ? "" : "?remote-program=\(sudo)nix-store"
     let options = try await connections.connection(to: host, .shared).options
     return Outcome(
       try await LocalProgram.run(
@@ -28,18 +29,16 @@ extension NodeShell {
           "ssh://\(host.user)@\(host.bracketed)\(program)", system,
         ], seconds: 4 * 3600))
   }
+}
 
-  /// Calls a function of the script.
-  public func nixos(_ words: [String], on host: RemoteHost, seconds: Int = 600)
-    async throws(ConnectionFailure) -> Outcome
-  {
-    try await command(Self.nixosScript(), words, on: host, seconds: seconds)
+extension NodeCommand {
+  /// Calls a function of the nixos-*.sh.
+  public static func nixos(_ words: [String], seconds: Int = 600) -> NodeCommand {
+    NodeCommand(script: NodeShell.nixosScript(), arguments: words, seconds: seconds)
   }
 
   /// Calls such a function as a unit of the node; see `begin`.
-  public func begin(nixos words: [String], secrets: [UInt8] = [], on host: RemoteHost)
-    async throws(ConnectionFailure) -> Outcome
-  {
-    try await begin(Self.nixosScript(), words, secrets: secrets, on: host)
+  public static func begin(nixos words: [String], secrets: [UInt8] = []) -> NodeCommand {
+    begin(NodeShell.nixosScript(), words, secrets: secrets)
   }
 }

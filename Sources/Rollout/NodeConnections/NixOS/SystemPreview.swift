@@ -40,7 +40,7 @@ public struct SystemPreview: Hashable, Sendable {
   public let countsDown: Bool
   /// Mount points that come, go or change. A mount that fails takes the node off the network.
   public let mounts: [String]
-  /// Whether the node has encrypted disks, for which a boot may ask.
+  /// Whether the node has encrypted disks, for which a boot may ask, or cannot tell.
   public let hasLockedDisks: Bool
   /// Units that a target wants from now on.
   public let addedUnits: [String]

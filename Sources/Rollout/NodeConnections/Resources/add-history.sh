@@ -2,11 +2,11 @@
 # add-history FILE EVENT: appends a line with the node's time and the event. The oldest lines go when there are 900.
 set -e
 umask 022
-mkdir -p "${1%/*}"
+[ -d "${1%/*}" ] || mkdir -p "${1%/*}"
 umask 077
 : >>"$1"
 # A full disk or a loss of power may have cut off the last line.
-[ -z "$(tail -c 1 "$1" | tr '\0' 0)" ] || echo >>"$1"
+[ ! -s "$1" ] || tail -c 1 "$1" | read -r _ || echo >>"$1"
 printf '%s %s\n' "$(date +%s)" "$2" >>"$1"
 sync "$1"
 if [ "$(wc -l <"$1")" -ge 900 ]; then

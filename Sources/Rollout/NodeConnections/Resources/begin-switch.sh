@@ -4,17 +4,23 @@
 # Standard input: the script, then a tar archive that it finds unpacked in the directory.
 size=$1 secrets=$2 secrets_size=$3 busy=$4 successes=$5
 unit=imagegen-deploy.service script=/run/imagegen-deploy/script
-case $(systemctl show --property=SubState --value $unit) in
-  running) echo 'another switch is in progress' >&2; exit "$busy" ;;
-  exited) systemctl stop $unit 2>/dev/null ;;
-  *) systemctl stop $unit 2>/dev/null; systemctl reset-failed $unit 2>/dev/null ;;
-esac
+# A switch removes its directory when it ends.
+if [ -e /run/imagegen-deploy ] && [ "$(systemctl show --property=SubState --value $unit)" = running ]; then
+  echo 'another switch is in progress' >&2
+  exit "$busy"
+fi
+systemctl stop $unit 2>/dev/null
 umask 077
-rm -rf /run/imagegen-deploy
+[ ! -e /run/imagegen-deploy ] || rm -rf /run/imagegen-deploy
 
 start() {
   mkdir -p "$secrets" && head -c "$size" >$script && [ "$(stat -c %s $script)" = "$size" ] || return
   [ "$secrets_size" = 0 ] || tar -C "$secrets" --no-same-owner -xpf - || return
+  # A switch that has failed keeps its name.
+  run 2>/dev/null || { systemctl reset-failed $unit 2>/dev/null; run; }
+}
+
+run() {
   systemd-run --quiet --unit=$unit --property=RemainAfterExit=yes --property="SuccessExitStatus=$successes" \
     --description='imagegen deploy' /bin/sh $script
 }

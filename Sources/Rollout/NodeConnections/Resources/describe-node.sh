@@ -15,7 +15,6 @@ ask() {
   printf 'exit status %s\n%s\n' $? "$log" | sed -n "s/^./$1.log &/p"
 } 5>&1
 
-echo "switch $(systemctl show --property=SubState --value imagegen-deploy.service)"
 if installed=$(command -v imagegen-install); then
   file installer "$installed" sha256sum
   echo "installer.version $(imagegen-install --version 2>/dev/null)"
@@ -23,7 +22,7 @@ fi
 is_read=
 if [ -n "$installed${program-}" ]; then
   answer=$(ask status)
-  printf '%s\n' "$answer" | grep -q '^status {' && is_read=yes
+  case $answer in 'status {'*) is_read=yes ;; esac
   printf '%s\n%s\n' "$answer" "$(ask attest)"
 fi
 [ ! -L /etc/imagegen/current ] || echo 'release linked'
@@ -48,7 +47,7 @@ echo "kernel $kernel"
 echo "kernels $(for image in /boot/vmlinuz-*; do [ ! -f "$image" ] || printf '%s ' "${image#/boot/vmlinuz-}"; done)"
 # An update may keep the kernel's name. The header of an x86 image has the name, and the build as `uname -v` prints it.
 header_has() { head -c 65536 "/boot/vmlinuz-$kernel" 2>/dev/null | grep -aqF -e "$1"; }
-if header_has "$kernel (" && ! header_has "$(uname -v)"; then echo 'reboot kernel'; fi
+if [ -e "/boot/vmlinuz-$kernel" ] && header_has "$kernel (" && ! header_has "$(uname -v)"; then echo 'reboot kernel'; fi
 
 shift 2
 secrets=0 certificates=0
@@ -62,8 +61,10 @@ while :; do
 done
 
 if [ ! -e /etc/NIXOS ]; then
-  { [ -L /etc/imagegen/current ] && [ -n "$is_read" ]; } || for unit; do
-    ! systemctl is-active --quiet "${unit#*:}" || printf 'unmanaged %s\n' "${unit#*:}"
+  { [ -L /etc/imagegen/current ] && [ -n "$is_read" ]; } && exit 0
+  for unit; do set -- "$@" "${unit#*:}"; shift; done
+  [ $# = 0 ] || systemctl is-active -- "$@" 2>/dev/null | for unit; do
+    read -r state && case $state in active | reloading | refreshing) printf 'unmanaged %s\n' "$unit" ;; esac
   done
   exit 0
 fi

@@ -1,32 +1,42 @@
 #!/bin/sh
 # describe-upkeep [unit:UNIT[,PACKAGE]… | package:NAME | task:UNIT-WITHOUT-SUFFIX | suites:]…: prints lines of `KEY VALUE`, and
 # changes nothing.
-property() { systemctl show --value --property="$2" -- "$1"; }
 
-# A release that was removed is no reason: its services would have restarted if their programs had changed.
-maps_deleted() {
-  group=$(property "$1" ControlGroup) && [ -n "$group" ] || return
-  find "/sys/fs/cgroup$group" "/sys/fs/cgroup/systemd$group" -name cgroup.procs -exec cat {} + 2>/dev/null | while read -r process; do
-    cat "/proc/$process/maps" 2>/dev/null
-  done | grep -qE '^[^ ]+ ..x. .* /(usr|opt|s?bin|lib|lib64)/.* \(deleted\)$'
-}
-
-# predates UNIT PACKAGE…: the package of a script leaves no trace in memory. dpkg writes its list with every unpacking.
-predates() {
-  began=$(LC_ALL=C TZ=UTC property "$1" InactiveExitTimestamp) && [ -n "$began" ] && began=$(date -d "$began" +%s) || return
-  shift
-  for name; do
-    [ -z "$(find /var/lib/dpkg/info \( -name "$name.list" -o -name "$name:*.list" \) -newermt "@$((began + 1))" 2>/dev/null)" ] || return 0
-  done
-  return 1
-}
-
-# owner UNIT: the package that has its file, which need not be one that the profile names.
-owner() {
-  path=$(property "$1" FragmentPath)
-  case $path in
-    /lib/* | /usr/lib/*) dpkg-query -S "${path#/usr}" "/usr${path#/usr}" 2>/dev/null | sed -n '/^diversion /d; s/[:,].*//p' ;;
-  esac
+# outdated UNIT[,PACKAGE]…: prints the active ones that run with replaced files. The number of processes is that of the steps.
+outdated() {
+  names=$(printf '%s\n' "$@" | cut -d , -f 1)
+  rows=$(printf '%s\n' "$names" | LC_ALL=C TZ=UTC xargs -d '\n' systemctl show \
+    --property=ActiveState,ControlGroup,InactiveExitTimestamp,FragmentPath --) || return
+  {
+    printf 'unit %s\n' "$@"
+    printf '%s\n\n' "$rows" | sed 's/^/show /'
+    # A release that was removed is no reason: its services would have restarted if their programs had changed.
+    grep -lsE '^[^ ]+ ..x. .* /(usr|opt|s?bin|lib|lib64)/.* \(deleted\)$' /proc/[0-9]*/maps | sed 's/maps$/cgroup/' |
+      xargs -r grep -hsE '^(0:|[0-9]+:name=systemd):' | sed 's/^[^/]*/deleted /'
+    # The package of a script leaves no trace in memory. dpkg writes its list with every unpacking.
+    TZ=UTC find /var/lib/dpkg/info -name '*.list' -printf 'list %TY-%Tm-%Td %TT %f\n' 2>/dev/null
+    # The package that has a unit's file need not be one that the profile names.
+    printf '%s\n' "$rows" | sed -nE 's,^FragmentPath=(/usr)?(/lib/.*),\2\n/usr\2,p' |
+      xargs -r -d '\n' dpkg-query -S 2>/dev/null | sed '/^diversion /d; s/^/owner /'
+  } | awk '
+    BEGIN { shown = 1 }
+    $1 == "unit" { asked[++units] = $2 }
+    $1 == "show" && NF == 1 { shown++ }
+    $1 == "show" && NF > 1 { place = index($0, "="); value[shown, substr($0, 6, place - 6)] = substr($0, place + 1) }
+    $1 == "deleted" { deleted[$2 "/"] }
+    $1 == "list" { sub(/(:.*)?\.list$/, "", $4); time = $2 " " substr($3, 1, 8); if (time > unpacked[$4]) unpacked[$4] = time }
+    $1 == "owner" { path = $NF; sub(/^\/usr/, "", path); sub(/[:,].*/, "", $2); owner[path] = $2 }
+    END {
+      for (unit = 1; unit <= units; unit++) {
+        if (value[unit, "ActiveState"] !~ /^(active|reloading)$/) continue
+        path = value[unit, "FragmentPath"]; sub(/^\/usr/, "", path)
+        count = split(asked[unit] "," owner[path], words, ",")
+        group = value[unit, "ControlGroup"]; began = substr(value[unit, "InactiveExitTimestamp"], 5, 19); found = 0
+        for (other in deleted) if (group != "" && index(other, group "/") == 1) found = 1
+        for (word = 2; word <= count; word++) if (began != "" && unpacked[words[word]] > began) found = 1
+        if (found) print "outdated " words[1]
+      }
+    }'
 }
 
 # is_untriggered TIMER: systemd makes the stamp when a timer first starts, and after a boot takes its time for that of a run.
@@ -35,23 +45,12 @@ is_untriggered() {
     [ "${times#* }" -le $((${times% *} + 1)) ]
 }
 
+units='' packages=''
 for word; do
   name=${word#*:}
   case $word in
-    unit:*)
-      unit=${name%%,*}
-      activity=$(property "$unit" ActiveState) || exit
-      [ "$activity" = active ] || [ "$activity" = reloading ] || continue
-      # shellcheck disable=SC2046
-      if maps_deleted "$unit" || predates $(echo "$name" | tr , ' ') $(owner "$unit"); then printf 'outdated %s\n' "$unit"; fi
-      ;;
-    package:*)
-      # shellcheck disable=SC2016
-      rows=$(dpkg-query -W -f '${db:Status-Status} package ${Package} ${Version}\n' -- "$name" 2>&1)
-      # 1: it knows no such package.
-      [ $? -le 1 ] || { printf '%s\n' "$rows" | paste -s -d ' ' >&2; exit 1; }
-      printf '%s\n' "$rows" | sed -n 's/^installed //p'
-      ;;
+    unit:*) units="$units $name" ;;
+    package:*) packages="$packages $name" ;;
     suites:)
       # shellcheck disable=SC2016
       suites=$(apt-get indextargets --no-release-info --format '$(RELEASE)' 2>/dev/null) && echo "suites read $(echo "$suites" | sort -u | xargs)"
@@ -64,4 +63,11 @@ for word; do
       ;;
   esac
 done
-exit 0
+# shellcheck disable=SC2086  # names of units and packages have no spaces or patterns
+[ -z "$units" ] || outdated $units || exit
+[ -n "$packages" ] || exit 0
+# shellcheck disable=SC2016,SC2086
+rows=$(dpkg-query -W -f '${db:Status-Status} package ${Package} ${Version}\n' -- $packages 2>&1)
+# 1: it does not know one of them.
+[ $? -le 1 ] || { printf '%s\n' "$rows" | paste -s -d ' ' >&2; exit 1; }
+printf '%s\n' "$rows" | sed -n 's/^installed //p'

@@ -34,19 +34,36 @@ probe_http() {
 trimmed() { printf %s "$1" | sed -z 's/^[[:space:]]*//; s/[[:space:]]*$//'; }
 has_body() { [ "$(trimmed "$body")" = "$(trimmed "$1")" ] || { echo "$asked: $code, but the body is not $1"; return 1; }; }
 
-# quote TEXT: a reason with a part of a service's answer. Until its first rollout, the node's installer may not know `blank`.
-quote() { printf '%s\n' "$1" | blank 2>/dev/null || printf '%s\n' "$1"; }
+# quote TEXT: a part of a service's answer, without the node's secrets. The node may have secrets and no installer that can
+# blank them, which `blank` takes for a node without any. So the text stays as it is only if $imagegen_secrets is known and empty.
+quote() {
+  if [ -n "${imagegen_secrets+known}" ] && imagegen-install blank </dev/null >/dev/null 2>&1 &&
+    blanked=$(printf '%s\n' "$1" | blank 2>/dev/null); then
+    printf '%s\n' "$blanked"
+  elif [ -z "${imagegen_secrets-unknown}" ]; then
+    printf '%s\n' "$1"
+  else
+    echo '[withheld: it may contain a secret]'
+  fi
+}
 
-# has_field KEY VALUE. Nix is the one reader of JSON that every NixOS has.
+# has_field KEY VALUE. Nix is the one reader of JSON that every NixOS has. The value is cut last: half a secret is not found.
 has_field() {
   file=$(mktemp -p /dev/shm) && printf %s "$body" >"$file" || return
   found=$(nix-instantiate --store dummy:// --option restrict-eval false --option pure-eval false --eval --json \
     --argstr file "$file" --argstr key "$1" --argstr wanted "$2" --expr '{ file, key, wanted }: with builtins;
       let value = (fromJSON (readFile file)).${key} or null; text = if isString value then value else toJSON value; in
-      if value == null then "${key} is missing" else if text == wanted then true else "${key} is ${substring 0 80 text}, not ${wanted}"
-    ' 2>/dev/null) || found='the body is not JSON'
+      if value == null then null else if text == wanted then true else text
+    ' 2>/dev/null) || found=
   rm -f "$file"
-  [ "$found" = true ] || { quote "$asked: $code, but $found" | tr -d '"'; return 1; }
+  case $found in
+    true) return ;;
+    '') found='the body is not JSON' ;;
+    null) found="$1 is missing" ;;
+    *) found="$1 is $(quote "$found" | tr -d '"' | cut -c 1-80), not $2" ;;
+  esac
+  printf '%s\n' "$asked: $code, but $found"
+  return 1
 }
 
 is_loaded() { [ "$(systemctl show --property=LoadState --value -- "$1")" != not-found ]; }

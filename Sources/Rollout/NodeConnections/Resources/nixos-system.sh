@@ -74,9 +74,12 @@ mounts() {
   done
 }
 
-has_locked_disks() {
-  lsblk --raw --noheadings --output FSTYPE 2>/dev/null | grep -q crypto_LUKS ||
-    zfs get -H -o value keylocation 2>/dev/null | grep -qx prompt
+# Also if a program cannot tell. Only a system with ZFS has its program.
+may_have_locked_disks() {
+  formats=$(lsblk --raw --noheadings --output FSTYPE 2>/dev/null) || return 0
+  keys=
+  ! command -v zfs >/dev/null || keys=$(zfs get -H -o value keylocation 2>/dev/null) || return 0
+  printf '%s\n' "$formats" "$keys" | grep -qx -e crypto_LUKS -e prompt
 }
 
 # preview SYSTEM UNIT…: lines for `SystemPreview`; none if the node does not have the system.
@@ -88,7 +91,7 @@ preview() {
   fixtures next "$system"
   boot_changes "$system"
   { mounts /run/current-system | sort -u; mounts "$system" | sort -u; } | sort | uniq -u | sed -n 's/^\([^ ]\+\) .*/mounts \1/p'
-  ! has_locked_disks || echo 'disks locked'
+  ! may_have_locked_disks || echo 'disks locked'
   # The dry run is silent about new units.
   for link in "$system"/etc/systemd/system/*.target.wants/*; do
     [ ! -e "$link" ] || [ -e "/run/current-system${link#"$system"}" ] || printf 'adds %s\n' "${link##*/}"

@@ -63,20 +63,40 @@ record_trial() (
     ln -sfn "$(running_system)" /nix/var/nix/gcroots/imagegen-previous && running_system | replace $trial/previous
 )
 
+# has_initrd_secrets SYSTEM: a boot loader only warns if it cannot append them to a system that is not its default. That system
+# would wait at its console, where no countdown runs.
+has_initrd_secrets() {
+  [ -x "$1/append-initrd-secrets" ] || return 0
+  said=$(umask 077 && "$1/append-initrd-secrets" "$state/initrd-secrets" 2>&1 9>&-)
+  set -- $?
+  rm -f "$state/initrd-secrets"
+  [ "$1" != 0 ] || return 0
+  echo "the new initrd lacks a secret ($(printf '%s\n' "$said" | tail -n 1)); put that file of boot.initrd.secrets" \
+    'on the node, or deploy without --reboot first if activation creates it' >&2
+  return 1
+}
+
+# make_initrd_key SYSTEM: see disk-unlock.nix.
+make_initrd_key() {
+  [ ! -x "$1/sw/bin/imagegen-initrd-host-key" ] || "$1/sw/bin/imagegen-initrd-host-key" 9>&- </dev/null ||
+    { echo "the initrd's host key cannot be created; check that the directory of sshd's keys is writable" >&2; return 1; }
+}
+
 # Both systems become the newest generations, so that no `configurationLimit` above 1 leaves one out of the menu.
 select_trial_system() {
   previous=$(cat $trial/previous)
+  make_initrd_key "$1" || return
   [ -e $trial/once ] || { nix-env -p "$profile" --set "$previous" && make_default "$1"; return; }
-  nix-env -p "$profile" --set "$1" && restore_default "$previous" && boot_once "$1"
+  has_initrd_secrets "$1" && nix-env -p "$profile" --set "$1" && restore_default "$previous" && boot_once "$1"
 }
 
-# try_boot SYSTEM SECONDS once|default SECRETS UNIT…
+# try_boot SYSTEM SECONDS once|default SECRETS UNIT…: the secrets come before the menu, as the initrd may have one of them.
 try_boot() {
   next=$1 seconds=$2 how=$3 secrets=$4
   shift 4
   lock && undo && ! is_rebooting && record_trial "$next" "$seconds" "$how" "$@" || return
-  if ! { { ! can_count_down_after_boot || install_trial_unit; } && select_trial_system "$next" &&
-    place "$secrets" $trial_backup && reboot_node; }; then
+  if ! { { ! can_count_down_after_boot || install_trial_unit; } && place "$secrets" $trial_backup &&
+    select_trial_system "$next" && reboot_node; }; then
     leave_trial 2>/dev/null
     return 1
   fi

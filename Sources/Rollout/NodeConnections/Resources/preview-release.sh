@@ -9,6 +9,4 @@ if [ -n "$keys" ]; then
   mkdir "$private/keys" && printf '%s\n' "$keys" | split --lines=1 --additional-suffix=.pub - "$private/keys/" || exit
   set -- --keys "$private/keys" "$@"
 fi
-cat >"$private/head" || exit
-installer plan --manifest "$private/head" --json "$@" 2>/dev/null
-installer check --manifest "$private/head" --json "$@" >/dev/null
+installer plan --check --manifest - --json "$@"

@@ -2,20 +2,43 @@
 # run-task NAME SCRIPT DIRECTORY USER SECONDS [IDENTITY]… [PLACE]… [VARIABLE]… -- [ARGUMENT]…: runs a task of a service. USER may be empty.
 # An IDENTITY is `--dynamic`, if systemd allocates USER; `--like UNIT`, for that unit's user instead, if the node has the unit;
 # `--private DIRECTORY` for each one below /var/lib that a dynamic user has; or `--owner UNIT`, for whose user `--state` is made.
+# With `--console UNIT`, the ARGUMENTs are a command that takes the place of SCRIPT. It has no time limit, and gets the user, the
+# directories and the variables of that unit, unless UNIT is empty.
 # A PLACE is `--directory PATH`, `--state PATH` for the user, or `--link TARGET PATH`, and is made if it is missing. In a mount
-# namespace of its own, `--view RELEASE` shows a staged release, and then `--credential FILE PATH` is what systemd would pass.
+# namespace of its own, `--view RELEASE` shows a staged release, or `--credentials DIRECTORY` copies those of a running unit.
+# After either, `--credential FILE PATH` is what systemd would pass.
 # A VARIABLE is NAME=VALUE, or `--secret COUNT NAME FILE line|exact PART…` with COUNT parts: +TEXT, or the encoding in which the
 # secret follows (none, url). Only builtins get a secret as an argument, so it is in no command line.
 # The task may have variables of any name, and a PATH of its own: so these have a prefix, and programs are looked up first.
 imagegen_name=$1 imagegen_script=$2 imagegen_directory=$3 imagegen_user=$4 imagegen_seconds=$5
 imagegen_timeout=$(command -v timeout) imagegen_setpriv=$(command -v setpriv)
 imagegen_dynamic=no imagegen_private='' imagegen_owner='' imagegen_mode=700
+imagegen_console=no imagegen_unit='' imagegen_unit_group='' imagegen_state_mode=0700
 shift 5
 
 property() { systemctl show --value --property="$2" -- "$1"; }
 
+take_from_unit() {
+  imagegen_value=$(property "$imagegen_unit" LoadState) || exit
+  if [ "$imagegen_value" != loaded ]; then
+    echo "imagegen: the node's $imagegen_unit is $imagegen_value; deploy the service first" >&2
+    exit 1
+  fi
+  imagegen_value=$(property "$imagegen_unit" User) && imagegen_user=${imagegen_value:-$imagegen_user} &&
+    imagegen_unit_group=$(property "$imagegen_unit" Group) && imagegen_dynamic=$(property "$imagegen_unit" DynamicUser) &&
+    imagegen_private=$(property "$imagegen_unit" StateDirectory) &&
+    imagegen_state_mode=$(property "$imagegen_unit" StateDirectoryMode) &&
+    imagegen_directory=$(property "$imagegen_unit" WorkingDirectory) || exit
+  # `!` marks one that may be missing.
+  imagegen_value=${imagegen_directory#!}
+  [ "$imagegen_value" != '~' ] || imagegen_value=$(getent passwd "${imagegen_user:-root}" | cut -d : -f 6)
+  case $imagegen_directory in !*) [ -d "$imagegen_value" ] || imagegen_value=/ ;; esac
+  imagegen_directory=${imagegen_value:-/}
+}
+
 while :; do
   case $1 in
+    --console) imagegen_console=yes imagegen_unit=$2; shift 2; [ -z "$imagegen_unit" ] || take_from_unit ;;
     --dynamic) imagegen_dynamic=yes; shift ;;
     --like)
       if [ "$(property "$2" LoadState)" = loaded ]; then
@@ -47,13 +70,24 @@ if [ "$imagegen_dynamic" = yes ]; then
   imagegen_holder=imagegen-task-$$.service imagegen_groups=--clear-groups
   systemd-run --quiet --collect --unit=$imagegen_holder --service-type=exec --description="imagegen: user of $imagegen_name" \
     --property=DynamicUser=yes --property="User=$imagegen_user" --property="StateDirectory=${imagegen_private# }" \
-    --property=StateDirectoryMode=0700 "$(command -v tail)" --pid=$$ --sleep-interval=0.2 -f /dev/null || exit
+    --property="Group=$imagegen_unit_group" --property="StateDirectoryMode=$imagegen_state_mode" \
+    "$(command -v tail)" --pid=$$ --sleep-interval=0.2 -f /dev/null || exit
   imagegen_id=$(property $imagegen_holder UID) && imagegen_group=$(property $imagegen_holder GID) || exit
   [ -z "$imagegen_private" ] || show_private || exit
 else
   imagegen_groups=--init-groups
   imagegen_id=$(id -u "${imagegen_user:-root}") && imagegen_group=$(id -g "${imagegen_user:-root}") || exit
+  imagegen_group=${imagegen_unit_group:-$imagegen_group}
 fi
+
+# A service that runs may have more than its profile knows, and one that restarts takes its own away.
+copy_credentials() (
+  umask 022
+  mkdir -p /run/credentials && cd /run/credentials && mount -t tmpfs -o mode=755 none /run/credentials || exit
+  for file in ".${1#/run/credentials}"*; do
+    [ ! -f "$file" ] || install -D -m 400 -o "$imagegen_id" "$file" "/run/credentials/$file" || exit
+  done
+)
 
 make_state() {
   [ -z "$imagegen_owner" ] || set -- "$1" "$imagegen_owner" "$(id -g "$imagegen_owner")"
@@ -69,7 +103,15 @@ while :; do
       imagegen-install view "$2" && mkdir -p /run/credentials && mount -t tmpfs -o mode=755 none /run/credentials || exit
       shift 2
       ;;
-    --credential) install -D -m 400 -o "$imagegen_id" "$2" "$3" || exit; shift 3 ;;
+    --credentials) copy_credentials "$2" || exit; shift 2 ;;
+    --credential)
+      if [ $imagegen_console = yes ] && [ ! -f "$2" ]; then
+        echo "imagegen: the node does not have $2 yet" >&2
+      else
+        [ -e "$3" ] || install -D -m 400 -o "$imagegen_id" "$2" "$3" || exit
+      fi
+      shift 3
+      ;;
     *) break ;;
   esac
 done
@@ -128,8 +170,63 @@ while [ "$1" != -- ]; do
   shift $(($1 + 4))
 done
 shift
-set -- /bin/sh -euc "$imagegen_script" "$imagegen_name" "$@"
+
+# directories VARIABLE PROPERTY BASE: prints the assignment with which systemd names them.
+directories() {
+  names=$(property "$imagegen_unit" "$2") || return
+  [ -z "$names" ] || printf '%s=%s ' "$1" "$(for name in $names; do echo "$3/$name"; done | paste -s -d :)"
+}
+
+# write_variables FILE: only systemd reads its settings and files as systemd does, so a unit with the same ones prints them.
+write_variables() (
+  output=$1 credentials=/run/credentials/$imagegen_unit
+  places=$(directories STATE_DIRECTORY StateDirectory /var/lib && directories RUNTIME_DIRECTORY RuntimeDirectory /run &&
+    directories CACHE_DIRECTORY CacheDirectory /var/cache && directories LOGS_DIRECTORY LogsDirectory /var/log &&
+    directories CONFIGURATION_DIRECTORY ConfigurationDirectory /etc) &&
+    own=$(property "$imagegen_unit" Environment) && files=$(property "$imagegen_unit" EnvironmentFiles) || exit
+  # `show` quotes for a shell, and with that two characters that systemd does not.
+  # shellcheck disable=SC2016
+  set -- --property="Environment=$(printf %s "$places$own" | sed -E 's/\\([$`])|(\\.)/\1\2/g')"
+  [ ! -d "$credentials" ] || set -- --setenv="CREDENTIALS_DIRECTORY=$credentials" "$@"
+  set -f
+  IFS='
+'
+  for file in $files; do
+    case $file in *'=yes)' | *[*?]*) ;; *) [ -e "${file% (*}" ] || echo "imagegen: ${file% (*} is missing, with its variables" >&2 ;; esac
+    set -- "$@" --property="EnvironmentFile=-${file% (*}"
+  done
+  systemd-run --quiet --collect --service-type=oneshot --description="imagegen: variables of $imagegen_name" "$@" \
+    --property="DynamicUser=$imagegen_dynamic" --property="User=$imagegen_user" --property="Group=$imagegen_unit_group" \
+    --property="StandardOutput=file:$output" --property=StandardError=journal /bin/sh -c \
+    'unset INVOCATION_ID JOURNAL_STREAM SYSTEMD_EXEC_PID MEMORY_PRESSURE_WATCH MEMORY_PRESSURE_WRITE PWD OLDPWD; export -p'
+)
+
+if [ $imagegen_console = no ]; then
+  set -- /bin/sh -euc "$imagegen_script" "$imagegen_name" "$@"
+elif [ -n "$imagegen_unit" ]; then
+  imagegen_value=$(mktemp /run/imagegen-variables.XXXXXX) || exit
+  write_variables "$imagegen_value" && exec 4<"$imagegen_value"
+  status=$?
+  rm -f "$imagegen_value"
+  [ $status = 0 ] || exit $status
+  # The service's user has written them, so only that user reads them. A unit of NixOS has hardly any program in its PATH.
+  # shellcheck disable=SC2016
+  set -- /bin/sh -c 'imagegen_path=$PATH; eval "$(cat <&4)"; [ ! -e /etc/NIXOS ] || PATH=$PATH:$imagegen_path; exec "$@" 3<&- 4<&-' \
+    "$imagegen_name" "$@"
+  imagegen_value=$(property "$imagegen_unit" UMask) && umask "$imagegen_value" &&
+    imagegen_value=$(property "$imagegen_unit" SupplementaryGroups) || exit
+  # The unit's group takes the place of the account's first one.
+  [ "$imagegen_dynamic" = yes ] || imagegen_value="$imagegen_value $(id -G "${imagegen_user:-root}" | cut -s -d ' ' -f 2-)"
+  imagegen_groups=--groups=$(echo "$imagegen_group $imagegen_value" | xargs | tr ' ' ,)
+fi
 [ "$imagegen_id" = 0 ] || set -- "$imagegen_setpriv" --reuid "$imagegen_id" --regid "$imagegen_group" "$imagegen_groups" "$@"
+if [ $imagegen_console = yes ]; then
+  unset OLDPWD
+  # This shell stays: ssh would report a command that a signal has ended as a lost connection.
+  trap : INT QUIT
+  "$@"
+  exit
+fi
 "$imagegen_timeout" --kill-after=10 "$imagegen_seconds" "$@"
 status=$?
 [ $status != 124 ] || echo "killed after $imagegen_seconds s" >&2

@@ -15,10 +15,14 @@ look() {
 }
 
 # A NixOS activation gets more time while the operator reaches the node.
-touch /run/imagegen-deploy/watched 2>/dev/null
-look
+{ true >/run/imagegen-deploy/watched; } 2>/dev/null
+# The switch may not have come to its first line yet.
+[ -s /run/imagegen-deploy/process ] || [ ! -e /run/imagegen-deploy ] || sleep 0.1
+# The file stays open, as a switch that succeeds may add its last state to it before it removes it.
+if { command exec 3</run/imagegen-deploy/process && read -r process <&3; } 2>/dev/null; then state=running; else look; fi
 if [ "$state" = running ] && [ "$process" != 0 ]; then
   timeout 5 tail --pid="$process" --sleep-interval=0.02 -f /dev/null
+  if { read -r state <&3; } 2>/dev/null && [ ! -e /run/imagegen-deploy ]; then echo "$state"; exit; fi
   look
 fi
 case $state in

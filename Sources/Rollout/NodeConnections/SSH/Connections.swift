@@ -33,7 +33,7 @@ actor Connections {
   }
 
   /// Runs a script as root, by a server that stays for the next one.
-  func serve(_ call: ScriptCall, on host: RemoteHost, through connection: Connection)
+  func serve(_ call: ScriptCall, on host: RemoteHost, through connection: Connection, sudo: ScriptCall.Sudo)
     async throws(ConnectionFailure) -> HostProgram.Result
   {
     let idle = servers.take(at: connection.socket)
@@ -43,7 +43,8 @@ actor Connections {
     if let idle {
       server = idle
     } else {
-      server = try ScriptServer { $0.login(to: host, options: connection.options) }
+      let words: [String] = try await sudo()
+      server = try ScriptServer { $0.login(to: host, options: connection.options, sudo: words) }
     }
     let result = try await server.run(call)
     reusable = server

@@ -25,9 +25,15 @@ extension ConnectionFailure {
     }
   }
 
+  /// What lend-password.sh says when sudo asks again.
+  static let secondQuestion: String = "imagegen-password-refused"
+
   /// Reads what was said in place of a script's start.
   init(start lines: [String], status: Int32) {
-    if status == 255 {
+    // With `passwd_tries=1`, sudo does not ask again.
+    if lines.last(with: Self.secondQuestion, "incorrect password attempt") != nil {
+      self = .wrongPassword
+    } else if status == 255 {
       self.init(login: lines)
     } else if lines.last(with: "must have a tty") != nil {
       self = .needsTerminal

@@ -73,7 +73,7 @@ struct DeployOptions {
       throw .usage("--canary and --without both name \(canary)", help: "remove one of them")
     }
     let skipped: [String] = arguments.values("skip").filter {
-      $0 != DeploymentChoices.validation
+      !DeploymentChoices.ownWaivers.contains($0)
     }
     if let rule = skipped.first(where: { !$0.hasPrefix("ND") || Int($0.dropFirst(2)) == nil }) {
       throw .usage(

@@ -56,7 +56,7 @@ enum RolloutJob: CaseIterable {
     case .sendSecrets: Self.consent + Self.steps + ["replace-key", "offline"]
     case .release:
       Self.consent + Self.steps + [
-        "replace-key", "allow-downgrade", "offline", "variation", "overwrite-kept",
+        "replace-key", "allow-downgrade", "offline", "variation", "overwrite-kept", "rebuild",
       ]
     }
   }

@@ -21,6 +21,9 @@ enum RolloutOptions {
       }
   }
 
+  static let rebuild: OptionSpec = OptionSpec(
+    "rebuild", help: "run the build steps although their sources have not changed")
+
   private static let read: [OptionSpec] = [
     OptionSpec("yes", short: "y", help: "carry out the plan without a question"),
     OptionSpec("dry-run", help: "only show what would happen, without a question"),
@@ -66,6 +69,7 @@ enum RolloutOptions {
     OptionSpec(
       "discard-secret", .many("NAME"),
       help: "delete this secret from the node although the store lacks its value"),
+    OptionSpec(rebuild.long, help: rebuild.help, isHidden: true),
     OptionSpec("variation", .one("NAME"), help: "in a lab: the release of a drill", isHidden: true),
     OptionSpec(
       "wipe", .many("DISK"),

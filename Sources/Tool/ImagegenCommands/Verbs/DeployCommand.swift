@@ -4,9 +4,9 @@ internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
-internal import Labs
 internal import FleetModel
 internal import Host
+internal import Labs
 internal import Pipeline
 internal import Profiles
 internal import SecretKeeping
@@ -43,9 +43,16 @@ struct DeployCommand {
     if options.isAboutSecrets { selection = try selection.having(.secrets) }
     if let variation = try options.variation() { selection.vary(variation.apply) }
     try options.check(fleets: selection.parts.count)
+    for part in selection.parts { try LabCommand.requireHosts(of: part) }
     var command = DeployCommand(
       session: session, options: options, registry: selection.registry, report: selection.report.errors)
-    if job.usesProfiles, installation == nil { command.report.merge(try session.warnings(of: selection)) }
+    if job.usesProfiles, installation == nil {
+      // The build is about to run those steps.
+      for warning in try session.warnings(of: selection).diagnostics
+      where warning.code != ShippingRules.notBuilt.code {
+        command.report.add(warning)
+      }
+    }
     // Before the first of several fleets changes.
     for part in selection.parts where job.isRollout {
       command.report.merge(RolloutHook(part.context)?.report ?? Report())

@@ -4,6 +4,7 @@ internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import Pipeline
+internal import Profiles
 
 /// `imagegen diff`: what a build would change, and what that means for the node.
 enum DiffCommand {
@@ -35,6 +36,11 @@ enum DiffCommand {
     if report.hasErrors {
       try session.show(report, sources: selection.registry)
       return .findings
+    }
+    for message in Set(report.diagnostics.filter { $0.code == ShippingRules.notBuilt.code }.map(\.message))
+      .sorted()
+    {
+      Console.say("warning: \(message), so its files were not compared; `imagegen build` runs the step\n")
     }
     try Console.print(session.format == .json ? json(changes) : Array(text(changes).utf8))
     guard let limit = options.limit else { return .done }

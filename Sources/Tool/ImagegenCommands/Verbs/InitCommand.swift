@@ -12,7 +12,7 @@ enum InitCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let arguments = session.arguments
     guard !arguments.flag("app") else { return try await runForApp(session) }
-    if let option = ["port", "secret"].first(where: arguments.flag) {
+    if let option = ["port", "secret", "command", "build"].first(where: arguments.flag) {
       throw .usage("--\(option) needs --app", help: example)
     }
     guard arguments.operands.count < 2, !arguments.operands.contains(where: HostOperand.isMeant) else {
@@ -74,7 +74,7 @@ enum InitCommand {
       port: port, secrets: arguments.values("secret"),
       hosts: Array(arguments.operands.dropFirst(folder == nil ? 0 : 1)))
     if let folder { try HostOperand.refuse(asDirectory: folder) }
-    let program = try AppProgram(path)
+    let program = try AppProgram(path, command: arguments.value("command"), build: arguments.value("build"))
     let new = try newFleet(in: folder, named: program.name, session)
     let isTold = !session.isQuiet && session.format == .text
     let user = AppStarter.Operator(
@@ -92,7 +92,8 @@ enum InitCommand {
     }
     tell(starter.files, of: new, session)
     if let path = starter.pinFile { session.tell("wrote " + path) }
-    ignore(session)
+    ignore(session, and: program.scratch)
+    for assumption in program.assumptions { session.tell("assumed: " + assumption) }
     for warning in starter.warnings { Console.say("warning: \(warning)\n") }
     let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
     let places = (isAtHome ? [] : ["--profiles", new.folder]) + arguments.words(of: "out", "secrets")
@@ -119,10 +120,8 @@ enum InitCommand {
       try session.show(found.report, sources: SourceRegistry())
       return HostProgram.find("nix") == nil ? .environment : .findings
     }
-    let (logins, unread) = await flake.statedLogins(of: configurations)
-    for output in unread {
-      session.tell("Nix cannot evaluate the addresses in `\(output)`, so they are left out")
-    }
+    let (logins, omissions) = await flake.statedLogins(of: configurations)
+    omissions.forEach(session.tell)
     let starter: OwnFlakeStarter = OwnFlakeStarter(configurations: configurations, logins: logins)
     let files = starter.files(fleet: name, flake: flake.path(from: folder))
     try new.write(files, directories: ["services"])
@@ -157,10 +156,10 @@ enum InitCommand {
 
   /// Keeps the secrets and results to come out of the user's repository. `secrets` and `build` see to that as well, so a
   /// failure does not undo the fleet.
-  private static func ignore(_ session: Session) {
+  private static func ignore(_ session: Session, and others: [String] = []) {
     let place = WorkingFolder()
     guard let here = place.path, IgnoreFile.isInRepository(here) else { return }
-    let folders = [session.secrets.path, session.out].compactMap {
+    let folders = ([session.secrets.path, session.out] + others).compactMap {
       WorkingFolder.relative(place.absolute($0), to: here)
     }
     do throws(HostError) {

@@ -1,10 +1,13 @@
+internal import Building
 internal import CommandLineKit
+internal import Deployment
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import Labs
 internal import FleetModel
 internal import Host
+internal import NodeConnections
 internal import Pipeline
 internal import Profiles
 
@@ -22,6 +25,10 @@ enum LabCommand {
     switch arguments.verb {
     case "lab up": return try LabUpCommand.run(session)
     case "lab drill": return try await drill(session)
+    case "lab exec" where try namesService(session):
+      var words: [String] = GivenWords.all
+      if let noun = words.firstIndex(of: "lab") { words.remove(at: noun) }
+      throw try enter(lab, words: words)
     case "lab exec": throw try execute(arguments, in: lab)
     case "lab forward": throw try forward(session)
     case "lab wire": try delayPackets(arguments)
@@ -49,7 +56,33 @@ enum LabCommand {
     }
     guard Session.lab == nil else { return }
     if ["deploy", "upgrade"].contains(verb) { try offerPackages(session) }
-    throw try enter(session.ownLab)
+    guard ["build", "deploy", "upgrade"].contains(verb) else { throw try enter(session.ownLab) }
+    try runBuildSteps(session)
+    throw try enter(session.ownLab, words: GivenWords.all.filter { $0 != "--rebuild" })
+  }
+
+  /// In a lab, refuses another fleet, none of whose nodes could be reached.
+  static func requireHosts(of part: FleetSelection.Part) throws(CommandFailure) {
+    guard let lab = Session.lab, let own = lab.fleet else { return }
+    let name: String = "\(part.context.fleet.name.value)"
+    guard own != name, !part.nodes.contains(where: lab.hosts.contains) else { return }
+    throw CommandFailure(
+      status: .findings, message: "the lab runs the fleet \(own), and not \(name)",
+      help: "name \(own) or one of its nodes; or run `imagegen lab down`, and then `imagegen lab up \(name)`")
+  }
+
+  /// They may fetch libraries, so they run before the command enters the lab.
+  private static func runBuildSteps(_ session: Session) throws(CommandFailure) {
+    let fleet: String = try session.ownLab.requireUp()
+    guard
+      let selection = try? FleetSelection(profiles: session.profiles, fleet: fleet, places: session.places),
+      let part = selection.parts.first
+    else { return }
+    let report: Report = try BuildSteps(part: part, settings: BuildSettings(session)).run()
+    guard report.hasErrors else { return }
+    try session.show(report, sources: selection.registry)
+    throw CommandFailure(
+      status: .findings, message: "a build step has failed, so the lab is unchanged", help: nil)
   }
 
   /// Nothing can be fetched from inside. What is wrong in the profiles, the command says there.
@@ -67,11 +100,14 @@ enum LabCommand {
 
   /// Goes on with the same command line in the lab's network; returns only where that fails.
   ///
-  /// - Parameter variables: Assignments for env(1).
-  private static func enter(_ lab: Lab, variables: [String] = []) throws(CommandFailure) -> CommandFailure {
+  /// - Parameter variables: `NAME=VALUE` for that command.
+  private static func enter(_ lab: Lab, variables: [String] = [], words: [String] = GivenWords.all)
+    throws(CommandFailure) -> CommandFailure
+  {
     try lab.requireUp()
-    let command: [String] = lab.visit([try OwnProgram.path()] + GivenWords.all)
-    return .environment(HostProgram.replace(by: ["env"] + variables + ["bash"] + command))
+    let command: [String] = lab.visit([try OwnProgram.path()] + words)
+    return .environment(
+      HostProgram.replace(by: ["bash"] + command, adding: variables + SudoPassword.shared.handedOn))
   }
 
   /// The one fleet of a selection, with all its nodes; `nil` if the profiles have errors, which it shows.
@@ -110,6 +146,7 @@ enum LabCommand {
     let lab: Lab = session.ownLab
     guard Session.lab != nil else {
       try offerPackages(session)
+      try runBuildSteps(session)
       throw try enter(lab)
     }
     let selection: FleetSelection = try FleetSelection(profiles: session.profiles, fleet: lab.requireUp())
@@ -125,6 +162,20 @@ enum LabCommand {
     try session.show(
       Report(), sources: selection.registry, members: [.init("drills", .array(results.map(\.value)))])
     return results.contains { $0.verdict == .failed } ? .findings : .done
+  }
+
+  /// Other words before `--` are those of a program of this machine. What is neither was meant as a service.
+  private static func namesService(_ session: Session) throws(CommandFailure) -> Bool {
+    let arguments: ParsedArguments = session.arguments
+    guard !arguments.flag("on"), let count = arguments.operandsAfterDashes,
+      (1...2).contains(arguments.operands.count - count),
+      arguments.operands.suffix(count).first?.hasPrefix("-") != true
+    else { return false }
+    guard HostProgram.find(arguments.operands[0]) != nil else { return true }
+    guard let service = ServiceConsole(arguments.operands[0], command: [])?.service else { return false }
+    let selection = try FleetSelection(
+      profiles: session.profiles, fleet: session.ownLab.requireUp(), reading: .salvaging)
+    return selection.parts.contains { $0.context.fleet.services[service] != nil }
   }
 
   private static func execute(_ arguments: ParsedArguments, in lab: Lab) throws(CommandFailure)

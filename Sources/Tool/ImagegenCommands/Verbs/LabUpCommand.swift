@@ -2,8 +2,9 @@ internal import CommandLineKit
 internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
-internal import Labs
 internal import FleetModel
+internal import Host
+internal import Labs
 internal import Pipeline
 internal import Profiles
 
@@ -37,7 +38,12 @@ enum LabUpCommand {
     }
     try session.show(report, sources: selection.registry, members: LabCommand.members(of: lab))
     guard !report.hasErrors else { return .findings }
-    session.tell("the lab is up, without disks or kernels of its own; run `imagegen lab deploy`")
+    let fleets: [String]
+    do throws(HostError) { fleets = try FleetFinder.folders(in: session.profiles) } catch {
+      throw .environment(error)
+    }
+    let name: String = fleets.count > 1 ? " \(fleet.name.value)" : ""
+    session.tell("the lab is up, without disks or kernels of its own; run `imagegen lab deploy\(name)`")
     return .done
   }
 

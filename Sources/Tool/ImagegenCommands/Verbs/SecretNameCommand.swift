@@ -146,7 +146,7 @@ struct SecretNameCommand {
       return try edited.finish(next: nil, delivery: delivery) { () throws(SecretError) in
         var outcome: StoreOutcome = try work(completion)
         guard !outcome.report.hasErrors else { return outcome }
-        outcome.notes = edits.map { "changed \($0.path)" } + outcome.notes + (edits.isEmpty ? [] : users)
+        outcome.notes = edits.map { "changed \($0.path)" } + outcome.notes + users(of: edits.map(\.path))
         if outcome.notes.isEmpty { outcome.notes = ["nothing is left of \(name) in \(fleet.store.path)"] }
         return outcome
       }
@@ -161,10 +161,11 @@ struct SecretNameCommand {
   }
 
   /// A note for each other fleet that `uses` the edited profiles, and has a store of its own.
-  private var users: [String] {
+  private func users(of paths: [String]) -> [String] {
+    guard !paths.isEmpty else { return [] }
     let all: [FleetSelection.Part] =
       (try? FleetSelection(profiles: session.profiles, operands: [], reading: .salvaging))?.parts ?? []
-    return all.map(\.context).filter { $0.profiles.includes(fleet.profiles) }
+    return all.map(\.context).filter { paths.contains(where: $0.profiles.includes) }
       .map(\.fleet.name.value).filter { $0 != fleet.secrets.fleet.name.value }
       .map { "fleet \($0) uses these profiles: run the same command for \($0)/\(name)" }
   }

@@ -12,6 +12,10 @@ enum ServeCommand {
 
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let arguments = session.arguments
+    if arguments.flag("exec") { throw try enter(session) }
+    guard arguments.operands.isEmpty else {
+      throw .usage("serve takes a command only with --exec", help: "run `imagegen serve --exec -- COMMAND…`")
+    }
     guard let path = arguments.value("from") else {
       throw .usage(
         "serve needs --from DIR, the root of a boot server", help: "run `imagegen serve --from DIR`")
@@ -38,6 +42,20 @@ enum ServeCommand {
     }
     do throws(LabError) { try service.stop() } catch { throw error.failure }
     return .done
+  }
+
+  /// Becomes the command; returns only where that fails.
+  private static func enter(_ session: Session) throws(CommandFailure) -> CommandFailure {
+    let arguments: ParsedArguments = session.arguments
+    guard !arguments.operands.isEmpty else {
+      throw .usage("--exec needs a command", help: "run `imagegen serve --exec -- imagegen status`")
+    }
+    if let idle = ["interface", "address", "segment", "localaddr", "logs", "jobs", "format"].first(
+      where: arguments.flag)
+    {
+      throw .usage("--\(idle) has no effect with --exec", help: "remove --\(idle)")
+    }
+    return try SegmentEntrance(serving: arguments.value("from")).enter(arguments.operands)
   }
 
   private static func start(_ path: String, _ arguments: ParsedArguments) throws(CommandFailure)

@@ -37,7 +37,6 @@ struct FleetReview {
     }
     pairs += new.filter { directory in !pairs.contains { $0.new == directory } }.map { (nil, $0) }
     for (old, new) in pairs {
-      try ReviewRequest.checkInterruption()
       var (base, head): (FleetVersion?, FleetVersion?) = (nil, nil)
       if let old { base = try FleetVersion(old, in: trees.base, places: places) }
       if let new { head = try FleetVersion(new, in: trees.head, places: places) }
@@ -111,8 +110,9 @@ struct FleetReview {
   ) async throws(CommandFailure) -> [NodeChanges] {
     let out = scratch + "/out"
     defer { try? HostFile.removeTree(out) }
-    let settings = BuildSettings(
+    var settings = BuildSettings(
       secrets: SecretStores(scratch + "/secrets"), out: out, signatures: nil, jobs: jobs)
+    settings.steps = nil
     return try await HostWorkspace(scratch).enter { () async throws(CommandFailure) -> [NodeChanges] in
       var report = try await FleetBuild(former, registry: formerFiles, settings: settings).run().report
       if !report.hasErrors {

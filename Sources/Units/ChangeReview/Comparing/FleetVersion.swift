@@ -19,15 +19,19 @@ struct FleetVersion {
   let part: FleetSelection.Part?
   let registry: SourceRegistry
 
-  init(_ directory: String, in tree: Snapshot, places: FleetPlaces) throws(CommandFailure) {
-    self = try HostWorkspace(tree.top).enter { () throws(CommandFailure) in
+  /// `nil` for a base, which is reviewed with the fleets that use it.
+  init?(_ directory: String, in tree: Snapshot, places: FleetPlaces) throws(CommandFailure) {
+    let version: FleetVersion? = try HostWorkspace(tree.top).enter { () throws(CommandFailure) in
       try FleetVersion(loading: directory, in: tree, places: places)
     }
+    guard let version else { return nil }
+    self = version
   }
 
-  private init(loading directory: String, in tree: Snapshot, places: FleetPlaces) throws(CommandFailure) {
+  private init?(loading directory: String, in tree: Snapshot, places: FleetPlaces) throws(CommandFailure) {
     var files = SourceRegistry()
     let profiles = ProfileLoader.load(folder: tree.place(of: directory), registry: &files).value
+    if let profiles, !FleetFinder.users(ofBase: profiles).isEmpty { return nil }
     let selection = try FleetSelection(
       profiles: tree.place(of: directory), operands: [], places: places.project(of: directory, in: tree))
     var report = selection.report

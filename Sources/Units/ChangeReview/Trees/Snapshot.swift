@@ -152,7 +152,6 @@ struct Snapshot {
       batches[batches.count - 1].append((file.entry, file.id, size))
     }
     for batch in batches {
-      try ReviewRequest.checkInterruption()
       for (file, content) in zip(batch, try repository.contents(ofBlobs: batch.map { ($0.id, $0.size) })) {
         try write(file.entry, Array(content))
       }

@@ -5,6 +5,7 @@ rec {
   mkIf = condition: content: { mark = { inherit condition; }; inherit content; };
   mkOverride = priority: content: { mark = { inherit priority; }; inherit content; };
   mkBefore = content: { mark.isFirst = true; inherit content; };
+  mkAfter = content: content;
   mkMerge = merged: { inherit merged; };
   mkDefault = mkOverride 1000;
   mkForce = mkOverride 50;
@@ -23,6 +24,7 @@ rec {
   filterAttrs = keeps: set: removeAttrs set (filter (name: !keeps name set.${name}) (attrNames set));
   hasPrefix = start: text: substring 0 (stringLength start) text == start;
   optional = condition: one: if condition then [ one ] else [ ];
+  optionalAttrs = condition: set: if condition then set else { };
   optionals = condition: list: if condition then list else [ ];
   intersectLists = others: filter (one: elem one others);
   subtractLists = others: filter (one: !elem one others);

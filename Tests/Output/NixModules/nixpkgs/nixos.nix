@@ -13,6 +13,8 @@ in
     swapDevices = several [ ] { options = [ "defaults" ]; };
     boot = defaults { kernelParams = [ ]; resumeDevice = ""; } // {
       initrd.luks.devices = several { } { crypttabExtraOpts = [ ]; keyFile = null; };
+      zfs = defaults { package = "/zfs"; passwordTimeout = 0; requestEncryptionCredentials = true; };
+      initrd.postResumeCommands = lib.mkOption { default = ""; };
       initrd.systemd = defaults { enable = false; services = { }; };
     };
     networking = defaults { hostName = "nixos"; useNetworkd = false; } // {

@@ -13,7 +13,7 @@ read: dict[str, str] = {}
 
 
 def reread(*_: object) -> None:
-    for name in "CONFIG", "SECRET":
+    for name in "CONFIG", "SECRET", "PAGES":
         if name in os.environ:
             with open(os.environ[name]) as file:
                 read[name.lower()] = file.read().strip()
@@ -32,7 +32,7 @@ def can_write(top: str) -> bool:
 
 reread()
 signal.signal(signal.SIGHUP, reread)
-with socket.create_server(("", int(sys.argv[1]))) as server:
+with socket.socket(fileno=3) if "LISTEN_FDS" in os.environ else socket.create_server(("", int(sys.argv[1]))) as server:
     while True:
         link, _ = server.accept()
         with link:

@@ -29,7 +29,7 @@ let
       system.activationScripts.accounts = "systemd-sysusers; [ ! -e /etc/tmpfiles.d/imagegen.conf ] || systemd-tmpfiles --create imagegen.conf";
       systemd.units = forEach (names (results + "/${node}/units")) (unit: rec {
         text = "${read "units/${unit}"}[Unit]\nX-Restart-Triggers=${triggers (read "units/${unit}")}\n";
-        wantedBy = if has "WantedBy=multi-user" text then [ "multi-user.target" ] else [ ];
+        wantedBy = filter (target: has "WantedBy=${target}" text) [ "multi-user.target" "sockets.target" ];
       });
     };
 in

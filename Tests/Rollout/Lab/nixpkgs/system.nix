@@ -87,6 +87,9 @@ let
       (write "system" system)
       "for part in kernel initrd kernel-modules; do ln -s ${toFile "linux" (config.boot.kernelPackages or "6.12")} $out/$part; done"
     ]
+    ++ map (source: ''
+      printf '#!/bin/sh\nexec cat %s >>"$1"\n' ${source} >$out/append-initrd-secrets; chmod +x $out/append-initrd-secrets
+    '') (attrValues (config.boot.initrd.secrets or { }))
     ++ map (programs: "ln -sf ${programs}/* $out/sw/bin") config.environment.systemPackages
     ++ each config.environment.etc (path: file: write "etc/${path}" file.text)
     ++ concatLists (

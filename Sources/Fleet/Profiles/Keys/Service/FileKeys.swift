@@ -8,7 +8,8 @@ extension ServiceSchema {
     "a file",
     [
       Field(
-        "path", .scalar(Grammar.path), "Path of the file.", default: .described("`/etc/SERVICE/NAME.FORMAT`"),
+        "path", .scalar(Grammar.path), "Path of the file.",
+        default: .described("`/etc/SERVICE/NAME.FORMAT`, or `/etc/SERVICE/NAME` for a directory"),
         example: "/etc/store/store.toml"),
       Field(
         "mode", .scalar(Grammar.mode), "Permissions of the file.", default: .value("0644"),
@@ -26,8 +27,13 @@ extension ServiceSchema {
         "text", .value(Grammar.lines), "Content as plain text.", example: "maintenance window on Sundays"),
       Field(
         "source", .scalar(Grammar.sourcePath),
-        "Text file in the git repository to copy, relative to the fleet's directory.",
+        "Text file or directory in the git repository to copy, relative to the fleet's directory.",
         example: "../../shop.ini"),
+      build,
+      Field(
+        "exclude", .list(.scalar(Grammar.innerPath), minimum: 0),
+        "Files and directories that nodes do not get, if the source or the output of `build` is a directory.",
+        effect: .outputs([.bundle]), example: "[drafts]"),
       Field(
         "fill", .map(key: FileFilling.marker, value: .content),
         "Values for markers of your choice in `text` or `source`. A list repeats the marker's line, and an empty one drops it.",
@@ -63,7 +69,9 @@ extension ServiceResolution {
   mutating func files() {
     let service = evaluation.service.name.value
     // Paths first: the content of one file may name another.
-    let files = template.tree.named("files")
+    let files = template.tree.named("files").filter { file in
+      !template.fixed.directories.contains { $0.name.value == file.name.value }
+    }
     for (name, node) in files {
       let format = Self.formats.first { node[$0] != nil } ?? "text"
       let suffix = format == "text" ? "conf" : node["source"]?.scalarText.map(Self.suffix) ?? format

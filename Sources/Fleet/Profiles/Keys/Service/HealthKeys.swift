@@ -82,22 +82,24 @@ extension ServiceResolution {
       evaluation.unknownGroup(quorum.value.description, at: quorum.span)
     }
     evaluation.checkSecretPaths(inCommand: node["command"]?.elements ?? [])
+    var plainRequest: (host: String, port: PortNumber, path: String)?
     let kind: Health.Probe.Kind? =
       if let port = port(node, "tcp") {
         .tcp(port)
       } else if let port = port(node, "https") ?? port(node, "http") {
-        http(node, port: port, isSecure: node["https"] != nil)
+        http(node, port: port, isSecure: node["https"] != nil, &plainRequest)
       } else if let port = port(node, "dns") {
         .dns(
           port: port, name: value("name", of: node, as: Grammar.domain)?.value ?? "",
           answer: value("answer", of: node, as: Grammar.address).flatMap { IPAddress($0.value) })
       } else if let command = node["command"] {
-        .command(command.elements.compactMap { evaluation.text($0) })
+        .command(launcher(of: command) + command.elements.compactMap { evaluation.text($0) })
       } else {
         nil
       }
     guard let kind else { return nil }
     var probe = Health.Probe(kind: kind, origin: node.origin, quorum: quorum?.value)
+    probe.plainRequest = plainRequest
     // 200 alone is what holds without the key.
     let statuses = node.list("status", Grammar.decimal)
     if statuses.map(\.value) != [200] { probe.statuses = statuses }
@@ -108,6 +110,12 @@ extension ServiceResolution {
         ?? address(ofPort: port.value)
     }
     return probe
+  }
+
+  /// The words that run a command probe in the service's container.
+  private func launcher(of command: YAMLNode) -> [Sourced<String>] {
+    guard let container = evaluation.service.container else { return [] }
+    return [container.launcher.description, "probe"].map { Sourced($0, command.origin) }
   }
 
   /// They say how the request and its answer are framed, which only the probe itself knows.
@@ -148,13 +156,16 @@ extension ServiceResolution {
         at: span, help: "use a tcp or http probe, or a command probe that runs `curl --resolve`"))
   }
 
-  private mutating func http(_ node: YAMLNode, port: Sourced<PortNumber>, isSecure: Bool) -> Health.Probe.Kind
-  {
+  private mutating func http(
+    _ node: YAMLNode, port: Sourced<PortNumber>, isSecure: Bool,
+    _ plainRequest: inout (host: String, port: PortNumber, path: String)?
+  ) -> Health.Probe.Kind {
     let given = value("host", of: node, as: Grammar.host).map { IPAddress($0.value)?.bracketed ?? $0.value }
     let host = given ?? ownHost(forPort: node.text(isSecure ? "https" : "http")?.value)
     if isSecure, given == nil { checkGivenCertificates(cover: host, at: node.span) }
     let path = value("path", of: node, as: Grammar.urlPath)?.value ?? "/"
     let url = "\(isSecure ? "https" : "http")://\(host):\(port.value)\(path)"
+    if !isSecure { plainRequest = (host, port.value, path) }
     var fields: [(key: String, value: String)] = []
     for entry in node["json"]?.entries ?? [] {
       fields.append((entry.key, evaluation.text(entry.value)?.value ?? ""))

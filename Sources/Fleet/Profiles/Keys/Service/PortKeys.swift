@@ -16,6 +16,10 @@ extension ServiceSchema {
           "Who may connect. With `[local]`, the service only listens on the loopback interface.",
           default: .described("the node alone, although the service listens on all interfaces"),
           example: "[peers, clients]"),
+        Field(
+          "socket", .scalar(Grammar.boolean),
+          "Whether systemd listens, and passes the socket to the program. Connections then wait while the service restarts.",
+          default: .value("false"), example: "true"),
       ])
   }
 }
@@ -23,7 +27,7 @@ extension ServiceSchema {
 extension ServiceResolution {
   /// The ports, which later references name.
   mutating func ports() -> [Port] {
-    let ports = template.tree.named("ports").compactMap { name, node -> Port? in
+    var ports = template.tree.named("ports").compactMap { name, node -> Port? in
       for transport in Port.TransportProtocol.allCases {
         guard let numberNode = node[transport.rawValue], let text = evaluation.text(numberNode) else {
           continue
@@ -51,6 +55,11 @@ extension ServiceResolution {
           scopes: scopes.isEmpty ? [Sourced(.local, .standard("port.from"))] : scopes)
       }
       return nil
+    }
+    if isTwin {
+      for (index, number) in Twin.ports(for: ports.map(\.number.value)).enumerated() {
+        ports[index].number.value = number
+      }
     }
     evaluation.service.ports = ports
     return ports

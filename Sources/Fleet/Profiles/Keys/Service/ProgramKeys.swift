@@ -15,9 +15,10 @@ extension ServiceSchema {
         "source", .scalar(Grammar.sourcePath),
         "File or directory in the git repository, relative to the fleet's directory. Nodes get the files that git tracks.",
         effect: .outputs([.bundle, .nixos]), example: "../.."),
+      build,
       Field(
         "exclude", .list(.scalar(Grammar.innerPath), minimum: 0),
-        "Files and directories of the source that nodes do not get.",
+        "Files and directories of the source, or of the output of `build`, that nodes do not get.",
         effect: .outputs([.bundle, .nixos]), example: "[tests, docs]"),
       Field(
         "payload", .scalar(Grammar.relativePath),
@@ -34,7 +35,7 @@ extension ServiceSchema {
       Field(
         "executable", .scalar(Grammar.executable),
         "File name of the executable, or its path in the directory of the source or payload.",
-        default: .described("the file name of the source or payload, else the service name"),
+        default: .described("the file name of the source, output or payload, else the service name"),
         example: "store-server"),
     ])
 }
@@ -43,7 +44,7 @@ extension ServiceDecoder {
   func programs(of service: Name) -> [Program] {
     tree.named("program").map { name, node in
       let source = node.text("source")
-      let payload = node.text("payload") ?? source
+      let payload = node.text("payload") ?? node["build"]?.text("output") ?? source
       let fileName = payload.map { String($0.value.split(separator: "/").last ?? "") }
       let executable =
         node.text("executable") ?? payload?.map { _ in fileName ?? "" }

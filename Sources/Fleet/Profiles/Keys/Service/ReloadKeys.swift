@@ -34,7 +34,7 @@ extension ServiceResolution {
     let written: [YAMLNode] = template.tree[key]?.elements ?? []
     evaluation.checkSecretPaths(inCommand: written)
     let words: [Sourced<String>] = written.flatMap { evaluation.arguments($0) }
-    if let first = words.first, !first.value.hasPrefix("/") {
+    if let first = words.first, !first.value.hasPrefix("/"), evaluation.service.container == nil {
       evaluation.add(
         Diagnostic(
           ProfileRules.commandStart, "the command of \(key) must start with an absolute path", at: first.span,

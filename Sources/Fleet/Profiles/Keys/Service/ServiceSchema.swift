@@ -33,6 +33,7 @@ enum ServiceSchema {
       "existing-unit", .scalar(ExistingUnit.grammar),
       "Unit of a package or a NixOS module, in place of `program` and `command`. A package's unit gets a drop-in.",
       example: "etcd.service"),
+    container,
     Field(
       "packages", .list(.scalar(NodeSchema.package), minimum: 0),
       "Packages to install, besides those of the node.",
@@ -46,11 +47,11 @@ enum ServiceSchema {
     Field(
       "program", .map(key: Grammar.name, value: .object(program)), required: true,
       unless: ServiceShape.alternatives, beside: ServiceShape.programRunners,
-      "Executables, by name, unless the service has `existing-unit` or only files.",
+      "Executables, by name, unless the service has `existing-unit`, `container` or only files.",
       example: "{server: {path: /usr/bin/store}}"),
     Field(
       "command", .list(word, minimum: 1), required: true, unless: ServiceShape.alternatives,
-      "Command line, one argument per item, unless the service has `existing-unit` or only files.",
+      "Command line, one argument per item, or a container's `CMD`; unless the service has `existing-unit` or only files.",
       example: "[{program: server}, --config, {file: config}]"),
     Field(
       "start", .object(start), "How the service starts and restarts.",
@@ -69,7 +70,7 @@ enum ServiceSchema {
       "ports", .map(key: Grammar.name, value: .variants(ports)), "Ports it listens on, by name.",
       example: "{api: {tcp: 2379, from: [clients]}}"),
     Field(
-      "state", .map(key: Grammar.name, value: .either(.scalar(Grammar.size), .object(state))),
+      "state", .map(key: Grammar.name, value: .either(.scalar(ContainerHabits.stateSize), .object(state))),
       "Directories in /var/lib, with their expected size. One that imagegen did not create keeps its owner and mode.",
       example: "{data: 10GiB}"),
     Field(
@@ -104,6 +105,7 @@ enum ServiceSchema {
       "validate", .list(word, minimum: 1),
       "Command that sees the next release at its final paths, on every node before any switches. It runs like a task.",
       effect: .command("deploy"), example: "[/usr/sbin/nginx, -t]"),
+    tryFirst,
     Field(
       "reload", .either(.scalar(reload), .list(word, minimum: 1)),
       "How the service reads changed `files` without a restart: `true` for the unit's own ExecReload=, a signal, or a command.",

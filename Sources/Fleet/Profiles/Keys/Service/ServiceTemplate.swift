@@ -62,8 +62,9 @@ struct ServiceDecoder {
         ?? .dynamic(.standard("service.user")),
       sandbox: sandbox())
     service.documentation = tree.list("documentation") { $0 }
-    service.existingUnit = tree.sourced("existing-unit", ExistingUnit.name)
-    service.isFilesOnly = ServiceShape.isFilesOnly(tree)
+    service.kind =
+      tree.sourced("existing-unit", ExistingUnit.name).map(Service.Kind.existing)
+      ?? (ServiceShape.isFilesOnly(tree) ? .files : .generated)
     service.packages = tree.list("packages") { $0 }
     service.replacedPackages = tree.list("replaces-packages") { $0 }
     service.replacedUnits = tree.list("replaces", ExistingUnit.name)
@@ -78,6 +79,7 @@ struct ServiceDecoder {
     service.dependencies = dependencies()
     service.rawDirectives = rawDirectives()
     service.instances = tree.list("instances") { $0 }
+    contain(&service)
     let excluded = ServiceShape.report(on: tree)
     report.merge(excluded.hasErrors ? excluded : ServiceCheck.report(on: tree))
     return ServiceTemplate(

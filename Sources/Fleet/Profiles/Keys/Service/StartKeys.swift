@@ -27,6 +27,12 @@ extension ServiceSchema {
         "restart-delay", .scalar(Grammar.limit), "RestartSec=.", default: .value("5s"), effect: .restart,
         example: "10s"),
       Field(
+        "attempts", .scalar(Grammar.integer(1...100, "a number of starts")),
+        "How often a new release may exit before the node goes back.",
+        default: .described(
+          "2 in a fleet with `imagegen: 0.3.0` or later, but for members of clusters; otherwise 6"),
+        effect: .outputs([.bundle]), example: "4"),
+      Field(
         "pid-file", .scalar(Grammar.path), "PIDFile=, for type forking.", example: "/run/store/store.pid"),
     ])
 }
@@ -45,5 +51,21 @@ extension ServiceDecoder {
       restartDelay: time("restart-delay", 5), pidFile: start.sourced("pid-file", TargetPath.init))
     policy.notifies = start.sourced("notifies", StartPolicy.Notification.init(rawValue:))
     return policy
+  }
+}
+
+extension ServiceResolution {
+  private static let firstImpatientVersion: DottedVersion = DottedVersion("0.3.0")
+
+  /// A member of a cluster may exit until the others are there.
+  func attempts() -> Int? {
+    if let stated = template.tree["start"]?.sourced("attempts", Grammar.decimal) { return stated.value }
+    let fleet: Fleet = evaluation.context.fleet
+    guard let version = fleet.toolVersion, version >= Self.firstImpatientVersion,
+      template.tree["join"] == nil,
+      evaluation.service.health.live?.quorum == nil, evaluation.service.health.ready?.quorum == nil,
+      !fleet.groups.values.contains(where: { $0.service.value == template.fixed.name.value })
+    else { return nil }
+    return 2
   }
 }

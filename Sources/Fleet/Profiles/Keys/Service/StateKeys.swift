@@ -11,6 +11,9 @@ extension ServiceSchema {
         "path", .scalar(Grammar.statePath), "Path inside /var/lib.",
         default: .described("the service name"), example: "store/data"),
       Field("size", .scalar(Grammar.size), "Expected size.", example: "10GiB"),
+      Field(
+        "at", .scalar(Grammar.path), "Path of the directory in the service's container.",
+        default: .described("its path on the host"), example: "/data"),
     ])
 }
 
@@ -20,9 +23,11 @@ extension ServiceDecoder {
       if let size = node.sourced(ByteCount.init) {
         return StateDirectory(name: name, path: Sourced(service, .standard("state.path")), size: size)
       }
-      return StateDirectory(
+      var directory: StateDirectory = StateDirectory(
         name: name, path: node.text("path") ?? Sourced(service, .standard("state.path")),
         size: node.sourced("size", ByteCount.init))
+      directory.mountPoint = node.sourced("at", TargetPath.init)
+      return directory
     }
   }
 }

@@ -1,0 +1,68 @@
+import Diagnostics
+public import Digests
+
+/// A command on the operator's machine that makes a program or a directory of a service from its source.
+public struct BuildStep: Sendable {
+  public let command: [String]
+  /// Relative to `directory`.
+  public let output: Sourced<String>
+  /// Names in the output that nodes do not get.
+  public let excluded: [String]
+  public let usesAgent: Bool
+  /// Where it runs: absolute, without links.
+  public let directory: String
+  /// Of the tracked files of the source.
+  public var inputs: SHA256Digest
+  /// What it gets, in place of running a command. `output` is then that source as the profile has it.
+  public var image: ContainerSource?
+
+  public init(
+    command: [String], output: Sourced<String>, excluded: [String], usesAgent: Bool, directory: String,
+    inputs: SHA256Digest
+  ) {
+    (self.command, self.output, self.excluded) = (command, output, excluded)
+    (self.usesAgent, self.directory, self.inputs) = (usesAgent, directory, inputs)
+  }
+
+  public init(
+    getting image: ContainerSource, _ written: Sourced<String>, directory: String, inputs: SHA256Digest
+  ) {
+    self.init(
+      command: [], output: written, excluded: [], usesAgent: false, directory: directory, inputs: inputs)
+    self.image = image
+  }
+
+  /// What it makes, for messages.
+  public var subject: String {
+    switch image {
+    case nil: "output \(output.value)"
+    case .dockerfile(let name, _)?: "the image of \(name)"
+    case .registry?, .archive?: "image \(output.value)"
+    }
+  }
+
+  /// Changes whenever the step has to run again.
+  public var version: SHA256Digest {
+    SHA256.digest(
+      of: Array(
+        ([inputs.description, output.value, "\(usesAgent)"] + (image?.words ?? command)).joined(
+          separator: "\0"
+        ).utf8))
+  }
+}
+
+/// A directory among the `files` of a service.
+public struct ServiceDirectory: Sendable {
+  public var name: Sourced<Name>
+  /// Where it is on the node.
+  public var path: Sourced<TargetPath>
+  /// `nil` while its build step has not run.
+  public var content: ShippedDirectory?
+  public var build: BuildStep?
+  /// Whether a change restarts a service that reloads for others.
+  public var restarts: Bool = false
+
+  public init(name: Sourced<Name>, path: Sourced<TargetPath>, content: ShippedDirectory?, build: BuildStep?) {
+    (self.name, self.path, self.content, self.build) = (name, path, content, build)
+  }
+}

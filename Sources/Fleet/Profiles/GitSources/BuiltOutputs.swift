@@ -1,0 +1,244 @@
+public import Diagnostics
+internal import Digests
+public import FleetModel
+internal import Host
+internal import Synchronization
+
+/// A build step for one kind of node, and where its output is kept.
+public struct PlacedStep: Sendable {
+  public let step: BuildStep
+  /// `shop.server`.
+  public let title: String
+  /// `debian 13, x86_64`.
+  public let kind: String
+  public let architecture: Architecture
+  /// What the command is told of the node, as `NAME=VALUE`.
+  public let variables: [String]
+  /// Has one entry, which is named by the `version` that it was made from, and is complete.
+  public let directory: String
+
+  /// The copy of the output.
+  public var place: String { directory + "/" + step.version.description }
+}
+
+/// What the build steps of a fleet have left. Nothing runs here.
+public final class BuiltOutputs: Sendable {
+  private typealias Scan = Result<(files: [ScannedFile], directory: ShippedDirectory?), ShippingFlaw>
+
+  /// Not in `out/FLEET`, which every build replaces.
+  public let root: String
+  /// By place and inode, as a step may run again.
+  private let scans: Mutex<[String: Scan]> = Mutex([:])
+
+  private let profiles: ProfileSet
+
+  init(_ profiles: ProfileSet) {
+    self.profiles = profiles
+    root = WorkingFolder().absolute((profiles.places?.out ?? "out") + "/.built/" + (profiles.name ?? ""))
+  }
+
+  /// All steps of a node.
+  public func steps(of node: Node) throws(CommandFailure) -> [PlacedStep] {
+    let pins: [String: SHA256Digest] = try self.pins(for: node)
+    return node.services.flatMap { service in
+      let named: [(Name, BuildStep?)] =
+        service.programs.map { ($0.name.value, $0.build) }
+        + service.directories.map { ($0.name.value, $0.build) }
+      return named.compactMap { name, step in
+        step.map { place($0, "\(service.name.value).\(name)", node.target, pins) }
+      }
+    }
+  }
+
+  /// Read anew each time, as a build adds those that are missing.
+  private func pins(for node: Node) throws(CommandFailure) -> [String: SHA256Digest] {
+    node.services.contains { $0.container != nil } ? try ImageLock(of: profiles).digests : [:]
+  }
+
+  /// Gives a node's programs and directories what their steps have left.
+  public func fill(_ node: inout Node) -> Report {
+    var report: Report = Report()
+    let pins: [String: SHA256Digest]
+    do throws(CommandFailure) { pins = try self.pins(for: node) } catch {
+      let span: Span? = node.services.lazy.compactMap(\.container).first?.origin.span
+      return Report(Diagnostic(ShippingRules.unfitImage, error.message, at: span, help: error.help))
+    }
+    for index in node.services.indices {
+      let name: Name = node.services[index].name.value
+      for (place, program) in node.services[index].programs.enumerated() {
+        guard let step = program.build else { continue }
+        do throws(Diagnostic) {
+          node.services[index].programs[place] = try filled(
+            program, by: self.place(step, "\(name).\(program.name.value)", node.target),
+            of: node.services[index], node.target)
+        } catch {
+          report.add(error)
+        }
+      }
+      for (place, directory) in node.services[index].directories.enumerated() {
+        guard let step = directory.build else { continue }
+        let placed: PlacedStep = self.place(step, "\(name).\(directory.name.value)", node.target, pins)
+        node.services[index].directories[place].build = placed.step
+        do throws(Diagnostic) {
+          guard let content = try output(of: placed).directory else {
+            throw finding(
+              step, "is not a directory", help: "let the command leave a directory with the file in it")
+          }
+          node.services[index].directories[place].content = content
+          if step.image != nil {
+            report.merge(BuiltImage.fill(&node.services[index], from: placed, content, node.target))
+          }
+        } catch {
+          report.add(error)
+        }
+      }
+    }
+    return report
+  }
+
+  private func place(
+    _ step: BuildStep, _ title: String, _ target: Target, _ pins: [String: SHA256Digest] = [:]
+  ) -> PlacedStep {
+    var step: BuildStep = step
+    if case .registry(var reference)? = step.image {
+      reference.digest = reference.digest ?? pins[reference.description]
+      (step.image, step.inputs) = (.registry(reference), reference.digest ?? .zero)
+    }
+    let (system, version): (String, String) =
+      switch target.system.value {
+      case .nixos(let version): ("nixos", version)
+      case .distribution(let id, let version): (id, version)
+      }
+    let architecture: String = target.architecture.value.rawValue
+    // Services that share a step share its output.
+    let words: [String] =
+      [step.directory, step.output.value, "\(step.usesAgent)"] + (step.image?.words ?? step.command)
+    let identity: Substring = SHA256.digest(of: Array(words.joined(separator: "\0").utf8)).description.prefix(
+      16)
+    return PlacedStep(
+      step: step, title: title, kind: "\(system) \(version), \(architecture)",
+      architecture: target.architecture.value,
+      variables: [
+        "IMAGEGEN_SYSTEM=\(system)", "IMAGEGEN_SYSTEM_VERSION=\(version)",
+        "IMAGEGEN_ARCHITECTURE=\(architecture)",
+      ]
+        + (KnownSystem.of(target.system.value)?.apt.map { ["IMAGEGEN_PYTHON_VERSION=" + $0.python] } ?? []),
+      directory: "\(root)/\(step.image == nil ? "\(system)-\(version)" : "image")-\(architecture)-\(identity)"
+    )
+  }
+
+  private func filled(_ program: Program, by placed: PlacedStep, of service: Service, _ target: Target)
+    throws(Diagnostic) -> Program
+  {
+    let (step, found) = (placed.step, try output(of: placed))
+    let name: String = program.executable.value
+    guard
+      let main = found.directory == nil
+        ? found.files.first : found.files.first(where: { $0.file.name == name })
+    else {
+      let near: String? = Suggestion.nearest(to: name, in: found.files.map(\.file.name))
+      throw finding(
+        step, "is a directory without \(name)",
+        help: near.map { "did you mean \($0)?" } ?? "set `executable` to the path of the program in it")
+    }
+    let start: [UInt8]
+    do throws(ShippingFlaw) { start = try main.start(ShippingRules.failedBuild) } catch {
+      throw error.finding(of: "output \(step.output.value)", at: step.output.span)
+    }
+    if let flaw = PayloadContent.flaw(
+      in: start, isExecuted: service.command.first?.content.value == .program(program.name.value))
+    {
+      throw finding(
+        step, (found.directory == nil ? "" : "has \(name), which ") + flaw.message,
+        help: "correct the build step")
+    }
+    var program: Program = program
+    (program.payload, program.directory) = (
+      main.payload(startingWith: start, origin: step.output.origin, digest: step.output.origin),
+      found.directory
+    )
+    if let architecture = program.payload?.architecture, architecture != target.architecture.value {
+      throw finding(
+        step, "is a program for \(architecture.rawValue), not \(target.architecture.value.rawValue)",
+        help: "let the command compile for $IMAGEGEN_ARCHITECTURE")
+    }
+    return program
+  }
+
+  private func output(of placed: PlacedStep) throws(Diagnostic) -> (
+    files: [ScannedFile], directory: ShippedDirectory?
+  ) {
+    let step: BuildStep = placed.step
+    let status: FileStatus?
+    do throws(HostError) { status = try HostFile.status(placed.place) } catch {
+      throw finding(step, "cannot be read: \(error.message)", help: "remove \(root), and build again")
+    }
+    guard let status else {
+      if case .registry? = step.image {
+        throw Diagnostic(
+          ShippingRules.notBuilt, "\(step.subject) has not been fetched", at: step.output.span,
+          help: "run `imagegen build`; `deploy` does that too")
+      }
+      if case .archive(let path)? = step.image {
+        // ImageInspection has reported a path that cannot be looked at.
+        let exists: Bool = (try? HostFile.status(path)) != nil
+        throw Diagnostic(
+          ShippingRules.notBuilt, "\(step.subject) \(exists ? "has not been read" : "does not exist")",
+          at: step.output.span,
+          help: exists
+            ? "run `imagegen build`; `deploy` does that too"
+            : "write it with `podman save` or `docker save`, or correct the path")
+      }
+      let isOld: Bool = (try? HostFile.list(placed.directory))?.contains { !$0.name.hasPrefix(".") } == true
+      throw Diagnostic(
+        ShippingRules.notBuilt,
+        "\(step.subject) \(isOld ? "is older than its source" : "has not been built")",
+        at: step.output.span, help: "run `imagegen build`; `deploy` does that too")
+    }
+    let key: String = ([placed.place, "\(status.inode)"] + step.excluded).joined(separator: "\0")
+    // Under the lock: other nodes would only read the same meanwhile.
+    let scan: Scan = scans.withLock { known in
+      let scan: Scan =
+        known[key]
+        ?? Result { () throws(ShippingFlaw) in try Self.scan(placed, isDirectory: status.kind == .directory) }
+      known[key] = scan
+      return scan
+    }
+    do throws(ShippingFlaw) { return try scan.get() } catch {
+      throw error.finding(of: step.subject, at: step.output.span)
+    }
+  }
+
+  private static func scan(_ placed: PlacedStep, isDirectory: Bool) throws(ShippingFlaw) -> (
+    files: [ScannedFile], directory: ShippedDirectory?
+  ) {
+    let (rule, root): (Rule, String) = (ShippingRules.failedBuild, HostFile.real(placed.place))
+    let found: (files: [ScannedFile], directory: ShippedDirectory?)
+    if isDirectory {
+      let (files, directory) = try PayloadDirectory.scan(
+        root: root, excluded: placed.step.excluded, rule: rule
+      ) { root + "/" + $0 }
+      found = (files, directory)
+    } else {
+      let member: FileTree.Member = FileTree.Member(
+        name: FileTree.name(of: placed.step.output.value), path: root, isExecutable: true, link: nil)
+      found = (try ScannedFile.scan([member], rule: rule) { $0.path }, nil)
+    }
+    guard !found.files.isEmpty else {
+      throw ShippingFlaw(rule, "has no files", help: "correct the build step")
+    }
+    let secrets: [ScannedFile] = found.files.filter { $0.secret != nil }
+    guard let first = secrets.first else { return found }
+    throw ShippingFlaw(
+      ShippingRules.secret,
+      isDirectory ? "has \(first.file.name), \(first.secret ?? "")" : "is \(first.secret ?? "")",
+      help: "keep secrets in the store, with `imagegen secrets set NAME`"
+        + (isDirectory ? "; add what is not needed to `exclude`: \(secrets.map(\.file.name).abridged())" : "")
+    )
+  }
+
+  private func finding(_ step: BuildStep, _ message: String, help: String) -> Diagnostic {
+    Diagnostic(
+      ShippingRules.failedBuild, "\(step.subject) \(message)", at: step.output.span, help: help)
+  }
+}

@@ -1,0 +1,151 @@
+public import Bundles
+public import Digests
+
+/// The lists and files of the trees of a release: those that its bundle has, and the lists that the node keeps.
+///
+/// A list is held against its digest before it is parsed.
+public final class OpenTrees {
+  public typealias KeptList = (SHA256Digest) throws(Refusal) -> [UInt8]?
+
+  private let source: BundleSource?
+  /// In order of digest.
+  private var members: [(digest: SHA256Digest, extent: OpenBundle.Extent)] = []
+  /// Finds a list that no bundle brings.
+  public var keptList: KeptList = { _ throws(Refusal) in nil }
+
+  init(in source: BundleSource) { self.source = source }
+
+  /// The trees of a release that is on the node.
+  public init(kept: @escaping KeptList) { (source, keptList) = (nil, kept) }
+
+  func locate(_ trees: [BundleManifest.File], _ reader: inout MemberReader) throws(Refusal) {
+    // An index, and for each file its content and at most one part.
+    let most: Int = trees.reduce(0) { $0 + 1 + 2 * ($1.tree?.files ?? 0) }
+    while members.count < most, let member = try reader.treeMember() {
+      guard members.last.map({ $0.digest < member.digest }) ?? true else {
+        throw Refusal(.malformed, "the files of the trees are out of order")
+      }
+      members.append(member)
+    }
+  }
+
+  /// Reads all lists, and refuses them unless they are what the manifest says and name all that the bundle has.
+  public func check(_ manifest: BundleManifest, isPartial: Bool) throws(Refusal) {
+    var isNamed: [Bool] = Array(repeating: false, count: members.count)
+    for tree in manifest.trees {
+      let others: [String] =
+        (manifest.files.map { $0.path } + manifest.secrets.map { $0.path } + manifest.host.madeFiles)
+        .filter(tree.encloses).map {
+          String(decoding: Array($0.utf8.dropFirst(tree.path.utf8.count + 1)), as: UTF8.self)
+        }
+      var census: TreeCensus = TreeCensus()
+      let parts: [SHA256Digest] = try parts(of: tree)
+      for list in [tree.digest] + parts { if let place = place(of: list) { isNamed[place] = true } }
+      for part in parts {
+        for entry in try entries(in: part, of: tree) {
+          do throws(BundleError) { try census.add(entry, beside: others) } catch {
+            throw error.refusal(in: tree)
+          }
+          guard case .file(let content) = entry.kind else { continue }
+          let place: Int? = place(of: content.digest)
+          guard place.map({ members[$0].extent.size == content.size }) ?? isPartial else {
+            throw Refusal(
+              .malformed, "the bundle lacks this file, or has it with another size",
+              subject: tree.path + "/" + entry.path)
+          }
+          if let place { isNamed[place] = true }
+        }
+      }
+      guard census.summary == tree.tree else {
+        throw BundleError.list("does not match the manifest").refusal(in: tree)
+      }
+    }
+    guard !isNamed.contains(false) else {
+      throw Refusal(.malformed, "the bundle contains more than its manifest lists")
+    }
+  }
+
+  public func parts(of tree: BundleManifest.File) throws(Refusal) -> [SHA256Digest] {
+    let index: [UInt8] = try list(tree.digest, of: tree)
+    do throws(BundleError) { return try TreeList.parts(in: index) } catch { throw error.refusal(in: tree) }
+  }
+
+  public func entries(in part: SHA256Digest, of tree: BundleManifest.File) throws(Refusal) -> [TreeList.Entry]
+  {
+    let bytes: [UInt8] = try list(part, of: tree)
+    do throws(BundleError) { return try TreeList.entries(in: bytes) } catch { throw error.refusal(in: tree) }
+  }
+
+  /// Gives `body` all entries of a tree, in order.
+  public func walk(_ tree: BundleManifest.File, _ body: (TreeList.Entry) throws(Refusal) -> Void)
+    throws(Refusal)
+  {
+    for part in try parts(of: tree) { for entry in try entries(in: part, of: tree) { try body(entry) } }
+  }
+
+  /// An index or a part.
+  public func list(_ digest: SHA256Digest, of tree: BundleManifest.File) throws(Refusal) -> [UInt8] {
+    var found: [UInt8]?
+    if let source, let place = place(of: digest) {
+      guard members[place].extent.size <= (digest == tree.digest ? tree.size : TreeList.partLimit) else {
+        throw Refusal(.limit, "the list of a tree is too long", subject: tree.path)
+      }
+      found = try source.bytes(members[place].extent)
+    } else {
+      found = try keptList(digest)
+    }
+    guard let found, SHA256.digest(of: found) == digest else {
+      throw Refusal(
+        .digest, "a list of this tree is missing or does not match its digest", subject: tree.path)
+    }
+    return found
+  }
+
+  public func has(_ digest: SHA256Digest) -> Bool { place(of: digest) != nil }
+
+  /// Gives a file's content to `body`, piece by piece, for whoever holds it against the digest afterwards.
+  public func copy(_ digest: SHA256Digest, _ body: ([UInt8]) throws(Refusal) -> Void) throws(Refusal) {
+    if let place = place(of: digest) { try source?.pieces(members[place].extent, body) }
+  }
+
+  /// Reads and checks all that the bundle has.
+  public func verifyContent() throws(Refusal) {
+    for member in members {
+      var hash: SHA256 = SHA256()
+      try source?.pieces(member.extent) { piece throws(Refusal) in hash.update(piece) }
+      guard hash.finish() == member.digest else {
+        throw Refusal(
+          .digest, "a file of a tree does not match its digest", subject: BundleLayout.treeName(member.digest)
+        )
+      }
+    }
+  }
+
+  private func place(of digest: SHA256Digest) -> Int? {
+    var (low, high): (Int, Int) = (0, members.count)
+    while low < high {
+      let middle: Int = (low + high) / 2
+      if members[middle].digest < digest { low = middle + 1 } else { high = middle }
+    }
+    return low < members.count && members[low].digest == digest ? low : nil
+  }
+}
+
+extension TreeCensus {
+  /// - Parameter others: The manifest's own paths in the tree.
+  fileprivate mutating func add(_ entry: TreeList.Entry, beside others: [String]) throws(BundleError) {
+    let path: [UInt8] = Array(entry.path.utf8)
+    if let other = others.first(where: { TreeList.overlap(path, $0) }) {
+      throw .pathConflict(entry.path, with: other)
+    }
+    try add(path, entry.kind)
+  }
+}
+
+extension BundleError {
+  fileprivate func refusal(in tree: BundleManifest.File) -> Refusal {
+    var refusal: Refusal = refusal
+    refusal.subject = tree.path
+    return refusal
+  }
+}

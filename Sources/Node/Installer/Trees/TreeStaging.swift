@@ -1,0 +1,111 @@
+internal import BundleReading
+internal import Bundles
+internal import Digests
+internal import InstallerCalls
+
+/// Writes a tree into a staged release. A file that a kept release has gets another name, and takes no room.
+struct TreeStaging {
+  let row: BundleManifest.File
+  let trees: OpenTrees
+  let kept: KeptBlobs
+  /// The directory of the staged release.
+  let stage: String
+
+  private var tree: NodeTree { kept.tree }
+
+  /// Returns the files that it has written, for reading them back.
+  func run() throws(Refusal) -> [ReadBack.File] {
+    let top: String = stage + "/files/" + row.path
+    let folders: OpenFolders = OpenFolders(tree, below: top, makes: true)
+    let former: [OpenFolders] = kept.releases.map {
+      OpenFolders(tree, below: Places.stored(row.path, in: $0.id))
+    }
+    var (written, moved): ([ReadBack.File], [TreeList.Entry]) = ([], [])
+    for list in try [row.digest] + trees.parts(of: row) { try write(list: list) }
+    try trees.walk(row) { entry throws(Refusal) in
+      try work(on: entry, in: folders) { folder throws(Refusal) in
+        switch entry.kind {
+        case .link(let target):
+          try asRefusal { () throws(NodeFailure) in try folder.makeLink(target, at: entry.name) }
+        case .file(let content):
+          if former.contains(where: { link(entry, content, from: $0, into: folder) }) { return }
+          guard trees.has(content.digest) else { return moved.append(entry) }
+          try folder.create(entry.name, mode: content.mode, owner: (0, 0)) { put throws(Refusal) in
+            try trees.copy(content.digest, put)
+          }
+          written.append(
+            ReadBack.File(path: row.path + "/" + entry.path, size: content.size, digest: content.digest))
+        }
+      }
+    }
+    return try written + write(moved, in: folders)
+  }
+
+  /// The files that the node has at other paths.
+  private func write(_ moved: [TreeList.Entry], in folders: OpenFolders) throws(Refusal) -> [ReadBack.File] {
+    var wanted: Set<SHA256Digest> = []
+    for entry in moved { if case .file(let content) = entry.kind { wanted.insert(content.digest) } }
+    let sources: [SHA256Digest: String] = kept.paths(of: wanted)
+    var written: [ReadBack.File] = []
+    for entry in moved {
+      guard case .file(let content) = entry.kind else { continue }
+      let path: String = row.path + "/" + entry.path
+      guard let source = sources[content.digest] else { throw KeptBlobs.lacking(path) }
+      try work(on: entry, in: folders) { folder throws(Refusal) in
+        try asRefusal { () throws(NodeFailure) in
+          try folder.create(entry.name, mode: content.mode, owner: (0, 0), isDurable: false) {
+            file throws(NodeFailure) in
+            try tree.pieces(of: source) { piece throws(NodeFailure) in
+              try folder.write(piece, to: file, entry.name)
+            }
+          }
+        }
+      }
+      written.append(ReadBack.File(path: path, size: content.size, digest: content.digest))
+    }
+    return written
+  }
+
+  private func link(
+    _ entry: TreeList.Entry, _ content: TreeList.Content, from former: OpenFolders, into folder: NodeTree
+  ) -> Bool {
+    let isLinked: Bool?? = lenient { () throws(NodeFailure) in
+      try former.inFolder(entry.folder) { source throws(NodeFailure) -> Bool in
+        guard
+          let status = kept.digests.status(
+            of: entry.name, with: content.digest, size: content.size, in: source)
+        else {
+          return false
+        }
+        return status.mode == content.mode && status.owner == 0
+          && source.linkFile(entry.name, in: folder, at: entry.name)
+      }
+    }
+    return isLinked == true
+  }
+
+  private func write(list digest: SHA256Digest) throws(Refusal) {
+    let path: String = stage + "/lists/" + digest.description
+    // Two trees may share a part.
+    if try asRefusal({ () throws(NodeFailure) in try tree.status(path) }) != nil { return }
+    if let copy = kept.list(digest), tree.linkFile(copy.path, at: path) { return }
+    let bytes: [UInt8] = try trees.list(digest, of: row)
+    try tree.create(path, mode: 0o644, owner: (0, 0)) { put throws(Refusal) in try put(bytes) }
+  }
+
+  private func work(
+    on entry: TreeList.Entry, in folders: OpenFolders, _ body: (NodeTree) throws(Refusal) -> Void
+  ) throws(Refusal) {
+    var problem: Refusal?
+    let isDone: Void? = try asRefusal { () throws(NodeFailure) in
+      try folders.inFolder(entry.folder) { folder throws(NodeFailure) in
+        do throws(Refusal) { try body(folder) } catch { problem = error }
+      }
+    }
+    if let problem { throw problem }
+    if isDone == nil {
+      throw Refusal(
+        .io, "cannot open a directory that was just created", subject: row.path + "/" + entry.folder)
+    }
+  }
+}

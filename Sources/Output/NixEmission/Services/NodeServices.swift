@@ -1,0 +1,100 @@
+internal import Diagnostics
+internal import FleetModel
+internal import NodeUnits
+internal import SystemdUnits
+
+/// What all modules of a node's services need to know of one another.
+struct NodeServices {
+  struct File {
+    let path: Sourced<TargetPath>
+    let mode: Sourced<FileMode>
+    let owner: Sourced<AccountName>
+    /// The first service that has it.
+    let service: Name
+    let content: [UInt8]
+
+    /// A public file of root's is a link into the store; others are copies with their mode and owner.
+    var isLink: Bool { mode.value == FileMode(0o644) && owner.value == .root }
+    var isInEtc: Bool { path.value.relative.hasPrefix("etc/") }
+    /// Files below /etc are NixOS's own; others are links to such, since nothing else on NixOS writes a file with a mode and
+    /// an owner outside of /etc.
+    var nameInEtc: String {
+      isInEtc ? String(path.value.relative.dropFirst(4)) : "imagegen/" + path.value.relative
+    }
+  }
+
+  let node: Node
+  let programs: Programs
+  /// The paths of all services' files, also of those without a content.
+  private(set) var declared: Set<TargetPath> = []
+  private var files: [TargetPath: File] = [:]
+  private let inputs: ServiceInputs
+
+  init(_ node: Node, contents: [TargetPath: [UInt8]], _ report: inout Report) {
+    self.node = node
+    programs = Programs(of: node, &report)
+    inputs = ServiceInputs(node)
+    for service in node.services {
+      var own: [(Sourced<TargetPath>, Sourced<FileMode>, Sourced<AccountName>)] = service.files.map {
+        ($0.path, $0.mode, $0.owner)
+      }
+      if let file = service.environmentFile { own.append((file.path, file.mode, file.owner)) }
+      for (path, mode, owner) in own where declared.insert(path.value).inserted {
+        files[path.value] = contents[path.value].map {
+          File(path: path, mode: mode, owner: owner, service: service.name.value, content: $0)
+        }
+      }
+    }
+  }
+
+  /// In order of path.
+  func files(of service: Service) -> [File] {
+    files.values.filter { $0.service == service.name.value }.sorted { $0.path.value < $1.path.value }
+  }
+
+  /// What a service reads when it starts: NixOS restarts a unit by itself only when the unit's own file changes.
+  /// Secrets are not in the store, so a rollout restarts their readers.
+  func triggers(of service: Service, reloading: Bool) -> [Sourced<NixExpression>] {
+    // The packages of its command are in the unit already.
+    let words = service.command.map(\.content.value)
+    var packages = Set(
+      service.programs.filter { words.contains(.program($0.name.value)) }.compactMap(\.nix?.value))
+    let reloaded = service.reloadedPaths ?? []
+    return inputs[service].filter { reloaded.contains($0) == reloading }.flatMap {
+      path -> [Sourced<NixExpression>] in
+      if let package = programs.package(at: path) {
+        return packages.insert(package.attribute).inserted ? [package.expression] : []
+      }
+      guard let file = files[path] else { return [] }
+      let source = NixExpression.reference("config", "environment", "etc", file.nameInEtc, "source")
+      let rights = file.isLink ? [] : [NixExpression.literal("\(file.mode.value) \(file.owner.value)")]
+      return ([source] + rights).map { Sourced($0, file.path.origin) }
+    }
+  }
+
+  /// The on-node executable and the cluster's file, as the options of first-boot-automation.nix.
+  var referencesOfSteps: PathReferences {
+    var references: PathReferences = PathReferences()
+    let executable: TargetPath = node.firstBoot.executable.value
+    for path in [executable.description, Program.profilePath(executable.lastComponent)] {
+      references.add(path, [.interpolation(.reference("cfg", "executable"))])
+    }
+    if let path = node.clusterConfig?.path {
+      references.add(path.value.description, [.interpolation(.reference("cfg", "configFile"))])
+    }
+    return references
+  }
+
+  func add(_ account: Account, to module: inout NixSet) {
+    guard account.name.value != .root else { return }
+    let name: Sourced<String> = account.name.map(\.description)
+    // The units name this group, also where the user exists with another: NixOS refuses to define that user twice.
+    module.add(["users", "groups", name.value], to: .set(NixSet()), name.origin, startsGroup: true)
+    guard account.name.value != node.access.user.value, name.value != "nobody" else { return }
+    var set: NixSet = NixSet()
+    set.add("isSystemUser", to: .boolean(true), name.origin)
+    set.add("group", name)
+    if let home = account.home { set.add("home", to: .literal(home.description), name.origin) }
+    module.add("users", "users", name.value, set: set)
+  }
+}

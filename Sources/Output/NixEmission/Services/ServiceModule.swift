@@ -1,0 +1,134 @@
+internal import Artifacts
+internal import Diagnostics
+internal import FleetModel
+internal import NodeUnits
+internal import SystemdUnits
+
+/// `flake/services/NAME.nix`: a service with its units, first-boot steps, account and programs, or a unit of no service.
+struct ServiceModule {
+  let name: String
+  let origin: Origin
+  var service: Service?
+  var units: [UnitFile] = []
+  var words: NodeWords = NodeWords()
+
+  /// The file; `nil` if it would set nothing.
+  func file(in all: NodeServices, shared: SharedServices, _ report: inout Report) -> Artifact? {
+    let path: String = SharedServices.directory + name + ".nix"
+    // Most of a unit is its sandbox, which is printed once for all nodes.
+    guard let outline = expression(in: all, where: \.namesNode),
+      var key = NixEmission.file(outline, at: path, origin, &report)?.inlineBytes
+    else { return nil }
+    key += path.utf8
+    for unit in units {
+      key += unit.name.utf8
+      for section in unit.sections {
+        key += section.name.utf8
+        for directive in section.directives {
+          key += directive.key.utf8
+          key.append(UInt8(ascii: "="))
+          if !directive.namesNode { key += directive.value.utf8 }
+          key.append(10)
+        }
+      }
+    }
+    return shared.module(for: key) {
+      expression(in: all).flatMap {
+        NixEmission.file($0, at: path, heading: NixEmission.heading, origin, &report)
+      }
+    }
+  }
+
+  /// - Parameter isTaken: Which directives of its units.
+  func expression(in all: NodeServices, where isTaken: (UnitFile.Directive) -> Bool = { _ in true })
+    -> NixExpression?
+  {
+    var module: NixSet = NixSet()
+    for unit in units { add(unit, to: &module, in: all, where: isTaken) }
+    if let service {
+      addInstances(of: service, to: &module)
+      for account in all.node.accounts where account.name.value == service.user {
+        all.add(account, to: &module)
+      }
+      for file in all.files(of: service) { add(file, to: &module) }
+      let (links, packages) = all.programs.installed(for: service)
+      if let first = links.first {
+        module.add(
+          ["systemd", "tmpfiles", "rules"], to: .list(links.map(\.value)), first.origin, startsGroup: true)
+        module.explain("Tasks and configuration files find the programs where other systems have them.")
+      }
+      if let first = packages.first {
+        module.add(["environment", "systemPackages"], to: .list(packages.map(\.value)), first.origin)
+      }
+    }
+    return module.isEmpty ? nil : wrapped(module.folded, all.programs)
+  }
+
+  /// Steps are data of the same table that writes the native units; first-boot-automation.nix adds nothing to them.
+  private func add(
+    _ unit: UnitFile, to module: inout NixSet, in all: NodeServices,
+    where isTaken: (UnitFile.Directive) -> Bool
+  ) {
+    let isStep: Bool = NodeUnits.isStep(unit.name, on: all.node)
+    var references: PathReferences = isStep ? all.referencesOfSteps : all.programs.references(in: unit)
+    references.words = words
+    guard let options = UnitOptions(unit, references: references, where: isTaken) else { return }
+    var set: NixSet = options.options
+    if let service, service.isGenerated, service.unitFileName == unit.name {
+      // On NixOS, a unit's PATH does not have the system's packages.
+      if let first = service.packages.first {
+        set.add(
+          "path", to: .list(service.packages.map { ConfigurationModule.package($0.value) }), first.origin)
+      }
+      for (option, reloads) in [("restartTriggers", false), ("reloadTriggers", true)] {
+        let triggers: [Sourced<NixExpression>] = all.triggers(of: service, reloading: reloads)
+        if let first = triggers.first { set.add(option, to: .list(triggers.map(\.value)), first.origin) }
+      }
+    }
+    let parent: [String] =
+      isStep ? ["services", "first-boot-automation", "steps"] : ["systemd", options.kind]
+    module.add(
+      parent + [options.name], to: .set(set), set.bindings.first?.origin ?? origin, startsGroup: true)
+  }
+
+  /// What targets start of a template. NixOS has no place for it in the template: there its WantedBy= would ask for the
+  /// template itself.
+  private func addInstances(of service: Service, to module: inout NixSet) {
+    guard let unit = units.first(where: { $0.name == service.unitFileName }) else { return }
+    let instances: [Sourced<String>] = zip(service.startedUnits, service.instances).map {
+      Sourced($0, $1.origin)
+    }
+    for target in Set(unit.values("WantedBy", in: "Install")).sorted() where target.hasSuffix(".target") {
+      module.add("systemd", "targets", String(target.dropLast(7)), "wants", list: instances)
+    }
+  }
+
+  /// The node's `services.nix` adds the text: a text that differs among nodes then does not make this module differ.
+  private func add(_ file: NodeServices.File, to module: inout NixSet) {
+    if !file.isLink {
+      var set: NixSet = NixSet()
+      set.add("mode", file.mode.map(\.description))
+      set.add("user", file.owner.map(\.description))
+      set.add("group", file.owner.map(\.description))
+      module.add(["environment", "etc", file.nameInEtc], to: .set(set), file.path.origin, startsGroup: true)
+    }
+    guard !file.isInEtc else { return }
+    module.add(
+      ["systemd", "tmpfiles", "settings", "imagegen", file.path.value.description, "L+", "argument"],
+      to: .literal("/etc/" + file.nameInEtc), file.path.origin, startsGroup: file.isLink)
+  }
+
+  private func wrapped(_ module: NixSet, _ programs: Programs) -> NixExpression {
+    let used: Set<[String]> = NixExpression.set(module).variables
+    var local: NixSet = NixSet()
+    if used.contains(where: { $0[0] == "cfg" }) {
+      local.add(
+        "cfg", to: .reference("config", "services", "first-boot-automation"), .standard("nixos.first-boot"))
+    }
+    local.add(contentsOf: programs.bindings(among: used).folded)
+    let names: Set<String> = Set(used.union(NixExpression.set(local).variables).map { $0[0] })
+    let arguments: [String] = ["config", "inputs", "pkgs", "self", NodeValues.name].filter(names.contains)
+    let body: NixExpression = local.isEmpty ? .set(module) : .local(local, .set(module))
+    return arguments.isEmpty ? body : .function(.attributes(arguments, isOpen: true), body)
+  }
+}

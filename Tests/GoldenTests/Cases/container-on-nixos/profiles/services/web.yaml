@@ -1,0 +1,2 @@
+service: web
+container: {from: nginx}

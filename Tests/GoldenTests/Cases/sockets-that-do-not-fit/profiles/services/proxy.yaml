@@ -1,0 +1,3 @@
+service: proxy
+existing-unit: nginx
+ports: {web: {tcp: 80, socket: true}}
