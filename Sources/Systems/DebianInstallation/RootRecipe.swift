@@ -28,6 +28,9 @@ public struct RootRecipe: Hashable, Sendable {
     let node: Node = system.node
     suite = system.apt.suite
     packages = Set(system.apt.basePackages + system.packages + [kernel] + others).sorted()
+    // A service's packages come later, on the machine, where apt removes what is in their way.
+    let replaced: [String] = node.packages.isEmpty ? [] : node.allReplacedPackages.map(\.value)
+    let yielding: [String] = packages.filter(replaced.contains)
     self.release = "\(release.version.value) \(release.sequence.value)"
     allowedKeys = options.allowedKeys
     let sources = PackageSources(node.mirrors, options.mirror)
@@ -42,7 +45,9 @@ public struct RootRecipe: Hashable, Sendable {
       files["imagegen-\(repository.name.value).sources"] = repository.lines.map { $0 + "\n" }.joined()
     }
     let settings: KeyValuePairs<String, String> = [
-      "suite": suite, "epoch": "\(release.epoch.value)", "packages": packages.joined(separator: ","),
+      "suite": suite, "epoch": "\(release.epoch.value)",
+      "packages": packages.filter { !yielding.contains($0) }.joined(separator: ","),
+      "yielding": yielding.joined(separator: " "),
       "microcode": isVirtual ? "" : "amd64-microcode,intel-microcode",
       "debian": Mirrors.debian, "debian_security": Mirrors.debianSecurity,
       "build_main": main, "build_security": sources.buildSecurity ?? "",

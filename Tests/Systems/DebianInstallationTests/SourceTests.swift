@@ -93,6 +93,17 @@ import Testing
     #expect(recipes[0].name != recipes[1].name && !recipes[0].command.joined().contains("secret@"))
   }
 
+  @Test(arguments: [("chrony", true), ("", false)])
+  func `a replaced package yields only to the node's own`(own: String, yields: Bool) throws {
+    let profiled = try ProfiledNode("packages: [\(own)]\nreplaces-packages: [ntpsec, systemd-timesyncd]")
+    let recipe = RootRecipe(
+      try profiled.system(), release: try #require(profiled.release), kernel: "linux", isVirtual: false,
+      RootOptions())
+    let lines = try #require(recipe.files["settings"]).split(separator: "\n")
+    #expect(lines.contains { $0.hasPrefix("packages=") && $0.contains("systemd-timesyncd") } != yields)
+    #expect(lines.contains("yielding=systemd-timesyncd") == yields)
+  }
+
   @Test(arguments: [
     ("", "serial --unit=0 --speed=115200"), ("console=ttyS1,57600n8", "serial --unit=1 --speed=57600"),
     ("console=ttyS0", "serial --unit=0 --speed=9600"), ("console=tty0", nil),

@@ -76,7 +76,13 @@ if [[ -n $microcode ]] && grep -q -r -E "^[^#]*( $suite .*|Components:.*)non-fre
 elif [[ -n $microcode ]]; then
   echo "microcode" >> left-out
 fi
-hooks=(--customize-hook="$(< recipe/finish)")
+hooks=()
+# Only apt knows whether these conflict with the node's own packages. So they come last, unless another would have to go for them.
+for name in $yielding; do
+  hooks+=(--customize-hook="export APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG; steps=\$(apt-get -s install $name) || exit
+    echo \"\$steps\" | grep -q '^Remv ' || apt-get -y -o DPkg::Chroot-Directory=\"\$1\" install $name")
+done
+hooks+=(--customize-hook="$(< recipe/finish)")
 for file in recipe/node/*; do
   place=/etc/apt/sources.list.d/${file##*/}
   [[ $file != */debian.list ]] || place=/etc/apt/sources.list
