@@ -68,6 +68,7 @@ class Operands(ProjectCase):
         self.assertIn("`imagegen secrets replace`", self.type("imagegen secrets replce token", 2))
         self.assertIn("one of `ls`, put `--` before", self.type("imagegen ssh node01 ls -l", 2))
         self.type("imagegen ssh node01 -- ls -l", 3)
+        self.assertIn("one of `ls`, put `--` before", self.type("imagegen serve --exec ls -l", 2))
         for line in "exec app ls -l", "exec app node01 ls -l", "lab exec app ls -l":
             self.assertIn("belongs to the command, put `--` before its first word", self.type(f"imagegen {line}", 2))
         self.type("imagegen exec app -- ls -l", 3)

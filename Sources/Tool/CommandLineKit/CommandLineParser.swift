@@ -222,13 +222,13 @@ extension ToolSpec {
 extension CommandSpec {
   /// Whether the words for another program may have begun among these operands.
   fileprivate func passesOn(after words: [String]) -> Bool {
-    operands.last?.isPassedOn == true && words.count > operands.dropLast().count { $0.arity == .one }
+    operands.last?.passesOn != nil && words.count > operands.dropLast().count { $0.arity == .one }
   }
 
   /// It names the word at which they begin only where no other reading is possible.
   fileprivate func dashesHint(_ words: [String]) -> String {
     let last: Int = operands.count - 1
-    return usage?.contains("|") != true && operands.dropLast().allSatisfy { $0.arity == .one }
+    return operands[last].passesOn == .all && operands.dropLast().allSatisfy { $0.arity == .one }
       ? "if it is one of `\(words[last])`, put `--` before that word"
       : "if it belongs to the \(operands[last].name.lowercased()), put `--` before its first word"
   }

@@ -68,6 +68,14 @@ public struct OperandSpec: Sendable {
     case any
   }
 
+  /// Which of its words go to another program, whose options have to follow `--`.
+  public enum Passing: Sendable {
+    /// All of them.
+    case all
+    /// Those after some of the command's own, whose number only `--` tells.
+    case rest
+  }
+
   /// Its name in help, in capitals.
   public var name: String
   /// How often it may be given. Only the last operand of a command may repeat.
@@ -76,13 +84,13 @@ public struct OperandSpec: Sendable {
   public var choices: [String]
   /// One sentence: lower case, no full stop.
   public var help: String
-  /// Whether its words go to another program, whose options have to follow `--`.
-  public var isPassedOn: Bool
+  /// `nil` if all its words are the command's own.
+  public var passesOn: Passing?
 
   /// Makes an operand.
-  public init(_ name: String, _ arity: Arity, choices: [String] = [], isPassedOn: Bool = false, help: String)
+  public init(_ name: String, _ arity: Arity, choices: [String] = [], passesOn: Passing? = nil, help: String)
   {
-    self.isPassedOn = isPassedOn
+    self.passesOn = passesOn
     self.name = name
     self.arity = arity
     self.choices = choices

@@ -47,7 +47,7 @@ extension ToolTable {
       """,
     usage: "--from DIR [--interface NAME | --segment GROUP:PORT] | --exec -- COMMAND...",
     operands: [
-      OperandSpec("COMMAND", .any, isPassedOn: true, help: "with --exec: a program and its arguments")
+      OperandSpec("COMMAND", .any, passesOn: .all, help: "with --exec: a program and its arguments")
     ],
     options: [
       OptionSpec("from", .one("DIR"), help: "boot server root created by publish"),

@@ -42,7 +42,7 @@ extension ToolTable {
     operands: [
       OperandSpec("NODE", .one, help: "node name, or FLEET/NODE"),
       OperandSpec(
-        "COMMAND", .any, isPassedOn: true,
+        "COMMAND", .any, passesOn: .all,
         help: "a program and its arguments, or one word that is a line for the shell"),
     ],
     examples: [
@@ -65,7 +65,7 @@ extension ToolTable {
         "NODE", .optional,
         help: "node name, FLEET/NODE or a fleet's name; default: the first node with the service"),
       OperandSpec(
-        "COMMAND", .any, isPassedOn: true,
+        "COMMAND", .any, passesOn: .all,
         help: "a program and its arguments, or one word that is a line for the shell"),
     ],
     examples: [
@@ -87,7 +87,7 @@ extension ToolTable {
         "NODE", .optional,
         help:
           "node name, FLEET/NODE or a fleet's name, or several with commas; needed without --fleet and --all"),
-      OperandSpec("TASK", .any, isPassedOn: true, help: "task name or SERVICE.TASK, then its arguments"),
+      OperandSpec("TASK", .any, passesOn: .all, help: "task name or SERVICE.TASK, then its arguments"),
     ],
     options: [
       OptionSpec("command", short: "c", .one("SCRIPT"), help: "run this shell command as root instead")

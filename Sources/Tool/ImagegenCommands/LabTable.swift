@@ -68,7 +68,7 @@ extension ToolTable {
       lab's hosts. Exits with the program's status.
       """,
     usage: "[--on NODE | SERVICE [NODE]] -- COMMAND...",
-    operands: [OperandSpec("COMMAND", .oneOrMore, isPassedOn: true, help: "a program and its arguments")],
+    operands: [OperandSpec("COMMAND", .oneOrMore, passesOn: .rest, help: "a program and its arguments")],
     options: [
       OptionSpec("on", .one("NODE"), help: "run a program of this host as root, also without its network")
     ],
