@@ -289,6 +289,7 @@ class Password(HostCase):
         self.assertIn("nothing to do", self.type("imagegen lab deploy shop --secrets-only --yes"))
         plan = self.type(f"{replace}; imagegen lab deploy shop --secrets-only")
         self.assertIn("not yet: task store.accounts, which waits until this release runs on web1", plan)
+        self.assertRegex(self.type("imagegen lab deploy shop --secrets-only --format json"), r'"postponedTasks": ?\[\s*"store.accounts"\s*\]')
 
 
 class Ejected(HostCase):

@@ -132,6 +132,7 @@ extension DeploymentPlan {
         }),
       "nodes": .array(steps.sorted { $0.key < $1.key }.map { value(of: $0.value) }),
       "tasks": .strings(tasks.map(\.task.name)), "unchanged": .strings(unchanged.map(\.description)),
+      "postponedTasks": .strings(ifAny: postponedTasks.map(\.task.name)),
       "before": .strings(ifAny: chores.before), "after": .strings(ifAny: chores.after),
       "outages": .strings(ifAny: outages.map(\.name.value.description)),
       "costs": secretCosts.isEmpty ? nil : .strings(secretCosts),

@@ -23,6 +23,10 @@ struct PlannedTask: Sendable {
   /// The units that it waits for in a switch.
   var units: [String]? { if case .within(let units) = moment { units } else { nil } }
 
+  /// Whether it runs in the release that is staged. Any other task belongs beside its running service, which a container's does
+  /// only without a view of the release.
+  var usesStagedRelease: Bool { task.declared.trigger == .beforeRollout }
+
   /// Those after the rollout come first: they make the accounts that a migration needs.
   static func all(of plan: DeploymentPlan) -> [PlannedTask] {
     let steps: [DeploymentStep] = plan.rollout.waves.flatMap(\.nodes).compactMap { plan.steps[$0] }

@@ -136,10 +136,9 @@ struct DeploymentRun: Sendable {
   /// One after the other, up to the first that fails.
   private func run(_ tasks: [PlannedTask]) async -> Report {
     for planned in tasks {
-      let isStaged = planned.task.declared.trigger == .beforeRollout
       // After Ctrl-C, the wave says where the run has stopped.
-      guard !HostInterruption.isWanted || !isStaged else { break }
-      let step: DeploymentStep? = isStaged ? plan.steps[planned.node.name] : nil
+      guard !HostInterruption.isWanted || !planned.usesStagedRelease else { break }
+      let step: DeploymentStep? = planned.usesStagedRelease ? plan.steps[planned.node.name] : nil
       let report = await context.run(
         planned.task, .init(release: step?.target), on: planned.node,
         suspicion: step.map { SecretDelivery($0).suspicion(context.next) } ?? "")
@@ -159,9 +158,7 @@ struct DeploymentRun: Sendable {
     let isChecked = plan.steps.values.contains { step in
       step.effect?.packages.isEmpty == false || step.node.services.contains { $0.validation != nil }
     }
-    guard !isChecked, !plan.tasks.contains(where: { $0.task.declared.trigger == .beforeRollout }) else {
-      return []
-    }
+    guard !isChecked, !plan.tasks.contains(where: \.usesStagedRelease) else { return [] }
     return Set(plan.rollout.waves.dropFirst().flatMap(\.nodes)).filter {
       plan.steps[$0]?.preview?.plan != nil && switches[$0]?.updater.stagedBytes ?? 0 > 1 << 20
     }

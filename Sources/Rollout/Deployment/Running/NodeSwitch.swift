@@ -167,8 +167,7 @@ struct NodeSwitch: Sendable {
     }
     guard isReady != nil else { return SwitchProblem("\(units.abridged()) did not become ready") }
     for planned in interlude {
-      // Any other task belongs beside its running service, which a container's does only without a view of the release.
-      let release: String? = planned.task.declared.trigger == .beforeRollout ? step.target : nil
+      let release: String? = planned.usesStagedRelease ? step.target : nil
       if await context.run(planned.task, .init(release: release), on: node).hasErrors {
         return SwitchProblem("task \(planned.task.name) has failed")
       }

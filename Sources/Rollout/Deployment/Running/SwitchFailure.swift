@@ -45,8 +45,14 @@ extension NodeSwitch {
       context.talk.update(node.name, reason: "the way back")
       _ = try? await updater.revert()
     }
-    if let second = await passOnFormerSecrets() { reason += "; with the former secrets, \(second.reason)" }
-    guard let answer = await settled() else { return lost }
+    guard var answer = await settled() else { return lost }
+    // A database keeps the password that a task has given it, so the way back is not over until the task has run again.
+    let tasks: [PlannedTask] = interlude.filter(\.passesSecrets)
+    if !tasks.isEmpty, let active = answer.status?.release, active.id == step.former?.id {
+      if let second = await play(tasks) { reason += "; with the former secrets, \(second.reason)" }
+      guard let later = await settled() else { return lost }
+      answer = later
+    }
     if !step.isTrialBoot, let boot = step.answer?.bootID, boot != answer.bootID {
       reason += ", and it has rebooted"
     }
@@ -68,15 +74,6 @@ extension NodeSwitch {
     return node.finding(
       RolloutRules.failed, "failed: \(reason); \(active)",
       help: help + waiver(for: problem.outcome) + back + SecretDelivery(step).suspicion(context.next))
-  }
-
-  /// A database keeps the password that a task has given it, so the way back is not over until the task has run again.
-  private func passOnFormerSecrets() async -> SwitchProblem? {
-    let tasks: [PlannedTask] = interlude.filter(\.passesSecrets)
-    guard !tasks.isEmpty, let active = await settled()?.status?.release, active.id == step.former?.id else {
-      return nil
-    }
-    return await play(tasks)
   }
 
   /// Says if a node that is done is no longer well. Whether the rollout can do without a silent one is for its groups to say.

@@ -43,6 +43,8 @@ struct SecretDelivery: Sendable {
     file.stored.flatMap { node.secrets.store?.restored.contains($0) } == true
   }
 
+  private func hasNewValue(_ file: DeliveredFile) -> Bool { replaces(file) && !isRestored(file) }
+
   /// Whether the node has another value at the file's path, or last had another one of its secret.
   func replaces(_ file: DeliveredFile) -> Bool {
     guard let digest = file.digest else { return false }
@@ -112,7 +114,7 @@ struct SecretDelivery: Sendable {
       return own.filter {
         !replaces($0) && step.answer?.secrets[$0.path] == nil && !renamed.contains($0.path)
       }.names
-    case .replaces: return own.filter { replaces($0) && !isRestored($0) }.names
+    case .replaces: return own.filter(hasNewValue).names
     case .restores: return own.filter { replaces($0) && isRestored($0) }.names
     case .renames:
       return Set(renamed.map { "\(SecretFile($0.key)?.secret?.description ?? $0.key) to \($0.file.name)" })
@@ -143,7 +145,7 @@ struct SecretDelivery: Sendable {
 
   /// The end of a help after a failure. A new value stays in the store, and would fail every later release too.
   func suspicion(_ next: NextCommands) -> String {
-    let replaced: [Name] = files.filter { replaces($0) && !isRestored($0) }.compactMap(\.declaration?.name)
+    let replaced: [Name] = files.filter(hasNewValue).compactMap(\.declaration?.name)
     return Set(replaced).sorted().prefix(3).map {
       "; if the new value of \($0) is the cause, `\(next.recover($0.description))` brings the old one back"
     }.joined()
