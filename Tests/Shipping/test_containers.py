@@ -84,8 +84,10 @@ class Containers(ShopCase):
         self.refused("echo text >web.tar", "FL088.*cannot read image ../../web.tar: tar: ")
         self.assertIn("web.tar has not been read", self.user.run("imagegen check"))
         self.refused("rm web.tar", "No such file")
-        self.assertIn("web.tar does not exist", self.user.run("imagegen check"))
+        self.assertRegex(self.user.run("imagegen check"), "(?s)web.tar does not exist.*write it with `podman save`")
         self.assertEqual(next((self.user.path / "out/shop/web1/bundle").glob("*.tar")).read_bytes(), good)
+        self.archive(sound)
+        self.assertEqual(self.bundle().read_bytes(), good)
 
     def test_a_damaged_copy_is_found_and_made_again(self) -> None:
         self.archive(oci.layout(IMAGE))
@@ -165,9 +167,6 @@ class Containers(ShopCase):
             ("container: {from: a}\nports: {web: {tcp: '80:8080'}}", "no port is mapped"),
             ("container: {from: a}\nstate: {data: /data}", "{at: /data}"),
             ("container: {from: a}\ndepends_on: [db]", "use `requires`"),
-            ("container: {from: a}\nenvironment: [A=b]", "environment: {NAME: VALUE}"),
-            ("container: {from: a}\ncommand: serve -p 80", "one item for each word"),
-            ("container: {build: ../.., args: {A: b}}", "give each `ARG` a default"),
             ("container: {}", "build"),
             ("container: {from: 'A B'}", "an image such as"),
             ("container: {from: a}\nstate: {data: {at: '/a:b'}}", "has a colon"),
@@ -182,6 +181,22 @@ class Containers(ShopCase):
         self.service("container: {from: a}")
         self.user.edit("debian, version: '12'", "ubuntu, version: '22.04'", "nodes/web1.yaml")
         self.assertIn("needs Podman 4.3", self.user.run("imagegen check", 1))
+
+    def test_the_help_for_a_habit_of_compose_leads_to_a_service_that_builds(self) -> None:
+        self.archive(oci.layout(IMAGE))
+        self.write("Dockerfile", "FROM scratch\n")
+        self.user.commit()
+        image = "container: {archive: ../../web.tar}\n"
+        for slip, advice, followed in [
+            (image + "environment: [A=b]", "`environment: {NAME: VALUE}`", image + "environment: {A: b}"),
+            (image + "command: serve -p 80", "`command: [WORD, WORD]`", image + "command: [serve, -p, 80]"),
+            (image + "state: {data: {at: /a}, logs: {at: /b}}", "`path: shop-more`", image + "state: {data: {at: /a}, logs: {at: /b, path: shop-more}}"),
+            ("container: {build: ../.., args: {A: b}}", "name it in `archive`", image),
+        ]:
+            self.service(slip)
+            self.assertIn(advice, " ".join(self.user.run("imagegen check", 1).split()), slip)
+            self.service(followed)
+            self.bundle()
 
     def test_init_writes_a_container_for_a_dockerfile(self) -> None:
         self.user.run("git rm -rqf profiles; mkdir api; printf 'FROM scratch\\nEXPOSE 8080/tcp\\n' | tee Dockerfile >api/web.Dockerfile; touch compose.yaml")
