@@ -261,6 +261,10 @@ void linux_unlock(int descriptor) {
   close(descriptor);
 }
 
+void linux_await_writers(int reader) {
+  while (flock(reader, LOCK_SH) < 0 && errno == EINTR) continue;
+}
+
 int linux_make_temporary(char *pattern) { return mkdtemp(pattern) ? 0 : -errno; }
 
 struct linux_reader {

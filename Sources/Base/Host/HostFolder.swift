@@ -170,11 +170,23 @@ public struct HostFolder: ~Copyable, Sendable {
           "change the mode of", file.path, linux_change_mode(number, UInt32(mode)))
       }
       try file.sync()
+      if mode & 0o111 != 0 { close(program: file, named: temporary) }
       return temporary
     } catch {
       try? remove(temporary)
       throw HostError(operation: "write to", path: path + "/" + name, errno: error.errno)
     }
+  }
+
+  /// Nobody can start a program (ETXTBSY) while a child of another thread, between its fork and its exec, has it open for
+  /// writing. So this waits for such children, where the file can be locked and read.
+  func close(program: consuming HostWriter, named name: String) {
+    guard linux_try_lock(program.descriptor.number) == 0 else { return }
+    _ = consume program
+    let reader: Int32 = unsafe linux_open_file(descriptor.number, name, false)
+    guard reader >= 0 else { return }
+    linux_await_writers(reader)
+    linux_close(reader)
   }
 
   /// Gives a file a second name in another folder of the same file system.

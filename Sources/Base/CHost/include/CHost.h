@@ -105,6 +105,8 @@ int linux_spread_folders(int descriptor);
 int linux_try_lock(int descriptor);
 // Frees the lock and closes the file. Closing alone frees nothing while a child between fork and exec has the file open.
 void linux_unlock(int descriptor);
+// Waits until the lock that a writer has taken on this file is gone with the last copy of its descriptor.
+void linux_await_writers(int reader);
 void linux_pause(int milliseconds);
 
 // Listing. The reader keeps the descriptor and closes it.
