@@ -31,6 +31,13 @@ def eventually(question, seconds=120):
     return answer
 
 
+def offered_command(said, word):
+    """The first command with this word that a message offers, other than a pointer to `explain`."""
+    lines = [line for line in re.findall(r"`(imagegen (?!explain)[^`]*)`", said) if word in line]
+    assert lines, f"no command with '{word}' in\n{said}"
+    return lines[0]
+
+
 def figure(name, value):
     print(f"\nfigure: {name} {value}", flush=True)
 
@@ -159,9 +166,7 @@ class Lab:
 
     def follow(self, said, word="imagegen"):
         """Runs the first command with this word that a message offers."""
-        offered = [line for line in re.findall(r"`(imagegen (?!explain)[^`]*)`", said) if word in line]
-        assert offered, f"no command with '{word}' in\n{said}"
-        return self.run(offered[0])
+        return self.run(offered_command(said, word))
 
     def edit(self, file, old, new):
         path = self.profiles / file

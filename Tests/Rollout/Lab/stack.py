@@ -2,13 +2,12 @@
 
 import os
 import pathlib
-import re
 import shutil
 import subprocess
 import tempfile
 from collections.abc import Callable
 
-from lab import ROOT, Command
+from lab import ROOT, Command, offered_command
 
 
 class Stack:
@@ -51,10 +50,8 @@ class Stack:
         return self.type(f"imagegen lab deploy {self.fleet} --yes {options}", status)
 
     def follow(self, said: str, word: str = "imagegen", status: int | None = 0) -> str:
-        """Types the first command with this word that a message offers, other than a pointer to `explain`."""
-        offered = [line for line in re.findall(r"`(imagegen (?!explain)[^`]*)`", said) if word in line]
-        assert offered, f"no command with '{word}' in\n{said}"
-        return self.type(offered[0], status)
+        """Types the first command with this word that a message offers."""
+        return self.type(offered_command(said, word), status)
 
     def on(self, node: str, script: str, status: int | None = 0) -> str:
         """Runs a script as at the node's console."""
