@@ -3,10 +3,11 @@
 import json
 import os
 import re
+import textwrap
 import time
 
 import oci
-from lab import eventually, figure
+from lab import ROOT, eventually, figure
 from projects import ProjectCase
 
 LAYERS = "ls -d /var/lib/containers/*/overlay/*/diff | wc -l"
@@ -290,6 +291,20 @@ class Password(HostCase):
         plan = self.type(f"{replace}; imagegen lab deploy shop --secrets-only")
         self.assertIn("not yet: task store.accounts, which waits until this release runs on web1", plan)
         self.assertRegex(self.type("imagegen lab deploy shop --secrets-only --format json"), r'"postponedTasks": ?\[\s*"store.accounts"\s*\]')
+
+
+class Guide(HostCase):
+    """Debian's PostgreSQL stands in for the published image: it has the same superuser, and trusts its socket too."""
+
+    def test_its_task_gives_postgresql_the_new_password(self):
+        task = textwrap.dedent(re.search(r"(?s)script: \|\n( +psql .*? SQL\n)", (ROOT / "docs/apps/containers.md").read_text())[1])
+        self.type("imagegen lab up --preinstall postgresql")
+        self.on("""systemctl start postgresql@15-main; cd /; runuser -u postgres -- sh -ec 'createuser --superuser shop; createdb shop'
+                   sed -i '/^local/s/peer/trust/' /etc/postgresql/15/main/pg_hba.conf; systemctl reload postgresql@15-main""")
+        log_in = "for word in first second; do PGPASSWORD=$word psql -At -h 127.0.0.1 -U shop -c \"select '$word'\" 2>/dev/null || true; done"
+        for word in "first", "second":
+            self.on(f"export POSTGRES_PASSWORD_FILE=/run/password; printf {word} >/run/password\n{task}")
+            self.assertEqual(self.on(log_in), word)
 
 
 class Ejected(HostCase):
