@@ -521,8 +521,10 @@ if Context.environment["IMAGEGEN_DEBIAN_ROOT"] != nil {
       path: "Tests/Units/DebianPackages", exclude: ["download", "packages", "unpack"], swiftSettings: strict))
 }
 
-/// What is built instead of the optimised programs.
+/// What the scripts build instead of the whole package.
 enum Variant: String {
+  /// For `scripts/build`: the tool as it is packaged, and the tests of those same modules.
+  case optimised
   /// For `scripts/compile`: the tool and the tests, as fast as they compile.
   case unoptimised
   /// For `scripts/fuzz`.
@@ -537,15 +539,17 @@ let unoptimised: Set<String> = [
   "MachineInstallation",
   "NodeConnections", "PortableInstaller", "Starters", "SystemAssembly",
 ]
+if variant != nil {
+  // The installer is always optimised, in a directory of its own.
+  package.products.removeAll { $0.name == "imagegen-install" }
+  package.targets.removeAll { ["imagegen-install", "CInstallerStart"].contains($0.name) }
+}
 switch variant {
-case nil:
+case nil, .optimised:
   for target in package.targets where target.isTest || unoptimised.contains(target.name) {
     target.swiftSettings?.append(.unsafeFlags(["-Onone"], release))
   }
 case .unoptimised:
-  // The installer is always optimised, in a directory of its own.
-  package.products.removeAll { $0.name == "imagegen-install" }
-  package.targets.removeAll { ["imagegen-install", "CInstallerStart"].contains($0.name) }
   for target in package.targets {
     // Without the second flag, the compiler checks each module twice.
     target.swiftSettings? += [
