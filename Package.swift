@@ -77,7 +77,7 @@ let staticLink = [
   "-lsodium", "-lzstd",
 ]
 
-/// scripts/compiler fills this directory with links to the archives of the C libraries. The linker looks there first and so
+/// scripts/lib/compiler fills this directory with links to the archives of the C libraries. The linker looks there first and so
 /// links them into a release, which then needs no packages: libarchive's would bring 42 MB for formats that boot images do
 /// not use. With `pkgConfig` in a target, the linker would look elsewhere first.
 let staticLibraries = Context.packageDirectory + "/.build/static"
@@ -91,7 +91,7 @@ func tests(of path: String, _ dependencies: [String] = []) -> Target {
 
 /// Code that the tests of several modules share.
 func shared(_ name: String) -> Target {
-  .target(name: name, path: "Tests/" + name, swiftSettings: strict)
+  .target(name: name, path: "Tests/Support/" + name, swiftSettings: strict)
 }
 
 let package = Package(
@@ -527,7 +527,7 @@ enum Variant: String {
   case optimised
   /// For `scripts/compile`: the tool and the tests, as fast as they compile.
   case unoptimised
-  /// For `scripts/fuzz`.
+  /// For `scripts/checks/fuzz`.
   case fuzzer
 }
 let variant: Variant? = Context.environment["IMAGEGEN_BUILD"].flatMap(Variant.init)

@@ -1,4 +1,4 @@
-# The manual as a site. scripts/site builds it.
+# The manual as a site. scripts/checks/site builds it.
 site_name: imagegen
 site_description: imagegen turns a short YAML profile into everything a Linux server needs to boot and run.
 docs_dir: docs

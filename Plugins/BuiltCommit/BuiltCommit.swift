@@ -5,7 +5,7 @@ import PackagePlugin
 @main struct BuiltCommit: BuildToolPlugin {
   func createBuildCommands(context: PluginContext, target: any Target) -> [Command] {
     let folder = context.pluginWorkDirectoryURL
-    let script = context.package.directoryURL.appending(path: "scripts/write-commit")
+    let script = context.package.directoryURL.appending(path: "scripts/lib/write-commit")
     return [
       .prebuildCommand(
         displayName: "Reading the commit", executable: script, arguments: [folder.path],

@@ -38,7 +38,7 @@ import Testing
   }
 
   @Test func scriptsAreExecutable() throws {
-    let sourced: Set = ["scripts/compiler", "scripts/packages", "scripts/parts.toml"]
+    let sourced: Set = ["scripts/lib/compiler", "scripts/packages", "scripts/parts.toml"]
     for file in try Checkout.tracked("scripts", ".ci") where !sourced.contains(file) {
       let mode = try Checkout.mode(file)
       #expect(mode & 0o111 == 0o111, "\(file) cannot be run")

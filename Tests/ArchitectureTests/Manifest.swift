@@ -79,7 +79,8 @@ struct Manifest {
         folder: "Tests/\(first)Tests")
     case "shared":
       return Target(
-        name: name, dependencies: [], isStrict: true, isC: false, isShared: true, folder: "Tests/" + name)
+        name: name, dependencies: [], isStrict: true, isC: false, isShared: true,
+        folder: "Tests/Support/" + name)
     case "executableTarget", "testTarget", "target", "systemLibrary":
       let list = part(of: arguments, after: "dependencies: [", before: "]")
       let path = literals(part(of: arguments, after: "path: ", before: "\n")).first

@@ -8,9 +8,9 @@ import Testing
   /// What each command prints, one line for each way in which it does; none for commands that print only help.
   private static let prints: [String: [String]] = [
     "init": [], "prove": [], "serve": [], "pin": [], "lsp": [],
-    // It needs a repository; Tests/Review has one.
+    // It needs a repository; Tests/Units/Review has one.
     "review": [],
-    // It needs Debian's root file system; Tests/Images has one.
+    // It needs Debian's root file system; Tests/Systems/Images has one.
     "image": [],
     // They ask nodes; scripts/rollout has some.
     "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [], "exec": [],
@@ -39,7 +39,7 @@ import Testing
     "operators remove": [],
     "secrets set": [], "secrets replace": [], "secrets rename": [], "secrets remove": [], "secrets rekey": [],
     "secrets accept": [],
-    // They need a store; Tests/Stores has one.
+    // They need a store; Tests/Fleet/Stores has one.
     "operators key": [], "secrets show": [],
     "publish": ["--list --to pxe"], "boot list": ["--to pxe", "--to pxe --format json"],
     "boot": [], "boot arm": [], "boot disarm": [], "boot installed": [], "boot reports": [],

@@ -1,7 +1,7 @@
 import SeededRandom
 import Testing
 
-/// What `scripts/fuzz` starts from, without libFuzzer. A broken promise of a reader ends the run.
+/// What `scripts/checks/fuzz` starts from, without libFuzzer. A broken promise of a reader ends the run.
 @Suite struct SeedTests {
   @Test(arguments: FuzzedReader.allCases)
   func `a reader keeps its promises for its seeds and for damaged copies`(_ reader: FuzzedReader) throws {

@@ -5,7 +5,7 @@
 
 // The compiler declares that these two return their argument, and on aarch64 it goes on with what they return. Those of
 // Embedded Swift 6.3 return it without its tag bits, which turns a short string into a wild pointer
-// (https://github.com/swiftlang/swift/pull/91151). scripts/build-aarch64 has the linker lead all calls here.
+// (https://github.com/swiftlang/swift/pull/91151). scripts/packaging/build-aarch64 has the linker lead all calls here.
 
 void *__real_swift_bridgeObjectRetain(void *object);
 void *__real_swift_bridgeObjectRetain_n(void *object, uint32_t count);

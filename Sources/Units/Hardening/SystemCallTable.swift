@@ -1,4 +1,4 @@
-// Written by scripts/generate-system-calls from systemd 252. Do not edit: change the script and run it.
+// Written by scripts/tables/generate-system-calls from systemd 252. Do not edit: change the script and run it.
 
 extension SystemCallSet {
   /// By group: its calls, and the groups that it includes.

@@ -133,7 +133,7 @@ public struct DirectiveCatalogue: Sendable {
     mountKeys = directives.map { SettingKey(directive: $0.name, in: .mount) }
   }
 
-  /// `254~257`, `253-254`, `258` or nothing, as `scripts/generate-directives` writes them.
+  /// `254~257`, `253-254`, `258` or nothing, as `scripts/tables/generate-directives` writes them.
   private struct Since {
     var first = 247
     var asked = 247

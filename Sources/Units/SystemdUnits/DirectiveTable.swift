@@ -1,4 +1,4 @@
-// Written by scripts/generate-directives. Do not edit: change the script and run it.
+// Written by scripts/tables/generate-directives. Do not edit: change the script and run it.
 
 extension DirectiveCatalogue {
   /// A word for each directive: `name/kind/sections[/since[/until]]`. A `+` behind the kind marks lists.

@@ -1,4 +1,4 @@
-// Written by scripts/generate-stock-units. Do not edit: change the script and run it.
+// Written by scripts/tables/generate-stock-units. Do not edit: change the script and run it.
 
 extension StockKnowledge {
   /// Words: a unit, followed by what its file says as `KEY=VALUE`, keys as in `StockTableReader`.

@@ -26,7 +26,7 @@ class Story(LabCase):
     @classmethod
     def setUpClass(cls):
         # Before the lab, whose network has no way out.
-        subprocess.run([ROOT / "scripts/unpack", NATS, "nats-server"], check=True)
+        subprocess.run([ROOT / "scripts/lib/unpack", NATS, "nats-server"], check=True)
         super().setUpClass()
 
     def test_story(self):

@@ -41,7 +41,9 @@ import Testing
   @Test func `the table of system calls is the script's`() throws {
     let folder = try HostFile.makeTemporaryDirectory(prefix: "imagegen-calls")
     defer { try? HostFile.removeTree(folder) }
-    let made = try HostProgram.run([Repository.root + "/scripts/generate-system-calls", folder + "/table"])
+    let made = try HostProgram.run([
+      Repository.root + "/scripts/tables/generate-system-calls", folder + "/table",
+    ])
     #expect(made.status == 0, "\(String(decoding: made.errors, as: UTF8.self))")
     let table = Repository.root + "/Sources/Units/Hardening/SystemCallTable.swift"
     #expect(

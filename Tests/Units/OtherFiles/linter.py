@@ -10,7 +10,7 @@ from pathlib import Path
 REPOSITORY = Path(__file__).parents[3]
 IMAGEGEN = Path(os.environ.get("IMAGEGEN_PROGRAMS", REPOSITORY / ".build/debug")).resolve() / "imagegen"
 # The modules that ask the real programs.
-sys.path.append(str(REPOSITORY / "scripts"))
+sys.path.append(str(REPOSITORY / "scripts/tables"))
 
 SERVICE = "[Unit]\nDescription=Web\n[Service]\nExecStart=/usr/bin/web\n{}[Install]\nWantedBy=multi-user.target\n"
 CONTAINER = "[Container]\nImage=registry.example/web:1\n"

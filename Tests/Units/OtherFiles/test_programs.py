@@ -72,7 +72,7 @@ SETTINGS = {
     "netdev Wireguard": ["ListenPort=51820"],
     "link Link": ["Name=lan0", "NamePolicy=kernel path", "NamePolicy=kernal", "MACAddressPolicy=none", "Duplex=ful", "MTU=9000"],
 }
-# None of them is a sample of scripts/generate-network-keys.
+# None of them is a sample of scripts/tables/generate-network-keys.
 VALUES = ["true", "off", "42", "2000", "70000", "-3", "auto", "eth1", "10.1.2.3", "10.1.2.3/16", "fd00::5", "fd00::/48", "30s",
           "2min 5s", "64K", "1.5M", "1G", "50%", "52:54:00:12:34:56", "0x10", "3 4", "10-20", "10.1.2.3 10.1.2.4", "/etc/a"]
 

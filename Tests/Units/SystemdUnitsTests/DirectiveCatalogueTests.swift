@@ -52,7 +52,7 @@ import Testing
     let root = Repository.root
     let folder = try HostFile.makeTemporaryDirectory(prefix: "imagegen-directives")
     defer { try? HostFile.removeTree(folder) }
-    let made = try HostProgram.run([root + "/scripts/generate-directives", folder + "/table"])
+    let made = try HostProgram.run([root + "/scripts/tables/generate-directives", folder + "/table"])
     #expect(made.status == 0, "\(String(decoding: made.errors, as: UTF8.self))")
     #expect(
       try HostFile.read(folder + "/table", limit: 1 << 20)

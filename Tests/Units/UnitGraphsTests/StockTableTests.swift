@@ -24,7 +24,9 @@ import Testing
   }
 
   @Test func `what systemd's units say is in the table, and nothing else of them`() throws {
-    let made = try HostProgram.run([Repository.root + "/scripts/generate-stock-units", "--facts", "systemd"])
+    let made = try HostProgram.run([
+      Repository.root + "/scripts/tables/generate-stock-units", "--facts", "systemd",
+    ])
     #expect(made.status == 0, "\(String(decoding: made.errors, as: UTF8.self))")
     let lines = String(decoding: made.output, as: UTF8.self).split(separator: "\n").map(String.init)
     #expect(lines.count > 700)

@@ -1,4 +1,4 @@
-// Written by scripts/generate-network-keys. Do not edit: change the script and run it.
+// Written by scripts/tables/generate-network-keys. Do not edit: change the script and run it.
 
 /// What systemd 247, 252, 254, 257, 262 take. An indented line continues a row.
 enum NetworkTable {

@@ -1,4 +1,4 @@
-// Written by scripts/generate-quadlet-keys. Do not edit: change the script and run it.
+// Written by scripts/tables/generate-quadlet-keys. Do not edit: change the script and run it.
 
 enum QuadletTable {
   static let version = "5.8.2"

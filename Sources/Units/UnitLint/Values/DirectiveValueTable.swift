@@ -1,4 +1,4 @@
-// Written by scripts/generate-directive-values. Do not edit: change the script and run it.
+// Written by scripts/tables/generate-directive-values. Do not edit: change the script and run it.
 
 /// What systemd 247, 252, 254, 257, 262 take. An indented line continues a row.
 enum DirectiveValueTable {

@@ -3,7 +3,7 @@ internal import SystemdUnits
 /// What a key of networkd or a directive takes, as samples have shown. A value that is like none of the samples, such as
 /// `192.0.2.1:53`, passes.
 public struct SampledGrammar: Sendable {
-  /// The kinds of sample in scripts/value_samples.py.
+  /// The kinds of sample in scripts/tables/value_samples.py.
   public enum Shape: String, Sendable {
     case word, boolean, negative, ipv4, ipv6, ipv4Prefix, ipv6Prefix, mac, time, size
     case brokenAddress, brokenPrefix, brokenMAC

@@ -1,5 +1,0 @@
-/// The repository that the tests were compiled from.
-public enum Repository {
-  /// Its absolute path.
-  public static let root = #filePath.split(separator: "/").dropLast(3).map { "/" + $0 }.joined()
-}
