@@ -40,6 +40,15 @@ enum Checkout {
     try #require(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")
     return result.output.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
   }
+
+  /// The lines of tracked files that contain one of these texts, each with its place.
+  static func lines(with texts: [String], in paths: [String]) throws -> [String] {
+    let words = ["git", "-c", "safe.directory=\(root)", "grep", "--line-number", "--fixed-strings"]
+    let patterns: [String] = texts.flatMap { ["-e", $0] }
+    let result = try HostProgram.run(words + patterns + ["--"] + paths, directory: root)
+    try #require([0, 1].contains(result.status), "\(String(decoding: result.errors, as: UTF8.self))")
+    return result.output.split(separator: 10).map { String(decoding: $0, as: UTF8.self) }
+  }
 }
 
 extension Collection where Element: Hashable {

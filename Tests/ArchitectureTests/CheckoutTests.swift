@@ -7,39 +7,29 @@ import Testing
   }
 
   /// Text files people and machines work with; golden output and lock files have their own tests.
-  private func texts() throws -> [String] {
-    let endings = [".swift", ".c", ".h", ".py", ".md", ".yaml", ".json", ".txt"]
-    return try Checkout.tracked().filter { path in
-      endings.contains { path.hasSuffix($0) } || path.hasPrefix("scripts/") || path.hasPrefix(".ci/")
-    }
-  }
+  private let code = ["*.swift", "*.c", "*.h", "*.py", "*.yaml", "*.json", "*.txt", "scripts", ".ci"]
 
   @Test func noPathOfAMachine() throws {
     // Parts are joined here so that this file may be searched as well.
-    let places = ["/work" + "/", "/Users" + "/", "/tmp" + "/wt", "/home" + "/centra", Checkout.root + "/"]
-    for file in try texts() {
-      let text = try Checkout.text(file)
-      for place in places where text.contains(place) {
-        // A checkout directly below / has a root such as /src, which says nothing.
-        if place == Checkout.root + "/", Checkout.root.split(separator: "/").count < 2 { continue }
-        Issue.record("\(file) names \(place)")
-      }
-    }
+    var places = ["/work" + "/", "/Users" + "/", "/tmp" + "/wt", "/home" + "/centra"]
+    // A checkout directly below / has a root such as /src, which says nothing.
+    if Checkout.root.split(separator: "/").count > 1 { places.append(Checkout.root + "/") }
+    #expect(try Checkout.lines(with: places, in: code + ["*.md"]) == [])
   }
 
   @Test func nothingIsLeftForLater() throws {
     // Spelt backwards, so that this file may be searched as well.
     let words = ["ODOT", "EMXIF", "XXX"].map { String($0.reversed()) }
     let marks = ["// ", "# "].flatMap { sign in words.map { sign + $0 } }
-    for file in try texts() where !file.hasSuffix(".md") {
-      let text = try Checkout.text(file)
-      for mark in marks where text.contains(mark) { Issue.record("\(file) has a \(mark)") }
-    }
+    #expect(try Checkout.lines(with: marks, in: code) == [])
+    #expect(try Checkout.lines(with: ["EMXIF"], in: code) != [])
   }
 
   @Test func scriptsAreExecutable() throws {
-    let sourced: Set = ["scripts/lib/compiler", "scripts/packages", "scripts/parts.toml"]
-    for file in try Checkout.tracked("scripts", ".ci") where !sourced.contains(file) {
+    let read = try Checkout.tracked(
+      "scripts/lib/compiler", "scripts/lib/part_queue", "scripts/packages", "scripts/parts.toml",
+      "scripts/passes.jsonl")
+    for file in try Checkout.tracked("scripts", ".ci") where !read.contains(file) {
       let mode = try Checkout.mode(file)
       #expect(mode & 0o111 == 0o111, "\(file) cannot be run")
       #expect(try Checkout.text(file).hasPrefix("#!"), "\(file) does not name its interpreter")

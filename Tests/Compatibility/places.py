@@ -19,7 +19,7 @@ MEMORY = "/dev/shm"
 
 def programs_directory():
     """Where the programs to test are."""
-    return pathlib.Path(os.environ.get("IMAGEGEN_PROGRAMS", HERE.parents[1] / ".build/debug")).resolve()
+    return pathlib.Path(os.environ.get("IMAGEGEN", HERE.parents[1] / ".build/release/imagegen")).resolve().parent
 
 
 def corrections(version):
@@ -46,7 +46,7 @@ class Programs:
         words = ["sh", "-c", line]
         # The stored profiles name addresses, which may be those of real machines.
         if not has_network:
-            words = ["unshare", "--net", *([] if os.getuid() == 0 else ["--map-current-user"]), *words]
+            words = [str(HERE.parent / "Support/without-network"), *words]
         # The installer changes owners, which takes root, if only of a namespace.
         if os.getuid() != 0 and "imagegen-install" in line:
             words = ["unshare", "--user", "--map-root-user", *words]

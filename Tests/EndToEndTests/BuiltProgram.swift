@@ -4,10 +4,10 @@ import Testing
 
 /// The programs under test.
 enum BuiltProgram {
-  /// The path of a program in `$IMAGEGEN_PROGRAMS`, or else beside the test bundle.
+  /// The path of a program beside `$IMAGEGEN`, or else beside the test bundle.
   static func path(_ name: String) throws -> String {
     let bundle = try HostFile.target(of: "/proc/self/exe")
-    let folder = HostEnvironment.value("IMAGEGEN_PROGRAMS") ?? WorkingFolder.parent(of: bundle)
+    let folder = WorkingFolder.parent(of: HostEnvironment.value("IMAGEGEN") ?? bundle)
     return try #require(HostProgram.find(folder + "/" + name), "\(name) is not built in \(folder)")
   }
 }

@@ -1,4 +1,4 @@
-"""The example fleets, as a reader has them after scripts/first-run."""
+"""The example fleets, with their secrets."""
 
 import atexit
 import functools

@@ -1,6 +1,6 @@
 """All of docs/start/first-node.md, with its boot server and its machine. It needs the packages that the guide names.
 
-    IMAGEGEN_PROGRAMS=DIR python3 -IB -m unittest discover --start-directory Tests/Manual --pattern 'first_node*'
+    IMAGEGEN=PROGRAM python3 -IB -m unittest discover --start-directory Tests/Manual --pattern 'first_node*'
 
 $VERBOSE shows each command and its output.
 """

@@ -11,7 +11,7 @@ TODAY = "2026-06-01"
 
 
 def programs() -> pathlib.Path:
-    return pathlib.Path(os.environ.get("IMAGEGEN_PROGRAMS", ROOT / ".build/debug")).resolve()
+    return pathlib.Path(os.environ.get("IMAGEGEN", ROOT / ".build/release/imagegen")).resolve().parent
 
 
 class Reader:

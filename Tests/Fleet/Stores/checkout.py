@@ -1,4 +1,4 @@
-"""Operators with a home, a key and a checkout each. $IMAGEGEN_PROGRAMS names the directory of the built programs."""
+"""Operators with a home, a key and a checkout each. $IMAGEGEN is the program."""
 
 import os
 import pathlib
@@ -11,7 +11,7 @@ import time
 import unittest
 
 HERE = pathlib.Path(__file__).resolve().parent
-PROGRAMS = pathlib.Path(os.environ.get("IMAGEGEN_PROGRAMS", HERE.parents[2] / ".build/debug")).resolve()
+PROGRAMS = pathlib.Path(os.environ.get("IMAGEGEN", HERE.parents[2] / ".build/release/imagegen")).resolve().parent
 TOKEN = b"planted \"to'ken\" $HOME %n \\ \nsecond line"
 
 

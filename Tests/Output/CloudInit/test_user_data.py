@@ -1,4 +1,4 @@
-"""The output cloud-init, read by the real cloud-init, which scripts/setup unpacks. $IMAGEGEN_PROGRAMS has imagegen.
+"""The output cloud-init, read by the real cloud-init, which its row in scripts/parts.toml unpacks. $IMAGEGEN is the program.
 
 Only its schema and its readers run: nothing looks for a data source or configures this machine.
 """
@@ -12,7 +12,7 @@ import tempfile
 import unittest
 
 CLOUD_INIT = pathlib.Path(__file__).resolve().parents[3] / ".build/cloud-init"
-IMAGEGEN = os.path.abspath(os.environ["IMAGEGEN_PROGRAMS"] + "/imagegen")
+IMAGEGEN = os.path.abspath(os.environ["IMAGEGEN"])
 # Prints the file as cloud-init reads it, the same after Jinja, and the keys that it would find in authorized_keys later.
 READ = """
 import json, sys

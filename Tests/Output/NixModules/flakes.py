@@ -34,7 +34,7 @@ class FleetCase(unittest.TestCase):
         return result
 
     def imagegen(self, line: str, status: int = 0) -> str:
-        result = self.call(Path(os.environ["IMAGEGEN_PROGRAMS"], "imagegen"), *line.split(), status=status)
+        result = self.call(Path(os.environ["IMAGEGEN"]), *line.split(), status=status)
         return result.stdout + result.stderr
 
     def nix(self, verb: str, question: str, status: int = 0) -> subprocess.CompletedProcess[str]:

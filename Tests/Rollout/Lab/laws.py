@@ -1,4 +1,4 @@
-"""The four laws of docs/reference/promises.md. CI runs `Exceptions`, `Hands` and `Seeds`, and scripts/proofs/host-laws the rest."""
+"""The four laws of docs/reference/promises.md. CI runs `Exceptions`, `Hands` and `Seeds`, and `scripts/slow host-laws` the rest."""
 
 import atexit
 import itertools
@@ -38,7 +38,7 @@ class GameCase(unittest.TestCase):
         with self.subTest(seed=seed):
             report = play(seed)
             print(f"\nseed {seed}: {report or 'the laws hold'}", flush=True)
-            self.assertFalse(report, f"repeat it with `scripts/proofs/host-laws {seed}`")
+            self.assertFalse(report, f"repeat it with `SEEDS={seed} scripts/rollout laws.Seeds`")
 
 
 class Hands(GameCase):

@@ -8,7 +8,7 @@ import subprocess
 import tempfile
 import unittest
 
-PROGRAMS = pathlib.Path(os.environ["IMAGEGEN_PROGRAMS"]).resolve()
+PROGRAMS = pathlib.Path(os.environ["IMAGEGEN"]).resolve().parent
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIOMqqnkVzrm0SdG6UOoqKLsabgH5C9okWi0dh2l9GKJl operator"
 PLAIN = "layout: single-ext4, volumes: {root: rest}"
 # Release, system, packages and kernel are those of scripts/checks/boot-image, so that both need one root file system.

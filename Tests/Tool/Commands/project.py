@@ -1,4 +1,4 @@
-"""A project with one fleet, whose commands run in a network without any node. $IMAGEGEN_PROGRAMS has imagegen."""
+"""A project with one fleet, whose commands run in a network without any node. $IMAGEGEN is the program."""
 
 import os
 import pathlib
@@ -9,13 +9,13 @@ import tempfile
 import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
-PROGRAMS = pathlib.Path(os.environ["IMAGEGEN_PROGRAMS"]).resolve()
+PROGRAMS = pathlib.Path(os.environ["IMAGEGEN"]).resolve().parent
 
 
 def shell(line, directory):
     environment = os.environ | {"PATH": f"{PROGRAMS}:{os.environ['PATH']}", "HOME": str(directory)}
-    alone = ["unshare", "--net", *([] if os.getuid() == 0 else ["--map-current-user"])]
-    return subprocess.run([*alone, "bash", "-ec", line], cwd=directory, env=environment, stdin=subprocess.DEVNULL,
+    alone = ROOT / "Tests/Support/without-network"
+    return subprocess.run([alone, "bash", "-ec", line], cwd=directory, env=environment, stdin=subprocess.DEVNULL,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=False)
 
 

@@ -11,7 +11,7 @@ import urllib.parse
 import pytest_lsp
 from lsprotocol import types
 
-PROGRAM = str(pathlib.Path(os.environ["IMAGEGEN_PROGRAMS"], "imagegen").resolve())
+PROGRAM = str(pathlib.Path(os.environ["IMAGEGEN"]).resolve())
 REPOSITORY = pathlib.Path(__file__).resolve().parents[3]
 CODECS = {"utf-8": ("utf-8", 1), "utf-16": ("utf-16-le", 2), "utf-32": ("utf-32-le", 4)}
 # Only so that a server that hangs fails its test.

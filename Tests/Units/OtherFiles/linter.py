@@ -8,7 +8,7 @@ import unittest
 from pathlib import Path
 
 REPOSITORY = Path(__file__).parents[3]
-IMAGEGEN = Path(os.environ.get("IMAGEGEN_PROGRAMS", REPOSITORY / ".build/debug")).resolve() / "imagegen"
+IMAGEGEN = Path(os.environ.get("IMAGEGEN", REPOSITORY / ".build/release/imagegen")).resolve()
 # The modules that ask the real programs.
 sys.path.append(str(REPOSITORY / "scripts/tables"))
 
