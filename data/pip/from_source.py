@@ -117,7 +117,7 @@ def programs() -> Path:
     if kept and all((kept / program).exists() for program in PROGRAMS):
         return kept
     check_machine()
-    print("imagegen: compiling, which takes about a quarter of an hour with two processors", file=sys.stderr)
+    print("imagegen: compiling, which takes many minutes", file=sys.stderr)
     script("build")
     built = ROOT / ".build/release"
     if kept:
