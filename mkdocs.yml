@@ -92,8 +92,6 @@ nav:
       - reference/profile-language.md
       - reference/sandboxes.md
       - reference/output.md
-      - reference/machines.md
-      - reference/rollouts.md
       - reference/promises.md
       - reference/secret-store.md
       - reference/installer.md
@@ -102,6 +100,27 @@ nav:
       - Rules on the node: reference/node-rules.md
       - reference/support.md
       - reference/measurements.md
+      - Machines in detail:
+          - reference/machines/network-boot.md
+          - reference/machines/wiping.md
+          - reference/machines/debian.md
+          - reference/machines/disks.md
+          - reference/machines/nixos-installation.md
+          - reference/machines/nixos-system.md
+          - reference/machines/nixos-updates.md
+          - reference/machines/own-flake.md
+      - Rollouts in detail:
+          - reference/rollouts/course.md
+          - reference/rollouts/restarts.md
+          - reference/rollouts/releases.md
+          - reference/rollouts/sources.md
+          - reference/rollouts/files.md
+          - reference/rollouts/tasks.md
+          - reference/rollouts/containers.md
+          - reference/rollouts/packages.md
+          - reference/rollouts/connections.md
+          - reference/rollouts/logins.md
+          - reference/rollouts/nixos.md
   - Development:
       - development.md
       - architecture.md
