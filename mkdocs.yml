@@ -123,5 +123,6 @@ nav:
           - reference/rollouts/nixos.md
   - Development:
       - development.md
+      - testing.md
       - architecture.md
       - decisions/README.md
