@@ -47,5 +47,9 @@ class ThirdRecord(Record):
     version = "aad38e4a"
 
 
+class FourthRecord(Record):
+    version = "0bc554ba"
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -1,6 +1,7 @@
 """Today's programs work with what earlier versions left on users' disks: recorded/VERSION/stored.tar.xz.
 
-Its node certificates expire in December 2036, the longest life that profiles allow. These tests fail from then on.
+The node certificates of the first three records expire in December 2036, and their tests fail from then on. `prolong` has given
+those of later records 99 years.
 """
 
 import json
@@ -24,10 +25,10 @@ class StoredFiles(unittest.TestCase):
     def setUp(self):
         self.directory = self.enterContext(self.places.directory())
 
-    def run_line(self, line):
+    def run_line(self, line, expected=0):
         """The output of a command line that has to work."""
         status, output, errors = self.places.programs.run(line, self.directory)
-        self.assertEqual(status, 0, f"{line}\n{output}{errors}")
+        self.assertEqual(status, expected, f"{line}\n{output}{errors}")
         return output
 
     def files(self, path):
@@ -93,9 +94,9 @@ class StoredFiles(unittest.TestCase):
 
     # The installer
 
-    def install(self, line, root="node"):
+    def install(self, line, root="node", expected=0):
         """The output of the installer in the node's root."""
-        return self.run_line(f"imagegen-install {line} --root $PWD/{root}")
+        return self.run_line(f"imagegen-install {line} --root $PWD/{root}", expected)
 
     def active(self, root="node"):
         return json.loads(self.install("status --json", root))["version"]
@@ -216,7 +217,7 @@ class ExtendedFiles(StoredFiles):
 
     def test_a_marked_disk_keeps_its_owner_and_earlier_orders(self):
         def mark(*words):
-            return self.run_line(f"'{HERE}/mark-disk' disk.img {' '.join(words)}").splitlines()
+            return self.run_line(f"'{HERE}/with-boot-scripts' imagegen-mark disk.img {' '.join(words)}").splitlines()
 
         first, second, third = "ab" * 16, "cd" * 16, "ef" * 16
         self.assertEqual([line for line in mark() if "NUMBER" not in line],
@@ -232,6 +233,7 @@ class SharedFiles(ExtendedFiles):
     version = "aad38e4a"
     needs_consent = False
     remembered = (*ExtendedFiles.remembered, "shop/.gitignore", "shop/removed-at")
+    image_formats = ("qcow2", "raw", "iso")
 
     def desk(self, words, place="desk"):
         return self.run_line(f"cd {place} && imagegen {words} --identity ../keys/laptop")
@@ -283,10 +285,10 @@ class SharedFiles(ExtendedFiles):
             self.assertEqual((self.directory / "locked/out/shop/flake/flake.lock").read_bytes(), lock)
 
     def test_an_image_is_known_until_a_machine_has_used_it(self):
-        for kind in "qcow2", "raw", "iso":
-            # Nothing can be fetched here, so the command ends soon after it has looked at the file.
-            line = f"cd images && XDG_CACHE_HOME=$PWD/cache imagegen image web1 --format {kind} --installer /dev/null"
-            self.assertNotIn("is not replaced", self.places.programs.run(line, self.directory)[2])
+        for kind in self.image_formats:
+            # The installer is refused after the file has been looked at, and before anything is fetched.
+            line = f"cd images && XDG_CACHE_HOME=$PWD/cache imagegen image web1 --format {kind} --installer ../image/bzImage"
+            self.assertIn("is not a static program", self.places.programs.run(line, self.directory)[2])
             (self.directory / f"images/out/.images/shop/web1.{kind}").touch()
             self.assertIn("is not replaced", self.places.programs.run(line, self.directory)[2])
 
@@ -300,6 +302,145 @@ class SharedFiles(ExtendedFiles):
     def test_a_lab_whose_processes_are_gone_is_deleted(self):
         self.run_line("cd lab && unshare --map-root-user --pid --fork --mount-proc imagegen lab down")
         self.assertFalse((self.directory / "lab/out/.lab/hosts").exists())
+
+
+class ShippedFiles(SharedFiles):
+    """The same from 0bc554ba, and what make-shipped made. Tests/Rollout/Lab/stored.py boots the host of yard/."""
+
+    version = "0bc554ba"
+    image_formats = ("raw",)
+    # This record is made without make-proved.
+    test_a_boot_test_stays_with_its_files = None
+
+    def depot(self, words):
+        return self.run_line(f"cd depot && imagegen {words}")
+
+    def text(self, path):
+        return (self.directory / path).read_text()
+
+    # Stores
+
+    def test_a_store_keeps_its_notes_and_its_identity(self):
+        before = self.files("yard/secrets/yard"), self.files("yard/profiles")
+        notes = {path.split(".")[1] for path in before[0] if path.startswith(".notes/")}
+        self.assertLess({"notes/accepted", "notes/left", "notes/removed", "notes/successor"}, notes)
+        for file in self.directory.glob("yard/secrets/yard/[akn]*/*.age"):
+            self.assertTrue(self.desk(f"secrets show yard/{file.parent.name}/{file.stem}", "yard"), file)
+        self.desk("secrets yard", "yard")
+        self.desk("secrets rekey yard", "yard")
+        self.assertEqual((self.files("yard/secrets/yard"), self.files("yard/profiles")), before)
+
+    def test_only_what_was_not_accepted_is_reported_of_a_former_operator(self):
+        found = self.desk("secrets yard --check --format json", "yard")
+        self.assertIn("keys/password", found)
+        self.assertNotIn("keys/data-key", found)
+
+    def test_a_password_that_the_identity_lists_is_not_generated_again(self):
+        line = "cd yard && rm secrets/yard/keys/late.age secrets/yard/.inventory && imagegen secrets yard --identity ../keys/laptop"
+        self.assertIn("error[CE051]", self.places.programs.run(line, self.directory)[2])
+
+    def test_a_first_value_stays_one_when_it_is_sealed_again(self):
+        before = self.files("yard/secrets/yard/keys")["late.age"]
+        self.desk("operators add keeper ../keys/keeper.pub", "yard")
+        self.desk("operators remove keeper", "yard")
+        after = self.files("yard/secrets/yard/keys")["late.age"]
+        self.assertNotEqual(after, before)
+        self.assertRegex(after[1], rb"-> imagegen .* first\n")
+
+    def test_a_second_store_exists_beside_the_first(self):
+        before = self.files("depot/staging"), self.files("depot/profiles")
+        self.depot("secrets depot --secrets staging")
+        self.assertEqual((self.files("depot/staging"), self.files("depot/profiles")), before)
+
+    # Bundles and nodes
+
+    def test_a_locked_image_reaches_a_new_release_without_its_registry(self):
+        lock = self.text("depot/profiles/depot/images.lock")
+        self.run_line("cd depot && echo second >pages/index && sed -i 's/sequence: 2/sequence: 3/' profiles/depot/fleet.yaml")
+        self.depot("build depot")
+        self.assertEqual(self.text("depot/profiles/depot/images.lock"), lock)
+        self.install_second_release("trees/installed")
+        releases = [f"{release}/files" for release in self.directory.glob("trees/installed/var/lib/imagegen/releases/*")]
+        self.assertCountEqual([page for files in releases for _, page in self.files(f"{files}/opt/pages").values()], [b"first\n", b"second\n"])
+        old, new = (self.files(f"{files}/opt/box/image") for files in releases)
+        self.assertIn("index.json", old)
+        self.assertEqual(new, old)
+
+    def install_second_release(self, root, options="", expected=0):
+        self.install(f"install depot/out/depot/web1/bundle/web1-0.2.0.tar --no-start {options}", root, expected)
+        self.assertEqual(self.active(root), "0.2.0")
+        self.install("attest", root)
+
+    def test_a_bundle_with_trees_installs_and_goes_back(self):
+        self.install_second_release("trees/installed")
+        self.install("rollback --no-start", "trees/installed")
+        self.assertEqual(self.active("trees/installed"), "0.1.0")
+        self.install("attest", "trees/installed")
+
+    def test_an_edit_in_a_tree_is_found(self):
+        line = "echo edited | tee trees/installed/var/lib/imagegen/releases/*/files/opt/pages/index"
+        _, output, errors = self.places.programs.run(f"{line} && imagegen-install attest --root trees/installed", self.directory)
+        self.assertIn("/opt/pages/index", output + errors)
+
+    def test_a_parked_link_returns(self):
+        target = (self.directory / "trees/parked/opt/.pages.former~").readlink()
+        self.install("recover --no-start", "trees/parked", 33)
+        self.assertEqual({path.name: path.readlink() for path in self.directory.glob("trees/parked/opt/*pages*")}, {"pages": target})
+        self.install_second_release("trees/parked")
+
+    def test_remove_gives_a_host_its_own_files_also_after_an_interruption(self):
+        _, _, errors = self.places.programs.run("imagegen-install eject --no-start --root trees/leaving", self.directory)
+        self.assertIn("`remove` has begun", errors)
+        for root in "trees/installed", "trees/leaving":
+            self.install("remove --no-start", root)
+            self.assertEqual(self.text(f"{root}/etc/note"), "of the host")
+            self.assertEqual(self.text(f"{root}/etc/hosts"), "10.0.0.1 store1 printer\n")
+            self.assertEqual(self.run_line(f"cd {root} && find opt var/lib ! -type d"), "")
+
+    def test_a_host_that_has_left_is_taken_over_again_and_keeps_its_edits(self):
+        for root in "trees/removed", "trees/ejected":
+            self.run_line(f"install -D -m 644 -t {root}/etc/imagegen/keys.d depot/secrets/depot/keys/release.pub")
+            self.install_second_release(root, "--skip ND040", 50)
+        self.install("remove --no-start", "trees/removed")
+        self.assertEqual(self.text("trees/removed/var/backups/imagegen-edits/etc/note"), "edited")
+
+    def test_a_bundle_of_the_first_format_with_later_members_is_whole(self):
+        self.install("verify yard/out/yard/node01/bundle/node01-0.2.0.tar", "yard-host")
+
+    # Orders and disks
+
+    def machine(self, root):
+        (machine,) = json.loads(self.text(f"depot/{root}/current/manifest.json"))["plan"]["machines"].values()
+        return machine
+
+    def test_a_new_generation_knows_that_an_image_probes_disks(self):
+        before = self.machine("probing")
+        self.depot("boot installed store1 --to probing")
+        self.assertNotEqual(self.machine("probing"), before)
+        self.assertTrue(self.machine("probing")["probesDisks"])
+
+    def test_an_order_keeps_its_terms_and_the_boot_server_its_units(self):
+        def order():
+            script = self.text("depot/pxe/current/http/mac/52-54-00-00-01-02.ipxe")
+            return ([self.machine("pxe")[name] for name in ("valid", "wipe")],
+                    [re.search(rf"imagegen\.{name}=\S+", script)[0] for name in ("nonce", "valid", "wipe")])
+
+        before, generation = order(), (self.directory / "depot/pxe/current").readlink()
+        self.depot("publish store1 --to pxe --ipxe ../loaders --server 192.168.100.1")
+        self.assertNotEqual((self.directory / "depot/pxe/current").readlink(), generation)
+        self.assertEqual(order(), before)
+        self.assertIn(f"--to {self.directory}/depot/pxe ", self.text("depot/pxe/state/systemd/imagegen-boot-reports.service"))
+
+    def test_the_disks_of_an_image_are_wiped_only_for_its_node(self):
+        def decide(node):
+            # What imagegen-fit leaves when it has found the profile's disks.
+            return self.places.programs.run(f"""mkdir -p run && cp -a images/disks/* . && touch run/twins
+                printf 'fleet shop\\nnode {node}\\nsystem main\\n' >run/node
+                printf 'main web1.raw /dev/vda\\nsrv web1.srv.raw /dev/vdb\\n' >run/matched; stat -c '%n - %s' *.raw >run/found
+                IMAGEGEN_RUN=run IMAGEGEN_NODE=run/node IMAGEGEN_WIPE=srv '{HERE}/with-boot-scripts' imagegen-decide""", self.directory)[:2]
+
+        self.assertEqual(decide("web1"), (0, ""))
+        self.assertRegex(decide("web2")[1], "web1.raw belongs to shop/web1.*\nweb1.srv.raw was laid out for another node")
 
 
 if __name__ == "__main__":

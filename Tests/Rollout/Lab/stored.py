@@ -1,4 +1,4 @@
-"""Hosts and checkouts as aad38e4a left them: Tests/Compatibility/make-shared made their files."""
+"""Hosts and checkouts as aad38e4a and 0bc554ba left them: Tests/Compatibility/make-shared made their files."""
 
 import json
 
@@ -52,6 +52,47 @@ class Debian(LabCase):
         self.lab.run("git commit -qam 'Add a key'")
         self.assertIn("gains access as keeper", self.lab.deploy())
         self.lab.wait_until_well()
+
+
+class Yard(LabCase):
+    """The tests follow each other."""
+
+    example, nodes = "Tests/Compatibility/yard", Debian.nodes
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        lab = cls.lab
+        lab.environment["IMAGEGEN_IDENTITY"] = f"{lab.directory}/keys/laptop"
+        lab.run(f"""tar -xf '{STORED.parents[1]}/0bc554ba/stored.tar.xz' -C $LAB ./yard ./yard-host ./keys
+            rm -r profiles; cp -a $LAB/yard/. .; root={lab.hosts.root(NODE)}
+            cp -a --remove-destination $LAB/yard-host/. $root; cp "${{IMAGEGEN%/*}}/imagegen-install" $root/usr/local/bin""")
+        lab.on(NODE, "chown -R app: /etc/app/conf.d/peers /var/lib/app; pwconv; grpconv")
+        lab.power_cycle(NODE)
+
+    def test_1_it_runs_its_release_and_blanks_the_secret_of_a_failed_rollout(self):
+        self.lab.on(NODE, "imagegen-install health && imagegen-install attest")
+        self.assertRegex(self.lab.on(NODE, "echo with refused-token | imagegen-install blank"), "^with (?!refused)")
+
+    def test_2_it_takes_the_new_keys_and_its_data_follows_another_user(self):
+        lab = self.lab
+        lab.sequence = 2
+        lab.release("app")
+        lab.edit("services/app.yaml", "user: app", "user: worker")
+        former = lab.fingerprint(NODE)
+        lab.on(NODE, "test -e /var/lib/imagegen/after-update")
+        self.assertIn("renames data to data-key", lab.deploy())
+        lab.on(NODE, "test -e /run/undrained -a ! -e /var/lib/imagegen/after-update")
+        self.assertNotEqual(lab.fingerprint(NODE), former)
+        self.assertEqual(lab.on(NODE, "cat /etc/imagegen/keys.d/*.pub"), lab.run("cat secrets/yard/keys/release.pub").strip())
+        self.assertEqual(lab.on(NODE, "stat -c %U /var/lib/app/orders; cat /etc/app/conf.d/peers"), "worker\nfollow node02")
+
+    def test_3_remove_gives_it_back_as_it_was(self):
+        lab = self.lab
+        lab.run(f"imagegen remove {NODE} --yes")
+        self.assertEqual(lab.on(NODE, "sysctl -n net.ipv4.tcp_fin_timeout; apt-mark showauto ucf; tail -qn 1 /etc/hosts /etc/note"),
+                         "45\nucf\n10.0.0.1 node01 printer\nof the host")
+        self.assertEqual(lab.on(NODE, "find /etc -name '*imagegen*' -o -path /etc/app"), "")
 
 
 class NixOS(activation.ModuleCase):

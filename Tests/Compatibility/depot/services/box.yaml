@@ -1,0 +1,2 @@
+service: box
+container: {from: "registry.example/box:1"}
