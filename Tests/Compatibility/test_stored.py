@@ -273,6 +273,8 @@ class SharedFiles(ExtendedFiles):
         self.install("attest", "desk-host")
         for bundle in self.directory.glob("desk/out/desk/node01/bundle/*.tar"):
             self.install(f"verify {bundle}", "desk-host")
+        # A user's own namespace has no numbers but root's, and the rollback makes a file for the app.
+        self.run_line("sed -Ei '/^app:/s/:[0-9]+/:0/g' desk-host/etc/passwd desk-host/etc/group")
         before = self.active("desk-host")
         self.install("rollback --no-start", "desk-host")
         self.assertNotEqual(self.active("desk-host"), before)
