@@ -21,7 +21,7 @@ public struct Container: Sendable {
   /// The script beside it, which starts the container and runs commands in it.
   public let launcher: TargetPath
   /// What gets the image; `nil` if its source has an error.
-  public var step: BuildStep?
+  @Indirect public var step: BuildStep?
   public var image: Image?
   /// In place of the image's.
   public var user: String?
@@ -42,7 +42,7 @@ public struct Container: Sendable {
 }
 
 /// Where an image comes from.
-public enum ContainerSource: Sendable {
+public indirect enum ContainerSource: Sendable {
   /// A name in the context, which has the tracked files of the step's directory.
   case dockerfile(String, context: ShippedDirectory)
   case registry(ImageReference)

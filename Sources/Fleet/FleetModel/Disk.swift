@@ -263,7 +263,7 @@ public struct DiskRequest: Sendable {
   /// The passphrase of LUKS; `nil` where nothing is encrypted.
   public var encryption: Encryption?
   /// Swap space; `nil` without.
-  public var swap: Swap?
+  @Indirect public var swap: Swap?
   /// In the order written.
   public var volumes: [Volume]
   /// Disks beside the first, in order of name.

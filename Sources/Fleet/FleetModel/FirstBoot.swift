@@ -40,11 +40,11 @@ public struct Health: Sendable {
   }
 
   /// The process answers: true on a lone node as well.
-  public var live: Probe?
+  @Indirect public var live: Probe?
   /// It can do its work: may need a quorum.
-  public var ready: Probe?
+  @Indirect public var ready: Probe?
   /// It is the one of its nodes that leads.
-  public var leader: Probe?
+  @Indirect public var leader: Probe?
   /// How long it has to stay ready after a restart, before a rollout keeps the release.
   public var steady = Health.standardSteady
 

@@ -11,17 +11,17 @@ public struct Fleet: Sendable {
   /// Names the output folder and the cluster.
   public var name: Sourced<Name>
   /// The DNS domain of the nodes; without one a node's name is its host name alone.
-  public var domain: Sourced<DomainName>?
+  @Indirect public var domain: Sourced<DomainName>?
   /// The lowest version of imagegen that can read the fleet, if it names one.
   public var toolVersion: DottedVersion?
   /// Whether the cluster exists already: then nothing may bootstrap it again.
-  public var formed: Sourced<Bool>
+  @Indirect public var formed: Sourced<Bool>
   /// Version, anti-rollback number and date of what is built.
-  public var release: Release
+  @Indirect public var release: Release
   /// Whether the nodes are configurations of the user's flake. imagegen then generates nothing.
   public var hasOwnFlake = false
   /// The most nodes of one service that restart together; `nil` where the profile leaves it to the rollout.
-  public var atOnce: Sourced<AtOnce>?
+  @Indirect public var atOnce: Sourced<AtOnce>?
   /// The operator's program that gets the result of each rollout, and its arguments; empty if there is none.
   public var rolloutHook: [Sourced<String>] = []
   /// By name.
@@ -35,7 +35,7 @@ public struct Fleet: Sendable {
   /// Flake inputs, by name.
   public var inputs: [Name: FlakeInput]
   /// What `imagegen pin` has written for them.
-  public var lock: LockFile?
+  @Indirect public var lock: LockFile?
   /// In order of name.
   public var roster: [NodeEntry]
   /// Services any node runs, by name; as declared, for what does not differ between nodes.

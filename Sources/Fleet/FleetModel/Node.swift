@@ -5,36 +5,36 @@ public struct Node: Sendable {
   /// Its name in the fleet.
   public var name: Sourced<Name>
   /// Its host name, without the domain.
-  public var hostName: Sourced<DomainName>
+  @Indirect public var hostName: Sourced<DomainName>
   /// Host name and domain.
   public var fullName: String
   /// The fleet's name.
   public var fleet: Name
   /// Eight hexadecimal digits: `networking.hostId`; from the profile or derived from the name.
-  public var hostID: Sourced<String>
+  @Indirect public var hostID: Sourced<String>
   /// In the order given.
   public var roles: [Sourced<Name>]
   /// `node_role` of `cluster-config.json`: `control-plane`, `worker` or `all-in-one`.
   public var clusterRole: String
   /// How it becomes a member.
-  public var mode: Sourced<ClusterMode>
+  @Indirect public var mode: Sourced<ClusterMode>
   /// The operating system it gets or has.
-  public var target: Target
+  @Indirect public var target: Target
   /// Its name in `nixosConfigurations` of the user's flake, which then decides all that `target` says but NixOS; `nil` where
   /// imagegen generates the node.
-  public var ownConfiguration: Sourced<String>?
+  @Indirect public var ownConfiguration: Sourced<String>?
   /// What is written for it.
   public var outputs: Set<Output>
   /// In the order written.
   public var links: [Link]
   /// Its disk; `nil` when the host is not ours to partition.
-  public var disk: DiskRequest?
+  @Indirect public var disk: DiskRequest?
   /// Disks of a disko file of the user's, which takes the place of `disk`.
-  public var ownDisks: OwnDisks?
+  @Indirect public var ownDisks: OwnDisks?
   /// In order of name.
   public var services: [Service]
   /// First-boot units beyond the services' own.
-  public var firstBoot: FirstBoot
+  @Indirect public var firstBoot: FirstBoot
   /// Names of peers and their addresses, for the hosts file, in order.
   public var hosts: [HostsEntry]
   /// Addresses of the fleet's nodes in those of its networks that have no block.
@@ -42,7 +42,7 @@ public struct Node: Sendable {
   /// Groups, in order of name, that this node is a member of or joins.
   public var memberships: [Membership]
   /// How operators reach it.
-  public var access: Access
+  @Indirect public var access: Access
   /// `net.core.somaxconn` and the like, in order of key.
   public var sysctl: [(key: String, value: Sourced<String>)]
   /// Kernel modules loaded at boot.
@@ -58,25 +58,25 @@ public struct Node: Sendable {
   /// In order of name; none without apt.
   public var repositories: [Repository] = []
   /// The distribution's own sources of packages.
-  public var mirrors = Mirrors()
+  @Indirect public var mirrors = Mirrors()
   /// Accounts made for services that ask for a static one.
   public var accounts: [Account]
   /// Every secret file the node needs.
   public var deliveries: [Delivery]
   /// `cluster-config.json`, where the fleet has one.
-  public var clusterConfig: ClusterConfig?
+  @Indirect public var clusterConfig: ClusterConfig?
   /// NixOS modules of the user's: those of the fleet, then of the roles, then the node's own.
   public var ownModules: [OwnModule] = []
   /// What its machine was found to be; `nil` where nobody looked.
-  public var hardware: HardwareReport?
+  @Indirect public var hardware: HardwareReport?
   /// Memory and processors of the QEMU node.
-  public var machine: Machine
+  @Indirect public var machine: Machine
   /// Whether a host without NixOS gets its links' configuration: systemd-networkd's files.
-  public var hasNetworkFiles = Sourced(false, .standard("node.networkd"))
+  @Indirect public var hasNetworkFiles = Sourced(false, .standard("node.networkd"))
   /// What the profile says of the firewall.
-  public var firewall: Sourced<Bool>?
+  @Indirect public var firewall: Sourced<Bool>?
   /// What it is known by and boots where it boots from the network.
-  public var netboot = Netboot()
+  @Indirect public var netboot = Netboot()
 
   /// Makes a node with nothing but names.
   public init(

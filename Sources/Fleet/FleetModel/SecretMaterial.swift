@@ -30,7 +30,7 @@ public struct CertificateRequest: Hashable, Sendable {
 }
 
 /// A piece of secret material, by reference. Its bytes are in `secrets/FLEET` and nowhere else.
-public enum SecretReference: Hashable, Sendable {
+public indirect enum SecretReference: Hashable, Sendable {
   /// A declared secret: `keys/NAME` or `NODE/NAME`.
   case secret(Name, SecretDeclaration.Scope)
   /// The certificate of a request: public, but minted.

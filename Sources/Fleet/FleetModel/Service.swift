@@ -18,9 +18,9 @@ public struct Service: Sendable {
   /// The command that accepts or refuses its next files; empty without one.
   public var validation: [Sourced<String>] = []
   /// `nil` if it restarts for every change.
-  public var reload: Sourced<Reload>?
+  @Indirect public var reload: Sourced<Reload>?
   /// One line for people.
-  public var description: Sourced<String>
+  @Indirect public var description: Sourced<String>
   /// URIs for `Documentation=`.
   public var documentation: [Sourced<String>]
   /// By name, in order.
@@ -28,7 +28,7 @@ public struct Service: Sendable {
   /// The words of ExecStart, program first.
   public var command: [CommandWord]
   /// How it starts and restarts.
-  public var start: StartPolicy
+  @Indirect public var start: StartPolicy
   /// In the order written: `requires`, then `wants`, then `after`.
   public var dependencies: [Dependency]
   /// In the order written.
@@ -36,13 +36,13 @@ public struct Service: Sendable {
   /// Directories below /var/lib that it owns.
   public var state: [StateDirectory]
   /// Whether it gets a directory below /run.
-  public var runtimeDirectory: Sourced<String>?
+  @Indirect public var runtimeDirectory: Sourced<String>?
   /// Paths outside /var/lib and /run that it writes.
   public var writablePaths: [Sourced<TargetPath>]
   /// Where it runs; `nil` for `/`.
-  public var workingDirectory: Sourced<TargetPath>?
+  @Indirect public var workingDirectory: Sourced<TargetPath>?
   /// Whose rights it has.
-  public var identity: Identity
+  @Indirect public var identity: Identity
   /// Secrets and certificates systemd hands over (LoadCredential=).
   public var credentials: [Credential]
   /// Where the secrets and certificates that it declares are on the node.
@@ -52,11 +52,11 @@ public struct Service: Sendable {
   /// Variables set in the unit, in order.
   public var environment: [EnvironmentEntry]
   /// Variables kept in a file, in order; `nil` when the service has no such file.
-  public var environmentFile: EnvironmentFile?
+  @Indirect public var environmentFile: EnvironmentFile?
   /// Variables that contain secrets; `nil` when it has none.
-  public var secretEnvironment: SecretEnvironment?
+  @Indirect public var secretEnvironment: SecretEnvironment?
   /// Its sandbox.
-  public var sandbox: Sandbox
+  @Indirect public var sandbox: Sandbox
   /// `nofile` and the like, in order of name: systemd's Limit… directives.
   public var limits: [(name: String, value: Sourced<String>)]
   /// Configuration files, in order of name.
@@ -64,11 +64,11 @@ public struct Service: Sendable {
   /// Those of its `files` that are directories, in order of name.
   public var directories: [ServiceDirectory] = []
   /// How its health shows.
-  public var health: Health
+  @Indirect public var health: Health
   /// How it joins its cluster.
-  public var join: JoinStep?
+  @Indirect public var join: JoinStep?
   /// What happens once when the cluster is new.
-  public var setup: SetupStep?
+  @Indirect public var setup: SetupStep?
   /// Scripts for running nodes, in the order written.
   public var tasks: [ServiceTask] = []
   /// Must be the same on all members.
@@ -108,7 +108,7 @@ public struct Service: Sendable {
     instances = []
   }
 
-  public enum Kind: Sendable {
+  public indirect enum Kind: Sendable {
     /// A command, in a unit of imagegen's.
     case generated
     /// A unit that the node's system brings, with its suffix. imagegen watches it, and without NixOS gives it a drop-in.
@@ -232,11 +232,11 @@ public struct Program: Sendable {
   /// Where NixOS takes it from.
   public var nix: Sourced<FlakeAttribute>?
   /// Where bundles take it from.
-  public var payload: Payload?
+  @Indirect public var payload: Payload?
   /// Its files, the executable included, if the payload or the source is a directory.
   public var directory: ShippedDirectory?
   /// What makes `payload` and `directory`. Until it has run, there are none.
-  public var build: BuildStep?
+  @Indirect public var build: BuildStep?
   /// Whether these are a repository's files, many of which have no use on a node.
   public var isFromSource = false
 

@@ -1,11 +1,11 @@
-internal import Diagnostics
+public import Diagnostics
 public import FleetModel
 internal import SecretGeneration
 public import SecretStore
 
 /// What the profiles of a fleet ask of its store.
 public struct FleetSecrets: Sendable {
-  public let fleet: Fleet
+  @Indirect public private(set) var fleet: Fleet
   /// The directory of its `fleet.yaml`.
   let profiles: String
   private var nodes: [NodeSecrets] = []

@@ -1,4 +1,4 @@
-internal import Diagnostics
+public import Diagnostics
 public import FleetModel
 internal import Host
 public import NetbootEmission
@@ -63,7 +63,7 @@ enum ImageChoice: Hashable {
 
 /// A node with the folder of its fleet.
 public struct PlacedNode: Sendable {
-  public let node: Node
+  @Indirect public private(set) var node: Node
   let folder: String
 
   public init(node: Node, folder: String) {

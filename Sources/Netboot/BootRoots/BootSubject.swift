@@ -1,6 +1,7 @@
+public import Diagnostics
 internal import Digests
-internal import FleetModel
 internal import Encodings
+internal import FleetModel
 public import NetbootEmission
 
 /// What a proof is about: all that decides over a machine's boot with a firmware, and nothing that does not. The same
@@ -9,7 +10,7 @@ public struct BootSubject: Sendable {
   /// How the machine boots, as `simulate` and `prove` call it.
   public let firmware: String
   /// The machine.
-  public let machine: BootMachine
+  @Indirect public private(set) var machine: BootMachine
   /// SHA-256 in hexadecimal digits.
   public let digest: String
   /// What a root serves that serves this machine alone, not armed.

@@ -12,9 +12,9 @@ internal import SecretStore
 /// What a build takes from outside the profiles: the store, and the previous results.
 struct BuildInputs: Sendable {
   let settings: BuildSettings
-  let context: FleetContext
+  @Indirect private(set) var context: FleetContext
   let store: SecretFolder
-  let keys: ReleaseKeys
+  @Indirect private(set) var keys: ReleaseKeys
   /// The fleet's previous results, which need not exist.
   let former: String
   /// Whether private files stay out of the results.

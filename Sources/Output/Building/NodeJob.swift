@@ -14,7 +14,7 @@ internal import SecretGeneration
 struct NodeJob: Sendable {
   struct Outcome: Sendable {
     let report: Report
-    let node: Node?
+    @Indirect private(set) var node: Node?
     /// Its files in the flake.
     let flake: [StagedFile]
     /// `report/findings.json`.

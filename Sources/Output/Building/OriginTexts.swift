@@ -6,7 +6,7 @@ internal import Profiles
 /// How manifests name the profile line that a file came from: path in the fleet's directory, and line. Paths of the
 /// machine are not part of it, so that results are the same wherever the profiles are.
 struct OriginTexts: Sendable {
-  private let profiles: ProfileSet
+  @Indirect private var profiles: ProfileSet
   private let registry: SourceRegistry
   private var texts: [SourceID: (name: String, text: SourceText?)] = [:]
 

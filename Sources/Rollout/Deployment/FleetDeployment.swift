@@ -10,7 +10,7 @@ public import SecretStore
 /// A fleet whose nodes can be asked and changed.
 public struct FleetDeployment: Sendable {
   /// The fleet.
-  public let fleet: Fleet
+  @Indirect public private(set) var fleet: Fleet
   /// All nodes, in order of name.
   public let nodes: [DeploymentNode]
   /// The commands that its messages offer.
@@ -18,7 +18,7 @@ public struct FleetDeployment: Sendable {
   public let flaws: ProfileFlaws
   let starting: [StartingNode]
   let secrets: SecretFolder
-  let shell: NodeShell
+  @Indirect private(set) var shell: NodeShell
   let flake: FleetFlake
   /// Where rollouts are remembered: not in `out/FLEET`, which every build replaces.
   let records: String

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import DiskPlanning
 internal import Encodings
 internal import FleetModel
@@ -7,7 +8,7 @@ internal import SecretStore
 
 /// The installation of one node, on a machine that has passed all checks.
 struct NodeInstallation: Sendable {
-  let node: Node
+  @Indirect private(set) var node: Node
   let machine: WaitingMachine
   /// The installer's, which the operator has checked.
   let hostKey: HostKey

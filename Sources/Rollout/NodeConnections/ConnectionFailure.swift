@@ -1,7 +1,7 @@
 public import Host
 
 /// Why a command did not run on a node, or not to its end.
-public enum ConnectionFailure: Error, Hashable, Sendable {
+public indirect enum ConnectionFailure: Error, Hashable, Sendable {
   /// How a node does not answer.
   public enum Silence: Sendable {
     /// Its name does not resolve.

@@ -9,7 +9,7 @@ public struct NodeAnswer: Hashable, Sendable {
   /// Its version; `nil` if there is none that runs.
   public let installerVersion: DottedVersion?
   /// What it runs; `nil` for a bare machine.
-  public let status: NodeStatus?
+  @Indirect public private(set) var status: NodeStatus?
   /// As `uname -m` says it.
   public let architecture: String
   /// As it is configured, or else as the kernel has it.
@@ -41,7 +41,7 @@ public struct NodeAnswer: Hashable, Sendable {
   /// The certificate files that exist, by path.
   public let certificates: [String: [UInt8]]
   /// What rollouts have done to it.
-  public let history: NodeHistory
+  @Indirect public private(set) var history: NodeHistory
   /// Units of its profile that are active although it has no release.
   public let unmanagedUnits: [String]
   /// Any units of the machine that have failed, or wait for a restart.
@@ -71,9 +71,10 @@ public struct NodeAnswer: Hashable, Sendable {
     let isUnattested: Bool = drift == nil && report?.active != nil && !isBusy
     let unattested: String? =
       isUnattested ? NodeFault(log: lists["attest.log"] ?? [], isBorrowed: isBorrowed).reason : nil
-    status =
+    let status: NodeStatus? =
       NodeStatus(nixos: values, kept: lists["nixos.kept"] ?? [], lease: report?.lease)
       ?? report.map { NodeStatus($0, drift: drift, unattested: unattested) }
+    self.status = status
     self.isBorrowed = isBorrowed
     if let reason = lists["unreadable"]?.first {
       fault = NodeFault(.machine, reason)

@@ -1,4 +1,5 @@
 public import Bundles
+public import Diagnostics
 internal import Encodings
 internal import Host
 
@@ -18,7 +19,7 @@ public struct NodePreview: Hashable, Sendable {
   }
 
   /// What would change; `nil` if the node could not tell.
-  public let plan: ReleasePlan?
+  @Indirect public private(set) var plan: ReleasePlan?
   /// Reasons against the release.
   public let refusals: [NodeRefusal]
 

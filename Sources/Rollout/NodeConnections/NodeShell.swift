@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Encodings
 public import Host
 
@@ -14,11 +15,11 @@ public struct NodeShell: Sendable {
     case fresh
   }
 
-  let dialler: Dialler
+  @Indirect private(set) var dialler: Dialler
   let connections: Connections
   let password: SudoPassword = .shared
   /// Set for a command that the operator has typed.
-  var attendance: Attendance?
+  @Indirect var attendance: Attendance?
   /// See `able(toBlankOn:lending:)`.
   var lentInstaller: [UInt8] = []
 
@@ -30,8 +31,8 @@ public struct NodeShell: Sendable {
   public init(hosts: [RemoteHost], knownHosts: String, tell: @escaping @Sendable (String) -> Void = { _ in })
     throws(HostError)
   {
-    dialler = Dialler(try ClientFiles(hosts: hosts, knownHosts: knownHosts), tell: tell)
-    connections = Connections(dialler)
+    let dialler: Dialler = Dialler(try ClientFiles(hosts: hosts, knownHosts: knownHosts), tell: tell)
+    (self.dialler, connections) = (dialler, Connections(dialler))
   }
 
   /// Ends all connections and removes the configuration.

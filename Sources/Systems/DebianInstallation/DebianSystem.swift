@@ -24,9 +24,9 @@ public struct DebianSystem: Sendable {
 
   /// Where its packages come from.
   public let apt: KnownSystem.Apt
-  let node: Node
+  @Indirect private(set) var node: Node
   private let plan: DiskPlan
-  private let layout: LayoutScript
+  @Indirect private var layout: LayoutScript
 
   /// Beyond what a node needs to boot: Debian's usual confinement, and tools for its logs and for repairs at the console.
   private static let tools: [String] = ["apparmor", "iputils-ping", "logrotate", "nano"]

@@ -7,10 +7,10 @@ internal import NetbootEmission
 
 /// A node that can be installed without a boot server.
 public struct PortableNode: Sendable {
-  public let node: Node
+  @Indirect public private(set) var node: Node
   let placed: PlacedNode
-  let system: DebianSystem
-  let release: Release
+  @Indirect private(set) var system: DebianSystem
+  @Indirect private(set) var release: Release
   let commandLine: KernelCommandLine
 
   /// The node, or errors that say why not.

@@ -15,8 +15,8 @@ struct Session {
   /// The lab in whose network this process runs. Commands then use its results and secrets, and no others.
   static let lab: Lab? = HostEnvironment.value(Lab.variable).flatMap { $0.isEmpty ? nil : Lab(directory: $0) }
 
-  let arguments: ParsedArguments
-  let command: Command
+  @Indirect private(set) var arguments: ParsedArguments
+  @Indirect private(set) var command: Command
   let format: OutputFormat
   let jobs: Int
   private let color: Bool

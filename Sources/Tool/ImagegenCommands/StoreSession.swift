@@ -15,10 +15,10 @@ struct StoreSession {
   private let session: Session
   private let registry: SourceRegistry
   private var report: Report
-  private(set) var secrets: FleetSecrets
+  @Indirect private(set) var secrets: FleetSecrets
   let store: SecretFolder
   let next: NextCommands
-  let profiles: ProfileSet
+  @Indirect private(set) var profiles: ProfileSet
 
   /// `nil` if the profiles have errors, which it shows.
   ///

@@ -6,8 +6,8 @@ import SystemdUnits
 
 /// The script that runs a service's container on a node, and the words with which units and tasks call it.
 public struct ContainerLauncher: Sendable {
-  private let service: Service
-  private let container: Container
+  @Indirect private var service: Service
+  @Indirect private var container: Container
 
   /// What an entry point needs that starts as root, prepares its data and becomes a user, and an init that signals that user.
   private static let rootCapabilities: [String] = [

@@ -10,7 +10,7 @@ struct NodePlan {
     let origin: Origin
   }
 
-  let node: Node
+  @Indirect private(set) var node: Node
   let paths: ProgramPaths
   /// Whether the node has first-boot units.
   let hasFirstBoot: Bool

@@ -1,3 +1,4 @@
+public import Diagnostics
 public import SystemdUnits
 
 /// What a picture of a graph shows.
@@ -61,7 +62,7 @@ public struct GraphView: Sendable {
   }
 
   /// What is shown a part of.
-  public let graph: UnitGraph
+  @Indirect public private(set) var graph: UnitGraph
   /// Nodes in order of level, then name.
   public let nodes: [Int]
   /// By node: how many units start before it, one after the other.

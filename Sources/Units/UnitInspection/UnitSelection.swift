@@ -19,7 +19,7 @@ public struct HostUnits: Sendable {
   /// The units generated for a node.
   var generated: [UnitFile] = []
   /// The node that they were generated for.
-  var node: Node?
+  @Indirect var node: Node?
   /// The root of the file system that the files were found in.
   var root: String?
   /// Whether these are another host's units, one of them from a different source.

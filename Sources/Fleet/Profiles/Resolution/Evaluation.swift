@@ -4,9 +4,9 @@ internal import YAMLSources
 
 /// Replaces the references of one service on one node.
 struct Evaluation {
-  let context: FleetContext
+  @Indirect private(set) var context: FleetContext
   /// This node's entry.
-  let entry: NodeEntry
+  @Indirect private(set) var entry: NodeEntry
   /// The node's role in words, for `{node: role}`.
   let role: String
   /// The service, as far as it is resolved: ports, files, programs.

@@ -6,9 +6,9 @@ internal import YAMLSources
 /// What resolving a node needs of the fleet: shared by all nodes, changed by none.
 public struct FleetContext: Sendable {
   /// The fleet with its roster.
-  public let fleet: Fleet
+  @Indirect public private(set) var fleet: Fleet
   /// The files it is from.
-  public let profiles: ProfileSet
+  @Indirect public private(set) var profiles: ProfileSet
   /// Services as declared, without any node's overrides.
   let templates: [Name: ServiceTemplate]
   /// Their units' names.

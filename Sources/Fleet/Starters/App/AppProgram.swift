@@ -7,7 +7,7 @@ public struct AppProgram: Sendable {
   /// The project's directory. For a file, the working directory if the file is below it, else the file's own. Absolute,
   /// without links.
   let directory: String
-  let recipe: AppRecipe
+  @Indirect private(set) var recipe: AppRecipe
   /// The repository's.
   private let root: String
   /// Whether the last commit has the app.

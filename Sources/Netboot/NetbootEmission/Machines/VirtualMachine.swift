@@ -15,7 +15,7 @@ public struct VirtualMachine: Sendable {
     public let text: String
   }
 
-  let node: Node
+  @Indirect private(set) var node: Node
   /// All networks of the fleet, in order: the same port means the same network on every node.
   private let networks: [Name]
 

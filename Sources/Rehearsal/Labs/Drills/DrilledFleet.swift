@@ -17,7 +17,7 @@ struct DrilledFleet: Sendable {
   }
 
   let lab: Lab
-  let fleet: Fleet
+  @Indirect private(set) var fleet: Fleet
   let nodes: [Node]
   /// imagegen, with the options that say where the profiles are.
   let program: [String]

@@ -25,7 +25,7 @@ public protocol FinalPlan: Sendable {
 /// Takes imagegen off one host that has answered, with or without its services.
 struct HostDeparture: Sendable {
   let kind: DeparturePlan.Kind
-  let node: DeploymentNode
+  @Indirect private(set) var node: DeploymentNode
   /// `nil` if nothing of imagegen is there, or the node cannot tell.
   private(set) var plan: DeparturePlan?
   private(set) var report: Report = Report()

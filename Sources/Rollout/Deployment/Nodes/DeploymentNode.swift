@@ -1,4 +1,5 @@
 internal import Bundles
+public import Diagnostics
 public import FleetModel
 public import NodeConnections
 internal import NodeUnits
@@ -16,18 +17,18 @@ public struct DeploymentNode: Sendable {
     /// Its data, and the markers that say that the node is a member.
     let memberFiles: [String]
     let tasks: [NodeTask]
-    let validation: NodeTask?
-    let profile: FleetModel.Service
+    @Indirect private(set) var validation: NodeTask?
+    @Indirect private(set) var profile: FleetModel.Service
   }
 
   /// The node.
   public let name: Name
   /// How it is reached.
-  public let host: RemoteHost
+  @Indirect public private(set) var host: RemoteHost
   /// `FLEET/NODE`.
   let identity: String
   /// What ssh may call it.
-  let pins: HostKeyPins.Host
+  @Indirect private(set) var pins: HostKeyPins.Host
   let system: any NodeSystem
   /// Whether `build` writes a bundle or a NixOS system for it.
   let hasRelease: Bool
@@ -38,17 +39,17 @@ public struct DeploymentNode: Sendable {
   /// The groups that it votes in.
   let groups: [QuorumGroup]
   let services: [Service]
-  var secrets: DeliveredSecrets
+  @Indirect var secrets: DeliveredSecrets
   /// How long its slowest service may take until it is ready, in seconds.
   let startSeconds: Int
   /// How long its services may take to stop, one after another, in seconds.
   let stopSeconds: Int
-  let profile: Node
+  @Indirect private(set) var profile: Node
   let doubts: NodeDoubts
   /// Addresses that are reserved for documentation, so that only a host of a lab can have them.
   let placeholders: [Sourced<IPAddress>]
   /// What was built for it. Nix has to be asked for that of a NixOS node.
-  public internal(set) var release: BuiltRelease?
+  @Indirect public internal(set) var release: BuiltRelease?
   /// How a rollout asks it if its own installer cannot read its release: see `NodeQuestion`.
   var spareInstaller: [UInt8] = []
   var isDamaged: Bool = false
@@ -59,7 +60,8 @@ public struct DeploymentNode: Sendable {
   ) {
     self.doubts = doubts
     name = node.name.value
-    secrets = DeliveredSecrets(node, declared: declared, directory: "\(results)/\(name)/extra-files")
+    let secrets = DeliveredSecrets(node, declared: declared, directory: "\(results)/\(name)/extra-files")
+    self.secrets = secrets
     var host: RemoteHost = isInLab ? RemoteHost(inLab: node) : RemoteHost(node)
     host.secretPaths = secrets.files.filter { $0.stored?.isPrivate == true }.map(\.path)
     self.host = host

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import Host
@@ -8,7 +9,7 @@ internal import NodeUnits
 struct NodeTask: Sendable {
   /// `SERVICE.TASK`.
   let name: String
-  let declared: ServiceTask
+  @Indirect private(set) var declared: ServiceTask
   private let directory: String
   private var user: String?
   /// How the node finds another user than that, and whether it takes mounts to be that one.

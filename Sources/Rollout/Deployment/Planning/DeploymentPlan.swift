@@ -6,7 +6,7 @@ internal import RolloutPlanning
 
 /// What a rollout would do, from what was built and what the nodes answered. Carrying it out takes this same value.
 public struct DeploymentPlan: Sendable {
-  let choices: DeploymentChoices
+  @Indirect private(set) var choices: DeploymentChoices
   /// The chosen nodes and all voters.
   let nodes: [DeploymentNode]
   /// `nil` if the nodes were not asked: each one then counts as ready, with an earlier release.
@@ -15,10 +15,10 @@ public struct DeploymentPlan: Sendable {
   let steps: [Name: DeploymentStep]
   /// This checkout's last rollout, unless another one has changed the nodes since.
   let earlier: RunRecord?
-  let checkout: Checkout
+  @Indirect private(set) var checkout: Checkout
   /// What decided the order, and the order.
-  let order: RolloutPlan.Choices
-  let rollout: RolloutPlan
+  @Indirect private(set) var order: RolloutPlan.Choices
+  @Indirect private(set) var rollout: RolloutPlan
   /// The services that one node of the fleet runs alone.
   let loneServices: Set<Name>
   /// The tasks that run once in the rollout, in order.

@@ -5,7 +5,7 @@ internal import NodeConnections
 
 /// What happens to one node.
 struct DeploymentStep: Sendable {
-  enum Action: Hashable, Sendable {
+  indirect enum Action: Hashable, Sendable {
     /// It gets the release that was built.
     case install
     /// It keeps its release, and gets other secrets.
@@ -21,16 +21,16 @@ struct DeploymentStep: Sendable {
     case tasks
   }
 
-  let node: DeploymentNode
+  @Indirect private(set) var node: DeploymentNode
   let action: Action
   /// `nil` if the node was not asked, or did not answer.
-  let answer: NodeAnswer?
+  @Indirect private(set) var answer: NodeAnswer?
   /// Paths of the secrets that change.
   let secrets: [String]
   /// What the node said of the release.
-  var preview: NodePreview?
+  @Indirect var preview: NodePreview?
   /// What a NixOS node said of its next system.
-  var system: SystemPreview?
+  @Indirect var system: SystemPreview?
   private let reboot: DeploymentChoices.Reboot
 
   /// `nil` for a node that is as it should be.

@@ -6,10 +6,10 @@ internal import RolloutPlanning
 
 /// What all steps that change nodes share.
 struct RunContext: Sendable {
-  let shell: NodeShell
-  let next: NextCommands
+  @Indirect private(set) var shell: NodeShell
+  @Indirect private(set) var next: NextCommands
   let name: RunName
-  let choices: DeploymentChoices
+  @Indirect private(set) var choices: DeploymentChoices
   let talk: RolloutTalk
   /// Names the run in the nodes' history.
   var recordedRun: String?

@@ -11,7 +11,7 @@ internal import SystemdUnits
 /// Tries the staged release of a service beside the one that runs, before anything of the node stops.
 struct TwinTrial: Sendable {
   let step: DeploymentStep
-  let service: Service
+  @Indirect private(set) var service: Service
   let twin: Twin
 
   private var node: DeploymentNode { step.node }

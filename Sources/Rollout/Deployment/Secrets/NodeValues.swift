@@ -15,7 +15,7 @@ struct NodeValues: Sendable {
   }
 
   private var holders: [Name: Holder] = [:]
-  private let deployment: FleetDeployment
+  @Indirect private var deployment: FleetDeployment
   /// Why some of the nodes cannot tell.
   private(set) var report = Report()
 

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import NodeConnections
 
 /// The commands that carry out a step on one kind of system.
@@ -25,7 +26,7 @@ struct UpdateOrder: Sendable {
   let secrets: [UInt8]
   /// Whether the plan has accepted that a group has no majority meanwhile.
   let isWithoutMajority: Bool
-  let context: RunContext
+  @Indirect private(set) var context: RunContext
   /// The units that start before the others do; none if all start at once.
   var firstUnits: [String] = []
 }

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import DiskGuard
 internal import FleetModel
 internal import Host
@@ -14,7 +15,7 @@ struct RunningMachine: Sendable {
     let member: String
   }
 
-  let node: Node
+  @Indirect private(set) var node: Node
   private let facts: MachineFacts
 
   init(_ node: Node, answer: [UInt8]) { (self.node, facts) = (node, MachineFacts(answer)) }

@@ -1,4 +1,5 @@
 public import Bundles
+public import Diagnostics
 internal import Encodings
 internal import Host
 
@@ -6,7 +7,7 @@ internal import Host
 public struct RollbackTarget: Hashable, Sendable {
   public let release: NodeStatus.Release
   /// What the installer says of returning to it; `nil` for a NixOS system.
-  public let details: KeptRelease?
+  @Indirect public private(set) var details: KeptRelease?
 
   public init(_ release: NodeStatus.Release, details: KeptRelease? = nil) {
     (self.release, self.details) = (release, details)

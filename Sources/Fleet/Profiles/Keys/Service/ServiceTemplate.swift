@@ -6,7 +6,7 @@ internal import YAMLSources
 /// as a tree. Made once for all nodes that override nothing.
 struct ServiceTemplate: Sendable {
   /// Everything that is the same on every node.
-  var fixed: Service
+  @Indirect var fixed: Service
   /// The whole document, for what is evaluated per node.
   let tree: YAMLNode
   /// Declared parameters.
