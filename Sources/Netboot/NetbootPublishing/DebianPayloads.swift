@@ -36,7 +36,8 @@ struct DebianPayloads {
     let releases = FirstReleases(of: planned.map(\.node), secrets: request.secrets)
     report.merge(releases.report)
     guard !request.isTrial else { return }
-    let bundles = try await releases.bundles(profiles: request.profiles, jobs: request.jobs)
+    let bundles = try await releases.bundles(
+      profiles: request.profiles, jobs: request.jobs, tell: request.tell)
     for (node, system) in planned {
       guard let release = selected.fleets.last(where: { $0.name.value == node.fleet })?.release else {
         continue

@@ -92,14 +92,13 @@ public struct BuildSteps {
         ))
     }
     tell("building \(placed.title) for \(placed.kind)")
-    // timeout(1) passes a signal on to all that the step has started. The lock keeps two runs from writing one output.
-    // A compiler's daemon does not inherit it.
+    // timeout(1) passes a signal on to all that the step has started.
     let words: [String] =
       Self.shielded
       + (step.usesAgent ? [] : ["-u", "SSH_AUTH_SOCK", "-u", "SSH_AGENT_PID"]) + placed.variables
       + [
-        "timeout", "1d", "flock", "--close", ".", "sh", "-c", Resource.buildStep, "sh", step.output.value,
-        placed.place, "\(Self.missing)",
+        "timeout", "1d", "sh", "-c", Resource.buildStep, "sh", step.output.value, placed.place,
+        "\(Self.missing)",
       ] + step.command
     let result: HostProgram.Result = try HostProgram.run(
       words, directory: step.directory, limit: 1 << 30, seconds: 86_400,

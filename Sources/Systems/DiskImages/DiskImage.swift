@@ -51,8 +51,8 @@ public struct DiskImage {
     let files: ImageFiles = try request.files(
       of: node, others: image.plan.disks.dropFirst().map(\.name.value))
     let releases = FirstReleases(of: [node], secrets: request.secrets)
-    let bundle: [UInt8]? = try await releases.bundles(profiles: request.profiles, jobs: request.jobs)[
-      node.identity]
+    let bundle: [UInt8]? = try await releases.bundles(
+      profiles: request.profiles, jobs: request.jobs, tell: request.tell)[node.identity]
     let settings = ImageSettings(node: node, image: image)
     var members: [ArchiveMember] =
       system.files(keys: bundle == nil ? [] : releases.keys(of: node.fleet), firstBoot: settings.firstBoot)

@@ -60,8 +60,8 @@ public struct ISOImage {
     try InstallerMedium.checkHost()
     let files: ImageFiles = try request.files(of: node)
     let releases = FirstReleases(of: [node], secrets: request.secrets)
-    let bundle: [UInt8]? = try await releases.bundles(profiles: request.profiles, jobs: request.jobs)[
-      node.identity]
+    let bundle: [UInt8]? = try await releases.bundles(
+      profiles: request.profiles, jobs: request.jobs, tell: request.tell)[node.identity]
     if bundle != nil { _ = try request.staticInstaller() }
     var options = InstallerParts.Options(root: request.root, jobs: request.jobs, tell: request.tell)
     (options.installer, options.progress) = (request.installer, request.progress)

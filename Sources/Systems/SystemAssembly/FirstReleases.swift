@@ -45,9 +45,9 @@ public struct FirstReleases: Sendable {
   }
 
   /// Builds them, apart from `out/`; by `FLEET/NODE`.
-  public nonisolated(nonsending) func bundles(profiles: String, jobs: Int) async throws(CommandFailure)
-    -> [String: [UInt8]]
-  {
+  public nonisolated(nonsending) func bundles(
+    profiles: String, jobs: Int, tell: @escaping @Sendable (String) -> Void
+  ) async throws(CommandFailure) -> [String: [UInt8]] {
     guard !names.isEmpty else { return [:] }
     let out: String
     do throws(HostError) { out = try HostFile.makeTemporaryDirectory(prefix: "imagegen-bundles") } catch {
@@ -56,7 +56,8 @@ public struct FirstReleases: Sendable {
     defer { try? HostFile.removeTree(out) }
     let places = ProjectPlaces(profiles: profiles, secrets: secrets.path, out: out)
     let selection = try FleetSelection(profiles: profiles, operands: names, places: places)
-    let settings = BuildSettings(secrets: secrets, out: out, signatures: nil, jobs: jobs)
+    var settings = BuildSettings(secrets: secrets, out: out, signatures: nil, jobs: jobs)
+    settings.tell = tell
     for part in selection.parts {
       // The machine would refuse an unsigned bundle after it has wiped its disk.
       do throws(SecretError) { try secrets.folder(of: part.context.fleet.name.value).unlock() } catch {

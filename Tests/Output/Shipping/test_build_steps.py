@@ -51,6 +51,35 @@ class Steps(ShopCase):
         self.assertEqual(len(self.runs()), 1)
         self.user.run(said.split("run `")[1].split("`")[0] + "; git commit -qm Ignored; imagegen build")
 
+    def test_an_output_cannot_overlap_what_imagegen_or_git_keeps(self) -> None:
+        self.user.run("mkdir secrets; ln -s secrets link")
+        for output, options, place in [("secrets", "", "the secret store"), ("link/shop", "", "the secret store"),
+                                       ("var", "--secrets var/store", "the secret store"), ("out/shop", "", "the output directory"),
+                                       ("dist", "--out dist/fleets", "the output directory"), ("profiles/shop/nodes", "", "the profiles"),
+                                       ("profiles/shop/nodes/new.yaml", "", "the profiles"), (".git/objects", "", "git's own")]:
+            self.user.edit("output: dist", f"output: {output}", SERVICE)
+            for verb in ("check", "build"):
+                self.assertIn(f"output {output} overlaps {place}", self.user.run(f"imagegen {verb} {options}", 1))
+            self.user.edit(f"output: {output}", "output: dist", SERVICE)
+        self.assertEqual(self.runs(), [])
+
+    def test_only_files_that_no_step_has_made_are_kept(self) -> None:
+        self.bundle("sh make; echo mine >'dist/lib/a photo'")
+        self.assertIn(f"now in {self.user.path}/.imagegen-kept/1/dist\n", self.said)
+        for _ in range(2):
+            self.bundle("echo edited >dist/lib/server.py", "--rebuild")
+        self.user.edit("[sh, make]", "[sh, ./make]", SERVICE)
+        self.bundle("echo '# new' >>server.py; git commit -qam New")
+        self.assertEqual(self.user.run("git status --porcelain; cd .imagegen-kept; ls; grep -R . *"),
+                         "1\n2\n1/dist/lib/a photo:mine\n2/dist/lib/server.py:edited\n")
+
+    def test_a_step_that_fails_puts_the_former_output_back_even_after_one_was_killed(self) -> None:
+        self.write("dist/photo", "mine")
+        for endings in (["exit 1"], ["kill -TERM $PPID $$"], ["kill -KILL $PPID", "exit 1"]):
+            for ending in endings:
+                self.user.run(f"echo '{ending}' >../then; ! imagegen build")
+            self.assertEqual(self.user.run("ls dist; git status --porcelain"), "photo\n")
+
     def test_commands_that_only_look_run_nothing_and_say_what_is_missing(self) -> None:
         self.assertRegex(self.user.run("imagegen check"), r"FL087.*dist has not been built(?s:.*)run `imagegen build`")
         self.assertEqual(self.runs(), [])
@@ -82,6 +111,7 @@ class Steps(ShopCase):
         self.assertNotIn(".env", self.listed())
 
     def test_an_interrupted_step_leaves_nothing_that_counts_as_built(self) -> None:
+        self.write("dist/photo", "mine")
         self.user.run("echo 'touch ../waits; exec sleep 600' >../then")
         line = ["bash", "-c", "exec imagegen build shop"]
         with subprocess.Popen(line, cwd=self.user.path, env=self.user.environment, start_new_session=True) as build:
@@ -90,6 +120,7 @@ class Steps(ShopCase):
             build.send_signal(signal.SIGTERM)
         # The lock is free only once the step has ended too.
         self.assertIn("has not been built", self.user.run("rm ../then; flock --timeout 60 . imagegen check"))
+        self.assertEqual(self.user.run("ls dist"), "photo\n")
         self.bundle()
         self.assertEqual(len(self.runs()), 2)
 
@@ -97,6 +128,9 @@ class Steps(ShopCase):
         self.user.edit("executable: bin/server, ", "", SERVICE)
         self.user.edit("output: dist", "output: dist/lib/server.py", SERVICE)
         self.assertEqual(self.shipped(), {"server.py": "0755"})
+        self.bundle("echo 'cp server.py dist/lib' >make; echo mine >dist/lib/server.py")
+        self.bundle("echo '# new' >>server.py")
+        self.assertEqual(self.user.run("cat .imagegen-kept/*/dist/lib/server.py"), "mine\n")
 
 
 class Directories(ShopCase):

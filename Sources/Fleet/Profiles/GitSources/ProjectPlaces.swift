@@ -53,6 +53,17 @@ public struct ProjectPlaces: Sendable {
       closed.first { FileTree.relative(path, to: $0.path) != nil }?.title
     }
 
+    /// The place that the output of a build step is in or above. A source among the profiles may have its output there.
+    func place(replacedBy output: String, of source: String, checkout top: String) -> String? {
+      let contains = { (outer: String, inner: String) in FileTree.relative(inner, to: outer) != nil }
+      let places: [(path: String, title: String)] =
+        closed + profiles.map { ($0, "the profiles") }
+        + [top, source].map { (HostFile.real($0 + "/.git"), "git's own directory") }
+      return places.first {
+        contains(output, $0.path) || (contains($0.path, output) && !contains($0.path, source))
+      }?.title
+    }
+
     /// Whether a directory of the user's leaves out a path below it.
     func leavesOut(_ path: String, of directory: String) -> Bool {
       closedPlace(of: path) != nil

@@ -79,7 +79,7 @@ struct SourceInspection {
     let standard: TargetPath = TargetPath("/etc/\(template.fixed.name.value)/\(name.value)") ?? .root
     var directory: ServiceDirectory = ServiceDirectory(
       name: name, path: node.sourced("path", TargetPath.init, default: standard, named: "file.path"),
-      content: isBuilt ? nil : found?.shipped, build: found.flatMap { BuildStep(of: node, source: $0) })
+      content: isBuilt ? nil : found?.shipped, build: found.flatMap { step(of: node, source: $0) })
     directory.restarts = node.sourced("restart", Grammar.truth)?.value ?? false
     return directory
   }
@@ -90,7 +90,7 @@ struct SourceInspection {
     let excluded = node.list("exclude") { WorkingFolder.trimmed($0) }
     if let output = node["build"]?["output"]?.scalarText {
       guard let inputs = reader.read(source, isShipped: false) else { return }
-      (program.build, program.isFromSource) = (BuildStep(of: node, source: inputs), true)
+      (program.build, program.isFromSource) = (step(of: node, source: inputs), true)
       warn(of: inputs, source, excluded: [], output: output)
       if let name = node.text("executable"), let finding = PayloadDirectory.misplacement(of: name, node) {
         throw finding
@@ -124,6 +124,22 @@ struct SourceInspection {
     program.isFromSource = true
     program.directory = found.isDirectory ? found.shipped : nil
     warn(of: found, source, excluded: excluded, output: nil)
+  }
+
+  private func step(of node: YAMLNode, source: SourceFiles) -> BuildStep? {
+    guard let step = BuildStep(of: node, source: source) else { return nil }
+    let output: String = HostFile.real(step.directory + "/" + step.output.value)
+    if let (tree, places) = reader.checkout(for: step.subject, ShippingRules.missing, at: step.output.span),
+      let place = places.place(replacedBy: output, of: step.directory, checkout: tree.top)
+    {
+      reader.add(
+        Diagnostic(
+          ShippingRules.failedBuild,
+          "\(step.subject) overlaps \(place), and a build step replaces its output",
+          at: step.output.span,
+          help: "let the command write to a place of its own, such as dist, and set `output` to that"))
+    }
+    return step
   }
 
   /// - Parameter output: That of a build step, which git need not know.
