@@ -24,19 +24,27 @@ struct OfferedCommands {
   func adapted(_ advice: String) -> String {
     guard isInLab || !places.isEmpty else { return advice }
     return advice.split(separator: "`", omittingEmptySubsequences: false).enumerated().map { index, part in
-      var words: [String] = part.split(separator: " ", omittingEmptySubsequences: false).map(String.init)
-      guard !index.isMultiple(of: 2), words.count > 1, words[0] == "imagegen",
-        !words.contains("--help") || isInLab,
-        let command = Command.named(words[1...].joined(separator: " ")), command.reach != .profiles
-      else { return String(part) }
-      let lacking = places.filter { place in
-        !words.contains("--" + place.option)
-          && command.spec.common?.contains { $0.long == place.option } == true
-      }
-      let end: Int = words.firstIndex { ["--", "<", ">", "|"].contains($0) } ?? words.endIndex
-      words.insert(contentsOf: lacking.map { "--\($0.option) \($0.value)" }, at: end)
-      return (command.reach == .lab ? words : program + words.dropFirst()).joined(separator: " ")
+      index.isMultiple(of: 2) ? String(part) : adapted(line: part)
     }.joined(separator: "`")
+  }
+
+  /// Each of its commands.
+  private func adapted(line: Substring) -> String {
+    for separator in [" | ", " || ", " && ", "; ", " -- "] {
+      guard let range = line.firstRange(of: separator) else { continue }
+      return adapted(line: line[..<range.lowerBound]) + separator + adapted(line: line[range.upperBound...])
+    }
+    var words: [String] = line.split(separator: " ", omittingEmptySubsequences: false).map(String.init)
+    guard words.count > 1, words[0] == "imagegen", !words.contains("--help") || isInLab,
+      let command = Command.named(words[1...].joined(separator: " ")), command.reach != .profiles
+    else { return String(line) }
+    let lacking = places.filter { place in
+      !words.contains("--" + place.option)
+        && command.spec.common?.contains { $0.long == place.option } == true
+    }
+    let end: Int = words.firstIndex { ["--", "<", ">"].contains($0) } ?? words.endIndex
+    words.insert(contentsOf: lacking.map { "--\($0.option) \($0.value)" }, at: end)
+    return (command.reach == .lab ? words : program + words.dropFirst()).joined(separator: " ")
   }
 
   func adapted(_ report: Report) -> Report {

@@ -43,6 +43,14 @@ class Values(StoreCase):
             self.one.run(re.search("`(imagegen secrets show .*)`", said)[1])
             self.assertEqual(self.one.show("token"), b"abc")
 
+    def test_every_command_of_an_offered_pipe_stays_with_the_store_that_was_given(self):
+        self.one.edit("credentials:", "environment: {TOKEN: {secret-value: token}}\ncredentials:", "services/app.yaml")
+        self.one.run("imagegen secrets set token && cp -a secrets '../a trial'", text=b"real")
+        said = self.one.run("imagegen secrets set token --secrets '../a trial'", text=b"trial\nnote")
+        self.one.run(re.search("`(imagegen secrets show .*)`", said)[1])
+        self.assertEqual(self.one.show("token"), b"real")
+        self.assertEqual(self.one.run("imagegen secrets show token --secrets '../a trial'"), "trial")
+
     def test_what_may_be_a_key_is_never_repeated_as_a_path(self):
         self.seal()
         key = self.one.run("base64 -w 0 ~/.ssh/id_ed25519")
