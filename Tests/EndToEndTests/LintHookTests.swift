@@ -56,7 +56,7 @@ import Testing
       let fixed = try shell("pre-commit run -c fix.yaml --all-files", place, in: repository)
       #expect(
         fixed.status == 1 && fixed.output.contains("files were modified by this hook"), "\(fixed.output)")
-      #expect(try place.text("repo/units/a.service.d/x.conf") == "[Service]\nRestart=no\n")
+      #expect(try place.text("repo/units/a.service.d/x.conf") == "[Service]\n# for now\nRestart=no\n")
     }
   }
 

@@ -35,6 +35,32 @@ import UnitGraphs
     #expect(text.contains("After=time-sync.target\n[Service]"))
   }
 
+  @Test(
+    arguments: [
+      ("Restart=on-failure  # up", "# up\nRestart=on-failure"),
+      ("  TimeoutSec=5\t; é", "  ; é\n  TimeoutSec=5"),
+      ("Environment=A=1 \\\n# own\n  B=2 # last", "# last\nEnvironment=A=1 \\\n# own\n  B=2"),
+    ], ["\n", "\r\n"])
+  func `a comment after a value moves above its setting`(lines: (String, String), ending: String) throws {
+    let unit = { (line: String) in "[Service]\nExecStart=/bin/true\n\(line)".replacing("\n", with: ending) }
+    let (bytes, source) = (Array(unit(lines.0).utf8), SourceID(index: 0))
+    let target = LintTarget([UnitFolderEntry(path: "a.service", content: .file(bytes), source: source)])
+    let result = LintFixes.apply(UnitLint.run(target, LintHarness.settings).sorted, to: [source: bytes])
+    #expect(String(decoding: try #require(result.texts[source]), as: UTF8.self) == unit(lines.1))
+  }
+
+  @Test(arguments: [
+    "ExecStop=/bin/import --comment-char # --dry-run",
+    "ExecStop=/bin/stop \\\n  --port 80 # public \\\n  --auth",
+    "Environment=A=1 # first \\\n  B=2", "RuntimeDirectory=a \\ # first\nNice=5",
+  ])
+  func `a comment that may be more than one is left to the user`(line: String) {
+    let found = LintHarness.lint("[Service]\nExecStart=/bin/true\n" + line).filter {
+      [InlineComment.rule.code, InlineComment.kept.code].contains($0.code)
+    }
+    #expect(found.count == 1 && found.allSatisfy { $0.fix == nil })
+  }
+
   @Test func `fixing ends`() {
     var text =
       "[Unit]\nRequires=dbus.service\nBindsTo=basic.target, dbus\nAfter=network-online.target example.service\n"

@@ -14,8 +14,8 @@ enum InlineComment {
     "SY039", "comment-as-value", .warning, splitFrom: "SY006",
     finds: "A `#` or `;` after a command, path or name. In unit files only whole lines can be comments.",
     why: "The comment becomes part of the path or name, or is passed to the program as arguments.",
-    example: "[Service]\nExecStart=/bin/serverd # the daemon",
-    instead: "[Service]\n# the daemon\nExecStart=/bin/serverd",
+    example: "[Service]\nExecStart=/bin/serverd\nRuntimeDirectory=server # for the socket",
+    instead: "[Service]\nExecStart=/bin/serverd\n# for the socket\nRuntimeDirectory=server",
     ignoreWhen: "The program takes `#` as an argument.")
 
   static let unitRule = UnitRule(
@@ -30,17 +30,36 @@ enum InlineComment {
         return
       }
       let end = item.setting.value.utf8.count
-      var cut = start
       let bytes = Array(item.setting.value.utf8)
-      while cut > 0, bytes[cut - 1] == 0x20 || bytes[cut - 1] == 0x09 { cut -= 1 }
       report.add(
         item.atValue(
           isRejected(item, kind) ? rule : kept,
           "the text from '\(Character(Unicode.Scalar(bytes[start])))' on becomes part of the value",
           start..<end,
-          help: "move the comment to its own line",
-          fix: item.replacing(cut..<end, by: "", .safe)))
+          help: "move the comment to its own line"
+            + (kind == .exec ? "; if the # is an argument, put it in quotes" : ""),
+          fix: kind == .exec ? nil : moving(start..<end, above: item)))
     })
+
+  /// `nil` if the comment may hold more of the value: a further line, or a template's tag.
+  private static func moving(_ comment: Range<Int>, above item: SettingCase) -> Fix? {
+    guard let source = item.fragment.source, let assignment = item.setting.assignment,
+      let line = source.element(withAssignment: assignment),
+      let span = item.fragment.span(item.setting, comment), item.maskedValue == item.setting.value
+    else { return nil }
+    let text: ArraySlice<UInt8> = source.bytes[Int(span.start)..<Int(span.end)]
+    guard !text.contains(0x0a), !text.contains(0x0d),
+      let last = source.bytes[..<text.startIndex].lastIndex(where: { $0 != 0x20 && $0 != 0x09 }),
+      // At the end of a line, it would join the next one.
+      ![source.bytes[last], text.last].contains(UInt8(ascii: "\\"))
+    else { return nil }
+    let top: Int = line.range.lowerBound
+    let indent: ArraySlice<UInt8> = source.bytes[top...].prefix { $0 == 0x20 || $0 == 0x09 }
+    let ending: String = source.bytes[..<top].suffix(2) == [0x0d, 0x0a] ? "\r\n" : "\n"
+    let moved: String = String(decoding: indent + text, as: UTF8.self) + ending
+    return Fix(
+      .safe, [.init(source.span(top..<top), moved), .init(source.span(last + 1..<text.endIndex), "")])
+  }
 
   /// Whether systemd drops the value, or the comment's words of a list.
   private static func isRejected(_ item: SettingCase, _ kind: DirectiveKind) -> Bool {
