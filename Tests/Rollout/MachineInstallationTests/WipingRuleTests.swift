@@ -86,6 +86,15 @@ import Testing
     Row(
       "a missing blkid", "printf '#!/bin/sh\\nexit 127' > sbin/blkid; chmod +x sbin/blkid", "cannot be read"),
     Row("a blank disk with keep", further: whole + ", keep: true", ":", "format format"),
+    Row(
+      "a disk of ones with keep", further: whole + ", keep: true",
+      "head -c 8M /dev/zero | tr '\\000' '\\377' > dev/vdb", "format format"),
+    Row(
+      "a lost table with keep", further: parts + ", keep: true",
+      "ext4 vdb -E offset=1048576; owner vdb rent/v1", "is to be kept, but it has data without"),
+    Row(
+      "data without a signature with keep", further: whole + ", keep: true", "yes | head -c 8M > dev/vdb",
+      "is to be kept, but it has data without"),
     Row("a file system with keep", further: whole + ", keep: true", "ext4 vdb", "format keep"),
     Row(
       "another node's file system with keep", further: whole + ", keep: true",
@@ -220,6 +229,24 @@ import Testing
       machine,
       String(command).replacing("/dev/vdb", with: "dev/vdb").replacing("dd ", with: "dd conv=notrunc "))
     #expect(try way.ask(machine, on: terms).verdicts == "format format")
+  }
+
+  @Test(arguments: [0, (2 << 20) - 1, (9 << 30) - (1 << 20), (9 << 30) - 1])
+  func `one byte at an end saves a disk with keep, until the offered command clears it`(offset: Int) throws {
+    let disk = "truncate -s 9G dev/vdb; echo | dd of=dev/vdb bs=1 seek=\(offset) conv=notrunc"
+    let machine = try machine(.network, Row("", further: Self.whole + ", keep: true", disk, ""))
+    let said: String = try WipingWay.network.ask(machine).said
+    let command: Substring = try #require(said.split(separator: ", run ").dropFirst().first, "\(said)")
+    try fill(machine, String(command).replacing("/dev/vdb", with: "dev/vdb"))
+    #expect(try WipingWay.network.ask(machine).verdicts == "format format")
+  }
+
+  @Test func `disko's guard accepts a blank disk with keep twice, but not after a read error`() throws {
+    let machine = try machine(.disko, Row("", further: Self.parts + ", keep: true", ":", ""))
+    try #require(try WipingWay.disko.ask(machine).verdicts == "format format")
+    #expect(try machine.run("bash disko").output == "wiped\n")
+    try machine.write("#!/bin/sh\n[ \"$3\" != skip=2048 ] && exec /bin/dd \"$@\"\n", to: "sbin/dd")
+    #expect(try machine.run("bash disko").errors.contains("is to be kept, but it cannot be read"))
   }
 
   @Test func `imagegen-forget leaves a disk without a mark alone`() throws {

@@ -28,6 +28,19 @@ is_readable() {
     dd if="$devices/$1" of=/dev/null bs=65536 count=16 skip=$((last > 0 ? last : 0)) 2> /dev/null
 }
 
+sectors() { dd if="$devices/$name" bs=512 skip="$1" count="$2" 2> /dev/null; }
+last_mebibyte() { echo $(($(column "$name" 3 < "$run/found") / 512 - 2048)); }
+# Prints the first 2 MiB and the last one. disko's guard marks and names a disk that it finds blank, and may run again.
+ends() {
+  if [ -n "$mark" ] && is_named "$disk"; then sectors 0 2040; else sectors 0 2048; fi &&
+    sectors 2048 2048 && sectors "$(last_mebibyte)" 2048
+}
+# Without that byte, only the status of the reading may be left.
+ends_are_all() { [ "$({ ends; printf %s $?; } | tr -d "$1" | tr -c 0 x)" = 0 ]; }
+# blkid is also silent about a damaged table, and about encrypted data without a header.
+is_blank() { [ -z "$content" ] && { ends_are_all '\000' || ends_are_all '\377'; }; }
+is_to_be_kept() { imagegen-fact keep | cut -d ' ' -f 1 | grep -q -x -F -e "$disk"; }
+
 # Sets `signer` and `order` from the UUID that imagegen gives a disk without partitions, and the table of a disk image:
 # its first digits stand for the node and the disk, and its last for the order.
 read_signature() {
@@ -110,9 +123,16 @@ verdict() {
     [ -n "$resumed" ] || { echo "$name was given for this nonce before"; return; }
     is_ours=yes
   fi
-  if imagegen-fact keep | cut -d ' ' -f 1 | grep -q -x -F -e "$disk" && [ -n "$content" ] && [ -z "$is_ours" ]; then
+  if is_to_be_kept && [ -z "$is_ours" ] && ! is_blank; then
     if twin=$(column "$disk" 2 < "$run/twins" | grep -m 1 .); then
       echo "disk $disk ($name) is to be kept, but only its name tells it from disk $twin; set their serial numbers"
+    elif [ -z "$content" ] && ! ends > /dev/null; then
+      echo "disk $disk ($name) is to be kept, but it cannot be read"
+    elif [ -z "$content" ]; then
+      zero="dd if=/dev/zero of=/dev/$name bs=512 conv=notrunc,fsync"
+      echo "disk $disk ($name) is to be kept, but it has data without a partition table or a signature;" \
+        "repair it with gdisk or fsck, or take it out of the profile;" \
+        "if its data may go, run $zero count=4096 && $zero count=2048 seek=$(last_mebibyte)"
     elif reason=$(difference); then
       echo "disk $disk ($name) is to be kept, but $reason; correct the profile, or remove keep and use --wipe $disk"
     else
