@@ -265,6 +265,18 @@ import Testing
     }
   }
 
+  @Test func `publish offers to arm no installed node, and arming one says that it is installed`() throws {
+    try with { place in
+      let (one, two) = ("plasmacloud/node01", "plasmacloud/node02")
+      _ = try publish(place, two)
+      try place.require("boot", "installed", two, "--to", "pxe")
+      #expect(try !publish(place, two).errors.contains("boot arm"))
+      #expect(try publish(place, one, two).errors.contains("`imagegen boot arm \(one) --to pxe`"))
+      let armed = try place.run(["boot", "arm", one, two] + Self.source)
+      #expect(armed.errors.contains("installed already, and will lose their system: \(two)\n"))
+    }
+  }
+
   @Test func `arming everything spares installed nodes, shows the disks and can be tried first`() throws {
     try with { place in
       _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02")

@@ -11,6 +11,8 @@ public struct ArmedMachine: Sendable {
   public let disks: [OrderedDisk]
   /// When its order expires, in seconds since 1970; `nil` for never.
   public let expiry: Int?
+  /// Whether the root knew it as installed before this order.
+  public let wasInstalled: Bool
   /// Whether it installs Debian without another command.
   public let installsItself: Bool
   /// Whether nixos-anywhere installs it.
@@ -19,7 +21,8 @@ public struct ArmedMachine: Sendable {
   /// Whether the store lacks a secret that it needs, or cannot tell.
   public let lacksSecrets: Bool
 
-  init(_ node: Node, on terms: WipeTerms, installsItself: Bool, secrets: SecretStores) {
+  init(_ node: Node, on terms: WipeTerms, wasInstalled: Bool, installsItself: Bool, secrets: SecretStores) {
+    self.wasInstalled = wasInstalled
     (name, fleet) = (node.identity, node.fleet.description)
     (disks, expiry) = (terms.disks(of: node), terms.validity?.upperBound)
     (self.installsItself, isNixOS) = (installsItself, node.target.isNixOS)

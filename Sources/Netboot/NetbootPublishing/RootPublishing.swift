@@ -91,6 +91,8 @@ public struct Publication: Sendable {
   public private(set) var isRefused = false
   /// `FLEET/NODE` of the machines that were published.
   public private(set) var machines: [String] = []
+  /// Those of them that the root knew as installed.
+  public private(set) var installed: Set<String> = []
   public private(set) var notes: [String] = []
   /// The command that lets systemd run this root's servers; `nil` if it has their units already.
   public private(set) var enabling: String?
@@ -246,6 +248,9 @@ public struct Publication: Sendable {
     machines = images.machines.map { "\($0.fleet)/\($0.node)" }
     plan.discovery = request.discovery ?? plan.discovery
     let published = Set(machines)
+    for machine in plan.machines where published.contains(machine.identity) {
+      if case .installed = machine.state { installed.insert(machine.identity) }
+    }
     let retired = plan.retire {
       wholeFleets.contains($0.fleet) && !published.isEmpty && !published.contains($0.identity)
     }
@@ -280,7 +285,8 @@ public struct Publication: Sendable {
         try plan.arm(machine.node, in: machine.fleet, at: now, on: terms, nonce: Self.nonce)
         armed.append(
           ArmedMachine(
-            node, on: terms, installsItself: systems[machine.identity] != nil, secrets: request.secrets))
+            node, on: terms, wasInstalled: installed.contains(machine.identity),
+            installsItself: systems[machine.identity] != nil, secrets: request.secrets))
       }
       if !request.isTrial, !armed.isEmpty, !request.confirm(armed) {
         isRefused = true

@@ -121,9 +121,11 @@ enum PublishCommand {
     }
     let operands = { (names: [String]) in names.count > 5 ? "NODE..." : names.joined(separator: " ") }
     guard !published.armed.isEmpty else {
+      let waiting: [String] = published.machines.filter { !published.installed.contains($0) }
+      guard !waiting.isEmpty else { return steps }
       return steps + [
         "boot the machines from the network, and see that they fit: `imagegen boot list --to \(root)`",
-        "allow their installation: `imagegen boot arm \(operands(published.machines)) --to \(root)`",
+        "allow their installation: `imagegen boot arm \(operands(waiting)) --to \(root)`",
       ]
     }
     steps.append(
@@ -165,6 +167,11 @@ enum PublishCommand {
         text += cells.filter { !$0.isEmpty }.map { "  " + $0 }.joined() + "\n"
       }
       if machine.disks.isEmpty { text += "  \(machine.name)  no disk in its profile: nothing is wiped\n" }
+    }
+    let installed: [String] = machines.filter(\.wasInstalled).map(\.name)
+    if !installed.isEmpty {
+      text +=
+        "These are installed already, and will lose their system: \(installed.joined(separator: ", "))\n"
     }
     let unattended = machines.filter(\.installsItself).map(\.name)
     if !unattended.isEmpty {
