@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sched.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
@@ -32,6 +33,24 @@ void linux_hold_streams(void) {
   // The lowest free number is taken, so the order matters.
   for (int stream = 0; stream < 3; stream++)
     if (fcntl(stream, F_GETFD) < 0 && open("/dev/null", stream == 2 ? O_WRONLY : O_RDONLY) < 0) return;
+}
+
+long linux_write_quiet(int descriptor, const void *bytes, size_t count) {
+  sigset_t pipe, before, pending;
+  sigemptyset(&pipe);
+  sigaddset(&pipe, SIGPIPE);
+  sigpending(&pending);
+  bool was_pending = sigismember(&pending, SIGPIPE);
+  if (pthread_sigmask(SIG_BLOCK, &pipe, &before) != 0) return -EINVAL;
+  long written = linux_write(descriptor, bytes, count);
+  // A reader that goes in the middle of a write raises the signal too, although a part was written.
+  if (written != (long)count && !was_pending) {
+    struct timespec none = {0, 0};
+    while (sigtimedwait(&pipe, NULL, &none) < 0 && errno == EINTR) {
+    }
+  }
+  pthread_sigmask(SIG_SETMASK, &before, NULL);
+  return written;
 }
 
 long linux_read_hidden(int descriptor, const char *prompt, void *buffer, size_t capacity) {

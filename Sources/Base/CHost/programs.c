@@ -221,24 +221,6 @@ int linux_is_program(const char *path) {
   return stat(path, &found) == 0 && S_ISREG(found.st_mode) && access(path, X_OK) == 0;
 }
 
-long linux_write_quiet(int descriptor, const void *bytes, size_t count) {
-  sigset_t pipe, before, pending;
-  sigemptyset(&pipe);
-  sigaddset(&pipe, SIGPIPE);
-  sigpending(&pending);
-  bool was_pending = sigismember(&pending, SIGPIPE);
-  if (pthread_sigmask(SIG_BLOCK, &pipe, &before) != 0) return -EINVAL;
-  long written = linux_write(descriptor, bytes, count);
-  // A reader that goes in the middle of a write raises the signal too, although a part was written.
-  if (written != (long)count && !was_pending) {
-    struct timespec none = {0, 0};
-    while (sigtimedwait(&pipe, NULL, &none) < 0 && errno == EINTR) {
-    }
-  }
-  pthread_sigmask(SIG_SETMASK, &before, NULL);
-  return written;
-}
-
 void linux_wait_writable(int descriptor) {
   struct pollfd wait = {.fd = descriptor, .events = POLLOUT};
   poll(&wait, 1, -1);
