@@ -22,7 +22,6 @@ import Testing
 
     with open(sys.argv[1]) as file:
         schema = json.load(file)
-    jsonschema.Draft202012Validator.check_schema(schema)
     validator = jsonschema.Draft202012Validator(schema)
     for path in sys.argv[2:]:
         with open(path) as file:
@@ -31,9 +30,9 @@ import Testing
             print(path, error.message[:200])
     """
 
-  private func findings(in files: [String]) throws -> String {
+  private func findings(in files: [String], then check: String = "") throws -> String {
     let schema = FleetFixture.root + "/profiles/imagegen.schema.json"
-    let result = try HostProgram.run(["python3", "-c", Self.program, schema] + files)
+    let result = try HostProgram.run(["python3", "-c", Self.program + "\n" + check, schema] + files)
     try #require(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")
     return String(decoding: result.output, as: UTF8.self)
   }
@@ -54,6 +53,10 @@ import Testing
     // Without the texts: a failure would print both of them.
     let isSame = file == JSONSchema.document.pretty
     #expect(isSame, "run: imagegen schema > profiles/imagegen.schema.json")
+  }
+
+  @Test func theSchemaItselfIsValid() throws {
+    #expect(try findings(in: [], then: "validator.check_schema(schema)") == "")
   }
 
   @Test func shippedProfilesAreValid() throws {
