@@ -33,6 +33,18 @@ extension SecretFolder {
     return content.map { KeyText.lines($0.bytes).map { $0.joined(separator: " ") } }
   }
 
+  /// The identifiers of a CA that `secrets rekey` has made, and of those that it replaces; `nil` if it has made none.
+  public func succession(of authority: Name) throws(SecretError) -> (new: String, former: [String])? {
+    let note: StoreNote = .succession(of: authority)
+    guard let lines = try lines(of: note) else { return nil }
+    guard let new = lines.first, !lines.contains(where: { KeyText.hasConflict(Array($0.utf8)) }) else {
+      throw .refused(
+        "\(path)/\(note.path) " + (lines.isEmpty ? "is empty" : "has a merge conflict"),
+        help: "restore it from the commit that has the present \(SecretFile.authorityCertificate(authority))")
+    }
+    return (new, Array(lines.dropFirst()))
+  }
+
   /// The present name of a secret that `secrets rename` has renamed, once or several times.
   public func newName(of secret: Name) -> Name? {
     var names: [Name] = [secret]

@@ -17,19 +17,18 @@ public struct UncommittedFiles: Sendable {
     guard store.isSealed else { return }
     let git: Git = Git(directory: store.path)
     guard IgnoreFile.isInRepository(HostFile.real(store.path)) else { return }
+    do throws(Git.Failure) { try ask(git) } catch { failure = error.message }
+  }
+
+  private mutating func ask(_ git: Git) throws(Git.Failure) {
+    added = try git.records(["ls-files", "-z", "--others", "--exclude-standard"])
+    let words: [String]
     do throws(Git.Failure) {
-      added = try git.records(["ls-files", "-z", "--others", "--exclude-standard"])
+      words = try git.records(["diff", "-z", "--name-status", "--no-renames", "--relative", "HEAD", "--"])
     } catch {
-      failure = error.message
-      return
-    }
-    guard
-      let words = try? git.records([
-        "diff", "-z", "--name-status", "--no-renames", "--relative", "HEAD", "--",
-      ])
-    else {
+      guard git.line("rev-parse", "--verify", "HEAD") == nil else { throw error }
       // The repository has no commit yet.
-      added += git.files("--cached") ?? []
+      added += try git.records(["ls-files", "-z", "--cached"])
       return
     }
     for index in stride(from: 1, to: words.count, by: 2) {
@@ -49,7 +48,7 @@ public struct UncommittedFiles: Sendable {
 
   /// What to do after a change; `nil` if git has all of it.
   public var advice: String? {
-    added.isEmpty && changed.isEmpty && deleted.isEmpty
+    failure == nil && added.isEmpty && changed.isEmpty && deleted.isEmpty
       ? nil : "run `git add -A \(shellWord(path))`, then commit and push"
   }
 

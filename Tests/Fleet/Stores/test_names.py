@@ -44,6 +44,11 @@ class Names(StoreCase):
         self.one.commit()
         self.assertNotIn("CE0", self.clone(self.two).run("imagegen secrets --check"))
 
+    def test_a_damaged_repository_is_not_taken_for_one_without_commits(self):
+        self.one.run("rm -f .git/objects/$(git rev-parse HEAD | sed 's,..,&/,')")
+        self.assertRegex(self.one.run("imagegen secrets --check"), "CE061.*git cannot tell")
+        self.assertRegex(self.one.run("rm -rf .git; git init -q; git add -A; imagegen secrets --check"), "CE061.*git lacks")
+
     def test_a_file_that_git_lacks_is_named_and_not_generated_again(self):
         self.one.declare("cache: {kind: password}")
         advice = re.search("`(git add .*)`", self.one.run("imagegen secrets; git commit -qam cache"))[1]

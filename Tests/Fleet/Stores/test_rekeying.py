@@ -27,6 +27,15 @@ class Rekeying(StoreCase):
         self.one.run("mv ~/.ssh ~/away; imagegen secrets set token --from ~/token; mv ~/away ~/.ssh")
         self.assertEqual(self.remaining(), ["token"])
 
+    def test_a_damaged_note_of_a_new_ca_is_not_taken_for_none(self):
+        self.one.run("imagegen operators remove two; imagegen secrets rekey")
+        self.one.commit()
+        status = "unshare --net --map-current-user imagegen status"
+        for text, cause in ("", "is empty"), ("<<<<<<< HEAD\na\n=======\nb\n>>>>>>> other\n", "has a merge conflict"):
+            (self.one.store / ".notes/successor.cluster").write_text(text)
+            self.assertIn(f"successor.cluster {cause}", self.one.run(status, 3))
+        self.assertNotIn("successor.cluster", self.one.run(f"git checkout -q secrets; {status}", 3))
+
     def test_what_was_accepted_returns_when_another_operator_leaves(self):
         self.one.run("""imagegen operators remove two; imagegen secrets accept data-key
             age-keygen | age-keygen -y | imagegen operators add three -; imagegen operators remove three""")

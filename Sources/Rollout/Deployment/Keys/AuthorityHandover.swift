@@ -20,12 +20,14 @@ struct AuthorityHandover: Sendable {
     throws(SecretError)
   {
     self.name = name
+    guard let (new, former) = try store.succession(of: name) else { return nil }
+    let own: [UInt8]
+    do throws(SecretError) { own = try store.read(.authorityCertificate(name)) } catch {
+      guard case .missing = error else { throw error }
+      return nil
+    }
     // A rotation by hand may have followed.
-    guard let line = try store.lines(of: .succession(of: name)),
-      let own = try? store.read(.authorityCertificate(name)),
-      let new = line.first, CertificateFacts.all(in: own).map(\.identifier) == [new]
-    else { return nil }
-    let former: [String] = Array(line.dropFirst())
+    guard CertificateFacts.all(in: own).map(\.identifier) == [new] else { return nil }
     var running: [(node: Name, identifiers: [String], file: [UInt8], isUnconfirmed: Bool)] = []
     var certificates: [String: [UInt8]] = [:]
     for node in nodes {
