@@ -13,6 +13,8 @@ extension NodeShell {
     public private(set) var refusals: [NodeRefusal] = []
     /// The units that it gave up on.
     public private(set) var units: [String] = []
+    /// What it warned of about a unit or a file, but for rules that were waived.
+    public private(set) var warnings: [String] = []
     /// Whether the profile's health checks have passed all the same.
     public private(set) var isAboutOtherUnits = false
 
@@ -40,7 +42,9 @@ extension NodeShell {
 
     init(status: Int32, log: [[UInt8]]) {
       self.status = status
-      let errors = log.compactMap(LogLine.init(bytes:)).filter(\.isError)
+      let lines: [LogLine] = log.compactMap(LogLine.init(bytes:))
+      let errors = lines.filter(\.isError)
+      warnings = lines.filter { $0.level == "WARN" && $0.subject != nil && $0.code == nil }.map(\.message)
       refusals = errors.filter { $0.rule != nil }.map(NodeRefusal.init)
       // The subject of a refusal is a file or a port, and its message does not repeat it.
       for unit in errors.filter({ $0.code == nil }).compactMap(\.subject) where !units.contains(unit) {

@@ -27,6 +27,15 @@ struct NodeCommandTests {
     #expect(ending.index == 2 && ending.outcome == NodeShell.Outcome(status: 7, message: "exit status 7"))
   }
 
+  @Test func `a command that succeeds keeps its warnings about units`() throws {
+    let lines: [String] = [
+      #"{"level": "WARN", "message": "a.service stays", "subject": "a.service"}"#,
+      #"{"level": "INFO", "message": "waiting", "subject": "a.service"}"#,
+    ]
+    let ending = try run(NodeCommand(script: #"printf '%s\n' "$@" >&2"#, arguments: lines))
+    #expect(ending.outcome.warnings == ["a.service stays"])
+  }
+
   @Test func `a shell that is killed has not done what it did not reach`() throws {
     let killed = NodeCommand(script: "kill -9 $$", isOptional: true)
     let ending = try run(NodeCommand(script: "true"), killed, NodeCommand(script: "true"))

@@ -89,6 +89,9 @@ struct NodePackages {
       result, toDo: names.isEmpty ? "read the repositories" : "install " + names.joined(separator: ", "))
   }
 
+  /// The units that a boot has started after an interrupted run, and that the last `install` could not stop.
+  var unstopped: [String] { tree.words(in: Self.work + "/unstopped").flatMap { $0 } }
+
   /// Refuses sources that apt could not read beside the host's own. A package's script may add one of those at any time.
   func check(_ sources: Sources) throws(Refusal) {
     guard !sources.isEmpty else { return }

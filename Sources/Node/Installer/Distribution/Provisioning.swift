@@ -34,6 +34,12 @@ extension Session {
     }
     if !missing.isEmpty { console.say("INFO", "installing " + missing.joined(separator: ", ")) }
     try packages.install(missing, for: bundle.manifest, sources: sources)
+    for unit in packages.unstopped {
+      console.say(
+        "WARN",
+        "\(unit) of a new package refuses to stop; if the release does not need it, reboot the node",
+        about: unit)
+    }
     try packages.check(sources)
     guard let name = try packages.missing(missing).first else { return nil }
     throw Refusal(

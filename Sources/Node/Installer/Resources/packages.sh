@@ -193,7 +193,7 @@ withhold() {
     if [ "$name" = "$owner" ] || grep -qxF "$owner" "$work/needs.$name"; then echo "${1#/} $target $name" >>$state/units || return; fi
   done
   # After a power cut the link has started its unit, which would then count as the host's own. One that refuses to stop has to stay.
-  [ -e $listed ] || systemctl stop "${1##*/}"
+  [ -e $listed ] || systemctl stop "${1##*/}" || ! systemctl is-active --quiet "${1##*/}" || echo "${1##*/}" >>$work/unstopped
   sync -f $state && rm "$1"
 }
 

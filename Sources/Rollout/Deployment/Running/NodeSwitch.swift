@@ -50,6 +50,7 @@ struct NodeSwitch: Sendable {
       guard !HostInterruption.isWanted else { throw .interrupted }
       return try await updater.stage()
     }
+    for warning in outcome.warnings { context.tell(node, warning) }
     let report = context.refusal(outcome, node, "cannot take the release")
     return report.hasErrors || step.action != .install ? report : try await validate()
   }

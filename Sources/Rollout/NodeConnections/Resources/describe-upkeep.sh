@@ -2,22 +2,36 @@
 # describe-upkeep [unit:UNIT[,PACKAGE]… | package:NAME | task:UNIT-WITHOUT-SUFFIX | suites:]…: prints lines of `KEY VALUE`, and
 # changes nothing.
 
+# query ARGUMENT…: prints what dpkg-query finds. Its status 1 means that it does not know one of the names.
+query() {
+  said=$(dpkg-query "$@" 2>&1)
+  [ $? -le 1 ] || { printf '%s\n' "$said" | paste -s -d ' ' >&2; return 1; }
+  printf '%s\n' "$said" | sed '/^dpkg-query/d'
+}
+
 # outdated UNIT[,PACKAGE]…: prints the active ones that run with replaced files. The number of processes is that of the steps.
 outdated() {
   names=$(printf '%s\n' "$@" | cut -d , -f 1)
   rows=$(printf '%s\n' "$names" | LC_ALL=C TZ=UTC xargs -d '\n' systemctl show \
     --property=ActiveState,ControlGroup,InactiveExitTimestamp,FragmentPath --) || return
+  lists='' owners=''
+  # A host without dpkg has no packages that could have changed.
+  if [ -d /var/lib/dpkg/info ] && command -v dpkg-query >/dev/null; then
+    # The package of a script leaves no trace in memory. dpkg writes its list with every unpacking.
+    lists=$(TZ=UTC find /var/lib/dpkg/info -ignore_readdir_race -name '*.list' -printf 'list %TY-%Tm-%Td %TT %f\n') || return 1
+    # The package that has a unit's file need not be one that the profile names.
+    files=$(printf '%s\n' "$rows" | sed -nE 's,^FragmentPath=(/usr)?(/lib/.*),\2 /usr\2,p')
+    # shellcheck disable=SC2086
+    [ -z "$files" ] || owners=$(query -S $files) || return
+  fi
   {
     printf 'unit %s\n' "$@"
     printf '%s\n\n' "$rows" | sed 's/^/show /'
     # A release that was removed is no reason: its services would have restarted if their programs had changed.
     grep -lsE '^[^ ]+ ..x. .* /(usr|opt|s?bin|lib|lib64)/.* \(deleted\)$' /proc/[0-9]*/maps | sed 's/maps$/cgroup/' |
       xargs -r grep -hsE '^(0:|[0-9]+:name=systemd):' | sed 's/^[^/]*/deleted /'
-    # The package of a script leaves no trace in memory. dpkg writes its list with every unpacking.
-    TZ=UTC find /var/lib/dpkg/info -name '*.list' -printf 'list %TY-%Tm-%Td %TT %f\n' 2>/dev/null
-    # The package that has a unit's file need not be one that the profile names.
-    printf '%s\n' "$rows" | sed -nE 's,^FragmentPath=(/usr)?(/lib/.*),\2\n/usr\2,p' |
-      xargs -r -d '\n' dpkg-query -S 2>/dev/null | sed '/^diversion /d; s/^/owner /'
+    printf '%s\n' "$lists"
+    printf '%s\n' "$owners" | sed '/^diversion /d; s/^./owner &/'
   } | awk '
     BEGIN { shown = 1 }
     $1 == "unit" { asked[++units] = $2 }
@@ -67,7 +81,5 @@ done
 [ -z "$units" ] || outdated $units || exit
 [ -n "$packages" ] || exit 0
 # shellcheck disable=SC2016,SC2086
-rows=$(dpkg-query -W -f '${db:Status-Status} package ${Package} ${Version}\n' -- $packages 2>&1)
-# 1: it does not know one of them.
-[ $? -le 1 ] || { printf '%s\n' "$rows" | paste -s -d ' ' >&2; exit 1; }
+rows=$(query -W -f '${db:Status-Status} package ${Package} ${Version}\n' -- $packages) || exit
 printf '%s\n' "$rows" | sed -n 's/^installed //p'
