@@ -20,6 +20,12 @@ enum YAMLSyntaxError {
   }
 
   static func diagnostic(of failure: YAMLFailure, in text: YAMLSourceBytes) -> Diagnostic {
+    if let marker = text.bytes.split(whereSeparator: { $0 == 10 || $0 == 13 }).first(where: isConflictMarker)
+    {
+      return Diagnostic(
+        YAMLRules.syntax, "the file has a merge conflict", at: text.span(marker.startIndex, marker.endIndex),
+        help: "keep the lines that you want, and remove those with <<<<<<<, ======= and >>>>>>>")
+    }
     let offset = text.offsets.offset(of: failure.index)
     let context = text.offsets.offset(of: failure.contextIndex)
     if offset < text.bytes.count, text.bytes[offset] == UInt8(ascii: "\t") {
@@ -38,6 +44,10 @@ enum YAMLSyntaxError {
         help: "check the YAML 1.2 syntax, or quote the string")
     }
     return place(wording, offset: offset, context: context, in: text)
+  }
+
+  private static func isConflictMarker(_ line: ArraySlice<UInt8>) -> Bool {
+    line.starts(with: "<<<<<<< ".utf8) || line.starts(with: ">>>>>>> ".utf8)
   }
 
   /// A space that is none to YAML, on the line of the failure or the one before, where the key may be.

@@ -36,7 +36,7 @@ public enum DiagnosticRenderer {
     isFitted: Bool = false, rules: [Rule], version: String? = nil, summary: [(String, Int)] = [],
     members: [JSONValue.Member] = []
   ) -> String {
-    let findings = report.sorted
+    let findings = sources.uniting(report).sorted
     var reader = SourceReader(sources)
     switch format {
     case .text:

@@ -16,6 +16,27 @@ public struct SourceMap: Sendable {
     self.known = known
     self.read = read
   }
+
+  /// The report with one source for each file, so that a mistake in a base is one finding for all fleets that have read it.
+  func uniting(_ report: Report) -> Report {
+    var sources: [String: SourceID] = [:]
+    for (index, path) in registry.paths.enumerated().reversed() {
+      let source: SourceID = SourceID(index: UInt32(index))
+      if known[source] == nil { sources[path] = source }
+    }
+    let united = { (span: Span) -> Span in
+      guard known[span.source] == nil, let path = registry.path(of: span.source), let source = sources[path]
+      else { return span }
+      return Span(source: source, start: Int(span.start), end: Int(span.end))
+    }
+    var result: Report = Report()
+    for var finding in report.diagnostics {
+      finding.span = finding.span.map(united)
+      finding.related = finding.related.map { Label($0.message, at: united($0.span)) }
+      result.add(finding)
+    }
+    return result
+  }
 }
 
 /// A span as people count.

@@ -29,6 +29,12 @@ class Bases(ProjectCase):
             self.assertRegex(self.type(f"imagegen {words}", 1), "(?s)base has no nodes.*name one of: shop")
         self.assertIn("PR032", self.type("rm -r profiles/shop; imagegen check", 1))
 
+    def test_a_mistake_in_a_base_is_reported_once(self):
+        self.type("cd profiles; cp -r shop staging; rm staging/secret-store.id; sed -i s/shop/staging/ staging/fleet.yaml")
+        self.edit("../base/services/app.yaml", "description:", "descripton:")
+        for words in "check", "check --format json", "build --all":
+            self.assertEqual(self.type(f"imagegen {words}", 1).count("PR020"), 1, words)
+
     def test_two_fleets_cannot_share_the_name_of_their_base(self):
         self.type("cd profiles; sed -i 's/, name: shop//' shop/fleet.yaml; cp -r shop staging; rm staging/secret-store.id")
         self.assertIn("are both named base", self.type("imagegen build --all", 1))
@@ -122,6 +128,16 @@ class BrokenProfiles(ProjectCase):
                 with self.subTest(edit=edit, words=words):
                     self.assertRegex(self.type(f"imagegen {words}", 3), r"(?s)RO001.*10\.77\.0\.11")
             self.type("imagegen deploy", 1)
+
+    def test_a_merge_conflict_is_named_at_its_first_marker(self):
+        self.broken("services/app.yaml", "description:", "<<<<<<< HEAD\n=======\nuser: app\n>>>>>>> other\ndescription:")
+        self.assertIn("app.yaml:2:1: error[PR001]: the file has a merge conflict", self.type("imagegen check", 1))
+        self.type("sed -i '/^<<<<<<</,/^>>>>>>>/d' profiles/shop/services/app.yaml; imagegen check")
+
+    def test_the_example_for_an_invalid_value_is_valid(self):
+        self.broken("nodes/node01.yaml", "access:", "hostname: a.b\naccess:")
+        self.edit("nodes/node01.yaml", "hostname: a.b", re.search("help: .*`(hostname: .*)`", self.type("imagegen check", 1))[1])
+        self.type("imagegen check")
 
     def test_the_warning_leads_to_the_errors(self):
         self.broken("services/app.yaml", "description:", "descripton:")

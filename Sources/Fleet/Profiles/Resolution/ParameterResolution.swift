@@ -24,7 +24,8 @@ enum ParameterResolution {
           Diagnostic(
             ProfileRules.invalidValue, "\"\(value.value)\" is not \(parameter.type.grammar.expected)",
             at: value.span,
-            related: parameter.name.span.map { [Label("the parameter is declared here", at: $0)] } ?? []))
+            related: parameter.name.span.map { [Label("the parameter is declared here", at: $0)] } ?? [],
+            help: "correct the value, or the `type` of the parameter"))
         continue
       }
       values[name.value] = value

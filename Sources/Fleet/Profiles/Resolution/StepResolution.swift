@@ -20,7 +20,7 @@ extension ServiceResolution {
       Diagnostic(
         ProfileRules.invalidValue, "\"\(text.value)\" is not \(grammar.expected)", at: value.span,
         related: text.span.flatMap { $0 == value.span ? nil : [Label("the value comes from here", at: $0)] }
-          ?? []))
+          ?? [], help: "correct the value that the reference stands for, or refer to another"))
     return nil
   }
 

@@ -7,6 +7,8 @@ struct SchemaValidation {
   /// Whether `key+`, `key-` and null mean something here.
   let isComposed: Bool
   var report = Report()
+  /// Those of the keys that lead to the value at hand.
+  private var examples: [(key: String, value: String)] = []
 
   init(isComposed: Bool) {
     self.isComposed = isComposed
@@ -47,6 +49,8 @@ struct SchemaValidation {
         unknownKey(entry, name: name, known: schema.fields.map(\.key), title: schema.title)
         continue
       }
+      examples.append((name, field.example))
+      defer { examples.removeLast() }
       if let listOperator {
         switch field.type {
         case .additive where isComposed, .content where isComposed && listOperator == .replace:
@@ -148,7 +152,7 @@ struct SchemaValidation {
         report.add(
           Diagnostic(
             ProfileRules.invalidValue, "\(quoted(entry.key)) is not \(key.expected)", at: entry.keySpan,
-            help: suggestion(for: entry.key, among: key.choices)))
+            help: suggestion(for: entry.key, among: key.choices) ?? exampleHelp))
       }
       if isComposed, listOperator == nil, entry.value.isUnset { continue }
       if entry.value.isLeftOut, value.mayBeEmpty { continue }
@@ -210,6 +214,8 @@ struct SchemaValidation {
           continue
         }
       }
+      examples.append((name, field.example))
+      defer { examples.removeLast() }
       if !(isComposed && entry.value.isUnset) { validate(entry.value, as: field.type, key: name) }
     }
   }
@@ -252,7 +258,12 @@ struct SchemaValidation {
     {
       help = "use a number from \(range.lowerBound) to \(range.upperBound)"
     }
-    report.add(Diagnostic(ProfileRules.invalidValue, message, at: node.span, help: help))
+    report.add(Diagnostic(ProfileRules.invalidValue, message, at: node.span, help: help ?? exampleHelp))
+  }
+
+  /// The help for a value of which nobody can tell what was meant.
+  private var exampleHelp: String? {
+    examples.last.map { "write your own value in this form: `\($0.key): \($0.value)`" }
   }
 
   func suggestion(for word: String, among known: [String]) -> String? {

@@ -24,7 +24,7 @@ extension ServiceDecoder {
         report.add(
           Diagnostic(
             ProfileRules.invalidValue, "\"\(standard.value)\" is not \(type.grammar.expected)",
-            at: standard.span))
+            at: standard.span, help: "correct the default, or the `type` of the parameter"))
       }
       parameters[name.value] = ServiceTemplate.Parameter(name: name, type: type, standard: standard)
     }
