@@ -54,7 +54,9 @@ public struct FleetSelection {
       if takesFleets, fleet == nil, let named = try Self.fleet(named: node, candidates) {
         whole.insert(named)
       } else {
-        chosen[try Self.owner(of: node, fleet: fleet, word: word, candidates), default: []].insert(node)
+        let owner: Int = try Self.owner(
+          of: node, fleet: fleet, word: word, takesFleets: takesFleets, candidates)
+        chosen[owner, default: []].insert(node)
       }
     }
     for (index, candidate) in candidates.enumerated() {
@@ -236,7 +238,7 @@ public struct FleetSelection {
   }
 
   private static func owner(
-    of node: Name, fleet: String?, word: String, _ candidates: [Candidate]
+    of node: Name, fleet: String?, word: String, takesFleets: Bool, _ candidates: [Candidate]
   ) throws(CommandFailure) -> Int {
     let owners = candidates.indices.filter { index in
       (fleet.map(candidates[index].isCalled) ?? true)
@@ -251,7 +253,7 @@ public struct FleetSelection {
     }
     let known = candidates.flatMap { $0.profiles.value?.nodes.prefix(2000).map(\.name.description) ?? [] }
     let nearest = Suggestion.nearest(
-      to: node.description, in: known + (fleet == nil ? candidates.map(\.name) : []))
+      to: node.description, in: known + (takesFleets && fleet == nil ? candidates.map(\.name) : []))
     // A fleet that cannot be read may well have it: its findings say more than this would.
     if let broken = candidates.firstIndex(where: {
       $0.profiles.value == nil && (fleet.map($0.isCalled) ?? true)
