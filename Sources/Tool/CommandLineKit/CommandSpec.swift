@@ -204,6 +204,8 @@ public struct ToolSpec: Sendable {
   public var commands: [CommandSpec]
   /// Options that every command has. `--help` and `--version` are always there and not listed.
   public var common: [OptionSpec]
+  /// The same as the program's own help lists them, where `common` has values that only some commands take.
+  public var summarisedCommon: [OptionSpec]?
   /// What the program's exit statuses mean.
   public var exitStatus: [ExitStatus]
 

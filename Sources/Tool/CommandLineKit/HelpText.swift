@@ -15,7 +15,7 @@ struct HelpText {
       let group = tool.commands[index...].prefix { $0.heading == command.heading }
       lines += section(command.heading, group.flatMap { row("  \($0.name)", $0.summary) })
     }
-    lines += section("Options", rows(of: tool.common + ToolSpec.standardOptions))
+    lines += section("Options", rows(of: (tool.summarisedCommon ?? tool.common) + ToolSpec.standardOptions))
     lines += section("Exit status", exitStatus)
     lines.append("Run `\(tool.name) COMMAND --help` for a command's options and examples.")
     return lines.joined(separator: "\n") + "\n"

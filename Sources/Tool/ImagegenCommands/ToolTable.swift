@@ -23,6 +23,7 @@ enum ToolTable {
         .init(3, "environment error: I/O failure, missing program, no space left"),
       ])
     tool.showsEverything = HostEnvironment.value("IMAGEGEN_HELP") == "all"
+    if !tool.showsEverything { tool.summarisedCommon = CommonOptions.all.specs(formats: []) }
     return tool
   }()
 

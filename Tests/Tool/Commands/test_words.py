@@ -23,6 +23,10 @@ class Help(ProjectCase):
         self.assertIn("one of text, json, qcow2, raw, iso", self.type("imagegen image node01 --format vmdk", 2))
         self.type("imagegen man --jobs 2 --out elsewhere")
 
+    def test_the_program_lists_only_the_formats_that_commands_share(self):
+        self.assertIn("format text|json", self.options("", "Options"))
+        self.type("imagegen --format svg graph node01")
+
     def test_a_subcommand_has_a_help_of_its_own(self):
         self.assertEqual(self.options("secrets show", "Options"), ["node"])
         self.assertIn("NAME is missing", self.type("imagegen secrets set", 2))
@@ -72,6 +76,19 @@ class Operands(ProjectCase):
         for line in "exec app ls -l", "exec app node01 ls -l", "lab exec app ls -l":
             self.assertIn("belongs to the command, put `--` before its first word", self.type(f"imagegen {line}", 2))
         self.type("imagegen exec app -- ls -l", 3)
+
+    def test_swapped_operands_are_offered_in_their_order(self):
+        self.type("imagegen secrets shop; mkdir .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519")
+        for wrong, status, right, then in [
+            ("restart node01 node02 app", 1, "restart app node01 node02", 3), ("rollback 0.1.0 shop", 2, "rollback shop 0.1.0", 3),
+            ("rollback e7b5ed1 node01", 1, "rollback node01 e7b5ed1", 3),
+            ("operators add .ssh/id_ed25519.pub alice", 2, "operators add alice .ssh/id_ed25519.pub", 0),
+        ]:
+            self.type(self.offered(self.type(f"imagegen {wrong}", status), right), then)
+        self.assertIn("did you mean node01?", self.type("imagegen restart shop nod01", 1))
+
+    def test_a_command_that_takes_no_fleet_suggests_none(self):
+        self.type(self.offered(self.type("imagegen remove shoq", 1), "list"))
 
     def test_choices_that_leave_nodes_out_get_a_note(self):
         self.type("imagegen secrets shop")

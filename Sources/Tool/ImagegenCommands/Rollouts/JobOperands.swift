@@ -50,6 +50,40 @@ struct JobOperands {
     }
   }
 
+  /// Loads the fleets of the nodes.
+  func select(for session: Session) throws(CommandFailure) -> FleetSelection {
+    do throws(CommandFailure) {
+      return try nodes.select(
+        in: session.profiles, places: session.places, reading: job == .rollback ? .salvaging : .strict)
+    } catch {
+      guard let words = reordered(session) else { throw error }
+      throw CommandFailure(
+        status: error.status, message: error.message,
+        help: "change the order of the operands: `imagegen \(job.verb) \(words.joined(separator: " "))`")
+    }
+  }
+
+  /// The operands in their right order, if the services follow the nodes, or the version precedes them.
+  private func reordered(_ session: Session) -> [String]? {
+    let words: [String] = session.arguments.operands
+    guard session.arguments.verb == job.verb, words.count > 1, let last = words.last else { return nil }
+    let parts = { (names: ArraySlice<String>) -> [FleetSelection.Part] in
+      (try? FleetSelection(
+        profiles: session.profiles, operands: Array(names), takesFleets: true, reading: .salvaging))?.parts
+        ?? []
+    }
+    switch job {
+    case .restart:
+      let services: [String] = parts(words.dropLast()).flatMap(\.context.fleet.services.keys).map(
+        \.description)
+      return services.contains(String(last.prefix { $0 != "," })) ? [last] + words.dropLast() : nil
+    case .rollback:
+      let isVersion: Bool = words[0].contains(".") || Self.isHash(words[0])
+      return isVersion && !parts(words.dropFirst()).isEmpty ? Array(words.dropFirst()) + [words[0]] : nil
+    default: return nil
+    }
+  }
+
   /// What follows the job's verb, for the same again. It names the fleet, which `--yes` needs.
   func words(for part: FleetSelection.Part) -> [String] {
     let fleet: String = part.context.fleet.name.value.description

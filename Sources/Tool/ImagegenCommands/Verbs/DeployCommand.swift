@@ -37,8 +37,7 @@ struct DeployCommand {
     _ options: DeployOptions, _ session: Session, after installation: [JSONValue.Member]? = nil
   ) async throws(CommandFailure) -> ExitStatus {
     let (job, members) = (options.job, installation ?? [])
-    var selection = try options.operands.nodes.select(
-      in: session.profiles, places: session.places, reading: job == .rollback ? .salvaging : .strict)
+    var selection = try options.operands.select(for: session)
     if job == .leaveClusters { selection = try selection.having(.members) }
     if options.isAboutSecrets { selection = try selection.having(.secrets) }
     if let variation = try options.variation() { selection.vary(variation.apply) }

@@ -23,7 +23,8 @@ struct OperatorsCommand {
     }
     let command = OperatorsCommand(fleet: fleet)
     switch session.arguments.verb {
-    case "operators add": return try command.add(name(words[0]), keyFile: words[1])
+    case "operators add":
+      return try command.add(name(words[0], help: reordering(session.arguments)), keyFile: words[1])
     case "operators remove": return try command.remove(name(words[0]))
     case "operators key": return try command.key()
     default:
@@ -34,11 +35,19 @@ struct OperatorsCommand {
     }
   }
 
-  private static func name(_ word: String) throws(CommandFailure) -> Name {
+  /// The help for a file before the name. Any other word is not repeated, as it may be a key.
+  private static func reordering(_ arguments: ParsedArguments) -> String? {
+    let (file, name): (String, String) = (arguments.operands[0], arguments.operands[1])
+    guard Name(name) != nil, file == "-" || (try? HostFile.status(file)) != nil else { return nil }
+    let words: [String] = ([name, file] + arguments.words(of: "fleet")).map(shellWord)
+    return "change the order of the operands: `imagegen operators add \(words.joined(separator: " "))`"
+  }
+
+  private static func name(_ word: String, help: String? = nil) throws(CommandFailure) -> Name {
     guard let name = Name(word) else {
       throw .usage(
-        "an operator needs a name of lower-case letters, digits and hyphens\(word.utf8.count < 30 ? ", not \(word)" : "")"
-      )
+        "an operator needs a name of lower-case letters, digits and hyphens\(word.utf8.count < 30 ? ", not \(word)" : "")",
+        help: help)
     }
     return name
   }
