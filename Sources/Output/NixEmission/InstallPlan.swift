@@ -38,6 +38,9 @@ private struct InstallPlan {
   ]
 
   let node: Node
+  private let plan: DiskPlan?
+
+  init(node: Node) { (self.node, plan) = (node, node.disk.flatMap { DiskPlanner.plan($0).value }) }
 
   var json: JSONValue {
     let phases = Self.timeLimits.map(\.phase)
@@ -62,9 +65,6 @@ private struct InstallPlan {
       "storage": plan.map(storage),
     ])
   }
-
-  /// The layout: cheap to plan again, and the same each time.
-  private var plan: DiskPlan? { node.disk.flatMap { DiskPlanner.plan($0).value } }
 
   private func arguments(_ phases: [String]) -> [String] {
     let folder = node.fleet.description

@@ -25,6 +25,7 @@ struct UnitOptions {
     let isLong = { (section: UnitFile.Section) -> Bool in section.name == kind.section }
     for var section in unit.sections.filter({ !isLong($0) }) + unit.sections.filter(isLong) {
       section.directives = section.directives.filter(isTaken)
+      guard !section.directives.isEmpty else { continue }
       switch section.name {
       case "Unit": Self.addUnit(section, to: &options, references)
       case "Install":

@@ -29,6 +29,9 @@ public struct UnitPictureKey: Hashable, Sendable {
   private let lines: [GraphView.Line]
   private let reasons: [Reason]
 
+  /// A memo has few keys, so hashing all of one would cost more than it saves.
+  public func hash(into hasher: inout Hasher) { hasher.combine([titleLength, nodes.count, reasons.count]) }
+
   /// The key of a picture.
   public init(_ picture: UnitPicture) {
     let view = picture.view

@@ -8,7 +8,7 @@ public import UnitLint
 
 /// What a build writes for a node's networkd, tmpfiles.d, sysusers.d and Podman, be it generated or a file of a service.
 public struct NodeCompanions: Sendable {
-  private let node: Node
+  @Indirect private var node: Node
   /// By the index of their sources, which no registry has.
   private var written: [(path: String, origin: Origin, file: CompanionFile)] = []
 
@@ -18,7 +18,7 @@ public struct NodeCompanions: Sendable {
     self.node = node
     for artifact in artifacts {
       guard case .bytes(let bytes) = artifact.content, case let name = artifact.path.description,
-        name.hasPrefix("files/"), case let path = String(name.trimmingPrefix("files"))
+        name.hasPrefix("files/"), case let path = String(name.dropFirst("files".count))
       else { continue }
       let source: SourceID = SourceID(index: UInt32(written.count))
       guard let file = CompanionFile(path: path, bytes: bytes, form: .installed, source: { source }) else {

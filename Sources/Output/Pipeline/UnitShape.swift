@@ -6,33 +6,32 @@ internal import SystemdUnits
 /// orders units or changes a sandbox.
 struct UnitShape: Hashable, Sendable {
   let units: [UnitFile]
-  /// Bytes of the values that count. Comparing units is much quicker than hashing them.
-  private let length: Int
+  /// All that counts. Each kind of part ends with a byte of its own, which UTF-8 does not have.
+  private var bytes: [UInt8] = []
 
   init(_ units: [UnitFile]) {
     self.units = units
-    var length = 0
-    for section in units.lazy.flatMap(\.sections) {
-      for directive in section.directives where !directive.namesNode { length += directive.value.utf8.count }
+    for unit in units {
+      add(unit.name, end: 0xff)
+      for section in unit.sections {
+        add(section.name, end: 0xfe)
+        for directive in section.directives {
+          add(directive.key, end: 0xfd)
+          if !directive.namesNode { add(directive.value, end: 0xfc) }
+        }
+      }
     }
-    self.length = length
   }
 
-  func hash(into hasher: inout Hasher) { hasher.combine(length) }
-
-  static func == (left: UnitShape, right: UnitShape) -> Bool {
-    left.length == right.length
-      && left.units.elementsEqual(right.units) { left, right in
-        left.name == right.name && left.sections.elementsEqual(right.sections, by: isAlike)
-      }
+  private mutating func add(_ part: String, end: UInt8) {
+    bytes += part.utf8
+    bytes.append(end)
   }
 
-  private static func isAlike(_ left: UnitFile.Section, _ right: UnitFile.Section) -> Bool {
-    left.name == right.name
-      && left.directives.elementsEqual(right.directives) {
-        $0.key == $1.key && ($0.value == $1.value || $0.namesNode)
-      }
-  }
+  /// Comparing the bytes is much quicker than hashing them.
+  func hash(into hasher: inout Hasher) { hasher.combine(bytes.count) }
+
+  static func == (left: UnitShape, right: UnitShape) -> Bool { left.bytes == right.bytes }
 
   /// For each profile line of these units, that of an equal shape; `nil` unless every line has exactly one.
   func lines(in other: UnitShape) -> [Span: Span]? {

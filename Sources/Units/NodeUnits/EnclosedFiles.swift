@@ -12,15 +12,30 @@ public enum EnclosedFiles {
     let owner: AccountName
   }
 
+  /// A state directory of a service that does not run as root.
+  private struct State {
+    let path: String
+    let place: Span?
+    let service: Name
+    let hasAccount: Bool
+  }
+
   /// A finding for each.
   public static func report(on node: Node, in fleet: Fleet) -> Report {
     var report = Report()
     let owned = WrittenDirectories(node).all.filter { $0.owner != .root }
-    guard !owned.isEmpty || node.services.contains(where: { !$0.state.isEmpty }) else { return report }
+    let states: [State] = node.services.filter { !$0.identity.isRoot }.flatMap { service in
+      service.state.map {
+        State(
+          path: "/var/lib/" + $0.path.value, place: $0.name.span, service: service.name.value,
+          hasAccount: service.user != nil)
+      }
+    }
+    guard !owned.isEmpty || !states.isEmpty else { return report }
     // A payload directory has many files at one place of the profile.
     var reported: Set<Span?> = []
     for file in files(of: node) {
-      guard let (directory, reason, span) = obstacle(to: file, owned, node),
+      guard let (directory, reason, span) = obstacle(to: file, owned, states, node),
         reported.insert(file.place ?? span).inserted
       else { continue }
       report.add(
@@ -53,22 +68,17 @@ public enum EnclosedFiles {
     return path == directory || path.hasPrefix(directory + "/")
   }
 
-  private static func obstacle(to file: File, _ owned: [WrittenDirectories.Directory], _ node: Node)
-    -> (directory: String, reason: String, span: Span?)?
-  {
+  private static func obstacle(
+    to file: File, _ owned: [WrittenDirectories.Directory], _ states: [State], _ node: Node
+  ) -> (directory: String, reason: String, span: Span?)? {
     // The file would come first, in a directory of root's, and that would then stay root's.
     if let directory = owned.first(where: { encloses($0, file, on: node) }) {
       return ("\(directory.path.value)", "which \(directory.owner) writes to", directory.path.span)
     }
-    for service in node.services where !service.identity.isRoot {
-      guard let state = service.state.first(where: { isInside(file, "/var/lib/" + $0.path.value) }) else {
-        continue
-      }
+    for state in states where isInside(file, state.path) {
       // systemd moves the directory of a dynamic user, and systemd-tmpfiles sets no owner below an account's.
-      if case .account = service.identity, file.isConfiguration, file.owner == .root || node.target.isNixOS {
-        continue
-      }
-      return ("/var/lib/" + state.path.value, "the state directory of \(service.name.value)", state.name.span)
+      if state.hasAccount, file.isConfiguration, file.owner == .root || node.target.isNixOS { continue }
+      return (state.path, "the state directory of \(state.service)", state.place)
     }
     return nil
   }

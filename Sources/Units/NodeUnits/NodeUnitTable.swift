@@ -12,11 +12,16 @@ extension NodeUnits {
   }
 
   /// Whether a unit file is that of a first-boot step.
-  public static func isStep(_ file: String, on node: Node) -> Bool {
-    node.firstBoot.isEnabled.value && file == BundleManifest.Unit.clusterHealth
-      || node.services.contains {
-        $0.join != nil && $0.joinUnit == file || $0.setup != nil && $0.setupUnit == file
-      }
+  public static func isStep(_ file: String, on node: Node) -> Bool { steps(on: node).contains(file) }
+
+  /// The unit files of the first-boot steps.
+  public static func steps(on node: Node) -> [String] {
+    var files: [String] = node.firstBoot.isEnabled.value ? [BundleManifest.Unit.clusterHealth] : []
+    for service in node.services {
+      if service.join != nil { files.append(service.joinUnit) }
+      if service.setup != nil { files.append(service.setupUnit) }
+    }
+    return files
   }
 }
 
@@ -102,15 +107,14 @@ private struct UnitRows {
 
   /// The node's other unit files that these dependencies name.
   private func named(by keys: [String], in unit: UnitFile) -> [String] {
-    let words = unit.directives(in: "Unit").filter { keys.contains($0.key) }.flatMap {
-      $0.value.split(separator: " ")
-    }
+    let values: [String] = keys.flatMap { unit.values($0, in: "Unit") }
+    let words: [Substring] = values.flatMap { $0.split(separator: " ") }
     return Set(words.compactMap { files[String($0)] }).subtracting([unit.name]).sorted()
   }
 
   private func seconds(_ key: String, in unit: UnitFile) -> Int {
-    guard
-      let value = unit.directives(in: "Service").last(where: { [key, "TimeoutSec"].contains($0.key) })?.value
+    let directives: [UnitFile.Directive] = unit.directives(in: "Service")
+    guard let value = directives.last(where: { $0.key == key || $0.key == "TimeoutSec" })?.value
     else { return Self.standardTimeout }
     let seconds = Int(value) ?? TimeSpan(value).map { ($0.milliseconds + 999) / 1000 } ?? 0
     // 0 and `infinity` turn the limit off.

@@ -63,7 +63,7 @@ public struct ServiceInputs: Sendable {
     return [text] + parts
   }
 
-  private static let separators = Set(" \t\n\"'`=:,;&|<>()[]{}?".utf8)
+  private static let separators: [UInt8] = Array(" \t\n\"'`=:,;&|<>()[]{}?".utf8)
 }
 
 extension ConfigurationFile {

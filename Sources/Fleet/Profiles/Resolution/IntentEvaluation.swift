@@ -42,7 +42,8 @@ extension Evaluation {
   /// The same for the words of a command line: `--password`, then the path.
   mutating func checkSecretPaths(inCommand words: [YAMLNode]) {
     for (before, word) in zip(words, words.dropFirst()) {
-      guard let option = before.scalarText, option.hasPrefix("-"), !option.contains("="),
+      guard let option = before.scalarText, option.hasPrefix("-"),
+        !word.elements.isEmpty || secretReference(word) != nil, !option.contains("="),
         // Such options take no value, so what follows is an operand.
         !["-no-", "-ask-", "-skip-", "-stdin", "-prompt"].contains(where: { option.contains($0) })
       else { continue }

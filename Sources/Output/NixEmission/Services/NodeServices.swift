@@ -23,8 +23,10 @@ struct NodeServices {
     }
   }
 
-  let node: Node
+  @Indirect private(set) var node: Node
   let programs: Programs
+  /// The unit files of the first-boot steps.
+  let steps: [String]
   /// The paths of all services' files, also of those without a content.
   private(set) var declared: Set<TargetPath> = []
   private var files: [TargetPath: File] = [:]
@@ -33,6 +35,7 @@ struct NodeServices {
   init(_ node: Node, contents: [TargetPath: [UInt8]], _ report: inout Report) {
     self.node = node
     programs = Programs(of: node, &report)
+    steps = NodeUnits.steps(on: node)
     inputs = ServiceInputs(node)
     for service in node.services {
       var own: [(Sourced<TargetPath>, Sourced<FileMode>, Sourced<AccountName>)] = service.files.map {
@@ -55,6 +58,7 @@ struct NodeServices {
   /// What a service reads when it starts: NixOS restarts a unit by itself only when the unit's own file changes.
   /// Secrets are not in the store, so a rollout restarts their readers.
   func triggers(of service: Service, reloading: Bool) -> [Sourced<NixExpression>] {
+    guard !reloading || service.reload != nil else { return [] }
     // The packages of its command are in the unit already.
     let words = service.command.map(\.content.value)
     var packages = Set(

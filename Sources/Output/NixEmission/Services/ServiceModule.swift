@@ -8,7 +8,7 @@ internal import SystemdUnits
 struct ServiceModule {
   let name: String
   let origin: Origin
-  var service: Service?
+  @Indirect var service: Service?
   var units: [UnitFile] = []
   var words: NodeWords = NodeWords()
 
@@ -69,7 +69,7 @@ struct ServiceModule {
     _ unit: UnitFile, to module: inout NixSet, in all: NodeServices,
     where isTaken: (UnitFile.Directive) -> Bool
   ) {
-    let isStep: Bool = NodeUnits.isStep(unit.name, on: all.node)
+    let isStep: Bool = all.steps.contains(unit.name)
     var references: PathReferences = isStep ? all.referencesOfSteps : all.programs.references(in: unit)
     references.words = words
     guard let options = UnitOptions(unit, references: references, where: isTaken) else { return }

@@ -31,6 +31,8 @@ public final class ServiceNames: Sendable {
 
   private let members: Mutex<[String: Member]> = Mutex([:])
   private let files: Mutex<[Key: Artifact]> = Mutex([:])
+  /// The last text at each path. Most nodes have the same, and comparing is quicker than hashing.
+  private let latest: Mutex<[ArtifactPath: (bytes: [UInt8], key: Key)]> = Mutex([:])
   /// Of the former results, by their paths there.
   private let kept: Mutex<[String: Key]> = Mutex([:])
 
@@ -68,8 +70,10 @@ public final class ServiceNames: Sendable {
   }
 
   private func add(_ file: Artifact) -> Key {
+    if let known = latest.withLock({ $0[file.path] }), known.bytes == file.inlineBytes { return known.key }
     let key: Key = Key(path: Self.plain(file.path.description), digest: SHA256.digest(of: file.inlineBytes))
     files.withLock { if $0[key] == nil { $0[key] = file } }
+    latest.withLock { $0[file.path] = (file.inlineBytes, key) }
     return key
   }
 

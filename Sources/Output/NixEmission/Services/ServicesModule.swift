@@ -30,7 +30,7 @@ struct ServicesModule {
     all = NodeServices(node, contents: contents, &report)
     self.shared = shared
     steps = TargetPath(NodeUnits.firstBootFile).flatMap { contents[$0] }
-    hasSteps = node.firstBoot.isEnabled.value && units.contains { NodeUnits.isStep($0.name, on: node) }
+    hasSteps = node.firstBoot.isEnabled.value && units.map(\.name).contains(where: all.steps.contains)
     values = roster.values(of: node)
     var owners: [String: Int] = [:]
     for service in node.services {
@@ -47,7 +47,7 @@ struct ServicesModule {
           words: NodeWords(values, in: service, among: roster)))
     }
     for unit in units.sorted(by: { $0.name < $1.name }) {
-      guard hasSteps || !NodeUnits.isStep(unit.name, on: node) else { continue }
+      guard hasSteps || !all.steps.contains(unit.name) else { continue }
       guard UnitOptions.canExpress(unit) else {
         report.add(
           Diagnostic(
