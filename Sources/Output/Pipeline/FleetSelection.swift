@@ -7,7 +7,7 @@ public import Profiles
 public struct FleetSelection {
   /// A fleet with the nodes that were asked for, in order of name.
   public struct Part: Sendable {
-    public fileprivate(set) var context: FleetContext
+    @Indirect public fileprivate(set) var context: FleetContext
     public let nodes: [Name]
     /// Whether these are all the fleet's nodes.
     public let isWhole: Bool
