@@ -5,7 +5,8 @@
 @propertyWrapper
 public struct Indirect<Value> {
   @usableFromInline final class Box {
-    @usableFromInline var value: Value
+    // It is reached only through its holder, whose accesses are exclusive already.
+    @safe @exclusivity(unchecked) @usableFromInline var value: Value
 
     @inlinable init(_ value: Value) { self.value = value }
   }
