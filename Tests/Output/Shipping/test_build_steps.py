@@ -56,12 +56,21 @@ class Steps(ShopCase):
         for output, options, place in [("secrets", "", "the secret store"), ("link/shop", "", "the secret store"),
                                        ("var", "--secrets var/store", "the secret store"), ("out/shop", "", "the output directory"),
                                        ("dist", "--out dist/fleets", "the output directory"), ("profiles/shop/nodes", "", "the profiles"),
+                                       ("profiles", "", "the profiles"), ("out/.deploy", "", "the output directory"),
                                        ("profiles/shop/nodes/new.yaml", "", "the profiles"), (".git/objects", "", "git's own")]:
             self.user.edit("output: dist", f"output: {output}", SERVICE)
             for verb in ("check", "build"):
                 self.assertIn(f"output {output} overlaps {place}", self.user.run(f"imagegen {verb} {options}", 1))
             self.user.edit(f"output: {output}", "output: dist", SERVICE)
         self.assertEqual(self.runs(), [])
+
+    def test_an_output_beside_imagegens_files_is_refused_only_from_its_version_on(self) -> None:
+        for version, severity, status in ("0.3.0", "warning", 0), ("0.4.0", "error", 1):
+            for output in "out/site", "profiles/shop/dist":
+                self.user.edit("schema: 1", f"schema: 1, imagegen: {version}", "profiles/shop/fleet.yaml")
+                self.user.edit("output: dist", f"output: {output}", SERVICE)
+                self.assertRegex(self.user.run("imagegen check", status), rf"{severity}\[FL088\]: .*{output} overlaps")
+                self.user.run("git checkout -q .")
 
     def test_only_files_that_no_step_has_made_are_kept(self) -> None:
         self.bundle("sh make; echo mine >'dist/lib/a photo'")

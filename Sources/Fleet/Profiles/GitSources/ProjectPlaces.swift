@@ -21,6 +21,8 @@ public struct ProjectPlaces: Sendable {
     let profiles: [String]
     /// Stores and results, with their names for findings.
     let closed: [(path: String, title: String)]
+    /// The results, and the name of the fleet in them.
+    private let results: (paths: [String], name: String)
 
     init(of set: ProfileSet) {
       let fleets = set.folders.map { HostFile.real($0.path) }
@@ -42,9 +44,10 @@ public struct ProjectPlaces: Sendable {
       profiles =
         both(set.places?.profiles, "profiles", FileTree.name(of: fleets[0])) + fleets
         + fleets.flatMap { fleet in parts.map { fleet + "/" + $0 } }
+      results = (both(set.places?.out, "out", name).map(own), name)
       closed =
         both(set.places?.secrets, "secrets", name).map { (own($0), "the secret store") }
-        + both(set.places?.out, "out", name).map { (own($0), "the output directory") }
+        + results.paths.map { ($0, "the output directory") }
         + fleets.map { ($0 + "/" + Fleet.storeIdentityFile, "the secret store") }
     }
 
@@ -54,14 +57,26 @@ public struct ProjectPlaces: Sendable {
     }
 
     /// The place that the output of a build step is in or above. A source among the profiles may have its output there.
-    func place(replacedBy output: String, of source: String, checkout top: String) -> String? {
+    ///
+    /// An output is harmless if it is only beside imagegen's files, as `out/site` and `profiles/shop/dist` are.
+    func place(replacedBy output: String, of source: String, checkout top: String)
+      -> (title: String, isHarmless: Bool)?
+    {
       let contains = { (outer: String, inner: String) in FileTree.relative(inner, to: outer) != nil }
       let places: [(path: String, title: String)] =
-        closed + profiles.map { ($0, "the profiles") }
+        profiles.map { ($0, "the profiles") } + closed
         + [top, source].map { (HostFile.real($0 + "/.git"), "git's own directory") }
-      return places.first {
+      let met: [(path: String, title: String)] = places.filter {
         contains(output, $0.path) || (contains($0.path, output) && !contains($0.path, source))
-      }?.title
+      }
+      let harmed = met.first { place in
+        guard let entry = FileTree.relative(output, to: place.path)?.split(separator: "/").first else {
+          return true
+        }
+        if results.paths.contains(place.path) { return entry == results.name || entry.hasPrefix(".") }
+        return !fleets.contains { contains(place.path, $0) }
+      }
+      return (harmed ?? met.first).map { ($0.title, harmed == nil) }
     }
 
     /// Whether a directory of the user's leaves out a path below it.

@@ -6,6 +6,8 @@ internal import YAMLSources
 /// Gives the programs and files of a service what their `source` names.
 struct SourceInspection {
   let reader: SourceReader
+  /// The fleet's `imagegen`.
+  let toolVersion: DottedVersion?
 
   func inspect(_ template: ServiceTemplate) -> ServiceTemplate {
     var template = template
@@ -132,12 +134,14 @@ struct SourceInspection {
     if let (tree, places) = reader.checkout(for: step.subject, ShippingRules.missing, at: step.output.span),
       let place = places.place(replacedBy: output, of: step.directory, checkout: tree.top)
     {
+      let isOldFleet: Bool = toolVersion.map { $0 < DottedVersion("0.4.0") } ?? true
       reader.add(
         Diagnostic(
           ShippingRules.failedBuild,
-          "\(step.subject) overlaps \(place), and a build step replaces its output",
+          "\(step.subject) overlaps \(place.title), and a build step replaces its output",
           at: step.output.span,
-          help: "let the command write to a place of its own, such as dist, and set `output` to that"))
+          help: "let the command write to a place of its own, such as dist, and set `output` to that",
+          severity: place.isHarmless && isOldFleet ? .warning : nil))
     }
     return step
   }

@@ -36,7 +36,7 @@ public struct FleetResolution {
     let decoded = decoder.decode(needsRelease: profiles.reading == .strict)
     report.merge(decoder.report)
     for (name, document) in profiles.services.sorted(by: { $0.key < $1.key }) {
-      templates[name] = template(of: document, name)
+      templates[name] = template(of: document, name, toolVersion: decoded?.toolVersion)
     }
     guard var fleet = decoded, profiles.isWhole else {
       for file in profiles.nodes { report.merge(ProfileDocument.read(file).report) }
@@ -107,7 +107,9 @@ public struct FleetResolution {
     }
   }
 
-  private mutating func template(of document: ProfileSet.ServiceDocument, _ name: Name) -> ServiceTemplate? {
+  private mutating func template(
+    of document: ProfileSet.ServiceDocument, _ name: Name, toolVersion: DottedVersion?
+  ) -> ServiceTemplate? {
     if !document.isWhole { broken.insert(name) }
     guard let tree = document.tree else { return nil }
     var decoder = ServiceDecoder(tree, folder: document.folder)
@@ -119,7 +121,8 @@ public struct FleetResolution {
       // A payload that is missing here says nothing about a node that runs.
       if resolution.profiles.reading == .strict { resolution.report.merge(checked.report) }
       guard !decoder.report.hasErrors else { return template }
-      return SourceInspection(reader: resolution.sources).inspect(checked.value ?? template)
+      return SourceInspection(reader: resolution.sources, toolVersion: toolVersion)
+        .inspect(checked.value ?? template)
     }
   }
 
@@ -331,6 +334,7 @@ enum NodeTemplates {
     guard let decoded, !report.hasErrors else { return Checked(nil, report) }
     let inspected = PayloadInspection.inspect(decoded)
     report.merge(inspected.report)
-    return Checked(inspected.value.map(SourceInspection(reader: context.sources).inspect), report)
+    let sources = SourceInspection(reader: context.sources, toolVersion: context.fleet.toolVersion)
+    return Checked(inspected.value.map(sources.inspect), report)
   }
 }
