@@ -1,4 +1,4 @@
-"""What the scripts for nodes with apt make of programs that fail. Those programs are stand-ins."""
+"""What the scripts for nodes make of programs that fail or are slow. Those programs are stand-ins."""
 
 from project import ROOT, ProjectCase
 
@@ -30,3 +30,9 @@ class NodeScripts(ProjectCase):
             self.type("ln -s /lib/a.service .; echo a >added; : >unstopped")
             self.script(call, {"systemctl": systemctl, "find": "echo a.list", "dpkg-query": 'echo "a: $2"', "sync": ":"})
             self.assertEqual(self.type("test ! -L a.service; cat unstopped"), noted)
+
+    def test_the_mark_of_a_disk_is_whole_although_its_lines_arrive_one_by_one(self):
+        said = self.type(f"""printf() {{ builtin printf "$@" | while read -r line; do echo "$line"; sleep 0.05; done; }}
+            export -f printf; export IMAGEGEN_DEVICES=. IMAGEGEN_DISK_TEST=-f; truncate -s 2M vda
+            for words in 'vda 0123 rack/one claimed' vda; do bash {ROOT}/Sources/Disks/DiskGuard/Resources/imagegen-mark.sh $words; done""")
+        self.assertIn("IMAGEGEN-OWNER rack/one\nIMAGEGEN-STATE claimed\n", said)

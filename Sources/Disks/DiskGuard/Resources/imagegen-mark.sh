@@ -28,6 +28,7 @@ if [ "$4" = installing ]; then begun=$2 spent=$former; else begun='' spent="$2 $
 # shellcheck disable=SC2086  # several nonces
 header=$(printf '# GRUB Environment Block\nimagegen_begun=%.16s\nimagegen_first=%s\nimagegen_spent=%.204s' \
   "$begun" "${issued:+yes}" "$(printf '%.16s ' $spent)")
+# bash writes line by line, and without fullblock dd would take only the lines that have arrived.
 printf '%s\n' "$header
-$text" | dd of="$disk" bs=4096 seek=255 count=1 conv=sync,notrunc,fsync 2> /dev/null || exit 7
+$text" | dd of="$disk" bs=4096 seek=255 count=1 iflag=fullblock conv=sync,notrunc,fsync 2> /dev/null || exit 7
 [ "$(read_mark)" = "$text" ] || exit 7
