@@ -61,6 +61,15 @@ import UnitGraphs
     #expect(found.count == 1 && found.allSatisfy { $0.fix == nil })
   }
 
+  @Test(arguments: [
+    ("User=nobody", false), ("# who\n  User = nobody", false), ("[Install]", false), ("  --port=80", true),
+  ])
+  func `joining the line after a backslash is safe unless it works by itself`(line: String, isSafe: Bool) {
+    let found = LintHarness.lint("[Service]\nExecStart=/bin/echo a \\ \n" + line)
+    let fix = found.first { $0.code == BlankAfterBackslash.rule.code }?.fix
+    #expect(fix?.applicability == (isSafe ? .safe : .unsafe))
+  }
+
   @Test func `fixing ends`() {
     var text =
       "[Unit]\nRequires=dbus.service\nBindsTo=basic.target, dbus\nAfter=network-online.target example.service\n"

@@ -22,11 +22,23 @@ enum BlankAfterBackslash {
         var blank = end
         while blank < bytes.count, bytes[blank] == 0x20 || bytes[blank] == 0x09 { blank += 1 }
         guard blank > end else { continue }
+        let joinsSetting: Bool = beginsWithSetting(bytes[blank...])
         report.add(
           item.finding(
             rule, "because of the space after the backslash, the value ends here", at: end - 1..<blank,
-            help: "remove the space",
-            fix: Fix(.safe, [.init(item.source.span(end..<blank), "")])))
+            help: "remove the space" + (joinsSetting ? ", or the backslash if the value ends here" : ""),
+            fix: Fix(joinsSetting ? .unsafe : .safe, [.init(item.source.span(end..<blank), "")])))
       }
     })
+
+  /// Whether the first line that is not a comment looks like a setting or a section, which joining it would take away.
+  private static func beginsWithSetting(_ text: ArraySlice<UInt8>) -> Bool {
+    var rest: ArraySlice<UInt8> = text.drop { $0 <= 0x20 }
+    while let first = rest.first, "#;".utf8.contains(first) {
+      rest = rest.drop { $0 != 0x0a }.drop { $0 <= 0x20 }
+    }
+    guard let first = rest.first else { return false }
+    let hasValue: Bool = rest.prefix { $0 != 0x0a }.contains(UInt8(ascii: "="))
+    return first == UInt8(ascii: "[") || (Unicode.Scalar(first).properties.isUppercase && hasValue)
+  }
 }
