@@ -88,7 +88,7 @@ public struct BuildSteps {
           "git tracks \(step.output.value), which the build step of \(placed.title) would replace",
           at: step.output.span,
           help:
-            "run `git rm -r --cached \(shellWord(WorkingFolder().shown(step.directory + "/" + step.output.value)))` and name it in .gitignore; or correct `output`"
+            "correct `output`; or, if the step makes all of it, run `git rm -r --cached \(shellWord(WorkingFolder().shown(step.directory + "/" + step.output.value)))` and name it in .gitignore"
         ))
     }
     tell("building \(placed.title) for \(placed.kind)")
