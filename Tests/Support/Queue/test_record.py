@@ -8,7 +8,7 @@ from workshop import VERSION, WorkshopCase
 
 TABLE = """
 [wipes]
-run = "scripts/wipes"
+run = "./scripts/wipes"
 groups = ["slow"]
 subject = ["Sources/Disks"]
 [lints]
@@ -53,6 +53,15 @@ class Record(WorkshopCase):
             self.assertEqual(self.states(), ["stale", "fresh"])
             self.commit()
             self.assertEqual(re.findall(r"(\w+): starts", self.slow("--stale")), ["wipes"])
+
+    def test_the_later_pass_counts_after_a_merge(self):
+        self.slow()
+        ours = (self.directory / "passes").read_text()
+        self.record(wipes={"date": "2001-01-01"})
+        theirs = (self.directory / "passes").read_text()
+        for merged in ours + theirs, theirs + ours:
+            self.write("passes", merged)
+            self.assertEqual(self.states(), ["fresh", "fresh"])
 
     def test_a_pass_lasts_for_its_version_and_the_next(self):
         self.slow()

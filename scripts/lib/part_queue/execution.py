@@ -85,7 +85,7 @@ def end_descendants() -> None:
 
 def stop_waiting(*_: object) -> None:
     for number in ENDINGS:
-        signal.signal(number, signal.SIG_IGN)
+        signal.signal(number, lambda *_: None)
     raise TimeoutError
 
 

@@ -49,14 +49,14 @@ class Record:
         self.sources = Sources()
 
     def read(self) -> dict[str, Pass]:
-        passes = {}
+        """A merge keeps the lines of both sides (see .gitattributes), and the later one counts."""
+        passes = []
         for number, line in enumerate(self.path.read_text().splitlines() if self.path.exists() else [], 1):
             try:
-                last = Pass(**json.loads(line))
+                passes.append(Pass(**json.loads(line)))
             except (ValueError, TypeError) as error:
                 raise Mistake(f"{self.path}:{number}: this is not the record of a pass; delete the line") from error
-            passes[last.part] = last
-        return passes
+        return {last.part: last for last in sorted(passes, key=lambda last: (last.date, last.failed_since))}
 
     def last(self, part: Part) -> Pass:
         return self.passes.get(part.name, Pass(part.name))
@@ -83,7 +83,7 @@ class Record:
             fcntl.flock(lock, fcntl.LOCK_EX)
             self.passes = self.read()
             self.passes[part.name] = dataclasses.replace(self.last(part), failed_since=True) if result.failures else Pass(
-                part.name, time.strftime("%Y-%m-%d", time.gmtime()), self.sources.version, digest, max(1, round(result.wall)),
+                part.name, time.strftime("%FT%TZ", time.gmtime()), self.sources.version, digest, max(1, round(result.wall)),
                 round(result.processor), figures=re.findall(r"\bfigure: (.*)", result.output))
             lines = ({key: value for key, value in vars(last).items() if value} for _, last in sorted(self.passes.items()))
             new = self.path.with_suffix(".new")

@@ -12,7 +12,7 @@ def print_list(parts: list[Part], record: Record, with_figures: bool) -> None:
     print(row("part", "state", "last pass", "wall", "processor", "limit"))
     for part in parts:
         last = record.last(part)
-        cost = (f"{last.date} {last.version}", f"{last.wall} s", f"{last.processor} s") if last.date else ("never", "-", "-")
+        cost = (f"{last.date[:10]} {last.version}", f"{last.wall} s", f"{last.processor} s") if last.date else ("never", "-", "-")
         print(row(part.name, record.state(part), *cost, f"{limit_of(part, last):g} min"))
         for figure in last.figures if with_figures else []:
             print(f"    {figure}")

@@ -106,6 +106,7 @@ class Queue:
 
     def settle(self, part: Part, result: Result) -> None:
         if self.may_postpone and result.was_ended and self.minute >= self.end:
+            print(f"== {part.name}: stopped after {result.wall:.0f} s, as the minutes are over; run it by name to give it more")
             self.postponed.append(part.name)
             return
         self.results[part.name] = result

@@ -32,8 +32,9 @@ class Sources:
 
         A commit would not do in its place, because commits get squashed.
         """
-        scripts = [word for word in re.findall(r"[\w./-]+", part.run) if word in self.files or word in self.changed]
-        paths = tuple(path.rstrip("/") + "/" for path in part.subject + scripts)
+        words = (os.path.normpath(word) for word in re.findall(r"[\w./-]+", part.run))
+        scripts = [word for word in words if word in self.files or word in self.changed]
+        paths = tuple(os.path.normpath(path) + "/" for path in part.subject + scripts)
         if any(f"{file}/".startswith(paths) for file in self.changed):
             return None
         for path in paths:
