@@ -67,7 +67,7 @@ class Steps(ShopCase):
     def test_an_output_beside_imagegens_files_is_refused_only_from_its_version_on(self) -> None:
         for version, severity, status in ("0.3.0", "warning", 0), ("0.4.0", "error", 1):
             for output in "out/site", "profiles/shop/dist":
-                self.user.edit("schema: 1", f"schema: 1, imagegen: {version}", "profiles/shop/fleet.yaml")
+                self.user.edit("schema: 1", f"schema: 1, imagegen: {version}", "fleet.yaml")
                 self.user.edit("output: dist", f"output: {output}", SERVICE)
                 self.assertRegex(self.user.run("imagegen check", status), rf"{severity}\[FL088\]: .*{output} overlaps")
                 self.user.run("git checkout -q .")
