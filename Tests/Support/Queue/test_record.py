@@ -39,7 +39,7 @@ class Record(WorkshopCase):
     def test_a_pass_is_one_line_that_the_next_replaces(self):
         self.assertEqual(self.states(), ["stale", "stale"])
         self.slow()
-        self.environment["WIPE"] = "echo figure: bays 4"
+        self.environment["WIPE"] = "echo figure: bays 4 | tee -a /dev/stderr >/dev/null; echo done"
         self.slow("wipes")
         self.assertEqual(self.states(), ["fresh", "fresh"])
         self.assertEqual((self.directory / "passes").read_text().count("\n"), 2)
@@ -99,6 +99,7 @@ class Record(WorkshopCase):
         said = self.slow("--stale", "--minutes", "0.03")
         self.assertNotIn("wipes: starts", said)
         self.assertRegex(said, "no time was left for: (wipes lints|lints wipes)")
+        self.slow("lints", "--minutes", "0.03", status=1)
         self.assertEqual(self.states(), ["stale", "stale"])
 
     def test_a_limit_follows_from_the_record_unless_the_row_has_one(self):

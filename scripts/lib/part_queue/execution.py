@@ -95,7 +95,7 @@ def execute(part: Part, seconds: float, environment: dict[str, str], log: pathli
     libc.prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     libc.prctl(PR_SET_PDEATHSIG, signal.SIGTERM, 0, 0, 0)
     environment = environment | {each.variable: str(each.path) for each in part.inputs}
-    line = f'{{ {part.run}\n}} 2>&1 | tee "$0"' if part.live else f'exec >"$0" 2>&1\n{part.run}'
+    line = f'{{ {part.run}\n}} 2>&1 | tee "$0"' if part.live else f'exec >>"$0" 2>&1\n{part.run}'
     log.write_text("")
     began, status = time.monotonic(), None
     with contextlib.suppress(TimeoutError):

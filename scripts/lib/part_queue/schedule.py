@@ -105,7 +105,8 @@ class Queue:
         return job.part, result
 
     def settle(self, part: Part, result: Result) -> None:
-        if self.may_postpone and result.was_ended and self.minute >= self.end:
+        was_cut_short = result.was_ended and self.minute >= self.end
+        if self.may_postpone and was_cut_short:
             print(f"== {part.name}: stopped after {result.wall:.0f} s, as the minutes are over; run it by name to give it more")
             self.postponed.append(part.name)
             return
@@ -116,7 +117,7 @@ class Queue:
                 self.failed_by_itself.append(part)
         print(f"== {part.name}: {result.passed} passed, {len(result.failures)} failed; "
               f"{result.wall:.0f} s, {result.processor:.0f} s of processor time")
-        if self.record:
+        if self.record and not was_cut_short:
             self.record.note(part, result)
 
     def retry(self, until: float) -> dict[str, bool]:
