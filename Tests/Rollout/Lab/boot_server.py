@@ -9,6 +9,7 @@ import shutil
 import signal
 import unittest
 
+from hosts import DEBIAN, RELEASES
 from lab import ROOT, eventually
 from stack import Stack
 
@@ -18,7 +19,7 @@ release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
 networks: {lan: {cidr: 10.77.0.0/24}}
 """
 BOOT = f"""node: boot
-target: {{distribution: debian, version: "12"}}
+target: {{distribution: debian, version: "{DEBIAN}"}}
 addresses: {{lan: {SERVER}}}
 packages: [dnsmasq-base, nginx]
 """
@@ -103,5 +104,5 @@ class BootServer(unittest.TestCase):
         self.stack.on("boot", "rm /etc/apt/sources.list.d/debian-security.list")
         said = self.stack.type("imagegen lab status shop")
         self.assertIn("warning[RO150]: boot gets no security updates", said)
-        self.stack.follow(said, "bookworm-security")
+        self.stack.follow(said, f"{RELEASES[DEBIAN].suite}-security")
         self.assertNotIn("RO150", self.stack.type("imagegen lab status shop"))

@@ -3,6 +3,7 @@
 import json
 import subprocess
 
+from hosts import DEBIAN
 from lab import NODES, LabCase
 
 NODE = "node01"
@@ -24,7 +25,7 @@ class Password(LabCase):
             "release": {"version": f"0.{lab.sequence}.0", "sequence": lab.sequence, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": "10.77.0.0/24"}},
             "secrets": {"made": {"kind": "password", "per": "node"}} | ({"hash": {"kind": "given"}} if "hash" in str(setting) else {}),
-            "defaults": {"target": {"distribution": "debian", "version": "12"},
+            "defaults": {"target": {"distribution": "debian", "version": DEBIAN},
                          "access": {"password-hash": setting} if setting else {}}}))
 
     def opens(self, password):

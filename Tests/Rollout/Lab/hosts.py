@@ -3,25 +3,51 @@
 import json
 import os
 import pathlib
+import re
 import subprocess
+from typing import NamedTuple
 
+
+class Release(NamedTuple):
+    suite: str
+    systemd: int
+    postgresql: int
+
+
+RELEASES = {"12": Release("bookworm", 252, 15), "13": Release("trixie", 257, 17)}
+# The version of all hosts, unless a test names its own.
+DEBIAN = os.environ.get("LAB_DEBIAN") or "13"
+if DEBIAN not in RELEASES:
+    raise SystemExit(f"LAB_DEBIAN cannot be '{DEBIAN}'; set it to {' or '.join(RELEASES)}")
 # The packages of a system. Each system takes a minute to make, so the tests that need more than a bare one share the second.
 BARE = ()
 EQUIPPED = ("curl", "fish", "grub-common", "nix-bin", "tcsh", "ufw")
 NETWORK = "10.77.0.0/24"
 
 
+def retarget(profiles: pathlib.Path, debian: str = DEBIAN) -> None:
+    """Rewrites the copy of a fleet for this version of Debian, as its operator would."""
+    release = RELEASES[debian]
+    numbers = {'distribution: debian, version: "': debian, '", systemd: ': release.systemd, "postgresql[-@/]": release.postgresql}
+    for file in profiles.rglob("*.yaml"):
+        text = file.read_text()
+        for before, number in numbers.items():
+            text = re.sub(rf"(?<={before})\d+", str(number), text)
+        file.write_text(text)
+
+
 class Hosts:
     """Their own fleet has only names and addresses. So the operator makes secrets and pins keys as for real servers."""
 
-    def __init__(self, directory: pathlib.Path, packages: tuple[str, ...], offered: tuple[str, ...] = (), network: str = NETWORK) -> None:
+    def __init__(self, directory: pathlib.Path, packages: tuple[str, ...], offered: tuple[str, ...] = (), network: str = NETWORK,
+                 debian: str = DEBIAN) -> None:
         self.directory, self.nodes = directory, directory / "profiles/hosts/nodes"
         self.key = directory / "out/.lab/ssh/lab_key"
         self.nodes.mkdir(parents=True)
         (self.nodes.parent / "fleet.yaml").write_text(json.dumps({
             "fleet": {"schema": 1, "name": "hosts"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": network, "names": "hosts-file"}},
-            "defaults": {"target": {"distribution": "debian", "version": "12"}}}))
+            "defaults": {"target": {"distribution": "debian", "version": debian}}}))
         self.packages = [word for option, names in (("--preinstall", packages), ("--package", offered))
                          for name in names for word in (option, name)]
 

@@ -79,7 +79,6 @@ EVERYTHING = r"""cd /; find etc opt usr/local root/.cache var/lib/imagegen -prin
 
 class Album(OneHost):
     services = ("album",)
-    debian = "12"
 
     @classmethod
     def setUpClass(cls):
@@ -89,7 +88,6 @@ class Album(OneHost):
                            "services/motto.yaml": MOTTO, "services/learner.yaml": LEARNER}.items():
             cls.write(file, text)
         (cls.stack.profiles / "album/server.py").chmod(0o755)
-        cls.stack.edit("fleet.yaml", 'version: "12"', f'version: "{cls.debian}"')
         cls.stack.up()
 
     def upload(self):
@@ -224,8 +222,6 @@ class Inverses(Album):
 
 class Debian13(Album):
     """Its systemd leaves the state of a dynamic user to `nobody`, and maps that."""
-
-    debian = "13"
 
     def test_a_task_writes_as_its_service(self):
         self.stack.deploy()

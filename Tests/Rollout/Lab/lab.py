@@ -14,7 +14,7 @@ import tempfile
 import time
 import unittest
 
-from hosts import BARE, NETWORK, Hosts
+from hosts import BARE, DEBIAN, NETWORK, Hosts, retarget
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
@@ -84,13 +84,14 @@ class Lab:
     # A pattern in a service, and what a release makes of it.
     restarting = r"\ndescription: .*", "\ndescription: release {}"
 
-    def __init__(self, example, nodes, cleanup, fleet=None, packages=BARE, offered=(), network=NETWORK):
+    def __init__(self, example, nodes, cleanup, fleet=None, packages=BARE, offered=(), network=NETWORK, debian=DEBIAN):
         self.fleet, self.nodes, self.sequence = fleet or example.name, dict(nodes), 1
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="rollout.", dir="/tmp"))
         cleanup(subprocess.run, ["rm", "-rf", "--one-file-system", self.directory])
         self.project = self.directory / "project"
         self.profiles = self.project / "profiles" / self.fleet
         shutil.copytree(example, self.profiles)
+        retarget(self.profiles, debian)
         (self.directory / "bin").mkdir()
         self.environment = os.environ | {
             "LAB": str(self.directory), "SSH_AUTH_SOCK": f"{self.directory}/agent", "XDG_RUNTIME_DIR": str(self.directory),
@@ -101,7 +102,7 @@ class Lab:
         self.commands = []
         if (self.profiles / "fetch-program").exists():
             self.run(f"{self.profiles}/fetch-program")
-        self.hosts = Hosts(self.directory / "hosts", packages, offered, network)
+        self.hosts = Hosts(self.directory / "hosts", packages, offered, network, debian)
         cleanup(self.hosts, "down")
         cleanup(self.end_commands)
         process = self.hosts.add(nodes)
@@ -213,7 +214,7 @@ class LabCase(unittest.TestCase):
 
     example, nodes = "profiles/examples/clusters/etcd", NODES
     fleet = None  # Default: the name of the example's directory.
-    packages, network = BARE, NETWORK
+    debian, packages, network = DEBIAN, BARE, NETWORK
     # Whether etcd's election decides the order. Without it node02 changes first and node01 last, and the profile also
     # suits NixOS and earlier versions.
     elects = False
@@ -223,7 +224,8 @@ class LabCase(unittest.TestCase):
         # unittest skips its cleanups when it is interrupted, and the hosts would keep running.
         atexit.register(cls.doClassCleanups)
         signal.signal(signal.SIGTERM, signal.default_int_handler)
-        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet, cls.packages, network=cls.network)
+        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet, cls.packages, network=cls.network,
+                      debian=cls.debian)
         if cls.example == LabCase.example and not cls.elects:
             for key in ("leader", "step-down"):
                 cls.lab.edit("services/etcd.yaml", rf"\n  {key}:(\n    .*)+", "")

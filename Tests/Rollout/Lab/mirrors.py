@@ -10,6 +10,7 @@ import subprocess
 import tempfile
 import unittest
 
+from hosts import DEBIAN
 from lab import NODES, ROOT, LabCase
 
 NODE = "node01"
@@ -60,7 +61,7 @@ class Guards(LabCase):
         (cls.lab.profiles / "fleet.yaml").write_text(json.dumps({
             "fleet": {"schema": 1, "name": "bare"}, "release": {"version": "0.1.0", "sequence": 1, "epoch": "2026-01-01"},
             "networks": {"lan": {"cidr": "10.77.0.0/24"}},
-            "defaults": {"target": target or {"distribution": "debian", "version": "12"}, "access": access}
+            "defaults": {"target": target or {"distribution": "debian", "version": DEBIAN}, "access": access}
             | ({"disk": disk("one") | {"disks": {"second": disk("two")}} | layout} if layout else {})}))
 
     def setUp(self):

@@ -10,6 +10,7 @@ import unittest
 import urllib.request
 
 import activation
+from hosts import retarget
 from lab import HERE, Lab, eventually, figure
 from load import Client
 from wishes import DAEMON
@@ -51,6 +52,7 @@ networks: {lan: {cidr: 10.77.0.0/24}}
 secrets: {token: {kind: given}}
 defaults: {target: {distribution: debian, version: "12"}, services: [web], first-boot: {enable: false}}
 """)
+        retarget(lab.profiles)
         (lab.profiles / f"nodes/{NODE}.yaml").write_text(json.dumps({"node": NODE, "addresses": {"lan": ADDRESS}, "access": {"ssh": ADDRESS}}))
         (lab.profiles / "services").mkdir(exist_ok=True)
         cls.write("first")

@@ -42,7 +42,7 @@ class Runbook(LabCase):
 
     def test_every_command_of_the_runbook_works_and_a_member_leaves(self):
         lab = self.lab
-        lab.edit("fleet.yaml", "target: .*", 'target: {distribution: debian, version: "12", systemd: 252}')
+        lab.edit("fleet.yaml", "target: .*", f'target: {{distribution: debian, version: "{self.debian}"}}')
         lab.edit("fleet.yaml", "lan: .*", "lan: {cidr: 10.77.0.0/24, names: hosts-file}")
         lab.edit("roles/control-plane.yaml", r"services: .*", "services: [chainfire, flaredb, iam, flashdns]")
         for node, address in NODES.items():

@@ -7,6 +7,7 @@ import random
 import shutil
 import sys
 
+from hosts import DEBIAN
 from lab import NODES, LabCase
 
 NODE = "node01"
@@ -33,7 +34,7 @@ class OneHost(LabCase):
         fleet = {"fleet": {"schema": 1, "name": lab.fleet}, "networks": {"lan": {"cidr": "10.77.0.0/24"}},
                  "release": {"version": f"0.{lab.sequence}.0", "sequence": lab.sequence, "epoch": "2026-01-01"},
                  "secrets": {name: {"kind": "hex32"} for name in secrets},
-                 "defaults": {"target": {"distribution": "debian", "version": "12"}, "services": list(services)}}
+                 "defaults": {"target": {"distribution": "debian", "version": DEBIAN}, "services": list(services)}}
         (lab.profiles / "fleet.yaml").write_text(json.dumps(fleet))
         shutil.rmtree(lab.profiles / "services", ignore_errors=True)
         (lab.profiles / "services").mkdir()

@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 from collections.abc import Callable
 
+from hosts import retarget
 from lab import ROOT, Command, offered_command
 
 
@@ -20,6 +21,7 @@ class Stack:
         self.project = self.directory / "project"
         self.profiles = self.project / "profiles" / fleet
         shutil.copytree(ROOT / "profiles/examples/stacks" / fleet, self.profiles)
+        retarget(self.profiles)
         self.environment = os.environ | {"PATH": f"{pathlib.Path(os.environ['IMAGEGEN']).parent}:{os.environ['PATH']}"}
         self.commands: list[Command] = []
         (self.project / ".gitignore").write_text("out\n")

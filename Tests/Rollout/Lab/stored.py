@@ -13,6 +13,7 @@ class Debian(LabCase):
     """The tests follow each other."""
 
     example, nodes = "Tests/Compatibility/desk", {NODE: NODES[NODE]}
+    debian = "12"  # The stored files are of such a host.
 
     @classmethod
     def setUpClass(cls):
@@ -57,7 +58,7 @@ class Debian(LabCase):
 class Yard(LabCase):
     """The tests follow each other."""
 
-    example, nodes = "Tests/Compatibility/yard", Debian.nodes
+    example, nodes, debian = "Tests/Compatibility/yard", Debian.nodes, Debian.debian
 
     @classmethod
     def setUpClass(cls):

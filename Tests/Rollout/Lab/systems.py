@@ -12,6 +12,11 @@ class Bare(LabCase):
 
     def test_a_host_has_no_program_of_this_machine(self) -> None:
         self.assertCountEqual(self.lab.on("node01", PROGRAMS).split(), self.programs)
+        self.assertEqual(self.lab.on("node01", ". /etc/os-release; echo $VERSION_ID"), self.debian)
+
+
+class Debian12(Bare):
+    debian = "12"
 
 
 class Equipped(Bare):

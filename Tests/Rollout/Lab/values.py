@@ -5,7 +5,7 @@ import json
 import urllib.parse
 
 import nixos_hosts
-from hosts import EQUIPPED
+from hosts import DEBIAN, EQUIPPED
 from lab import NODES, LabCase, eventually
 
 NODE = "node01"
@@ -106,7 +106,7 @@ class Debian(ValuesCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.write({"target": {"distribution": "debian", "version": "12"}, "services": ["app", "other"]})
+        cls.write({"target": {"distribution": "debian", "version": DEBIAN}, "services": ["app", "other"]})
         cls.lab.pin()
         cls.lab.deploy()
 

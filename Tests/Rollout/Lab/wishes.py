@@ -10,6 +10,7 @@ from typing import Any
 
 import oci
 from host_witness import Facts
+from hosts import DEBIAN
 
 DAEMON = (pathlib.Path(__file__).parent / "lived-in/daemon.py").read_text()
 WORDS = ("red", "green", "blue")
@@ -162,7 +163,7 @@ class Wish:
     def write(self, directory: pathlib.Path, sequence: int, keys: dict[str, str]) -> None:
         """The fleet, but for its nodes."""
         services = self.services()
-        defaults = {"target": {"distribution": "debian", "version": "12"}, "services": list(services), "firewall": self["firewall"],
+        defaults = {"target": {"distribution": "debian", "version": DEBIAN}, "services": list(services), "firewall": self["firewall"],
                     "packages": [*self["packages"], *["no-such-package"] * (self.flaw == "package")], "first-boot": {"enable": False},
                     "sysctl": self.settings | ({"net.ipv4.tcp_syn_retries": 1000} if self.flaw == "sysctl" else {}),
                     "access": {"admins": {name: [keys[name]] for name in self["admins"]}}}
