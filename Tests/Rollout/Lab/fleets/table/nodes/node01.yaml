@@ -1,0 +1,4 @@
+node: node01
+addresses: {lan: 10.77.0.11}
+access: {ssh: 10.77.0.11}
+services: []
