@@ -177,6 +177,8 @@ public struct Program: Sendable {
     public var architecture: Architecture?
     /// The file name of what runs it: `python3`, or `ld.so` for a program with shared libraries.
     public var interpreter: String?
+    /// What it says, if that interpreter is a shell.
+    public var shellScript: ShellScript?
 
     /// Makes a payload.
     public init(path: Sourced<String>, digest: Sourced<SHA256Digest>, size: Int) {

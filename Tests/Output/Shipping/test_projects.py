@@ -1,6 +1,7 @@
 """What `init --app` refuses of a project, and the way on that it names. Tests/Rollout/Lab/projects.py runs the apps."""
 
 import re
+import shlex
 
 from shop import ShopCase
 
@@ -44,6 +45,15 @@ class Projects(ShopCase):
         self.init("""--app . --command 'run "#: {a}" $PORT 100%'""")
         self.user.commit()
         self.assertIn(r'exec run \"#: {a}\" $$PORT 100%%', self.user.run("imagegen build -q; cat out/shop/web1/units/shop.service"))
+
+    def test_a_command_runs_all_its_parts(self) -> None:
+        for line in "echo a && echo b", "cd . && echo a b", "A='a b' printenv A", "echo a; exec echo b", "exec echo a b", "echo a b 2>&1":
+            with self.subTest(line):
+                self.user.run("rm -rf profiles")
+                self.init(f"--app . --command {shlex.quote(line)}")
+                self.user.commit()
+                start = self.user.run("imagegen build -q >/dev/null 2>&1; sed -n s/^ExecStart=//p out/shop/web1/units/shop.service")
+                self.assertEqual(self.user.run(start).split(), ["a", "b"])
 
     def test_what_cannot_work_is_refused(self) -> None:
         for before, words, status, reason in [

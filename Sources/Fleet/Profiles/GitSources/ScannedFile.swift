@@ -19,7 +19,7 @@ struct ScannedFile {
 
   /// Reads its first bytes, which would take much room for all files.
   func start(_ rule: Rule) throws(ShippingFlaw) -> [UInt8] {
-    do throws(HostError) { return try HostReader(path).read(PayloadContent.length) } catch {
+    do throws(HostError) { return try HostReader(path).read(PayloadContent.scriptLength) } catch {
       throw Self.flaw(rule, error, in: file.source)
     }
   }
@@ -67,8 +67,7 @@ struct ScannedFile {
   func payload(startingWith start: [UInt8], origin: Origin, digest digestOrigin: Origin) -> Program.Payload {
     var payload = Program.Payload(
       path: Sourced(file.source, origin), digest: Sourced(file.digest, digestOrigin), size: file.size)
-    payload.architecture = PayloadContent.architecture(of: start)
-    payload.interpreter = PayloadContent.interpreter(of: start)
+    PayloadContent.describe(&payload, startingWith: start)
     return payload
   }
 }

@@ -2,8 +2,10 @@ internal import FleetModel
 
 /// What the first bytes of a payload say of whether a kernel can run it (execve(2)).
 enum PayloadContent {
-  /// How many bytes are looked at.
+  /// How many bytes say what kind of file it is.
   static let length = 1024
+  /// How many are read: a shell script's last command counts too.
+  static let scriptLength: Int = 1 << 16
 
   /// Why a file cannot be what the profile takes it for, and what to do.
   struct Flaw {
@@ -27,12 +29,19 @@ enum PayloadContent {
       return Flaw(message: "is a program for \(system)", help: "build or download it for Linux")
     }
     if start.starts(with: elf) { return flaw(inProgram: start) }
-    return flaw(inText: start)
+    return flaw(inText: Array(start.prefix(length)))
   }
 
   /// Whether Git LFS has left this in place of a file.
   static func isPointer(_ start: [UInt8]) -> Bool {
     start.starts(with: "version https://git-lfs.github.com/".utf8)
+  }
+
+  /// Adds what the first bytes say.
+  static func describe(_ payload: inout Program.Payload, startingWith start: [UInt8]) {
+    payload.architecture = architecture(of: start)
+    payload.interpreter = interpreter(of: Array(start.prefix(length)))
+    if payload.interpreter.map(ShellScript.shells.contains) == true { payload.shellScript = ShellScript(start) }
   }
 
   /// What a program was compiled for; `nil` for all other files.

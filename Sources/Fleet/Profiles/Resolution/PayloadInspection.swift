@@ -75,8 +75,7 @@ enum PayloadInspection {
       }
       var payload = Program.Payload(
         path: path.map { folder.prefix + $0 }, digest: expected, size: reader.status.size)
-      payload.architecture = PayloadContent.architecture(of: start)
-      payload.interpreter = PayloadContent.interpreter(of: start)
+      PayloadContent.describe(&payload, startingWith: start)
       return Checked(payload)
     } catch {
       if error.isAbsence {
@@ -99,7 +98,7 @@ enum PayloadInspection {
 
   /// The digest of a file, and how it starts.
   static func digest(
-    of reader: borrowing HostReader, keeping length: Int = PayloadContent.length
+    of reader: borrowing HostReader, keeping length: Int = PayloadContent.scriptLength
   ) throws(HostError) -> (digest: SHA256Digest, start: [UInt8]) {
     var hash = SHA256()
     var start: [UInt8] = []

@@ -1,5 +1,6 @@
 internal import Diagnostics
 internal import Encodings
+internal import FleetModel
 internal import Host
 
 /// The directory of an app. Its files say which kind of project it is, and its own tools say the rest.
@@ -22,8 +23,8 @@ struct AppProject {
   func recipe(command: String?) throws(CommandFailure) -> AppRecipe {
     if let command {
       let interpreter: Interpreter? = pythonRequirements != nil ? .python : has("package.json") ? .node : nil
-      let start: AppRecipe.Start = .installed(
-        program: "/bin/sh", arguments: [.text("-c"), .text("exec " + command)])
+      let line: String = ShellScript(command.utf8).isOneProgram ? "exec " + command : command
+      let start: AppRecipe.Start = .installed(program: "/bin/sh", arguments: [.text("-c"), .text(line)])
       return try withLibraries(AppRecipe(start: start, interpreter: interpreter))
     }
     if has("Cargo.toml") { return try cargo() }
