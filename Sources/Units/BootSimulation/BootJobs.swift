@@ -48,9 +48,10 @@ public struct BootJobs: Sendable {
   func position(of unit: String) -> Int? { graph.node(named: unit).flatMap { positions[$0] } }
 
   /// Whether a job's unit is one of the set's own, and none that systemd ships: a root has those in it.
+  /// A relay does nothing that a boot could show.
   func isOwn(_ position: Int) -> Bool {
     let node = graph.nodes[nodes[position]]
-    return node.unit != nil && !StockKnowledge.standard.has(node.name)
+    return unit(position)?.isRelay == false && !StockKnowledge.standard.has(node.name)
   }
 
   /// The settings of a job's unit; `nil` for those of systemd's own.

@@ -37,8 +37,9 @@ public struct Timeline: Hashable, Sendable {
     let critical = Set(chain)
     self.target = target
     total = end.map { times.ready[$0] } ?? 0
-    criticalChain = chain.map(jobs.name)
-    let sorted = jobs.nodes.indices.sorted { times.place($0) < times.place($1) }
+    let starts = { (position: Int) -> Bool in position == end || jobs.unit(position)?.isRelay != true }
+    criticalChain = chain.filter(starts).map(jobs.name)
+    let sorted = jobs.nodes.indices.filter(starts).sorted { times.place($0) < times.place($1) }
     entries = sorted.map { position in
       Entry(
         unit: jobs.name(position), start: times.start[position], ready: times.ready[position],

@@ -55,16 +55,27 @@ struct GraphSelection {
   let options: GraphViewOptions
   let cycles: [OrderingCycle]
   private let cyclic: Set<Int>
+  /// By relay: the units that want it. It is not drawn, and what it wants stands at those.
+  private var relays: [Int32: [Int32]] = [:]
 
   init(_ graph: UnitGraph, _ options: GraphViewOptions, cycles: [OrderingCycle]) {
     self.graph = graph
     self.options = options
     self.cycles = cycles
     cyclic = Set(cycles.flatMap(\.units))
+    guard !options.showsImplied else { return }
+    for edge in graph.edges where edge.kind == .wants {
+      let node: Int = Int(edge.to)
+      guard let unit = graph.nodes[node].unit, graph.set.units[unit].isRelay, options.focus?.node != node,
+        !cyclic.contains(node)
+      else { continue }
+      relays[edge.to, default: []].append(edge.from)
+    }
   }
 
   /// Whether a unit is left out of the picture. What is looked at, or part of a ring, never is.
   func isFolded(_ node: Int) -> Bool {
+    if relays[Int32(node)] != nil { return true }
     guard !options.showsStock, options.focus?.node != node, !cyclic.contains(node) else { return false }
     let unit = graph.nodes[node]
     return unit.state == .stock && unit.unit == nil || options.folded.contains(unit.name)
@@ -90,8 +101,12 @@ struct GraphSelection {
     var lines = PairedLines()
     for (number, edge) in graph.edges.enumerated() {
       let isCyclic = !cyclicEdges.isEmpty && cyclicEdges.contains(edge)
-      guard isCyclic || isShown(edge) else { continue }
-      lines.add(edge, number, isCyclic: isCyclic, isSaid: Self.isSaid(edge))
+      guard isCyclic || isShown(edge), relays[edge.to] == nil else { continue }
+      for from in relays[edge.from] ?? [edge.from] {
+        let drawn: DependencyEdge = DependencyEdge(
+          from: from, to: edge.to, kind: edge.kind, origin: edge.origin, owner: edge.owner)
+        lines.add(drawn, number, isCyclic: isCyclic, isSaid: Self.isSaid(edge))
+      }
     }
     return lines
   }

@@ -66,6 +66,11 @@ public final class LoadedUnit: Sendable {
     self.aliases = all
   }
 
+  /// Whether it is a target that is always skipped, and only passes each request on to the units that it wants.
+  public var isRelay: Bool {
+    name.type == .target && settings.contains { $0.name == "ConditionPathExists" && $0.value == "!/" }
+  }
+
   /// What `Alias=TARGET.wants/NAME` asks for: systemctl(1) still takes this older form of `WantedBy=TARGET`.
   public func dependant(inAlias word: String) -> (name: UnitName, kind: DependencyKind)? {
     let parts = word.split(separator: "/")

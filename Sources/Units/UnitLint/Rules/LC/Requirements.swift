@@ -13,9 +13,7 @@ enum FailedRequirements {
       apply, because its process never ran. The required service recovers, but this one stays down.
       """,
     example: dependant + "# db.service\n[Service]\nType=notify\nExecStart=/bin/db\nRestart=always",
-    instead: dependant
-      + "# db.service\n[Unit]\nWants=app.service\n[Service]\nType=notify\nExecStart=/bin/db\n"
-      + "Restart=always",
+    instead: throughTarget,
     ignoreWhen: "The required service never fails to start, or an operator must check it first.")
 
   static let deadlock = Rule(
@@ -28,7 +26,12 @@ enum FailedRequirements {
       "# a.service\n[Service]\nType=oneshot\nExecStart=/bin/systemctl --no-block start b.service\n[Install]\n"
       + "WantedBy=multi-user.target\n# b.service\n[Unit]\nAfter=a.service\n[Service]\nExecStart=/bin/b")
 
-  private static let dependant =
+  static let throughTarget: String =
+    dependant + "# db.service\n[Unit]\nWants=db-dependants.target\nAfter=db-dependants.target\n[Service]\n"
+    + "Type=notify\nExecStart=/bin/db\nRestart=always\n"
+    + "# db-dependants.target\n[Unit]\nDefaultDependencies=no\nConditionPathExists=!/\nWants=app.service"
+
+  static let dependant =
     "# app.service\n[Unit]\nRequires=db.service\nAfter=db.service\n[Service]\nExecStart=/bin/app\nRestart=always\n"
     + "[Install]\nWantedBy=multi-user.target\n"
 
@@ -45,7 +48,7 @@ enum FailedRequirements {
         item.eachRequirement { other, setting in
           // A plain daemon counts as started once it is forked, so its start hardly fails.
           guard other.restarts, !["simple", "exec", "idle"].contains(other.unit.value(.type) ?? "simple"),
-            let node = other.node, !item.context.index.pullsIn(node, own),
+            let node = other.node, !item.context.index.pullsIn(node, own), !isRelayed(item, by: node),
             other.unit.value(.restartMode) != "direct"
           else { return }
           report.add(
@@ -53,7 +56,7 @@ enum FailedRequirements {
               retry, "if \(other.unit.name) starts only on a later attempt, nothing starts this unit again",
               at: setting,
               related: other.label("is restarted automatically", at: other.unit.index(of: .restart)),
-              help: "add Wants=\(item.unit.name) to \(other.unit.name), or replace Requires= with Wants="))
+              help: "replace Requires= with Wants=, or add the target that `imagegen explain LC017` shows"))
         }
       }),
     UnitRule(
@@ -89,6 +92,14 @@ enum FailedRequirements {
         }
       }),
   ]
+
+  /// Whether another unit asks for this one through a relay.
+  private static func isRelayed(_ item: UnitCase, by other: Int) -> Bool {
+    item.dependants.contains {
+      $0.kind.pullsIn && item.context.unit(at: $0.from)?.unit.isRelay == true
+        && item.context.index.pullsIn(other, Int($0.from))
+    }
+  }
 
   /// Whether the start of another unit stops this one, and with it the command that waits.
   private static func isStopped(_ item: UnitCase, _ own: Int, by other: Int) -> Bool {
