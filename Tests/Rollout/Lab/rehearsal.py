@@ -95,10 +95,13 @@ class App(UserCase):
             echo 'access: {ssh: far.example, port: 2200, user: deployer, jump: bastion}' >>profiles/shop/nodes/web2.yaml
             sed -i 's/^health:.*/&\\n  steady: 1s/' profiles/shop/services/shop.yaml
             git add -A; git commit -qm one; sed -i 's/"one /"two /' server.py; git commit -qam two
-            imagegen lab up --from HEAD~1""")
+            flock ~/lock imagegen lab up --from HEAD~1""")
 
     def answer(self, node):
         return self.type(f"imagegen lab exec -- curl -sS http://{node}:8000/")
+
+    def test_0_the_lab_does_not_keep_a_lock_of_its_caller(self):
+        self.type("flock --nonblock ~/lock true")
 
     def test_1_an_update_is_rehearsed_with_dummy_secrets_and_leaves_the_project_alone(self):
         self.assertEqual(self.answer("web2"), "one lab-dummy-api-token")

@@ -51,6 +51,13 @@ keeper() {
 }
 
 start() {
+  local descriptor
+  # The lab outlives this command, and must not keep its caller's locks, pipes or directory.
+  for descriptor in /proc/self/fd/*; do
+    descriptor=${descriptor##*/}
+    ((descriptor <= 2)) || exec {descriptor}>&-
+  done
+  cd /
   # systemd wants to know who manages a part of its tree; without it, the user's own cgroup will do.
   if scope true 2>/dev/null; then scope setsid "$self" detach delegated; else setsid "$self" detach; fi </dev/null >"$lab/log" 2>&1 &
   until keeper >/dev/null; do
@@ -72,7 +79,6 @@ detach() {
   for parent in ${1:+"$own"} "$cgroup"; do
     sed 's/[^ ]\+/+&/g' "$parent/cgroup.controllers" 2>/dev/null >"$parent/cgroup.subtree_control" || true
   done
-  cd /
   with_ids --net --mount -- "$self" keep && exec 4<"/proc/$!/ns/user" && wait $! || true
   # A lab ends with its keeper. A scope that systemd has made goes when it is empty.
   echo 0 2>/dev/null >"$own/cgroup.procs" || true
