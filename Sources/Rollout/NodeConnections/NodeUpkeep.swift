@@ -23,7 +23,7 @@ public struct NodeUpkeep: Sendable {
   public struct Run: Sendable {
     public enum Result: String, Sendable {
       case never, running, done, failed
-      /// It was before the last boot, of which systemd keeps the time alone.
+      /// It was before the last boot, and the journal does not say that it failed.
       case unknown
     }
 
@@ -56,13 +56,22 @@ public struct NodeUpkeep: Sendable {
       let value = { (key: String) -> String? in values["\(task):\(key)"].flatMap { $0 == "n/a" ? nil : $0 } }
       guard lines.lists["\(task):ActiveState"]?.first == "active" else { return }
       let (start, trigger): (String?, String?) = (value("ExecMainStartTimestamp"), value("LastTriggerUSec"))
-      let result: Run.Result =
-        if value("ActiveState") == "activating" { .running } else if value("Result") != "success" {
-          .failed
-        } else if start != nil {
-          .done
-        } else { trigger == nil ? .never : .unknown }
-      runs[task] = Run(result: result, time: start ?? trigger, next: value("NextElapseUSecRealtime"))
+      let (logged, next): (String?, String?) = (value("LoggedFailure"), value("NextElapseUSecRealtime"))
+      // `reset-failed` erases the result. Nothing else changes the state of a job after its run has ended.
+      let wasReset: Bool =
+        value("ActiveState") == "inactive" && lines.lists["\(task):InvocationID"]?.count == 2
+        && value("StateChangeTimestampMonotonic") != value("InactiveEnterTimestampMonotonic")
+      if value("ActiveState") == "activating" {
+        runs[task] = Run(result: .running, time: start ?? trigger, next: next)
+      } else if value("Result") != "success" || wasReset {
+        runs[task] = Run(result: .failed, time: start ?? logged ?? trigger, next: next)
+      } else if let logged, logged.dropFirst(4) >= (start ?? "").dropFirst(4) {
+        // A full journal may have missed a later run. Without their weekdays, times sort as text.
+        runs[task] = Run(result: .failed, time: logged, next: next)
+      } else {
+        let result: Run.Result = start != nil ? .done : trigger == nil ? .never : .unknown
+        runs[task] = Run(result: result, time: start ?? trigger, next: next)
+      }
     }
   }
 }

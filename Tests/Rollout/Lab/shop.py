@@ -115,6 +115,9 @@ class Shop(ShopCase):
         eventually(lambda: self.stack.type("imagegen lab status", None).count("  ready  ") == 3)
         self.assertIn("postgresql.dump has not run yet", self.stack.type("imagegen lab status"))
         self.assertEqual(self.stack.on("db1", "systemctl is-active postgresql-dump.timer"), "active")
+        self.stack.on("db1", """chmod u-w /var/lib/shop-dumps; systemctl start postgresql-dump.service || systemctl reset-failed
+            chmod u+w /var/lib/shop-dumps""")
+        self.assertIn("postgresql.dump failed at", self.stack.type("imagegen lab status", 1))
         for title in "milk", "rice":
             self.sql(f"insert into items values ('{title}')")
             self.stack.on("db1", "systemctl start postgresql-dump.service")

@@ -59,6 +59,15 @@ is_untriggered() {
     [ "${times#* }" -le $((${times% *} + 1)) ]
 }
 
+# logged_failure UNIT: prints the time of its last start, if that has failed. Only the journal knows of earlier boots, and of a
+# start that failed for a unit or a mount that it requires.
+logged_failure() {
+  entry=$(journalctl --quiet --lines=1 --output=export --output-fields=JOB_RESULT _PID=1 "UNIT=$1" JOB_TYPE=start \
+    JOB_RESULT=done JOB_RESULT=failed JOB_RESULT=timeout JOB_RESULT=dependency JOB_RESULT=assert) || return
+  case $entry in '' | *JOB_RESULT=done*) return 0 ;; esac
+  LC_ALL=C date -u -d "@$(printf '%s\n' "$entry" | sed -n 's/^__REALTIME_TIMESTAMP=\(.*\)......$/\1/p')" '+%a %F %T UTC'
+}
+
 units='' packages=''
 for word; do
   name=${word#*:}
@@ -70,10 +79,12 @@ for word; do
       suites=$(apt-get indextargets --no-release-info --format '$(RELEASE)' 2>/dev/null) && echo "suites read $(echo "$suites" | sort -u | xargs)"
       ;;
     task:*)
-      rows=$(LC_ALL=C TZ=UTC systemctl show --property=ActiveState,Result,ExecMainStatus,ExecMainStartTimestamp,LastTriggerUSec,NextElapseUSecRealtime \
-        -- "$name.timer" "$name.service") || exit
+      rows=$(LC_ALL=C TZ=UTC systemctl show --property=ActiveState,Result,ExecMainStartTimestamp,LastTriggerUSec,NextElapseUSecRealtime \
+        --property=InvocationID,InactiveEnterTimestampMonotonic,StateChangeTimestampMonotonic -- "$name.timer" "$name.service") || exit
       printf '%s\n' "$rows" | sed -n "s/^\([A-Za-z]*\)=\(..*\)/$name:\1 \2/p"
       ! is_untriggered "$name.timer" || echo "$name:LastTriggerUSec n/a"
+      time=$(logged_failure "$name.service") || exit
+      echo "$name:LoggedFailure ${time:-n/a}"
       ;;
   esac
 done
