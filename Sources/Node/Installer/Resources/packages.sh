@@ -5,11 +5,13 @@ state=/var/lib/imagegen/packages work=/run/imagegen/apt unit=imagegen-packages.s
 listed=/run/imagegen/listed
 # apt only warns of a signature by another key, and then calls the repository unsigned, or uses its former lists.
 unverified='^[WE]: .*(GPG error|signature verification)'
-export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 APT_LISTCHANGES_FRONTEND=none UCF_FORCE_CONFFOLD=1
+# Seconds to wait for a lock.
+patience=60
+export LANGUAGE=C DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 APT_LISTCHANGES_FRONTEND=none UCF_FORCE_CONFFOLD=1
 
 # Without Pattern-Only, a name with a dot that apt does not know is a regular expression.
 apt() {
-  apt-get -q -y -o APT::Cmd::Pattern-Only=true -o DPkg::Lock::Timeout=60 -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef \
+  apt-get -q -y -o APT::Cmd::Pattern-Only=true -o DPkg::Lock::Timeout=$patience -o Dpkg::Use-Pty=0 -o Dpkg::Options::=--force-confdef \
     -o Dpkg::Options::=--force-confold "$@"
 }
 add() { apt install --no-install-recommends --no-upgrade "$@"; }
@@ -93,18 +95,26 @@ in_unit() {
   return 1
 }
 
-# Another apt may hold the lists for a moment.
-refresh() {
-  for _ in $(seq 30); do
-    apt update "$@" >$work/update 2>&1 && return
-    grep -q 'Could not get lock' $work/update || break
+# patiently COMMAND…: repeats it while another process has a lock that it needs. By itself, apt waits for dpkg's locks but
+# not for those of its lists and downloads, and dpkg waits for none.
+patiently() {
+  deadline=$(($(date +%s) + patience))
+  until "$@" 2>$work/errors; do
+    if [ "$(date +%s)" -ge $deadline ] || ! grep -qE '^(E: Could not get lock|dpkg: error: .* locked by )' $work/errors; then
+      cat $work/errors >&2
+      return 1
+    fi
     sleep 2
   done
-  cat $work/update
-  return 1
+  cat $work/errors >&2
 }
 
-mend() { [ -z "$(dpkg --audit)$(ls /var/lib/dpkg/updates)" ] || dpkg --force-confdef --force-confold --configure -a || apt -f install --no-remove; }
+refresh() { patiently apt update "$@" >$work/update 2>&1 || { cat $work/update; return 1; }; }
+
+mend() {
+  [ -z "$(dpkg --audit)$(ls /var/lib/dpkg/updates)" ] || patiently dpkg --force-confdef --force-confold --configure -a ||
+    patiently apt -f install --no-remove
+}
 
 # All of /etc, and those of the release's other paths that exist.
 listing() {
@@ -155,19 +165,19 @@ error_mode() { mode=any && eval "$(apt-config shell mode APT::Update::Error-Mode
 
 fetch() {
   if [ -n "$(ls $work/sources)" ]; then
-    case " $* " in *' ca-certificates '*) add --no-remove -o "$parts" ca-certificates || return ;; esac
+    case " $* " in *' ca-certificates '*) patiently add --no-remove -o "$parts" ca-certificates || return ;; esac
     # Or apt would silently take a package of the same name from elsewhere.
     refresh -o Dir::Etc::SourceList=/dev/null -o Dir::Etc::SourceParts=$work/sources -o APT::Get::List-Cleanup=0 \
       -o "APT::Update::Error-Mode=$(error_mode)" && ! grep -E "$unverified" $work/update && ln -s $work/sources/* $work/parts || return
   fi
   # What fails here fails again below, with apt's own words.
   going=$(simulate -o "$parts" -- "$@" | sed -n 's/^Remv //p')
-  [ -n "$going" ] || { add --no-remove -o "$parts" -- "$@"; return; }
+  [ -n "$going" ] || { patiently add --no-remove -o "$parts" -- "$@"; return; }
   ! echo "$going" | grep -vxFf $work/removable >$work/conflicts || return
   # Their daemons run on until the switch.
   # shellcheck disable=SC2086
   dpkg-query -L $going | sed -En 's,^(/usr)?/lib/systemd/system/([^/@]+\.(service|socket|timer|path))$,\2,p;
-    s,^/etc/init\.d/([^/]+)$,\1.service,p' >>/run/imagegen/removed-units && add -o "$parts" -- "$@"
+    s,^/etc/init\.d/([^/]+)$,\1.service,p' >>/run/imagegen/removed-units && patiently add -o "$parts" -- "$@"
 }
 
 # Notes the files that the new packages have made, and disables their units: a release enables those that it wants.
@@ -213,7 +223,7 @@ upgrade() {
   # By default apt only warns of a mirror that is down, and its former lists then show nothing to upgrade.
   refresh -o APT::Update::Error-Mode=any || is_cut_off || return
   ! grep -E "$unverified" $work/update && query '${binary:Package} ${Version}' >$work/versions &&
-    apt upgrade --with-new-pkgs --no-install-recommends || return
+    patiently apt upgrade --with-new-pkgs --no-install-recommends || return
   query '${binary:Package} ${Version} ${db:Status-Want}' >$work/now &&
     cut -d ' ' -f 1 $work/now | xargs apt-cache policy >$work/policy || return
   awk 'FILENAME ~ /versions$/ { old[$1] = $2 }
