@@ -164,7 +164,10 @@ struct Activation {
     }
     if !units.allSatisfy(isClean) { manager.attempt(["reset-failed"] + units.names) }
     if let old, !reloading.isEmpty { redate(new, after: old) }
-    for unit in reloading { try manage(["reload"], [unit]) }
+    for unit in reloading {
+      let isSSH: Bool = unit.name == BundleManifest.HostChanges.sshUnit
+      if isSSH { try manager.reloadSSH() } else { try manage(["reload"], [unit]) }
+    }
     try manage(["start", "--no-block"] + anchor.names, ordered)
     try manage(["restart", "--no-block"], others.filter { stale.contains($0.name) })
     try manage(["start", "--no-block"], others.filter { !stale.contains($0.name) })
@@ -281,7 +284,7 @@ struct Activation {
   ) throws(Failure) {
     typealias Host = BundleManifest.HostChanges
     guard root == "/" else { return }
-    if names.contains(Host.sshUnit) { try manager.run(["try-reload-or-restart", Host.sshUnit]) }
+    if names.contains(Host.sshUnit) { try manager.reloadSSH() }
     let kernel: KernelSettings = KernelSettings(tree: tree)
     let (former, keys): ([String], [String]) = (
       old?.manifest.kernelSettings ?? [], release?.manifest.kernelSettings ?? []

@@ -37,6 +37,22 @@ final class ServiceManager {
       .status
   }
 
+  /// Has sshd read its settings again. One that got its socket from systemd may die of a reload, as it then binds the port
+  /// itself. A restart ends no login.
+  func reloadSSH() throws(Activation.Failure) {
+    let unit: String = BundleManifest.HostChanges.sshUnit
+    guard active(among: [unit, "ssh.socket"]).count == 2 else {
+      return try run(["try-reload-or-restart", unit])
+    }
+    // If sshd fails to start, or starts too often, systemd closes the socket.
+    guard calls.run(["/usr/sbin/sshd", "-t"], input: [], outputLimit: 0, milliseconds: 60_000).status == 0
+    else {
+      throw Activation.Failure(code: .rolledBack, message: "`sshd -t` refuses the settings", unit: unit)
+    }
+    attempt(["reset-failed", unit])
+    try run(["try-restart", unit])
+  }
+
   /// Stops units whose files are gone, without systemctl's advice to reload first.
   func stopRemoved(_ names: [String], seconds: Int) {
     attempt(["stop"] + names, seconds: seconds, through: ["env", "SYSTEMD_LOG_LEVEL=err"])

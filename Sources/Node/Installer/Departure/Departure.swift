@@ -107,7 +107,9 @@ extension Session {
     if options.root == "/", !options.noStart {
       activation.manager.attempt(["daemon-reload"])
       if !departure.loginFiles.isEmpty {
-        activation.manager.attempt(["try-reload-or-restart", BundleManifest.HostChanges.sshUnit])
+        do throws(Activation.Failure) { try activation.manager.reloadSSH() } catch {
+          console.say("WARN", error.message)
+        }
       }
     }
     try asRefusal { () throws(NodeFailure) in try records.removeRest() }

@@ -85,13 +85,17 @@ remove() {
 
 # offer NODE REPOSITORY: lets the host's apt install from a directory of this machine.
 offer() {
-  local root=$lab/memory/hosts/$1/root name=${2##*/}
+  local root=$lab/memory/hosts/$1/root name=${2##*/} end=$((SECONDS + 60)) said
   umask 022
   ! cmp -s "$2/Packages" "$root/var/cache/lab/$name/Packages" || [[ ! -e $root/etc/apt/sources.list.d/$name.list ]] || return 0
   mkdir -p "$root/var/cache/lab/$name"
   cp -R "$2/." "$root/var/cache/lab/$name"
   echo "deb [trusted=yes] file:/var/cache/lab/$name ./" >"$root/etc/apt/sources.list.d/$name.list"
-  chroot "$root" /usr/bin/env -i PATH=/usr/bin apt-get -qq -o APT::Sandbox::User=root update
+  # The host's own apt may be running.
+  until said=$(chroot "$root" /usr/bin/env -i PATH=/usr/bin apt-get -qq -o APT::Sandbox::User=root update 2>&1); do
+    [[ $said == *'Could not get lock'* && $SECONDS -lt $end ]] || { echo "$said" >&2 && return 1; }
+    sleep 1
+  done
 }
 
 cgroup_of() { echo "$(<"$lab/cgroup")/host-$1"; }
@@ -161,7 +165,9 @@ power_on() {
 # await_login NODE
 await_login() {
   local end=$((SECONDS + 120))
-  until [[ $("$self" console "$1" systemctl is-active ssh.service systemd-user-sessions.service 2>/dev/null </dev/null) == $'active\nactive' ]]; do
+  # With ssh.socket, sshd starts only at the first login. is-active succeeds if one of its units is active.
+  until "$self" console "$1" sh -c 'systemctl is-active systemd-user-sessions.service && systemctl is-active ssh.service ssh.socket' \
+    &>/dev/null </dev/null; do
     [[ -e $lab/hosts/$1/power ]] || { echo "it has ended: $(tail -n 1 "$lab/hosts/$1/console")" >&2 && return 1; }
     ((SECONDS < end)) || { echo 'its sshd does not run after 120 s' >&2 && return 1; }
     sleep 0.1

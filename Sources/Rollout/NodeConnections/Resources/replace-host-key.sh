@@ -52,6 +52,8 @@ if [ ! -e "$own" ] || [ "$(public "$own")" != "$wanted" ]; then
   switch "$own"
 fi
 for file in $others; do switch "$file"; done
+# An sshd that got its socket from systemd may die of a reload.
+if systemctl is-active --quiet ssh.socket; then verb=restart; else verb=reload-or-restart; fi
 for unit in ssh.service sshd.service; do
-  ! systemctl is-active --quiet $unit || { systemctl reload-or-restart $unit; break; }
+  ! systemctl is-active --quiet $unit || { systemctl $verb $unit; break; }
 done
