@@ -30,11 +30,35 @@ extension SystemFiles {
         origin: origin, meaning: meaning),
       File(
         path: "/etc/needrestart/conf.d/imagegen.conf",
-        lines: services.flatMap(\.startedUnits).map {
+        lines: sparedUnits(beside: services).map {
           "$nrconf{override_rc}{'^' . quotemeta('\($0)') . '$'} = 0;"
         },
-        origin: origin, meaning: meaning),
+        origin: origin,
+        meaning: ChangeMeaning(.content, "leaves restarts after a library's update to `imagegen upgrade`")),
     ]
+  }
+
+  /// What needrestart must not restart. A job would start its work again.
+  private func sparedUnits(beside packaged: [Service]) -> [String] {
+    let sparesAll: Bool = toolVersion.map { $0 >= DottedVersion("0.4.0") } ?? false
+    let names: Set<Name> = votingServices.union(packaged.map(\.name.value))
+    return node.services.flatMap { service -> [String] in
+      let isSpared: Bool = names.contains(service.name.value) || (sparesAll && service.existingUnit == nil)
+      let jobs: [ServiceTask] = sparesAll ? service.tasks.filter { $0.schedule != nil } : []
+      return (isSpared ? service.startedUnits : []) + jobs.map { service.unitName(of: $0) + ".service" }
+    }
+  }
+
+  /// With all that they require, because systemd passes a restart on.
+  private var votingServices: Set<Name> {
+    var names: Set<Name> = []
+    var pending: [Name] = node.memberships.filter(\.votes).map(\.group.service.value)
+    while let name = pending.popLast() {
+      guard names.insert(name).inserted else { continue }
+      let dependencies: [Dependency] = node.services.first { $0.name.value == name }?.dependencies ?? []
+      pending += dependencies.filter { $0.strength == .requires }.map(\.service.value)
+    }
+    return names
   }
 
   /// The keys are root's files, so a rollback takes them back and no user can keep one.

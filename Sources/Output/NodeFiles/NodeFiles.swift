@@ -11,11 +11,13 @@ public import SystemdUnits
 public enum NodeFiles {
   /// `units/`, `files/`, `extra-files/` and `disk-keys/`, as far as the node asks for them, in order of path.
   ///
-  /// - Parameter units: What `NodeUnits` made of the node, for callers that have it already.
-  public static func artifacts(for node: Node, units: [UnitFile]) -> Checked<[Artifact]> {
+  /// `units` is what `NodeUnits` made of the node, and `version` is the fleet's `imagegen`.
+  public static func artifacts(
+    for node: Node, units: [UnitFile], inFleetOf version: DottedVersion? = nil
+  ) -> Checked<[Artifact]> {
     var collector = Collector(node: node)
     if node.outputs.contains(.units) { collector.add(units) }
-    if node.outputs.contains(.files) { collector.addConfiguration() }
+    if node.outputs.contains(.files) { collector.addConfiguration(inFleetOf: version) }
     collector.addSecrets()
     if node.outputs.contains(.extraFiles) { collector.addPrivateSettings() }
     return Checked(collector.artifacts.sorted { $0.path < $1.path }, collector.report)
@@ -117,7 +119,7 @@ private struct Collector {
     }
   }
 
-  mutating func addConfiguration() {
+  mutating func addConfiguration(inFleetOf version: DottedVersion?) {
     for service in node.services { addFiles(of: service) }
     if node.firstBoot.isEnabled.value {
       var steps = FirstBootText(node: node)
@@ -127,7 +129,7 @@ private struct Collector {
         "files", NodeUnits.firstBootFile, kind: .configuration, .bytes(bytes),
         node.firstBoot.isEnabled.origin)
     }
-    for file in SystemFiles(node: node).files(&report) {
+    for file in SystemFiles(node: node, toolVersion: version).files(&report) {
       let text = ConfigurationContent.comment + file.lines.joined(separator: "\n") + "\n"
       add("files", file.path, mode: file.mode, kind: .configuration, .bytes(Array(text.utf8)), file.origin)
     }

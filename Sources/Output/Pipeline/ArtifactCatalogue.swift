@@ -22,7 +22,8 @@ enum ArtifactCatalogue {
 
   static let all: [Entry] = [
     Entry(
-      output: nil, emit: { NodeFiles.artifacts(for: $0.node, units: $0.units) },
+      output: nil,
+      emit: { NodeFiles.artifacts(for: $0.node, units: $0.units, inFleetOf: $0.fleet.toolVersion) },
       meaning: NodeFiles.meaning(of:on:)),
     Entry(output: .nixos, emit: nixFiles, meaning: NixEmission.meaning(of:on:)),
     Entry(output: nil, emit: { NixEmission.diskPlan(for: $0.node) }, meaning: NixEmission.meaning(of:on:)),
