@@ -46,6 +46,8 @@ public struct NodeAnswer: Hashable, Sendable {
   public let unmanagedUnits: [String]
   /// Any units of the machine that have failed, or wait for a restart.
   public let failingUnits: [String]
+  /// The files with which netplan or ifupdown configure its interfaces.
+  public let networkFiles: [String]
   /// Its mdraid arrays, in order of name.
   public let arrays: [RunningArray]
   /// Why a part of this answer is missing. Only a question with `toleratesFaults` gets such an answer.
@@ -96,6 +98,7 @@ public struct NodeAnswer: Hashable, Sendable {
     unmanagedUnits =
       question.votingUnits.isEmpty || question.votingUnits.contains(where: active.contains) ? active : []
     failingUnits = units.failing
+    networkFiles = lists["network"] ?? []
     arrays = RunningArray.all(in: lines)
     isRemoved = values["removed"] != nil
     departure = values["leaving"].flatMap(DeparturePlan.Kind.init)

@@ -44,6 +44,17 @@ public enum HostRules {
     example: "sysctl net.core.somaxconn=512  # on the node",
     instead: "sysctl: {net.core.somaxconn: 512}  # in the profile")
 
+  /// Two tools for one network.
+  public static let otherNetworkTool: Rule = Rule(
+    "RO125", "network-configured-twice", .warning,
+    finds: "A node with `networkd: true` on which netplan or ifupdown also configures interfaces.",
+    why: """
+      systemd-networkd uses only the first file that matches an interface, which may be netplan's or the release's, and \
+      ifupdown works beside it. After its next boot, the node may have other addresses than you expect. If cloud-init \
+      writes that file, also put `network: {config: disabled}` into a file in /etc/cloud/cloud.cfg.d.
+      """,
+    example: "networkd: true  # and the node has /etc/netplan/50-cloud-init.yaml", instead: "networkd: false")
+
   /// All of them, in order of code.
-  public static let all: [Rule] = [unreadable, leaders, keptBack, lostSetting]
+  public static let all: [Rule] = [unreadable, leaders, keptBack, lostSetting, otherNetworkTool]
 }

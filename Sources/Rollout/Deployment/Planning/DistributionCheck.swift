@@ -19,6 +19,7 @@ struct DistributionCheck {
           RolloutRules.unsupported, "has no apt to upgrade with",
           help: step.node.system.upgradeHelp(for: step.node.name, next)))
     }
+    for step in steps where step.action == .install { report.merge(otherNetworkTools(step)) }
     for step in steps {
       guard let target = step.rollback, let details = target.details else { continue }
       if let task = details.oneWayTasks.first {
@@ -42,6 +43,19 @@ struct DistributionCheck {
       RolloutRules.refused, "refuses the rollback: \(rule.rawValue): \(cause)",
       help:
         "fix the release and run `\(next.command("deploy"))`; if \(exception), run `\(next.again) --skip \(rule.rawValue)`"
+    )
+  }
+
+  private func otherNetworkTools(_ step: DeploymentStep) -> Report {
+    guard step.node.profile.hasNetworkFiles.value, let files = step.answer?.networkFiles, !files.isEmpty
+    else { return Report() }
+    // netplan starts systemd-networkd only while it has interfaces for it.
+    let enable: String = next.run("systemctl enable systemd-networkd", on: step.node.name.description)
+    return step.node.finding(
+      HostRules.otherNetworkTool,
+      "has `networkd: true`, but also configures its network in \(RolloutTalk.printable(files.abridged()))",
+      help:
+        "remove `networkd: true`; or after this rollout run `\(enable)`, and remove the profile's interfaces from there"
     )
   }
 

@@ -41,6 +41,11 @@ elif [ -d /run/systemd/system ]; then
   echo 'unreadable systemd does not list its units'
 fi
 describe_arrays
+# Files with which netplan or ifupdown configure an interface.
+{
+  grep -lsE '^[^#]*\b(ethernets|bonds|bridges|vlans)"?:' /etc/netplan/*.yaml /run/netplan/*.yaml /lib/netplan/*.yaml
+  [ ! -x /sbin/ifup ] || grep -lsE '^\s*iface\s.*\s(static|dhcp|auto)\b' /etc/network/interfaces /etc/network/interfaces.d/*
+} | sed 's/^/network /'
 
 kernel=$(uname -r)
 echo "kernel $kernel"
