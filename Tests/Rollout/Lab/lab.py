@@ -215,6 +215,7 @@ class LabCase(unittest.TestCase):
     example, nodes = "profiles/examples/clusters/etcd", NODES
     fleet = None  # Default: the name of the example's directory.
     debian, packages, network = DEBIAN, BARE, NETWORK
+    offered = ()  # Packages that the hosts' apt can install.
     # Whether etcd's election decides the order. Without it node02 changes first and node01 last, and the profile also
     # suits NixOS and earlier versions.
     elects = False
@@ -224,7 +225,7 @@ class LabCase(unittest.TestCase):
         # unittest skips its cleanups when it is interrupted, and the hosts would keep running.
         atexit.register(cls.doClassCleanups)
         signal.signal(signal.SIGTERM, signal.default_int_handler)
-        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet, cls.packages, network=cls.network,
+        cls.lab = Lab(ROOT / cls.example, cls.nodes, cls.addClassCleanup, cls.fleet, cls.packages, cls.offered, network=cls.network,
                       debian=cls.debian)
         if cls.example == LabCase.example and not cls.elects:
             for key in ("leader", "step-down"):
