@@ -53,6 +53,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   case formerKey = "ND051"
   case firstKey = "ND052"
   case foreignData = "ND063"
+  case droppedPort = "ND064"
 
   /// The status that the installer ends with where the rule refuses.
   public var code: ExitCode {
@@ -66,6 +67,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .command, .account, .kernel, .package: .missingFeature
     case .bytes, .inodes, .mountOptions, .memory: .space
     case .port, .address: .port
+    case .droppedPort: .rolledBack
     case .unitText, .requiredUnit, .foreignUnit, .mask, .unitProgram, .environmentFile, .variable,
       .unitAccount, .loadedCode, .orderingCycle:
       .units

@@ -25,7 +25,7 @@ extension NodeRule {
       .command, .account, .kernel, .bytes, .inodes, .mountOptions, .port, .address, .unitText, .requiredUnit,
       .foreignUnit, .mask, .unitProgram, .environmentFile, .variable, .unitAccount, .loadedCode, .validity,
       .secretMode, .clockSource, .date, .peerName, .quorum, .otherSet, .ownFolder, .diskLayout,
-      .orderingCycle,
+      .orderingCycle, .droppedPort,
       .memory, .package, .oneWay, .unfitSecret, .formerKey, .firstKey, .foreignData:
       .asTold
     }

@@ -48,6 +48,7 @@ extension BundleManifest.Unit {
   /// The unit that loads the node's firewall, and the file that it loads.
   public static let firewall = "imagegen-firewall.service"
   public static let firewallRules = "etc/imagegen/firewall.nft"
+  public static let firewallProgram: String = "/usr/sbin/nft"
 
   /// Its role. Manifests of imagegen 0.1.0 state none, but steps and the firewall have fixed names in them.
   public var role: Role {

@@ -15,6 +15,8 @@ struct Activation {
 
   /// The units that start now, if not all. The others stay unsettled, for `recover`.
   var only: [String] = []
+  /// Only for a new release: a way back is never refused.
+  var dropped: DroppedPorts?
 
   /// Why a release is not to stay.
   struct Failure: Error {
@@ -22,6 +24,8 @@ struct Activation {
     var message: String
     /// The unit that is the cause.
     var unit: String?
+    /// The same with its rule and its help, if it has these.
+    var refusal: Refusal?
   }
 
   private var unsettled: UnsettledUnits { UnsettledUnits(tree: tree, console: console) }
@@ -144,7 +148,12 @@ struct Activation {
       // The new rules do not close a port that only the old process listens on.
       let moving = units.filter { leavesPort($0, from: old, to: new) }
       try manage(["stop"], moving, seconds: moving.stopSeconds)
+      let changing: [String] = (units + deferred).names + new.packageUnits.filter(interrupted.contains)
+      let lingering: [String] =
+        try dropped?.demandSilence(but: changing + reloading.names).filter(changing.contains) ?? []
+      if !lingering.isEmpty { try manager.run(["stop"] + lingering, seconds: new.units.stopSeconds) }
       try manage(["reload-or-restart"], firewall)
+      try dropped?.close()
     }
     // systemd would restart them with what they require, before their turn.
     let held: [ReleaseUnit] = deferred.filter { later in
@@ -176,6 +185,10 @@ struct Activation {
     if !released.isEmpty { manager.attempt(["try-restart", "--no-block"] + released) }
     if !added.isEmpty { manager.attempt(["start", "--no-block"] + added) }
     try watch.wait()
+    if let dropped {
+      try dropped.demandSilence()
+      try manage(["reload"], firewall)
+    }
     settle()
     if !deferred.isEmpty { unsettled.add(deferred.names) }
   }
@@ -392,6 +405,7 @@ extension Console {
   /// Says why a release is not to stay. The first unit to fail is the cause, whatever happens on the way back.
   func say(_ failure: Activation.Failure) {
     failedUnit = failedUnit ?? failure.unit
+    if let refusal = failure.refusal { return refuse(refusal) }
     say("ERROR", failure.message, about: failure.unit)
   }
 }

@@ -51,6 +51,8 @@ final class InstallOptions {
   var overwritten: [String] = []
   /// `remove` and `eject` only say what they would do.
   var isDryRun = false
+  /// `health` watches a release that has just been installed, and not a way back.
+  var isNew: Bool = false
   /// `plan` checks as well.
   var checks: Bool = false
   /// The digest that the bundle must have.
@@ -73,7 +75,7 @@ final class InstallOptions {
       switch name {
       case "--": options.words += Array(rest); rest = []
       case "--json", "--no-start", "--live", "--for-good", "--unless-confirmed", "--if-unconfirmed",
-        "--partial", "--dry-run", "--check":
+        "--partial", "--dry-run", "--check", "--new":
         guard inline == nil else { return .failure(UsageError("\(name) takes no value")) }
         options.set(name)
       case "--root", "--keys", "--secrets", "--from", "--skip", "--allow-downgrade", "--timeout",
@@ -126,6 +128,7 @@ final class InstallOptions {
     switch name {
     case "--json": isJSON = true
     case "--live": isLive = true
+    case "--new": isNew = true
     case "--partial": isPartial = true
     case "--dry-run": isDryRun = true
     case "--check": checks = true

@@ -153,6 +153,9 @@ public enum InstallerProgram {
     if options.steady != nil, !switches, verb.name != "health" || count != 0 {
       return "--steady is an option of health without STEP, of install and secrets, and of rollback with --to"
     }
+    if options.isNew, verb.name != "health" || count != 0 {
+      return "--new is an option of health without STEP"
+    }
     if !options.only.isEmpty, !["install", "secrets"].contains(verb.name) || options.noStart {
       return "--only is an option of install and secrets, without --no-start"
     }
@@ -271,6 +274,7 @@ public enum InstallerProgram {
         "  --timeout SECONDS      time limit for health and cluster-health, and for the services of install and secrets",
         "  --steady TIME          health, install, secrets, rollback --to: how long services have to stay ready",
         "  --live                 health: wait until the service is live instead of ready",
+        "  --new                  health: also fail if the unconfirmed release listens on a private port that it drops",
         "  --leader-srv NAME      join: ask the leaders in these DNS SRV records",
         "  --json                 print JSON lines; blank: read those of journalctl", "  --help, --version",
       ]

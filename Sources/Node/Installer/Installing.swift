@@ -125,7 +125,9 @@ extension Session {
     } catch {
       throw undone(switching, old, error, wasSettled)
     }
-    let result = try activate(switching, from: old, to: found.release, leaves: old?.id)
+    let dropped: DroppedPorts? =
+      options.root == "/" ? DroppedPorts(from: old, to: found.release, in: tree) : nil
+    let result = try activate(switching, from: old, to: found.release, leaves: old?.id, dropped: dropped)
     return result == .done ? found.checked : result
   }
 
@@ -377,13 +379,16 @@ extension Session {
 
   /// Has the new release run, and goes back when it does not live. `leaves`: what `previous` names then.
   func activate(
-    _ switching: Switching, from old: InstalledRelease?, to new: InstalledRelease, leaves: String?
+    _ switching: Switching, from old: InstalledRelease?, to new: InstalledRelease, leaves: String?,
+    dropped: DroppedPorts? = nil
   ) throws(Refusal) -> ExitCode {
     if !options.noStart {
       do throws(Activation.Failure) {
         // A release is only confirmed if all its services run, also unchanged ones that were down before.
         let idle = options.confirmWithin == nil ? [] : activation.idle(new).map { $0.name }
-        try activation.run(from: old, to: new, idle: idle)
+        var forwards: Activation = activation
+        forwards.dropped = dropped
+        try forwards.run(from: old, to: new, idle: idle)
       } catch {
         console.say(error)
         return try goBack(switching, from: new, to: old, error.code)

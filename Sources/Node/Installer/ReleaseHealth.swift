@@ -54,6 +54,12 @@ struct ReleaseHealth {
       console.say("ERROR", "no release is installed")
       return 3
     }
+    var dropped: DroppedPorts?
+    do throws(NodeFailure) {
+      if options.isNew { dropped = DroppedPorts(from: try Recovery.former(tree), to: release, in: tree) }
+    } catch {
+      return end([], error.message)
+    }
     let calls = tree.calls
     let began = calls.milliseconds()
     let deadline = began + (options.timeout.map { $0 * 1000 } ?? UnitWatch.patience * 1000)
@@ -81,6 +87,11 @@ struct ReleaseHealth {
         }
         services[index] = Service(
           unit: new.unit.name, isLive: true, isReady: false, reason: "it has restarted")
+      }
+      // A service may begin to listen some time after its start.
+      do throws(Activation.Failure) { try dropped?.demandSilence() } catch {
+        console.say(error)
+        return end(services, isReady: false)
       }
       let failed = services.filter { !$0.isReady }
       let now = calls.milliseconds()
@@ -123,11 +134,15 @@ struct ReleaseHealth {
 
   private func end(_ services: [Service], _ problem: String?) -> Int32 {
     if let problem { console.say("ERROR", problem, about: services.first { !$0.isReady }?.unit) }
+    return end(services, isReady: problem == nil)
+  }
+
+  private func end(_ services: [Service], isReady: Bool) -> Int32 {
     console.result(
       console.isJSON
         ? JSONValue.object([
-          "ready": .bool(problem == nil), "services": .array(services.map { $0.json }),
-        ]).compact : Array((problem == nil ? "ready" : "not ready").utf8))
-    return problem == nil ? 0 : 1
+          "ready": .bool(isReady), "services": .array(services.map { $0.json }),
+        ]).compact : Array((isReady ? "ready" : "not ready").utf8))
+    return isReady ? 0 : 1
   }
 }

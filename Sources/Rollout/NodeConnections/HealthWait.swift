@@ -34,9 +34,13 @@ public struct HealthWait: Sendable {
 
 extension NodeShell {
   /// Waits for the services of the active bundle.
-  public func health(_ wait: HealthWait, on host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
+  ///
+  /// - Parameter isNew: Whether this rollout has installed it.
+  public func health(_ wait: HealthWait, isNew: Bool = false, on host: RemoteHost)
+    async throws(ConnectionFailure) -> Outcome
+  {
     let words = ["health", "--steady", "\(wait.steady)", "--timeout", "\(wait.seconds)"]
-    return try await health(wait, Self.installerScript, words, on: host)
+    return try await health(wait, Self.installerScript, words + (isNew ? ["--new"] : []), on: host)
   }
 
   /// Waits for the services of a NixOS system.

@@ -477,6 +477,16 @@ extension NodeRule {
         example: "state: {data: {path: postgresql}}",
         instead: "user: postgres\nwrites: [/var/lib/postgresql]",
         skipWhen: "The data is meant for this service, and nothing else uses it.")
+    case .droppedPort:
+      NodeManual(
+        "ND064", "dropped-port-still-listens",
+        finds: "A service that still listens on a private port that the release no longer names.",
+        why: """
+          The firewall closes only the ports that a release names, so everyone could connect. The node checks this after \
+          the switch, and goes back.
+          """,
+        example: "ports: {}  # was {admin: {tcp: 1884, from: [peers]}}",
+        instead: "ports: {admin: {tcp: 1884, from: [clients]}}  # if everyone may connect")
     }
   }
 }

@@ -374,7 +374,7 @@ import Testing
     ["check", "x", "--manifest", "-"],
     ["secrets"], ["confirm"], ["install", "x", "--for-good"], ["rollback", "--unless-confirmed"],
     ["stage", "x", "--confirm-within", "1m"], ["status", "--steady", "1s"], ["gc", "--to", "x"],
-    ["stage", "x", "--steady", "1s"], ["plan", "x", "--partial"],
+    ["stage", "x", "--steady", "1s"], ["plan", "x", "--partial"], ["status", "--new"],
     ["rollback", "--to", "x", "--if-unconfirmed"],
     ["rollback", "--to", "x", "--for-good", "--confirm-within", "1m"],
   ]) func `a command line that makes no sense is refused`(words: [String]) {

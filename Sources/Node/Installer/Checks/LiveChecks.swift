@@ -29,7 +29,8 @@ extension Inspection {
           $0.number == socket.port && $0.transport == socket.transport
         })
       else { continue }
-      let owner = socket.owner
+      let existing: [String] = manifest.units.filter { $0.isExisting && $0.name == port.unit }.map { $0.name }
+      let owner: String? = (try? socket.unit(among: existing, tree)) ?? socket.owner
       // systemd itself has the socket of a socket unit open.
       let isActivated: Bool = (current?.manifest.ports ?? []).contains { former in
         former.number == port.number && former.transport == port.transport && former.socket != nil

@@ -74,7 +74,7 @@ struct BundleUpdater: NodeUpdater {
   }
 
   func health(_ wait: HealthWait) async throws(ConnectionFailure) -> Outcome {
-    try await shell.health(wait, on: host)
+    try await shell.health(wait, isNew: step.action == .install, on: host)
   }
 
   var confirmation: NodeCommand { .installer(["confirm", step.target] + run) }
