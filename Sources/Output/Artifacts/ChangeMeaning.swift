@@ -34,6 +34,8 @@ public struct ChangeMeaning: Sendable {
   public private(set) var opens: Set<String> = []
   /// Ports that are no longer reachable.
   public private(set) var closes: Set<String> = []
+  /// Ports that the firewall no longer closes, and where a program may still listen.
+  public private(set) var unprotected: Set<String> = []
   private var sentences: [Part] = []
 
   private struct Part {
@@ -74,10 +76,13 @@ public struct ChangeMeaning: Sendable {
   }
 
   /// Ports that differ between two sets; `nil` for none.
-  public static func ports(from former: Set<String>, to next: Set<String>) -> ChangeMeaning? {
+  public static func ports(from former: Set<String>, to next: Set<String>, unprotected: Set<String> = [])
+    -> ChangeMeaning?
+  {
     var meaning = ChangeMeaning()
     meaning.opens = next.subtracting(former)
-    meaning.closes = former.subtracting(next)
+    meaning.closes = former.subtracting(next).subtracting(unprotected)
+    meaning.unprotected = unprotected
     return meaning.parts.isEmpty ? nil : meaning
   }
 
@@ -93,6 +98,7 @@ public struct ChangeMeaning: Sendable {
       whole.stops.formUnion(next.stops)
       whole.opens.formUnion(next.opens)
       whole.closes.formUnion(next.closes)
+      whole.unprotected.formUnion(next.unprotected)
       whole.sentences += next.sentences.filter { seen.insert($0.words).inserted }
     }
     return whole
@@ -110,7 +116,8 @@ public struct ChangeMeaning: Sendable {
 
   private var parts: [Part] {
     let lists: [(ChangeClass, String, Set<String>)] = [
-      (.port, "opens", opens), (.port, "closes", closes), (.restart, "restarts", restarts),
+      (.port, "opens", opens), (.port, "closes", closes), (.port, "stops protecting", unprotected),
+      (.restart, "restarts", restarts),
       (.restart, "starts", starts), (.restart, "stops", stops), (.reload, "reloads", reloads),
     ]
     return sentences

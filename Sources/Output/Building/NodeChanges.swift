@@ -39,6 +39,7 @@ public struct NodeChanges {
   public var wipes: [String] { entries.contains { $0.meaning.kind == .wipe } ? disks : [] }
   public var opens: [String] { union(\.opens) }
   public var closes: [String] { union(\.closes) }
+  public var unprotected: [String] { union(\.unprotected) }
   /// Units that the node gets.
   public var starts: [String] { union(\.starts) }
   /// Units that the node loses.

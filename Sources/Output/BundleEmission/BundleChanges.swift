@@ -24,7 +24,8 @@ extension BundleEmission {
       return change.former.bytes(
         of: path.hasPrefix(units) ? "units/" + path.dropFirst(units.count) : "files/" + path)
     }
-    return installation(of: new, after: old, oldTexts: texts)
+    let rules: [UInt8] = change.next.bytes(of: "files/" + BundleManifest.Unit.firewallRules) ?? []
+    return installation(of: new, rules: rules, after: old, oldTexts: texts)
       ?? ChangeMeaning.idle("imagegen-install restarts nothing for it")
   }
 
@@ -34,13 +35,21 @@ extension BundleEmission {
 
   /// What `imagegen-install plan` says as well, and for the same reasons.
   static func installation(
-    of new: BundleManifest, after old: BundleManifest?, oldTexts: ReleaseChange.Texts
+    of new: BundleManifest, rules: [UInt8], after old: BundleManifest?, oldTexts: ReleaseChange.Texts
   ) -> ChangeMeaning? {
-    let ports = { (manifest: BundleManifest) in Set(manifest.ports.map { "\($0.transport) \($0.number)" }) }
+    let ports = { (rows: [BundleManifest.Port]) in Set(rows.map { "\($0.transport) \($0.number)" }) }
     let change = ReleaseChange(
       from: old, to: new, secrets: renewedSecrets(in: new, after: old), oldTexts: oldTexts)
     let former = Set(old?.units.flatMap(\.startedNames) ?? [])
     let next = Set(new.units.flatMap(\.startedNames))
+    // Only the end of a generated unit is sure to end its listener.
+    let ending: [String] = (old?.units ?? []).filter { !$0.isExisting }.map(\.name).filter(
+      change.stops.contains)
+    let closed: [BundleManifest.Port] =
+      old.map { ClosedPorts.all(of: $0, rules: oldTexts(BundleManifest.Unit.firewallRules) ?? []) } ?? []
+    let silent: Set<String> = ports(closed.filter { ending.contains($0.unit) }).subtracting(ports(new.ports))
+    let unprotected: Set<String> = ports(closed).subtracting(silent)
+      .subtracting(ports(ClosedPorts.all(of: new, rules: rules)))
     let packages = { (verb: String, manifest: BundleManifest, other: BundleManifest?) -> ChangeMeaning? in
       let names = manifest.host.packages.filter { other?.host.packages.contains($0) != true }
       return names.isEmpty ? nil : ChangeMeaning(.content, "\(verb) \(names.joined(separator: ", "))")
@@ -48,7 +57,7 @@ extension BundleEmission {
     return .all(
       [
         packages("installs", new, old), old.flatMap { packages("leaves installed", $0, new) },
-        .ports(from: old.map(ports) ?? [], to: ports(new)),
+        .ports(from: ports(old?.ports ?? []), to: ports(new.ports), unprotected: unprotected),
         .units(
           restarts: change.restarts.filter(former.contains), reloads: change.reloads.filter(former.contains),
           starts: (change.restarts + change.reloads).filter { !former.contains($0) && next.contains($0) },

@@ -76,7 +76,8 @@ enum DiffCommand {
     }
     if node.reboots { lines.append("reboots") }
     for (word, names) in [
-      ("opens", node.opens), ("closes", node.closes), ("restarts", node.restarts), ("reloads", node.reloads),
+      ("opens", node.opens), ("closes", node.closes), ("stops protecting", node.unprotected),
+      ("restarts", node.restarts), ("reloads", node.reloads),
       ("starts", node.starts),
       ("stops", node.stops),
     ]
@@ -97,6 +98,7 @@ enum DiffCommand {
         "reboots": .bool(node.reboots),
         "opens": .strings(node.opens),
         "closes": .strings(node.closes),
+        "unprotected": node.unprotected.isEmpty ? nil : .strings(node.unprotected),
         "restarts": .strings(node.restarts), "reloads": .strings(node.reloads),
         "starts": .strings(node.starts),
         "stops": .strings(node.stops),

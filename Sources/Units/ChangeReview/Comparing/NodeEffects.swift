@@ -16,6 +16,9 @@ enum NodeEffects {
           .on(nodes)
       }
     }
+    let unprotected: [Change] = groups(of: nodes) { $0.unprotected }.map { nodes, names in
+      Change(.port, "stops protecting \(names: names)", ["unprotected": .strings(names)]).on(nodes)
+    }
     let remarks = ChangeLimit.words.compactMap(ChangeLimit.init).flatMap { limit in
       groups(of: nodes) { $0.remarks(of: limit) }.flatMap { nodes, remarks in
         remarks.map {
@@ -23,7 +26,7 @@ enum NodeEffects {
         }
       }
     }
-    return listed + remarks
+    return listed + unprotected + remarks
   }
 
   /// The names that the same nodes have, those of the most nodes first.
