@@ -130,7 +130,7 @@ private struct Collector {
         node.firstBoot.isEnabled.origin)
     }
     for file in SystemFiles(node: node, toolVersion: version).files(&report) {
-      let text = ConfigurationContent.comment + file.lines.joined(separator: "\n") + "\n"
+      let text = file.interpreter + ConfigurationContent.comment + file.lines.joined(separator: "\n") + "\n"
       add("files", file.path, mode: file.mode, kind: .configuration, .bytes(Array(text.utf8)), file.origin)
     }
   }

@@ -15,6 +15,8 @@ struct SystemFiles {
     /// What another content means for the running node.
     let meaning: ChangeMeaning
     var mode: UInt16 = 0o644
+    /// The first line of a script.
+    var interpreter: String = ""
   }
 
   let node: Node
@@ -35,7 +37,8 @@ struct SystemFiles {
   }
 
   private func all(_ report: inout Report) -> [File] {
-    [hosts, modules, sysctl(&report), accounts, directories, firewall(&report)] + networks + aptFiles
+    [hosts, modules, sysctl(&report), accounts, directories, firewall(&report), firewallGenerator] + networks
+      + aptFiles
       + loginFiles + stamps
   }
 
@@ -68,6 +71,14 @@ struct SystemFiles {
     return File(
       path: NodeFirewall.path, lines: firewall?.lines ?? [], origin: node.hasFirewall.origin,
       meaning: ChangeMeaning(.port, "reconfigures the firewall"))
+  }
+
+  private var firewallGenerator: File {
+    File(
+      path: NodeFirewall.generatorPath, lines: NodeFirewall(node)?.generatorLines ?? [],
+      origin: node.hasFirewall.origin,
+      meaning: ChangeMeaning(.content, "changes how nftables.service treats the firewall"), mode: 0o755,
+      interpreter: "#!/bin/sh\n")
   }
 
   /// modules-load.d(5).

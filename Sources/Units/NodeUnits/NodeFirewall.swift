@@ -9,7 +9,11 @@ internal import SystemdUnits
 public struct NodeFirewall {
   /// The file that nft(8) loads.
   public static let path = "/" + BundleManifest.Unit.firewallRules
-  private static let program = "/usr/sbin/nft"
+  /// The script that makes nftables.service keep the table.
+  public static let generatorPath: String = "/etc/systemd/system-generators/imagegen-firewall"
+  /// What that writes. It sorts after the host's own drop-ins, which may reset commands.
+  private static let dropIn: String = "nftables.service.d/zz-imagegen-firewall.conf"
+  private static let program: String = BundleManifest.Unit.firewallProgram
 
   private let node: Node
 
@@ -31,7 +35,7 @@ public struct NodeFirewall {
       let numbers = Set(ports.filter { $0.transport == transport }.map(\.number.value))
         .subtracting(open[transport] ?? []).sorted()
       guard !numbers.isEmpty else { return nil }
-      return "\(transport.rawValue) dport { \(numbers.map(\.description).joined(separator: ", ")) } drop"
+      return ClosedPorts.rule(transport.rawValue, numbers.map { Int($0.value) })
     }
     let rules = ["iifname \"lo\" accept", "ct state established,related accept"] + access.lines + closing
     var chains: [String] = Self.chain("input", priority: "filter", rules)
@@ -47,8 +51,17 @@ public struct NodeFirewall {
       + rules.map { "    " + $0 } + ["  }"]
   }
 
-  /// Loads the table before the network is up. Debian's nftables.service removes all tables when it starts, reloads or
-  /// stops: this unit follows it.
+  /// The generator's lines, without the one that names its interpreter.
+  public var generatorLines: [String] {
+    let values: [String] = [
+      "firewall=\(BundleManifest.Unit.firewall)", "rules=\(Self.path)", "nft=\(Self.program)",
+      "drop_in=\(Self.dropIn)",
+    ]
+    return values
+      + Resource.nftablesGenerator.split(separator: "\n").filter { !$0.hasPrefix("#!") }.map(String.init)
+  }
+
+  /// Loads the table before the network is up.
   var unit: UnitFile {
     let origin = node.hasFirewall.origin
     let standard = Origin.standard("firewall.unit")
@@ -60,12 +73,17 @@ public struct NodeFirewall {
     unit.add("Before", "network-pre.target shutdown.target", standard)
     unit.add("Conflicts", "shutdown.target", standard)
     unit.add("After", "nftables.service", standard)
-    unit.add("PartOf", "nftables.service", standard)
     unit.add("ReloadPropagatedFrom", "nftables.service", standard)
+    // The rules and the generator are links into this directory.
+    unit.add("RequiresMountsFor", "/var/lib/imagegen/releases", standard)
     var service = UnitLines()
     service.add("Type", "oneshot", standard)
     service.add("RemainAfterExit", "yes", standard)
     service.add("ExecStart", "\(Self.program) -f \(Self.path)", origin)
+    // At boot, systemd runs generators before it has mounted a separate /var.
+    service.add(
+      "ExecStartPost",
+      "-+/bin/sh -c \"test -e /run/systemd/generator/\(Self.dropIn) || systemctl daemon-reload\"", standard)
     service.add("ExecReload", "\(Self.program) -f \(Self.path)", origin)
     service.add("ExecStop", "-\(Self.program) delete table inet imagegen", origin)
     for (key, value) in Self.sandbox { service.add(key, value, standard) }
