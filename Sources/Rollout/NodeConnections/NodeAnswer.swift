@@ -50,6 +50,9 @@ public struct NodeAnswer: Hashable, Sendable {
   public let networkFiles: [String]
   /// Its mdraid arrays, in order of name.
   public let arrays: [RunningArray]
+  /// Where ufw is enabled, its rules as `iptables -S` and `ip6tables -S` print them.
+  public let ufw: [String]
+  public let ufw6: [String]
   /// Why a part of this answer is missing. Only a question with `toleratesFaults` gets such an answer.
   public let fault: NodeFault?
   /// Whether the question's spare installer has answered, as the node's own cannot.
@@ -100,6 +103,7 @@ public struct NodeAnswer: Hashable, Sendable {
     failingUnits = units.failing
     networkFiles = lists["network"] ?? []
     arrays = RunningArray.all(in: lines)
+    (ufw, ufw6) = (lists["iptables"] ?? [], lists["ip6tables"] ?? [])
     isRemoved = values["removed"] != nil
     departure = values["leaving"].flatMap(DeparturePlan.Kind.init)
     owesUpdateTasks = values["owed"] != nil

@@ -55,6 +55,13 @@ public enum HostRules {
       """,
     example: "networkd: true  # and the node has /etc/netplan/50-cloud-init.yaml", instead: "networkd: false")
 
+  /// A second firewall.
+  public static let closedByUfw: Rule = Rule(
+    "RO126", "port-closed-by-ufw", .warning,
+    finds: "A port for clients or peers that ufw closes on the node.",
+    why: "The node checks its services from within, so it is ready although no other host gets through.",
+    example: "ufw allow 22/tcp; ufw enable  # on a node that serves port 8000", instead: "ufw allow 8000/tcp")
+
   /// All of them, in order of code.
-  public static let all: [Rule] = [unreadable, leaders, keptBack, lostSetting, otherNetworkTool]
+  public static let all: [Rule] = [unreadable, leaders, keptBack, lostSetting, otherNetworkTool, closedByUfw]
 }

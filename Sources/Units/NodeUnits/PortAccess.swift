@@ -36,6 +36,30 @@ public struct PortAccess {
   /// Rules of nft(8) that accept what only some may reach, one a line.
   public var lines: [String] { rules.texts }
 
+  /// A port that other hosts may reach.
+  public struct Opening {
+    public let transport: Port.TransportProtocol
+    public let number: PortNumber
+    /// `nil` for everyone.
+    public let callers: AddressBlock?
+    public let isIPv6: Bool
+  }
+
+  /// All that another firewall has to admit.
+  public var openings: [Opening] {
+    let families: [Bool] =
+      node.addresses.isEmpty ? [false] : node.addresses.map { $0.address.value.width == 128 }
+    var found: [Opening] = []
+    for transport in Port.TransportProtocol.allCases {
+      for number in open[transport] ?? [] {
+        found += families.map {
+          Opening(transport: transport, number: number.value, callers: nil, isIPv6: $0)
+        }
+      }
+    }
+    return found + rules.openings
+  }
+
   /// The first port with such a rule.
   public var origin: Origin? { rules.origin }
 
@@ -144,6 +168,17 @@ public struct PortAccess {
       if lines[line] == nil { order.append(line) }
       lines[line, default: []].insert(port.number.value)
       origin = origin ?? port.number.origin
+    }
+
+    var openings: [Opening] {
+      order.flatMap { line -> [Opening] in
+        let callers: AddressBlock? = line.source.flatMap {
+          AddressBlock($0) ?? AddressBlock("\($0)/\(line.isIPv6 ? 128 : 32)")
+        }
+        return (lines[line] ?? []).sorted().map {
+          Opening(transport: line.transport, number: $0, callers: callers, isIPv6: line.isIPv6)
+        }
+      }
     }
 
     var texts: [String] {

@@ -41,6 +41,11 @@ elif [ -d /run/systemd/system ]; then
   echo 'unreadable systemd does not list its units'
 fi
 describe_arrays
+if grep -qsi '^ENABLED=.\?yes' /etc/ufw/ufw.conf; then
+  for tables in iptables ip6tables; do
+    PATH=$PATH:/usr/sbin "$tables" -w 5 -S | sed -nE "s/^-. (INPUT|ufw6?-user-input)/$tables &/p"
+  done
+fi
 # Files with which netplan or ifupdown configure an interface.
 {
   grep -lsE '^[^#]*\b(ethernets|bonds|bridges|vlans)"?:' /etc/netplan/*.yaml /run/netplan/*.yaml /lib/netplan/*.yaml
