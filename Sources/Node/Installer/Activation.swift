@@ -183,7 +183,8 @@ struct Activation {
     let added = new.packageUnits.filter { interrupted.contains($0) || !former.contains($0) }
     let released = added.filter { old?.units.names.contains($0) == true }
     if !released.isEmpty { manager.attempt(["try-restart", "--no-block"] + released) }
-    if !added.isEmpty { manager.attempt(["start", "--no-block"] + added) }
+    let booting: [String] = added.filter(new.startsAtBoot)
+    if !booting.isEmpty { manager.attempt(["start", "--no-block"] + booting) }
     try watch.wait()
     if let dropped {
       try dropped.demandSilence()

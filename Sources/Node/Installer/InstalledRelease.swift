@@ -151,6 +151,9 @@ final class InstalledRelease {
   /// Units that its packages had enabled, and no service names. They start and stop with it, and nothing watches them.
   var packageUnits: [String] { Set(wants.keys.map { Places.name($0) }).subtracting(units.names).sorted() }
 
+  /// Whether a target wants this unit of a package. One that only another service wants starts with that service.
+  func startsAtBoot(_ unit: String) -> Bool { wants.keys.contains { $0.hasSuffix(".target.wants/" + unit) } }
+
   /// The units that it starts or stops without a row in its manifest.
   var otherUnits: [String] { packageUnits + manifest.host.masks }
 

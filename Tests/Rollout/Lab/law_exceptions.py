@@ -10,6 +10,7 @@ from lab import ROOT
 PAGE = ROOT / "docs/reference/promises.md"
 # What a package makes under another name than its own.
 UNLISTED = {"netbase": ("/etc/networks",), "dirmngr": ("/etc/systemd/user/sockets.target.wants",),
+            "netavark": ("/etc/systemd/system/firewalld.service.wants",),
             "podman": ("/etc/systemd/system/default.target.wants", "/etc/systemd/system/sockets.target.wants", "/root/.config",
                        "/root/.config/cni", "/root/.config/cni/net.d", "/root/.config/cni/net.d/cni.lock")}
 

@@ -187,7 +187,7 @@ settle() {
   sort -u $state/pending | while read -r name; do
     [ -z "$name" ] || [ -n "$(missing "$name")" ] || echo "$name"
   done >$work/added
-  grep -E '^/etc/systemd/system/(multi-user|default|graphical|sysinit|timers|sockets|paths)\.target\.wants/[^ ]*$' $work/new |
+  grep -E '^/etc/systemd/system/((multi-user|default|graphical|sysinit|timers|sockets|paths)\.target|[^ /@]+\.service)\.wants/[^ ]*$' $work/new |
     while read -r link; do withhold "$link" || exit; done || return
   cat $work/added >>$state/installed && sync -f $state && rm -f $state/before $state/pending $state/paths
 }
