@@ -89,7 +89,7 @@ class Cluster(StackCase):
     def test_5_a_node_that_is_elected_during_the_rollout_goes_last(self):
         run = self.stack.start("exec imagegen lab deploy patroni --yes --restart db").until("switches").signal(signal.SIGSTOP)
         first, second, third = re.findall(r"^ +(pg\d) .*restarts", run.log.read_text(), re.MULTILINE)
-        self.stack.on(third, f"patronictl -c /etc/patroni/config.yml switchover --master {third} --candidate {second} --force")
+        self.stack.on(third, f"patronictl -c /etc/patroni/config.yml switchover --leader {third} --candidate {second} --force")
         eventually(lambda: works(self.network.json, f"http://{NODES[second]}:8008/primary"))
         said = run.signal(signal.SIGCONT).end()
         self.assertEqual(re.findall(r"(\w+): switches", said), [first, third, second])
