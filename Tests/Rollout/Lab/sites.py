@@ -178,6 +178,16 @@ class Settings(SiteCase):
         self.profile("port: 2200")
         self.answers()
 
+    def test_the_right_key_works_straight_after_several_tries_with_a_wrong_one(self):
+        """Debian 13's sshd drops the operator's connections for a while after the fourth."""
+        self.lab.on("node01", "systemctl reset-failed ssh; systemctl restart ssh")
+        self.lab.run("ssh-keygen -q -t ed25519 -N '' -f $LAB/wrong")
+        self.configure(user=f"IdentitiesOnly yes\nIdentityFile {self.lab.directory}/wrong\n")
+        for _ in range(4):
+            self.assertIn("refuses the login", self.lab.run("imagegen run node01 -c true", 1))
+        self.configure()
+        self.answers()
+
     def test_a_name_that_works_wins_over_the_address(self):
         self.profile(address=SECOND)
         self.configure(user=f"Host node01\n  HostName {FIRST}\n")

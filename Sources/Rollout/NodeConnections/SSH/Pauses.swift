@@ -1,11 +1,14 @@
 /// How long to wait before each further attempt to connect.
 struct Pauses {
   private var afterDrop: ArraySlice = [250, 500, 1000, 2000, 4000]
+  private var afterPenalty: ArraySlice<Int>
   private var afterRefusal: ArraySlice<Int>
   private var afterJumpHost: ArraySlice<Int>
 
   /// - Parameter accepted: How many recent connections a firewall would count.
   init(accepted: Int, hasAnswered: Bool, hasPassedJumpHost: Bool) {
+    // After a few refused logins, OpenSSH 9.8 and later drop an address for up to 20 s (PerSourcePenalties).
+    afterPenalty = accepted > 0 && !hasAnswered ? [15] : []
     afterJumpHost = hasAnswered || hasPassedJumpHost ? [RecentConnections.period] : []
     afterRefusal =
       switch accepted {
@@ -21,7 +24,9 @@ struct Pauses {
   mutating func next(after cause: ConnectionFailure.Silence) -> Duration? {
     switch cause {
     // At random, so that those that were dropped together do not return together.
-    case .dropped: afterDrop.popFirst().map { .milliseconds(Int.random(in: $0...(2 * $0))) }
+    case .dropped where !afterDrop.isEmpty:
+      afterDrop.popFirst().map { .milliseconds(Int.random(in: $0...(2 * $0))) }
+    case .dropped: afterPenalty.popFirst().map { .seconds($0) }
     case .refused, .notForwarded: afterRefusal.popFirst().map { .seconds($0) }
     case .jumpHostRefused: afterJumpHost.popFirst().map { .seconds($0) }
     case .unknownName, .other: nil
