@@ -58,7 +58,7 @@ class BootServer(unittest.TestCase):
         """As on the host, which lacks the parts of a boot image. Then the host gets the result."""
         said = self.stack.type(f"""unshare --mount bash -ec 'mount --bind {self.srv} /srv; cd /srv
             ./imagegen {words} --to "{PXE}" --server {SERVER} --kernel kernel --modules modules'""")
-        self.stack.type(f"tar -C {self.srv} -c . | imagegen lab exec --on boot -- tar -C /srv -x --keep-newer-files --warning=no-ignore-newer")
+        self.stack.type(f"tar -C {self.srv} -c . | imagegen lab exec --on boot -- tar -C /srv -x")
         return said
 
     def get(self, path):

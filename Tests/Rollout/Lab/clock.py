@@ -6,10 +6,12 @@ import shlex
 import subprocess
 import time
 
+from hosts import DEBIAN, RELEASES
 from lab import ROOT, LabCase, eventually
 
 BYSTANDER = {"bystander": "10.77.0.20"}
-SYSTEM = ROOT / ".build/rollout-guest"
+SUITE = RELEASES[DEBIAN].suite
+SYSTEM = ROOT / f".build/rollout-guest-{SUITE}"
 NETWORK = r"[Match]\nType=ether\n[Network]\nAddress=10.77.0.11/24\nLinkLocalAddressing=no\n"
 
 
@@ -20,8 +22,8 @@ class WrongClock(LabCase):
     @classmethod
     def setUpClass(cls):
         if not (SYSTEM / "etc/ssh/ssh_host_ed25519_key.pub").exists():
-            packages = "systemd-sysv,udev,dbus,openssh-server,curl"
-            subprocess.run(["unshare", "--mount", "debootstrap", "--variant=minbase", f"--include={packages}", "bookworm", SYSTEM],
+            packages = "systemd-sysv,udev,dbus,openssh-server,curl,login"
+            subprocess.run(["unshare", "--mount", "debootstrap", "--variant=minbase", f"--include={packages}", SUITE, SYSTEM],
                            check=True, stdout=subprocess.DEVNULL)
         super().setUpClass()
 
@@ -49,7 +51,7 @@ class WrongClock(LabCase):
     def test_15_a_release_is_refused_before_its_date_and_the_countdown_ignores_the_clock(self):
         lab = self.lab
         lab.run("rm profiles/etcd/nodes/node0[23].yaml")
-        lab.edit("fleet.yaml", "(?s)authorities:.*", 'defaults: {mode: bootstrap, target: {distribution: debian, version: "12"}}')
+        lab.edit("fleet.yaml", "(?s)authorities:.*", f'defaults: {{mode: bootstrap, target: {{distribution: debian, version: "{DEBIAN}"}}}}')
         lab.edit("fleet.yaml", "2026-01-01", time.strftime("%F", time.gmtime()))
         lab.edit("services/etcd.yaml", "(?s)program:.*", "program: {main: {path: /bin/sleep}}\ncommand: [{program: main}, infinity]")
         lab.run("imagegen secrets etcd")

@@ -1,4 +1,4 @@
-"""Services with `container`, run by Debian's Podman. CI runs `Debian12` and `Password`, and scripts/proofs/containers the rest."""
+"""Services with `container`, run by Debian's Podman. CI runs `Life` and `Password`, and scripts/proofs/containers the rest."""
 
 import json
 import os
@@ -7,6 +7,7 @@ import textwrap
 import time
 
 import oci
+from hosts import DEBIAN, RELEASES
 from lab import ROOT, eventually, figure
 from projects import ProjectCase
 
@@ -85,7 +86,7 @@ health: {ready: {http: web, path: /word}, steady: 0s}
 
 class HostCase(ProjectCase):
     # How Podman is called for the store that has the app.
-    version, podman = "12", "podman"
+    version, podman = DEBIAN, "podman"
 
     def setUp(self):
         self.make({"profiles/shop/fleet.yaml": FLEET, "profiles/shop/services/app.yaml": APP, "profiles/shop/services/store.yaml": STORE,
@@ -122,7 +123,9 @@ class HostCase(ProjectCase):
         return set(self.on(f"{self.podman} images --no-trunc --quiet; podman images --no-trunc --quiet").replace("sha256:", "").split())
 
 
-class Debian12(HostCase):
+class Life(HostCase):
+    drills = "closed-ports crash"
+
     def test_the_life_of_two_containers(self):
         self.image("one")
         self.type("imagegen lab up")
@@ -223,7 +226,7 @@ class Debian12(HostCase):
         self.assertEqual(self.stored(), {self.ids[word] for word in ("four", "five", "six")} | {self.store.id} | self.own)
 
     def drills_pass(self):
-        self.assertRegex(self.type("imagegen lab drill closed-ports crash" + (" update bad-release" if self.version != "12" else "")), "5432")
+        self.assertRegex(self.type(f"imagegen lab drill {self.drills}"), "5432")
 
     def a_dropped_container_stops_cleanly(self):
         self.type("sed -i 's/app, store/store/' profiles/shop/fleet.yaml")
@@ -237,8 +240,8 @@ class Debian12(HostCase):
         self.assertEqual((self.stored(), self.on("podman ps --all --quiet; ls /run/imagegen-containers; ls /var/lib/store")), (self.own, "table"))
 
 
-class Debian13(Debian12):
-    version = "13"
+class Debian13(Life):
+    version, drills = "13", f"{Life.drills} update bad-release"
 
     def test_the_first_release_starts_the_unit_of_its_own_quadlet(self):
         (self.project / "profiles/shop/services/app.yaml").write_text(QUADLET)
@@ -299,8 +302,9 @@ class Guide(HostCase):
     def test_its_task_gives_postgresql_the_new_password(self):
         task = textwrap.dedent(re.search(r"(?s)script: \|\n( +psql .*? SQL\n)", (ROOT / "docs/apps/containers.md").read_text())[1])
         self.type("imagegen lab up --preinstall postgresql")
-        self.on("""systemctl start postgresql@15-main; cd /; runuser -u postgres -- sh -ec 'createuser --superuser shop; createdb shop'
-                   sed -i '/^local/s/peer/trust/' /etc/postgresql/15/main/pg_hba.conf; systemctl reload postgresql@15-main""")
+        major = RELEASES[self.version].postgresql
+        self.on(f"""systemctl start postgresql@{major}-main; cd /; runuser -u postgres -- sh -ec 'createuser --superuser shop; createdb shop'
+                   sed -i '/^local/s/peer/trust/' /etc/postgresql/{major}/main/pg_hba.conf; systemctl reload postgresql@{major}-main""")
         log_in = "for word in first second; do PGPASSWORD=$word psql -At -h 127.0.0.1 -U shop -c \"select '$word'\" 2>/dev/null || true; done"
         for word in "first", "second":
             self.on(f"export POSTGRES_PASSWORD_FILE=/run/password; printf {word} >/run/password\n{task}")

@@ -17,3 +17,7 @@ class Defaults(LabCase):
                              ["ordinary 750", "ordinary 750", "root 755"])
             self.assertEqual(set(lab.on(node, "cat /srv/ordinary/jobs/ended").split()), {"main"})
         lab.wait_until_well()
+
+
+class Debian12(Defaults):
+    debian = "12"

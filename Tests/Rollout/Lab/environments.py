@@ -8,6 +8,7 @@ import tempfile
 from typing import ClassVar
 
 from asking import Terminal
+from hosts import retarget
 from lab import ROOT, LabCase, eventually
 
 sys.path.insert(0, str(ROOT / "Tests/Manual"))
@@ -52,7 +53,7 @@ class PageCase(LabCase):
     def follow(cls, blocks: list[pages.Block]) -> None:
         for block in blocks:
             if block.file:
-                cls.reader.save(block)
+                retarget(cls.reader.save(block).parent)
             for step in block.steps if block.is_run else []:
                 cls.reader.must("[ ! -d .git ] || git add --all\n" + step.command)
         cls.lab.project = cls.reader.place
@@ -101,7 +102,7 @@ class Staging(PageCase):
         for service, unit in {"shop": "shop", "worker@two": "worker@two", "packaged": "packaged"}.items():
             process = "/proc/" + self.lab.on("stage1", f"systemctl show -P MainPID {unit}")
             script = "grep -E '^(Uid|Gid|Groups|Umask)' {0}/status; readlink {0}/cwd; sort -z {0}/environ | grep -zvE '^(%s)=' | tr '\\0' @"
-            script %= "INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|PWD|TERM|HOME"
+            script %= "INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|MEMORY_PRESSURE_(WATCH|WRITE)|PWD|TERM|HOME"
             own = self.lab.run(f"imagegen exec {service} stage1 -- sh <<'END'\n{script.format('/proc/$$')}\nEND")
             self.assertEqual(own, self.lab.on("stage1", script.format(process)))
         self.assertEqual(self.lab.run("imagegen exec worker@one -- printenv ODD"), AWKWARD + "\n")

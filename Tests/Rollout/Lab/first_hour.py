@@ -152,7 +152,7 @@ class Hosts(SiteCase):
         self.lab.on("node02", r"mv /etc/os-release{,.old}; printf 'ID=ubuntu\nVERSION_ID=24.04\n' >/etc/os-release")
         self.addCleanup(self.lab.on, "node02", "mv /etc/os-release{.old,}")
         self.lab.run(f"{INIT} root@{FIRST} root@{SECOND}")
-        self.assertIn('target: {distribution: debian, version: "12"}', self.node("web1"))
+        self.assertIn(f'target: {{distribution: debian, version: "{self.debian}"}}', self.node("web1"))
         self.assertIn('target: {distribution: ubuntu, version: "24.04"}', self.node("web2"))
 
     def test_an_unknown_key_is_pinned_only_by_the_operator(self) -> None:
@@ -189,7 +189,7 @@ class Hosts(SiteCase):
         lab = self.lab
         self.addCleanup(lab.on, "node02", "rm /etc/imagegen/node")
         lab.run(f"""mkdir "$LAB/plain"; cd "$LAB/plain"; imagegen init; rm profiles/starter/nodes/node0[13].yaml
-                    sed -i 's/version: "13"/version: "12"/' profiles/starter/fleet.yaml  # as the host
+                    sed -i 's/version: "13"/version: "{self.debian}"/' profiles/starter/fleet.yaml  # as the host
                     sed -i 's/10[.]10[.]0/10.77.0/' profiles/starter/{{fleet,nodes/node02}}.yaml; imagegen secrets starter
                     imagegen deploy starter --yes --pin node02={lab.fingerprint("node02")}""")
         self.assertEqual(get(f"http://{SECOND}:7400/"), "hello from node02\n")

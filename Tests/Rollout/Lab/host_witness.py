@@ -25,11 +25,13 @@ from typing import Any
 Facts = dict[str, Any]
 
 # What a system may lose at any time, what makes it this machine, and what other facts describe: packages, images and accounts.
-UNSEEN = {"/usr/share", "/usr/lib/python3", "/usr/lib/python3.11", "/usr/lib/x86_64-linux-gnu",
+UNSEEN = {"/usr/share", *glob.glob("/usr/lib/python3*"), "/usr/lib/x86_64-linux-gnu",
           "/dev", "/proc", "/run", "/sys", "/tmp", "/var/tmp", "/var/log", "/var/cache", "/var/backups", "/var/lib/systemd",
           "/var/lib/apt", "/var/lib/dpkg", "/var/lib/sudo", "/var/lib/containers", "/var/lib/cni", "/etc/ld.so.cache", "/etc/.pwd.lock", "/etc/machine-id",
           "/var/lib/dbus/machine-id", "/etc/ssh/ssh_host_ed25519_key", "/etc/ssh/ssh_host_ed25519_key.pub",
           *(f"/etc/{name}{copy}" for name in ("passwd", "shadow", "group", "gshadow", "subuid", "subgid") for copy in ("", "-"))}
+# It comes with Podman 5, and ends by itself 30 s after each start.
+FLEETING = "netavark-dhcp-proxy.service"
 # The addresses that the tests have in the lab's network.
 CALLERS = {"stranger": "169.254.0.1", "neighbour": "10.77.0.1"}
 
@@ -80,6 +82,8 @@ def units() -> Iterator[tuple[str, Any]]:
     shown = output("systemctl", "show", "--property=Id,ActiveState,SubState,Transient,InvocationID", "*.service", "*.timer", "*.socket")
     for block in shown.strip().split("\n\n"):
         unit = dict(line.split("=", 1) for line in block.splitlines())
+        if (unit["Id"], unit["ActiveState"]) == (FLEETING, "active"):
+            continue
         if unit["ActiveState"] != "inactive" and (unit["Transient"], unit["SubState"]) != ("yes", "exited"):
             yield f"unit {unit['Id']}", unit["ActiveState"]
             yield f"run {unit['Id']}", unit["InvocationID"]
@@ -149,7 +153,7 @@ def connects(address: str, port: int, caller: str) -> bool:
 
 def logs_in(address: str, user: str, key: pathlib.Path) -> str | None:
     options = ["BatchMode=yes", "IdentitiesOnly=yes", "StrictHostKeyChecking=no", "UserKnownHostsFile=/dev/null"]
-    words = ["ssh", "-F", "none", "-i", str(key), *(f"-o{option}" for option in options), f"{user}@{address}"]
+    words = ["ssh", "-F", "none", "-b", CALLERS["neighbour"], "-i", str(key), *(f"-o{option}" for option in options), f"{user}@{address}"]
     result = subprocess.run([*words, "sudo -n id -un || id -un"], stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     return f"as {result.stdout.strip()}" if result.returncode == 0 else None
 

@@ -223,6 +223,8 @@ class Inverses(Album):
 class Debian13(Album):
     """Its systemd leaves the state of a dynamic user to `nobody`, and maps that."""
 
+    debian = "13"
+
     def test_a_task_writes_as_its_service(self):
         self.stack.deploy()
         self.assertEqual(self.on("stat -c %U /var/lib/album/"), "nobody")

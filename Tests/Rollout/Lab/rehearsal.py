@@ -12,6 +12,7 @@ import tempfile
 import unittest
 import urllib.request
 
+from hosts import DEBIAN, retarget
 from lab import ROOT, eventually
 
 USER = pwd.getpwnam("nobody")
@@ -90,9 +91,10 @@ class App(UserCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        cls.type("""git init -q; imagegen init --app ./server.py --port 8000 --secret API_TOKEN
+        cls.type(f"""git init -q; imagegen init --app ./server.py --port 8000 --secret API_TOKEN
+            sed -i 's/version: "13"/version: "{DEBIAN}"/' profiles/shop/fleet.yaml profiles/shop/nodes/web1.yaml
             sed '/^addresses/d; /^access/d; s/web1/web2/' profiles/shop/nodes/web1.yaml >profiles/shop/nodes/web2.yaml
-            echo 'access: {ssh: far.example, port: 2200, user: deployer, jump: bastion}' >>profiles/shop/nodes/web2.yaml
+            echo 'access: {{ssh: far.example, port: 2200, user: deployer, jump: bastion}}' >>profiles/shop/nodes/web2.yaml
             sed -i 's/^health:.*/&\\n  steady: 1s/' profiles/shop/services/shop.yaml
             git add -A; git commit -qm one; sed -i 's/"one /"two /' server.py; git commit -qam two
             flock ~/lock imagegen lab up --from HEAD~1""")
@@ -183,6 +185,7 @@ class Etcd(UserCase):
     @classmethod
     def prepare(cls):
         shutil.copytree(ROOT / "profiles/examples/clusters/etcd", cls.project / "profiles/etcd")
+        retarget(cls.project / "profiles/etcd")
         subprocess.run([cls.project / "profiles/etcd/fetch-program"], check=True, capture_output=True)
 
     def test_the_example_passes_the_drills(self):

@@ -5,6 +5,7 @@ import json
 import re
 import unittest
 
+from hosts import DEBIAN, RELEASES
 from lab import HERE, eventually
 from stack import Stack
 
@@ -136,7 +137,7 @@ class Shop(ShopCase):
         self.assertEqual([self.release_of(node) for node in ("db1", *WEB)], ["0.1.0"] * 3)
 
     def test_4_changed_and_new_files_reload_node_by_node(self):
-        units = [(node, unit) for node in WEB for unit in ("nginx", "app")] + [("db1", "postgresql@15-main")]
+        units = [(node, unit) for node in WEB for unit in ("nginx", "app")] + [("db1", f"postgresql@{RELEASES[DEBIAN].postgresql}-main")]
         before = [self.process(*unit) for unit in units]
         self.stack.release(
             ("files/site.conf", "  location", "  add_header X-Shop open;\n  location"),

@@ -2,9 +2,9 @@
 
 import base64
 import hashlib
-import re
 import shutil
 
+from hosts import DEBIAN
 from lab import eventually
 from shop import ShopCase
 from stack import Stack
@@ -19,10 +19,11 @@ class OneHost(ShopCase):
     """web1 alone, with the services of the example that a class names."""
 
     services = ("nginx", "app", "postgresql")
+    debian = DEBIAN
 
     @classmethod
     def setUpClass(cls):
-        cls.stack = Stack("shop", cls.addClassCleanup)
+        cls.stack = Stack("shop", cls.addClassCleanup, cls.debian)
         for node in "db1", "web2":
             (cls.stack.profiles / f"nodes/{node}.yaml").unlink()
         cls.stack.edit("nodes/web1.yaml", "nginx, app", ", ".join(cls.services))
@@ -96,6 +97,7 @@ class Repository(OneHost):
 
     services = ("greeter",)
     place = "/srv/greeter-packages"
+    unknown_key = {"12": "NO_PUBKEY", "13": "Missing key"}[DEBIAN]  # in the words of gpgv and sqv
 
     @classmethod
     def setUpClass(cls):
@@ -147,7 +149,7 @@ class Repository(OneHost):
 
     def test_1_a_wrong_key_is_refused_before_anything_switches(self):
         said = self.stack.deploy(status=1)
-        self.assertSays(said, "ND048", self.place, "NO_PUBKEY")
+        self.assertSays(said, "ND048", self.place, self.unknown_key)
         self.assertFalse(self.is_installed("greeter"))
         self.assertIsNone(self.release_of("web1"))
         self.stack.release(("fleet.yaml", "wrong.asc", "right.asc"))
@@ -175,7 +177,7 @@ class Repository(OneHost):
     def test_4_a_wrong_key_is_refused_although_apt_has_the_lists(self):
         before = self.release_of("web1")
         self.stack.release(("fleet.yaml", "right.asc", "wrong.asc"))
-        self.assertSays(self.stack.deploy(status=1), "ND048", "NO_PUBKEY")
+        self.assertSays(self.stack.deploy(status=1), "ND048", self.unknown_key)
         self.assertEqual(self.release_of("web1"), before)
 
 
@@ -315,15 +317,14 @@ class Faults(OneHost):
         self.page("web1", options="--fail --retry 60 --retry-delay 1 --retry-all-errors")
 
 
-class Debian13(OneHost):
+class Debian12(OneHost):
+    debian = "12"
+
     def test_the_shop_starts_and_reloads(self):
-        database = self.stack.profiles / "services/postgresql.yaml"
-        database.write_text(re.sub(r"\b15\b", "17", database.read_text()))
-        self.stack.edit("fleet.yaml", 'version: "12"', 'version: "13"')
         self.stack.up()
         self.stack.deploy()
         self.assertIn("\n0 items", self.page("web1"))
-        self.assertRegex(self.sql("show server_version", "web1"), r"^17\.")
+        self.assertRegex(self.sql("show server_version", "web1"), r"^15\.")
         self.stack.release(("files/site.conf", "  location", "  add_header X-Shop open;\n  location"))
         with self.no_request_fails("web1"):
             self.stack.deploy()

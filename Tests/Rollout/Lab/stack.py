@@ -7,21 +7,21 @@ import subprocess
 import tempfile
 from collections.abc import Callable
 
-from hosts import retarget
+from hosts import DEBIAN, retarget
 from lab import ROOT, Command, offered_command
 
 
 class Stack:
     """`cleanup` is a test's addCleanup or addClassCleanup. Files may be changed before `up`."""
 
-    def __init__(self, fleet: str, cleanup: Callable[..., object]) -> None:
+    def __init__(self, fleet: str, cleanup: Callable[..., object], debian: str = DEBIAN) -> None:
         self.fleet, self.cleanup, self.sequence = fleet, cleanup, 1
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="stack.", dir="/tmp"))
         cleanup(subprocess.run, ["rm", "-rf", "--one-file-system", self.directory])
         self.project = self.directory / "project"
         self.profiles = self.project / "profiles" / fleet
         shutil.copytree(ROOT / "profiles/examples/stacks" / fleet, self.profiles)
-        retarget(self.profiles)
+        retarget(self.profiles, debian)
         self.environment = os.environ | {"PATH": f"{pathlib.Path(os.environ['IMAGEGEN']).parent}:{os.environ['PATH']}"}
         self.commands: list[Command] = []
         (self.project / ".gitignore").write_text("out\n")

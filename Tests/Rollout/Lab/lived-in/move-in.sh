@@ -16,6 +16,10 @@ useradd --create-home --shell /bin/bash ada
 install -d -o ada -g ada -m 700 /home/ada/.ssh
 echo "$1" | install -o ada -g ada -m 600 /dev/stdin /home/ada/.ssh/authorized_keys
 
+# The witness keeps trying revoked keys from this address. An sshd with penalties would soon refuse it the valid ones too.
+exemption='PerSourcePenaltyExemptList 10.77.0.1'
+if /usr/sbin/sshd -t -o "$exemption" 2>/dev/null; then echo "$exemption" >/etc/ssh/sshd_config.d/witness.conf; fi
+
 useradd --system ledger
 install -d -o ledger -g ledger -m 750 /var/lib/ledger /var/lib/ledger/years
 echo 'all accounts' | install -o ledger -g ledger -m 640 /dev/stdin /var/lib/ledger/years/2019
