@@ -7,7 +7,8 @@ PATH=$PATH:/usr/sbin:/sbin
 # one and that the parser refuses. What the host has not loaded stays unloaded.
 survey() {
   [ -e $kernel ] && command -v apparmor_parser >/dev/null || return 0
-  lacking=$(sed -n 's/\(\/\/.*\)\? (\(enforce\|kill\))$//p' $kernel 2>&1) || { echo "$lacking" && return 1; }
+  # The profile of our containers has no file.
+  lacking=$(sed -n '/^imagegen-container-/d; s/\(\/\/.*\)\? (\(enforce\|kill\))$//p' $kernel 2>&1) || { echo "$lacking" && return 1; }
   enforced=$lacking
   [ -n "$enforced" ] || return 0
   # Debian has a hundred files. The others are only asked if a name is not spelled out in any.

@@ -37,10 +37,43 @@ unpack() (
     "${_podman[@]}" tag "$_image" "localhost/imagegen/$_image"
 )
 
-# prepare COPIES start|task: adds the mounts. Any user of the image can read the copies, and on the host only root.
+# Prints the rules of the containers' AppArmor profile. With no-new-privileges, a runtime that has a profile of its own stacks
+# the two, and Podman's profile then takes the processes of one container for strangers.
+rules() {
+  cat <<'END'
+  capability, file, network, unix, umount,
+  deny mount,
+  signal (receive),
+  signal (send) peer={@{profile_name},@{profile_name}//&*,*//&@{profile_name}},
+  ptrace (readby, tracedby),
+  ptrace (read, trace) peer={@{profile_name},@{profile_name}//&*,*//&@{profile_name}},
+  # In /proc, only the files of processes and the limits of shared memory can be written, and in /sys only control groups.
+  deny /proc/{*,[^0-9s]*/**,s[^y]*/**,sysvipc/**} w,
+  deny /proc/sys/{[^k]**,kernel/[^s]**,kernel/s[^h]**} w,
+  deny /sys/{[^f]**,f[^s]**,fs/[^c]**,fs/c[^g]**} wlk,
+  deny /proc/{kcore,kmem,mem,sysrq-trigger} rwlkx,
+  deny /sys/{devices/virtual/powercap,firmware,kernel/security}/** rwlkx,
+END
+}
+
+# Adds that profile where Podman would add its own. Other rules get another name, so no release changes a running container's.
+confine() {
+  local _loaded=/sys/kernel/security/apparmor/profiles _profile _is_used
+  [[ -e $_loaded ]] || return 0
+  _profile=imagegen-container-$(rules | sha256sum | cut -c 1-8) || return
+  if ! grep -qs "^$_profile " $_loaded; then
+    _is_used=$("${_podman[@]}" info --format '{{.Host.Security.AppArmorEnabled}}') || return
+    [[ $_is_used != false ]] || return 0
+    printf 'abi <abi/3.0>,\nprofile %s flags=(attach_disconnected, mediate_deleted) {\n%s\n}\n' "$_profile" "$(rules)" |
+      PATH=$PATH:/usr/sbin:/sbin apparmor_parser --replace --skip-cache || return
+  fi
+  _options+=("--security-opt=apparmor=$_profile")
+}
+
+# prepare COPIES start|task: adds the profile and the mounts. Any user of the image can read the copies, and on the host only root.
 prepare() {
   local _index _path _owner
-  unpack && rm -rf "$1" && install -d -m 700 "${1%/*}" "$1" || return
+  unpack && confine && rm -rf "$1" && install -d -m 700 "${1%/*}" "$1" || return
   for ((_index = 0; _index < ${#_files[@]}; _index += 2)); do
     cp -L --preserve=mode "${_files[_index]}" "$1/$_index" && chmod a+r "$1/$_index" || return
     _options+=("--volume=$1/$_index:${_files[_index + 1]}:ro")
