@@ -156,8 +156,8 @@ let package = Package(
     module(
       "Units/NodeUnits",
       [
-        "Artifacts", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Hardening",
-        "SystemdUnits",
+        "Artifacts", "Bundles", "Diagnostics", "Digests", "DiskPlanning", "Encodings", "FleetModel",
+        "Hardening", "SystemdUnits",
       ],
       resources: true),
     module(
@@ -176,7 +176,7 @@ let package = Package(
       ]),
 
     // Disks: layouts, planned to the sector
-    module("Disks/DiskPlanning", ["Diagnostics", "Digests", "FleetModel"]),
+    module("Disks/DiskPlanning", ["Diagnostics", "Digests", "FleetModel"], resources: true),
     module("Disks/DiskGuard", ["Diagnostics", "Digests", "DiskPlanning", "FleetModel"], resources: true),
 
     // Systems: what a machine's disks hold, however it gets there
@@ -184,7 +184,7 @@ let package = Package(
       "Systems/DebianInstallation",
       [
         "Archives", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings", "FleetModel",
-        "NodeUnits",
+        "NodeUnits", "SystemdUnits",
       ],
       resources: true),
     module(

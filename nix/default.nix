@@ -1,6 +1,7 @@
 # What every node of the fleet has beside its own files.
 {
   imports = [
+    ./data-disks.nix
     ./deploy-access.nix
     ./disk-guard.nix
     ./disk-retry.nix

@@ -51,6 +51,7 @@ let
       ];
       disks.imports = [
         disko
+        ./data-disks.nix
         ./disk-guard.nix
         ./disk-retry.nix
         ./disk-unlock.nix

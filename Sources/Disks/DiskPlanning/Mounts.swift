@@ -18,6 +18,16 @@ extension DiskPlan {
 
   /// What fstab will say of file systems, parents before children.
   public var mounts: [Mount] {
+    let data: [DataDisks.Mount] = DataDisks(self).mounts
+    return declaredMounts.map { declared in
+      var mount: Mount = declared
+      mount.options += data.first { $0.place == declared.mountPoint }?.addedOptions ?? []
+      return mount
+    }
+  }
+
+  /// The same without the options that data disks get.
+  var declaredMounts: [Mount] {
     var mounts: [Mount] = []
     for (content, source) in holders { mounts += self.mounts(of: content, source: source) }
     for pool in pools {

@@ -46,7 +46,11 @@ struct HardwareModule {
     module.add("boot", set: boot, startsGroup: true)
     module.add("hardware", set: hardware)
     storage?.add(to: &module)
-    if let plan { module.add("imagegen", set: guarding(plan), startsGroup: true) }
+    if let storage {
+      var set: NixSet = guarding(storage.plan)
+      set.add("dataDisks", set: storage.dataDisks)
+      module.add("imagegen", set: set, startsGroup: true)
+    }
     if let own = node.ownDisks { module.add("imagegen", set: guarding(own), startsGroup: true) }
     let arguments = (storage?.usesLib == true ? ["lib"] : []) + (isGuest ? ["modulesPath"] : [])
     return arguments.isEmpty ? .set(module) : .function(.attributes(arguments, isOpen: true), .set(module))

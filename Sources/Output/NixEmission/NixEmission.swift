@@ -101,7 +101,7 @@ public enum NixEmission {
           .noOnNodeProgram, "first-boot steps cannot run: " + reason, at: fleet.name.span, help: help,
           severity: architecture == .x86_64 ? nil : .warning))
     }
-    var files = (ModuleTexts.all + ModuleTexts.guardPrograms).compactMap { module in
+    var files = (ModuleTexts.all + ModuleTexts.programs).compactMap { module in
       bytes(Array(module.text.utf8), at: "flake/modules/" + module.name, .nix, .standard("nix.modules"))
     }
     let flake = FlakeFile(

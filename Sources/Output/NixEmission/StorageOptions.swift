@@ -24,6 +24,16 @@ struct StorageOptions {
     }
   }
 
+  /// For data-disks.nix.
+  var dataDisks: NixSet {
+    let (disks, origin): (DataDisks, Origin) = (DataDisks(plan), .standard("disk.data-disks"))
+    var (set, mounts): (NixSet, NixSet) = (NixSet(), NixSet())
+    for mount in disks.mounts { mounts.add(mount.place, to: .literals(mount.addedOptions), origin) }
+    set.add("mounts", set: mounts)
+    set.add("encrypted", list: disks.encrypted.map { Sourced($0, origin) })
+    return set
+  }
+
   func add(toBoot set: inout NixSet) {
     if let array = plan.arrays.first {
       // mdadm's monitor does not start without somebody to tell.

@@ -53,6 +53,9 @@ public struct NodeAnswer: Hashable, Sendable {
   /// Where ufw is enabled, its rules as `iptables -S` and `ip6tables -S` print them.
   public let ufw: [String]
   public let ufw6: [String]
+  /// Where it has mounted file systems, and where its fstab has some.
+  public let mountPoints: [String]
+  public let fstabPlaces: [String]
   /// Why a part of this answer is missing. Only a question with `toleratesFaults` gets such an answer.
   public let fault: NodeFault?
   /// Whether the question's spare installer has answered, as the node's own cannot.
@@ -104,6 +107,7 @@ public struct NodeAnswer: Hashable, Sendable {
     networkFiles = lists["network"] ?? []
     arrays = RunningArray.all(in: lines)
     (ufw, ufw6) = (lists["iptables"] ?? [], lists["ip6tables"] ?? [])
+    (mountPoints, fstabPlaces) = (lists["mounted"] ?? [], lists["fstab"] ?? [])
     isRemoved = values["removed"] != nil
     departure = values["leaving"].flatMap(DeparturePlan.Kind.init)
     owesUpdateTasks = values["owed"] != nil

@@ -45,6 +45,15 @@ public enum ArrayRules {
     example: "disk: {device: /dev/disk/by-id/ata-OLD, serial: OLD, size: 960GB, …}",
     instead: "disk: {device: /dev/disk/by-id/ata-NEW, serial: NEW, size: 960GB, …}")
 
+  public static let missingDisk = Rule(
+    "RO116", "missing-data-disk",
+    finds: "A file system of a data disk that is not mounted.",
+    why: "The node runs without the services that use it, and cannot start them in a new release.",
+    example: "node01 has not mounted its data disk at /srv/backup",
+    instead: "systemctl start /srv/backup  # on the node, once the disk is back")
+
   /// All of them, in order of code.
-  public static let all = [degraded, notReady, unfitDisk, notReplaceable, unfinished, staleProfile]
+  public static let all = [
+    degraded, notReady, unfitDisk, notReplaceable, unfinished, staleProfile, missingDisk,
+  ]
 }

@@ -121,7 +121,8 @@ public struct DebianSystem: Sendable {
     if let ports = node.access.listeningPorts?.value {
       texts.append(("/etc/ssh/sshd_config.d/imagegen-ports.conf", ports.map { "Port \($0)\n" }.joined()))
     }
-    return texts.map { Self.member(String($0.dropFirst()), $1) } + SystemScripts.links
+    let units: [ArchiveMember] = SystemScripts.links + DataDisks(plan).members
+    return texts.map { Self.member(String($0.dropFirst()), $1) } + units
       + keys.map { ArchiveMember("etc/imagegen/keys.d/\($0.name)", mode: 0o644, .file($0.bytes)) }
   }
 

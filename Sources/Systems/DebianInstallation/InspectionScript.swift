@@ -12,22 +12,22 @@ enum InspectionScript {
       let lines: [[String]] =
         disk.partitions.flatMap { part in
           [["find_partition", device, "\(part.number)", disk.source(of: part)]]
-            + opening(part.content, on: disk.source(of: part))
-        } + opening(disk.content, on: device)
+            + opening(part.content, on: disk.source(of: part), in: plan)
+        } + opening(disk.content, on: device, in: plan)
       return lines.map {
         (["if_kept", "\(disk.name.value)"] + $0).map(shellWord).joined(separator: " ") + "\n"
       }
     }.joined()
   }
 
-  private static func opening(_ content: DiskContent?, on device: String) -> [[String]] {
+  private static func opening(_ content: DiskContent?, on device: String, in plan: DiskPlan) -> [[String]] {
     switch content {
     case .fileSystem(let system)?:
       let paths: [String] = (system.btrfs?.subvolumes.map(\.name.value) ?? []) + system.swapFiles.map(\.path)
       return [["holds", device, system.format.value] + paths]
     case .encrypted(let luks)?:
-      return [["unlock"] + luks.words(on: device) + ["--readonly"]]
-        + opening(luks.content, on: "/dev/mapper/\(luks.name.value)")
+      return [["unlock"] + luks.words(on: device, in: plan) + ["--readonly"]]
+        + opening(luks.content, on: "/dev/mapper/\(luks.name.value)", in: plan)
     default: return []
     }
   }

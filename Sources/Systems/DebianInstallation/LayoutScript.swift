@@ -104,7 +104,8 @@ struct LayoutScript: Sendable {
       if swap.hibernates.value { formatting.append(line(["resumes", device])) }
     case .encrypted(let luks):
       lines.append(
-        line(["encrypt"] + luks.words(on: device) + luks.arguments.map(\.value), signature: signature))
+        line(
+          ["encrypt"] + luks.words(on: device, in: plan) + luks.arguments.map(\.value), signature: signature))
       lines += luks.additional.map {
         line(["add_key", device, luks.passphrasePath, DiskPlan.passphrasePath(of: $0.secret.value)])
       }
@@ -203,8 +204,11 @@ extension DiskContent.LUKS {
   var passphrasePath: String { passphrase.map { DiskPlan.passphrasePath(of: $0.secret.value) } ?? "" }
 
   /// The first arguments of `encrypt` and `unlock`.
-  func words(on device: String) -> [String] {
-    [device, name.value, passphrasePath, discards.value ? "luks,initramfs,discard" : "luks,initramfs"]
+  func words(on device: String, in plan: DiskPlan) -> [String] {
+    var options: [String] = ["luks", "initramfs"] + (discards.value ? ["discard"] : [])
+    // The initrd skips a device that it does not find, and leaves it to systemd.
+    if DataDisks(plan).encrypted.contains(name.value) { options += DataDisks.unlockOptions }
+    return [device, name.value, passphrasePath, options.joined(separator: ",")]
   }
 }
 

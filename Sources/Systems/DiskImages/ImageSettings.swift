@@ -28,7 +28,7 @@ struct ImageSettings {
     let encrypted: [String] = volumes.compactMap(crypttab)
     if !encrypted.isEmpty { texts.append(("etc/crypttab", encrypted)) }
     return texts.map { ArchiveMember($0, mode: 0o644, .file(Array($1.map { $0 + "\n" }.joined().utf8))) }
-      + Self.growing
+      + Self.growing + growingData
   }
 
   private func fstab(_ volumes: [ImagePlan.Volume]) -> [String] {
@@ -79,6 +79,34 @@ struct ImageSettings {
       ("is_image", "yes"), ("boot_modules", node.bootModules.map(\.value).joined(separator: " ")),
       ("resume", resume.map { "UUID=" + $0.uuid } ?? ""),
     ]
+  }
+
+  /// A data disk grows once it is mounted.
+  private var growingData: [ArchiveMember] {
+    let places: [String] = image.volumes.filter { growth($0) != nil }.compactMap { $0.mount?.place }
+    let stems: [String] = DataDisks(image.plan).mounts.filter { places.contains($0.place) }
+      .compactMap(\.unitStem)
+    guard !stems.isEmpty else { return [] }
+    let text: String = """
+      [Unit]
+      Description=Grow %f with its disk
+      Requires=%i.mount
+      After=%i.mount imagegen-os.service
+      Before=imagegen-first-release.service
+
+      [Service]
+      Type=oneshot
+      RemainAfterExit=yes
+      ExecStart=/usr/local/lib/imagegen/grow
+
+      """
+    let links: [ArchiveMember] = stems.map { stem in
+      ArchiveMember(
+        "etc/systemd/system/\(stem).mount.wants/imagegen-grow@\(stem).service", mode: 0o777,
+        .link("../imagegen-grow@.service"))
+    }
+    return [ArchiveMember("etc/systemd/system/imagegen-grow@.service", mode: 0o644, .file(Array(text.utf8)))]
+      + links
   }
 
   /// It runs before the system shows its host key, starts sshd and installs a release.

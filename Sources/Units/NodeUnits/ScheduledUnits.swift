@@ -18,7 +18,7 @@ struct ScheduledUnits {
         guard let schedule = task.schedule else { return [] }
         let units: ScheduledUnits = ScheduledUnits(
           service: service, task: task, schedule: schedule, isNixOS: node.target.isNixOS)
-        return [units.job(&report), units.timer]
+        return [units.job(on: node, &report), units.timer]
       }
     }
   }
@@ -38,12 +38,13 @@ struct ScheduledUnits {
     return lines
   }
 
-  private func job(_ report: inout Report) -> UnitFile {
+  private func job(on node: Node, _ report: inout Report) -> UnitFile {
     var (unit, lines): (UnitLines, UnitLines) = (description, UnitLines())
     let origin: Origin = schedule.origin
     // A run that was missed is made up for during the boot.
     unit.add("Wants", "network-online.target", origin)
     for earlier in ["network-online.target"] + service.startedUnits { unit.add("After", earlier, origin) }
+    unit.addMounts(of: service, on: node)
     lines.add("Type", "oneshot", origin)
     let launcher: ContainerLauncher? = ContainerLauncher(service)
     let words: [String] = ["/bin/sh", "-euc", task.script, "\(service.name.value).\(task.name)"]

@@ -1,4 +1,5 @@
 import Diagnostics
+import DiskPlanning
 import FleetModel
 import Hardening
 
@@ -16,6 +17,8 @@ struct WrittenDirectories {
   /// Whether tmpfiles.d(5) can leave an existing directory alone: its `:` prefix came with systemd 252. With an older
   /// one, each unit creates its directories before it starts.
   let usesTemporaryFiles: Bool
+  /// systemd-tmpfiles may run before these are mounted, so units create their directories there too.
+  private let lateMounts: [DataDisks.Mount]
 
   /// Every system has them, and a line of ours would replace the system's own in tmpfiles.d.
   private static let systemDirectories: Set = [
@@ -26,6 +29,7 @@ struct WrittenDirectories {
 
   init(_ node: Node) {
     usesTemporaryFiles = node.target.leastSystemdVersion >= 252
+    lateMounts = DataDisks(node).mounts
     var found: [TargetPath: Directory] = [:]
     for service in node.services {
       guard case .account(let account) = service.identity else { continue }
@@ -58,10 +62,13 @@ struct WrittenDirectories {
 
   /// Those that a service's unit has to create.
   func created(by service: Service) -> [Directory] {
-    guard !usesTemporaryFiles else { return [] }
+    let own: [Directory] = all.filter { directory in
+      !usesTemporaryFiles || lateMounts.contains { $0.holds(directory.path.value.description) }
+    }
+    guard !own.isEmpty else { return [] }
     let needed = Set(
       (service.writablePaths + [service.workingDirectory].compactMap(\.self)).flatMap(\.value.steps))
-    return all.filter { needed.contains($0.path.value) }
+    return own.filter { needed.contains($0.path.value) }
   }
 }
 

@@ -61,6 +61,29 @@ class LatePassphrase(FleetCase):
     def test_a_node_without_encryption_keeps_its_limits(self) -> None:
         self.assertEqual(self.limits("web"), {"initrd": {}, "resume": {}, "system": {}})
 
+    def test_the_boot_goes_on_without_a_data_disk_unless_a_module_needs_it(self):
+        self.edit("nodes/web.yaml", "  volumes:", """  disks:
+    more:
+      device: /dev/disk/by-id/ata-more
+      size: 9GiB
+      luks: {name: vault, secret: disk, format: ext4, mount: /var/lib/vault}
+  volumes:""")
+        self.edit("services/other.yaml", "service: other", "service: other\nworking-directory: /var/lib/vault/other")
+        options = 'fileSystems."/var/lib/vault".options'
+        words, crypttab, wanted, required = self.ask(
+            f"system [ web {SYSTEMD_INITRD} ]", options, "environment.etc.crypttab.text",
+            'systemd.services."imagegen-disk@var-lib-vault".wants', "toString systemd.services.other.unitConfig.RequiresMountsFor")
+        (self.work / "fstab").write_text(f"/dev/mapper/vault /var/lib/vault ext4 {','.join(words)}\n")
+        (self.work / "crypttab").write_text(crypttab)
+        mounts = self.generate("fstab", SYSTEMD_PROC_CMDLINE="", SYSTEMD_FSTAB="/fstab")
+        devices = self.generate("cryptsetup", SYSTEMD_PROC_CMDLINE="", SYSTEMD_CRYPTTAB="/crypttab")
+        self.assertEqual([str(link.relative_to(units)) for units in (mounts, devices) for link in units.glob("*.target.*/*vault*")],
+                         ["local-fs.target.wants/var-lib-vault.automount", "cryptsetup.target.wants/systemd-cryptsetup@vault.service"])
+        self.assertIn("=45s", next(mounts.glob("*.device.d/*")).read_text())
+        self.assertEqual(wanted, ["var-lib-vault.mount"])
+        self.assertIn("/var/lib/vault", required.split())
+        self.assertNotIn("nofail", *self.ask('system [ web { fileSystems."/var/lib/vault".neededForBoot = true; } ]', options))
+
     def unlocking(self, modules: str) -> Path:
         [devices] = self.ask(
             f"system [ {modules} {SYSTEMD_INITRD} ]",

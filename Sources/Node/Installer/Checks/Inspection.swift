@@ -378,7 +378,7 @@ struct Inspection {
     let rows = table.split(separator: 10).map { row in
       row.split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
     }
-    guard let row = rows.last(where: { $0.count > 3 && $0[1] == mount.path }) else {
+    guard let row = rows.last(where: { $0.count > 3 && $0[1] == mount.path }), row[2] != "autofs" else {
       return refuse(.diskLayout, "nothing is mounted at \(mount.path)", mount.path)
     }
     if row[2] != mount.format {

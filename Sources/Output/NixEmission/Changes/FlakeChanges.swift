@@ -95,6 +95,8 @@ extension NixEmission {
     switch name {
     case "default.nix", "node-modules.nix": ChangeMeaning(.restart, "restarts the services it configures")
     case "deploy-access.nix", "existing-units.nix": NixOptions.checks
+    case "await-disk.sh", "data-disks.nix":
+      ChangeMeaning(.content, "nodes with data disks wait differently at the next boot")
     case "disk-retry.nix", "disk-wait.nix":
       ChangeMeaning(.content, "encrypted nodes wait differently at the next boot")
     case "disk-guard", "disk-guard.nix", "disk-plan.nix":

@@ -51,6 +51,7 @@ struct NixOptions {
         installed with
         """)
     ),
+    ("imagegen.dataDisks", ChangeMeaning(.reboot, "file systems are mounted differently at the next boot")),
     ("imagegen.unlock", ChangeMeaning(.reboot, "disks are unlocked in another way at the next boot")),
     ("imagegen.deploysAsRoot", checks), ("imagegen.existingUnits", checks),
     ("imagegen", ChangeMeaning(.content, "changes the disk check of the next installation")),

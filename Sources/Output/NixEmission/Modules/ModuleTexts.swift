@@ -1,4 +1,5 @@
 internal import DiskGuard
+internal import DiskPlanning
 
 /// A module of the folder `nix/`, as it stands there.
 public struct ModuleText: Sendable {
@@ -12,6 +13,7 @@ public struct ModuleText: Sendable {
 public enum ModuleTexts {
   /// In order of name.
   public static let all: [ModuleText] = [
+    ModuleText(name: "data-disks.nix", text: Resource.dataDisks),
     ModuleText(name: "default.nix", text: Resource.default),
     ModuleText(name: "deploy-access.nix", text: Resource.deployAccess),
     ModuleText(name: "disk-guard.nix", text: Resource.diskGuard),
@@ -25,8 +27,8 @@ public enum ModuleTexts {
     ModuleText(name: "node-modules.nix", text: Resource.nodeModules),
   ]
 
-  /// What disk-guard.nix runs.
-  public static let guardPrograms: [ModuleText] = DiskGuard.programs.map {
-    ModuleText(name: "disk-guard/\($0.name).sh", text: $0.text)
-  }
+  /// What data-disks.nix and disk-guard.nix run.
+  public static let programs: [ModuleText] =
+    [ModuleText(name: "await-disk.sh", text: DataDisks.script)]
+    + DiskGuard.programs.map { ModuleText(name: "disk-guard/\($0.name).sh", text: $0.text) }
 }

@@ -48,6 +48,7 @@ public struct DeploymentNode: Sendable {
   let doubts: NodeDoubts
   /// Addresses that are reserved for documentation, so that only a host of a lab can have them.
   let placeholders: [Sourced<IPAddress>]
+  let isInLab: Bool
   /// What was built for it. Nix has to be asked for that of a NixOS node.
   @Indirect public internal(set) var release: BuiltRelease?
   /// How a rollout asks it if its own installer cannot read its release: see `NodeQuestion`.
@@ -65,6 +66,7 @@ public struct DeploymentNode: Sendable {
     var host: RemoteHost = isInLab ? RemoteHost(inLab: node) : RemoteHost(node)
     host.secretPaths = secrets.files.filter { $0.stored?.isPrivate == true }.map(\.path)
     self.host = host
+    self.isInLab = isInLab
     placeholders = isInLab ? [] : node.addresses.map(\.address).filter(\.value.isDocumentation)
     identity = "\(node.fleet)/\(name)"
     pins = HostKeyPins.Host(node)

@@ -19,6 +19,8 @@ struct NodeTask: Sendable {
   private var variables: [String]
   /// What the service has while it runs, and a task of a staged release needs in its place.
   private let places: [String]
+  /// Where the service has its data, as run-task.sh takes it.
+  private let written: [String]
   /// That of the service's container, which gives the task its user, files and plain variables.
   private let launcher: ContainerLauncher?
   /// What runs in that container, before the arguments.
@@ -27,6 +29,7 @@ struct NodeTask: Sendable {
   init(_ task: ServiceTask, of service: Service, on system: any NodeSystem, usesState: Bool = true) {
     name = "\(service.name.value).\(task.name)"
     declared = task
+    written = service.dataPaths.flatMap { ["--writes", $0.value] }
     directory = service.workingDirectory?.value.description ?? "/"
     user = task.runner == .root ? nil : service.user?.description
     (launcher, command) = (ContainerLauncher(service), ["/bin/sh", "-euc", task.script, name])
@@ -139,7 +142,7 @@ struct NodeTask: Sendable {
     let contained: [String]? = launcher.map { $0.words(before: declared, options) + command }
     return try await shell.runTask(
       name, script: contained == nil ? declared.script : #"exec "$@""#,
-      arguments: (contained ?? []) + arguments, variables: values, directory: directory,
+      arguments: (contained ?? []) + arguments, variables: written + values, directory: directory,
       user: user,
       seconds: max(1, declared.timeout.milliseconds / 1000), isApart: needsMounts || occasion.release != nil,
       relaying: relay, on: host)

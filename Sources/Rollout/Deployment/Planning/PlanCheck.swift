@@ -21,6 +21,9 @@ struct PlanCheck {
         if plan.choices.goal == .release { report.merge(node.ufwFindings(answer)) }
       }
       if let step = plan.steps[node.name] {
+        if step.action == .install, let answer = step.answer {
+          report.merge(MissingDisks(node, answer, next: next).report(isForRollout: true))
+        }
         report.merge(material(of: step))
         report.merge(refusals(of: step))
         report.merge(membership(of: step))

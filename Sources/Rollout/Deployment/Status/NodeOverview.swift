@@ -42,6 +42,7 @@ struct NodeOverview {
       members += arrays.members
       notes += arrays.notes
       report.merge(arrays.report)
+      describe(MissingDisks(node, answer, next: next))
       if answer.isUnmanaged { describe(unmanaged: answer.unmanagedUnits) }
       guard let status = answer.status, let active = status.release else { return }
       describe(active, status)
@@ -128,6 +129,12 @@ struct NodeOverview {
     if last.action == .deploy, last.result == .notStarted {
       notes.append("`\(next.command("deploy"))` shows what is left")
     }
+  }
+
+  private mutating func describe(_ disks: MissingDisks) {
+    guard !disks.places.isEmpty else { return }
+    add("missingMounts", .strings(disks.places), note: "data disk missing: \(disks.places.abridged())")
+    report.merge(disks.report())
   }
 
   private mutating func describe(unmanaged units: [String]) {

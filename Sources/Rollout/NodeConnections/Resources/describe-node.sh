@@ -41,6 +41,12 @@ elif [ -d /run/systemd/system ]; then
   echo 'unreadable systemd does not list its units'
 fi
 describe_arrays
+# places KEY TABLE. An automount point only stands in for its file system.
+places() {
+  sed -En '/^[^ ]+ [^ ]+ autofs /d; s/^\s*[^#[:space:]]\S*\s+(\/\S*).*/'"$1"' \1/; T; s/\\040/ /g; p' "$2" || echo "unreadable cannot read $2"
+}
+places mounted /proc/self/mounts
+[ ! -e /etc/fstab ] || places fstab /etc/fstab
 if grep -qsi '^ENABLED=.\?yes' /etc/ufw/ufw.conf; then
   for tables in iptables ip6tables; do
     PATH=$PATH:/usr/sbin "$tables" -w 5 -S | sed -nE "s/^-. (INPUT|ufw6?-user-input)/$tables &/p"

@@ -2,6 +2,7 @@
 # run-task NAME SCRIPT DIRECTORY USER SECONDS [IDENTITY]… [PLACE]… [VARIABLE]… -- [ARGUMENT]…: runs a task of a service. USER may be empty.
 # An IDENTITY is `--dynamic`, if systemd allocates USER; `--like UNIT`, for that unit's user instead, if the node has the unit;
 # `--private DIRECTORY` for each one below /var/lib that a dynamic user has; or `--owner UNIT`, for whose user `--state` is made.
+# `--writes PATH` among them refuses the task while a file system that fstab has for that path is not mounted.
 # With `--console UNIT`, the ARGUMENTs are a command that takes the place of SCRIPT. It has no time limit, and gets the user, the
 # directories and the variables of that unit, unless UNIT is empty.
 # A PLACE is `--directory PATH`, `--state PATH` for the user, or `--link TARGET PATH`, and is made if it is missing. In a mount
@@ -36,8 +37,18 @@ take_from_unit() {
   imagegen_directory=${imagegen_value:-/}
 }
 
+# To look inside an automount point mounts its file system, or fails.
+require_mounts() (
+  findmnt --fstab --list --nocanonicalize --noheadings --output TARGET 2>/dev/null | while read -r place; do
+    case $1/ in "$place"/*) ;; *) continue ;; esac
+    ! findmnt --fstab --nocanonicalize --options +noauto --mountpoint "$place" >/dev/null || continue
+    mountpoint -q "$place/." || { echo "imagegen: $1 is on $place, which is not mounted" >&2 && exit 1; }
+  done
+)
+
 while :; do
   case $1 in
+    --writes) require_mounts "$2" || exit; shift 2 ;;
     --console) imagegen_console=yes imagegen_unit=$2; shift 2; [ -z "$imagegen_unit" ] || take_from_unit ;;
     --dynamic) imagegen_dynamic=yes; shift ;;
     --like)

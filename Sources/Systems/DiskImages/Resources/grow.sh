@@ -24,9 +24,13 @@ grow() {
   echo "$1 has grown to $(((end - start) / 2048)) MiB"
 }
 
+# The unit of each data disk runs this too.
+exec 3< "$0"
+flock 3
 while read -r behind place; do
-  # A disk with nofail may be missing.
-  device=$(findmnt --first-only --noheadings --output SOURCE --options rw --mountpoint "$place") || continue
+  # A data disk may be missing, and to look at its mount point would wait for it.
+  device=$(findmnt --first-only --nocanonicalize --noheadings --output SOURCE --types ext4 --options rw --mountpoint "$place") ||
+    continue
   [[ ! -e /sys/class/block/${device##*/}/partition ]] || grow "$device" "$behind"
   # Always: the power may have failed after the partition grew.
   resize2fs "$device"

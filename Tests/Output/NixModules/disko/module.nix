@@ -2,7 +2,7 @@
 { config, lib, ... }:
 let
   each = set: describe: builtins.concatLists (lib.mapAttrsToList describe set);
-  labelled = name: disk: disk // {
+  labelled = name: disk: disk // lib.optionalAttrs (disk.content.type == "gpt") {
     content = disk.content // {
       partitions = lib.mapAttrs (part: one: one // { device = "/dev/disk/by-partlabel/disk-${name}-${part}"; })
         disk.content.partitions;

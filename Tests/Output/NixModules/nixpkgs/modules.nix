@@ -62,7 +62,7 @@ let
 
   utils = {
     fsNeededForBoot = one: one.neededForBoot or false || elem one.mountPoint [ "/" "/nix" "/var" "/var/lib" ];
-    escapeSystemdPath = replaceStrings [ "-" ] [ "\\x2d" ];
+    escapeSystemdPath = path: replaceStrings [ "-" "/" ] [ "\\x2d" "-" ] (head (match "/?(.*)" path));
   };
 in
 special: evaluate (special // { inherit utils; })
