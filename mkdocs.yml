@@ -90,6 +90,7 @@ nav:
       - Commands: reference/commands.md
       - reference/profile-keys.md
       - reference/profile-language.md
+      - reference/units.md
       - reference/sandboxes.md
       - reference/output.md
       - reference/promises.md

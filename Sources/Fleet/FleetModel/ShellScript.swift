@@ -105,7 +105,8 @@ public struct ShellScript: Sendable {
   // MARK: Words
 
   private static let operators: [(mark: String, end: Command.End)] = [
-    ("&&", .sequence), ("||", .sequence), (";", .sequence), ("\n", .sequence), ("|", .pipe), ("&", .background),
+    ("&&", .sequence), ("||", .sequence), (";", .sequence), ("\n", .sequence), ("|", .pipe),
+    ("&", .background),
     ("(", .parenthesis), (")", .parenthesis),
   ]
 
@@ -121,7 +122,8 @@ public struct ShellScript: Sendable {
     while let byte = rest.first {
       let mark: Unicode.Scalar = Unicode.Scalar(byte)
       let isRedirection: Bool = "<>".unicodeScalars.contains(previous) && "&|(".utf8.contains(byte)
-      let opens: Bool = mark == "(" && (previous == "$" || closers.last == ")" || isRedirection && closers.isEmpty)
+      let opens: Bool =
+        mark == "(" && (previous == "$" || closers.last == ")" || isRedirection && closers.isEmpty)
       if closers.isEmpty, !isRedirection, !opens, " \t\n;&|()".utf8.contains(byte) { break }
       rest.removeFirst()
       previous = mark

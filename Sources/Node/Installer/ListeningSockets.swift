@@ -8,6 +8,8 @@ enum ListeningSockets {
     let port: Int
     /// Whether only this machine reaches its address.
     let isLoopback: Bool
+    /// Whether it listens on all addresses.
+    let isEverywhere: Bool
     /// As the links in /proc/PID/fd name it.
     fileprivate let name: String
     /// The units whose processes have it open.
@@ -57,7 +59,9 @@ enum ListeningSockets {
         let inode: String = String(decoding: words[9], as: UTF8.self)
         let address: String = String(decoding: words[1][..<colon], as: UTF8.self)
         found.append(
-          Socket(transport: transport, port: port, isLoopback: isLoopback(address), name: "socket:[\(inode)]")
+          Socket(
+            transport: transport, port: port, isLoopback: isLoopback(address),
+            isEverywhere: address.utf8.allSatisfy { $0 == 48 }, name: "socket:[\(inode)]")
         )
       }
     }

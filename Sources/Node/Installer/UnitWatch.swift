@@ -114,7 +114,9 @@ struct UnitWatch {
       // A step waits for services, so it is only the cause where none of them is late.
       let causes = late.filter { $0.unit.role != .step && $0.phase != .queued && $0.phase != .blocked }
       if !causes.isEmpty { late = causes }
-      if waiting.allSatisfy({ $0.phase == .blocked }) { throw failure(first, after: patience) }
+      if waiting.allSatisfy({ $0.phase == .blocked }), !mayBeRequested(waiting) {
+        throw failure(first, after: patience)
+      }
       if now >= deadline, !late.isEmpty {
         throw failure(late.first { $0.phase != .queued && $0.phase != .blocked } ?? late[0], after: patience)
       }
@@ -123,6 +125,14 @@ struct UnitWatch {
       calls.pause(milliseconds: late.isEmpty ? 1000 : Self.pause(after: now - began))
       awaitProbes(of: waiting, since: began, until: min(deadline, now + 1000))
     }
+  }
+
+  /// Whether systemd is still trying a unit of the release. Its next attempt asks for its dependants again.
+  private func mayBeRequested(_ blocked: [Watched]) -> Bool {
+    let names: [String] = release.units.names
+    manager.look(at: names)
+    return names.contains { manager.state($0) == "activating" }
+      || blocked.contains { manager.state($0.unit.name) != "inactive" }
   }
 
   /// Changes with each start of a unit, and takes no process. It is not a documented interface, so it only says when to ask.
@@ -240,8 +250,14 @@ struct UnitWatch {
     guard activation.root == "/", !wanted.isEmpty,
       let sockets = lenient({ () throws(NodeFailure) in
         try ListeningSockets.all(activation.tree) { transport, _ in transport == "tcp" }
-      }), !sockets.contains(where: { wanted.contains($0.port) })
+      })
     else { return "" }
+    let bound: [ListeningSockets.Socket] = sockets.filter { wanted.contains($0.port) }
+    guard bound.isEmpty else {
+      let isUnsaid: Bool = release.manifest.ports.allSatisfy { $0.unit != unit || $0.address == nil }
+      return isUnsaid && bound.allSatisfy { !$0.isLoopback && !$0.isEverywhere }
+        ? "; it does not listen on the loopback address, so set the `network` of its port" : ""
+    }
     let text = { (ports: [Int]) -> String in Set(ports.map { "\($0)" }).sorted().joined(separator: ", ") }
     let own: [Int] = sockets.filter { $0.owner == unit }.map { $0.port }
     return own.isEmpty
@@ -258,7 +274,7 @@ struct UnitWatch {
       switch watched.phase {
       case .stopping: "took longer than \(watched.unit.conduct.stopSeconds) s to stop"
       case .blocked:
-        "was not started, as a unit that it requires failed; run `systemctl --failed` to see which"
+        "was not started, as a unit that it requires failed; run `systemctl --state=failed,activating` to see which"
       case .unready(let answer): "runs, but is not ready after \(seconds) s: \(answer)" + otherPorts(of: name)
       default:
         watched.unit.role == .daemon

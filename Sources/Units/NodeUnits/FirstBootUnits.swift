@@ -20,9 +20,6 @@ struct FirstBootUnits {
   /// it waits for a leader each time. Then a person is needed, and `systemctl start` counts anew
   /// after `systemctl reset-failed`.
   private static let tries = 60
-  /// What a try costs of the limit: while the unit waits to be restarted, what requires it asks for
-  /// it once more, and systemd counts that request too.
-  private static let startsOfTry = 2
 
   private let plan: NodePlan
 
@@ -40,7 +37,7 @@ struct FirstBootUnits {
     // Whichever of the two is there: a member stays one, even if its profile changes its mode.
     let markers = isJoining ? ["joined", "initialized"] : ["initialized", "joined"]
     for marker in markers { addMarker("\(name)-\(marker)", plan.node.mode.origin, &unit) }
-    addNetwork(&unit)
+    unit.addNetwork()
     if let origin = plan.quorumBeforeStarted(service), !comesFirst {
       // Side by side: the step itself waits until the service lives.
       for started in service.startedUnits { unit.add("Wants", started, origin) }
@@ -48,6 +45,7 @@ struct FirstBootUnits {
       addRequirements(service.startedUnits, step.path.origin, &unit)
     }
     addEarlierJoins(of: service, &unit)
+    DependantsTarget(ofJoinOf: service, plan)?.request(in: &unit)
     let tries = isJoining ? tries(step.retry) : 0
     let timeout = total([
       comesFirst ? 0 : step.healthTimeout.milliseconds, tries, Self.slack.milliseconds,
@@ -67,7 +65,7 @@ struct FirstBootUnits {
     unit.addText(
       "Description", "Initial setup for \(name) at first boot", .standard("first-boot.description"))
     addMarker("\(name)-initialized", step.path.origin, &unit)
-    addNetwork(&unit)
+    unit.addNetwork()
     addRequirements(service.startedUnits, step.path.origin, &unit)
     if plan.join(of: service) != nil {
       addRequirements([service.joinUnit], step.path.origin, &unit)
@@ -87,7 +85,7 @@ struct FirstBootUnits {
     let node = plan.node
     var unit = UnitLines()
     unit.addText("Description", "Cluster health check after boot", .standard("first-boot.description"))
-    addNetwork(&unit)
+    unit.addNetwork()
     for service in node.services {
       let origin = node.firstBoot.clusterHealth.origin
       for started in service.startedUnits { unit.add("After", started, origin) }
@@ -116,11 +114,6 @@ struct FirstBootUnits {
 
   private func addMarker(_ name: String, _ origin: Origin, _ lines: inout UnitLines) {
     lines.addText("ConditionPathExists", "!\(stateDirectory.path)/.\(name)", origin)
-  }
-
-  private func addNetwork(_ lines: inout UnitLines) {
-    lines.add("Wants", "network-online.target", .standard("unit.network-online"))
-    lines.add("After", "network-online.target", .standard("unit.network-online"))
   }
 
   private func addRequirements(_ units: [String], _ origin: Origin, _ lines: inout UnitLines) {
@@ -152,13 +145,12 @@ struct FirstBootUnits {
     isRepeated: Bool = false, more: (inout UnitLines) -> Void = { _ in }
   ) -> UnitFile {
     var unit = head
-    for edge in plan.dependants[name] ?? [] { unit.add("Wants", edge.unit, edge.origin) }
     let state = stateDirectory
     unit.addWord("RequiresMountsFor", state.path, state.origin)
     let limit = Self.tries * (timeout.milliseconds + Self.restartDelay.milliseconds)
     if !isRepeated {
       unit.add("StartLimitIntervalSec", seconds(limit), .standard("first-boot.start-limit"))
-      unit.add("StartLimitBurst", String(Self.tries * Self.startsOfTry), .standard("first-boot.start-limit"))
+      unit.add("StartLimitBurst", String(Self.tries), .standard("first-boot.start-limit"))
     }
     var install = UnitLines()
     install.add("WantedBy", "multi-user.target", .standard("unit.install"))

@@ -56,6 +56,24 @@ public enum NodeUnitRules {
     instead: "user: unibus\nwrites: [/opt/unibus/local_files]",
     ignoreWhen: "Any user may write there.")
 
+  static let misplacedExec: Rule = Rule(
+    "PR112", "misplaced-exec", .warning,
+    finds: "A line for a shell that begins with `exec`, and is more than one program with its arguments.",
+    why: """
+      `exec` replaces the shell with a program, so nothing after that program runs. It cannot run `cd`, or set a variable.
+      """,
+    example: "command: [{program: shell}, -c, exec ./migrate && ./serve]",
+    instead: "command: [{program: shell}, -c, ./migrate && exec ./serve]")
+
+  static let shellInContainer: Rule = Rule(
+    "PR113", "shell-in-container", .warning,
+    finds: "A container whose command is a line for a shell that does not end with `exec`.",
+    why:
+      "The shell ends at the signal to stop, and the container with it. The program cannot finish its work.",
+    example: "command: [sh, -c, ./migrate && ./serve]",
+    instead: "command: [sh, -c, ./migrate && exec ./serve]",
+    ignoreWhen: "The image's shell replaces itself with its last command, as that of BusyBox does.")
+
   static let openToAll = Rule(
     "NX013", "peer-port-open-to-all", .warning,
     finds: """
@@ -69,5 +87,6 @@ public enum NodeUnitRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     openToAll, stateOnMountPoint, unwritableValue, oneshotRestart, transientWriter, hiddenFile, enclosedFile,
+    misplacedExec, shellInContainer,
   ]
 }

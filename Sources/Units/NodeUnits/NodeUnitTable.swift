@@ -45,8 +45,10 @@ private struct UnitRows {
     let places = node.services.indices.filter { !node.services[$0].isFilesOnly }
     services = Dictionary(places.map { (node.services[$0].unitFileName, $0) }) { first, _ in first }
     // A drop-in stands for its unit: the rest is the package's.
+    // A target of dependants never runs.
+    let targets: Set<String> = Set(node.services.flatMap { [$0.dependantsTarget, $0.joinDependantsTarget] })
     let units =
-      units
+      units.filter { !targets.contains($0.name) }
       + zip(node.existingUnits, NodeUnits.dropIns(for: node).value ?? []).map { name, dropIn in
         UnitFile(name: name, comments: [], sections: dropIn.sections)
       }

@@ -17,7 +17,7 @@ public enum NodeUnits {
     let plan = NodePlan(node, paths: paths ?? ProgramPaths(for: node.target))
     var report = Report()
     var units = node.generatedServices.map { ServiceUnit(plan, $0).make(&report) }
-    units += node.services.flatMap(\.socketFiles)
+    units += node.services.flatMap { $0.socketFiles + DependantsTarget.all(of: $0, plan) }
     if plan.hasFirstBoot {
       let steps = FirstBootUnits(plan)
       for service in node.services {

@@ -33,7 +33,7 @@ public struct ServiceInputs: Sendable {
       + service.programs.flatMap(trees.paths(of:)) + service.directories.map(trees.path(of:))
   }
 
-  private static func commandsAndVariables(of service: Service) -> [String] {
+  static func commandsAndVariables(of service: Service) -> [String] {
     var variables = service.environment + (service.environmentFile?.entries ?? [])
     for case .environment(let entries) in service.files.map(\.content) { variables += entries }
     let words = service.command.compactMap {

@@ -35,8 +35,9 @@ struct ServiceUnit {
   func makeDropIn(_ report: inout Report) -> UnitFile {
     var (unit, lines): (UnitLines, UnitLines) = (UnitLines(), UnitLines())
     for uri in service.documentation { unit.addText("Documentation", uri.value, uri.origin) }
+    if NetworkNeed.waits(service, on: plan.node) { unit.addNetwork() }
     addDependencies(&unit)
-    addMounts(&unit)
+    unit.addMounts(of: service, on: plan.node)
     let optional: Set<TargetPath> = addOwnedDirectories(&lines).union(addPreparation(&lines))
     addReload(&lines)
     if let path = service.workingDirectory {
@@ -79,34 +80,18 @@ struct ServiceUnit {
     var lines = UnitLines()
     lines.addText("Description", service.description.value, service.description.origin)
     for uri in service.documentation { lines.addText("Documentation", uri.value, uri.origin) }
-    if usesNetwork {
-      lines.add("Wants", "network-online.target", .standard("unit.network-online"))
-      lines.add("After", "network-online.target", .standard("unit.network-online"))
-    }
+    if NetworkNeed.waits(service, on: plan.node) { lines.addNetwork() }
     for socket in service.ports.compactMap(\.socket) {
       for key in ["Requires", "After"] { lines.add(key, socket.unit, socket.address.origin) }
     }
     addDependencies(&lines)
-    addMounts(&lines)
+    lines.addMounts(of: service, on: plan.node)
     if service.start.restart.value != .no {
       // A member whose peers are away for an hour has to come back when they do: no limit on starts,
       // RestartSec= is the brake.
       lines.add("StartLimitIntervalSec", "0", .standard("unit.start-limit"))
     }
     return lines
-  }
-
-  private func addMounts(_ lines: inout UnitLines) {
-    for directory in service.state {
-      lines.addWord("RequiresMountsFor", "/var/lib/" + directory.path.value, directory.path.origin)
-    }
-  }
-
-  /// A service without a port is taken for a client, one that is reached from its own node alone
-  /// needs no network.
-  private var usesNetwork: Bool {
-    service.join != nil || service.ports.isEmpty
-      || service.ports.contains { port in !port.scopes.allSatisfy { $0.value == .local } }
   }
 
   private func addDependencies(_ lines: inout UnitLines) {
@@ -125,13 +110,7 @@ struct ServiceUnit {
       lines.add("Requires", service.joinUnit, step.path.origin)
       lines.add("After", service.joinUnit, step.path.origin)
     }
-    // What requires this unit starts again with it: docs/decisions/dependants.md.
-    var seen: Set<String> = []
-    for unit in service.startedUnits {
-      for edge in plan.dependants[unit] ?? [] where seen.insert(edge.unit).inserted {
-        lines.add("Wants", edge.unit, edge.origin)
-      }
-    }
+    DependantsTarget(of: service, plan)?.request(in: &lines)
   }
 
   // MARK: [Service]
@@ -332,9 +311,12 @@ struct ServiceUnit {
     }
     lines.add("TimeoutStartSec", start.timeout.description, start.timeout.origin)
     lines.add("TimeoutStopSec", start.stopTimeout.description, start.stopTimeout.origin)
-    // The main process stops its workers in its own order. With the default, all get SIGTERM at once.
+    let shell: ShellCommand? = ShellCommand(service)
+    if let finding = shell?.finding { report.add(finding) }
+    // The main process stops its workers in its own order, but a shell does not: there, all get SIGTERM at once.
     if !service.rawDirectives.contains(where: { $0.section == "Service" && $0.key == "KillMode" }) {
-      lines.add("KillMode", "mixed", .standard("unit.kill-mode"))
+      lines.add(
+        "KillMode", shell?.keepsSignals == true ? "control-group" : "mixed", .standard("unit.kill-mode"))
     }
   }
 

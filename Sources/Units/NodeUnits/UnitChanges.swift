@@ -15,6 +15,9 @@ extension NodeUnits {
     if node.services.contains(where: { $0.replacedUnits.contains { $0.value == name } }) {
       return ChangeMeaning(.restart, "stops and masks \(name)")
     }
+    if name.hasSuffix(DependantsTarget.suffix) {
+      return ChangeMeaning(.content, "changes which services start along with one that they require")
+    }
     for service in node.services {
       for task in service.tasks
       where [".service", ".timer"].contains(where: { service.unitName(of: task) + $0 == name }) {

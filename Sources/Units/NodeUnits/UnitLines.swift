@@ -42,6 +42,10 @@ struct UnitLines {
     add("Environment", value, entry.value.origin)
   }
 
+  mutating func addNetwork() {
+    for key in ["Wants", "After"] { add(key, "network-online.target", .standard("unit.network-online")) }
+  }
+
   mutating func addCredentials(_ credentials: [Credential]) {
     for credential in credentials {
       addText("LoadCredential", credential.id.value + ":" + credential.path.description, credential.id.origin)

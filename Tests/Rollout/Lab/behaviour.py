@@ -172,10 +172,12 @@ class Table(LabCase):
     def test_a_release_whose_start_fails_goes_back(self):
         lab, before = self.lab, self.lab.versions()
         lab.next_version()
+        lab.edit("fleet.yaml", "name: table,", "name: table, formed: true,")
+        lab.edit("fleet.yaml", "mode: bootstrap", "mode: join")
         lab.edit("services/program.yaml", r'"program"\]', '"program", "broken"]')
         self.assertIn("program.service fails with exit status 1", lab.run("imagegen deploy node01 --yes", 1))
         self.assertEqual(lab.versions(), before)
-        self.assertEqual(self.active(), ALL)
+        self.settle(self.active, ALL)
 
 
 class Debian12(Table):

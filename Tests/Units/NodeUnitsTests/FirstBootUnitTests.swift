@@ -18,7 +18,7 @@ import Testing
   }
 
   private func values(_ key: String, _ unit: UnitFile?, in section: String = "Unit") -> [String] {
-    unit?.values(key, in: section).filter { $0 != "network-online.target" } ?? []
+    unit?.values(key, in: section).filter { !$0.hasSuffix(".target") } ?? []
   }
 
   /// The chain as the seeds draw it.
@@ -26,7 +26,7 @@ import Testing
   func theChainOfTheSeeds(mode: ClusterMode) throws {
     let units = try core(mode)
     #expect(
-      units.keys.sorted() == [
+      units.keys.filter { $0.hasSuffix(".service") }.sorted() == [
         "chainfire-cluster-join.service", "chainfire.service", "cluster-health-check.service",
         "flaredb-cluster-join.service", "flaredb.service", "iam-initial-setup.service", "iam.service",
       ])
@@ -49,13 +49,16 @@ import Testing
   /// What requires a unit is started along with it: see the decision on dependants.
   @Test func requirementsPullWhatRequiresThem() throws {
     let units = try core(.join)
-    #expect(
-      values("Wants", units["chainfire.service"]) == ["chainfire-cluster-join.service", "flaredb.service"])
-    #expect(
-      values("Wants", units["chainfire-cluster-join.service"]) == [
-        "flaredb.service", "flaredb-cluster-join.service",
-      ])
-    #expect(values("Wants", units["iam.service"]) == ["iam-initial-setup.service"])
+    for (name, dependants) in [
+      ("chainfire", ["chainfire-cluster-join.service", "flaredb.service"]),
+      ("chainfire-cluster-join", ["flaredb.service", "flaredb-cluster-join.service"]),
+      ("iam", ["iam-initial-setup.service"]),
+    ] {
+      let (unit, target) = (try #require(units[name + ".service"]), name + "-dependants.target")
+      #expect(values("Wants", units[target]) == dependants)
+      #expect(values("Wants", unit).isEmpty)
+      for key in ["Wants", "After"] { #expect(unit.values(key, in: "Unit").contains(target)) }
+    }
   }
 
   @Test func aStepRunsOnceAndHasLimits() throws {
@@ -76,9 +79,9 @@ import Testing
       ("TimeoutStartSec", ["215s"]),
     ]
     for (key, expected) in service { #expect(values(key, joining, in: "Service") == expected, "\(key)") }
-    // 60 tries of 215 s and pauses of 10 s, each counted twice: the limit can be reached.
+    // 60 tries of 215 s and pauses of 10 s: the limit can be reached.
     #expect(values("StartLimitIntervalSec", joining) == ["13500s"])
-    #expect(values("StartLimitBurst", joining) == ["120"])
+    #expect(values("StartLimitBurst", joining) == ["60"])
   }
 
   @Test func theFirstMembersBootstrap() throws {
@@ -132,7 +135,11 @@ import Testing
 
   @Test func withoutFirstBootJoinedMeansStarted() throws {
     let units = try core(.join, firstBoot: false)
-    #expect(units.keys.sorted() == ["chainfire.service", "flaredb.service", "iam.service"])
+    #expect(
+      units.keys.sorted() == [
+        "chainfire-dependants.target", "chainfire.service", "flaredb-dependants.target", "flaredb.service",
+        "iam.service",
+      ])
     #expect(values("Requires", units["flaredb.service"]) == ["chainfire.service"])
   }
 

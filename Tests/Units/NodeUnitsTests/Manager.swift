@@ -33,6 +33,7 @@ enum Manager {
   }
 
   private static func staged(_ unit: UnitFile, _ folder: String) -> String {
+    if unit.name.hasSuffix(".target") { return unit.text }
     let isStep = unit.values("Type", in: "Service") == ["oneshot"]
     var staged = unit
     for index in staged.sections.indices {

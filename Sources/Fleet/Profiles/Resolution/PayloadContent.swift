@@ -41,7 +41,9 @@ enum PayloadContent {
   static func describe(_ payload: inout Program.Payload, startingWith start: [UInt8]) {
     payload.architecture = architecture(of: start)
     payload.interpreter = interpreter(of: Array(start.prefix(length)))
-    if payload.interpreter.map(ShellScript.shells.contains) == true { payload.shellScript = ShellScript(start) }
+    if payload.interpreter.map(ShellScript.shells.contains) == true {
+      payload.shellScript = ShellScript(start)
+    }
   }
 
   /// What a program was compiled for; `nil` for all other files.

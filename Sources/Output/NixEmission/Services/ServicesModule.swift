@@ -36,7 +36,8 @@ struct ServicesModule {
     for service in node.services {
       let jobs: [String] = service.tasks.filter { $0.schedule != nil }.map { service.unitName(of: $0) }
       let own: [String] = service.isGenerated ? [service.unitFileName] : []
-      for unit in own + service.socketUnits + [service.joinUnit, service.setupUnit]
+      let targets: [String] = [service.dependantsTarget, service.joinDependantsTarget]
+      for unit in own + targets + service.socketUnits + [service.joinUnit, service.setupUnit]
         + jobs.flatMap({ [$0 + ".service", $0 + ".timer"] })
       where owners[unit] == nil {
         owners[unit] = modules.count

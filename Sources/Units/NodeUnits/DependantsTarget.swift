@@ -1,0 +1,56 @@
+import Diagnostics
+public import FleetModel
+import SystemdUnits
+
+/// The target through which a unit asks, at each of its starts, for the units that require it: docs/decisions/dependants.md.
+struct DependantsTarget {
+  static let suffix: String = "-dependants.target"
+
+  let name: String
+  private let owner: String
+  private let dependants: [NodePlan.Edge]
+
+  /// `nil` if nothing requires the service, or if its unit is a NixOS module's.
+  init?(of service: Service, _ plan: NodePlan) {
+    guard service.isGenerated || !plan.node.target.isNixOS else { return nil }
+    self.init(service.dependantsTarget, of: service.startedUnits, plan)
+  }
+
+  init?(ofJoinOf service: Service, _ plan: NodePlan) {
+    self.init(service.joinDependantsTarget, of: [service.joinUnit], plan)
+  }
+
+  /// The instances of a template have the same dependants.
+  private init?(_ name: String, of units: [String], _ plan: NodePlan) {
+    guard let first = units.first, let dependants = plan.dependants[first] else { return nil }
+    (self.name, owner, self.dependants) = (name, first, dependants)
+  }
+
+  static func all(of service: Service, _ plan: NodePlan) -> [UnitFile] {
+    [Self(of: service, plan), Self(ofJoinOf: service, plan)].compactMap { $0?.file }
+  }
+
+  /// Without the order, systemd would also ask for the target when the restart delay begins, which ends that delay.
+  func request(in lines: inout UnitLines) {
+    for key in ["Wants", "After"] { lines.add(key, name, dependants[0].origin) }
+  }
+
+  private var file: UnitFile {
+    var lines: UnitLines = UnitLines()
+    let origin: Origin = dependants[0].origin
+    lines.addText("Description", "Units that require \(owner)", origin)
+    // By default a target comes after what it wants, which would be a cycle.
+    lines.add("DefaultDependencies", "no", origin)
+    lines.add("ConditionPathExists", "!/", origin)
+    for edge in dependants { lines.add("Wants", edge.unit, edge.origin) }
+    return UnitFile(
+      name: name,
+      comments: [NodeUnits.comment, "It is always skipped, so that every start asks for these units again."],
+      sections: [UnitFile.Section("Unit", lines.directives)])
+  }
+}
+
+extension Service {
+  public var dependantsTarget: String { name.value.description + DependantsTarget.suffix }
+  public var joinDependantsTarget: String { "\(name.value)-cluster-join" + DependantsTarget.suffix }
+}
