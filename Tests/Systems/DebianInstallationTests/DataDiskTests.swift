@@ -35,7 +35,7 @@ struct DataDiskTests {
   }
 
   @Test func `arrays and groups are data unless they share a disk with the system`() throws {
-    let group: String = "groups: {big: {volumes: {db: {size: rest, format: ext4, mount: /var/lib/db}}}},"
+    let group: String = "groups: {big: {db: {size: rest, format: ext4, mount: /var/lib/db}}},"
     let mirror: String = "arrays: {pair: {level: raid1, group: big}}, " + group
     #expect(spared(try plan("array: pair", "array: pair", mirror)) == ["/var/lib/db"])
     let shared: DiskPlan = try plan(backup, "group: big", first: "pv: {size: 4GiB, group: big},", group)
