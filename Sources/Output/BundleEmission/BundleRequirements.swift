@@ -221,9 +221,17 @@ extension Node {
       let address = port.network.flatMap { network in
         addresses.first { $0.network.name.value == network.value }
       }
+      // A manifest has the `host` of a probe at its port, where the node demands an address of its own.
+      let asked: BundleManifest.Probe? = [service.health.ready, service.health.live].compactMap {
+        $0.map { BundleManifest.Probe($0) }
+      }.first { (probe: BundleManifest.Probe) -> Bool in
+        addresses.contains { $0.address.value.description == probe.address }
+          && probe.port?.number == Int(port.number.value.value)
+          && probe.port?.transport == port.transport.rawValue
+      }
       var row: BundleManifest.Port = BundleManifest.Port(
         transport: port.transport.rawValue, number: Int(port.number.value.value),
-        address: address?.address.value.description, unit: service.unit)
+        address: address?.address.value.description ?? asked?.address, unit: service.unit)
       row.socket = port.socket?.unit
       return row
     }

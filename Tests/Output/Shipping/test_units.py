@@ -42,3 +42,7 @@ class Units(ShopCase):
         ]:
             with self.subTest(unit=unit, keys=keys):
                 self.assertEqual(WAIT in self.units(f"existing-unit: {unit}\n{keys}"), waits)
+
+    def test_a_rollout_asks_a_daemon_at_the_host_of_its_probe(self) -> None:
+        self.units("existing-unit: redis\nports: {api: {tcp: 80, from: [peers]}}\nhealth: {ready: {tcp: api, host: {address: lan}}}")
+        self.assertEqual([port["addr"] for port in self.manifest()["requires"]["ports"]], ["10.1.0.11"])
