@@ -15,7 +15,7 @@ import Testing
       try place.require("build", "--all", "--profiles", "profiles/examples", "--out", "out/grown")
       let files = try place.files("out").filter { $0.hasSuffix(".nix") }
       // For each of nine nodes five, for each of three fleets the flake and its modules.
-      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 5 + 3 * 12)
+      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 5 + 3 * 13)
       let parsed = try nix(["--parse"] + files.map { place.out + "/" + $0 })
       #expect(parsed.status == 0, "\(parsed.errors)")
     }
@@ -85,9 +85,12 @@ import Testing
         let module = try services(place, node)
         let folder = "out/plasmacloud/\(node)"
         let units = try place.names(folder + "/units")
-        #expect(module["units"]?.members?.map { $0.key + ".service" }.sorted() == units)
-        for (name, unit) in module["units"]?.members?.map({ ($0.key, $0.value) }) ?? [] {
-          let text = try place.text("\(folder)/units/\(name).service")
+        let options = ["service", "target"].flatMap { kind in
+          (module[kind]?.members ?? []).map { (name: "\($0.key).\(kind)", unit: $0.value) }
+        }
+        #expect(options.map(\.name).sorted() == units)
+        for (name, unit) in options {
+          let text = try place.text("\(folder)/units/\(name)")
           #expect(Self.directives(of: unit) == Self.directives(in: text), "\(node) \(name)")
         }
         let files = module["files"]?.members ?? []
@@ -117,7 +120,8 @@ import Testing
         };
       in
       {
-        units = module.systemd.services // module.services.first-boot-automation.steps;
+        target = module.systemd.targets;
+        service = module.systemd.services // module.services.first-boot-automation.steps;
         files = module.environment.etc;
       }
       """

@@ -20,7 +20,8 @@ import UnitLint
       #expect(known.diagnostics == fresh.diagnostics)
       // Another service on the same node is another set.
       var changed = units
-      changed[0].sections[1].directives.append(UnitFile.Directive("Restrat", "no", .standard("test")))
+      let first = try #require(units.firstIndex { $0.name.hasSuffix(".service") })
+      changed[first].sections[1].directives.append(UnitFile.Directive("Restrat", "no", .standard("test")))
       var isLinted = false
       _ = memo.report(on: UnitShape(changed), of: node) {
         isLinted = true

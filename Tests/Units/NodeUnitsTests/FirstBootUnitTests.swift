@@ -149,7 +149,7 @@ import Testing
     var services = try fixture.core()
     services[0].dependencies = [try fixture.needs("iam", .requires, .joined)]
     services[1].join = nil
-    #expect(try units(try fixture.node(services)).count == 6)
+    #expect(try units(try fixture.node(services)).keys.count { $0.hasSuffix(".service") } == 6)
   }
 
   @Test func absurdTimesDoNotOverflow() throws {

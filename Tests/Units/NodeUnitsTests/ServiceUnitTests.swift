@@ -25,6 +25,7 @@ import Testing
         Description=membershipd of the tests
         Wants=network-online.target
         After=network-online.target
+        RequiresMountsFor=/opt/unibus/local_files
         StartLimitIntervalSec=0
         [Service]
         Type=simple

@@ -48,7 +48,7 @@ import Testing
     let node = try fixture.everything()
     let units = try #require(NodeUnits.units(for: node).value)
     try TargetRoot.with(units, programs: Self.programs(of: node)) { root in
-      for unit in units where !unit.name.contains("@") {
+      for unit in units where unit.name.hasSuffix(".service") && !unit.name.contains("@") {
         let exposure = try #require(try root.exposure(unit.name))
         print("exposure of \(unit.name): \(exposure / 10).\(exposure % 10)")
         #expect(exposure == Exposure.score(of: unit).tenths)

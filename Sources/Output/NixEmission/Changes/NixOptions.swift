@@ -87,7 +87,7 @@ struct NixOptions {
     let suffix: String
     if option.starts(with: Self.steps), option.count > 3 {
       (path, suffix) = (Array(option.prefix(4)), "service")
-    } else if option.count > 2, option[0] == "systemd", option[1] != "targets",
+    } else if option.count > 2, option[0] == "systemd", option[1] != "targets" || isOwnTarget(option),
       let kind = UnitOptions.suffix(of: option[1])
     {
       (path, suffix) = (Array(option.prefix(3)), kind)
@@ -96,6 +96,12 @@ struct NixOptions {
     }
     let kind: FileChange.Kind = !former.has(path) ? .added : !next.has(path) ? .removed : .changed
     return NodeUnits.meaning(ofUnit: "\(path[path.count - 1]).\(suffix)", kind, on: node)
+  }
+
+  /// Of the system's targets, a node only says what they want.
+  private func isOwnTarget(_ option: NixOutline.Path) -> Bool {
+    let description: NixOutline.Path = Array(option.prefix(3)) + ["description"]
+    return former.has(description) || next.has(description)
   }
 
   /// A file in /etc. A file elsewhere is a link into /etc/imagegen.
