@@ -66,7 +66,9 @@ public struct ShellScript: Sendable {
     let hasTrap: Bool = commands.contains {
       $0.words.first == "trap" && $0.words.dropFirst(2).contains(where: ["TERM", "SIGTERM", "15"].contains)
     }
-    if hasTrap, commands.contains(where: { $0.words.contains("wait") }) { return true }
+    // A trap runs only during `wait`, or between two commands.
+    let pauses: Set<String> = ["until", "wait", "while"]
+    if hasTrap, commands.contains(where: { !pauses.isDisjoint(with: $0.words) }) { return true }
     guard let successor = commands.last?.successor, commands.dropLast().last?.end != .pipe,
       !commands.contains(where: { $0.end == .background })
     else { return false }

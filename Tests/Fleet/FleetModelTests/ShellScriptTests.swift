@@ -23,7 +23,7 @@ import Testing
   @Test(arguments: [
     "cd / && exec a", "MODE=live exec a", "#!/bin/sh\n# don't\nexec 2>&1\nx=$(b | c)\nexec a \"$@\"\n\n",
     "trap 'kill $p' INT TERM; a & p=$!; wait", "exec bash -euo pipefail -c 'b; exec a'",
-    "exec a --shell sh --user b",
+    "exec a --shell sh --user b", "trap 'save; exit' TERM; while :; do sleep 1; done",
   ])
   func `the signal reaches the program`(text: String) { #expect(ShellScript(text.utf8).passesOnSignals) }
 
