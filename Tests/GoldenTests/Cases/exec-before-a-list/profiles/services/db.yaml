@@ -1,0 +1,3 @@
+service: db
+container: {from: "postgres:17"}
+command: [sh, -c, exec migrate && serve]
