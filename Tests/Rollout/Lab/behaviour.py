@@ -175,7 +175,8 @@ class Table(LabCase):
         lab.edit("fleet.yaml", "name: table,", "name: table, formed: true,")
         lab.edit("fleet.yaml", "mode: bootstrap", "mode: join")
         lab.edit("services/program.yaml", r'"program"\]', '"program", "broken"]')
-        self.assertIn("program.service fails with exit status 1", lab.run("imagegen deploy node01 --yes", 1))
+        # The voters only stand in for a cluster, and answer on no port.
+        self.assertIn("program.service fails with exit status 1", lab.run("imagegen deploy node01 --yes --skip ND038", 1))
         self.assertEqual(lab.versions(), before)
         self.settle(self.active, ALL)
 
