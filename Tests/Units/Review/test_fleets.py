@@ -158,7 +158,7 @@ class NixOS(ReviewCase):
         said = self.user.run("imagegen review main --fail-on wipe", 1)
         shared, own = said.split("\n- ")[1:]
         self.assertTrue(shared.startswith(", ".join(f"plasmacloud/node0{number}" for number in (1, 2, 3)) + ":\n"), said)
-        self.assertRegex(shared, r"\n  - restarts .*chainfire\.service, fiberlb\.service")
+        self.assertRegex(shared, r"\n  - restarts fiberlb\.service\n")
         self.assertRegex(shared, r"\n  - if chainfire\.service fails, fiberlb\.service now stays down: .*fiberlb\.yaml:9\)")
         self.assertIn("plasmacloud/node03:\n  - wipes /dev/disk/by-id/virtio-plasma-node03 when", own)
 
