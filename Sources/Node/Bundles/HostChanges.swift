@@ -43,6 +43,8 @@ extension BundleManifest {
     public static let unitHolds: String = "etc/apt/apt.conf.d/52imagegen-units"
     /// Has a file for each task that runs before a rollout.
     public static let taskStamps: String = "etc/imagegen/tasks"
+    /// Has a file for each scheduled task, with the time of its last good run.
+    public static let goodRuns: String = "var/lib/imagegen/good-runs"
 
     public init() {}
 

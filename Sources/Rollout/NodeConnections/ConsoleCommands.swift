@@ -30,6 +30,14 @@ extension NodeShell {
     guard stored.status == 0, let file = stored.output.textLines.last else {
       throw .noCommand(Outcome(stored).message)
     }
-    return try await logIn(to: host, command: try await sudo(on: host) + ["sh", file])
+    let result: Result<Int32, ConnectionFailure>
+    do throws(ConnectionFailure) {
+      result = .success(try await logIn(to: host, command: try await sudo(on: host) + ["sh", file]))
+    } catch {
+      result = .failure(error)
+    }
+    // The script removes itself, unless ssh or sudo has failed to start it.
+    if (try? result.get()) != 0 { _ = try? await step(#"rm -f "$1""#, [file], on: host, seconds: 10) }
+    return try result.get()
   }
 }

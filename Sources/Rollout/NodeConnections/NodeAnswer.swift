@@ -53,6 +53,8 @@ public struct NodeAnswer: Hashable, Sendable {
   /// Where ufw is enabled, its rules as `iptables -S` and `ip6tables -S` print them.
   public let ufw: [String]
   public let ufw6: [String]
+  /// Why some of them are unknown.
+  public let ufwFault: String?
   /// Where it has mounted file systems, and where its fstab has some.
   public let mountPoints: [String]
   public let fstabPlaces: [String]
@@ -105,8 +107,10 @@ public struct NodeAnswer: Hashable, Sendable {
       question.votingUnits.isEmpty || question.votingUnits.contains(where: active.contains) ? active : []
     failingUnits = units.failing
     networkFiles = lists["network"] ?? []
+    addresses = lists["address"] ?? []
     arrays = RunningArray.all(in: lines)
     (ufw, ufw6) = (lists["iptables"] ?? [], lists["ip6tables"] ?? [])
+    ufwFault = lists["ufw.fault"]?.first
     (mountPoints, fstabPlaces) = (lists["mounted"] ?? [], lists["fstab"] ?? [])
     isRemoved = values["removed"] != nil
     departure = values["leaving"].flatMap(DeparturePlan.Kind.init)

@@ -2,7 +2,7 @@ public import Bundles
 internal import Encodings
 internal import Host
 
-/// What wears on a node under one release: programs that were replaced, versions of packages, and scheduled tasks.
+/// What wears on a node under one release: programs that were replaced, versions of packages, scheduled tasks, and disks.
 public struct NodeUpkeep: Sendable {
   public typealias Answer = Result<NodeUpkeep, ConnectionFailure>
 
@@ -15,6 +15,8 @@ public struct NodeUpkeep: Sendable {
     public var tasks: [String] = []
     /// Whether to ask apt for the suites of its sources.
     public var asksForSuites: Bool = false
+    /// Paths whose file systems have to take data. The node then adds those on which packages may have theirs.
+    public var places: [String] = []
 
     public init() {}
   }
@@ -33,6 +35,12 @@ public struct NodeUpkeep: Sendable {
     public let next: String?
   }
 
+  /// The last run of a scheduled task that has succeeded, in seconds by the node's clock.
+  public struct GoodRun: Sendable {
+    public let end: Int
+    public let age: Int
+  }
+
   /// Units that run a program or a library which has been replaced since they started.
   public let outdated: [String]
   /// By package.
@@ -41,6 +49,11 @@ public struct NodeUpkeep: Sendable {
   public let suites: [String]?
   /// By the unit of the task; none where the node has no such timer.
   public let runs: [String: Run]
+  public let goodRuns: [String: GoodRun]
+  /// Those of the places, by mount point.
+  public let fileSystems: [String: FileSystemSpace]
+  /// Places whose file system fails or hangs.
+  public let silentPlaces: [String]
 
   init(_ output: [UInt8], to question: Question) {
     let lines: AnswerLines = AnswerLines(output)
@@ -50,6 +63,15 @@ public struct NodeUpkeep: Sendable {
     versions = (lines.lists["package"] ?? []).reduce(into: [:]) { versions, line in
       let words: [Substring] = line.split(separator: " ")
       if words.count == 2 { versions[String(words[0])] = String(words[1]) }
+    }
+    fileSystems = (lines.lists["space"] ?? []).compactMap { FileSystemSpace($0) }.reduce(into: [:]) {
+      $0[$1.mountPoint] = $1
+    }
+    silentPlaces = Set(lines.lists["silent"] ?? []).sorted()
+    goodRuns = question.tasks.reduce(into: [:]) { runs, task in
+      let ends: [Int] = (lines.lists["\(task):GoodRun"] ?? []).compactMap { UInt32($0) }.map { Int($0) }
+      guard let end = ends.max(), let now = Int(values["now"] ?? "") else { return }
+      runs[task] = GoodRun(end: end, age: max(now, end) - end)
     }
     runs = question.tasks.reduce(into: [:]) { runs, task in
       // The service's lines follow the timer's.
@@ -80,10 +102,12 @@ extension NodeShell {
   public func upkeep(_ question: NodeUpkeep.Question, on host: RemoteHost) async throws(ConnectionFailure)
     -> NodeUpkeep
   {
-    let words: [String] =
+    var words: [String] =
       question.units.map { "unit:" + ([$0.name] + $0.packages).joined(separator: ",") }
       + question.packages.map { "package:" + $0 } + question.tasks.map { "task:" + $0 }
       + (question.asksForSuites ? ["suites:"] : [])
+    if !question.tasks.isEmpty { words.insert("stamps:/" + BundleManifest.HostChanges.goodRuns, at: 0) }
+    if !question.places.isEmpty { words += question.places.map { "place:" + $0 } + ["mounts:"] }
     guard !words.isEmpty else { return NodeUpkeep([], to: question) }
     let result: HostProgram.Result = try await step(Resource.describeUpkeep, words, on: host, seconds: 120)
     guard result.status == 0 else { throw .unreadable(NodeFault(.machine, Outcome(result).message)) }

@@ -62,6 +62,34 @@ public enum HostRules {
     why: "The node checks its services from within, so it is ready although no other host gets through.",
     example: "ufw allow 22/tcp; ufw enable  # on a node that serves port 8000", instead: "ufw allow 8000/tcp")
 
+  /// A disk that takes no more.
+  public static let noRoom: Rule = Rule(
+    "RO127", "file-system-unwritable", .warning,
+    finds:
+      "A file system for releases or data that is nearly out of bytes or inodes, is read-only, or does not answer.",
+    why: "Services lose what they write there, although their health checks may still pass.",
+    example: "the file system at /var has 0 MiB free", instead: "journalctl --vacuum-size=100M  # on the node"
+  )
+
+  /// An empty machine.
+  public static let noRelease: Rule = Rule(
+    "RO128", "node-without-release", .warning,
+    finds: "A node that has no release, and does not run its services without one.",
+    why: "The machine is new or was installed again. It answers over ssh, but its clients get nothing.",
+    example: "web1 has no release", instead: "imagegen deploy shop")
+
+  /// A profile that has not followed its host.
+  public static let otherDistribution: Rule = Rule(
+    "RO129", "system-differs-from-profile", .warning,
+    finds: "A node that runs another distribution than its `target` names, or another version of it.",
+    why:
+      "imagegen chooses units, apt sources and Python packages for the profile's system, so they may not work.",
+    example: "target: {distribution: debian, version: \"12\"}  # after an upgrade to Debian 13",
+    instead: "target: {distribution: debian, version: \"13\"}")
+
   /// All of them, in order of code.
-  public static let all: [Rule] = [unreadable, leaders, keptBack, lostSetting, otherNetworkTool, closedByUfw]
+  public static let all: [Rule] = [
+    unreadable, leaders, keptBack, lostSetting, otherNetworkTool, closedByUfw, noRoom, noRelease,
+    otherDistribution,
+  ]
 }

@@ -78,6 +78,7 @@ class Stacks(FleetCase):
         self.assertEqual((timer["wantedBy"], job["wantedBy"]), (["timers.target"], []))
         self.assertEqual(job["serviceConfig"]["User"], "store")
         self.assertIn("./server backup", job["serviceConfig"]["ExecStart"])
+        self.assertIn("good-runs/store-backup", str(job["serviceConfig"]["ExecStartPost"]))
 
     def test_a_port_with_a_socket_is_a_socket_unit_that_a_switch_leaves_open(self) -> None:
         self.edit("services/store.yaml", "from: [clients]}", "from: [clients], socket: true}")

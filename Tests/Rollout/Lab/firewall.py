@@ -214,3 +214,5 @@ class Ufw(HostCase):
         self.assertIn("delete the rule", self.said)
         self.assertEqual(self.closed("ufw --force delete 1; ufw limit 8000/tcp"), [])
         self.assertEqual(self.closed("ufw delete limit 8000/tcp; ufw default allow"), [])
+        self.closed("ln -sf /bin/false /usr/sbin/iptables")
+        self.assertIn("may close its ports: iptables -S fails", self.said)

@@ -122,7 +122,7 @@ class Shop(ShopCase):
         for title in "milk", "rice":
             self.sql(f"insert into items values ('{title}')")
             self.stack.on("db1", "systemctl start postgresql-dump.service")
-        self.assertIn("postgresql.dump succeeded at", self.stack.type("imagegen lab status"))
+        self.assertRegex(self.stack.type("imagegen lab status"), r"postgresql.dump succeeded at .*, last good run \d+ \w+ ago")
         self.stack.on("db1", """cd /var/lib/shop-dumps; runuser -u postgres -- createdb copy
             runuser -u postgres -- pg_restore -d copy "$(ls -t | head -n 1)" """)
         self.assertEqual(self.sql("select title from items", database="copy"), self.sql("select title from items"))

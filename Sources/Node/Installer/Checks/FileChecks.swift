@@ -54,7 +54,7 @@ extension Inspection {
         }
         continue
       }
-      foreign.append(path)
+      if try !manifest.repeatsMask(at: path, in: tree) { foreign.append(path) }
     }
     let pristine = NodePackages(tree, root: options.root)?.pristine(foreign) ?? []
     for path in foreign where !pristine.contains(path) {

@@ -17,12 +17,26 @@ extension Inspection {
     }
   }
 
+  /// Units of packages that only the active release runs. Those of the host, and of a package that stays, go on.
+  private var stoppingPackageUnits: [String] {
+    guard let current else { return [] }
+    let enabled: [String: String] =
+      NodePackages(tree, root: options.root)?.enabling(of: manifest.host.packages) ?? [:]
+    let staying: [String] =
+      tree.words(in: Places.hostUnits).flatMap { $0 } + enabled.keys.map { Places.name($0) }
+    let existing: [String] = current.manifest.units.filter { $0.isExisting }.map { $0.name }
+    return (existing + current.packageUnits).filter { name in
+      !staying.contains(name) && !manifest.units.contains { $0.name == name }
+    }
+  }
+
   /// Ports are free, or held by units that the bundle replaces.
   mutating func ports() throws(NodeFailure) {
     let held = try ListeningSockets.all(tree) { transport, number in
       manifest.ports.contains { $0.number == number && $0.transport == transport }
     }
     var told = Set<String>()
+    let stopping: [String] = held.isEmpty ? [] : stoppingPackageUnits
     for socket in held {
       guard
         let port = manifest.ports.first(where: {
@@ -30,7 +44,7 @@ extension Inspection {
         })
       else { continue }
       let existing: [String] = manifest.units.filter { $0.isExisting && $0.name == port.unit }.map { $0.name }
-      let owner: String? = (try? socket.unit(among: existing, tree)) ?? socket.owner
+      let owner: String? = (try? socket.unit(among: existing + stopping, tree)) ?? socket.owner
       // systemd itself has the socket of a socket unit open.
       let isActivated: Bool = (current?.manifest.ports ?? []).contains { former in
         former.number == port.number && former.transport == port.transport && former.socket != nil
@@ -39,7 +53,9 @@ extension Inspection {
       // What the release stops gives up its ports before anything starts.
       let leaving = (current?.manifest.units ?? []).filter { !$0.isExisting }
       let ours =
-        (manifest.host.masks + tree.words(in: Places.removedUnits).flatMap { $0 }).contains { $0 == owner }
+        (manifest.host.masks + stopping + tree.words(in: Places.removedUnits).flatMap { $0 }).contains {
+          $0 == owner
+        }
         || (manifest.units + leaving).contains { unit in
           owner == unit.name || unit.startedNames.contains { $0 == owner }
         }

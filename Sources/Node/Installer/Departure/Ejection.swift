@@ -111,6 +111,7 @@ struct Ejection {
         key == "ExecStartPre" && value.hasPrefix("+") && words.count > 2 && words[1] == "fill"
         && !manifest.host.madeFiles.isEmpty
       if isFill || ["Requires", "Wants", "After"].contains(key) && steps.contains(value) { continue }
+      if key == "ExecStartPost", ProbeAnswer.contains(line, Array(Host.goodRuns.utf8)) { continue }
       let prefix: [UInt8] = Array(key.utf8) + Self.activeFiles
       lines.append(line.starts(with: prefix) ? Array(key.utf8) + [61] + line.dropFirst(prefix.count) : line)
     }

@@ -160,6 +160,9 @@ extension Session {
       for path in try ReplacedFolders(tree, of: old).parkable(for: new) {
         names[path] = FormerFiles.parked(path)
       }
+      for path in new.manifest.host.masks.map({ Places.units + $0 }) where former[path] == nil {
+        if try new.manifest.repeatsMask(at: path, in: tree) { names[path] = FormerFiles.original(path) }
+      }
       guard let packages else { return names }
       var taken: [String] = []
       for path in new.linkedFiles + made

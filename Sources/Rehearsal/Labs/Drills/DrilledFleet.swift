@@ -51,8 +51,10 @@ struct DrilledFleet: Sendable {
   /// `nil` if it has succeeded.
   func imagegen(_ words: [String]) async -> Failure? {
     do throws(HostError) {
+      // Or `status` and `history` would show a release that had to fail as the operator's.
+      let asDrill: [String] = ["sh", "-c", #"IMAGEGEN_OPERATOR='lab drill' exec "$@""#, "sh"]
       let result: HostProgram.Result = try await HostProgram.runAside(
-        program + ["--format", "json"] + words, seconds: 86_400)
+        asDrill + program + ["--format", "json"] + words, seconds: 86_400)
       guard result.status != 0 else { return nil }
       let answer: JSONValue? = try? JSONReader.parse(result.output)
       let error: JSONValue? = answer?["diagnostics"]?.elements?.first { $0["severity"] == .string("error") }

@@ -101,6 +101,17 @@ extension DeploymentNode {
     do throws(ConnectionFailure) { return try await body() } catch { return finding(error, next) }
   }
 
+  /// Says if the machine has another distribution than the profile, or another version. 9.4 is a version 9.
+  func systemFindings(_ answer: NodeAnswer, _ next: NextCommands) -> Report {
+    guard case .distribution(let id, let version) = profile.target.system.value, system.runs(on: answer),
+      !(answer.system + ".").hasPrefix("\(id) \(version).")
+    else { return Report() }
+    let found: String = answer.system.isEmpty ? "an unknown system" : RolloutTalk.printable(answer.system)
+    return finding(
+      HostRules.otherDistribution, "runs \(found), but its profile says \(id) \(version)",
+      help: "correct `target` in the profile, \(next.renumbering), and run `\(next.command("deploy"))`")
+  }
+
   /// Says if the machine that answered is not this node.
   func identityFindings(_ answer: NodeAnswer) -> Report {
     if let architecture, answer.architecture != architecture {

@@ -18,6 +18,7 @@ struct PlanCheck {
       report.merge(access(to: node))
       if plan.choices.nodes.contains(node.name), let answer = plan.survey?[node.name] {
         report.merge(node.departureFindings(answer, next))
+        report.merge(node.systemFindings(answer, next))
         if plan.choices.goal == .release { report.merge(node.ufwFindings(answer)) }
       }
       if let step = plan.steps[node.name] {

@@ -7,9 +7,14 @@ internal import RolloutPlanning
 extension DeploymentNode {
   /// Ports that the profile opens and ufw closes. Health checks cannot tell, as they run on the node itself.
   func ufwFindings(_ answer: NodeAnswer) -> Report {
-    guard let ipv4 = UfwRules(answer.ufw, prefix: "ufw") else { return Report() }
-    let ipv6: UfwRules? = UfwRules(answer.ufw6, prefix: "ufw6")
     var report: Report = Report()
+    if let fault = answer.ufwFault, !PortAccess(profile).openings.isEmpty {
+      report = finding(
+        HostRules.closedByUfw, "has enabled ufw, which may close its ports: \(RolloutTalk.printable(fault))",
+        help: "run `ufw status` on the node, and check that it allows the profile's ports")
+    }
+    guard let ipv4 = UfwRules(answer.ufw, prefix: "ufw") else { return report }
+    let ipv6: UfwRules? = UfwRules(answer.ufw6, prefix: "ufw6")
     var told: Set<String> = []
     for opening in PortAccess(profile).openings {
       let (port, transport): (Int, String) = (Int(opening.number.value), opening.transport.rawValue)

@@ -2,6 +2,7 @@ public import Diagnostics
 internal import FleetModel
 public import Host
 internal import NodeConnections
+internal import NodeUnits
 internal import Profiles
 internal import RolloutPlanning
 
@@ -76,11 +77,18 @@ public enum TaskRequest: Sendable {
     let node = chosen.node
     let result: HostProgram.Result
     do throws(ConnectionFailure) {
-      let identity = node.identityFindings(try await chosen.shell.ask(node.host, .identity))
+      let answer: NodeAnswer = try await chosen.shell.ask(node.host, .identity)
+      let identity = node.identityFindings(answer)
       guard !identity.hasErrors else { return Checked(nil, identity) }
       let shell = try await chosen.blankingShell().attended(attendance)
       if let task {
         result = try await task.run(words, relaying: .errors, on: node.host, shell)
+        // With arguments, it may have done something else than its timer would.
+        if result.status == 0, words.isEmpty, answer.status?.release != nil,
+          let stamp = node.stampingScript(of: task)
+        {
+          _ = try? await chosen.shell.run(stamp, on: node.host)
+        }
       } else {
         // ssh keeps 255 for its own failures.
         result = try await shell.run(
@@ -131,6 +139,13 @@ public enum TaskRequest: Sendable {
 }
 
 extension DeploymentNode {
+  /// The script that notes a good run; `nil` for a task without a schedule.
+  fileprivate func stampingScript(of task: NodeTask) -> String? {
+    guard task.declared.schedule != nil else { return nil }
+    let service: Service? = services.first { $0.tasks.contains { $0.name == task.name } }
+    return service?.profile.stampingScript(of: task.declared, isNixOS: profile.target.isNixOS)
+  }
+
   fileprivate func tasks(named word: String) -> [NodeTask] {
     tasks.filter { $0.name == word || $0.declared.name.description == word }
   }

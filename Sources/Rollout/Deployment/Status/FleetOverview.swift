@@ -52,7 +52,7 @@ public struct FleetOverview: Sendable {
     rows = nodes.map(\.cells)
     let source =
       deployment.flake.ownDirectory.map { "flake \($0)" }
-      ?? "release \(deployment.fleet.release.version.value)"
+      ?? Self.releases(of: shown, survey)
     text = "\(deployment.fleet.name.value): \(source)\n"
     var groups: [JSONValue] = []
     for group in shownGroups {
@@ -81,5 +81,13 @@ public struct FleetOverview: Sendable {
       text += "  \(line)\n"
     }
     members = [.init("nodes", .array(nodes.map { .object($0.members) })), .init("groups", .array(groups))]
+  }
+
+  /// What the nodes run, which need not be what the checkout would build.
+  private static func releases(of nodes: [DeploymentNode], _ survey: FleetSurvey) -> String {
+    let answers: [NodeAnswer] = nodes.compactMap { survey[$0.name] }
+    let versions: [String] = Set(answers.compactMap { $0.status?.release?.version }).sorted()
+    guard !versions.isEmpty else { return answers.count == nodes.count ? "no release" : "release unknown" }
+    return (versions.count == 1 ? "release " : "releases ") + RolloutTalk.printable(versions.abridged())
   }
 }

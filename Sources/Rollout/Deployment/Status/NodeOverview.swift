@@ -35,6 +35,7 @@ struct NodeOverview {
     case .success(let answer):
       report = node.identityFindings(answer)
       report.merge(node.departureFindings(answer, next))
+      if !report.hasErrors { checkSetup(answer) }
       add("reachable", .bool(true))
       add("system", .string(answer.system))
       describe(answer.history)
@@ -71,6 +72,17 @@ struct NodeOverview {
   private mutating func add(_ key: String, _ value: JSONValue, note: String? = nil) {
     members.append(.init(key, value))
     if let note { notes.append(note) }
+  }
+
+  private mutating func checkSetup(_ answer: NodeAnswer) {
+    report.merge(node.systemFindings(answer, next))
+    // A host that was ejected, or set up by hand, does its work without a release.
+    let serves: Bool = answer.isUnmanaged && answer.unmanagedUnits.count == node.question.units.count
+    guard node.hasRelease, answer.status?.release == nil, !serves else { return }
+    report.merge(
+      node.finding(
+        HostRules.noRelease, "has no release",
+        help: "run `\(next.command("deploy"))`, or delete the node's profile if it has left the fleet"))
   }
 
   private mutating func describe(_ active: NodeStatus.Release, _ status: NodeStatus) {

@@ -4,7 +4,7 @@ internal import FleetModel
 internal import NodeConnections
 internal import RolloutPlanning
 
-/// What `status` says of a node's leaders, packages, outdated processes and scheduled tasks.
+/// What `status` says of a node's leaders, disks, packages, outdated processes and scheduled tasks.
 struct UpkeepOverview {
   private(set) var report: Report = Report()
   private(set) var members: [JSONValue.Member] = []
@@ -14,6 +14,10 @@ struct UpkeepOverview {
     let led: [Name] = node.services(ledIn: status).sorted()
     if !led.isEmpty { add("leads", .strings(led.map(\.description)), note: "leads \(led.listed)") }
     guard let upkeep else { return }
+    let space: SpaceOverview = SpaceOverview(node, upkeep, next: next)
+    members.append(space.member)
+    notes += space.notes
+    report.merge(space.report)
     if let updates = SecurityUpdates(of: node.profile) {
       report.merge(updates.report(on: node, suites: upkeep.suites, next: next))
     }
@@ -35,10 +39,11 @@ struct UpkeepOverview {
     var rows: [JSONValue] = []
     for service in node.profile.services {
       for task in service.tasks {
-        guard let run = upkeep.runs[service.unitName(of: task)] else { continue }
+        let unit: String = service.unitName(of: task)
+        guard let run = upkeep.runs[unit] else { continue }
         rows.append(
           describe(
-            run, of: "\(service.name.value).\(task.name)", unit: service.unitName(of: task), on: node, next))
+            run, upkeep.goodRuns[unit], of: "\(service.name.value).\(task.name)", unit: unit, on: node, next))
       }
     }
     if !rows.isEmpty { add("tasks", .array(rows)) }
@@ -50,18 +55,23 @@ struct UpkeepOverview {
   }
 
   private mutating func describe(
-    _ run: NodeUpkeep.Run, of task: String, unit: String, on node: DeploymentNode, _ next: NextCommands
+    _ run: NodeUpkeep.Run, _ good: NodeUpkeep.GoodRun?, of task: String, unit: String,
+    on node: DeploymentNode, _ next: NextCommands
   ) -> JSONValue {
     let time: String = run.time ?? "an unknown time"
     let words: String =
       switch run.result {
-      case .never: "has not run yet"
+      case .never: good == nil ? "has not run yet" : "waits for its timer"
       case .running: "runs since \(time)"
       case .done: "succeeded at \(time)"
       case .failed: "failed at \(time)"
       case .unknown: "ran at \(time), before the last boot"
       }
-    notes.append(RolloutTalk.printable("\(task) \(words)"))
+    let lack: String = run.result == .never || run.result == .done ? "" : ", no good run is known"
+    let age: String = good.map { ", last good run \(Self.text(ofSeconds: $0.age)) ago" } ?? lack
+    notes.append(RolloutTalk.printable("\(task) \(words)\(age)"))
+    let end: JSONValue? = good.map { .string(Timestamp(secondsSince1970: $0.end).text) }
+    let seconds: JSONValue? = good.map { .integer($0.age) }
     if run.result == .failed {
       let there = { (command: String) in next.run("\(command) \(unit).service", on: node.name.description) }
       report.merge(
@@ -73,8 +83,14 @@ struct UpkeepOverview {
     }
     return .object([
       "name": .string(task), "result": .string(run.result.rawValue), "time": run.time.map { .string($0) },
-      "next": run.next.map { .string($0) },
+      "next": run.next.map { .string($0) }, "lastGood": end, "lastGoodAgeSeconds": seconds,
     ])
+  }
+
+  private static func text(ofSeconds seconds: Int) -> String {
+    let units: [(length: Int, name: String)] = [(86_400, "day"), (3600, "hour"), (60, "minute")]
+    let unit: (length: Int, name: String) = units.first { seconds >= 2 * $0.length } ?? (1, "second")
+    return DeploymentPlan.count(seconds / unit.length, unit.name)
   }
 
   /// A line for each package of which the nodes have several versions.
@@ -96,8 +112,10 @@ extension FleetDeployment {
   func upkeep(of nodes: [DeploymentNode], _ survey: FleetSurvey) async -> [Name: NodeUpkeep.Answer] {
     await FleetSurvey.each(nodes.filter { survey[$0.name]?.status?.release != nil }) {
       node -> NodeUpkeep.Answer in
+      var question: NodeUpkeep.Question = node.upkeepQuestion
+      question.places = survey[node.name].map { SpaceOverview.places(of: node, $0) } ?? []
       do throws(ConnectionFailure) {
-        return .success(try await shell.upkeep(node.upkeepQuestion, on: node.host))
+        return .success(try await shell.upkeep(question, on: node.host))
       } catch {
         return .failure(error)
       }

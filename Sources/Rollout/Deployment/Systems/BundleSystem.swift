@@ -9,6 +9,7 @@ struct BundleSystem: NodeSystem {
   let unknownRelease = "no bundle"
   let isWholeSystem = false
   let needsInstaller = true
+  let releasePlaces: [String] = ["/etc/imagegen", "/var/lib/imagegen", "/var/lib/imagegen/releases"]
   let isDescribedByScripts: Bool = false
   let mayUseStandardPort: Bool = false
   let arrayObstacle: String? = nil

@@ -10,6 +10,7 @@ struct NixOSSystem: NodeSystem {
   let output = Output.nixos
   let unknownRelease = "the flake's system"
   let isWholeSystem = true
+  let releasePlaces: [String] = ["/nix/store", "/nix/var", "/boot", "/var/lib/imagegen"]
   let isDescribedByScripts: Bool = true
   var mayUseStandardPort: Bool { isGenerated }
   let arrayObstacle: String? = "runs NixOS"

@@ -12,6 +12,8 @@ protocol NodeSystem: Sendable {
   var isWholeSystem: Bool { get }
   /// Whether a rollout runs imagegen-install on the node.
   var needsInstaller: Bool { get }
+  /// The directories to which a rollout writes.
+  var releasePlaces: [String] { get }
 
   /// Whether the node is asked for its Nix system, and scripts probe its services in place of the installer.
   var isDescribedByScripts: Bool { get }

@@ -49,9 +49,18 @@ places mounted /proc/self/mounts
 [ ! -e /etc/fstab ] || places fstab /etc/fstab
 if grep -qsi '^ENABLED=.\?yes' /etc/ufw/ufw.conf; then
   for tables in iptables ip6tables; do
-    PATH=$PATH:/usr/sbin "$tables" -w 5 -S | sed -nE "s/^-. (INPUT|ufw6?-user-input)/$tables &/p"
+    [ $tables = iptables ] || [ -e /proc/net/if_inet6 ] || continue
+    if rules=$(PATH=$PATH:/usr/sbin "$tables" -w 5 -S 2>&1); then
+      printf '%s\n' "$rules" | sed -nE "s/^-. (INPUT|ufw6?-user-input)/$tables &/p"
+    elif [ -x /usr/sbin/ufw ]; then
+      # A package that was removed leaves its settings behind, so those alone do not count.
+      printf 'ufw.fault %s -S fails: %s\n' $tables "$(printf '%s\n' "$rules" | head -n 1)"
+    fi
   done
 fi
+# The kernel's own tables, as a host may lack ip(8).
+sed -n '/|--/h; /32 host LOCAL/{g;s/.* /address /p}' /proc/net/fib_trie
+[ ! -e /proc/net/if_inet6 ] || sed 's/ .*//; s/..../:&/g; s/^:/address /' /proc/net/if_inet6
 # Files with which netplan or ifupdown configure an interface.
 {
   grep -lsE '^[^#]*\b(ethernets|bonds|bridges|vlans)"?:' /etc/netplan/*.yaml /run/netplan/*.yaml /lib/netplan/*.yaml

@@ -1,6 +1,6 @@
 #!/bin/sh
-# describe-upkeep [unit:UNIT[,PACKAGE]… | package:NAME | task:UNIT-WITHOUT-SUFFIX | suites:]…: prints lines of `KEY VALUE`, and
-# changes nothing.
+# describe-upkeep [unit:UNIT[,PACKAGE]… | package:NAME | stamps:DIRECTORY | task:UNIT-WITHOUT-SUFFIX | suites: | place:PATH |
+# mounts:]…: prints lines of `KEY VALUE`, and changes nothing.
 
 # query ARGUMENT…: prints what dpkg-query finds. Its status 1 means that it does not know one of the names.
 query() {
@@ -68,15 +68,55 @@ logged_failure() {
   LC_ALL=C date -u -d "@$(printf '%s\n' "$entry" | sed -n 's/^__REALTIME_TIMESTAMP=\(.*\)......$/\1/p')" '+%a %F %T UTC'
 }
 
-units='' packages=''
+# good_runs TASK: prints times at which it has succeeded. The job of an earlier release leaves no stamp, but systemd logs
+# "Deactivated successfully".
+good_runs() {
+  [ ! -e "$stamps/$1" ] || stat -c "$1:GoodRun %Y" "$stamps/$1" || return
+  entry=$(journalctl --quiet --lines=1 --output=export --output-fields=UNIT _PID=1 "UNIT=$1.service" \
+    MESSAGE_ID=7ad2d189f7e94e70a38c781354912448) || return
+  printf '%s\n' "$entry" | sed -n "s/^__REALTIME_TIMESTAMP=\(.*\)......$/$1:GoodRun \1/p"
+  echo "now $(date +%s)"
+}
+
+# describe_place PATH: the file system that has this path, or will have it. One that hangs must not hide the rest of the answer.
+describe_place() {
+  path=$1
+  until counts=$(LC_ALL=C timeout -s KILL 10 stat -f -c '%S %b %a %c %d' -- "$path" 2>&1); do
+    case $counts in *': No such file or directory') [ "$path" = / ] || { path=$(dirname "$path") && continue; } ;; esac
+    printf 'silent %s\n' "$path"
+    return
+  done
+  # NixOS hides its store behind a read-only mount, and Nix writes past that.
+  if [ "$path" = /nix/store ]; then column=FS-OPTIONS; else column=OPTIONS; fi
+  rows=$(findmnt --list --noheadings --output "$column,TARGET" --target "$path") || return
+  printf '%s\n' "$rows" | sed -n "\$s/^/space $counts /p"
+}
+
+# A package keeps its data where no profile says, so local file systems count if they are in fstab, /var/lib or /srv.
+describe_mounts() {
+  findmnt --list --noheadings --output TARGET --types ext2,ext3,ext4,xfs,btrfs,zfs,f2fs,tmpfs | while IFS= read -r place; do
+    options=$(findmnt --fstab --first-only --nocanonicalize --noheadings --output OPTIONS --mountpoint "$place" 2>/dev/null) ||
+      case $place/ in /var/lib/containers/?* | /var/lib/docker/?* | /var/lib/kubelet/?*) continue ;; /var/lib/* | /srv/*) ;; *) continue ;; esac
+    case ,$options, in *,ro,*) ;; *) describe_place "$place" || exit ;; esac
+  done
+}
+
+# shellcheck disable=SC2016
+list_suites() { TMPDIR=/run apt-get "$@" indextargets --no-release-info --format '$(RELEASE)' 2>/dev/null; }
+
+units='' packages='' stamps=''
 for word; do
   name=${word#*:}
   case $word in
     unit:*) units="$units $name" ;;
     package:*) packages="$packages $name" ;;
+    stamps:*) stamps=$name ;;
+    place:*) describe_place "$name" || exit ;;
+    mounts:) describe_mounts || exit ;;
     suites:)
-      # shellcheck disable=SC2016
-      suites=$(apt-get indextargets --no-release-info --format '$(RELEASE)' 2>/dev/null) && echo "suites read $(echo "$suites" | sort -u | xargs)"
+      # On a full disk, apt cannot save its cache. It is slower without one.
+      suites=$(list_suites || list_suites -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache=) &&
+        echo "suites read $(echo "$suites" | sort -u | xargs)"
       ;;
     task:*)
       rows=$(LC_ALL=C TZ=UTC systemctl show --property=ActiveState,Result,ExecMainStartTimestamp,LastTriggerUSec,NextElapseUSecRealtime \
@@ -85,6 +125,7 @@ for word; do
       ! is_untriggered "$name.timer" || echo "$name:LastTriggerUSec n/a"
       time=$(logged_failure "$name.service") || exit
       echo "$name:LoggedFailure ${time:-n/a}"
+      good_runs "$name" || exit
       ;;
   esac
 done

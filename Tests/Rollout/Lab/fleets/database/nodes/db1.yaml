@@ -1,0 +1,3 @@
+node: db1
+addresses: {lan: 10.77.0.11}
+services: [postgresql]
