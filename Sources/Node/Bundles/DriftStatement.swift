@@ -12,8 +12,12 @@ public struct DriftStatement: Hashable, Sendable {
   }
 
   public var differences: [Difference]
+  /// What was written into its trees. That is the host's, and not a flaw of the release.
+  public var added: [String]
 
-  public init(differences: [Difference]) { self.differences = differences }
+  public init(differences: [Difference], added: [String] = []) {
+    (self.differences, self.added) = (differences, added)
+  }
 
   /// - Parameter digest: Of the release's manifest.
   public func json(node: String, digest: String, date: String) -> JSONValue {
@@ -22,7 +26,7 @@ public struct DriftStatement: Hashable, Sendable {
       "subject": .array([.object(["name": .string(node), "digest": .object(["sha256": .string(digest)])])]),
       "predicateType": .string("urn:imagegen:attest:1"),
       "predicate": .object([
-        "date": .string(date),
+        "date": .string(date), "added": .strings(ifAny: added),
         "differences": .array(
           differences.map { .object(["path": .string($0.path), "what": .string($0.what)]) }),
       ]),
@@ -33,5 +37,6 @@ public struct DriftStatement: Hashable, Sendable {
   public init?(_ json: JSONValue) {
     guard let rows = json["predicate"]?["differences"]?.elements else { return nil }
     differences = rows.map { Difference(path: $0.text("path"), what: $0.text("what")) }
+    added = json["predicate"]?.texts("added") ?? []
   }
 }

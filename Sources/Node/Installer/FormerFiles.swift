@@ -17,6 +17,8 @@ struct FormerFiles {
   private let setAside: SetAsideFiles
   /// See `ReplacedFolders`. The transaction parks them, and has them return.
   private let replaced: [String]
+  private let treeLinks: Set<String>
+  private let move: WrittenFileMove
 
   /// Where a file waits until the transaction ends.
   static func parked(_ path: String) -> String {
@@ -33,6 +35,7 @@ struct FormerFiles {
   init(_ tree: NodeTree, of old: InstalledRelease?, after new: InstalledRelease?) throws(NodeFailure) {
     self.tree = tree
     setAside = try SetAsideFiles(tree)
+    (treeLinks, move) = (Set(old?.treeLinks ?? []), WrittenFileMove(tree, to: new))
     let (staying, made): ([String: String], [String]) = (
       new?.links ?? [:], new?.manifest.host.madeFiles ?? []
     )
@@ -88,7 +91,9 @@ struct FormerFiles {
     try each(paths.filter { newLinks[$0] == nil }) { path throws(NodeFailure) in
       let isParked: Bool = try tree.status(Self.parked(path)) != nil
       guard isParked || dropIns.contains(path) else { return }
-      if try tree.status(path) != nil {
+      if let status = try tree.status(path) {
+        // It has data, so `TreeLinks.reinstate` links the entries.
+        if status.kind == .directory, treeLinks.contains(path) { return }
         var name: String = setAside.recordedName(of: path) ?? Self.original(path)
         if try tree.status(name) != nil { name = Self.original(path) }
         try tree.rename(path, to: name)
@@ -101,7 +106,14 @@ struct FormerFiles {
   func discard() throws(NodeFailure) {
     try withdraw()
     try each(paths) { path throws(NodeFailure) in try tree.remove(Self.parked(path)) }
-    try each(replaced) { path throws(NodeFailure) in try tree.removeTree(Self.parked(path)) }
+    try each(replaced) { path throws(NodeFailure) in
+      try move.gather(parked: Self.parked(path), as: path, beside: links)
+      try tree.removeTree(Self.parked(path))
+    }
+    for path in paths where path == Places.units + Places.name(path) && path.hasSuffix(".timer") {
+      let stamp: String = "var/lib/systemd/timers/stamp-" + Places.name(path)
+      if try tree.status(path) == nil, try tree.find(stamp) != nil { try tree.remove(stamp) }
+    }
   }
 
   private func each(_ paths: [String], _ body: (String) throws(NodeFailure) -> Void) throws(NodeFailure) {

@@ -52,10 +52,17 @@ extension Session {
     }
     let replaced = try replacedSecrets(of: kept, among: all)
     let earlier = Array(all.dropFirst(options.isForGood ? 1 : 0)).kept(beside: kept.manifest).map { $0.id }
-    // A set never changes, so other secrets or another list take a copy, made of hard links.
-    let isUsable = replaced.isEmpty && options.target == nil
-    let renewed: Copy? = isUsable ? nil : try copy(of: kept, with: replaced, earlier: earlier)
-    let new = renewed?.release ?? kept
+    var new = try asRefusal { () throws(NodeFailure) in try TreeLinks.adapt(kept, in: tree, after: old) }
+    // Other secrets or another list take a copy, made of hard links, so that a failure leaves the kept release as it was.
+    var renewed: Copy?
+    if !replaced.isEmpty || options.target != nil {
+      if try asRefusal({ () throws(NodeFailure) in try Reserve(tree: tree).isShort(for: kept) }) {
+        new = try asRefusal { () throws(NodeFailure) in try rewrite(kept, with: replaced, earlier: earlier) }
+      } else {
+        renewed = try copy(of: new, with: replaced, earlier: earlier)
+        new = renewed?.release ?? new
+      }
+    }
     let adopt = try inTheWay(of: new).union(returnedFiles(from: old, to: new))
     let (hidden, edited) = (try hiddenFiles(from: old, to: new), try edits(of: old))
     var switching = Switching(tree)
@@ -64,10 +71,10 @@ extension Session {
       try awaitConfirmation(of: new)
       try asRefusal { () throws(NodeFailure) in
         try switching.begin(
-          old: old, new: new, stages: !isUsable, adopt: adopt, hidden: hidden, leaves: leaves)
+          old: old, new: new, stages: renewed != nil, adopt: adopt, hidden: hidden, leaves: leaves)
       }
       if let renewed { try write(renewed, from: kept) }
-      try change(switching, from: old, to: new, edited: edited)
+      try change(switching, from: old, to: new, edited: edited, isWayBack: true)
     } catch {
       throw undone(switching, old, error, wasSettled)
     }
@@ -76,6 +83,25 @@ extension Session {
     return start(new, after: old, changed) { () throws(NodeFailure) in
       try switching.finish(from: old, to: new, leaves: leaves)
     }
+  }
+
+  /// In place of a copy, for which the disk has no room.
+  private func rewrite(_ kept: InstalledRelease, with replaced: [String: [UInt8]], earlier: [String])
+    throws(NodeFailure) -> InstalledRelease
+  {
+    let accounts: Accounts = try Accounts(tree)
+    for secret in kept.manifest.secrets {
+      guard let bytes = replaced[secret.path] else { continue }
+      let stored: String = Places.stored(secret.path, in: kept.id)
+      guard let owner = accounts.owner(secret.owner) else {
+        throw NodeFailure("find the owner of", stored, .missing)
+      }
+      try tree.makeFolders(Places.parent(stored))
+      try tree.replace(stored, with: bytes, mode: UInt32(secret.mode), owner: owner)
+    }
+    try tree.record(Set(kept.secrets + replaced.keys).sorted(), in: Places.set(kept.id) + "/secrets")
+    try tree.record(earlier, in: Places.set(kept.id) + "/earlier")
+    return try kept.reread(in: tree)
   }
 
   /// The host's files that have returned since a release ran. The operator had agreed that it sets them aside.

@@ -93,6 +93,14 @@ final class InstalledRelease {
     (additions, treeLinks) = (other.additions, other.treeLinks)
   }
 
+  /// After a change of its set.
+  func reread(in tree: NodeTree) throws(NodeFailure) -> InstalledRelease {
+    guard let release = try InstalledRelease(tree, id: id) else {
+      throw NodeFailure("read", Places.set(id), .missing)
+    }
+    return release
+  }
+
   /// One of its files or secrets; `nil` if it cannot be read.
   func text(of path: String, in tree: NodeTree) -> [UInt8]? {
     lenient { () throws(NodeFailure) in try tree.read(Places.stored(path, in: id), limit: UnitText.limit) }
@@ -202,12 +210,5 @@ extension BundleManifest {
     guard !treeLinks.isEmpty else { return paths }
     let links: Set<String> = Set(treeLinks)
     return paths.filter { !Places.parents($0).contains(where: links.contains) } + treeLinks
-  }
-
-  /// Paths of its tmpfiles.d(5), in order.
-  var temporaryFiles: [String] {
-    files.map { $0.path }.filter { path in
-      path.hasSuffix(".conf") && (path.hasPrefix("etc/tmpfiles.d/") || path.hasPrefix("usr/lib/tmpfiles.d/"))
-    }.sorted()
   }
 }

@@ -33,6 +33,7 @@ extension Session {
     try MadeFiles.rehearse(bundle.manifest, secrets, in: tree) { file throws(Refusal) in
       try bundle.text(of: file, limit: FileRecipe.limit)
     }
+    try applyDataChoice(to: bundle)
     try noteHostUnits(of: bundle.manifest)
     try noteDirectories(of: bundle, old)
     if let packages { packages.forget(allBut: [bundle.manifest] + (try releases()).map { $0.manifest }) }
@@ -66,11 +67,15 @@ extension Session {
     try bundle.verifyContent()
     let old = try current()
     if let old, try isSame(old, bundle, try brought(bundle, nil)) {
+      try applyDataChoice(to: bundle)
       return staged(old.id, isChanged: false, .done)
     }
     let (status, found) = try prepare(bundle, old)
     guard let found else { return status }
-    guard !found.isStaged else { return staged(found.release.id, isChanged: false, found.checked) }
+    guard !found.isStaged else {
+      if !options.adopted.isEmpty { try giveData(at: options.adopted, of: found.release) }
+      return staged(found.release.id, isChanged: false, found.checked)
+    }
     let switching = Switching(tree)
     do throws(Refusal) {
       try asRefusal { () throws(NodeFailure) in
@@ -100,12 +105,16 @@ extension Session {
       makeAccounts: makeAccounts, confinement: confinement
     ).run()
     try images.unpack(found.release)
+    if !options.adopted.isEmpty { try giveData(at: options.adopted, of: found.release) }
   }
 
   func install(_ bundle: OpenBundle) throws(Refusal) -> ExitCode {
     if try staged(bundle) == nil { try verify(bundle) }
     let old = try current()
-    if let old, try isSame(old, bundle, try brought(bundle, nil)) { return complete(old, .done) }
+    if let old, try isSame(old, bundle, try brought(bundle, nil)) {
+      try applyDataChoice(to: bundle)
+      return complete(old, .done)
+    }
     let (status, found) = try prepare(bundle, old)
     guard let found else { return status }
     let (adopt, hidden) = (try inTheWay(of: found.release), try hiddenFiles(from: old, to: found.release))
@@ -118,6 +127,14 @@ extension Session {
           old: old, new: found.release, stages: true, adopt: adopt, hidden: hidden, leaves: old?.id)
       }
       if !found.isStaged { try write(found, bundle) }
+      try asRefusal { () throws(NodeFailure) in
+        var record: RestoreRecord = try RestoreRecord(tree)
+        try record.noteDatabases(of: bundle.manifest)
+      }
+      // From the switch on, a boot would start them.
+      if options.data == .restore {
+        try activation.hold(found.release.change(from: old, in: tree).restarts, of: found.release)
+      }
       try change(switching, from: old, to: found.release, edited: try waivedEdits(of: old))
       try asRefusal { () throws(NodeFailure) in
         try OwnKeyFiles.revoke(old?.manifest.logins(notIn: bundle.manifest) ?? [], in: tree)
@@ -125,6 +142,7 @@ extension Session {
     } catch {
       throw undone(switching, old, error, wasSettled)
     }
+    fillReserve()
     let dropped: DroppedPorts? =
       options.root == "/" ? DroppedPorts(from: old, to: found.release, in: tree) : nil
     let result = try activate(switching, from: old, to: found.release, leaves: old?.id, dropped: dropped)
@@ -234,7 +252,9 @@ extension Session {
       if let active = try InstalledRelease.name(tree, Places.current) {
         names += [active] + (try InstalledRelease.earlier(tree, than: active))
       }
-      return names
+      // One that no list names any more may still have written files.
+      let staged: String? = try InstalledRelease.name(tree, Places.staged)
+      return try names + WrittenFiles.holders(in: tree).filter { $0 != staged }
     }
     var name = digest
     var number = 2
@@ -319,6 +339,7 @@ extension Session {
       try switching.goBack(to: old?.id)
       _ = try Recovery.run(tree)
       try tree.removeTree(Places.overwritten)
+      if options.data == .restore { activation.releaseHolds() }
       if wasSettled { activation.settle() }
       return reason
     } catch {
@@ -342,7 +363,8 @@ extension Session {
 
   /// Switches; whoever cuts the run off from here on leaves word of the units that have to be started again.
   func change(
-    _ switching: Switching, from old: InstalledRelease?, to new: InstalledRelease, edited: [String] = []
+    _ switching: Switching, from old: InstalledRelease?, to new: InstalledRelease, edited: [String] = [],
+    isWayBack: Bool = false
   ) throws(Refusal) {
     let restarts: [String] = try asRefusal { () throws(NodeFailure) in
       try OverwrittenLines(tree: tree).order(options.overwritten, for: new)
@@ -352,7 +374,13 @@ extension Session {
     }
     if !options.noStart { activation.announce(from: old, to: new, edited: edited) }
     if !options.noStart, !restarts.isEmpty { activation.announce(restarts: restarts) }
-    try asRefusal { () throws(NodeFailure) in try switching.run(from: old, to: new) }
+    if let failure = try asRefusal({ () throws(NodeFailure) in try switching.run(from: old, to: new) }) {
+      let message: String = "a file that was written beside a program cannot follow it: " + failure.message
+      guard isWayBack else {
+        throw Refusal(failure.refusal.code, message, help: "move or rename that file on the node")
+      }
+      console.say("WARN", message)
+    }
     if options.noStart {
       try MadeFiles(tree: tree, release: new).make(new.manifest.host.madeFiles, isFinal: true)
     }

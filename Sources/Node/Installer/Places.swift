@@ -40,8 +40,12 @@ enum Places {
   /// See `MadeFolders` and `DataDirectories`.
   static let folders = "var/lib/imagegen/folders"
   static let directories = "var/lib/imagegen/directories"
+  /// See `RestoreRecord`.
+  static let restores: String = "var/lib/imagegen/restores"
   /// Values that the node has run, and those of a rollout that has not succeeded.
   static let keptSecrets: [String] = ["values", "tried"].map { "var/lib/imagegen/secrets-history/" + $0 }
+  /// See `Reserve`. The second exists only if it is on another file system.
+  static let reserves: [String] = [data + "/reserve", state + "/reserve"]
   /// See `OverwrittenLines`.
   static let overwritten = "run/imagegen/overwritten"
   /// Everything else of each release.
@@ -132,7 +136,7 @@ extension NodeTree {
 
   /// The lines of one of the installer's records; `nil` if there is none.
   func lines(in path: String) throws(NodeFailure) -> [String]? {
-    try read(path, limit: BundleFormat.manifestLimit)?.split(separator: 10).map {
+    try read(path, limit: 64 << 20)?.split(separator: 10).map {
       String(decoding: $0, as: UTF8.self)
     }
   }

@@ -11,7 +11,8 @@ extension Session {
     var plan = ReleasePlan()
     var before: [String: SHA256Digest] = [:]
     if let old { for file in old.manifest.files { before[old.manifest.place(of: file)] = file.digest } }
-    let edited: [String] = try waivedEdits(of: old)
+    var edited: [String] = try waivedEdits(of: old)
+    if let old, edited.isEmpty, old.id.hasPrefix(bundle.digest.description) { edited = try edits(of: old) }
     let overwritten: [String] = OverwrittenLines.files(of: bundle.manifest, with: options.overwritten).map {
       $0.path
     }
@@ -25,12 +26,22 @@ extension Session {
       }
     }
     plan.removed = before.keys.sorted()
+    // A directory that becomes a tree, or ceases to be one, has neither come nor gone.
+    for row in bundle.manifest.trees + (old?.manifest.trees ?? [])
+    where plan.added.contains(row.path) && plan.removed.contains(where: row.encloses)
+      || plan.removed.contains(row.path) && plan.added.contains(where: row.encloses)
+    {
+      let isOutside = { (path: String) -> Bool in path != row.path && !row.encloses(path) }
+      (plan.added, plan.removed) = (plan.added.filter(isOutside), plan.removed.filter(isOutside))
+      plan.changed = (plan.changed + [row.path]).sorted()
+    }
     plan.bytes = bundle.manifest.files.reduce(0) { $0 + ($1.tree?.bytes ?? $1.size) }
     let change = try change(to: bundle, from: old, edited: edited)
     describe(change, from: old, to: bundle.manifest, in: &plan)
     plan.restarts = Set(plan.restarts + OverwrittenLines.restarts(for: overwritten, in: bundle.manifest))
       .sorted()
     plan.reloads = plan.reloads.filter { [restarts = plan.restarts] in !restarts.contains($0) }
+    plan.lackingData = try lackingData(for: bundle).map { $0.name }
     plan.heldLines = try heldLines(of: bundle.manifest.host.keptLines, since: old)
     let inspection = Inspection(self, bundle, current: old, brought: [:], isStaged: false)
     plan.packages = try inspection.missingPackages()

@@ -26,6 +26,7 @@ enum Recovery {
     }
     if try Confirmation.pending(tree) != nil { return .unconfirmed }
     try Confirmation.forget(tree)
+    Reserve(tree: tree).open()
     // Made anew where they are needed: what a crash left of them may not be whole. That takes no more room than goes here.
     for pointer in Places.pointers { try tree.remove(pointer + Switching.nextSuffix) }
     guard case .begin(let oldName, let newName, let stages)? = records.first else {
@@ -97,6 +98,10 @@ enum Recovery {
       }
       try tree.rename(kept, to: path)
       try tree.sync(Places.parent(path))
+    }
+    if let old { try TreeLinks.reinstate(old, in: tree) }
+    if try !WrittenFiles.holders(in: tree).isEmpty {
+      try WrittenFileMove(tree, to: old?.reread(in: tree)).gather()
     }
     if stages { try switching.collect() }
     if new != nil { switching.followNames(of: old) }

@@ -47,6 +47,9 @@ struct ReplacedFolders {
     guard try tree.status(folder)?.device == device else { return false }
     for path in try tree.list(folder).map({ folder + "/" + $0 }) {
       if try tree.status(path)?.kind == .directory {
+        // An empty one may be about to get a service's data.
+        guard try folders.contains(path) ? true : tree.lines(in: Places.folders)?.contains(path) == true
+        else { return false }
         guard try hasOnlyLinks(path, on: device) else { return false }
       } else {
         guard let target = links[path], try tree.link(path) == target else { return false }

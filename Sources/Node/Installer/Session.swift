@@ -39,17 +39,25 @@ struct Session {
       // The bundle first: one that nobody may install changes nothing, not even on an empty root.
       return try withBundle { bundle throws(Refusal) in
         try withLock { _ throws(Refusal) in
+          Reserve(tree: tree).close()
           try fill(bundle)
           return try verb == "stage" ? stage(bundle) : install(bundle)
         }
       }
     case "rollback":
       guard try isNode() else { throw Refusal(.layout, "there is no previous release") }
+      Reserve(tree: tree).open()
       if options.unlessConfirmed { return try revertUnlessConfirmed() }
-      return try withLock { _ throws(Refusal) in try rollback() }
+      return try withLock { _ throws(Refusal) in
+        defer { fillReserve() }
+        return try rollback()
+      }
     case "confirm":
       guard try isNode() else { throw Refusal(.layout, "no release is installed") }
-      return try withLock { _ throws(Refusal) in try confirm(options.words[1]) }
+      return try withLock { _ throws(Refusal) in
+        defer { fillReserve() }
+        return try confirm(options.words[1])
+      }
     case "secrets":
       guard try isNode() else { throw Refusal(.layout, "no release is installed") }
       return try withLock { _ throws(Refusal) in try renewSecrets() }
@@ -57,6 +65,12 @@ struct Session {
       guard try isNode() else { throw Refusal(.layout, "no release is installed") }
       return try withLock { _ throws(Refusal) in
         try verb == "upgrade" ? upgrade() : restart(Array(options.words.dropFirst()))
+      }
+    case "restore", "restored":
+      guard try isNode() else { throw Refusal(.layout, "no release is installed") }
+      let names: [String] = Array(options.words.dropFirst())
+      return try withLock { _ throws(Refusal) in
+        try verb == "restore" ? beginRestore(of: names) : finishRestore(of: names)
       }
     case "fill": return try fill(Array(options.words.dropFirst()))
     case "view": return try view(options.words[1])
@@ -84,6 +98,7 @@ struct Session {
           return try Switching(tree).collect(keepsEarlier: false)
         }
         for path in gone { console.result("removed /\(path)") }
+        fillReserve()
         return .done
       }
     case "remove": return try depart(.remove)
@@ -214,13 +229,15 @@ struct Session {
     return complete(release, recovered == .new || recovered == .unconfirmed ? .recoveredNew : .recoveredOld)
   }
 
+  func fillReserve() { Reserve(tree: tree).fill { () throws(Refusal) in try releases() } }
+
   /// The active release for people: `magnus 0.2.0`, or `no release`.
   func installedName() throws(Refusal) -> String { try current()?.title ?? "no release" }
 
   var activation: Activation {
     Activation(
       tree: tree, root: options.root, console: console, manager: manager, timeout: options.timeout,
-      steady: options.steady,
+      steady: options.steady, moving: options.moving,
       only: options.only)
   }
 
@@ -329,7 +346,7 @@ struct Session {
         increase release.sequence in fleet.yaml for every change
         """)
     }
-    return tell(inspection.findings)
+    return tell(inspection.findings + (try dataFindings(for: bundle)))
   }
 
   /// Says what rules refuse, and which of them were skipped.

@@ -314,7 +314,8 @@ extension NodeFailure {
   /// Which class of failure this is.
   var refusal: Refusal {
     switch reason {
-    case .noSpace, .readOnly, .quota: Refusal(.storage, message)
+    case .noSpace, .quota: Refusal(.storage, message, help: Reserve.help)
+    case .readOnly: Refusal(.storage, message)
     case .link: Refusal(.hostile, message, help: "replace the link with a directory")
     default: Refusal(.io, message)
     }

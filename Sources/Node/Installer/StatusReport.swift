@@ -107,6 +107,7 @@ extension Session {
       id: release.id, fleet: manifest.target.fleet, node: manifest.target.node, version: manifest.version,
       sequence: manifest.sequence, builder: manifest.toolVersion)
     status.active?.content = manifest.content
+    status.directories = DataDirectory.paths(of: manifest) { release.text(of: $0, in: tree) }
     status.waived = release.waived
     status.certificates = certificates(of: release)
     status.groups = manifest.quorums.map {
@@ -160,9 +161,13 @@ extension Session {
     do throws(Refusal) { try checkRevocation(of: release) } catch {
       console.say("WARN", "this node would no longer take the active release: \(error.message)")
     }
+    let added: [String] = try asRefusal { () throws(NodeFailure) in
+      try WrittenFiles(tree, of: release).paths.prefix(1000).map { "/" + $0 }
+    }
+    for path in added where !options.isJSON { console.result("added on this node, and kept: " + path) }
     if options.isJSON {
       let statement = DriftStatement(
-        differences: differences.map { .init(path: "/" + $0.path, what: $0.what) })
+        differences: differences.map { .init(path: "/" + $0.path, what: $0.what) }, added: added)
       console.result(
         statement.json(
           node: release.manifest.target.node, digest: String(release.id.prefix(64)),

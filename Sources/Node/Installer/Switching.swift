@@ -37,7 +37,7 @@ struct Switching {
       if let name = hidden[path] {
         kept.append((path, name))
       } else {
-        kept.append((path, try freeName(for: path)))
+        kept.append((path, try Self.freeName(for: path, in: tree)))
       }
     }
     var setAside = try SetAsideFiles(tree)
@@ -74,8 +74,13 @@ struct Switching {
   }
 
   /// Makes what the new release shows, then switches. The release must be on the disk by now: whoever finds these
-  /// links after a crash learns from it which they are.
-  func run(from old: InstalledRelease?, to new: InstalledRelease) throws(NodeFailure) {
+  /// links after a crash learns from it which they are. Returns why a written file has not followed.
+  func run(from old: InstalledRelease?, to new: InstalledRelease) throws(NodeFailure) -> NodeFailure? {
+    let move: WrittenFileMove = WrittenFileMove(tree, to: new)
+    // These links only bridge a moment, and are not worth the last room.
+    if let old, !old.treeLinks.isEmpty, try !Reserve(tree: tree).isShort(for: new) {
+      try move.show(from: old)
+    }
     var touched = Set<String>()
     for (path, name) in kept { try tree.rename(path, to: name) }
     // Before anything takes their names.
@@ -93,6 +98,8 @@ struct Switching {
     try tree.sync(Places.state)
     try FormerFiles(tree, of: old, after: new).withdraw()
     try HostsFile(tree: tree).follow(new)
+    try move.gather()
+    return move.failure
   }
 
   /// Has the release from before active again, or none: the next recovery undoes the rest. The link that was to become
@@ -100,6 +107,7 @@ struct Switching {
   func goBack(to old: String?) throws(NodeFailure) {
     let active = try InstalledRelease.name(tree, Places.current)
     guard active != old else { return }
+    Reserve(tree: tree).open()
     if let active, let new = try InstalledRelease.readable(tree, id: active) {
       let former = try old.flatMap { id throws(NodeFailure) in try InstalledRelease.readable(tree, id: id) }
       try FormerFiles(tree, of: former, after: new).reinstate()
@@ -149,7 +157,7 @@ struct Switching {
   static let keptSuffix = ".before-imagegen"
 
   /// A name for a foreign file that nothing has: what was set aside before stays.
-  private func freeName(for path: String) throws(NodeFailure) -> String {
+  static func freeName(for path: String, in tree: NodeTree) throws(NodeFailure) -> String {
     var name = path + Self.keptSuffix
     var number = 2
     while try tree.status(name) != nil {
@@ -163,6 +171,8 @@ struct Switching {
   /// transaction ends.
   func finish(from old: InstalledRelease?, to new: InstalledRelease, leaves: String?) throws(NodeFailure) {
     try FormerFiles(tree, of: old, after: new).discard()
+    // The former processes have ended only now.
+    if let old { try WrittenFileMove(tree, to: new).gather(from: [old.id]) }
     if old != nil { try MadeFolders(tree: tree).prune(beside: new) }
     followNames(of: new)
     if let old {
@@ -233,6 +243,7 @@ struct Switching {
     if keepsEarlier, let active = try InstalledRelease.name(tree, Places.current) {
       keep.formUnion(try InstalledRelease.earlier(tree, than: active))
     }
+    keep.formUnion(try holdersOfWrittenFiles(besides: keep))
     var gone: [String] = []
     for folder in [Places.sets, Places.releases] {
       guard try tree.status(folder) != nil else { continue }
@@ -246,5 +257,14 @@ struct Switching {
       if isChanged { try tree.sync(folder) }
     }
     return gone
+  }
+
+  /// Empties the other releases of written files. Returns those that still have some, or may get more from a running service.
+  private func holdersOfWrittenFiles(besides kept: Set<String>) throws(NodeFailure) -> [String] {
+    let others: [String] = try WrittenFiles.holders(in: tree).filter { !kept.contains($0) }
+    guard !others.isEmpty else { return [] }
+    let move: WrittenFileMove = WrittenFileMove(tree, to: try InstalledRelease.at(tree, Places.current))
+    try move.gather(from: others)
+    return move.stuck + ReleasesInUse(tree: tree).names.filter(others.contains)
   }
 }

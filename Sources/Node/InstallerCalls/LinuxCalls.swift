@@ -3,8 +3,23 @@ private import CInstallerCalls
 
 /// The real node.
 public final class LinuxCalls: InstallerCalls {
+  private var makeRoom: (() -> Bool)?
+
   /// Makes it.
   public init() {}
+
+  public func whenFull(_ makeRoom: (() -> Bool)?) -> Bool {
+    self.makeRoom = makeRoom
+    return true
+  }
+
+  private func withRoom(_ call: () -> Int) -> Int {
+    while true {
+      let result: Int = call()
+      let isFull: Bool = result == -Int(NodeErrno.noSpace.number) || result == -Int(NodeErrno.quota.number)
+      guard isFull, makeRoom?() == true else { return result }
+    }
+  }
 
   public func workingDirectory() -> String {
     let path = unsafe text(of: 4096) { unsafe node_working_directory($0, $1) }
@@ -15,17 +30,17 @@ public final class LinuxCalls: InstallerCalls {
   public func openFolder(_ folder: Int32, _ path: String) -> Int32 { unsafe node_open_folder(folder, path) }
   public func openFile(_ folder: Int32, _ path: String) -> Int32 { unsafe node_open_file(folder, path) }
   public func create(_ folder: Int32, _ path: String, mode: UInt32) -> Int32 {
-    unsafe node_create(folder, path, mode)
+    Int32(withRoom { Int(unsafe node_create(folder, path, mode)) })
   }
   public func openAppending(_ folder: Int32, _ path: String) -> Int32 {
-    unsafe node_open_append(folder, path)
+    Int32(withRoom { Int(unsafe node_open_append(folder, path)) })
   }
   public func close(_ descriptor: Int32) -> Int32 { node_close(descriptor) }
   public func read(_ descriptor: Int32, _ buffer: UnsafeMutableRawBufferPointer, at offset: Int) -> Int {
     unsafe node_read_at(descriptor, buffer.baseAddress, buffer.count, Int64(offset))
   }
   public func write(_ descriptor: Int32, _ bytes: UnsafeRawBufferPointer) -> Int {
-    unsafe node_write(descriptor, bytes.baseAddress, bytes.count)
+    withRoom { unsafe node_write(descriptor, bytes.baseAddress, bytes.count) }
   }
   public func truncate(_ descriptor: Int32, to size: Int) -> Int32 {
     node_truncate(descriptor, Int64(size))
@@ -44,7 +59,7 @@ public final class LinuxCalls: InstallerCalls {
     unsafe text(of: 4096) { unsafe node_read_link(folder, path, $0, $1) }
   }
   public func makeFolder(_ folder: Int32, _ path: String, mode: UInt32) -> Int32 {
-    unsafe node_make_folder(folder, path, mode)
+    Int32(withRoom { Int(unsafe node_make_folder(folder, path, mode)) })
   }
   public func changeMode(_ descriptor: Int32, _ mode: UInt32) -> Int32 { node_change_mode(descriptor, mode) }
   public func changeTime(_ descriptor: Int32, _ modified: Int) -> Int32 {
@@ -54,10 +69,10 @@ public final class LinuxCalls: InstallerCalls {
     node_change_owner(descriptor, owner, group)
   }
   public func makeLink(_ target: String, _ folder: Int32, _ path: String) -> Int32 {
-    unsafe node_symlink(target, folder, path)
+    Int32(withRoom { Int(unsafe node_symlink(target, folder, path)) })
   }
   public func rename(_ folder: Int32, _ path: String, to other: String) -> Int32 {
-    unsafe node_rename(folder, path, other)
+    Int32(withRoom { Int(unsafe node_rename(folder, path, other)) })
   }
   public func linkFile(_ folder: Int32, _ path: String, in otherFolder: Int32, at other: String) -> Int32 {
     unsafe node_link(folder, path, otherFolder, other)

@@ -104,6 +104,8 @@ public protocol InstallerCalls: AnyObject {
   func reread(_ descriptor: Int32) -> Int32
   func tryLock(_ descriptor: Int32) -> Int32
   func space(_ descriptor: Int32) -> Result<NodeSpace, NodeErrno>
+  /// Has a call that finds the disk full repeated for as long as `makeRoom` succeeds. Says whether calls can be repeated.
+  func whenFull(_ makeRoom: (() -> Bool)?) -> Bool
   func list(_ descriptor: Int32) -> Result<[String], NodeErrno>
   func run(_ words: [String], input: [UInt8], outputLimit: Int, milliseconds: Int) -> NodeRun
   /// Has a copy of this process do work that changes nothing: the copy's number, for `join`.
@@ -148,6 +150,8 @@ extension InstallerCalls {
   public func linkFile(_ folder: Int32, _ path: String, in otherFolder: Int32, at other: String) -> Int32 {
     -NodeErrno.notPermitted.number
   }
+  /// For file systems on which deleting a file frees nothing.
+  public func whenFull(_ makeRoom: (() -> Bool)?) -> Bool { false }
   /// For file systems without dates.
   public func changeTime(_ descriptor: Int32, _ modified: Int) -> Int32 { -NodeErrno.notPermitted.number }
   /// For nodes without a kernel of their own.
@@ -184,6 +188,8 @@ public struct NodeErrno: Error, Hashable, Sendable {
   public static let missing = NodeErrno(2)
   public static let io = NodeErrno(5)
   public static let exists = NodeErrno(17)
+  /// EXDEV.
+  public static let otherDevice = NodeErrno(18)
   public static let notDirectory = NodeErrno(20)
   /// EINVAL: what was read is not what it should be.
   public static let notUnderstood = NodeErrno(22)

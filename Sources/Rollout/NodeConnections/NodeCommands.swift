@@ -33,12 +33,14 @@ extension NodeShell {
   public func runTask(
     _ name: String, script: String, arguments: [String], variables: [String], directory: String,
     user: String?,
-    seconds: Int, isApart: Bool = false, relaying relay: Relay, on host: RemoteHost
+    seconds: Int, isApart: Bool = false, scope: String? = nil, relaying relay: Relay, on host: RemoteHost
   ) async throws(ConnectionFailure) -> HostProgram.Result {
     let words = [name, script, directory, user ?? "", "\(seconds)"] + variables + ["--"] + arguments
     guard !isApart else {
       let text: String = Self.setting(words) + "\n" + Resource.runTask
-      return try await run(Self.apart(), [text], relaying: relay, on: host, seconds: seconds + 30)
+      let launcher: String = scope.map { "systemd-run --quiet --collect --scope --unit=\($0) " } ?? ""
+      return try await run(
+        Self.apart(through: launcher), [text], relaying: relay, on: host, seconds: seconds + 30)
     }
     return try await run(Resource.runTask, words, relaying: relay, on: host, seconds: seconds + 30)
   }
@@ -61,8 +63,9 @@ extension NodeShell {
   /// Has the node remember whether they are due, for a run after one that was cut off.
   public func owe(tasks isOwed: Bool, on host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
     let script: String =
-      isOwed ? #"umask 022 && mkdir -p "${1%/*}" && : >"$1" && sync "$1" "${1%/*}""# : #"rm -f "$1""#
-    return try await command(script + "\n", [Self.owedTasksMarker], on: host)
+      isOwed
+      ? #"umask 022 && mkdir -p "${1%/*}" && with_room touch "$1" && sync "$1" "${1%/*}""# : #"rm -f "$1""#
+    return try await command(Resource.useReserve + script + "\n", [Self.owedTasksMarker], on: host)
   }
 
   /// Has the node reboot after this command has ended.

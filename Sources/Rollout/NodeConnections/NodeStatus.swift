@@ -45,6 +45,8 @@ public struct NodeStatus: Hashable, Sendable {
   public private(set) var idle: [String] = []
   /// Files that differ from the signed release.
   public private(set) var differences: [String] = []
+  /// Files that were written into its trees.
+  public private(set) var addedFiles: [String] = []
   /// Why the files could not be compared with it.
   public private(set) var unattested: String?
   /// Kernel settings of the release that are not in effect.
@@ -57,6 +59,8 @@ public struct NodeStatus: Hashable, Sendable {
   public let lease: InstallerStatus.Lease?
   /// The quorum groups that the active release belongs to, by name.
   public private(set) var groups: [String: InstallerStatus.Group] = [:]
+  /// The directories that the services of the active release write to.
+  public let directories: [String]?
   /// The installer's last run.
   public private(set) var lastRun: InstallerStatus.Run?
 
@@ -71,7 +75,9 @@ public struct NodeStatus: Hashable, Sendable {
     idle = status.idle.filter { $0 != BundleManifest.Unit.clusterHealth }
     (services, listsServices) = (status.services ?? [], status.services != nil)
     (floor, lease, lastRun) = (status.floor, status.lease, status.lastRun)
+    directories = status.active == nil ? [] : status.directories
     differences = drift?.differences.map(\.path) ?? []
+    addedFiles = drift?.added ?? []
     (self.unattested, lostSettings) = (unattested, status.lostSettings)
     isInterrupted = status.isInterrupted == true
     unconfirmed = status.unconfirmed?.seconds
@@ -81,7 +87,9 @@ public struct NodeStatus: Hashable, Sendable {
   /// Reads the lines of a NixOS node; `nil` for other nodes.
   ///
   /// - Parameter lease: By its installer, if it has one.
-  init?(nixos values: [String: String], kept: [String], lease: InstallerStatus.Lease?) {
+  init?(
+    nixos values: [String: String], kept: [String], directories: [String] = [], lease: InstallerStatus.Lease?
+  ) {
     guard let system = values["nixos"] else { return nil }
     let holder = values["nixos.lease"]?.split(separator: " ").map(String.init) ?? []
     self.lease =
@@ -94,7 +102,7 @@ public struct NodeStatus: Hashable, Sendable {
       $0.count == 3 ? Release(system: $0[0], version: $0[1], sequence: Int($0[2])) : Release(system: $0[0])
     }
     let active = systems.first { $0.id == system } ?? Release(system: system)
-    release = active
+    (release, self.directories) = (active, directories)
     keptSystems = systems.filter { $0 != active }
     floor = values["nixos.floor"].flatMap { Int($0) } ?? 0
     isBootDefault = values["nixos.default"] == system

@@ -25,9 +25,11 @@ import Testing
     case named
     /// An update between two trees, from single files to a tree, and back to those.
     case tree, toTree, fromTree
+    /// Back to a tree from an unconfirmed release whose directory has got a file of the host.
+    case pastData
 
     /// Which of the two releases have a tree.
-    var trees: [Bool] { [self == .tree, [.tree, .toTree, .fromTree].contains(self)] }
+    var trees: [Bool] { [self == .tree || self == .pastData, [.tree, .toTree, .fromTree].contains(self)] }
 
     /// Whether another release is active afterwards.
     var switches: Bool { self != .stage }
@@ -49,7 +51,7 @@ import Testing
       case .staged: ([install[0], ["stage", releases[1]]], install[1])
       case .secrets: (install, ["secrets", "--from", demo.folder + "/renewed", "--no-start"])
       case .forGood: (install, ["rollback", "--for-good", "--no-start"])
-      case .revert: ([install[0], waiting], ["rollback", "--no-start"])
+      case .revert, .pastData: ([install[0], waiting], ["rollback", "--no-start"])
       case .withdrawal: ([install[0], waiting], ["rollback", "--if-unconfirmed", "--no-start"])
       case .expiry:
         ([install[0], waiting], ["rollback", "--for-good", "--unless-confirmed", "--no-start"])
@@ -69,11 +71,15 @@ import Testing
       (name: digests[0], files: Invariants.files(drafts[0])),
       (name: digests[1], files: Invariants.files(drafts[1]))
     )
+    let written: String? = [.tree, .pastData].contains(what) ? "opt/demo/data/ledger" : nil
+    if let written {
+      try HostFile.write(Array(written.utf8), to: Invariants.place(of: written, demo.root), mode: 0o644)
+    }
     let snapshot = try Demo.snapshot(demo.root)
-    let invariants =
+    var invariants =
       switch what {
       case .first: Invariants(demo: demo, before: snapshot, old: nil, new: one)
-      case .rollback, .fromTree, .forGood, .revert, .expiry, .withdrawal:
+      case .rollback, .fromTree, .forGood, .revert, .expiry, .withdrawal, .pastData:
         Invariants(demo: demo, before: snapshot, old: two, new: one)
       case .secrets:
         Invariants(demo: demo, before: snapshot, old: two, new: (name: two.name + ".2", files: two.files))
@@ -81,6 +87,7 @@ import Testing
         Invariants(demo: demo, before: snapshot, old: two, new: (name: one.name + ".2", files: one.files))
       default: Invariants(demo: demo, before: snapshot, old: one, new: two)
       }
+    invariants.written = written
     return (words, invariants)
   }
 
@@ -222,7 +229,9 @@ import Testing
   }
 
   /// What others write takes the last room, and it stays so: the run ends by itself, one way or the other.
-  @Test(arguments: Case.allCases) func theDiskIsFullFromEveryCallOn(what: Case) throws {
+  /// The links beside data need the reserve, which only a real file system has: see Tests/Rollout/Lab/trees.py.
+  @Test(arguments: Case.allCases.filter { $0 != .pastData })
+  func theDiskIsFullFromEveryCallOn(what: Case) throws {
     try Demo.with { demo in
       var random = Draws()
       let (words, invariants) = try prepare(what, demo)

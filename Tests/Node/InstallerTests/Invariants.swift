@@ -13,6 +13,9 @@ struct Invariants {
   let new: [String: SHA256Digest]
   let (oldName, newName): (String?, String)
 
+  /// A file that was written beside a program. Its content is its path.
+  var written: String?
+
   /// Trees that were found to hold already: what comes of one does not depend on how it came about.
   private let held = Held()
 
@@ -100,6 +103,13 @@ struct Invariants {
       let attested = demo.run("attest", root: root)
       #expect(attested.status == 0, "\(label()): \(attested.errors)")
     }
+    if let written {
+      let content = Array(written.utf8)
+      let copies = after.filter { $0.value.hasSuffix(SHA256.digest(of: content).description) }.keys
+      #expect(
+        try copies.map { root + "/" + $0 } == [Self.place(of: written, root)],
+        "\(label()): \(copies)")
+    }
     // I6: no stage, no log, no half-made pointer, no release that nobody names.
     for path in after.keys
     where path.contains(".stage") || path.hasSuffix(".new") || path.contains(".former~")
@@ -155,6 +165,14 @@ struct Invariants {
     let (left, right) = (before.filter { !own($0.key) }, after.filter { !own($0.key) })
     #expect(left == right, "\(label)")
     return isNew ? .new : isOld ? .old : .none
+  }
+
+  /// Where a path leads that may be the host's own.
+  static func place(of path: String, _ root: String) throws -> String {
+    let isLinked = (BundleManifest.parents(of: path) + [path]).contains {
+      (try? HostFile.status(root + "/" + $0))?.kind == .link
+    }
+    return isLinked ? try resolved(path, root) : root + "/" + path
   }
 
   /// The file that a path of the node leads to: through `current`, whose links begin at the node's root.

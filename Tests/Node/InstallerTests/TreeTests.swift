@@ -81,6 +81,66 @@ import Testing
     }
   }
 
+  /// Where a path of the tree leads on the node; `nil` if nothing is there.
+  private func place(_ demo: Demo, _ path: String) throws -> String? {
+    let place = try Invariants.place(of: Self.data + path, demo.root)
+    return try HostFile.status(place) == nil ? nil : place
+  }
+
+  private func write(_ demo: Demo, _ text: String, to path: String) throws {
+    let place = try Invariants.place(of: Self.data + path, demo.root)
+    try HostFile.makeDirectories(Places.parent(place), mode: 0o755)
+    try HostFile.write(Array(text.utf8), to: place, mode: 0o644)
+  }
+
+  private func text(_ demo: Demo, _ path: String) throws -> String? {
+    try place(demo, path).map { String(decoding: try HostFile.read($0, limit: 1 << 16), as: UTF8.self) }
+  }
+
+  @Test(arguments: [true, false], ["remove", "eject"])
+  func `written files stay at their paths until the host leaves`(staysTree: Bool, verb: String) throws {
+    try Demo.with { demo in
+      try install(demo, Demo.draft(1, hasTree: true))
+      let paths = ["/ledger", "/deep/er/ledger", "/own/inner/ledger"]
+      for path in paths + ["/__pycache__/a.pyc"] { try write(demo, path, to: path) }
+      #expect(demo.run("attest").output.contains("kept: /\(Self.data)/own\n"))
+      try install(demo, Demo.draft(2, hasTree: staysTree))
+      #expect(try paths.map { try text(demo, $0) } == paths && place(demo, "/__pycache__") == nil)
+      for words in [["rollback"], ["attest"], ["rollback", "--to", "0.2.0"], ["gc"], ["attest"], [verb]] {
+        let outcome = demo.run(words + ["--no-start"])
+        #expect(outcome.status == 0, "\(words): \(outcome.errors)")
+        #expect(try paths.map { try text(demo, $0) } == paths, "\(words)")
+      }
+      #expect(try Demo.snapshot(demo.root).keys.count { $0.contains("ledger") } == paths.count)
+    }
+  }
+
+  @Test func `a written file at a path of the next release is refused, set aside, and returns`() throws {
+    try Demo.with { demo in
+      try install(demo, Demo.draft(1, hasTree: true))
+      try write(demo, "mine", to: "/6")
+      let draft = Demo.draft(2, hasTree: true)
+      #expect(demo.run("install", try bundle(demo, draft), "--no-start").errors.contains("ND040"))
+      try install(demo, draft, "--skip", "ND040")
+      try install(demo, Demo.draft(3, hasTree: true))
+      #expect(try text(demo, "/6.before-imagegen") == "mine")
+      #expect(demo.run("rollback", "--to", "0.1.0", "--no-start").status == 0)
+      #expect(try text(demo, "/6") == "mine" && place(demo, "/6.before-imagegen") == nil)
+    }
+  }
+
+  @Test func `the plan calls a directory changed that becomes a tree, and so a file that was replaced`()
+    throws
+  {
+    try Demo.with { demo in
+      try install(demo, Demo.draft(1))
+      let grown = demo.run("plan", try bundle(demo, Demo.draft(2, hasTree: true))).output
+      #expect(grown.split(separator: "\n").filter { $0.contains(Self.data) } == ["change /\(Self.data)"])
+      try write(demo, "edited", to: "/3")
+      #expect(demo.run("plan", try bundle(demo, Demo.draft(1)), "--json").output.contains("\"changed\":true"))
+    }
+  }
+
   @Test func `a node says which lists and files it lacks, and takes moved files from their former paths`()
     throws
   {

@@ -4,6 +4,7 @@ import json
 import subprocess
 
 import etcd
+import trees
 from lab import NODES, ROOT
 
 # The earlier versions do not know these keys of the example.
@@ -93,3 +94,22 @@ class DeployedWithHistory(Deployed):
     """The same with aad38e4a, whose nodes have a history and keep their secrets."""
 
     commit, version = "aad38e4a", "0.2.0"
+
+
+class Trees(trees.SiteCase):
+    """0bc554ba left what was written into a tree in the release of that time."""
+
+    def test_written_files_return_and_the_node_goes_back(self):
+        lab, today = self.lab, self.lab.environment["IMAGEGEN"]
+        lab.run("rm -r out")
+        lab.environment["IMAGEGEN"] = str(programs("0bc554ba", "imagegen", "imagegen-install") / "imagegen")
+        first = self.release()
+        self.there("echo lost >lib/lost; echo older >lib/ledger")
+        self.release()
+        self.there("test ! -e lib/lost; echo newer >lib/ledger")
+        lab.environment["IMAGEGEN"] = today
+        self.release(trees.WRITES)
+        self.there("echo photo >uploads/photo")
+        for step in (lambda: None, lambda: self.go_back(first), self.release):
+            step()
+            self.assertEqual(self.there("cat lib/{lost,ledger,ledger.before-imagegen} uploads/photo"), ["lost", "newer", "older", "photo"])

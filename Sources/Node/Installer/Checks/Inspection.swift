@@ -68,6 +68,11 @@ struct Inspection {
     if let bundle {
       treeLinks = try TreeLinks.all(of: bundle, in: tree, after: current) { [texts] in texts[$0] }
     }
+    for path in try writtenInTheWay() {
+      refuse(
+        .foreignFile, "a file that does not come from a bundle is in the way", path,
+        help: "remove the file, or use --skip ND040 to set it aside")
+    }
     awaited = try missingPackages()
     do throws(NodeFailure) {
       try identity()
@@ -285,7 +290,7 @@ struct Inspection {
       try room(Places.sets, units, for: "units")
     }
     for wanted in manifest.spaces {
-      let space = try space(at: wanted.path)
+      let space = try tree.space(at: wanted.path)
       if UInt64(space.total) < wanted.bytes {
         refuse(
           .bytes,
@@ -316,7 +321,7 @@ struct Inspection {
   private mutating func room(
     _ path: String, _ files: [BundleManifest.File], for what: String
   ) throws(NodeFailure) {
-    let space = try space(at: path)
+    let space = try tree.space(at: path)
     if space.isReadOnly {
       refuse(.mountOptions, "/\(path) is on a file system that is mounted read-only", path)
     }
@@ -346,28 +351,15 @@ struct Inspection {
     }
     let needed = blocks * space.block + BundleFormat.manifestLimit
     if needed > space.bytes {
-      refuse(.bytes, "\(what) needs \(needed) bytes, but only \(space.bytes) are free in /\(path)", path)
+      refuse(
+        .bytes, "\(what) needs \(needed) bytes, but only \(space.bytes) are free in /\(path)", path,
+        help: Reserve.help)
     }
     if inodes > space.inodes {
       refuse(
         .inodes,
         "\(what) needs \(inodes) inodes, but only \(space.inodes) are free in /\(path)",
-        path)
-    }
-  }
-
-  /// The file system that a path is on, or would be.
-  private func space(at path: String) throws(NodeFailure) -> NodeSpace {
-    var here = path
-    while try tree.status(here)?.kind != .directory {
-      guard here != "." else { break }
-      here = Places.parent(here)
-    }
-    return try tree.inFolder(here) { folder throws(NodeFailure) in
-      switch tree.calls.space(folder) {
-      case .success(let space): return space
-      case .failure(let reason): throw NodeFailure("measure", here, reason)
-      }
+        path, help: Reserve.help)
     }
   }
 
@@ -385,7 +377,7 @@ struct Inspection {
       refuse(.diskLayout, "\(mount.path) is \(row[2]), but the disk layout says \(mount.format)", mount.path)
     }
     // A file system keeps some of its partition for itself: a tenth is more than any of them.
-    let total = try space(at: path).total
+    let total = try tree.space(at: path).total
     if UInt64(total) < mount.bytes / 10 * 9 {
       refuse(
         .diskLayout, "\(mount.path) has \(total) bytes, but the disk layout says \(mount.bytes)", mount.path)

@@ -70,7 +70,7 @@ extension Session {
       guard ["activating", "failed"].contains(activation.manager.state(unit.name)) else { continue }
       throw Refusal(
         .units, "\(unit.name) has not succeeded yet, and needs this program",
-        help: "run `journalctl -u \(unit.name)` on the node to see why")
+        help: "run `imagegen logs \(unit.name)` to see why")
     }
     return release
   }
@@ -85,18 +85,32 @@ extension Session {
     }
   }
 
+  private func gatherWrittenFiles(in release: InstalledRelease?) throws(Refusal) {
+    try asRefusal { () throws(NodeFailure) in
+      let move: WrittenFileMove = WrittenFileMove(tree, to: release)
+      try move.gather()
+      if let failure = move.failure { throw failure }
+    }
+  }
+
   private func leave(_ kind: DeparturePlan.Kind) throws(Refusal) -> ExitCode {
     let release: InstalledRelease? = try leaving(kind)
-    var departure: Departure =
-      try asRefusal { () throws(NodeFailure) in try Departure(tree) } ?? Departure(kind)
+    let begun: Departure? = try asRefusal { () throws(NodeFailure) in try Departure(tree) }
+    var departure: Departure = begun ?? Departure(kind)
     var failure: Activation.Failure?
     if let release {
+      Reserve(tree: tree).open()
+      if begun == nil { try gatherWrittenFiles(in: release) }
       failure =
         kind == .remove
         ? try Removal(session: self, release: release).run(&departure)
         : try Ejection(session: self, release: release).run(departure)
+      try gatherWrittenFiles(in: nil)
     }
-    if kind == .remove { images.sweep(isLeaving: true) }
+    if kind == .remove {
+      images.sweep(isLeaving: true)
+      activation.releaseHolds()
+    }
     try confinement.withdraw()
     let records: OwnRecords = OwnRecords(tree: tree)
     try asRefusal { () throws(NodeFailure) in

@@ -19,10 +19,15 @@ struct OwnRecords {
     for path in [ConfirmationUnit.link, ConfirmationUnit.path] where try tree.hasFolders(above: path) {
       try tree.remove(path)
     }
-    try tree.removeTree(Places.sets)
+    for folder in [Places.sets] + Places.reserves { try tree.removeTree(folder) }
     // The packages stay, and only their record says which files are theirs and which of their units were disabled.
     let packages: [String] = kind == .remove ? [Places.name(NodePackages.state)] : []
-    try empty(Places.data, except: [Places.name(Places.folders), DeparturePlan.retirementMarker] + packages)
+    var restores: RestoreRecord = try RestoreRecord(tree)
+    try restores.leave()
+    try empty(
+      Places.data,
+      except: [Places.name(Places.restores), Places.name(Places.folders), DeparturePlan.retirementMarker]
+        + packages)
     try empty(TrustStore.folder, except: ["revoked"])
     let copies: String = Places.name(TrustStore.folder) + "."
     for name in try tree.list(Places.state) where name.hasPrefix(copies) {

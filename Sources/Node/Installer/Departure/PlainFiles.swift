@@ -22,33 +22,11 @@ struct PlainFiles {
     let fresh: String = Places.hidden(path, "new")
     if isLinked {
       try tree.removeTree(fresh)
-      try copyTree(Places.stored(path, in: release.id), to: fresh)
+      try tree.copyTree(Places.stored(path, in: release.id), to: fresh)
       try tree.syncAll(Places.parent(path))
       try tree.remove(path)
     }
     if try tree.status(path) == nil, try tree.status(fresh) != nil { try tree.rename(fresh, to: path) }
-  }
-
-  private func copyTree(_ stored: String, to path: String) throws(NodeFailure) {
-    guard let status = try tree.status(stored) else { throw NodeFailure("read", stored, .missing) }
-    switch status.kind {
-    case .directory:
-      try tree.makeFolder(path, mode: status.mode)
-      for name in try tree.list(stored) { try copyTree(stored + "/" + name, to: path + "/" + name) }
-    case .link: try tree.makeLink(try tree.link(stored) ?? "", at: path)
-    case .file: try duplicate(stored, status, at: path, isDurable: false)
-    case .other: break
-    }
-  }
-
-  private func duplicate(_ stored: String, _ status: NodeStatus, at path: String, isDurable: Bool)
-    throws(NodeFailure)
-  {
-    if tree.linkFile(stored, at: path) { return }
-    try tree.create(path, mode: status.mode, owner: (status.owner, status.group), isDurable: isDurable) {
-      copy throws(NodeFailure) in
-      try tree.pieces(of: stored) { piece throws(NodeFailure) in try tree.write(piece, to: copy, path) }
-    }
   }
 
   /// Puts a file of the release at a path whose directory exists.
@@ -58,7 +36,7 @@ struct PlainFiles {
     let owner: (user: UInt32, group: UInt32) = (status.owner, status.group)
     if let content { return try tree.replace(path, with: content, mode: status.mode, owner: owner) }
     try tree.remove(fresh)
-    try duplicate(stored, status, at: fresh, isDurable: true)
+    try tree.duplicate(stored, status, at: fresh, isDurable: true)
     try tree.rename(fresh, to: path)
     // Renaming does nothing if both are names of one file.
     try tree.remove(fresh)

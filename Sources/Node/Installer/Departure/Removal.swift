@@ -68,6 +68,7 @@ struct Removal {
       else { continue }
       plan.data.append("/" + path)
     }
+    plan.data += Set(try WrittenFiles(tree, of: release).paths.map { "/" + Places.parent($0) }).sorted()
     for path in looseSecrets where !path.hasPrefix(Places.state + "/") {
       if try tree.find(path) != nil { plan.secrets.append("/" + path) }
     }
@@ -136,6 +137,7 @@ struct Removal {
     }
     let gone: [String] = stopping.filter { !enabled.contains($0) }
     try stop(gone)
+    try asRefusal { () throws(NodeFailure) in try removeUnusedData() }
     for unit in gone where activation.manager.state(unit) == "failed" {
       activation.manager.attempt(["reset-failed", unit])
     }
@@ -144,6 +146,18 @@ struct Removal {
         code: .unhealthy,
         message: "\($0) does not start with the host's own files; run `journalctl -u \($0)` to see why",
         unit: $0)
+    }
+  }
+
+  /// The data directories of imagegen's own that are empty, and systemd's links to those of dynamic users.
+  private func removeUnusedData() throws(NodeFailure) {
+    let shared: [String] = manifest.host.states.map { $0.path }
+    for path in try DataDirectories(tree, active: release).paths.reversed() where !shared.contains(path) {
+      let hidden: String = "var/lib/private/" + path.dropFirst("var/lib/".utf8.count)
+      guard let place = try tree.resolved(path), place == path || place == hidden else { continue }
+      // A mount point stays.
+      let isGone: Bool? = lenient { () throws(NodeFailure) in try tree.removeEmptyFolder(place) }
+      if isGone == true, try tree.find(path)?.kind == .link { try tree.remove(path) }
     }
   }
 

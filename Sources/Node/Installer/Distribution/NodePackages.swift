@@ -85,7 +85,7 @@ struct NodePackages {
     guard result.status != 0 else { return }
     let conflicts: [String] = tree.words(in: Self.work + "/conflicts").flatMap { $0 }
     guard conflicts.isEmpty else { throw Self.refusal(toRemove: conflicts.sorted(), for: names) }
-    throw Self.failure(
+    throw failure(
       result, toDo: names.isEmpty ? "read the repositories" : "install " + names.joined(separator: ", "))
   }
 
@@ -110,7 +110,7 @@ struct NodePackages {
   func upgrade() throws(Refusal) -> UpgradeResult {
     try prepare([])
     let run: NodeRun = run(["in_unit", "upgrade"], seconds: 3600)
-    guard run.status == 0 else { throw Self.failure(run, toDo: "upgrade") }
+    guard run.status == 0 else { throw failure(run, toDo: "upgrade") }
     var result: UpgradeResult = UpgradeResult()
     for words in tree.words(in: Self.work + "/result") where words.count > 1 {
       guard words[0] != "unread", words.count > 2 else {
@@ -171,10 +171,18 @@ struct NodePackages {
     }
   }
 
-  private static func failure(_ result: NodeRun, toDo what: String) -> Refusal {
-    Refusal(
-      rule: .package, "apt cannot \(what): \(cause(of: result))",
-      help: "correct the profile or the node (its /\(work)/log has apt's output)")
+  private func failure(_ result: NodeRun, toDo what: String) -> Refusal {
+    // On a full disk, apt blames signatures, and the shell reports an I/O error.
+    let shortage: Refusal?? = lenient { () throws(NodeFailure) in
+      try Reserve(tree: tree).shortage(of: 256, in: ["var/lib", "var/cache", "usr", "tmp"])
+    }
+    if var refusal = shortage ?? nil {
+      refusal.message = "apt cannot \(what), and " + refusal.message
+      return refusal
+    }
+    return Refusal(
+      rule: .package, "apt cannot \(what): \(Self.cause(of: result))",
+      help: "correct the profile or the node (its /\(Self.work)/log has apt's output)")
   }
 
   private func answer(_ verb: String, _ words: [String]) throws(Refusal) -> [String] {

@@ -47,6 +47,7 @@ struct ReleaseView {
         try tree.rename(name, to: path)
       }
       try tree.makeLink("sets/" + staged.id, at: Places.current)
+      if let active { try WrittenFileMove(tree, to: staged).show(from: active, isView: true) }
       for (path, bytes) in replaced {
         guard let status = try tree.status(path) else { throw NodeFailure("replace", path, .missing) }
         try tree.replace(path, with: bytes, mode: status.mode, owner: (status.owner, status.group))
@@ -56,6 +57,15 @@ struct ReleaseView {
     try showNames()
     // What a task wrote here would be lost without a word.
     for folder in outermost { try mount(["-o", "remount,bind,ro", "/" + folder]) }
+    // A restore has to reach the disk.
+    let record: RestoreRecord = try asRefusal { () throws(NodeFailure) in try RestoreRecord(tree) }
+    for path in record.unfinished(for: staged).flatMap({ $0.directories }) {
+      guard let index = outermost.firstIndex(where: { (path + "/").hasPrefix($0 + "/") }) else { continue }
+      let real: String = "\(layers)/\(index)/lower" + path.dropFirst(outermost[index].count)
+      if try asRefusal({ () throws(NodeFailure) in try tree.find(real) }) != nil {
+        try mount(["--bind", "/" + real, "/" + path])
+      }
+    }
   }
 
   private func replacements() throws(Refusal) -> [(stored: String, bytes: [UInt8])] {

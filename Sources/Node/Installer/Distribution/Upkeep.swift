@@ -44,6 +44,7 @@ extension Session {
     if let path = paths.first(where: { !made.contains($0) }) {
       throw Refusal(.layout, "\(release.title) does not make \(path)")
     }
+    Reserve(tree: tree).open()
     try MadeFiles(tree: tree, release: release).make(paths.map { String($0.dropFirst()) }, isFinal: true)
     return .done
   }

@@ -18,7 +18,8 @@ struct TreeLinks {
   ) throws(Refusal) -> [String] {
     let manifest: BundleManifest = bundle.manifest
     guard !manifest.trees.isEmpty else { return [] }
-    let written: [String] = DataDirectory.all(of: manifest, text: text).map { $0.path }
+    let written: [String] =
+      DataDirectory.all(of: manifest, text: text).map { $0.path } + workplaces(of: manifest, text: text)
     let others: [String] = written + manifest.host.madeFiles + manifest.secrets.map { $0.path }
     let links: TreeLinks = TreeLinks(
       tree: tree, replaced: ReplacedFolders(tree, of: active),
@@ -26,6 +27,61 @@ struct TreeLinks {
     var found: [String] = []
     for row in manifest.trees { found += try links.paths(of: row, in: bundle.trees) }
     return found.sorted()
+  }
+
+  /// A kept release with links that suit the host as it is now: a directory that has got data since has to stay.
+  ///
+  /// - Parameter active: The release whose links are about to go.
+  static func adapt(_ kept: InstalledRelease, in tree: NodeTree, after active: InstalledRelease?)
+    throws(NodeFailure) -> InstalledRelease
+  {
+    let links: TreeLinks = TreeLinks(
+      tree: tree, replaced: ReplacedFolders(tree, of: active),
+      needed: Set(kept.treeLinks.flatMap(Places.parents)))
+    let record: String = Places.set(kept.id) + "/trees"
+    var found: [String] = []
+    do throws(Refusal) {
+      for row in kept.manifest.trees { found += try links.paths(of: row, in: kept.trees(in: tree)) }
+    } catch {
+      throw NodeFailure("read", Places.lists(of: kept.id), .io)
+    }
+    guard found.sorted() != kept.treeLinks else { return kept }
+    try tree.record(found.sorted(), in: record)
+    return try kept.reread(in: tree)
+  }
+
+  /// Ends the way back where a parked link cannot return, as a directory with data has its path. It can be repeated.
+  static func reinstate(_ old: InstalledRelease, in tree: NodeTree) throws(NodeFailure) {
+    var blocked: Set<String> = []
+    for path in Set(old.treeLinks + old.treeLinks.flatMap(Places.parents)).sorted()
+    where try tree.find(path)?.kind == .directory {
+      if try tree.link(FormerFiles.parked(path)) == Places.target(of: path) { blocked.insert(path) }
+    }
+    guard !blocked.isEmpty else { return }
+    for path in try adapt(old, in: tree, after: nil).linkedFiles
+    where blocked.contains(path) || Places.parents(path).contains(where: blocked.contains) {
+      try tree.makeFolders(Places.parent(path))
+      if try tree.link(path) == Places.target(of: path) { continue }
+      if try tree.status(path) != nil { try tree.rename(path, to: Switching.freeName(for: path, in: tree)) }
+      try tree.makeLink(Places.target(of: path), at: path)
+    }
+    for path in blocked.sorted() {
+      try tree.syncAll(Places.parent(path))
+      try tree.remove(FormerFiles.parked(path))
+      try tree.sync(Places.parent(FormerFiles.parked(path)))
+    }
+  }
+
+  /// The working directories of the daemons that can write anywhere. Behind a link, one that a switch does not restart would
+  /// go on writing into the release that it has started from.
+  private static func workplaces(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [String] {
+    manifest.units.filter { $0.isEnabled }.compactMap { unit -> String? in
+      let bytes: [UInt8] = text(Places.units + unit.name) ?? []
+      let last = { (key: String) -> String? in UnitText.values(of: key, in: bytes).last }
+      guard last("User") ?? "root" == "root", last("DynamicUser") != "yes", last("ProtectSystem") != "strict"
+      else { return nil }
+      return last("WorkingDirectory").map { String($0.dropFirst()) }
+    }
   }
 
   private func paths(of row: BundleManifest.File, in trees: OpenTrees) throws(Refusal) -> [String] {
@@ -36,12 +92,6 @@ struct TreeLinks {
     try trees.walk(row) { entry throws(Refusal) in
       let path: String = row.path + "/" + entry.path
       if path.hasPrefix(linked) { return }
-      guard found.count < BundleFormat.fileLimit / 2 else {
-        throw Refusal(
-          rule: .foreignFile,
-          "this directory has other files too, and the release has too many to link each one",
-          subject: row.path, help: "move the directory away, or give the program another `path`")
-      }
       for folder in Places.parents(path) where !real.contains(folder) {
         if try canLink(folder) {
           linked = folder + "/"

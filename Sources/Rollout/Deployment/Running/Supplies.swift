@@ -84,6 +84,11 @@ struct Supplies: Sendable {
     if node.system.needsInstaller, replacesInstaller(of: answer) {
       context.tell(node, "gets imagegen-install")
       outcome = try await context.shell.install(installer, digest: digest, on: node.host)
+      // Its disk may be full, and the installer that has brought its releases can also go back to them.
+      if !outcome.isDone, context.choices.goal == .rollback, answer.installer != nil, !answer.isBorrowed {
+        context.tell(node, "keeps the one that it has: \(outcome.message)")
+        outcome = NodeShell.Outcome()
+      }
     }
     for file in node.system.files(for: node, answer, self) where outcome.isDone {
       outcome = try await context.shell.add(file.bytes, as: file.path, on: node.host)

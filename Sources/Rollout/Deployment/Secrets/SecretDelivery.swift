@@ -177,7 +177,11 @@ struct SecretDelivery: Sendable {
     where file.stored?.isPrivate == true && file.role != .hostKey && step.secrets.contains(file.path) {
       if let bytes = file.bytes { change.tried[history.mark(of: bytes)] = bytes }
     }
-    return try await node.keep(history, answer, context, with: change)
+    let report: Report = try await node.keep(history, answer, context, with: change)
+    // A rollback replaces no value, and a full disk must not prevent it.
+    guard report.hasErrors, step.rollback != nil, step.secrets.isEmpty else { return report }
+    context.tell(node, "cannot update the record of its secrets; the next rollout does that")
+    return Report()
   }
 
   /// Has the node note what has arrived, and delete the values of two generations ago. If this fails, the next rollout does it.

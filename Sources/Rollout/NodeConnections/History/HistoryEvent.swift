@@ -42,7 +42,7 @@ extension NodeCommand {
   /// Adds an event to a node's history. A node that cannot do so still changes.
   public static func record(_ event: HistoryEvent) -> NodeCommand {
     NodeCommand(
-      script: Resource.addHistory,
+      script: Resource.useReserve + Resource.addHistory,
       arguments: [NodeShell.historyFile, String(decoding: event.json.compact, as: UTF8.self)],
       isOptional: true)
   }

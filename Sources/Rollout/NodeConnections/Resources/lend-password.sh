@@ -4,7 +4,8 @@
 # $encoded: the password's line in Base64. $refusal: what the program says if sudo asks twice.
 : "${encoded:?}" "${refusal:?}"
 set -e
-place=$(mktemp -d "${XDG_RUNTIME_DIR:-/tmp}/imagegen-sudo.XXXXXX")
+# /tmp may be on a disk that is full.
+place=$(mktemp -d "${XDG_RUNTIME_DIR:-/tmp}/imagegen-sudo.XXXXXX" 2>/dev/null || mktemp -d /dev/shm/imagegen-sudo.XXXXXX)
 trap 'rm -rf "$place"' EXIT
 cat >"$place/ask" <<END
 #!/bin/sh

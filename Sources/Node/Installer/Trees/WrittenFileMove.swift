@@ -1,0 +1,211 @@
+internal import Bundles
+internal import Digests
+internal import InstallerCalls
+
+/// Moves `WrittenFiles` to where their paths lead under a release: into its tree, or onto the host.
+///
+/// Each step can be repeated, and none overwrites a file. Before a file moves, a link at its new place leads to it. Afterwards
+/// one at its old place does, for the processes that still run there.
+final class WrittenFileMove {
+  private let tree: NodeTree
+  /// `nil` if the host has no release any more.
+  private let target: InstalledRelease?
+  private let links: Set<String>
+  /// Paths in the target's trees that are not its own.
+  private var written: Set<String> = []
+  /// The releases in which a file had to stay, and the first reason.
+  private(set) var stuck: [String] = []
+  private(set) var failure: NodeFailure?
+
+  init(_ tree: NodeTree, to target: InstalledRelease?) {
+    (self.tree, self.target, links) = (tree, target, Set(target?.treeLinks ?? []))
+  }
+
+  /// Shows the files of the active release in the target, and moves nothing.
+  ///
+  /// - Parameter isView: Whether the host's directories have the target's links already, in a layer that does not last.
+  func show(from source: InstalledRelease, isView: Bool = false) throws(NodeFailure) {
+    let shown: Set<String> = Set(source.treeLinks)
+    for path in try WrittenFiles(tree, of: source).paths {
+      let isShown: Bool = Places.parents(path).contains(where: shown.contains)
+      try show(Places.stored(path, in: source.id), as: path, isShown, onHost: isView && isShown)
+    }
+  }
+
+  /// Takes the files of these releases, or of all.
+  func gather(from names: [String]? = nil) throws(NodeFailure) {
+    let others: [String] = try WrittenFiles.holders(in: tree).filter {
+      $0 != target?.id && names?.contains($0) != false
+    }
+    guard !others.isEmpty || names == nil else { return }
+    var signposts: [String] = []
+    if let target {
+      let own: WrittenFiles = try WrittenFiles(tree, of: target)
+      (written, signposts) = (Set(own.paths), own.signposts)
+    }
+    for id in others {
+      if let source = try InstalledRelease.readable(tree, id: id) { try gather(source) }
+    }
+    guard let target, names == nil, failure == nil else { return }
+    for path in signposts {
+      let stored: String = Places.stored(path, in: target.id)
+      // A service that runs in the release still needs the way to a file of the host.
+      if try tree.link(stored) == "/" + path, try tree.find(path) != nil { continue }
+      if try tree.isSignpost(stored, to: path) { try tree.remove(stored) }
+    }
+  }
+
+  /// Takes what was written into a directory of links while a switch has parked it.
+  func gather(parked place: String, as path: String, beside former: [String: String]) throws(NodeFailure) {
+    guard try tree.status(place)?.kind == .directory else { return }
+    for name in try tree.list(place) {
+      let (inner, innerPath): (String, String) = (place + "/" + name, path + "/" + name)
+      if try tree.status(inner)?.kind == .directory {
+        try gather(parked: inner, as: innerPath, beside: former)
+      } else if try former[innerPath] == nil ? true : tree.link(inner) != former[innerPath] {
+        try move(inner, to: innerPath, true)
+        try tree.syncAll(place)
+      }
+    }
+  }
+
+  private func gather(_ source: InstalledRelease) throws(NodeFailure) {
+    let paths: [String] = try WrittenFiles(tree, of: source, beside: target).paths
+    guard !paths.isEmpty else { return }
+    let (shown, all): (Set<String>, Set<String>) = (Set(source.treeLinks), Set(paths))
+    // These links must not use up the reserve.
+    let hasRoom: Bool = try Reserve(tree: tree).shortage(of: paths.count + 256) == nil
+    for path in paths {
+      let stored: String = Places.stored(path, in: source.id)
+      let isShown: Bool = Places.parents(path).contains(where: shown.contains)
+      do throws(NodeFailure) {
+        let former: String? = try formerPath(of: path, in: source, isShown)
+        try move(stored, to: former.flatMap { all.contains($0) ? nil : $0 } ?? path, isShown)
+        let way: String = isShown ? "/" + path : Places.target(of: path)
+        if hasRoom { _ = lenient { () throws(NodeFailure) in try tree.makeLink(way, at: stored) } }
+      } catch {
+        failure = failure ?? error
+        if stuck.last != source.id { stuck.append(source.id) }
+      }
+    }
+    try tree.syncAll(Places.releases)
+  }
+
+  /// That of a file which had to make room for one of its release, if the target leaves it free.
+  private func formerPath(of path: String, in source: InstalledRelease, _ isShown: Bool) throws(NodeFailure)
+    -> String?
+  {
+    let former: String = String(path.dropLast(Switching.keptSuffix.utf8.count))
+    guard path.hasSuffix(Switching.keptSuffix), !former.hasSuffix("/"),
+      try tree.status(Places.stored(former, in: source.id))?.kind == .file
+    else { return nil }
+    let next: String = place(of: former, isShown)
+    if try tree.find(next) == nil { return former }
+    return try tree.isSignpost(next, to: former) ? former : nil
+  }
+
+  /// - Parameter isShown: Whether the file has been at its path. If not, only a process that runs in the release has seen it.
+  private func place(of path: String, _ isShown: Bool) -> String {
+    guard let target,
+      isShown
+        ? Places.parents(path).contains(where: links.contains)
+        : target.manifest.trees.contains(where: { $0.encloses(path) })
+    else { return path }
+    return Places.stored(path, in: target.id)
+  }
+
+  /// The entries of a directory that the target has as well; `nil` for all else.
+  private func merged(_ source: String, into path: String, _ isShown: Bool) throws(NodeFailure) -> [String]? {
+    guard try tree.status(source)?.kind == .directory,
+      try tree.hasFolders(above: place(of: path + "/", isShown))
+    else { return nil }
+    return try tree.list(source)
+  }
+
+  private func show(_ source: String, as path: String, _ isShown: Bool, onHost: Bool) throws(NodeFailure) {
+    if let names = try merged(source, into: path, isShown) {
+      for name in names { try show(source + "/" + name, as: path + "/" + name, isShown, onHost: onHost) }
+      return
+    }
+    guard onHost || place(of: path, isShown) != path else { return }
+    let place: String = try makeWay(to: place(of: path, isShown), for: source)
+    if place != path, try tree.isSignpost(place, to: path) { try tree.remove(place) }
+    if try tree.status(place) == nil { try tree.makeLink("/" + source, at: place) }
+  }
+
+  private func move(_ source: String, to path: String, _ isShown: Bool) throws(NodeFailure) {
+    if try tree.isSignpost(source, to: path) { return try tree.remove(source) }
+    if let names = try merged(source, into: path, isShown) {
+      for name in names { try move(source + "/" + name, to: path + "/" + name, isShown) }
+      guard try tree.removeEmptyFolder(source) else { throw NodeFailure("move", source, .notEmpty) }
+      return
+    }
+    // Also for a name that is not UTF-8.
+    guard let status = try tree.status(source) else { throw NodeFailure("move", source, .notUnderstood) }
+    let place: String = try makeWay(to: place(of: path, isShown), for: source)
+    if place != path, try tree.isSignpost(place, to: path) {
+      if status.kind == .directory { try tree.remove(place) }
+    } else if let other = try tree.status(place) {
+      let isWritten: Bool =
+        place == path
+        ? target?.paths.contains(path) != true
+        : written.contains(path) || Places.parents(path).contains(where: written.contains)
+      if isWritten, try isSame(source, status, as: place, other) { return try tree.remove(source) }
+      let aside: String = try Switching.freeName(for: place, in: tree)
+      guard isWritten, other.kind == status.kind, status.modified > other.modified else {
+        return try rename(source, to: aside)
+      }
+      try tree.rename(place, to: aside)
+    }
+    try rename(source, to: place)
+    written.insert(path)
+  }
+
+  private func isSame(_ one: String, _ status: NodeStatus, as other: String, _ otherStatus: NodeStatus)
+    throws(NodeFailure) -> Bool
+  {
+    guard status.kind == otherStatus.kind, status.size == otherStatus.size else { return false }
+    guard status.kind == .file else { return try tree.link(one) == tree.link(other) }
+    if (status.device, status.inode) == (otherStatus.device, otherStatus.inode) { return true }
+    let digests: FileDigests = FileDigests()
+    return try digests.digest(of: one, status, in: tree) == digests.digest(of: other, otherStatus, in: tree)
+  }
+
+  /// Creates the directories above a place. Returns another one if a file has the name of one of them.
+  private func makeWay(to place: String, for source: String) throws(NodeFailure) -> String {
+    var folder: String = "."
+    for step in Places.parents(place) {
+      folder = NodeTree.path(of: Places.name(step), in: folder)
+      if let path = target?.path(ofStored: folder), try tree.isSignpost(folder, to: path) {
+        try tree.remove(folder)
+      }
+      while let status = try tree.status(folder), status.kind != .directory { folder += Switching.keptSuffix }
+      if try tree.makeMissingFolder(folder, mode: 0o755) { try tree.sync(Places.parent(folder)) }
+    }
+    // A task may have opened the directory to a service, or closed it to others.
+    let isPlain = { (status: NodeStatus) -> Bool in status.owner == 0 && status.mode == 0o755 }
+    if let former = try tree.status(Places.parent(source)), !isPlain(former),
+      try tree.status(folder).map(isPlain) == true
+    {
+      try tree.giveFolder(folder, rightsOf: former)
+    }
+    return folder + "/" + Places.name(place)
+  }
+
+  private func rename(_ source: String, to place: String) throws(NodeFailure) {
+    do throws(NodeFailure) { return try tree.rename(source, to: place) } catch {
+      guard error.reason == .otherDevice else { throw error }
+    }
+    let fresh: String = Places.hidden(place, "new")
+    try tree.removeTree(fresh)
+    do throws(NodeFailure) { try tree.copyTree(source, to: fresh) } catch {
+      try tree.removeTree(fresh)
+      throw error
+    }
+    try tree.syncAll(Places.parent(place))
+    // A socket has no copy.
+    if try tree.status(fresh) != nil { try tree.rename(fresh, to: place) }
+    try tree.sync(Places.parent(place))
+    try tree.removeTree(source)
+  }
+}
