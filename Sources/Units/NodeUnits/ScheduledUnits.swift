@@ -47,7 +47,8 @@ struct ScheduledUnits {
     unit.addMounts(of: service, on: node)
     lines.add("Type", "oneshot", origin)
     let launcher: ContainerLauncher? = ContainerLauncher(service)
-    let words: [String] = ["/bin/sh", "-euc", task.script, "\(service.name.value).\(task.name)"]
+    let script: String = DataLinks.resolution(for: task, of: service) + task.script
+    let words: [String] = ["/bin/sh", "-euc", script, "\(service.name.value).\(task.name)"]
     lines.add(
       "ExecStart", UnitQuoting.execLine((launcher?.words(before: task) ?? []) + words),
       task.span.map(Origin.profile) ?? origin)

@@ -104,7 +104,8 @@ class Staging(PageCase):
             script = "grep -E '^(Uid|Gid|Groups|Umask)' {0}/status; readlink {0}/cwd; sort -z {0}/environ | grep -zvE '^(%s)=' | tr '\\0' @"
             script %= "INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|MEMORY_PRESSURE_(WATCH|WRITE)|PWD|TERM|HOME"
             own = self.lab.run(f"imagegen exec {service} stage1 -- sh <<'END'\n{script.format('/proc/$$')}\nEND")
-            self.assertEqual(own, self.lab.on("stage1", script.format(process)))
+            running = self.lab.on("stage1", script.format(process))
+            self.assertEqual(own, running.replace("=/var/lib/worker/", "=/var/lib/private/worker/"))
         self.assertEqual(self.lab.run("imagegen exec worker@one -- printenv ODD"), AWKWARD + "\n")
         self.assertEqual(self.lab.run("imagegen exec packaged -- 'cat $CREDENTIALS_DIRECTORY/key'"), "own\n")
         self.assertEqual(self.lab.run("imagegen exec packaged -- printenv TEXT"), "one\ntwo\tthree\n")

@@ -34,10 +34,11 @@ environment: {DATA: {state: data}}
 sandbox: {preset: application}
 health: {ready: {http: web, host: localhost, path: /}, steady: 0s}
 tasks:
-  migrate: {when: before-rollout, run-as: service, script: 'mkdir -p "$DATA/made-1"'}
+  migrate: {when: before-rollout, run-as: service, script: 'test ! -L "$DATA"; mkdir -p "$DATA/made-1"'}
   prepare: {when: after-rollout, run-as: service, script: 'mkdir -p "$DATA/uploads"'}
-  nightly: {schedule: "03:00", run-as: service, script: 'mkdir -p "$DATA/made-at-night"'}
-  write: {run-as: service, script: 'mkdir "$DATA/made-$1"; cat >"$DATA/made-$1/photo"; id -u'}
+  nightly: {schedule: "03:00", run-as: service, script: 'test ! -L "$DATA"; mkdir -p "$DATA/made-at-night"'}
+  archive: {schedule: "04:00", run-as: root, environment: {FROM: {state: data, as: "-P {path}/"}}, script: 'tar -cf /run/album.tar $FROM'}
+  write: {run-as: service, script: 'test ! -L "$DATA"; mkdir "$DATA/made-$1"; cat >"$DATA/made-$1/photo"; id -u'}
 """
 # A daemon of the host. /run/motto.seen is what it has read.
 BY_HAND = """printf '%s\\n' '[Service]' 'ExecStartPre=/bin/cp /etc/motto.conf /run/motto.seen' 'ExecStart=/bin/sleep infinity' \\
@@ -105,6 +106,8 @@ class Album(OneHost):
         self.on("systemctl start album; systemctl start album-nightly")
         eventually(lambda: self.upload() == "200")
         self.on("cd /var/lib/album; ls made-1/photo made-stopped/photo made-at-night/photo")
+        self.assertIn("made-1/photo", self.on("systemctl start album-archive; tar -tf /run/album.tar"))
+        self.assertIn("made-1/photo", self.stack.type("""imagegen lab exec album -- sh -c 'find "$DATA"'"""))
 
     def check_state_follows_its_user(self):
         self.stack.release(("services/album.yaml", "state:", "user: album\nstate:"), ("services/album.yaml", "made-1", "made-2"))
