@@ -104,7 +104,10 @@ public struct ContainerLauncher: Sendable {
   }
 
   private var data: [String] {
-    service.state.flatMap { ["/var/lib/" + $0.path.value, $0.seenPath] }
+    // A directory comes before those inside it, which would create it empty.
+    service.state.sorted { $0.path.value < $1.path.value }.flatMap {
+      ["/var/lib/" + $0.path.value, $0.seenPath]
+    }
       + service.writablePaths.flatMap { [$0.value.description, $0.value.description] }
   }
 
@@ -126,6 +129,9 @@ public struct ContainerLauncher: Sendable {
       "/bin/sh", "-c", #"test ! -e "$1" || exec bash "$1" "$2""#, "sh", copy, verb,
     ])
   }
+
+  /// The variable with which a task leaves no new directory behind. The scripts of earlier versions ignore it.
+  public static let trial: String = "_is_trial=yes"
 
   /// What comes before an operator's command, which gets the variables of the node's release.
   public var wordsBeforeConsole: [String] { [path.description, "task", "--console", "--"] }

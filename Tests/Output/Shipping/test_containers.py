@@ -151,6 +151,16 @@ class Containers(ShopCase):
         self.assertNotIn("FL111", self.said)
         self.assertIn("does not describe the container", (self.user.path / "out/shop/web1/report/index.html").read_text())
 
+    def test_a_part_of_a_volume_does_not_keep_the_rest(self) -> None:
+        self.archive(oci.layout(oci.Image({}, Volumes={"/data": {}})))
+        start = "container: {archive: ../../web.tar}\nfiles: {conf: {path: /data/shop.conf, text: a}}\nstate: {data: {at: /data/logs}"
+        self.service(start + "}")
+        self.bundle()
+        self.assertIn("FL111", self.said)
+        self.service(start + ", " + self.said.split("`state`: `")[1].split("`")[0] + "}")
+        self.bundle()
+        self.assertNotIn("FL111", self.said)
+
     def test_what_is_left_out_is_refused_by_name(self) -> None:
         self.write("compose.yaml", "services: {}\n")
         for text, words in [

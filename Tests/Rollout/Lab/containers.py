@@ -100,7 +100,8 @@ class HostCase(ProjectCase):
         return self.type('imagegen lab exec --on web1 -- bash -ec "$(cat script)"').strip()
 
     def image(self, word, **files):
-        image = oci.Image({"start": START, "www/": "", "www/word": word + "\n"} | files, Entrypoint=["/start"], User="app")
+        image = oci.Image({"start": START, "www/": "", "www/word": word + "\n", "data/": "", "data/seed": word} | files,
+                          Entrypoint=["/start"], User="app")
         self.ids[word] = image.save(self.project / "app.tar").id
 
     def deploy(self, succeeds=True, options=""):
@@ -178,6 +179,7 @@ class Life(HostCase):
         self.assertLess(sent, 200_000)
         self.assertEqual((self.word(), self.on("systemctl show -P InvocationID store")), ("two", store))
         self.assertEqual(self.on("cat /var/lib/app/migrations").split(), ["one", "two"])
+        self.assertEqual(self.on("stat -c '%u %a' /var/lib/app{,/seed}; cat /var/lib/app/seed"), "1234 700\n1234 644\none")
 
     def a_broken_image_goes_back(self):
         self.image("broken")
@@ -309,6 +311,28 @@ class Guide(HostCase):
         for word in "first", "second":
             self.on(f"export POSTGRES_PASSWORD_FILE=/run/password; printf {word} >/run/password\n{task}")
             self.assertEqual(self.on(log_in), word)
+
+
+class Seeds(HostCase):
+    def test_only_a_missing_directory_is_filled_and_only_from_the_image(self):
+        self.type("""sed -i 's|^state: {|&kept: {path: kept, at: /kept}, linked: {path: linked, at: /link/apt}, |' profiles/shop/services/app.yaml
+            sed -i 's/app, store/app/' profiles/shop/fleet.yaml; imagegen lab up""")
+        oci.Image({"data/": "", "data/seed": "refused"}).save(self.project / "app.tar")
+        self.assertIn("app refuses it", self.deploy(succeeds=False))
+        self.on("mkdir -p /var/lib/kept /var/lib/.app.filling/data/half")
+        self.image("one", **{"kept/": "", "kept/seed": "", "link": "-> /../etc", "etc/apt/": "", "etc/apt/own": ""})
+        self.deploy()
+        self.assertEqual(self.on("cd /var/lib; find app kept linked -mindepth 1 | sort; find -maxdepth 1 -name '*.filling'; cat app/seed").split(),
+                         ["app/migrations", "app/seed", "app/starts", "linked/own", "one"])
+        self.assertEqual(self.on("rm /var/lib/linked/own; systemctl restart app; ls /var/lib/linked; podman image mount"), "")
+
+    def test_a_restored_directory_stays_as_the_task_has_left_it(self):
+        (self.project / "profiles/shop/services/store.yaml").write_text(
+            "service: store\ntasks: {restore: {when: restore, run-as: root, script: 'echo old >$1/migrations'}}\n")
+        self.image("one")
+        self.type("imagegen lab up")
+        self.deploy(options="--restore")
+        self.assertEqual(self.on("cd /var/lib/app; ls; cat migrations").split(), ["migrations", "starts", "old", "one"])
 
 
 class Ejected(HostCase):

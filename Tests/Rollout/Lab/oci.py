@@ -13,7 +13,7 @@ PROGRAMS = ("sh", "httpd", "cat", "id", "sleep", "grep", "test", "touch", "chown
 
 
 def packed(files, links=()):
-    """Names that end in a slash are directories, and texts that begin with #! are programs."""
+    """Names that end in a slash are directories. Texts that begin with #! are programs, and those with an arrow are links."""
     stream = io.BytesIO()
     with tarfile.open(fileobj=stream, mode="w") as archive:
         for name, content in files.items():
@@ -22,6 +22,8 @@ def packed(files, links=()):
             member.size, member.mode = len(content), 0o755 if content.startswith((b"#!", b"\x7fELF")) else 0o644
             if name.endswith("/"):
                 member.type, member.mode = tarfile.DIRTYPE, 0o755
+            if content.startswith(b"-> "):
+                member.type, member.size, member.linkname = tarfile.SYMTYPE, 0, content[3:].decode()
             archive.addfile(member, io.BytesIO(content))
         for name in links:
             member = tarfile.TarInfo(name)

@@ -31,12 +31,16 @@ enum BuiltImage {
       + service.files.map(\.path.value) + service.directories.map(\.path.value)
     var report: Report = Report()
     for volume in layout.volumes.compactMap({ TargetPath($0.hasSuffix("/") ? String($0.dropLast()) : $0) })
-    where !lasting.contains(where: { volume.isAtOrBelow($0) || $0.isAtOrBelow(volume) }) {
+    where !lasting.contains(where: { volume.isAtOrBelow($0) }) {
+      // Only one directory can have the default path.
+      let number: Int = service.state.count + report.diagnostics.count + 1
+      let entry: String =
+        number == 1 ? "data: {" : "volume\(number): {path: \(service.name.value)-\(number), "
       report.add(
         Diagnostic(
           ShippingRules.lostVolume,
           "\(step.subject) keeps data in \(volume), which \(service.name.value) loses at every restart",
-          at: step.output.span, help: "add a directory to `state`: `data: {at: \(volume)}`"))
+          at: step.output.span, help: "add a directory to `state`: `\(entry)at: \(volume)}`"))
     }
     return report
   }

@@ -70,6 +70,42 @@ confine() {
   _options+=("--security-opt=apparmor=$_profile")
 }
 
+# in_image ROOT PATH: prints where a mounted image has that path. Its links must not lead to files of the host.
+in_image() {
+  local _found='' _rest=$2/ _part _links=0
+  while [[ -n $_rest ]]; do
+    _part=${_rest%%/*} _rest=${_rest#*/}
+    if [[ $_part == .. ]]; then
+      _found=${_found%/*}
+    elif [[ -L $1$_found/$_part ]]; then
+      ((++_links <= 40)) || { echo "the image has a loop of links at $2" >&2 && return 1; }
+      _rest=$(readlink "$1$_found/$_part")/$_rest || return
+      [[ $_rest != /* ]] || _found=
+    elif [[ -n ${_part#.} ]]; then
+      _found+=/$_part
+    fi
+  done
+  printf %s "$1$_found"
+}
+
+# fill DIRECTORY PATH: creates the directory with what the image has at that path. It gets its name only once it is whole.
+fill() (
+  _work=${1%/*}/.${1##*/}.filling
+  umask 022
+  mkdir -p "${1%/*}/" && exec 9<"${1%/*}/" && flock 9 || exit
+  [[ ! -e $1 ]] || exit 0
+  _root=$("${_podman[@]}" image mount "$_image" 9<&-) || exit
+  trap 'rm -rf "$_work"; "${_podman[@]}" image unmount "$_image" >/dev/null' EXIT
+  _source=$(in_image "$_root" "$2") && rm -rf "$_work" && install -d -m 700 "$_work" "$_work/data" || exit
+  [[ ! -d $_source ]] || cp -aT "$_source" "$_work/data" || exit
+  chmod 700 "$_work/data" && sync -f "$_work" && mv -T "$_work/data" "$1"
+)
+
+# Whether a task may take a directory: it is empty, or is root's after a restore or a task of root, and nothing runs on it.
+is_free() {
+  [[ -z $(find "$1/" -mindepth 1 -print -quit) || (-O $1 && $(systemctl is-active "$_name.service") == inactive) ]]
+}
+
 # prepare COPIES start|task: adds the profile and the mounts. Any user of the image can read the copies, and on the host only root.
 prepare() {
   local _index _path _owner
@@ -88,8 +124,10 @@ prepare() {
     _path=${_data[_index]} _owner=
     # Data of the host keeps its owner, and a task takes none away from the release that runs.
     if [[ ! -e $_path ]]; then
-      install -d -m 700 "$_path" && _owner=:U || return
-    elif is_ours "$_path" && [[ $2 == start || -z $(find "$_path/" -mindepth 1 -print -quit) ]]; then
+      # A release that is only validated may never run, or may get its data from a restore.
+      [[ ${_is_trial:-no} == no ]] || _path=$1/data$_index
+      fill "$_path" "${_data[_index + 1]}" && _owner=:U || return
+    elif is_ours "$_path" && { [[ $2 == start ]] || is_free "$_path"; }; then
       _owner=:U
     fi
     # An image that starts as root gives its data to whom it likes.
