@@ -23,6 +23,11 @@ struct Evaluation {
   var peerNetworks: [Name: Sourced<Name>] = [:]
   /// The service's own ports that references have named.
   var namedPorts: Set<Name> = []
+  /// Where references have named a state directory.
+  private(set) var namedStates: [Span] = []
+  /// Whether a reference has asked for what only the whole node can say. The node is then resolved again, with `draft`.
+  var needsDraft: Bool = false
+  @Indirect var draft: Node? = nil
   /// Whether the node runs NixOS.
   var isNixOS = false
   /// The secrets in the file that is being evaluated; `nil` anywhere else.
@@ -164,6 +169,7 @@ struct Evaluation {
     case "node" where word == "cluster-state":
       let isNew = context.fleet.mode(of: entry).value == .bootstrap
       return .text(Sourced(isNew ? "new" : "existing", node.origin))
+    case "node" where word == "data-directories": return text(dataDirectories(at: node.span))
     case "node": return text(fact(word))
     case "parameter": return parameter(leading, word)
     case "posture":
@@ -192,6 +198,7 @@ struct Evaluation {
       guard let state else {
         return unknown(leading, "state directory", word, service.state.map(\.name.value.description))
       }
+      namedStates.append(node.span)
       return text(path(state.seenPath, in: node))
     case "env":
       report.add(

@@ -30,6 +30,8 @@ public struct NodeResolution {
   /// The same for all services of the node.
   private var certificateNames: (names: [String], addresses: [IPAddress])?
   private var doubts: NodeDoubts = NodeDoubts()
+  private var needsDraft: Bool = false
+  @Indirect private var draft: Node? = nil
   private var report = Report()
 
   /// Reads a node's file again and resolves everything in it. Nothing for a node of which not
@@ -52,7 +54,13 @@ public struct NodeResolution {
         composed, own: document.damage, composition: composition.report, in: context)
       guard !resolution.doubts.access.hasErrors else { return Checked(nil, resolution.doubts.access) }
     }
-    let node = resolution.resolve()
+    let fresh: NodeResolution = resolution
+    var node = resolution.resolve()
+    if resolution.needsDraft, let draft = node {
+      resolution = fresh
+      resolution.draft = draft
+      node = resolution.resolve()
+    }
     let digests = ([digest] + resolution.included).map(\.description)
     let inputs = digests.count == 1 ? digest : SHA256.digest(of: Array(digests.joined(separator: " ").utf8))
     return Checked(
@@ -228,6 +236,7 @@ public struct NodeResolution {
         parameters: parameters.value ?? [:]))
     resolution.evaluation.isNixOS = composed.isNixOS
     resolution.evaluation.peerNetworks = peerNetworks
+    resolution.evaluation.draft = draft
     let isOnly = context.fleet.authorities.count == 1
     let nodeName = entry.name.value
     let names = certificateNames ?? alternativeNames(node)
@@ -241,6 +250,7 @@ public struct NodeResolution {
       report.merge(
         PeerListCheck.report(on: service, declared: declared, evaluation: resolution.evaluation))
     }
+    needsDraft = needsDraft || resolution.evaluation.needsDraft
     namedPeers.formUnion(resolution.evaluation.namedPeers)
     peerNetworks = resolution.evaluation.peerNetworks
     node.deliveries += resolution.deliveries

@@ -46,6 +46,7 @@ struct ServiceResolution {
     checkRawCommands()
     evaluation.service.command = command()
     passedPorts = evaluation.namedPorts
+    evaluation.checkStatesOfInstances()
     evaluation.service.validation = validation()
     evaluation.service.reload = reload()
     evaluation.service.health = health()

@@ -5,6 +5,7 @@ enum IntentRules {
   /// All of them, in order of code.
   static let all: [Rule] = [
     idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning, taskAsRoot,
+    stateOfInstances, unkeptDatabase,
   ]
 
   static let idleKey = Rule(
@@ -69,6 +70,25 @@ enum IntentRules {
     instead:
       "state: {data: 1GiB}\ntasks: {migrate: {when: before-rollout, run-as: service, script: ./migrate}}",
     ignoreWhen: "The task needs root. Say so with `run-as: root`.")
+  static let stateOfInstances: Rule = Rule(
+    "PR144", "state-of-instances", since: "0.4.0",
+    finds: "A `state` reference in the command, a variable or a file of a service with `instances`.",
+    why: """
+      The program gets the directory above those of the instances, and cannot write there. A task may name that directory \
+      in its own `environment`. It is a warning unless fleet.yaml says `imagegen: 0.4.0` or later.
+      """,
+    example: "instances: [a, b]\ncommand: [{program: worker}, {state: data}]",
+    instead: "instances: [a, b]\ncommand: [{program: worker}, {env: STATE_DIRECTORY}]")
+  static let unkeptDatabase: Rule = Rule(
+    "PR145", "database-without-restore", .warning,
+    finds: """
+      A backup of the node's data directories that does not require the PostgreSQL there, or that requires another \
+      service with data.
+      """,
+    why: "That data is in none of the listed directories, so a new server could go live without it.",
+    example: "environment: {DIRECTORIES: {node: data-directories}}",
+    instead: "environment: {DIRECTORIES: {node: data-directories}}\nrequires: [postgresql.ready]",
+    ignoreWhen: "The tasks dump and load that data, or it comes from elsewhere, as that of a replica does.")
 }
 
 extension Diagnostic {

@@ -4,8 +4,14 @@ internal import FleetModel
 enum ReferenceSchema {
   static let variants: [ObjectSchema] = [
     reference(
-      "node", Grammar.choice(["name", "host", "fqdn", "fleet", "role", "bootstrap", "cluster-state"]),
-      "A fact of this node. cluster-state is new if it bootstraps the cluster and existing if it joins one.",
+      "node",
+      Grammar.choice([
+        "name", "host", "fqdn", "fleet", "role", "bootstrap", "cluster-state", "data-directories",
+      ]),
+      """
+      A fact of this node. cluster-state is new if it bootstraps the cluster and existing if it joins one. \
+      data-directories has a line for each directory that a restore task of this service keeps.
+      """,
       example: "name"),
     reference("port", Grammar.name, "Number of one of this service's ports.", example: "raft"),
     reference("listen", Grammar.name, "Address to listen on for a port: ADDRESS:PORT.", example: "api"),

@@ -1,0 +1,50 @@
+internal import Diagnostics
+public import FleetModel
+
+extension Service {
+  /// Whether its unit is one of Debian's PostgreSQL, whose data is in no `state`.
+  public var isPostgreSQL: Bool {
+    existingUnit.map { $0.value == "postgresql.service" || $0.value.hasPrefix("postgresql@") } ?? false
+  }
+}
+
+/// References to data directories.
+extension Evaluation {
+  /// `{node: data-directories}`, one on each line: those that the service's restore task keeps, or all without such a task.
+  mutating func dataDirectories(at span: Span) -> String {
+    needsDraft = true
+    guard let node = draft else { return "" }
+    let (name, scopes): (Name, [RestoreScope]) = (service.name.value, node.restoreScopes)
+    guard let scope = scopes.first(where: { $0.service == name }) else {
+      return Set(node.services.flatMap(\.dataDirectories)).sorted().joined(separator: "\n")
+    }
+    for other in node.services.filter(\.isPostgreSQL).map(\.name.value)
+    where !scopes.contains(where: { $0.service == other || $0.running.contains(other) }) {
+      add(
+        Diagnostic(
+          IntentRules.unkeptDatabase, "\(name) does not require \(other), so it cannot restore that database",
+          at: span, help: "add `requires: [\(other).ready]` to \(name)"))
+    }
+    for other in scope.databases where !other.isPostgreSQL && !other.dataDirectories.isEmpty {
+      add(
+        Diagnostic(
+          IntentRules.unkeptDatabase,
+          "this list lacks the directories of \(other.name.value), which runs during the restore", at: span,
+          help: "remove it from the `requires` of \(name), unless the tasks dump and load its data"))
+    }
+    return scope.directories.sorted().joined(separator: "\n")
+  }
+
+  /// For the `{state: …}` so far, which are those that the unit gets.
+  mutating func checkStatesOfInstances() {
+    for span in namedStates where !service.instances.isEmpty {
+      add(
+        Diagnostic(
+          IntentRules.stateOfInstances,
+          "each instance of \(service.name.value) has a directory of its own, and cannot write to this one above them",
+          at: span,
+          help: "let the program read $STATE_DIRECTORY, or write {env: STATE_DIRECTORY} in its command",
+          severity: IntentRules.stateOfInstances.severity(inFleetOf: context.fleet.toolVersion)))
+    }
+  }
+}

@@ -1,0 +1,3 @@
+service: backup
+environment: {DIRECTORIES: {node: data-directories}}
+tasks: {restore: {when: restore, script: restore}}
