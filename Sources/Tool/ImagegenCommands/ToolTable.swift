@@ -34,7 +34,7 @@ enum ToolTable {
   static let fleetOperand = OperandSpec(
     "FLEET", .optional, help: "the fleet's name or directory; default: the only fleet")
 
-  private static let signatures = OptionSpec(
+  static let signatures = OptionSpec(
     "signatures", .one("DIR"),
     help: "verify the bundle signatures of DIR, a build of the same release by others, and add them")
 
@@ -62,7 +62,7 @@ enum ToolTable {
   static let initialize = CommandSpec(
     "init", summary: "write a fleet for your app or your flake, or a starter fleet",
     discussion: """
-      Without --app, --vm and --flake, writes three nodes with a small program to DIR (default: profiles/starter). With --app, \
+      Without --app, --backup, --vm and --flake, writes three nodes with a small program to DIR (default: profiles/starter). With --app, \
       asks the hosts what they are, pins the host keys that your known_hosts has and asks about the others; the hosts \
       stay unchanged. Refuses a directory that is not empty.
       """,
@@ -90,6 +90,11 @@ enum ToolTable {
         "secret", .many("VARIABLE"),
         help: "with --app: variable whose value you give to `imagegen secrets set`"),
       OptionSpec(
+        "backup",
+        help:
+          "write a service that saves and restores the nodes' data with restic; without --app, into the fleet in DIR or the only one"
+      ),
+      OptionSpec(
         "nixos",
         help: "write NixOS machines with disk layouts, which need your SSH key; default: Debian hosts"),
       OptionSpec(
@@ -106,6 +111,7 @@ enum ToolTable {
         "run your app on a server"),
       .init(
         "imagegen init --app . --port 8000", "write a fleet for the project here, with a node for the lab"),
+      .init("imagegen init profiles/shop --backup", "add a nightly backup to the fleet shop"),
       .init("imagegen init profiles/mycluster", "create a fleet called mycluster"),
       .init("imagegen init profiles/web --vm", "create a virtual machine, ready for `imagegen image`"),
       .init("imagegen init --nixos profiles/mycluster", "create one whose machines run NixOS"),

@@ -64,6 +64,8 @@ class Projects(ShopCase):
             ("true", "--app missing --build make", 1, "does not exist"),
             ("true", "--app server.py --build make", 1, "git tracks"),
             ("touch static/index.html", "--app static --secret TOKEN", 2, "no use for a secret"),
+            ("true", "--app static --backup", 2, "no data to save"),
+            ("true", "--app server.py --backup --secret BACKUP_PASSWORD", 2, "of its own"),
         ]:
             with self.subTest(words):
                 self.user.run(before)

@@ -57,10 +57,12 @@ enum AppContainer {
     """
   }
 
-  static let dataLines: String = """
+  static func dataLines(hasState: Bool) -> String {
+    """
     # What the container writes is lost at every restart. For data that stays, name its directory in the container:
-    # state: {data: {at: /data}}
+    \(hasState ? "" : "# ")state: {data: {at: /data}}
     # A migration runs in a container of the new image, before the service gets that image:
     # tasks: {migrate: {when: before-rollout, script: ./migrate}}
     """
+  }
 }

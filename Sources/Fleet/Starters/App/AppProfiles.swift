@@ -12,7 +12,8 @@ struct AppProfiles {
 
   var files: [NewFleet.File] {
     let nodes = hosts.map { NewFleet.File("nodes", $0.remote.node, text(of: $0)) }
-    return [.fleet(fleetText), NewFleet.File("services", fleet.name, service.text)]
+    let backup: [NewFleet.File] = settings.hasBackup ? [BackupService.file(databases: [])] : []
+    return [.fleet(fleetText), NewFleet.File("services", fleet.name, service.text)] + backup
       + (hosts.isEmpty ? [NewFleet.File("nodes", "web1", labNodeText)] : nodes)
   }
 
@@ -22,9 +23,10 @@ struct AppProfiles {
   private var name: String { ProfileText.scalar(fleet.name) }
 
   private var fleetText: String {
+    let given: [(String, String)] = settings.secrets.map { ($0.name, "{kind: given}") }
     let secrets = ProfileText.mapping(
-      "secrets", settings.secrets.map { ($0.name, "{kind: given}") },
-      comment: "`imagegen secrets set NAME` stores their values.")
+      "secrets", given + (settings.hasBackup ? BackupService.secrets : []),
+      comment: "`imagegen secrets set NAME` stores the value of a given one.")
     return """
       # Settings of the whole fleet. `imagegen check` reports mistakes, and `imagegen explain KEY` explains a key.
       fleet: {schema: 1, name: \(name), imagegen: \(ToolVersion.number)}
@@ -38,7 +40,7 @@ struct AppProfiles {
       networks: {main: {names: dns}}
 
       defaults:
-        services: [\(name)]
+        services: [\(name)\(settings.hasBackup ? ", " + BackupService.name : "")]
         first-boot: {cluster-health: false}
 
       """

@@ -13,7 +13,8 @@ struct AppService {
     switch program.recipe.start {
     case .pages(let step): return head + nginx(step)
     case .container(let name):
-      return head + AppContainer.lines(building: name, in: source()) + rest(advice: AppContainer.dataLines)
+      return head + AppContainer.lines(building: name, in: source())
+        + rest(advice: AppContainer.dataLines(hasState: settings.hasBackup))
     case .file(let executable):
       let own: String = """
         # Nodes get the files that git tracks in `source`, in \(home).
@@ -86,11 +87,15 @@ struct AppService {
   }
 
   private var rest: String {
-    rest(
+    let (comment, data): (String, String) =
+      settings.hasBackup
+      ? ("", " and to $DATA, which stays and is in the backup.")
+      : ("# ", ". For data that stays, add these lines, and `DATA: {state: data}` to its environment:")
+    return rest(
       advice: """
-        # The app can write only to /tmp. For data that stays, add these lines, and `DATA: {state: data}` to its environment:
-        # user: \(ProfileText.scalar(fleet.name))
-        # state: {data: 1GiB}
+        # The app can write only to /tmp\(data)
+        \(comment)user: \(ProfileText.scalar(fleet.name))
+        \(comment)state: {data: 1GiB}
         # A task that writes there, such as a migration, has to run as the app does:
         # tasks: {migrate: {when: before-rollout, run-as: service, script: \(program.recipe.migration ?? #"'mkdir -p "$DATA/uploads"'"#)}}
 
@@ -106,8 +111,9 @@ struct AppService {
   private func rest(advice: String) -> String {
     let credentials: String = ProfileText.mapping(
       "credentials", settings.secrets.map { ($0.name, "{secret: \(ProfileText.scalar($0.name))}") })
-    let path: [(String, String)] =
+    var path: [(String, String)] =
       program.recipe.libraries?.variable.map { [($0, "{file: libraries}")] } ?? []
+    if settings.hasBackup { path.append(("DATA", "{state: data}")) }
     let environment: String = ProfileText.mapping(
       "environment",
       [(AppSettings.portVariable, "{port: web}")] + path

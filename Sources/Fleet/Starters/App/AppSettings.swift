@@ -12,10 +12,14 @@ public struct AppSettings: Sendable {
   static let portVariable = "PORT"
 
   let port: Int
+  let hasBackup: Bool
   private(set) var secrets: [Secret] = []
   private(set) var hosts: [HostOperand] = []
 
-  public init(port: String, secrets variables: [String], hosts words: [String]) throws(CommandFailure) {
+  public init(port: String, secrets variables: [String], hosts words: [String], hasBackup: Bool)
+    throws(CommandFailure)
+  {
+    self.hasBackup = hasBackup
     self.port = try HostOperand.port(port, of: "--port")
     for word in words { hosts.append(try HostOperand(word)) }
     for variable in variables {
@@ -34,6 +38,9 @@ public struct AppSettings: Sendable {
         throw .usage(
           "--secret \(other.variable) and --secret \(variable) are both the secret \(name)",
           help: "remove one of the two")
+      }
+      guard !hasBackup || !BackupService.secrets.contains(where: { $0.0 == name }) else {
+        throw .usage("--backup has a secret \(name) of its own", help: "remove --secret \(variable)")
       }
       secrets.append(Secret(variable: variable, name: name))
     }

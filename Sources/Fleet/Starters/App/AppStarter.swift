@@ -42,6 +42,14 @@ public struct AppStarter {
     if case .pages = program.recipe.start, !settings.secrets.isEmpty {
       throw .usage("pages have no use for a secret", help: "remove --secret")
     }
+    if case .pages = program.recipe.start, settings.hasBackup {
+      throw .usage("pages have no data to save", help: "remove --backup")
+    }
+    guard !settings.hasBackup || fleet.name != BackupService.name else {
+      throw .usage(
+        "the app and its backup would both be the service \(fleet.name)",
+        help: "name another directory for the fleet, such as profiles/app")
+    }
     store = secrets.folder(of: fleet.name)
     acceptsKeys = user.agrees != nil
     var hosts: [SurveyedHost] = []
@@ -53,6 +61,11 @@ public struct AppStarter {
         host, key throws(CommandFailure) in
         try Self.trust(key, of: host, user)
       }
+    }
+    if settings.hasBackup, let host = hosts.first(where: { !$0.system.hasApt }) {
+      throw .refusal(
+        "--backup needs Debian or Ubuntu, and \(host.remote.shown) runs \(host.system.title)",
+        "remove --backup")
     }
     profiles = AppProfiles(fleet: fleet, program: program, settings: settings, hosts: hosts)
     try requireOwnMachines()
@@ -126,20 +139,37 @@ public struct AppStarter {
   /// - Parameter places: Options that name directories.
   public func nextSteps(places: [String]) -> [String] {
     let (fleet, place) = (profiles.fleet.name, places.map { " " + shellWord($0) }.joined())
+    let steps: [String] = stepsToDeploy(fleet, place)
+    guard profiles.settings.hasBackup else { return steps }
+    guard !profiles.hosts.isEmpty else {
+      return steps + BackupService.firstRuns("imagegen lab", on: ["web1"], of: fleet, place: place)
+        + ["in the lab, the backup stays on its host; for servers:"]
+        + BackupService.advice(for: fleet, place: place)
+    }
+    let nodes: [String] = profiles.hosts.map(\.remote.node)
+    return steps + BackupService.firstRuns("imagegen", on: nodes, of: fleet, place: place)
+      + BackupService.advice(for: fleet, place: place)
+  }
+
+  private func stepsToDeploy(_ fleet: String, _ place: String) -> [String] {
+    let hasBackup: Bool = profiles.settings.hasBackup
+    let deploy: String = "deploy \(fleet)\(hasBackup ? " --start-empty" : "")\(place)"
     var lines = ["next, run:"]
     if !profiles.program.isCommitted { lines = ["next, add the app's files with `git add`, and run:"] }
     let paths = [profiles.fleet.folder, ".gitignore"].filter { (try? HostFile.status($0)) != nil }
     let commit = "  git add \(paths.map(shellWord).joined(separator: " ")) && git commit -m 'Add the fleet'"
     guard !profiles.hosts.isEmpty else {
-      return lines + [commit, "  imagegen lab up \(fleet)\(place)", "  imagegen lab deploy \(fleet)\(place)"]
+      return lines + [commit, "  imagegen lab up \(fleet)\(place)", "  imagegen lab \(deploy)"]
     }
-    let secrets = profiles.settings.secrets.map { "  imagegen secrets set \(fleet)/\($0.name)\(place)" }
+    let given: [String] =
+      profiles.settings.secrets.map(\.name) + (hasBackup ? [BackupService.repository] : [])
+    let secrets = given.map { "  imagegen secrets set \(fleet)/\($0)\(place)" }
     let store = secrets.isEmpty ? ["  imagegen secrets \(fleet)\(place)"] : secrets
     // The first of these commands adds a file to the fleet's directory, but needs a release.
     lines += profiles.program.isCommitted ? store + [commit] : [commit] + store
     let pins = profiles.hosts.filter { !isPinned($0) }.map { "\($0.remote.node)=\($0.key.shown.fingerprint)" }
     if !pins.isEmpty { lines.append("compare these host keys with the machines' consoles, then run:") }
-    return lines + [(["  imagegen deploy \(fleet)\(place)"] + pins).joined(separator: " \\\n    --pin ")]
+    return lines + [(["  imagegen \(deploy)"] + pins).joined(separator: " \\\n    --pin ")]
   }
 
   private func isPinned(_ host: SurveyedHost) -> Bool { acceptsKeys || host.key.isTrusted }

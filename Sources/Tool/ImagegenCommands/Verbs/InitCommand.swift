@@ -4,6 +4,8 @@ internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import Host
+internal import Pipeline
+internal import Profiles
 internal import SecretStore
 internal import Starters
 
@@ -18,6 +20,7 @@ enum InitCommand {
     guard arguments.operands.count < 2, !arguments.operands.contains(where: HostOperand.isMeant) else {
       throw .usage("init takes one directory, and hosts only with --app", help: example)
     }
+    guard !arguments.flag("backup") else { return try runForBackup(session) }
     guard !arguments.flag("vm") else { return try runForMachine(session) }
     guard arguments.flag("flake") else { return try runForStarter(session) }
     try arguments.refuse(["nixos"], in: "--flake")
@@ -40,6 +43,30 @@ enum InitCommand {
     }
     session.tell(
       "next, run `imagegen check --profiles \(folder)` and `imagegen build --all --profiles \(folder)`")
+    return .done
+  }
+
+  private static func runForBackup(_ session: Session) throws(CommandFailure) -> ExitStatus {
+    let arguments: ParsedArguments = session.arguments
+    try arguments.refuse(["nixos", "flake", "vm"], in: "--backup")
+    let selection: FleetSelection = try FleetSelection(
+      onlyFleetIn: arguments.operands.first ?? session.profiles, places: session.places
+    ) { (names: [String]) -> CommandFailure in
+      .usage(
+        "there are several fleets: " + names.joined(separator: ", "),
+        help: "name the directory of one: `imagegen init DIR --backup`")
+    }
+    guard let context = selection.parts.first?.context, !selection.report.hasErrors else {
+      try session.show(selection.report.errors, sources: selection.registry)
+      session.tell("nothing was written; correct this, then run the command again")
+      return .findings
+    }
+    let starter: BackupStarter = try BackupStarter(context)
+    session.tell("wrote " + (try starter.write()))
+    let folder: String = context.profiles.folder
+    let isAtHome: Bool = WorkingFolder.parent(of: WorkingFolder().shown(folder)) == "profiles"
+    let places: [String] = (isAtHome ? [] : ["--profiles", folder]) + arguments.words(of: "out", "secrets")
+    starter.nextSteps(places: places).forEach(session.tell)
     return .done
   }
 
@@ -72,7 +99,7 @@ enum InitCommand {
     let folder = arguments.operands.first.flatMap { HostOperand.isMeant($0) ? nil : $0 }
     let settings = try AppSettings(
       port: port, secrets: arguments.values("secret"),
-      hosts: Array(arguments.operands.dropFirst(folder == nil ? 0 : 1)))
+      hosts: Array(arguments.operands.dropFirst(folder == nil ? 0 : 1)), hasBackup: arguments.flag("backup"))
     if let folder { try HostOperand.refuse(asDirectory: folder) }
     let program = try AppProgram(path, command: arguments.value("command"), build: arguments.value("build"))
     let new = try newFleet(in: folder, named: program.name, session)
@@ -94,6 +121,9 @@ enum InitCommand {
     if let path = starter.pinFile { session.tell("wrote " + path) }
     ignore(session, and: program.scratch)
     for assumption in program.assumptions { session.tell("assumed: " + assumption) }
+    if arguments.flag("backup") {
+      session.tell("assumed: the app keeps its data in $DATA; nothing else is saved")
+    }
     for warning in starter.warnings { Console.say("warning: \(warning)\n") }
     let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
     let places = (isAtHome ? [] : ["--profiles", new.folder]) + arguments.words(of: "out", "secrets")
