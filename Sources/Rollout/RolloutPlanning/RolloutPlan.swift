@@ -23,7 +23,7 @@ public struct RolloutPlan: Hashable, Sendable {
     /// Why they change now.
     public let kind: Kind
     /// In order of name.
-    public fileprivate(set) var nodes: [Name]
+    public internal(set) var nodes: [Name]
     /// Groups that lose their majority meanwhile, as the operator allowed.
     public fileprivate(set) var interrupts: [Name] = []
     /// Services that restart here for the first time, on one node.
@@ -93,6 +93,8 @@ public struct RolloutPlan: Hashable, Sendable {
 
     /// See `Tiers`; 0 without an entry.
     public var tiers: [Name: Int] = [:]
+    /// They go before the tiers, and after the needs of the groups. Of two that contradict each other, the first holds.
+    public var precedences: [Precedence] = []
 
     /// Makes the default choices.
     public init() {}
@@ -110,6 +112,18 @@ public struct RolloutPlan: Hashable, Sendable {
   ) {
     elected = Set(nodes.filter(\.leads).map(\.name))
     arrange(nodes, groups: groups, services: services, starts: starts, choices: choices)
+    followTiers(of: choices)
+    let isRunning: Bool = nodes.contains { $0.state == .ready || $0.state == .unready }
+    guard isRunning, !choices.precedences.isEmpty else { return }
+    let members: [Set<Name>] = groups.map { group in
+      Set(group.voters.map(\.value)).union(services.filter { $1.contains(group.service.value) }.keys)
+    }
+    var order = WaveOrder(waves, groups: members, weak: Set(nodes.filter { !$0.downIn.isEmpty }.map(\.name)))
+    for precedence in choices.precedences { order.add(precedence) }
+    waves = order.result
+  }
+
+  private mutating func followTiers(of choices: Choices) {
     guard !choices.tiers.isEmpty else { return }
     // A part of a wave takes less away than the wave. The voters of a group share a tier, and so keep their order.
     let whole: [Wave] = waves

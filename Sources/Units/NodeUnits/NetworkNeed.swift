@@ -49,7 +49,11 @@ enum NetworkNeed {
       let isPart = { (byte: UInt8) -> Bool in
         (48...57).contains(byte) || (97...122).contains(byte) || address.utf8.contains(byte)
       }
-      return texts.contains { $0.utf8.split { !isPart($0) }.contains { $0.elementsEqual(address.utf8) } }
+      let count = { (text: String) -> Int in
+        text.utf8.split { !isPart($0) }.count { $0.elementsEqual(address.utf8) }
+      }
+      // It does not bind to another service's address, and must not restart because that service comes or goes.
+      return texts.map(count).reduce(0, +) > service.localPeers.map(count).reduce(0, +)
     }
   }
 

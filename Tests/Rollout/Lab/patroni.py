@@ -87,12 +87,12 @@ class Cluster(StackCase):
         self.restarts_with_one_switchover("release")
 
     def test_5_a_node_that_is_elected_during_the_rollout_goes_last(self):
-        run = self.stack.start("exec imagegen lab deploy patroni --yes --restart db").until("switches").signal(signal.SIGSTOP)
+        run = self.stack.start("exec imagegen lab deploy patroni --yes --restart db").until(": restarts").signal(signal.SIGSTOP)
         first, second, third = re.findall(r"^ +(pg\d) .*restarts", run.log.read_text(), re.MULTILINE)
         self.stack.on(third, f"patronictl -c /etc/patroni/config.yml switchover --leader {third} --candidate {second} --force")
         eventually(lambda: works(self.network.json, f"http://{NODES[second]}:8008/primary"))
         said = run.signal(signal.SIGCONT).end()
-        self.assertEqual(re.findall(r"(\w+): switches", said), [first, third, second])
+        self.assertEqual(re.findall(r"(\w+): restarts", said), [first, third, second])
         self.assertEqual(re.findall(r"(\w+): has handed", said), [second])
 
     def test_6_a_primary_that_cannot_hand_over_is_left_alone(self):

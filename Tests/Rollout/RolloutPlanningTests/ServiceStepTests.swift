@@ -81,6 +81,30 @@ struct ServiceStepTests {
     #expect(steps(servers) == ["store1", "store2", "app1", "app2", "lb1"])
   }
 
+  private func chain(_ nodes: String...) -> [Precedence] {
+    zip(nodes, nodes.dropFirst()).map { Precedence([name($0)], before: [name($1)]) }
+  }
+
+  @Test mutating func `of two precedences that contradict each other the first holds`() {
+    choices.precedences = chain("c1", "b1", "a1", "c1")
+    #expect(steps(["a1", "b1", "c1"].map { Server($0) }) == ["c1", "b1", "a1"])
+  }
+
+  @Test mutating func `a precedence reorders voters, but never puts one before a repair`() {
+    let voters = ["db1", "db2", "db3"]
+    choices.precedences = chain("db1", "db2")
+    #expect(steps(voters.map { Server($0) }, voters: voters) == ["db1", "db2", "db3"])
+    let weakened = voters.map { Server($0, $0 == "db2" ? .unready : .ready) }
+    #expect(steps(weakened, voters: voters) == ["db2", "db3", "db1"])
+  }
+
+  @Test mutating func `a precedence does not part voters that come up together`() {
+    let voters = ["db1", "db2", "db3"]
+    choices.precedences = chain("db2", "db1") + chain("web1", "db3")
+    #expect(
+      steps(voters.map { Server($0, .unready) } + web(1...1), voters: voters) == ["web1", "db1 db2 db3"])
+  }
+
   @Test func `nodes that require each other have no order`() {
     let servers = [Server("a1", runs: ["app", "queue"]), Server("b1", runs: ["db", "worker"])]
     #expect(tiers(servers, ["app": "db"]) == [name("a1"): 1])

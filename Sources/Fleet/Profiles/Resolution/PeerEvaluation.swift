@@ -34,6 +34,9 @@ extension Evaluation {
         let text = Reference.fill(form.value, words)
       else { return nil }
       values.append(.text(Sourced(text, node.origin)))
+      if fileSecrets != nil, name != service.name.value, peer.name.value == entry.name.value {
+        service.localPeers.append(text)
+      }
     }
     guard let separator = node.text("join") else { return .list(values, node.origin) }
     let texts = values.compactMap { if case .text(let text) = $0 { text.value } else { nil } }
@@ -83,6 +86,7 @@ extension Evaluation {
             for: port.value.description, among: (context.ports[service] ?? [:]).keys.map(\.description))))
       return nil
     }
+    if self.service.references[service] == nil { self.service.references[service] = [] }
     var words = names(of: peer)
     words.port = declared.number.value.description
     let needsName = Reference.form(form.value, has: "host") || Reference.form(form.value, has: "fqdn")
@@ -115,6 +119,9 @@ extension Evaluation {
     guard isOpen(declared, of: service, to: peer, at: portNode) else { return nil }
     if let address = common.address {
       words.address = address.bracketed
+      if needsAddress || common.network.names.value == .hostsFile {
+        self.service.references[service]?.insert(common.network.name.value)
+      }
     } else if needsAddress
       || (common.network.names.value == .hostsFile && peer.name.value != entry.name.value)
     {

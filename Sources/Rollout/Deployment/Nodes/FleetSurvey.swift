@@ -15,11 +15,15 @@ public struct FleetSurvey: Sendable {
   public init() {}
 
   /// Asks the nodes.
-  public init(_ nodes: [DeploymentNode], _ shell: NodeShell) async {
-    answers = await Self.each(nodes) { node in
+  public init(_ nodes: [DeploymentNode], _ shell: NodeShell, talk: RolloutTalk? = nil) async {
+    let ask = { @Sendable (node: DeploymentNode) async -> Answer in
       do throws(ConnectionFailure) { return .success(try await shell.ask(node.host, node.question)) } catch {
         return .failure(error)
       }
+    }
+    answers = await Self.each(nodes) { node -> Answer in
+      guard let talk else { return await ask(node) }
+      return await talk.waiting(node.name, for: "its answer") { () -> Answer in await ask(node) }
     }
   }
 

@@ -20,7 +20,10 @@ struct Handover: Sendable {
       led.formUnion((try? await ledServices(of: step)) ?? checkedServices(of: step))
     }
     let tier = { (wave: RolloutPlan.Wave) -> Int? in wave.nodes.first.flatMap { plan.order.tiers[$0] } }
-    return later.lastIndex { other in
+    let passable: ArraySlice<RolloutPlan.Wave> = later.prefix { other in
+      !plan.order.precedences.contains { $0.puts(wave.nodes, before: other.nodes) }
+    }
+    return passable.lastIndex { other in
       other.kind == .update && tier(other) == tier(wave)
         && other.nodes.compactMap { plan.steps[$0] }.contains {
           $0.node.services.contains { led.contains($0.name) }

@@ -36,7 +36,9 @@ struct Leases: Sendable {
     // One node first: of two runs that start together, one then gets all leases.
     for part in [nodes.prefix(1), nodes.dropFirst()] where !report.hasErrors {
       report = await context.each(Array(part)) { node throws(ConnectionFailure) in
-        try await take(node, context)
+        try await context.talk.waiting(node.name, for: "its lease") { () throws(ConnectionFailure) in
+          try await take(node, context)
+        }
       }
     }
     if !report.hasErrors {

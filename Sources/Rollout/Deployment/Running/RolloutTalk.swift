@@ -1,4 +1,5 @@
 internal import FleetModel
+internal import NodeConnections
 internal import Synchronization
 
 /// What a rollout tells the operator: a line for each thing that happens, and what it is waiting for.
@@ -58,7 +59,7 @@ public final class RolloutTalk: Sendable {
       ticker.cancel()
       state.withLock { state in
         state.waits[node] = nil
-        draw(&state)
+        if !state.shown.isEmpty { draw(&state) }
       }
     }
     return try await work()
@@ -91,7 +92,7 @@ public final class RolloutTalk: Sendable {
   }
 
   private func draw(_ state: inout State) {
-    guard isTerminal else { return }
+    guard isTerminal, !SudoPassword.shared.isAsking else { return }
     let others = state.waits.count > 1 ? " (and \(state.waits.count - 1) more)" : ""
     let line = state.waits.min { $0.key < $1.key }.map { Self.printable($1.text($0)) + others } ?? ""
     // Without wrapping: a carriage return would only go back to the start of the last row.

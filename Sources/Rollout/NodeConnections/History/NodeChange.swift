@@ -61,6 +61,8 @@ public struct NodeChange: Hashable, Sendable {
   public var readings: [String: String] = [:]
   /// Fingerprints of the ssh keys that its release admits; `nil` if they were not recorded.
   public var logins: [String]?
+  /// The addresses that its release has of the node itself and of its peers, by node.
+  public var addresses: [String: [String]] = [:]
   /// Whether tasks are still to follow its rollout.
   public var owesTasks = false
   /// When the run began, in seconds since 1970 by the node's clock.
@@ -86,7 +88,10 @@ public struct NodeChange: Hashable, Sendable {
 
   /// What the node stores. It adds the time, and later events tell the result.
   var planned: JSONValue {
-    .object([
+    let known: JSONValue? =
+      addresses.isEmpty
+      ? nil : JSONValue.object(addresses.map { JSONValue.Member($0.key, .strings($0.value)) }).sorted
+    return .object([
       "run": .string(run.id), "rollout": .string(run.rollout), "operator": .string(run.operatorName),
       "checkout": .string(run.checkout), "action": .string(action.rawValue), "from": from?.json,
       "to": to.json,
@@ -95,7 +100,7 @@ public struct NodeChange: Hashable, Sendable {
       "files": JSONValue.object(secretFiles.map { JSONValue.Member($0.key, .strings($0.value)) }).sorted,
       "readings": readings.isEmpty
         ? nil : JSONValue.object(readings.map { JSONValue.Member($0.key, .string($0.value)) }).sorted,
-      "logins": logins.map { .strings($0) },
+      "logins": logins.map { .strings($0) }, "addresses": known,
     ])
   }
 
@@ -113,6 +118,9 @@ public struct NodeChange: Hashable, Sendable {
       secretFiles[file.key] = file.value.elements?.compactMap(\.text)
     }
     for reading in json["readings"]?.members ?? [] { readings[reading.key] = reading.value.text }
+    for node in json["addresses"]?.members ?? [] {
+      addresses[node.key] = node.value.elements?.compactMap(\.text)
+    }
     logins = json["logins"]?.elements?.compactMap(\.text)
     (owesTasks, self.time) = (json["tasks"] == .bool(true), time)
   }

@@ -42,6 +42,11 @@ public struct NodeHistory: Hashable, Sendable {
     effective.first { $0.action == .deploy && $0.to.isSame(as: release) }
   }
 
+  /// See `NodeChange.addresses`; none for a release that came without a record.
+  public func addresses(of release: NodeStatus.Release?) -> [String: [String]] {
+    effective.first { !$0.addresses.isEmpty && $0.to.isSame(as: release) }?.addresses ?? [:]
+  }
+
   /// The change that brought the active release.
   public var origin: NodeChange? { deployment(of: active) }
 

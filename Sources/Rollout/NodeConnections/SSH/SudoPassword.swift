@@ -17,6 +17,7 @@ public final class SudoPassword: Sendable {
   private struct State {
     var password: [UInt8]?
     var wasAsked: Bool = false
+    var isAsking: Bool = false
     var needs: [RemoteHost: Need] = [:]
     var wasAccepted: Bool = false
     /// The node that was tried first, if it has refused.
@@ -46,6 +47,9 @@ public final class SudoPassword: Sendable {
   public var handedOn: [String] {
     state.withLock { $0.password }.map { [Self.variable + "=" + String(decoding: $0, as: UTF8.self)] } ?? []
   }
+
+  /// Whether its question is the terminal's last line.
+  public var isAsking: Bool { state.withLock { $0.isAsking } }
 
   /// `nil` until sudo has run there.
   func need(of host: RemoteHost) -> Need? { state.withLock { $0.needs[host] } }
@@ -91,10 +95,11 @@ public final class SudoPassword: Sendable {
   private func password(for host: RemoteHost) -> [UInt8]? {
     let (known, wasAsked): ([UInt8]?, Bool) = state.withLock { ($0.password, $0.wasAsked) }
     guard known == nil, !wasAsked else { return known }
+    state.withLock { $0.isAsking = true }
     let typed: [UInt8]? = ask("sudo password of \(host.user) on \(host.node): ").flatMap {
       $0.isEmpty ? nil : $0
     }
-    state.withLock { ($0.password, $0.wasAsked) = (typed, true) }
+    state.withLock { ($0.password, $0.wasAsked, $0.isAsking) = (typed, true, false) }
     return typed
   }
 }

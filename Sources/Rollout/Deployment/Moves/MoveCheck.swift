@@ -1,0 +1,103 @@
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// What the order of a plan cannot do for the services that move.
+struct MoveCheck {
+  private let plan: DeploymentPlan
+  private var waves: [Name: Int] = [:]
+
+  init(_ plan: DeploymentPlan) {
+    self.plan = plan
+    for (index, wave) in plan.rollout.waves.enumerated() { for node in wave.nodes { waves[node] = index } }
+  }
+
+  private var moves: [ServiceMove] { waves.isEmpty ? [] : plan.moves.services }
+  private var isRollback: Bool { plan.choices.goal == .rollback }
+
+  /// A node without a step comes after all others.
+  private func turn(_ node: Name) -> Int { waves[node] ?? .max }
+
+  /// The lines of the plan.
+  var notes: [String] {
+    moves.map(\.service).filter { !$0.leaving.isEmpty && !$0.arriving.isEmpty }.map {
+      "\($0.name) moves from \($0.leaving.sorted().abridged) to \($0.arriving.sorted().abridged)"
+    } + outages.map { "outage: \($0.cause)" }
+  }
+
+  var outages: [(service: Name, cause: String)] {
+    moves.compactMap { move in
+      (gap(in: move.service) ?? earlyCall(move) ?? lateCall(move)).map { (move.service.name, $0) }
+    }
+  }
+
+  private func gap(in service: Placement) -> String? {
+    let old: [Name] = service.leaving.intersection(service.serving).sorted()
+    guard let end = old.map(turn).max(), !service.after.isEmpty || !isRollback,
+      service.serving.isDisjoint(with: service.after), service.arriving.allSatisfy({ turn($0) >= end })
+    else { return nil }
+    let stop: String = "\(service.name) stops on \(old.abridged)"
+    guard !service.arriving.isEmpty else {
+      return "\(stop), and no other node is known to serve it"
+        + (isRollback ? "" : "; deploy \(service.planned.sorted().abridged) too")
+    }
+    return "\(stop) before it is ready on \(service.arriving.sorted().abridged), "
+      + (service.hasData
+        ? "as it has data" : "as no order suits all services; run it on both nodes first")
+  }
+
+  private func earlyCall(_ move: ServiceMove) -> String? {
+    let service: Placement = move.service
+    let absent: Set<Name> = isRollback ? [] : service.planned.subtracting(service.after)
+    let new: [Name] = service.arriving.union(absent).sorted()
+    let switching: [Name] = move.callers.flatMap { $0.touched.intersection($0.serving) }.sorted()
+    for caller in switching {
+      guard let late = new.first(where: { $0 != caller && turn($0) >= turn(caller) }) else { continue }
+      return "\(caller) calls \(service.name) on \(late) before it runs there"
+        + (absent.contains(late) ? "; deploy \(late) too" : "")
+    }
+    return nil
+  }
+
+  private func lateCall(_ move: ServiceMove) -> String? {
+    let service: Placement = move.service
+    let sequence = { (node: Name) -> Int? in plan.moves.survey[node]?.status?.release?.sequence }
+    for old in service.leaving.intersection(service.serving).sorted() where !service.after.isEmpty {
+      let late: [Name] = move.calling.sorted().filter { caller in
+        if plan.choices.nodes.contains(caller) { return caller != old && waves[caller] ?? -1 >= turn(old) }
+        guard let own = sequence(caller), let other = sequence(old) else { return true }
+        return isRollback ? own >= other : own <= other
+      }
+      if !late.isEmpty {
+        return "\(service.name) stops on \(old) while it is still called from \(late.abridged)"
+      }
+    }
+    return nil
+  }
+
+  /// Services with data that would run on their old node and their new one.
+  func report(in fleet: Fleet, _ next: NextCommands) -> Report {
+    var report: Report = Report()
+    for service in moves.map(\.service) where service.hasData {
+      guard let new = service.arriving.sorted().min(by: { turn($0) < turn($1) }) else { continue }
+      // A node cannot go back past its first release.
+      let staying: Set<Name> = isRollback && service.planned.count == 1 ? [] : service.planned
+      for old in service.running.subtracting(staying).union(service.running.intersection(service.leaving))
+        .sorted()
+      where old != new && turn(old) >= turn(new) {
+        let units: [String] = service.sockets.sorted() + service.units.sorted()
+        let stop: String = "systemctl stop " + units.map(shellWord).joined(separator: " ")
+        report.add(
+          Diagnostic(
+            MoveRules.twoCopies,
+            "\(service.name) has data, and would start on \(new) while it runs on \(old)",
+            at: nil, help: "stop it first with `\(next.run(stop, on: old.description))`",
+            severity: isRollback ? .warning : MoveRules.twoCopies.severity(inFleetOf: fleet.toolVersion),
+            node: new.description))
+      }
+    }
+    return report
+  }
+}

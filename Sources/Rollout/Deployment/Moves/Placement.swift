@@ -1,0 +1,100 @@
+internal import Bundles
+internal import FleetModel
+internal import NodeConnections
+internal import Profiles
+
+/// Where a service runs before a rollout, and where afterwards. Nodes know it only by its units.
+struct Placement: Sendable {
+  let name: Name
+  private(set) var units: Set<String> = []
+  private(set) var sockets: Set<String> = []
+  /// The services that it names in references, and those that it requires.
+  private(set) var references: Set<Name> = []
+  private(set) var requirements: Set<Name> = []
+  private(set) var hasData: Bool = false
+  private(set) var hasClients: Bool = false
+  private(set) var isOfPackage: Bool = false
+  /// Whether its nodes join and leave by the rules of a cluster.
+  private(set) var isCluster: Bool = false
+
+  /// The nodes that the profiles give it.
+  private(set) var planned: Set<Name> = []
+  private(set) var before: Set<Name> = []
+  private(set) var after: Set<Name> = []
+  /// Nodes on which it is known to have a process now, and to be ready.
+  private(set) var running: Set<Name> = []
+  private(set) var serving: Set<Name> = []
+  /// Nodes whose steps start, restart or reload it.
+  private(set) var touched: Set<Name> = []
+
+  var leaving: Set<Name> { before.subtracting(after) }
+
+  /// Nodes whose steps bring it up, also after a first start that has failed.
+  var arriving: Set<Name> { touched.intersection(after).subtracting(leaving.isEmpty ? before : serving) }
+
+  /// Those of all services of the profiles, in order of name.
+  static func all(on nodes: [DeploymentNode], _ survey: FleetSurvey, steps: [Name: DeploymentStep])
+    -> [Placement]
+  {
+    var found: [Name: Placement] = [:]
+    for node in nodes {
+      for service in node.services {
+        found[service.name, default: Placement(name: service.name)].declare(service, on: node)
+      }
+    }
+    let required: Set<Name> = Set(found.values.flatMap(\.requirements))
+    return found.values.sorted { $0.name < $1.name }.map { declared in
+      var placement: Placement = declared
+      // A package's database declares no directory.
+      if placement.isOfPackage, required.contains(placement.name) { placement.hasData = true }
+      for node in nodes { placement.locate(on: node, survey[node.name], steps[node.name]) }
+      return placement
+    }
+  }
+
+  private mutating func declare(_ service: DeploymentNode.Service, on node: DeploymentNode) {
+    let own: Service = service.profile
+    planned.insert(node.name)
+    // A node does not list a job that has ended.
+    if own.start.kind.value != .oneshot { units.formUnion(service.units) }
+    sockets.formUnion(own.socketUnits)
+    references.formUnion(own.references.keys)
+    requirements.formUnion(own.dependencies.filter { $0.strength == .requires }.map(\.service.value))
+    if !own.dataDirectories.isEmpty || own.isPostgreSQL { hasData = true }
+    if own.existingUnit != nil { isOfPackage = true }
+    if own.ports.flatMap(\.scopes).contains(where: { $0.value == .clients }) { hasClients = true }
+    if node.clusterServices.contains(where: { $0.name == service.name }) { isCluster = true }
+  }
+
+  private mutating func locate(on node: DeploymentNode, _ answer: NodeAnswer?, _ step: DeploymentStep?) {
+    let isPlanned: Bool = planned.contains(node.name)
+    guard let answer, !units.isEmpty, answer.status?.release == nil || answer.status?.listsServices == true
+    else {
+      if isPlanned {
+        before.insert(node.name)
+        after.insert(node.name)
+      }
+      return
+    }
+    // Another service of the node may have the same unit of a package.
+    let own: Set<String> = isPlanned ? units : units.subtracting(node.services.flatMap(\.units))
+    let listed: [InstallerStatus.Service] = (answer.status?.services ?? []).filter { own.contains($0.unit) }
+    // NixOS lists only the units of the node's profile, and names the others when it would stop them.
+    let unlisted: [String] = answer.unmanagedUnits + (step?.system?.activation?.stops ?? [])
+    let isUnlisted: Bool = !own.isDisjoint(with: unlisted)
+    if isUnlisted || !listed.isEmpty { before.insert(node.name) }
+    if isUnlisted || listed.contains(where: \.isLive) { running.insert(node.name) }
+    if isUnlisted || listed.contains(where: \.isReady) { serving.insert(node.name) }
+
+    guard let step else {
+      if before.contains(node.name) { after.insert(node.name) }
+      return
+    }
+    let isStarted: Bool = !own.isDisjoint(
+      with: step.restarts + step.reloads + (step.system?.addedUnits ?? []))
+    let stays: Bool = before.contains(node.name) && !own.isSubset(of: step.stops)
+    guard step.action == .install ? isPlanned : stays || isStarted else { return }
+    after.insert(node.name)
+    if isStarted || !serving.contains(node.name) { touched.insert(node.name) }
+  }
+}

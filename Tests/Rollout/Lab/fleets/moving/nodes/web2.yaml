@@ -1,0 +1,4 @@
+node: web2
+addresses: {lan: 10.77.0.12}
+access: {ssh: 10.77.0.12}
+services: [proxy]
