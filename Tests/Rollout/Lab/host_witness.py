@@ -48,9 +48,9 @@ def owner(user: int, group: int) -> str:
 
 
 def files(directory: str) -> Iterator[tuple[str, Any]]:
-    """A link is described by its target, and by what a program finds that opens it."""
+    """A link is described by its target, and by what a program finds that opens it. The fifth law looks after the records."""
     for entry in os.scandir(directory):
-        if (path := entry.path) in UNSEEN:
+        if (path := entry.path) in UNSEEN or entry.name.startswith("record-"):
             continue
         if entry.is_symlink():
             yield f"link {path}", os.readlink(path)
@@ -58,7 +58,7 @@ def files(directory: str) -> Iterator[tuple[str, Any]]:
                 continue
         status = os.stat(path)
         yield f"rights {path}", f"{stat.filemode(status.st_mode)} {owner(status.st_uid, status.st_gid)}"
-        if entry.is_dir(follow_symlinks=False):
+        if entry.is_dir(follow_symlinks=path.startswith("/opt/")):
             yield from files(path)
         elif stat.S_ISREG(status.st_mode) and os.path.realpath(path) not in UNSEEN:
             if path.startswith("/usr/") and not path.startswith("/usr/local/"):

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from host_witness import Facts
 from lab import ROOT
+from wishes import PLACES
 
 PAGE = ROOT / "docs/reference/promises.md"
 # What a package makes under another name than its own.
@@ -42,6 +43,13 @@ def below(path: str, *tops: str) -> bool:
     return any(f"{path}/".startswith(f"{top}/") for top in tops)
 
 
+def makes_room(past: Past, fact: str, path: str, kept: str) -> bool:
+    """A directory stays for the sake of what is kept in it. In a program, it has a link for each entry instead of being one."""
+    if fact.startswith("link /opt/"):
+        return kept.split("/")[:3] == path.split("/")[:3] and f"rights {path}" in past.other
+    return bool(path) and fact not in past.other and below(kept, path)
+
+
 def packages(past: Past, fact: str, path: str) -> bool:
     """With what their scripts make, which bears their name. A link that starts one of their units is not covered."""
     names = past.only_here("package")
@@ -62,9 +70,11 @@ def accounts(past: Past, fact: str, path: str) -> bool:
     return any(fact == f"account {name}" or below(path, f"/home/{name}") for name in past.only_here("account"))
 
 
-def data(_past: Past, _fact: str, path: str) -> bool:
+def data(past: Past, fact: str, path: str) -> bool:
     """Only the directories that the profiles make. Those that the host had are not covered."""
-    return below(path, "/var/lib/app", "/var/lib/box", "/var/lib/private", "/srv/made")
+    states = [f"/var/lib/{name}" for name in ("app", "box", "private", *PLACES["diary"], *PLACES["path"]) if name]
+    uploads = [f"/opt/{name}/uploads" for name in PLACES["diary"] if f"rights /opt/{name}/uploads" in past.host]
+    return below(path, "/srv/made", *states, *uploads) or any(makes_room(past, fact, path, kept) for kept in uploads)
 
 
 def revoked_keys(past: Past, fact: str, path: str) -> bool:
@@ -78,8 +88,7 @@ def kept_lines(past: Past, fact: str, _path: str) -> bool:
 
 
 def tasks_and_hands(past: Past, fact: str, path: str) -> bool:
-    """A directory stays for the sake of a file in it."""
-    return any(path == touched or (path and fact not in past.other and below(touched, path)) for touched in past.touched)
+    return any(path == touched or makes_room(past, fact, path, touched) for touched in past.touched)
 
 
 def records(past: Past, fact: str, path: str) -> bool:

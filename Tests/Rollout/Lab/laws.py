@@ -1,4 +1,4 @@
-"""The four laws of docs/reference/promises.md. CI runs `Exceptions`, `Hands` and `Seeds`, and `scripts/slow host-laws` the rest."""
+"""The five laws of docs/reference/promises.md. CI runs `Exceptions` and `Seeds`, and two slow proofs the rest."""
 
 import atexit
 import itertools
@@ -17,7 +17,7 @@ from lab import figure
 from law_game import HANDS, Game, play
 from wishes import Wish
 
-SEEDS = "10 45"
+SEEDS = "6183 37465"
 
 
 class Exceptions(unittest.TestCase):
@@ -29,10 +29,10 @@ class GameCase(unittest.TestCase):
     def setUp(self):
         signal.signal(signal.SIGTERM, signal.default_int_handler)
 
-    def game(self):
+    def game(self, count=1):
         # unittest skips its cleanups when it is interrupted, and the hosts would keep running.
         atexit.register(self.doCleanups)
-        return Game(self.addCleanup)
+        return Game(self.addCleanup, count)
 
     def holds(self, seed):
         with self.subTest(seed=seed):
@@ -48,6 +48,46 @@ class Hands(GameCase):
         for kind in HANDS:
             game.by_hand(kind, game.wish)
         self.assertFalse(game.breaches, game.report())
+
+
+class SecondYear(GameCase):
+    """Each move that concerns data, in an order that random games seldom draw."""
+
+    def begin(self, count=1, **values):
+        game = self.game(count)
+        self.addCleanup(lambda: self.assertFalse(game.breaches, game.report()))
+        game.release(Wish.plain(app=None, diary="diary", **values))
+        return game
+
+    def test_records_follow_a_service_to_another_name_path_and_node(self):
+        game = self.begin(2)
+        game.back_up()
+        game.relocate("keep", home="node02")
+        game.release(game.wish.but(writer="clerk", uploads=True))
+        game.relocate("keep", diary="journal")
+        game.relocate("keep", home="node01")
+        game.relocate("empty", path="books")
+        game.go_back()
+
+    def test_records_in_a_program_outlast_its_growth_and_each_way_back(self):
+        game = self.begin(tree=True)
+        game.export()
+        game.release(game.wish.but(word="blue"))
+        game.bad_release(game.wish.but(uploads=True), "crash")
+        game.release(game.wish.but(uploads=True))
+        game.go_back_on_full_disks()
+        game.release(game.wish.but(tree=False))
+        game.export()
+        game.release_on_full_disks(game.wish.but(tree=True))
+        game.finish()
+
+    def test_a_new_host_serves_the_last_backup(self):
+        game = self.begin(box="red")
+        game.replace_host()
+        game.release(game.wish.but(backup=True))
+        game.back_up()
+        game.replace_host()
+        game.reboot()
 
 
 class Seeds(GameCase):
@@ -107,3 +147,10 @@ class Planted(GameCase):
         game.release(Wish.plain(firewall=True))
         game.remove()
         self.assert_broken(game, "Reversible", "table inet imagegen")
+
+    def test_data_is_kept_fails_if_a_restore_gets_only_its_first_directory(self):
+        game = self.faulty("imagegen", b'"$imagegen_script" "$imagegen_name" "$@"', b'"$imagegen_script" "$imagegen_name" "$1"')
+        game.release(Wish.plain(app=None, diary="diary", uploads=True, backup=True))
+        game.back_up()
+        game.replace_host()
+        self.assert_broken(game, "Data is kept", "the records of uploads")

@@ -5,16 +5,24 @@ import hashlib
 import json
 import pathlib
 import random
+import shutil
 import subprocess
 from typing import Any
 
 import oci
 from host_witness import Facts
 from hosts import DEBIAN
+from law_records import Place, Shelf
 
 DAEMON = (pathlib.Path(__file__).parent / "lived-in/daemon.py").read_text()
 WORDS = ("red", "green", "blue")
-BOX_PORT = 8002
+BOX_PORT, DIARY_PORT = 8002, 8003
+BOX_RECORDS = r"""#!/bin/sh
+echo "${QUERY_STRING#*=}" >"/data/record-${QUERY_STRING#*=}"
+printf 'Content-Type: text/plain\r\n\r\n'
+cat /data/record-*
+"""
+BACKUP = "/var/backups/shelves"
 CALLERS = {"local": (), "peers": ("neighbour",), "clients": ("neighbour", "stranger")}
 # Each subject's values. The first ones together are a profile that asks for nothing but the app.
 CHOICES: dict[str, tuple[Any, ...]] = {
@@ -48,7 +56,13 @@ CHOICES: dict[str, tuple[Any, ...]] = {
     "firewall": (False, True),
     "names": ("hosts-file", "dns"),
     "admins": ((), ("grace",), ("ada", "grace")),
+    "writer": (None, "writer", "clerk"),  # the diary's user
+    "tree": (False, True),  # whether the diary's program has more than 256 files
+    "uploads": (False, True),  # `writes` inside that program
+    "backup": (False, True),
 }
+# Where the diary, which runs on one node, has its data: its name, its node and the path of its `state`. Each is a move of its own.
+PLACES: dict[str, tuple[Any, ...]] = {"diary": ("diary", "journal"), "home": ("node01", "node02"), "path": (None, "books", "diary/data")}
 # What makes a release fail: in the order of the steps at which it does.
 FLAWS = ("package", "validate", "sysctl", "crash")
 
@@ -63,10 +77,13 @@ class Wish:
 
     @classmethod
     def plain(cls, **values: Any) -> "Wish":
-        return cls({subject: choices[0] for subject, choices in CHOICES.items()} | values)
+        return cls({subject: choices[0] for subject, choices in (CHOICES | PLACES).items()} | {"diary": None} | values)
 
-    def changed(self, draw: random.Random, count: int) -> "Wish":
-        subjects = draw.sample(list(CHOICES), count)
+    def but(self, **values: Any) -> "Wish":
+        return Wish(self.values | values)
+
+    def changed(self, draw: random.Random, count: int, among: tuple[str, ...] = tuple(CHOICES)) -> "Wish":
+        subjects = draw.sample(among, count)
         return Wish(self.values | {name: draw.choice([other for other in CHOICES[name] if other != self[name]]) for name in subjects})
 
     def since(self, other: "Wish") -> dict[str, Any]:
@@ -81,7 +98,52 @@ class Wish:
     def program(self) -> str:
         return DAEMON.replace('BUILD = "first"', f'BUILD = "{self["build"]}"' + "\nsys.exit(1)" * (self.flaw == "crash"))
 
+    def has_diary(self, node: str) -> bool:
+        return bool(self["diary"]) and node == self["home"]
+
+    def shelves(self, node: str) -> dict[Place, Shelf]:
+        found = {}
+        if self["ledger"] != "replaced":
+            found["/var/lib/ledger"] = Shelf(f"{node}-ledger", "DATA", 9000, is_declared=False)
+        if self["app"] and self["state"]:
+            found["/var/lib/app"] = Shelf(f"{node}-app", "DATA", self["port"])
+        if self["app"] and self["writes"]:
+            found["/srv/made"] = Shelf(f"{node}-made", "MADE", self["port"])
+        if self["box"]:
+            found["/var/lib/box"] = Shelf(f"{node}-box", "DATA", BOX_PORT)
+        if self.has_diary(node):
+            name = self["diary"]
+            found[f"/var/lib/{self['path'] or name}"] = Shelf("diary", "DATA", DIARY_PORT)
+            found[f"/opt/{name}/lib"] = Shelf(f"{node}-beside-{name}", "BESIDE", DIARY_PORT, is_declared=False, is_writable=False)
+            if self["uploads"]:
+                found[f"/opt/{name}/uploads"] = Shelf("uploads", "UPLOADS", DIARY_PORT)
+        return {Place(node, path): shelf for path, shelf in found.items()}
+
     # The profiles
+
+    def diary(self) -> dict[str, Any]:
+        top = f"/opt/{self['diary']}"
+        service: dict[str, Any] = {
+            "program": {"server": {"source": "diary", "executable": "serve"}}, "command": [{"program": "server"}, {"port": "http"}],
+            "packages": ["python3"], "ports": {"http": {"tcp": DIARY_PORT, "from": ["clients"]}}, "sandbox": {"preset": "application"},
+            "start": {"restart-delay": "100ms"}, "health": {"ready": {"http": "http"}, "steady": "0s"}, "limits": {"nofile": 1024},
+            "state": {"data": {"size": "1MiB"} | ({"path": self["path"]} if self["path"] else {})},
+            "environment": {"DATA": {"state": "data"}, "BESIDE": f"{top}/lib"},
+            "tasks": {"export": {"run-as": "root", "script": 'umask 022; echo "$1" >"$BESIDE/record-$1"'}} | self.backup_tasks()}
+        if self["writer"] or self["uploads"]:
+            service["user"] = self["writer"] or "writer"
+        if self["uploads"]:
+            service["writes"], service["environment"]["UPLOADS"] = [f"{top}/uploads"], f"{top}/uploads"
+        return service
+
+    def backup_tasks(self) -> dict[str, Any]:
+        """Like tar and restic, `cp -a` copies a link as a link."""
+        paths = {shelf.name: place.path for place, shelf in self.shelves(self["home"]).items() if shelf.is_declared}
+        sources = {name: f"{path}/." for name, path in paths.items()} | {"diary": '"$DATA"'}
+        save = [f"rm -rf {BACKUP}", f"mkdir {BACKUP}", *(f"cp -a {source} {BACKUP}/{name}" for name, source in sources.items())]
+        cases = " ".join(f"{path}) [ ! -d {BACKUP}/{name} ] || cp -R {BACKUP}/{name}/. {path} ;;" for name, path in paths.items())
+        restore = {"when": "restore", "run-as": "root", "script": f"for lacking; do case $lacking in {cases} esac; done"}
+        return {"save": {"run-as": "root", "script": "\n".join(save)}} | ({"restore": restore} if self["backup"] else {})
 
     def app(self) -> dict[str, Any]:
         variables: dict[str, Any] = {"WORD": self["word"], "CONFIG": {"file": "config"}}
@@ -110,6 +172,7 @@ class Wish:
             service["state"], variables["DATA"] = {"data": "1MiB"}, {"state": "data"}
         if self["writes"]:
             service["writes"], variables["EXPORTS"] = ["/srv/exports", "/srv/made"], "/srv/exports"
+            variables["MADE"] = "/srv/made"
         if self["secret"]:
             service["credentials"] = {"token": {"secret": "token"} | ({"path": "/etc/app/token"} if self["secret"] == "path" else {})}
             variables["SECRET"] = {"file": "token"} if self["secret"] == "file" else {"secret": "token", "as-path": True}
@@ -160,34 +223,45 @@ class Wish:
         values = {"net.core.somaxconn": self["somaxconn"], "net.ipv4.tcp_fin_timeout": self["fin-timeout"]}
         return {name: value for name, value in values.items() if value}
 
-    def write(self, directory: pathlib.Path, sequence: int, keys: dict[str, str]) -> None:
-        """The fleet, but for its nodes."""
+    def write(self, directory: pathlib.Path, sequence: int, keys: dict[str, str], nodes: dict[str, str]) -> None:
         services = self.services()
-        defaults = {"target": {"distribution": "debian", "version": DEBIAN}, "services": list(services), "firewall": self["firewall"],
+        for node, address in nodes.items():
+            (directory / f"nodes/{node}.yaml").write_text(json.dumps({
+                "node": node, "addresses": {"lan": address}, "access": {"ssh": address},
+                "services": [*services, *[self["diary"]] * self.has_diary(node)]}))
+        if self["diary"]:
+            services[self["diary"]] = self.diary()
+        defaults = {"target": {"distribution": "debian", "version": DEBIAN}, "firewall": self["firewall"],
                     "packages": [*self["packages"], *["no-such-package"] * (self.flaw == "package")], "first-boot": {"enable": False},
                     "sysctl": self.settings | ({"net.ipv4.tcp_syn_retries": 1000} if self.flaw == "sysctl" else {}),
                     "access": {"admins": {name: [keys[name]] for name in self["admins"]}}}
         (directory / "fleet.yaml").write_text(json.dumps({
-            "fleet": {"schema": 1, "name": directory.name}, "networks": {"lan": {"cidr": "10.77.0.0/24", "names": self["names"]}},
+            "fleet": {"schema": 1, "name": directory.name, "imagegen": "0.4.0"},
+            "networks": {"lan": {"cidr": "10.77.0.0/24", "names": self["names"]}},
             "release": {"version": f"0.{sequence}.0", "sequence": sequence, "epoch": "2026-01-01"},
             "secrets": {"token": {"kind": "given"}}, "defaults": defaults}, indent=1))
-        for name in "services", "payloads", "pages":
+        shutil.rmtree(directory / "diary", ignore_errors=True)
+        for name in "services", "payloads", "pages", "diary", "diary/lib":
             (directory / name).mkdir(exist_ok=True)
         for path in (directory / "services").iterdir():
             path.unlink()
         for name, service in services.items():
             (directory / f"services/{name}.yaml").write_text(json.dumps({"service": name} | service, indent=1))
         if self["box"] and not (archive := directory / f"payloads/{self['box']}.tar").exists():
-            oci.Image({"www/index.html": self["box"]}, User="app", Cmd=["httpd", "-f", "-h", "/www", "-p", str(BOX_PORT)]).save(archive)
-        (directory / "payloads/server").write_text(self.program)
-        (directory / "payloads/server").chmod(0o755)
+            oci.Image({"www/index.html": self["box"], "www/cgi-bin/records": BOX_RECORDS}, User="app",
+                      Cmd=["httpd", "-f", "-h", "/www", "-p", str(BOX_PORT)]).save(archive)
+        for name in "payloads/server", "diary/serve":
+            (directory / name).write_text(self.program)
+            (directory / name).chmod(0o755)
+        for number in range(260 if self["tree"] else 2):
+            (directory / f"diary/lib/{number}").write_text(str(number or self["word"]))
         (directory / "pages/index").write_text(self["word"])
         (directory / "pages/.gitignore").write_text("/made\n")
-        subprocess.run(["sh", "-ec", "git init -q ../..; git add pages"], cwd=directory, check=True)
+        subprocess.run(["sh", "-ec", "git init -q ../..; git add pages diary"], cwd=directory, check=True)
 
     # The promises
 
-    def promises(self, before: Facts, token: str, names: dict[str, str]) -> Facts:
+    def promises(self, before: Facts, token: str, node: str, address: str) -> Facts:
         """What the manual says of these profiles, on a host that had the facts `before`. `None`: there is no such fact."""
         own = ("rights /var/lib/ledger", "file /var/lib/ledger", "rights /srv/exports", "file /srv/exports", "name api.internal",
                "full name", "sysctl net.ipv4.tcp_keepalive_time", "table ip own", "package tree", "account ada", "port 22 ", "answer 80",
@@ -215,6 +289,12 @@ class Wish:
             facts["rights /etc/app/config"] = {"0644": "-rw-r--r--", "0604": "-rw----r--"}[self["mode"]] + " root:root"
         for path in filter(None, CHOICES["extra"]):
             facts[f"file {path}"] = "extra" if self["app"] and path == self["extra"] else before.get(f"file {path}")
+        serves(DIARY_PORT, "clients", None)
+        facts |= {f"unit {name}.service": None for name in PLACES["diary"]}
+        if self.has_diary(node):
+            serves(DIARY_PORT, "clients", {"build": self["build"], "word": None, "files": 1024, "writes": True})
+            facts |= {f"unit {self['diary']}.service": "active", f"file /opt/{self['diary']}/lib/0": self["word"],
+                      f"file /opt/{self['diary']}/lib/259": "259" if self["tree"] else None}
         serves(BOX_PORT, "peers", self["box"])
         facts["unit box.service"] = "active" if self["box"] else None
         if self["site"]:
@@ -231,6 +311,6 @@ class Wish:
             facts[f"package {name}"] = "installed, manual"
         facts |= {f"sysctl {name}": str(value) for name, value in self.settings.items()}
         facts |= {"login grace": None} | {f"login {name}": "as root" for name in self["admins"]}
-        if self["names"] == "hosts-file":
-            facts |= {f"name {node}": address for node, address in names.items() if f"name {node}" not in before}
+        if self["names"] == "hosts-file" and f"name {node}" not in before:
+            facts[f"name {node}"] = address
         return facts | {"file /etc/note": "managed"}
