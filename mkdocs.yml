@@ -68,6 +68,7 @@ nav:
       - apps/outages.md
       - apps/containers.md
       - apps/data-and-jobs.md
+      - apps/backups.md
       - apps/packages.md
       - apps/repositories.md
       - apps/from-ansible.md
@@ -78,6 +79,7 @@ nav:
       - operating/staging.md
       - operating/access.md
       - operating/clusters.md
+      - operating/changes.md
       - operating/leaving.md
       - operating/certificates.md
       - operating/lab.md
@@ -117,6 +119,7 @@ nav:
           - reference/rollouts/sources.md
           - reference/rollouts/files.md
           - reference/rollouts/tasks.md
+          - reference/rollouts/data.md
           - reference/rollouts/containers.md
           - reference/rollouts/packages.md
           - reference/rollouts/connections.md

@@ -31,6 +31,10 @@ public struct Service: Sendable {
   @Indirect public var start: StartPolicy
   /// In the order written: `requires`, then `wants`, then `after`.
   public var dependencies: [Dependency]
+  /// The services whose nodes its references name, each with the networks in which it gets their addresses.
+  public var references: [Name: Set<Name>] = [:]
+  /// What references in its files say of other services on its own node.
+  public var localPeers: [String] = []
   /// In the order written.
   public var ports: [Port]
   /// Directories below /var/lib that it owns.

@@ -18,6 +18,8 @@ public struct ServiceTask: Sendable {
     case afterRollout = "after-rollout"
     /// On another voter, when a node leaves the cluster.
     case removeMember = "remove-member"
+    /// On a node that lacks its data, with the staged release, if the operator asks for that.
+    case restore
     /// In the runbook's chaos drill: it writes and reads, so it fails without a quorum.
     case drill
   }

@@ -5,7 +5,7 @@ public enum FleetRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     duplicateNode, duplicateHostName, duplicateMAC, duplicateHostID, duplicateMachine, portOwnedTwice,
-    unknownMember, unfitForDistribution,
+    unknownMember, unfitForDistribution, idleRestore,
     requirementMissing,
     serviceCycle, evenGroup, smallGroup, memberWithoutService, peersDisagree, joiningPeer, unknownLeader,
     postureDiffers, duplicateAddress, addressOutside, addressReserved, documentationAddress,
@@ -242,6 +242,13 @@ public enum FleetRules {
     why: "networkd finds an interface by its MAC address, so this one would stay down.",
     example: "networkd: true\naddresses: {lan: 192.168.100.11}",
     instead: "networkd: true\nmac: \"52:54:00:00:01:01\"\naddresses: {lan: 192.168.100.11}")
+
+  static let idleRestore: Rule = Rule(
+    "FL091", "restore-without-data",
+    finds: "A task with `when: restore` that has no data of its own on its node.",
+    why: "It would never run, and nothing would keep a new server from going live.",
+    example: "tasks: {restore: {when: restore, script: ./restore}}",
+    instead: "state: {data: 1GiB}\ntasks: {restore: {when: restore, run-as: root, script: ./restore}}")
 
   static let unfitForDistribution = Rule(
     "FL090", "unfit-for-distribution",

@@ -63,7 +63,7 @@ public final class OpenBundle {
     trees = OpenTrees(in: source)
     let first = try reader.member(BundleFormat.magicName)
     let magic: [UInt8] = first.size == BundleFormat.magic.count ? try source.bytes(first) : []
-    guard magic == BundleFormat.magic || magic == Array(BundleFormat.treeIdentifier.utf8) + [10] else {
+    guard BundleFormat.identifiers.contains(where: { magic == Array($0.utf8) + [10] }) else {
       throw Refusal(
         .malformed, "not a bundle, or not of a format this installer supports",
         help: "if a later imagegen has built it, use the imagegen-install of that version")

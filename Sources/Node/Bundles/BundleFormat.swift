@@ -11,6 +11,10 @@ public enum BundleFormat {
   public static let identifier = "imagegen.bundle/1"
   /// The same for a bundle with trees, which earlier installers cannot read.
   public static let treeIdentifier: String = "imagegen.bundle/2"
+  /// The same for one with `RestorableData`.
+  public static let restoreIdentifier: String = "imagegen.bundle/3"
+  /// All that this version reads.
+  public static let identifiers: [String] = [identifier, treeIdentifier, restoreIdentifier]
   /// Name of the second member: what is installed and what it needs.
   public static let manifestName = "manifest.json"
   /// Name of the third member, if the bundle is signed.

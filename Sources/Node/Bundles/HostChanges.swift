@@ -17,6 +17,7 @@ extension BundleManifest {
     public var states: [State] = []
     /// Paths of the files that stand for one-way tasks. The task has run whenever its file has changed.
     public var oneWayTasks: [String] = []
+    public var restorable: [RestorableData] = []
     public var logins: [Login] = []
     /// Paths of the scripts that run containers. Each unpacks the image beside it.
     public var containers: [String] = []
@@ -68,6 +69,7 @@ extension BundleManifest {
         "states": states.isEmpty ? nil : .array(states.map { .strings([$0.path, $0.unit, $0.user ?? ""]) }),
         "one_way": list(oneWayTasks), "kept": keptLines.isEmpty ? nil : .array(keptLines.map { $0.json }),
         "removable": list(removable), "containers": list(containers), "quadlets": list(quadletUnits),
+        "restore": restorable.isEmpty ? nil : .array(restorable.map { $0.json }),
         "logins": logins.isEmpty ? nil : .array(logins.map { .strings([$0.user, $0.key, $0.label]) }),
       ])
       return value.members?.isEmpty == true ? nil : value
@@ -86,6 +88,7 @@ extension BundleManifest {
         guard parts.count == 3, BundleManifest.isPath(parts[0]) else { throw .field("states") }
         states.append(State(path: parts[0], unit: parts[1], user: parts[2].isEmpty ? nil : parts[2]))
       }
+      for data in row.value["restore"]?.elements ?? [] { restorable.append(try RestorableData(data)) }
       removable = try list("removable")
       (containers, quadletUnits) = (try list("containers"), try list("quadlets"))
       guard containers.allSatisfy({ BundleManifest.isPath($0) }) else { throw .field("containers") }

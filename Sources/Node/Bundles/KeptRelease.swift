@@ -18,6 +18,8 @@ public struct KeptRelease: Hashable, Sendable {
   public var restoredSecrets: [String] = []
   /// One-way tasks that have run since.
   public var oneWayTasks: [String] = []
+  /// See `InstallerStatus.directories`.
+  public var directories: [String] = []
   /// Why the node would refuse to return to it.
   public var problem: String?
 
@@ -33,7 +35,7 @@ public struct KeptRelease: Hashable, Sendable {
       "restoredSecrets": .strings(restoredSecrets), "problem": problem.map { .string($0) },
       "oneWayTasks": .strings(ifAny: oneWayTasks), "stayingPackages": .strings(ifAny: plan.stayingPackages),
       "stayingSettings": .strings(ifAny: plan.stayingSettings), "granted": .strings(ifAny: plan.granted),
-      "revoked": .strings(ifAny: plan.revoked),
+      "revoked": .strings(ifAny: plan.revoked), "directories": .strings(ifAny: directories),
     ])
   }
 
@@ -41,6 +43,7 @@ public struct KeptRelease: Hashable, Sendable {
     (id, version, sequence) = (json.text("release"), json.text("version"), json.number("sequence"))
     (content, oneWayTasks) = (json.text("content"), json.texts("oneWayTasks"))
     (replacedSecrets, restoredSecrets) = (json.texts("replacedSecrets"), json.texts("restoredSecrets"))
+    directories = json.texts("directories")
     (plan, problem) = (ReleasePlan(json) ?? ReleasePlan(), json["problem"]?.text)
   }
 }

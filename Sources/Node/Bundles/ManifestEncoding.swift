@@ -27,7 +27,10 @@ extension BundleManifest {
   public var trees: [File] { files.filter { $0.tree != nil } }
 
   /// The earliest format that can hold it.
-  public var format: String { trees.isEmpty ? BundleFormat.identifier : BundleFormat.treeIdentifier }
+  public var format: String {
+    guard host.restorable.isEmpty else { return BundleFormat.restoreIdentifier }
+    return trees.isEmpty ? BundleFormat.identifier : BundleFormat.treeIdentifier
+  }
 
   /// The content of the bundle's first member.
   public var magic: [UInt8] { Array(format.utf8) + [10] }

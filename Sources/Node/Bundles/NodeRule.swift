@@ -54,6 +54,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   case firstKey = "ND052"
   case foreignData = "ND063"
   case droppedPort = "ND064"
+  case lackingData = "ND065"
 
   /// The status that the installer ends with where the rule refuses.
   public var code: ExitCode {
@@ -76,7 +77,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .peerName, .quorum, .otherSet: .peers
     case .ownFolder: .hostile
     case .foreignFile, .edit, .missingContent, .diskLayout, .unconfirmed, .oneWay, .unfitSecret, .formerKey,
-      .firstKey, .foreignData:
+      .firstKey, .foreignData, .lackingData:
       .layout
     }
   }

@@ -12,6 +12,8 @@ extension NodeRule {
     case setAside
     /// The active release is confirmed or left.
     case confirmation
+    /// A `DataChoice`.
+    case dataChoice
   }
 
   /// What ends a refusal of this rule.
@@ -20,6 +22,7 @@ extension NodeRule {
     case .floor: .higherSequence
     case .certificate, .keyPair, .certificateNames, .authority, .missingContent: .otherSecrets
     case .foreignFile, .edit: .setAside
+    case .lackingData: .dataChoice
     case .unconfirmed: .confirmation
     case .signature, .key, .digest, .node, .processor, .system, .loader, .library, .symbols, .librarySearch,
       .command, .account, .kernel, .bytes, .inodes, .mountOptions, .port, .address, .unitText, .requiredUnit,

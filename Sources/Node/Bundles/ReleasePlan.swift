@@ -41,6 +41,8 @@ public struct ReleasePlan: Hashable, Sendable {
   public var revoked: [String] = []
   /// Changes of the profile that `keep` holds back.
   public var heldLines: [KeptLines.Held] = []
+  /// Names of the `RestorableData` that the node does not have.
+  public var lackingData: [String] = []
 
   public init() {}
 
@@ -57,6 +59,7 @@ public struct ReleasePlan: Hashable, Sendable {
       "overriddenSettings": .strings(ifAny: overriddenSettings),
       "removedPackages": .strings(ifAny: removedPackages), "aptObstacle": aptObstacle.map { .string($0) },
       "granted": .strings(ifAny: granted), "revoked": .strings(ifAny: revoked),
+      "lackingData": .strings(ifAny: lackingData),
       "heldLines": heldLines.isEmpty ? nil : .array(heldLines.map { $0.json }),
     ])
   }
@@ -76,6 +79,7 @@ public struct ReleasePlan: Hashable, Sendable {
     (removedPackages, aptObstacle) = (json.texts("removedPackages"), json["aptObstacle"]?.text)
     (granted, revoked) = (json.texts("granted"), json.texts("revoked"))
     heldLines = (json["heldLines"]?.elements ?? []).map { KeptLines.Held($0) }
+    lackingData = json.texts("lackingData")
     bytes = json["bytes"]?.number ?? 0
     missing = json["missing"]?.elements == nil ? nil : json.texts("missing")
   }

@@ -12,11 +12,20 @@ struct Activation {
   var timeout: Int?
   /// How long the operator wants services to stay ready, in seconds.
   var steady: Int?
+  var moving: MovingUnits = MovingUnits()
 
   /// The units that start now, if not all. The others stay unsettled, for `recover`.
   var only: [String] = []
   /// Only for a new release: a way back is never refused.
   var dropped: DroppedPorts?
+
+  /// For a service that moves to or from a node that also calls it.
+  struct MovingUnits {
+    /// New units, which are ready before their callers turn to them.
+    var starting: [String] = []
+    /// Callers, which turn away from a unit before it stops.
+    var reloading: [String] = []
+  }
 
   /// Why a release is not to stay.
   struct Failure: Error {
@@ -59,6 +68,7 @@ struct Activation {
   func goBack(from new: InstalledRelease, to old: InstalledRelease?, changed: ReleaseChange?) throws(Failure)
   {
     if let old { return try replace(new, by: old, changed: changed, idle: [], isWayBack: true) }
+    releaseHolds()
     try reloadConfinement(from: new, to: nil, isWayBack: true)
     try reload(without: (new.manifest.units.flatMap { $0.startedNames } + new.otherUnits).sorted(), of: new)
     try reloadSystem(unsettled.reloads, from: new, to: nil, isWayBack: true)
@@ -132,9 +142,16 @@ struct Activation {
       ? units : units.filter { unit in units.contains { unit.follows($0) || $0.follows(unit) } }
     let others = units.filter { unit in !ordered.contains { $0 === unit } }
 
+    if let old, !gone.isEmpty { try reloadEarly(among: reloading, from: old, to: new) }
+    var areHoldsNew: Bool = false
+    do throws(Refusal) {
+      if isWayBack { releaseHolds() } else { areHoldsNew = try hold(deferred.names, of: new) }
+    } catch {
+      throw Failure(code: .rolledBack, message: error.message, refusal: error)
+    }
     let anchor = try writeAnchor(of: ordered)
     let loaded: LoadedUnits = LoadedUnits(tree: tree)
-    if isWayBack || anchor.isNew || !gone.isEmpty || old === new || !loaded.areThose(of: new) {
+    if isWayBack || areHoldsNew || anchor.isNew || !gone.isEmpty || old === new || !loaded.areThose(of: new) {
       try reload(without: gone.sorted(), of: old, masks: new.manifest.host.masks + removed)
       if root == "/" { loaded.note(new) }
     }
@@ -155,6 +172,7 @@ struct Activation {
       try manage(["reload-or-restart"], firewall)
       try dropped?.close()
     }
+    stale.subtract(try startEarly(among: units, before: reloading, of: new, isWayBack: isWayBack))
     // systemd would restart them with what they require, before their turn.
     let held: [ReleaseUnit] = deferred.filter { later in
       units.contains { stale.contains($0.name) && later.follows($0) && manager.state($0.name) == "active" }
@@ -192,6 +210,38 @@ struct Activation {
     }
     settle()
     if !deferred.isEmpty { unsettled.add(deferred.names) }
+  }
+
+  /// The reload at the usual time follows, and says whether the unit takes its files.
+  private func reloadEarly(among units: [ReleaseUnit], from old: InstalledRelease, to new: InstalledRelease)
+    throws(Failure)
+  {
+    let callers: [ReleaseUnit] = units.filter { moving.reloading.contains($0.name) }
+    guard !callers.isEmpty else { return }
+    try makeFiles(of: new, for: callers)
+    redate(new, after: old)
+    manager.attempt(["reload"] + callers.names)
+    // A reload is often only a signal, and requests are still on their way.
+    tree.calls.pause(milliseconds: 3000)
+  }
+
+  /// Returns the units that it has started. None do if one has to wait for another unit that changes.
+  private func startEarly(
+    among units: [ReleaseUnit], before reloading: [ReleaseUnit], of release: InstalledRelease, isWayBack: Bool
+  ) throws(Failure) -> [String] {
+    let first: [ReleaseUnit] = units.filter {
+      moving.starting.contains($0.name) && manager.state($0.name) == "inactive"
+    }
+    let later: [ReleaseUnit] = (units + reloading).filter { !first.names.contains($0.name) }
+    guard !first.isEmpty, !first.contains(where: { later.contains(where: $0.follows) }) else { return [] }
+    let watch: UnitWatch = UnitWatch(
+      activation: self, release: release, units: first, reloading: [], former: [], isWayBack: false)
+    try manage(["start", "--no-block"], first)
+    do throws(Failure) { try watch.wait() } catch {
+      guard isWayBack else { throw error }
+      console.say("WARN", error.message)
+    }
+    return first.names
   }
 
   private func manage(_ words: [String], _ units: [ReleaseUnit], seconds: Int = 0) throws(Failure) {

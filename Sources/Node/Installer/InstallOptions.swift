@@ -47,8 +47,13 @@ final class InstallOptions {
   var ifUnconfirmed = false
   /// The units that `install` starts, if not all.
   var only: [String] = []
+  var moving: Activation.MovingUnits = .init()
   /// Entries of `keep` whose lines become the profile's once.
   var overwritten: [String] = []
+  /// How the node goes on if it lacks its data.
+  var data: DataChoice?
+  /// See `DataDirectories`.
+  var adopted: [String] = []
   /// `remove` and `eject` only say what they would do.
   var isDryRun = false
   /// `health` watches a release that has just been installed, and not a way back.
@@ -78,10 +83,15 @@ final class InstallOptions {
         "--partial", "--dry-run", "--check", "--new":
         guard inline == nil else { return .failure(UsageError("\(name) takes no value")) }
         options.set(name)
+      case "--restore", "--start-empty":
+        guard inline == nil, options.data == nil else {
+          return .failure(UsageError("give either --restore or --start-empty, without a value"))
+        }
+        options.data = DataChoice(rawValue: String(name.dropFirst(2)))
       case "--root", "--keys", "--secrets", "--from", "--skip", "--allow-downgrade", "--timeout",
         "--leader-srv",
         "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest", "--to", "--only",
-        "--overwrite-kept", "--release", "--layers":
+        "--start-first", "--reload-first", "--overwrite-kept", "--release", "--layers", "--adopt":
         guard let value = inline ?? rest.popFirst(), !value.isEmpty else {
           return .failure(UsageError("\(name) needs a value"))
         }
@@ -147,6 +157,9 @@ final class InstallOptions {
     case "--to": target = value
     case "--release": release = value
     case "--layers": layers = value
+    case "--start-first": moving.starting.append(value)
+    case "--reload-first": moving.reloading.append(value)
+    case "--adopt": adopted.append(value)
     case "--only": only.append(value)
     case "--overwrite-kept": overwritten.append(value)
     case "--manifest": manifest = value

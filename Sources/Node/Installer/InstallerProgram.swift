@@ -42,6 +42,9 @@ public enum InstallerProgram {
     Verb("releases", "", 0, 0, "list the releases that this node keeps for a rollback"),
     Verb("upgrade", "", 0, 0, "upgrade the node's packages, and restart nothing"),
     Verb("restart", "UNIT...", 1, 4096, "restart units of the active release, and wait until they live"),
+    Verb(
+      "restore", "DATA...", 1, 4096, "print which of these wait for a restore, and empty their directories"),
+    Verb("restored", "DATA...", 1, 4096, "give restored data to its services, and let them start"),
     Verb("fill", "PATH...", 1, 4096, "make files of the active release that have secrets or kept lines"),
     Verb("view", "RELEASE", 1, 1, "show the staged release at its paths, in a mount namespace of your own"),
     Verb("probe", "JSON...", 1, 64, "ask these probes once; print why one does not hold, and exit with 1"),
@@ -114,6 +117,7 @@ public enum InstallerProgram {
         switch verb.name {
         case "confirm", "view": "one release"
         case "restart": "units"
+        case "restore", "restored": "directories or units"
         case "fill": "paths"
         case "probe": "probes"
         case "hold": "one run"
@@ -156,14 +160,24 @@ public enum InstallerProgram {
     if options.isNew, verb.name != "health" || count != 0 {
       return "--new is an option of health without STEP"
     }
-    if !options.only.isEmpty, !["install", "secrets"].contains(verb.name) || options.noStart {
-      return "--only is an option of install and secrets, without --no-start"
+    if !options.only.isEmpty, !["install", "secrets", "recover"].contains(verb.name) || options.noStart {
+      return "--only is an option of install, secrets and recover, without --no-start"
+    }
+    if !(options.moving.starting + options.moving.reloading).isEmpty,
+      !["install", "rollback"].contains(verb.name)
+    {
+      return "--start-first and --reload-first are options of install and rollback"
     }
     if options.isDryRun, DeparturePlan.Kind(rawValue: verb.name) == nil {
       return "--dry-run is an option of remove and eject"
     }
     if !options.overwritten.isEmpty, !["check", "plan", "stage", "install"].contains(verb.name) {
       return "--overwrite-kept is an option of check, plan, stage and install"
+    }
+    if options.data != nil || !options.adopted.isEmpty,
+      !["check", "plan", "stage", "install"].contains(verb.name)
+    {
+      return "--\(options.data?.rawValue ?? "adopt") is an option of check, plan, stage and install"
     }
     if options.isPartial || options.release != nil, !["verify", "stage", "install"].contains(verb.name) {
       return "\(options.isPartial ? "--partial" : "--release") is an option of verify, stage and install"
@@ -251,8 +265,13 @@ public enum InstallerProgram {
         "  --keys DIR             trusted keys; default: ROOT/etc/imagegen/keys.d",
         "  --secrets DIR          secrets to install with the bundle, at their paths on the node",
         "  --no-start             do not start, stop or reload any unit",
-        "  --only UNIT            install, secrets: start only these units, and leave the others to `recover`",
+        "  --only UNIT            install, secrets, recover: start only these units, and leave the others to `recover`",
+        "  --start-first UNIT     install, rollback: this new unit is ready before others reload or restart",
+        "  --reload-first UNIT    install, rollback: this unit reloads before those stop that the release lacks",
         "  --overwrite-kept TEXT  install: the lines that this entry of `keep` holds become the release's, once",
+        "  --restore              stage, install: the data that this node lacks will be restored",
+        "  --start-empty          stage, install: go on without that data",
+        "  --adopt DIR            stage, install: give this copy of a data directory to its service",
         "  --dry-run              remove, eject: only say what would happen",
         "  --skip RULE            skip a check; can be any of "
           + NodeRule.waivable.joined(separator: " "),

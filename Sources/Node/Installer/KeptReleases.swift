@@ -110,6 +110,7 @@ extension Session {
       if let lines = recipe.flatMap({ KeptLines(of: $0, at: path) }) { kept.append(lines) }
     }
     row.plan.heldLines = try heldLines(of: kept, since: all[0])
+    row.directories = DataDirectory.paths(of: release.manifest) { release.text(of: $0, in: tree) }
     row.oneWayTasks = oneWayTasks(since: release, among: all)
     do throws(Refusal) { try guardReturn(to: release) } catch {
       row.problem = (error.subject.map { $0 + ": " } ?? "") + error.message

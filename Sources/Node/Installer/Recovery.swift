@@ -24,7 +24,11 @@ enum Recovery {
       ConfirmationUnit.removeUnfinished(from: tree)
       return .nothing
     }
-    if try Confirmation.pending(tree) != nil { return .unconfirmed }
+    if try Confirmation.pending(tree) != nil {
+      // Both ends of the transaction do this again, and a failure must bar neither.
+      _ = lenient { () throws(NodeFailure) in try moveWrittenFiles(tree) }
+      return .unconfirmed
+    }
     try Confirmation.forget(tree)
     Reserve(tree: tree).open()
     // Made anew where they are needed: what a crash left of them may not be whole. That takes no more room than goes here.
@@ -47,6 +51,15 @@ enum Recovery {
     }
     try undo(switching, records, from: new, to: old, stages: stages)
     return .old
+  }
+
+  /// For a run that was cut off right after its switch.
+  private static func moveWrittenFiles(_ tree: NodeTree) throws(NodeFailure) {
+    guard try !WrittenFiles.holders(in: tree).isEmpty, let old = try former(tree),
+      let new = try InstalledRelease.at(tree, Places.current)
+    else { return }
+    try FormerFiles(tree, of: old, after: new).withdraw()
+    try WrittenFileMove(tree, to: new).gather(from: [old.id])
   }
 
   /// Ends the open transaction of a release that was confirmed, with the pointers that it has ready: those take no room.

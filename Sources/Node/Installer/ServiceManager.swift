@@ -114,7 +114,7 @@ final class ServiceManager {
     func failure(restarts: Int) -> Activation.Failure {
       Activation.Failure(
         code: .rolledBack,
-        message: "\(name) \(end) (restarts: \(restarts)); run `journalctl -u \(name)` to see why",
+        message: "\(name) \(end) (restarts: \(restarts)); its journal says why",
         unit: name)
     }
   }

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import InstallerCalls
 
 /// Units that a run is about to stop and start. If it is cut off, the next one has them run what is active.

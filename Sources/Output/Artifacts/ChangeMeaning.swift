@@ -86,6 +86,11 @@ public struct ChangeMeaning: Sendable {
     return meaning.parts.isEmpty ? nil : meaning
   }
 
+  /// Data directories that no service of the node has any more; `nil` for none.
+  public static func leaving(_ directories: [String]) -> ChangeMeaning? {
+    all(directories.map { ChangeMeaning(.restart, "leaves the data in \($0) behind") })
+  }
+
   /// All of them together; `nil` for none.
   public static func all(_ meanings: some Sequence<ChangeMeaning>) -> ChangeMeaning? {
     var meanings = meanings.makeIterator()

@@ -19,13 +19,15 @@ extension BundleEmission {
     guard let new = manifest("bundle/" + next, change.next), former == nil || old != nil else {
       return ChangeMeaning(.restart, "restarts every service")
     }
-    let texts = { (path: String) in
-      let units = ReleaseChange.unitFolder
-      return change.former.bytes(
-        of: path.hasPrefix(units) ? "units/" + path.dropFirst(units.count) : "files/" + path)
-    }
     let rules: [UInt8] = change.next.bytes(of: "files/" + BundleManifest.Unit.firewallRules) ?? []
-    return installation(of: new, rules: rules, after: old, oldTexts: texts)
+    let staying: [String] = DataDirectory.paths(of: new, text: change.next.text)
+    let left: [String] = (old.map { DataDirectory.paths(of: $0, text: change.former.text) } ?? []).filter {
+      TargetPath.isForData($0) && !staying.contains($0) && !node.writes(around: $0)
+    }
+    let meanings: [ChangeMeaning?] = [
+      .leaving(left), installation(of: new, rules: rules, after: old, oldTexts: change.former.text),
+    ]
+    return .all(meanings.compactMap(\.self))
       ?? ChangeMeaning.idle("imagegen-install restarts nothing for it")
   }
 
@@ -74,5 +76,13 @@ extension BundleEmission {
       return secret.fingerprint != nil && secret.fingerprint != former
     }
     return renewed.flatMap { [$0.path] + [$0.certificate?.key].compactMap { $0 } } + before.keys
+  }
+}
+
+extension ComparedFiles {
+  /// A file of the release, by its path on the node.
+  fileprivate func text(of path: String) -> [UInt8]? {
+    let units: String = ReleaseChange.unitFolder
+    return bytes(of: path.hasPrefix(units) ? "units/" + path.dropFirst(units.count) : "files/" + path)
   }
 }

@@ -77,6 +77,7 @@ struct BundleRequirements {
         }
       }
     }
+    host.restorable = node.restoreScopes.flatMap(\.data)
     guard node.outputs.contains(.files) else { return host }
     host.containers = node.services.compactMap { $0.container?.launcher.relative }
     host.madeFiles = node.services.flatMap(\.files).filter(\.isMadeOnNode).map(\.path.value.relative)
@@ -260,5 +261,18 @@ extension Node {
     guard firstBoot.isEnabled.value else { return false }
     let servers = services.flatMap { [$0.join?.leaderURL.value, $0.setup?.server] }
     return (servers + [clusterConfig?.webhook?.value]).contains { $0?.hasPrefix("https://") ?? false }
+  }
+}
+
+extension RestoreScope {
+  /// As the node knows it.
+  public var data: [BundleManifest.RestorableData] {
+    directories.map { .init(directory: $0) }
+      + databases.map { service in
+        let instance: String? = service.instances.first.map {
+          "\(service.unitName.value)@\($0.value).service"
+        }
+        return .init(database: instance ?? service.unit, directories: service.dataDirectories)
+      }
   }
 }

@@ -10,7 +10,9 @@ extension NodeFiles {
       if change.kind == .removed, change.former.bytes(of: change.path)?.isEmpty == true {
         return ChangeMeaning(.restart, "no longer masks \(unit)")
       }
-      return onlyComments(change) ?? NodeUnits.meaning(ofUnit: unit, change.kind, on: node)
+      let meaning: ChangeMeaning =
+        onlyComments(change) ?? NodeUnits.meaning(ofUnit: unit, change.kind, on: node)
+      return .all([meaning, leftData(of: change, on: node)].compactMap(\.self))
     }
     if let path = change.path(below: "files").flatMap({ TargetPath("/" + $0) }) {
       return (NodeUnits.hasHeader(path, on: node) ? onlyComments(change) : nil)
@@ -31,6 +33,20 @@ extension NodeFiles {
       ? ChangeMeaning(
         .wipe, "the disk keeps its passphrase until a new installation, which wipes the disk")
       : ChangeMeaning(.content, "only an installation reads the passphrase")
+  }
+
+  /// For a node whose bundle does not say that.
+  private static func leftData(of change: FileChange, on node: Node) -> ChangeMeaning? {
+    guard node.target.isNixOS || !node.outputs.contains(.bundle) else { return nil }
+    let directories = { (files: ComparedFiles) -> Set<String> in
+      let text: [UInt8] = files.bytes(of: change.path) ?? []
+      return Set(
+        UnitText.values(of: "StateDirectory", in: text).map { "/var/lib/" + $0.replacing("/%i", with: "") }
+          + UnitText.values(of: "ReadWritePaths", in: text).filter { $0.hasPrefix("/") })
+    }
+    let left: Set<String> = directories(change.former).subtracting(directories(change.next))
+      .subtracting(node.services.flatMap(\.dataPaths).map(\.value))
+    return .leaving(left.filter { TargetPath.isForData($0) && !node.writes(around: $0) }.sorted())
   }
 
   private static func onlyComments(_ change: FileChange) -> ChangeMeaning? {

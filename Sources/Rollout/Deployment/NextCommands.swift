@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Encodings
 
 /// The commands that messages offer. They keep the operator's directories and decisions, so they work when pasted.
@@ -22,6 +23,12 @@ public struct NextCommands: Sendable {
 
   /// The command that runs now.
   public var again: String { line(words, decisions) }
+
+  /// The same with this choice in place of any other.
+  func choosing(_ choice: DataChoice) -> String {
+    let options: [String] = DataChoice.allCases.map { "--" + $0.rawValue }
+    return line(words.filter { !options.contains($0) } + ["--" + choice.rawValue], decisions)
+  }
 
   /// The same without a decision, such as `--without`.
   ///
@@ -89,6 +96,9 @@ public struct NextCommands: Sendable {
 
   /// Runs a shell command on a node.
   func run(_ command: String, on node: String) -> String { line(["run", "\(fleet)/\(node)", "-c", command]) }
+
+  /// Unlike journalctl(1), it blanks secrets.
+  func logs(of unit: String, on node: String) -> String { line(["logs", unit, "\(fleet)/\(node)"]) }
 
   /// With a placeholder for the new disk.
   func replaceDisk(on node: String) -> String { line(["disk", "replace", "\(fleet)/\(node)", "DISK"]) }

@@ -48,6 +48,8 @@ public struct NodeAnswer: Hashable, Sendable {
   public let failingUnits: [String]
   /// The files with which netplan or ifupdown configure its interfaces.
   public let networkFiles: [String]
+  /// The addresses of its interfaces.
+  public let addresses: [String]
   /// Its mdraid arrays, in order of name.
   public let arrays: [RunningArray]
   /// Where ufw is enabled, its rules as `iptables -S` and `ip6tables -S` print them.
@@ -82,7 +84,9 @@ public struct NodeAnswer: Hashable, Sendable {
     let unattested: String? =
       isUnattested ? NodeFault(log: lists["attest.log"] ?? [], isBorrowed: isBorrowed).reason : nil
     let status: NodeStatus? =
-      NodeStatus(nixos: values, kept: lists["nixos.kept"] ?? [], lease: report?.lease)
+      NodeStatus(
+        nixos: values, kept: lists["nixos.kept"] ?? [], directories: lists["nixos.directory"] ?? [],
+        lease: report?.lease)
       ?? report.map { NodeStatus($0, drift: drift, unattested: unattested) }
     self.status = status
     self.isBorrowed = isBorrowed

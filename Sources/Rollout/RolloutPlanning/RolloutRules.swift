@@ -159,7 +159,7 @@ public enum RolloutRules {
     "RO022", "services-not-ready",
     finds: "A node whose services are not ready.",
     why: "The node does not do its work, and its quorum groups count it as down.",
-    example: "etcd.service is not ready", instead: "journalctl -u etcd  # on the node")
+    example: "etcd.service is not ready", instead: "imagegen logs etcd")
 
   /// Certificates that end soon.
   public static let expiry = Rule(

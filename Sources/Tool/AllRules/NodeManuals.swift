@@ -477,6 +477,13 @@ extension NodeRule {
         example: "state: {data: {path: postgresql}}",
         instead: "user: postgres\nwrites: [/var/lib/postgresql]",
         skipWhen: "The data is meant for this service, and nothing else uses it.")
+    case .lackingData:
+      NodeManual(
+        "ND065", "data-not-restored",
+        finds: "A release with a `restore` task, on a node that lacks the data which that task keeps.",
+        why: "The services would go live without their data, and their next backup would become the latest.",
+        example: "imagegen deploy web1  # on a new server",
+        instead: "imagegen deploy web1 --restore\nimagegen deploy web1 --start-empty  # on the first day")
     case .droppedPort:
       NodeManual(
         "ND064", "dropped-port-still-listens",

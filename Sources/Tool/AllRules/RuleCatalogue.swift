@@ -36,7 +36,8 @@ public enum RuleCatalogue {
     + RolloutRules.all
     + StoreRules.all + SecretRules.all + HistoryRules.all + ActivationRules.all + OwnFlakeRules.all
     + CheckoutRules.all
-    + HookRules.all + ProfileFlawRules.all + StackRules.all + ArrayRules.all + CompanionRules.all
+    + DataRules.all + HookRules.all + ProfileFlawRules.all + MoveRules.all + StackRules.all + ArrayRules.all
+    + CompanionRules.all
     + SystemRules.all + HostRules.all + DepartureRules.all + SecurityRules.all
 
   /// The rule of a code, in any case, or of a name.

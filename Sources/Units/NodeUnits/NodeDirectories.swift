@@ -91,6 +91,19 @@ extension NodeUnits {
     return lines.values.sorted { $0.path < $1.path }
   }
 
+  /// The directories that a node with this release would name as written to, also those of raw directives.
+  public static func writtenDirectories(of node: Node) -> Set<String> {
+    let named: [String] = (units(for: node).value ?? []).flatMap {
+      $0.values("StateDirectory", in: "Service")
+    }
+    let states: [String] =
+      node.services.flatMap(\.statePaths) + named.flatMap { $0.split(separator: " ").map(String.init) }
+    let owned: [TemporaryFileLine] = temporaryFiles(for: node).filter {
+      $0.kind == .directory && $0.owner != nil
+    }
+    return Set(states.map { "/var/lib/" + $0 } + owned.map(\.path.description))
+  }
+
   /// Whether systemd makes the directory itself: state and run-time directories.
   private static func isManaged(_ path: TargetPath, by service: Service) -> Bool {
     let made =

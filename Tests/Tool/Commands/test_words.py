@@ -14,7 +14,7 @@ class Help(ProjectCase):
 
     def test_deploy_shows_only_its_own_jobs(self):
         own = self.options("deploy", "Options")
-        self.assertLessEqual(len(own), 18)
+        self.assertLessEqual(len(own), 20)
         self.assertFalse({"install", "wipe", "upgrade", "restart", "remove", "rollback", "start-anew"} & set(own))
 
     def test_a_command_lists_the_common_options_and_formats_that_it_reads(self):

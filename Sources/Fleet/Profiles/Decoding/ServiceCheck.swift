@@ -210,6 +210,11 @@ struct ServiceCheck {
           ProfileRules.contradiction, "also-before only works with when: before-update", at: steps.span,
           help: "set `when: before-update`, or remove also-before")
       }
+      if let schedule = node["schedule"], trigger == .restore {
+        add(
+          ProfileRules.contradiction, "a restore on a schedule would overwrite the data in use",
+          at: schedule.span, help: "remove schedule, and make the backup a task of its own")
+      }
       checkRunner(of: task, node)
       if trigger == .stepDown, tree["health"]?["leader"] == nil {
         add(

@@ -128,6 +128,9 @@ enum ServiceShape {
             "when: before-rollout", when,
             "make it a service with `start: {type: oneshot}` that this one requires"
           ))
+      case .restore:
+        lacks.append(
+          ("when: restore", when, "remove `when`, and start the task with `imagegen run` on a new node"))
       case .stepDown:
         lacks.append(
           ("when: step-down", when, "use `when: before-update`, with a script that asks who leads"))

@@ -28,10 +28,12 @@ extension Session {
     try packages.check(sources)
     guard !missing.isEmpty || hasNewSource || packages.isUnsettled else { return nil }
     try inspection.run()
+    inspection.findings += try dataFindings(for: bundle)
     let skipped: [String] = options.skipped.map { $0.rawValue }
     guard inspection.findings.allSatisfy({ skipped.contains($0.rule ?? "") }) else {
       return tell(inspection.findings).code
     }
+    try applyDataChoice(to: bundle)
     if !missing.isEmpty { console.say("INFO", "installing " + missing.joined(separator: ", ")) }
     try packages.install(missing, for: bundle.manifest, sources: sources)
     for unit in packages.unstopped {
@@ -128,7 +130,7 @@ extension Session {
     guard options.root == "/" else { return }
     let texts: [String: [UInt8]] = try directoryTexts(of: bundle)
     try asRefusal { () throws(NodeFailure) in
-      var known: DataDirectories = try DataDirectories(tree, active: active)
+      var known: DataDirectories = try DataDirectories(tree, active: active, adopted: options.adopted)
       try known.note(
         DataDirectory.all(of: bundle.manifest) { texts[$0] }, of: bundle.manifest, try Accounts(tree))
     }

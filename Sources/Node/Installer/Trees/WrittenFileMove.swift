@@ -37,7 +37,6 @@ final class WrittenFileMove {
     let others: [String] = try WrittenFiles.holders(in: tree).filter {
       $0 != target?.id && names?.contains($0) != false
     }
-    guard !others.isEmpty || names == nil else { return }
     var signposts: [String] = []
     if let target {
       let own: WrittenFiles = try WrittenFiles(tree, of: target)
@@ -46,11 +45,13 @@ final class WrittenFileMove {
     for id in others {
       if let source = try InstalledRelease.readable(tree, id: id) { try gather(source) }
     }
-    guard let target, names == nil, failure == nil else { return }
+    guard let target else { return }
     for path in signposts {
       let stored: String = Places.stored(path, in: target.id)
-      // A service that runs in the release still needs the way to a file of the host.
-      if try tree.link(stored) == "/" + path, try tree.find(path) != nil { continue }
+      // One that leads straight to a file is still of use: that is on the host, or had to stay in another release.
+      guard let way = try tree.link(stored) else { continue }
+      let end: String = String(way.dropFirst())
+      if let status = try tree.find(end), status.kind != .link { continue }
       if try tree.isSignpost(stored, to: path) { try tree.remove(stored) }
     }
   }

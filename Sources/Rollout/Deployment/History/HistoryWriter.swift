@@ -72,6 +72,7 @@ struct HistoryWriter: Sendable {
     }
     if step.action == .install {
       change.readings = step.node.readings.compactMapValues(\.key)
+      change.addresses = plan.moves.records[step.node.name] ?? [:]
       change.logins = Set(step.node.logins.map(\.fingerprint)).sorted()
     }
     change.owesTasks = hasTasks && step.sendsSecrets

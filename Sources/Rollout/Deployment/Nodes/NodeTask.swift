@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
@@ -21,6 +22,8 @@ struct NodeTask: Sendable {
   private let places: [String]
   /// Where the service has its data, as run-task.sh takes it.
   private let written: [String]
+  /// The commands before its script.
+  private let resolution: String
   /// That of the service's container, which gives the task its user, files and plain variables.
   private let launcher: ContainerLauncher?
   /// What runs in that container, before the arguments.
@@ -29,6 +32,7 @@ struct NodeTask: Sendable {
   init(_ task: ServiceTask, of service: Service, on system: any NodeSystem, usesState: Bool = true) {
     name = "\(service.name.value).\(task.name)"
     declared = task
+    resolution = usesState ? DataLinks.resolution(for: task, of: service) : ""
     written = service.dataPaths.flatMap { ["--writes", $0.value] }
     directory = service.workingDirectory?.value.description ?? "/"
     user = task.runner == .root ? nil : service.user?.description
@@ -37,8 +41,13 @@ struct NodeTask: Sendable {
       (user, places, variables) = (nil, [], task.secretVariables.flatMap(Self.words))
       return
     }
+    // The instances of a dynamic user have their directories together, where systemd makes them.
+    let states: [String] =
+      service.user == nil && !service.instances.isEmpty
+      ? service.state.flatMap { ["--directory", $0.seenPath] }
+      : service.statePaths.flatMap { ["--state", "/var/lib/" + $0] }
     places =
-      service.state.flatMap { ["--state", "/var/lib/" + $0.path.value] }
+      states
       + service.credentials.flatMap {
         ["--credential", "\($0.path)", Credential.directory(of: service.unit) + $0.id.value]
       }
@@ -78,6 +87,7 @@ struct NodeTask: Sendable {
     self.init(task, of: service, on: system, usesState: false)
     // An image need not have a shell.
     command = service.validation.map(\.value)
+    if launcher != nil { variables.append(ContainerLauncher.trial) }
   }
 
   /// What `exec` runs. The node's own unit says how, as the profile may have changes that are not deployed, and does not know
@@ -100,8 +110,9 @@ struct NodeTask: Sendable {
   func attend(_ command: [String], on host: RemoteHost, _ shell: NodeShell) async throws(ConnectionFailure)
     -> Int32
   {
-    try await shell.runConsole(
-      name, command: (launcher?.wordsBeforeConsole ?? []) + command, variables: identity + variables,
+    let resolver: [String] = resolution.isEmpty ? [] : ["/bin/sh", "-ec", resolution + #"exec "$@""#, name]
+    return try await shell.runConsole(
+      name, command: (launcher?.wordsBeforeConsole ?? resolver) + command, variables: identity + variables,
       directory: directory, user: user, on: host)
   }
 
@@ -127,6 +138,8 @@ struct NodeTask: Sendable {
     var successor: Name?
     /// The digest of the release that it sees, staged or active.
     var release: String?
+    /// Directories that it must not change.
+    var protected: [String] = []
   }
 
   func run(
@@ -137,14 +150,16 @@ struct NodeTask: Sendable {
       occasion.member.map { "MEMBER=\($0)" }, occasion.successor.map { "SUCCESSOR=\($0)" },
     ].compactMap(\.self)
     let values: [String] =
-      identity + (occasion.release.map { ["--view", $0] + places } ?? []) + variables + names
+      identity + (occasion.release.map { ["--view", $0] + places } ?? [])
+      + occasion.protected.flatMap { ["--read-only", $0] } + variables + names
     let options: [String] = names.map { "--env=" + $0 } + (occasion.release == nil ? [] : ["--new"])
     let contained: [String]? = launcher.map { $0.words(before: declared, options) + command }
     return try await shell.runTask(
-      name, script: contained == nil ? declared.script : #"exec "$@""#,
+      name, script: contained == nil ? resolution + declared.script : #"exec "$@""#,
       arguments: (contained ?? []) + arguments, variables: written + values, directory: directory,
       user: user,
       seconds: max(1, declared.timeout.milliseconds / 1000), isApart: needsMounts || occasion.release != nil,
+      scope: declared.trigger == .restore ? BundleManifest.RestorableData.taskUnit : nil,
       relaying: relay, on: host)
   }
 }

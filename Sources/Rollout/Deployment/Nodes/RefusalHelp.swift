@@ -8,6 +8,9 @@ extension NodeRefusal {
     guard let rule else { return "fix the cause, \(again)" }
     let skip = "`\(next.again) --skip \(rule.rawValue)`"
     switch rule.remedy {
+    case .asTold where rule == .signature:
+      return "if the node demands several signatures, have the other signers build the same commit into DIR, "
+        + "then run `\(next.again) --signatures DIR`"
     case .asTold:
       return "\(nodeHelp ?? "fix this on the node or in the profile"), \(again)"
         + (rule.isWaivable ? "; or waive the rule with \(skip)" : "")
@@ -21,6 +24,10 @@ extension NodeRefusal {
     case .otherSecrets where nodeHelp == nil: return "fix the cause, \(again)"
     case .otherSecrets: return "run `\(next.command("secrets"))`, then `\(next.again)`"
     case .setAside: return "move or restore the file on the node, \(again); or run \(skip) to set it aside"
+    case .dataChoice:
+      return "if a service was renamed or moved, bring its data along; on a replaced server, run "
+        + "`\(next.choosing(.restore))`; if there is no data yet, run "
+        + "`\(next.choosing(.startEmpty))`"
     case .confirmation:
       return "run `\(next.command("deploy", "--resume", "--yes"))`, or wait until the node has gone back"
     }

@@ -1,3 +1,4 @@
+public import Bundles
 internal import Diagnostics
 public import FleetModel
 internal import NodeConnections
@@ -59,6 +60,8 @@ public struct DeploymentChoices: Sendable {
   public var skipped: [String] = []
   /// Entries of `keep` whose lines become the profile's.
   public var overwritten: [String] = []
+  /// How nodes go on that lack their data.
+  public var data: DataChoice?
   /// Whether nodes take a release although they have run a later one.
   public var allowsDowngrade = false
   /// Units that may fail under the new release.
@@ -93,7 +96,10 @@ public struct DeploymentChoices: Sendable {
   func waivers(for step: DeploymentStep) -> [String] {
     let sequence = allowsDowngrade && step.action == .install ? step.next?.sequence : nil
     let lines: [String] = step.action == .install ? overwrittenLines(of: step.node) : []
-    return skipped.filter { !Self.ownWaivers.contains($0) }.flatMap { ["--skip", $0] }
+    let dataOptions: [String] =
+      step.copiedData.map { "--adopt=" + $0 } + (data.map { ["--" + $0.rawValue] } ?? [])
+    return (step.action == .install ? dataOptions : [])
+      + skipped.filter { !Self.ownWaivers.contains($0) }.flatMap { ["--skip", $0] }
       + lines.map { "--overwrite-kept=" + $0 }
       + (sequence.map { ["--allow-downgrade", "\($0)"] } ?? [])
   }

@@ -19,6 +19,7 @@ public struct DeploymentPlan: Sendable {
   /// What decided the order, and the order.
   @Indirect private(set) var order: RolloutPlan.Choices
   @Indirect private(set) var rollout: RolloutPlan
+  @Indirect private(set) var moves: FleetMoves
   /// The services that one node of the fleet runs alone.
   let loneServices: Set<Name>
   /// The tasks that run once in the rollout, in order.
@@ -26,6 +27,7 @@ public struct DeploymentPlan: Sendable {
   /// What happens before and after the steps.
   var keys: KeyHandover = KeyHandover()
   var removedSecrets: [Name: RemovedSecrets] = [:]
+  var data: DataChanges = DataChanges()
   /// What speaks against it.
   public internal(set) var report = Report()
 
@@ -36,7 +38,7 @@ public struct DeploymentPlan: Sendable {
   ///   - starts: The steps in which a new fleet starts.
   init(
     _ nodes: [DeploymentNode], groups: [QuorumGroup], services: [Name: [Name]], tiers: [Name: Int] = [:],
-    steps: [Name: DeploymentStep],
+    moves: FleetMoves, steps: [Name: DeploymentStep],
     survey: FleetSurvey?,
     earlier: RunRecord?, checkout: Checkout, removed: [Name: [Name]], choices: DeploymentChoices,
     starts: () -> [[Name]]
@@ -45,6 +47,7 @@ public struct DeploymentPlan: Sendable {
       nodes, steps, survey, earlier, choices
     )
     self.checkout = checkout
+    self.moves = moves
     loneServices = Set(
       Dictionary(grouping: services.values.joined(), by: \.self).filter { $1.count == 1 }.keys)
     let states = nodes.map { node in
@@ -53,7 +56,7 @@ public struct DeploymentPlan: Sendable {
     }
     let isNew = states.allSatisfy { $0.state == .bare || $0.state == .silent }
     var order = choices.order(sizes: survey?.sizes(of: groups, removed: removed) ?? [:])
-    order.tiers = tiers
+    (order.tiers, order.precedences) = (tiers, moves.precedences)
     self.order = order
     rollout = RolloutPlan(
       states, groups: groups, services: services, starts: isNew ? starts() : [], choices: order)

@@ -31,12 +31,14 @@ struct DeploymentStep: Sendable {
   @Indirect var preview: NodePreview?
   /// What a NixOS node said of its next system.
   @Indirect var system: SystemPreview?
+  /// Directories into which the operator has copied the data that another one leaves behind.
+  var copiedData: [String] = []
   private let reboot: DeploymentChoices.Reboot
 
   /// `nil` for a node that is as it should be.
   init?(
     _ node: DeploymentNode, _ answer: NodeAnswer?, returningTo target: RollbackTarget?,
-    _ choices: DeploymentChoices
+    _ choices: DeploymentChoices, isAwaited: Bool = false
   ) {
     let status = answer?.status
     var secrets = answer.map(node.secrets.changed) ?? []
@@ -46,7 +48,7 @@ struct DeploymentStep: Sendable {
       let isCurrent =
         node.release?.isActive(in: status) == true && status?.isSettled == true && answer?.isRemoved == false
         && choices.overwrittenLines(of: node).isEmpty
-        && answer?.isBorrowed == false
+        && answer?.isBorrowed == false && !isAwaited
       action = !isCurrent ? .install : secrets.isEmpty ? nil : .secrets
     case .secrets:
       // The active release does not know the secrets of a later one.

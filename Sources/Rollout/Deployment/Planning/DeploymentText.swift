@@ -49,7 +49,7 @@ extension DeploymentPlan {
     }
     text += chores.after.map { $0 + "\n" }.joined()
     if !unchanged.isEmpty, hasRollout { text += "unchanged: \(unchanged.listed)\n" }
-    return text + (notes + outageNotes).map { $0 + "\n" }.joined()
+    return text + (notes + MoveCheck(self).notes + outageNotes).map { $0 + "\n" }.joined()
       + secretCosts.map { "cost: \($0)\n" }.joined()
   }
 
@@ -57,7 +57,15 @@ extension DeploymentPlan {
   func summary(of upgrades: UpgradeLog) -> String {
     guard choices.goal != .upgrade else { return upgrades.summary }
     guard hasRollout else { return "done" }
+    if case .restart(let services) = choices.goal {
+      return "\(services.sorted().listed) restarted on \(Self.count(steps.count, "node"))"
+    }
     return Self.count(steps.count, "node") + (choices.goal == .rollback ? " returned" : " updated")
+  }
+
+  private var interruptedServices: [Name] {
+    let restarting: [Name] = outages.map(\.name.value)
+    return restarting + MoveCheck(self).outages.map(\.service).filter { !restarting.contains($0) }
   }
 
   static func count(_ number: Int, _ noun: String) -> String {
@@ -66,6 +74,7 @@ extension DeploymentPlan {
 
   private func title(of wave: RolloutPlan.Wave) -> String {
     let steps = wave.nodes.compactMap { self.steps[$0] }
+    let job: String = if case .restart = choices.goal { "restart" } else { "update" }
     switch wave.kind {
     case .form:
       return rollout.waves.count == 1 && steps.count > 1 ? "first start, all together" : "first start"
@@ -75,11 +84,11 @@ extension DeploymentPlan {
     case .repair where steps.allSatisfy { $0.node.groups.isEmpty }:
       return "not serving, so nothing is interrupted"
     case .repair: return "down or unconfirmed, so no group loses a voter"
-    case .update where !wave.interrupts.isEmpty: return "update; interrupts \(wave.interrupts.listed)"
+    case .update where !wave.interrupts.isEmpty: return "\(job); interrupts \(wave.interrupts.listed)"
     case .update where steps.allSatisfy { $0.affectedServices == [] }: return "update; no service restarts"
     case .update where steps.contains { !$0.restartingGroups.isEmpty }:
-      return "update; all groups keep their majority"
-    case .update: return wave.tries.isEmpty ? "update" : "update; first node of \(wave.tries.listed)"
+      return "\(job); all groups keep their majority"
+    case .update: return wave.tries.isEmpty ? job : "\(job); first node of \(wave.tries.listed)"
     }
   }
 
@@ -134,7 +143,7 @@ extension DeploymentPlan {
       "tasks": .strings(tasks.map(\.task.name)), "unchanged": .strings(unchanged.map(\.description)),
       "postponedTasks": .strings(ifAny: postponedTasks.map(\.task.name)),
       "before": .strings(ifAny: chores.before), "after": .strings(ifAny: chores.after),
-      "outages": .strings(ifAny: outages.map(\.name.value.description)),
+      "outages": .strings(ifAny: interruptedServices.map(\.description)),
       "costs": secretCosts.isEmpty ? nil : .strings(secretCosts),
     ])
   }
@@ -164,6 +173,9 @@ extension DeploymentPlan {
       "stayingPackages": .strings(ifAny: step.effect?.stayingPackages ?? []),
       "granted": .strings(ifAny: step.effect?.granted ?? []),
       "revoked": .strings(ifAny: step.effect?.revoked ?? []),
+      "leftData": .strings(ifAny: data.left(on: step.node.name)),
+      "emptyData": .strings(ifAny: emptyData(of: step)),
+      "restoredData": .strings(ifAny: restoredData(on: step.node.name)),
       "deployed": step.answer?.history.activation?.json,
       "stayingSecrets": step.rollback == nil ? nil : .strings(step.stayingSecrets),
       "restoredSecrets": step.rollback == nil ? nil : .strings(step.restoredSecrets),
@@ -176,6 +188,12 @@ extension DeploymentPlan {
 }
 
 extension DeploymentStep {
+  /// What the rollout says as the step begins.
+  var announcement: String {
+    if case .restart(let units) = action { return "restarts \(units.joined(separator: ", "))" }
+    return "\(isTrialBoot ? "reboots" : "switches"): \(change)"
+  }
+
   /// `0.1.0 -> 0.2.0`.
   var change: String {
     let from =

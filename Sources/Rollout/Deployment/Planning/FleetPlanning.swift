@@ -34,7 +34,7 @@ extension FleetDeployment {
     // Nobody is contacted for a fleet whose addresses are still those of the example.
     let survey =
       isOffline || PlanCheck.placeholders(of: nodes).hasErrors
-      ? nil : await reread(&nodes, after: await settledSurvey(of: asked), choices)
+      ? nil : await reread(&nodes, after: await settledSurvey(of: asked, talk), choices)
     let earlier = try stillValid(record, survey, checkout, isResumed: choices.resumes)
     var report = try await admit(&nodes, survey, choices)
     let isAdmitted = !report.hasErrors
@@ -54,17 +54,20 @@ extension FleetDeployment {
       targets = await rollbackTargets(choices, survey, earlier: earlier, &report)
     }
     var steps: [Name: DeploymentStep] = [:]
+    let awaited: Set<Name> = awaitedNodes(survey)
     for node in nodes where isAdmitted && choices.nodes.contains(node.name) {
       if choices.resumes, let built = node.release, built.digest != earlier?[node.name]?.digest {
         throw CommandFailure(
           status: .findings, message: "\(node.name) was built again since that rollout",
           help: "run `\(next.command("deploy", "--yes"))` to roll out the new build")
       }
-      steps[node.name] = DeploymentStep(node, survey?[node.name], returningTo: targets[node.name], choices)
+      steps[node.name] = DeploymentStep(
+        node, survey?[node.name], returningTo: targets[node.name], choices,
+        isAwaited: awaited.contains(node.name))
     }
     report.merge(
       OwnFlakeCheck(skipped: choices.skipped, next: next).report(on: steps.values))
-    for (name, preview) in await previews(of: steps, choices) { steps[name]?.preview = preview }
+    for (name, preview) in await previews(of: steps, choices, talk) { steps[name]?.preview = preview }
     let services = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.services.map(\.name) }
     let needs = self.nodes.reduce(into: [Name: [Name]]()) { $0[$1.name] = $1.needs }
     let tiers = Tiers.of(services: services, needs: needs, groups: groups)
@@ -77,9 +80,10 @@ extension FleetDeployment {
     }
     // Going back, an app leaves before the database does.
     let order = (tiers ?? [:]).mapValues { choices.goal == .rollback ? -$0 : $0 }
+    var moves: FleetMoves = await self.moves(in: steps, survey, choices, talk)
     func assembled() -> DeploymentPlan {
       var plan = DeploymentPlan(
-        nodes, groups: groups, services: services, tiers: order, steps: steps, survey: survey,
+        nodes, groups: groups, services: services, tiers: order, moves: moves, steps: steps, survey: survey,
         earlier: earlier,
         checkout: checkout, removed: removals.groups(stillCountedIn: survey), choices: choices
       ) {
@@ -99,8 +103,16 @@ extension FleetDeployment {
     var plan = assembled()
     if !plan.report.hasErrors, steps.values.contains(where: \.changesSystem) {
       report.merge(await previewSystems(of: &steps, choices, talk: talk))
+      moves = await self.moves(in: steps, moves.survey, choices, talk)
       plan = assembled()
     }
+    if survey != nil, isAdmitted {
+      let data: DataChanges = await dataChanges(of: plan, moves.survey)
+      for copy in data.copies { steps[copy.node]?.copiedData.append(copy.path) }
+      if !data.copies.isEmpty { plan = assembled() }
+      plan.data = data
+    }
+    if isAdmitted { plan.report.merge(DataCheck(plan: plan, deployment: self).report) }
     plan.report.merge(await flake.report)
     return plan
   }
@@ -133,11 +145,11 @@ extension FleetDeployment {
   }
 
   /// Asks the nodes, and waits for the switches that a killed run of this operator has left running.
-  private func settledSurvey(of nodes: [DeploymentNode]) async -> FleetSurvey {
+  private func settledSurvey(of nodes: [DeploymentNode], _ talk: RolloutTalk) async -> FleetSurvey {
     var survey = FleetSurvey()
     var open = nodes
     _ = await Deadline(seconds: 300).poll(isEager: true) { () -> Bool? in
-      survey.answers.merge(await FleetSurvey(open, shell).answers) { $1 }
+      survey.answers.merge(await FleetSurvey(open, shell, talk: talk).answers) { $1 }
       open = open.filter {
         survey[$0.name]?.isBusy == true && survey[$0.name]?.status?.lease?.run == runName.text
       }
@@ -195,8 +207,8 @@ extension FleetDeployment {
   }
 
   /// What the nodes say of the releases that they would get. Another node's machine is not asked.
-  private func previews(of steps: [Name: DeploymentStep], _ choices: DeploymentChoices) async -> [Name:
-    NodePreview]
+  private func previews(of steps: [Name: DeploymentStep], _ choices: DeploymentChoices, _ talk: RolloutTalk)
+    async -> [Name: NodePreview]
   {
     let asked = steps.values.filter {
       $0.action == .install && $0.answer.map($0.node.identityFindings)?.hasErrors == false
@@ -206,7 +218,9 @@ extension FleetDeployment {
     let supplies = Supplies.each(for: asked.map(\.node), secrets)
     return await FleetSurvey.each(asked.map(\.node)) { node in
       guard let step = steps[node.name] else { return nil }
-      return await node.system.preview(of: step, choices, try? supplies[node.name]?.get(), shell)
+      return await talk.waiting(node.name, for: "its check of the release") { () -> NodePreview? in
+        await node.system.preview(of: step, choices, try? supplies[node.name]?.get(), shell)
+      }
     }.compactMapValues(\.self)
   }
 }

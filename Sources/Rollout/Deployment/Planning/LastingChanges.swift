@@ -28,17 +28,40 @@ extension DeploymentPlan {
     lines += told {
       $0.heldLines.map { "/\($0.path) \($0.stays ? "keeps" : "does not get") the line `\($0.line)`" }
     }
-    return lines
+    return lines + dataLines
       + tasks.filter(\.task.declared.isOneWay).map {
         "task \($0.task.name) is one-way: a node that goes back by itself meets the new data"
       }
   }
 
+  private var dataLines: [String] {
+    toldOfSteps { step in
+      let name: Name = step.node.name
+      return data.left(on: name).map { "leaves the data in \($0) behind" }
+        + data.found(on: name).map { "uses the data that is in \($0.path), \($0.age)" }
+        + emptyData(of: step).map { "\($0) starts empty" } + restoredData(on: name).map { "restores \($0)" }
+    }
+  }
+
+  /// Directories and databases.
+  func emptyData(of step: DeploymentStep) -> [String] {
+    Set(data.empty(on: step.node.name) + (step.effect?.lackingData ?? []))
+      .subtracting(restoredData(on: step.node.name)).sorted()
+  }
+
+  func restoredData(on node: Name) -> [String] {
+    tasks.filter { $0.node.name == node }.flatMap { $0.restore?.lacking ?? [] }
+  }
+
   /// Each line once, behind the nodes that it holds for.
   private func told(_ lines: (ReleasePlan) -> [String]) -> [String] {
+    toldOfSteps { $0.effect.map(lines) ?? [] }
+  }
+
+  private func toldOfSteps(_ lines: (DeploymentStep) -> [String]) -> [String] {
     var (order, nodes): ([String], [String: [Name]]) = ([], [:])
     for step in orderedSteps {
-      for line in step.effect.map(lines) ?? [] {
+      for line in lines(step) {
         if nodes[line] == nil { order.append(line) }
         nodes[line, default: []].append(step.node.name)
       }

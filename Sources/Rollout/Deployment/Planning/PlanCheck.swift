@@ -52,6 +52,8 @@ struct PlanCheck {
     report.merge(CheckoutCheck(plan: plan, fleet: fleet, next: next, refusing: Set(refusing)).report)
     report.merge(ActivationCheck(plan: plan, next: next).report)
     report.merge(KeptLineCheck(plan: plan, next: next).report)
+    report.merge(MoveCheck(plan).report(in: fleet, next))
+    for address in plan.moves.addresses { report.merge(address.findings(in: plan, of: fleet, next)) }
     report.merge(newGroups)
     report.merge(lastNodes)
     report.merge(SecretCheck(plan: plan, fleet: fleet, next: next).report)

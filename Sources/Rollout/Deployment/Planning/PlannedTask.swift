@@ -19,15 +19,16 @@ struct PlannedTask: Sendable {
   let moment: Moment
   /// Whether it tells a service that ran before of new secrets, and so has to tell it of the old ones after a way back.
   var passesSecrets: Bool = false
+  var restore: PlannedRestore?
 
   /// The units that it waits for in a switch.
   var units: [String]? { if case .within(let units) = moment { units } else { nil } }
 
   /// Whether it runs in the release that is staged. Any other task belongs beside its running service, which a container's does
   /// only without a view of the release.
-  var usesStagedRelease: Bool { task.declared.trigger == .beforeRollout }
+  var usesStagedRelease: Bool { task.declared.trigger == .beforeRollout || restore != nil }
 
-  /// Those after the rollout come first: they make the accounts that a migration needs.
+  /// Restores come first, and then the tasks after the rollout: they make the accounts that a migration needs.
   static func all(of plan: DeploymentPlan) -> [PlannedTask] {
     let steps: [DeploymentStep] = plan.rollout.waves.flatMap(\.nodes).compactMap { plan.steps[$0] }
     let changing: [DeploymentStep] = steps.filter { $0.action == .install }
@@ -65,11 +66,17 @@ struct PlannedTask: Sendable {
         early[step.node.name, default: []].append(required)
       }
     }
+    let restores: [PlannedTask] = plan.choices.data == .restore ? changing.flatMap(PlannedRestore.tasks) : []
+    let restoring = { (node: DeploymentNode) -> [String] in
+      restores.last { $0.node.name == node.name }?.units ?? []
+    }
     let within = { (node: DeploymentNode) in
-      Moment.within(units: Set((early[node.name] ?? []).flatMap(\.units)).sorted())
+      Moment.within(units: Set((early[node.name] ?? []).flatMap(\.units) + restoring(node)).sorted())
     }
     let after: [PlannedTask] = owed.map { task, service, node in
-      if early[node.name]?.contains(where: { $0.name == service }) == true {
+      if early[node.name]?.contains(where: { $0.name == service }) == true
+        || node.services(withUnits: restoring(node)).contains(service)
+      {
         return PlannedTask(
           task: task, node: node, moment: within(node), passesSecrets: told.contains(service))
       }
@@ -79,12 +86,12 @@ struct PlannedTask: Sendable {
       }.map(\.name)
       return PlannedTask(task: task, node: node, moment: waiting.isEmpty ? .last : .before(Set(waiting)))
     }
-    return after
+    return restores + after
       + due.map { task, service, step in
-        let nodes: [Name] = changing.map(\.node).filter { $0.services.contains { $0.name == service.name } }
-          .map(\.name)
+        let nodes: [Name] = changing.map(\.node).drop { $0.name != step.node.name }
+          .filter { $0.services.contains { $0.name == service.name } }.map(\.name)
         let waits: Bool =
-          !step.newRequirements(of: service).isEmpty
+          !step.newRequirements(of: service).isEmpty || !restoring(step.node).isEmpty
           || rekeyed(step, service).contains { told.contains($0.name) }
         return PlannedTask(
           task: task, node: step.node, moment: waits ? within(step.node) : .before(Set(nodes)))
@@ -112,7 +119,11 @@ struct PlannedTask: Sendable {
       }
     }
     return changing.flatMap { step in
-      tasks(step.node).filter { seen.insert($0.task.name).inserted }.map { ($0.task, $0.service, step) }
+      // A backup may be older than the last migration.
+      let isRestored: Bool = plan.choices.data == .restore && !PlannedRestore.tasks(of: step).isEmpty
+      return tasks(step.node).filter { seen.insert($0.task.name).inserted || isRestored }.map {
+        ($0.task, $0.service, step)
+      }
     }
   }
 }
@@ -145,15 +156,7 @@ extension DeploymentStep {
 extension DeploymentNode {
   /// Its services that a service requires, also through others.
   fileprivate func requirements(of service: Service) -> [Service] {
-    var (found, open): ([Service], [Service]) = ([], [service])
-    while let next = open.popLast() {
-      let names: [Name] = next.profile.dependencies.filter { $0.strength == .requires }.map(\.service.value)
-      let more: [Service] = services.filter { other in
-        names.contains(other.name) && !found.contains { $0.name == other.name }
-      }
-      (found, open) = (found + more, open + more)
-    }
-    return found
+    profile.requirements(of: service.name).flatMap { name in services.filter { $0.name == name } }
   }
 }
 

@@ -120,6 +120,11 @@ public enum TaskRequest: Sendable {
   private func task(of node: DeploymentNode) throws(CommandFailure) -> NodeTask? {
     guard case .task(let word, _) = self else { return nil }
     let found = node.tasks(named: word)
+    if found.count == 1, found[0].declared.trigger == .restore {
+      throw CommandFailure(
+        status: .findings, message: "task \(found[0].name) is a restore, and would overwrite the data in use",
+        help: "run `imagegen deploy \(node.identity) --restore`, which restores only what the node lacks")
+    }
     if found.count == 1 { return found[0] }
     if found.isEmpty, !node.doubts.services.isEmpty {
       throw CommandFailure(

@@ -25,9 +25,10 @@ struct DeploymentRun: Sendable {
           wave.kind == .repair || !wave.interrupts.isEmpty
           || step.node.groups.contains { plan.order.sizes[$0.name.value] ?? .max < $0.voters.count }
         let interlude = plan.tasks.filter { $0.units != nil && $0.node.name == step.node.name }
-        let order = UpdateOrder(
+        var order = UpdateOrder(
           step: step, secrets: delivery.archive, isWithoutMajority: isWithoutMajority, context: context,
           firstUnits: interlude.first?.units ?? [])
+        order.moving = plan.moves.unitOrder(on: step.node.name)
         switches[step.node.name] = NodeSwitch(
           step: step, updater: step.node.system.updater(for: order), watch: UnitWatch(step, context),
           context: context, interlude: interlude)
@@ -140,7 +141,7 @@ struct DeploymentRun: Sendable {
       guard !HostInterruption.isWanted || !planned.usesStagedRelease else { break }
       let step: DeploymentStep? = planned.usesStagedRelease ? plan.steps[planned.node.name] : nil
       let report = await context.run(
-        planned.task, .init(release: step?.target), on: planned.node,
+        planned, release: step?.target,
         suspicion: step.map { SecretDelivery($0).suspicion(context.next) } ?? "")
       guard !report.hasErrors else { return report }
     }

@@ -59,7 +59,10 @@ struct NodeSwitch: Sendable {
   private func validate() async throws(ConnectionFailure) -> Report {
     for service in node.services {
       guard let check = service.validation else { continue }
-      let result = try await check.run([], .init(release: step.target), on: node.host, shell)
+      let result = try await context.talk.waiting(node.name, for: "the validation of \(service.name)") {
+        () throws(ConnectionFailure) in
+        try await check.run([], .init(release: step.target), on: node.host, shell)
+      }
       guard result.status != 0 else { continue }
       context.quote(result.output + [10] + result.errors, of: node)
       // The command may need a file that the daemon's first start makes, and nothing can be interrupted yet.
@@ -145,7 +148,7 @@ struct NodeSwitch: Sendable {
     do throws(ConnectionFailure) {
       ending = try await shell.run(commands, on: node.host) { outcome in
         guard outcome.isDone, !isHeld.withLock({ exchange(&$0, with: true) }) else { return }
-        context.tell(node, "\(step.isTrialBoot ? "reboots" : "switches"): \(step.change)")
+        context.tell(node, step.announcement)
       }
     } catch {
       // A switch that takes the network away may cut off the answer to its own start.
@@ -160,25 +163,30 @@ struct NodeSwitch: Sendable {
 
   /// Runs the tasks once their units are ready, which may take other nodes, and then starts the rest.
   func play(_ interlude: [PlannedTask]) async -> SwitchProblem? {
-    let units = interlude.flatMap { $0.units ?? [] }
+    let units: [String] = interlude.first?.units ?? []
+    let later: [PlannedTask] = Array(interlude.drop { $0.units == units })
     let isReady = await Deadline(seconds: context.choices.confirmation(of: node)).poll(isEager: true) {
       () -> Bool? in
       let status = try? await shell.ask(node.host, node.shortQuestion).status
       return status?.broken.contains(where: units.contains) == false ? true : nil
     }
     guard isReady != nil else { return SwitchProblem("\(units.abridged()) did not become ready") }
-    for planned in interlude {
+    for planned in interlude.dropLast(later.count) {
       let release: String? = planned.usesStagedRelease ? step.target : nil
-      if await context.run(planned.task, .init(release: release), on: node).hasErrors {
+      if let error = await context.run(planned, release: release).errors.diagnostics.first {
+        if planned.restore != nil { context.talk.tell(error.message) }
         return SwitchProblem("task \(planned.task.name) has failed")
       }
     }
-    guard (try? await shell.run(.begin(installer: ["recover"]), on: node.host))?.isDone == true,
+    let next: [String] = (later.first?.units ?? []).flatMap { ["--only", $0] }
+    guard (try? await shell.run(.begin(installer: ["recover"] + next), on: node.host))?.isDone == true,
       let (state, _) = await end()
     else {
       return SwitchProblem("its other services could not be started")
     }
-    guard let outcome = state.outcome, !outcome.isSwitched else { return nil }
+    guard let outcome = state.outcome, !outcome.isSwitched else {
+      return later.isEmpty ? nil : await play(later)
+    }
     return SwitchProblem(outcome, failedSwitch: state)
   }
 

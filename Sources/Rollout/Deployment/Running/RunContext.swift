@@ -33,15 +33,25 @@ struct RunContext: Sendable {
       help: "\(outcome.isBusy ? "wait for the other run" : "fix the cause"), then run `\(next.again)`")
   }
 
+  func run(_ planned: PlannedTask, release: String?, suspicion: String = "") async -> Report {
+    guard let restore = planned.restore else {
+      return await run(planned.task, .init(release: release), on: planned.node, suspicion: suspicion)
+    }
+    return await planned.node.attempt(next) { () async throws(ConnectionFailure) in
+      try await restore.run(planned.task, release: release, on: planned.node, self)
+    }
+  }
+
   /// Runs a task, and passes on what it prints. `suspicion` ends the help if it fails.
   func run(
-    _ task: NodeTask, _ occasion: NodeTask.Occasion = .init(), on node: DeploymentNode, suspicion: String = ""
+    _ task: NodeTask, _ occasion: NodeTask.Occasion = .init(), arguments: [String] = [],
+    on node: DeploymentNode, suspicion: String = ""
   ) async -> Report {
     tell(node, "runs task \(task.name)")
     return await node.attempt(next) { () async throws(ConnectionFailure) in
       let result = try await talk.waiting(node.name, for: "task \(task.name)") {
         () throws(ConnectionFailure) in
-        try await task.run([], occasion, on: node.host, shell)
+        try await task.run(arguments, occasion, on: node.host, shell)
       }
       let shown = result.status == 0 ? result.output : result.output + [10] + result.errors
       quote(shown, of: node)

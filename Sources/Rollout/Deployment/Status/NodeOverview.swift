@@ -107,6 +107,10 @@ struct NodeOverview {
           ActivationRules.otherSystem, "runs another system than its boot default",
           help: "check its boot loader unless an operator did this, then run `\(next.command("deploy"))`"))
     }
+    if let first = status.addedFiles.first {
+      let others: String = status.addedFiles.count > 1 ? " and others" : ""
+      add("addedFiles", .strings(status.addedFiles), note: "added: \(RolloutTalk.printable(first))\(others)")
+    }
     if status.isInterrupted {
       add("interrupted", .bool(true), note: "interrupted")
       report.merge(
@@ -177,7 +181,7 @@ struct NodeOverview {
     report.merge(
       node.finding(
         ActivationRules.failingUnit, "has failing units: \(units.abridged())",
-        help: "run `journalctl -u \(shellWord(first))` on the node"))
+        help: "run `\(next.logs(of: first, on: node.name.description))`"))
   }
 
   private mutating func describeHealth(_ status: NodeStatus) {
@@ -199,7 +203,8 @@ struct NodeOverview {
       report.merge(
         node.finding(
           RolloutRules.unhealthy, "is not ready: \(unit)\(reason)",
-          help: "run `journalctl -u \(unit)` on the node; `\(next.command("deploy"))` starts it again"))
+          help: "run `\(next.logs(of: unit, on: node.name.description))`; "
+            + "`\(next.command("deploy"))` starts it again"))
     }
   }
 }

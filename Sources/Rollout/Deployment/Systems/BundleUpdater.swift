@@ -48,6 +48,8 @@ struct BundleUpdater: NodeUpdater {
     // The units of a removed node start once it has a release that joins.
     if step.answer?.isRemoved == true { options.append("--no-start") }
     options += order.firstUnits.flatMap { ["--only", $0] }
+    options += order.moving.starting.flatMap { ["--start-first", $0] }
+    options += order.moving.reloading.flatMap { ["--reload-first", $0] }
     switch step.action {
     case .install: return .begin(installing: step.target, options: options, on: host)
     case .restart(let units): return restart(units)

@@ -29,4 +29,6 @@ struct UpdateOrder: Sendable {
   @Indirect private(set) var context: RunContext
   /// The units that start before the others do; none if all start at once.
   var firstUnits: [String] = []
+  /// See `FleetMoves.unitOrder`.
+  var moving: (starting: [String], reloading: [String]) = ([], [])
 }

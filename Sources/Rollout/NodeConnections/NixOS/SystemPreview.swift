@@ -44,6 +44,8 @@ public struct SystemPreview: Hashable, Sendable {
   public let hasLockedDisks: Bool
   /// Units that a target wants from now on.
   public let addedUnits: [String]
+  /// See `NodeStatus.directories`.
+  public let directories: [String]
   /// Those of the units in question that the system does not have.
   public let missingUnits: [String]
 
@@ -56,6 +58,7 @@ public struct SystemPreview: Hashable, Sendable {
     said = Array((lists["said"] ?? []).filter { !$0.isEmpty }.suffix(10))
     (bootChanges, missingUnits) = (lists["reboot"] ?? [], lists["lacks"] ?? [])
     (mounts, hasLockedDisks) = (Set(lists["mounts"] ?? []).sorted(), values["disks"] != nil)
+    directories = lists["directory"] ?? []
     addedUnits = Set(lists["adds"] ?? []).sorted()
     (bootsOnce, countsDown) = (values["boots"] != nil, values["counts"] != nil)
     // As NixOS does it: only what both systems name counts.

@@ -36,6 +36,13 @@ boot_changes() {
   [ ! -e "$1/kernel-params" ] || cmp -s /run/booted-system/kernel-params "$1/kernel-params" || echo 'reboot kernel-params'
 }
 
+# directories KEY SYSTEM: what its services write to, with a directory for each instance that has one.
+directories() {
+  grep -hsE '^(StateDirectory|ReadWritePaths)=' "$2"/etc/systemd/system/*.service | sed 's/^[^=]*=//; s/%i$/*/' | while read -r names; do
+    (cd /var/lib && for name in $names; do case $name in /*) echo "$1 $name" ;; [!-]*) echo "$1 /var/lib/$name" ;; esac; done)
+  done
+}
+
 # describe SERVICE:UNIT…: lines for `NodeStatus`.
 describe() {
   describe_trial
@@ -45,6 +52,7 @@ describe() {
   echo "nixos.default $(readlink -f $profile)"
   ! is_unconfirmed || echo "nixos.unconfirmed $(seconds_left)"
   boot_changes /run/current-system
+  directories nixos.directory /run/current-system
   describe_lease
   describe_units "$@"
 }
@@ -89,6 +97,7 @@ preview() {
   has_system "$system" || return 0
   fixtures now /run/current-system
   fixtures next "$system"
+  directories directory "$system"
   boot_changes "$system"
   { mounts /run/current-system | sort -u; mounts "$system" | sort -u; } | sort | uniq -u | sed -n 's/^\([^ ]\+\) .*/mounts \1/p'
   ! may_have_locked_disks || echo 'disks locked'

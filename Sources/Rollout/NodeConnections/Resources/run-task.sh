@@ -7,7 +7,7 @@
 # directories and the variables of that unit, unless UNIT is empty.
 # A PLACE is `--directory PATH`, `--state PATH` for the user, or `--link TARGET PATH`, and is made if it is missing. In a mount
 # namespace of its own, `--view RELEASE` shows a staged release, or `--credentials DIRECTORY` copies those of a running unit.
-# After either, `--credential FILE PATH` is what systemd would pass.
+# After either, `--credential FILE PATH` is what systemd would pass, and `--read-only DIRECTORY` protects that.
 # A VARIABLE is NAME=VALUE, or `--secret COUNT NAME FILE line|exact PART…` with COUNT parts: +TEXT, or the encoding in which the
 # secret follows (none, url). Only builtins get a secret as an argument, so it is in no command line.
 # The task may have variables of any name, and a PATH of its own: so these have a prefix, and programs are looked up first.
@@ -114,6 +114,7 @@ while :; do
       imagegen-install view "$2" && mkdir -p /run/credentials && mount -t tmpfs -o mode=755 none /run/credentials || exit
       shift 2
       ;;
+    --read-only) [ ! -d "$2" ] || mount --bind -o ro "$2" "$2" || exit; shift 2 ;;
     --credentials) copy_credentials "$2" || exit; shift 2 ;;
     --credential)
       if [ $imagegen_console = yes ] && [ ! -f "$2" ]; then
@@ -190,8 +191,9 @@ directories() {
 
 # write_variables FILE: only systemd reads its settings and files as systemd does, so a unit with the same ones prints them.
 write_variables() (
-  output=$1 credentials=/run/credentials/$imagegen_unit
-  places=$(directories STATE_DIRECTORY StateDirectory /var/lib && directories RUNTIME_DIRECTORY RuntimeDirectory /run &&
+  output=$1 credentials=/run/credentials/$imagegen_unit state=/var/lib
+  [ "$imagegen_dynamic" = no ] || state=/var/lib/private
+  places=$(directories STATE_DIRECTORY StateDirectory $state && directories RUNTIME_DIRECTORY RuntimeDirectory /run &&
     directories CACHE_DIRECTORY CacheDirectory /var/cache && directories LOGS_DIRECTORY LogsDirectory /var/log &&
     directories CONFIGURATION_DIRECTORY ConfigurationDirectory /etc) &&
     own=$(property "$imagegen_unit" Environment) && files=$(property "$imagegen_unit" EnvironmentFiles) || exit

@@ -1,3 +1,4 @@
+internal import Bundles
 internal import CommandLineKit
 internal import Deployment
 internal import Diagnostics
@@ -37,9 +38,9 @@ struct DeployOptions {
     let selector: [String] =
       job.verb == RolloutJob.release.verb && job != .leaveClusters
       ? [job.selector].compactMap(\.self) : takesLastBack ? ["last"] : []
-    let flags: [String] = read(["allow-downgrade"]) + selector + read(["yes"])
+    let flags: [String] = read(["allow-downgrade", "restore", "start-empty"]) + selector + read(["yes"])
     return operands.words(for: part)
-      + arguments.words(of: "canary", "replace-key", "overwrite-kept", "discard-secret")
+      + arguments.words(of: "canary", "replace-key", "overwrite-kept", "discard-secret", "signatures")
       + flags.map { "--" + $0 }
   }
 
@@ -68,6 +69,9 @@ struct DeployOptions {
     }
     if isOffline, let other = Self.online.first(where: arguments.flag) {
       throw .usage("--offline cannot be combined with --\(other)", help: "remove one of them")
+    }
+    if arguments.flag("restore"), arguments.flag("start-empty") {
+      throw .usage("--restore cannot be combined with --start-empty", help: "remove one of them")
     }
     if let canary = arguments.value("canary"), arguments.values("without").contains(canary) {
       throw .usage("--canary and --without both name \(canary)", help: "remove one of them")
@@ -167,6 +171,7 @@ struct DeployOptions {
     }
     choices.atOnce = atOnce ?? deployment.fleet.atOnce?.value
     choices.overwritten = arguments.values("overwrite-kept")
+    choices.data = DataChoice.allCases.first { arguments.flag($0.rawValue) }
     choices.jobs = jobs
     choices.skipped = arguments.values("skip")
     for word in arguments.values("allow-failed") {

@@ -52,11 +52,15 @@ enum RolloutJob: CaseIterable {
     case .upgrade, .restart: Self.consent + Self.steps + ["offline"]
     case .rollback: Self.consent + Self.steps + ["replace-key"]
     case .restoreSecrets: Self.consent + Self.steps + ["replace-key"]
-    case .resume: Self.consent + Self.steps + ["replace-key", "allow-downgrade", "overwrite-kept"]
+    case .resume:
+      Self.consent + Self.steps + [
+        "replace-key", "allow-downgrade", "overwrite-kept", "restore", "start-empty",
+      ]
     case .sendSecrets: Self.consent + Self.steps + ["replace-key", "offline"]
     case .release:
       Self.consent + Self.steps + [
-        "replace-key", "allow-downgrade", "offline", "variation", "overwrite-kept", "rebuild",
+        "replace-key", "allow-downgrade", "offline", "variation", "overwrite-kept", "rebuild", "restore",
+        "start-empty", "signatures",
       ]
     }
   }

@@ -55,6 +55,8 @@ enum RolloutOptions {
       help:
         "time for a node to become ready before it goes back; default: the longest start timeout plus 30s, at least 2min"
     ),
+    OptionSpec("restore", help: "first bring back the data that a node lacks, with its restore task"),
+    OptionSpec("start-empty", help: "let services start without their data"),
     OptionSpec("allow-downgrade", help: "install the release although the nodes have run a later one"),
     OptionSpec(
       "replace-key", .many("NAME"),
@@ -69,6 +71,8 @@ enum RolloutOptions {
     OptionSpec(
       "discard-secret", .many("NAME"),
       help: "delete this secret from the node although the store lacks its value"),
+    // A node that demands more signatures has the plan offer it.
+    OptionSpec(ToolTable.signatures.long, .one("DIR"), help: ToolTable.signatures.help, isHidden: true),
     OptionSpec(rebuild.long, help: rebuild.help, isHidden: true),
     OptionSpec("variation", .one("NAME"), help: "in a lab: the release of a drill", isHidden: true),
     OptionSpec(

@@ -17,7 +17,8 @@ extension ServiceSchema {
         """
         When `imagegen deploy` runs it: on each node before its update, or after that and after its way back; on one \
         node before or after a rollout; on the leader $MEMBER to hand over to $SUCCESSOR; or on another voter to remove \
-        the node $MEMBER. The runbook's chaos drill uses a drill task to write and read.
+        the node $MEMBER. A restore task brings a node's data back in `deploy --restore`. \
+        The runbook's chaos drill uses a drill task to write and read.
         """, default: .value("manual"), example: "before-update"),
       Field(
         "also-before", .list(.scalar(Grammar.choice(ServiceTask.Step.self)), minimum: 0),

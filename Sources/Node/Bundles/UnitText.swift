@@ -1,26 +1,27 @@
-internal import Bundles
-
 /// What the installer reads of a unit file: who wants it.
-enum UnitText {
+public enum UnitText {
   /// Most bytes of a unit file.
-  static let limit = 1 << 20
+  public static let limit = 1 << 20
 
   /// Whether a path is a unit file itself, and no drop-in.
-  static func isUnit(_ path: String) -> Bool {
-    path.hasPrefix(Places.units) && !path.dropFirst(Places.units.utf8.count).utf8.contains(UInt8(ascii: "/"))
+  public static func isUnit(_ path: String) -> Bool {
+    path.hasPrefix(ReleaseChange.unitFolder)
+      && !path.dropFirst(ReleaseChange.unitFolder.utf8.count).utf8.contains(UInt8(ascii: "/"))
   }
 
   /// The links that enabling a manifest's units makes (systemctl(1), enable).
-  static func enabled(
+  public static func enabled(
     _ manifest: BundleManifest, _ texts: [String: [UInt8]], beside others: [String: String] = [:]
   ) -> [String: String] {
     var links: [String: String] = others
     for unit in manifest.units where unit.isEnabled {
-      let path = Places.units + unit.name
+      let path = ReleaseChange.unitFolder + unit.name
       guard let text = texts[path] else { continue }
       for (key, folder) in [("WantedBy", ".wants/"), ("RequiredBy", ".requires/")] {
         for parent in values(of: key, in: text) where isName(parent) {
-          for name in unit.startedNames { links[Places.units + parent + folder + name] = "/" + path }
+          for name in unit.startedNames {
+            links[ReleaseChange.unitFolder + parent + folder + name] = "/" + path
+          }
         }
       }
     }
@@ -28,12 +29,12 @@ enum UnitText {
   }
 
   /// Whether a unit is the one of a service's name, or runs it as an instance.
-  static func runs(_ unit: BundleManifest.Unit, as name: String) -> Bool {
+  public static func runs(_ unit: BundleManifest.Unit, as name: String) -> Bool {
     unit.name == name || unit.startedNames.contains(name) || unit.name == name.dropLast(8) + "@.service"
   }
 
   /// Whether a text can be a unit's name: letters, digits and what systemd.unit(5) allows besides, not first a hyphen.
-  static func isName(_ text: String) -> Bool {
+  public static func isName(_ text: String) -> Bool {
     guard (1...255).contains(text.utf8.count), text.utf8.first != 45, text.utf8.contains(46) else {
       return false
     }
@@ -46,7 +47,7 @@ enum UnitText {
   }
 
   /// The words of an assignment, wherever it is.
-  static func values(of key: String, in text: [UInt8]) -> [String] {
+  public static func values(of key: String, in text: [UInt8]) -> [String] {
     var found: [String] = []
     for line in assignments(text) where line.key == key {
       found += line.value.utf8.split(separator: 32).map { String(decoding: Array($0), as: UTF8.self) }
@@ -55,7 +56,7 @@ enum UnitText {
   }
 
   /// `KEY=VALUE` lines, continued ones joined; comments and headers left out.
-  static func assignments(_ text: [UInt8]) -> [(key: String, value: String)] {
+  public static func assignments(_ text: [UInt8]) -> [(key: String, value: String)] {
     var found: [(key: String, value: String)] = []
     var held: [UInt8] = []
     for line in text.split(separator: 10, omittingEmptySubsequences: false) {

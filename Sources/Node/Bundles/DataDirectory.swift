@@ -1,31 +1,30 @@
-internal import Bundles
-internal import InstallerCalls
-
 /// A directory that systemd creates for a release. It is read from the units and from tmpfiles.d(5), as systemd reads it: a
 /// profile may also ask for one with a directive of its own.
-struct DataDirectory {
-  let path: String
+public struct DataDirectory {
+  public let path: String
   /// `nil` for a dynamic user, and where nothing is said.
-  let user: String?
-  let mode: UInt32?
+  public let user: String?
+  public let mode: UInt32?
   /// The unit whose `StateDirectory=` it is.
-  let unit: String?
+  public let unit: String?
   /// Whether one that exists gets this user and mode too.
-  let isTaken: Bool
+  public let isTaken: Bool
   /// The existing unit whose user it is for, as only the node knows that.
-  var ownerUnit: String?
+  public var ownerUnit: String?
 
   /// Whether it is for a service to write to.
-  var hasOwner: Bool { isTaken || user != nil || ownerUnit != nil }
+  public var hasOwner: Bool { isTaken || user != nil || ownerUnit != nil }
 
-  static func all(of release: InstalledRelease, in tree: NodeTree) -> [DataDirectory] {
-    all(of: release.manifest) { release.text(of: $0, in: tree) }
+  /// The absolute paths of those that services write to, in order.
+  public static func paths(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [String] {
+    Set(all(of: manifest, text: text).filter { $0.hasOwner }.map { "/" + $0.path }).sorted()
   }
 
-  static func all(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [DataDirectory] {
+  public static func all(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [DataDirectory] {
     var found: [DataDirectory] = []
     for row in manifest.units where !row.isExisting {
-      let lines: [(key: String, value: String)] = UnitText.assignments(text(Places.units + row.name) ?? [])
+      let lines: [(key: String, value: String)] = UnitText.assignments(
+        text(ReleaseChange.unitFolder + row.name) ?? [])
       let last = { (key: String) -> String? in lines.last { $0.key == key }?.value }
       let isDynamic: Bool = ["yes", "true", "on", "1"].contains(last("DynamicUser") ?? "")
       for word in lines.filter({ $0.key == "StateDirectory" }).flatMap({ words(of: $0.value) }) {
@@ -33,7 +32,7 @@ struct DataDirectory {
           let isOfInstance: Bool = word.hasSuffix("/%i") && index < row.instances.count
           found.append(
             DataDirectory(
-              path: "var/lib/" + (isOfInstance ? Places.parent(word) + "/" + row.instances[index] : word),
+              path: "var/lib/" + (isOfInstance ? String(word.dropLast(2)) + row.instances[index] : word),
               user: isDynamic ? nil : last("User") ?? "root",
               mode: UInt32(last("StateDirectoryMode") ?? "755", radix: 8), unit: unit, isTaken: true))
         }
@@ -73,5 +72,14 @@ struct DataDirectory {
       }
     }
     return words
+  }
+}
+
+extension BundleManifest {
+  /// Paths of its tmpfiles.d(5), in order.
+  public var temporaryFiles: [String] {
+    files.map { $0.path }.filter { path in
+      path.hasSuffix(".conf") && (path.hasPrefix("etc/tmpfiles.d/") || path.hasPrefix("usr/lib/tmpfiles.d/"))
+    }.sorted()
   }
 }

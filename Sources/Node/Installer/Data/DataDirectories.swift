@@ -8,14 +8,16 @@ struct DataDirectories {
   /// The user that each one was last given to, by path.
   private var users: [String: String]
   private let isRecorded: Bool
+  /// Absolute paths of those that the operator has copied from where their service was.
+  private let adopted: [String]
 
   private static let dynamic: String = "-"
   /// A change of owner has begun, and may not have ended.
   private static let mixed: String = "?"
 
   /// Earlier installers kept no record, and their releases have taken what they name.
-  init(_ tree: NodeTree, active: InstalledRelease?) throws(NodeFailure) {
-    self.tree = tree
+  init(_ tree: NodeTree, active: InstalledRelease?, adopted: [String] = []) throws(NodeFailure) {
+    (self.tree, self.adopted) = (tree, adopted)
     let recorded: [String: String]? = try tree.wordsByPath(in: Places.directories)
     (users, isRecorded) = (recorded ?? [:], recorded != nil)
     guard recorded == nil, let active else { return }
@@ -41,7 +43,8 @@ struct DataDirectories {
   private func foreign(_ directory: DataDirectory, _ manifest: BundleManifest) throws(NodeFailure)
     -> NodeStatus?
   {
-    guard users[directory.path] == nil, let place = try tree.resolved(directory.path),
+    guard users[directory.path] == nil, !adopted.contains("/" + directory.path),
+      let place = try tree.resolved(directory.path),
       let status = try tree.status(place), status.kind == .directory
     else { return nil }
     guard directory.isTaken else { return status }
@@ -128,12 +131,20 @@ struct DataDirectories {
   }
 }
 
+extension DataDirectory {
+  static func all(of release: InstalledRelease, in tree: NodeTree) -> [DataDirectory] {
+    all(of: release.manifest) { release.text(of: $0, in: tree) }
+  }
+}
+
 extension Inspection {
   /// No data of the host gets another owner or mode.
   mutating func data() throws(NodeFailure) {
     let directories: [DataDirectory] = DataDirectory.all(of: manifest) { texts[$0] }.filter { $0.isTaken }
     guard !directories.isEmpty else { return }
-    let (known, accounts) = (try DataDirectories(tree, active: current), try Accounts(tree))
+    let (known, accounts) = (
+      try DataDirectories(tree, active: current, adopted: options.adopted), try Accounts(tree)
+    )
     for directory in directories {
       guard let status = try known.endangered(directory, by: manifest, accounts) else { continue }
       let owner: String = accounts.name(of: status.owner) ?? "\(status.owner)"

@@ -1,0 +1,88 @@
+internal import Diagnostics
+
+extension TargetPath {
+  private static let dispensable: [String] = [
+    "/dev", "/proc", "/run", "/sys", "/tmp", "/var/cache", "/var/lock", "/var/log", "/var/run", "/var/tmp",
+  ]
+
+  /// Whether what is written at this absolute path is data that a service would miss.
+  public static func isForData(_ path: String) -> Bool {
+    !dispensable.contains { (path + "/").hasPrefix($0 + "/") }
+  }
+}
+
+extension Service {
+  /// The absolute paths of its `state`, for each instance, and of those `writes` that are for data.
+  public var dataDirectories: [String] {
+    let written: [TargetPath] = writablePaths.map(\.value).filter { path in
+      path != .root && !files.contains { $0.path.value == path }
+    }
+    return statePaths.map { "/var/lib/" + $0 } + written.map(\.description).filter(TargetPath.isForData)
+  }
+
+  public var restoreTask: ServiceTask? { tasks.first { $0.trigger == .restore } }
+}
+
+/// What the `restore` task of one service brings back on a node.
+public struct RestoreScope: Sendable {
+  public let service: Name
+  /// The services that run while the task does.
+  public let running: [Name]
+  /// The directories that it fills.
+  public internal(set) var directories: [String] = []
+  /// The services that keep their data in their own way.
+  public internal(set) var databases: [Service] = []
+}
+
+extension Node {
+  /// The names of its services that one of them requires, also through others.
+  public func requirements(of service: Name) -> [Name] {
+    var (found, open): ([Name], [Name]) = ([], [service])
+    while let next = open.popLast() {
+      let dependencies: [Dependency] = services.first { $0.name.value == next }?.dependencies ?? []
+      let names: [Name] = dependencies.filter { $0.strength == .requires }.map(\.service.value)
+      let more: [Name] = services.map(\.name.value).filter { names.contains($0) && !found.contains($0) }
+      (found, open) = (found + more, open + more)
+    }
+    return found
+  }
+
+  /// Whether a directory is one of `writes` or inside one, and so stays in use without being named.
+  public func writes(around directory: String) -> Bool {
+    services.flatMap(\.writablePaths).contains { (directory + "/").hasPrefix("\($0.value)/") }
+  }
+
+  /// Whether the service's members on other nodes have its data too.
+  public func replicates(_ service: Service) -> Bool {
+    service.join != nil || memberships.contains { $0.group.service.value == service.name.value }
+  }
+
+  /// In the order in which their tasks run. The data of each service is in one scope at most.
+  public var restoreScopes: [RestoreScope] {
+    let keepers: [Service] = services.filter { $0.restoreTask != nil }
+    guard !keepers.isEmpty else { return [] }
+    var scopes: [RestoreScope] = keepers.map { keeper in
+      let isDatabase: Bool = keeper.existingUnit != nil && keeper.dataDirectories.isEmpty
+      let name: Name = keeper.name.value
+      return RestoreScope(service: name, running: requirements(of: name) + (isDatabase ? [name] : []))
+    }
+    let general: Int = keepers.firstIndex(where: \.isFilesOnly) ?? 0
+    let ownData: [Service] = services.filter { mode.value != .join || !replicates($0) }
+    for service in ownData {
+      let name: Name = service.name.value
+      let index: Int =
+        scopes.firstIndex { $0.service == name } ?? scopes.firstIndex { $0.running.contains(name) } ?? general
+      if service.isFilesOnly || !scopes[index].running.contains(name) {
+        let taken: [String] = scopes.flatMap(\.directories)
+        scopes[index].directories += service.dataDirectories.filter { !taken.contains($0) }
+      } else if service.existingUnit != nil || !service.dataDirectories.isEmpty {
+        scopes[index].databases.append(service)
+      }
+    }
+    // Only the script knows where the data is then, and it puts that in place before anything starts.
+    if scopes.allSatisfy({ $0.directories.isEmpty && $0.databases.isEmpty }) {
+      scopes[general].databases = ownData.filter { $0.existingUnit != nil }
+    }
+    return scopes.sorted { requirements(of: $0.service).count < requirements(of: $1.service).count }
+  }
+}

@@ -1,0 +1,102 @@
+internal import Bundles
+internal import InstallerCalls
+
+/// Knows how far a node is with the data that `restore` tasks keep.
+struct RestoreRecord {
+  typealias Data = BundleManifest.RestorableData
+
+  enum State: String {
+    /// A restore was ordered, and has not succeeded. Whatever is there has never been served.
+    case restoring
+    /// A directory that a restore has filled, or has left empty as it was in the backup.
+    case restored
+    /// A database that was restored or has started. Nothing else on the node tells that from a new one.
+    case present
+  }
+
+  private let tree: NodeTree
+  /// By `Data.name`.
+  private var states: [String: State] = [:]
+
+  init(_ tree: NodeTree) throws(NodeFailure) {
+    self.tree = tree
+    guard try tree.find(Places.restores) != nil else { return }
+    for (name, word) in try tree.wordsByPath(in: Places.restores) ?? [:] {
+      guard let state = State(rawValue: word) else {
+        throw NodeFailure("understand", Places.restores, .notUnderstood)
+      }
+      states[name] = state
+    }
+  }
+
+  /// What a release would use half restored, even if it no longer has the task.
+  func unfinished(for manifest: BundleManifest, text: (String) -> [UInt8]?) -> [Data] {
+    guard states.values.contains(.restoring) else { return [] }
+    let used: [Data] =
+      manifest.host.restorable + DataDirectory.paths(of: manifest, text: text).map { Data(directory: $0) }
+      + manifest.units.flatMap { $0.startedNames }.map { Data(database: $0, directories: []) }
+    var seen: Set<String> = []
+    return used.filter { states[$0.name] == .restoring && seen.insert($0.name).inserted }
+  }
+
+  func unfinished(for release: InstalledRelease) -> [Data] {
+    unfinished(for: release.manifest) { release.text(of: $0, in: tree) }
+  }
+
+  /// The data of a release that the node does not have.
+  ///
+  /// - Parameter known: Names of the directories and units that have been in use on the node.
+  func lacking(for manifest: BundleManifest, known: [String], text: (String) -> [UInt8]?) throws(NodeFailure)
+    -> [Data]
+  {
+    var found: [Data] = unfinished(for: manifest, text: text)
+    for data in manifest.host.restorable where states[data.name] != .restoring && !known.contains(data.name) {
+      var isThere: Bool = states[data.name] == .present
+      for path in data.directories where !isThere {
+        guard let place = try tree.dataPlace(path) else { continue }
+        isThere = states[data.name] == .restored ? true : try tree.hasFile(at: place)
+      }
+      if !isThere { found.append(data) }
+    }
+    return found
+  }
+
+  mutating func set(_ data: [Data], to state: (Data) -> State?) throws(NodeFailure) {
+    guard data.contains(where: { states[$0.name] != state($0) }) else { return }
+    for one in data { states[one.name] = state(one) }
+    try write()
+  }
+
+  /// Before a switch, after which they may serve.
+  mutating func noteDatabases(of manifest: BundleManifest) throws(NodeFailure) {
+    try set(manifest.host.restorable.filter { $0.unit != nil && states[$0.name] == nil }) { _ in .present }
+  }
+
+  /// The data stays when imagegen leaves, and so does what its files cannot tell.
+  mutating func leave() throws(NodeFailure) {
+    guard !states.isEmpty else { return }
+    states = states.filter { $0.value != .restored }
+    try write()
+  }
+
+  private func write() throws(NodeFailure) {
+    guard !states.isEmpty else { return try tree.remove(Places.restores) }
+    try tree.record(states.mapValues { $0.rawValue }, in: Places.restores)
+  }
+}
+
+extension NodeTree {
+  /// Where a data directory really is. That of a dynamic user may be there before its link is.
+  func dataPlace(_ path: String) throws(NodeFailure) -> String? {
+    if let place = try resolved(path) { return place }
+    return path.hasPrefix("var/lib/") ? try resolved("var/lib/private/" + path.dropFirst(8)) : nil
+  }
+
+  /// Directories and links are no data: a release makes both by itself.
+  fileprivate func hasFile(at place: String) throws(NodeFailure) -> Bool {
+    guard let kind = try status(place)?.kind else { return false }
+    guard kind == .directory else { return kind == .file }
+    for name in try list(place) where try hasFile(at: place + "/" + name) { return true }
+    return false
+  }
+}

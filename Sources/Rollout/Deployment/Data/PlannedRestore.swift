@@ -1,0 +1,66 @@
+internal import BundleEmission
+internal import Bundles
+internal import Diagnostics
+internal import FleetModel
+internal import NodeConnections
+internal import RolloutPlanning
+
+/// What a `restore` task is to bring back in a rollout.
+struct PlannedRestore: Sendable {
+  let scope: RestoreScope
+  /// Names of the data that the node lacks; all, if the node could not tell.
+  let lacking: [String]
+
+  /// Directories alone are filled before the switch, so that a restore which fails leaves no unit behind.
+  static func tasks(of step: DeploymentStep) -> [PlannedTask] {
+    var units: Set<String> = []
+    return step.node.profile.restoreScopes.compactMap { scope -> PlannedTask? in
+      let lacking: [String] = scope.data.map(\.name).filter { step.effect?.lackingData.contains($0) ?? true }
+      let tasks: [NodeTask] = step.node.services.filter { $0.name == scope.service }.flatMap(\.tasks)
+      guard !lacking.isEmpty, let task = tasks.first(where: { $0.declared.trigger == .restore }) else {
+        return nil
+      }
+      units.formUnion(step.node.services.filter { scope.running.contains($0.name) }.flatMap(\.units))
+      return PlannedTask(
+        task: task, node: step.node,
+        moment: units.isEmpty ? .before([step.node.name]) : .within(units: units.sorted()),
+        restore: PlannedRestore(scope: scope, lacking: lacking))
+    }
+  }
+
+  /// A directory can be kept from the script, and a running database cannot.
+  func refusal(of task: NodeTask, on node: DeploymentNode, _ next: NextCommands) -> Report {
+    let serving: [String] = scope.data.compactMap(\.unit).filter { !lacking.contains($0) }
+    guard !serving.isEmpty else { return Report() }
+    return node.finding(
+      DataRules.notRestored,
+      "lacks only \(lacking.abridged()), and task \(task.name) could overwrite the data of \(serving.abridged())",
+      help: "copy that data to the node yourself, or run `\(next.choosing(.startEmpty))`")
+  }
+
+  /// The node has the last word on what is restored.
+  func run(_ task: NodeTask, release: String?, on node: DeploymentNode, _ context: RunContext)
+    async throws(ConnectionFailure) -> Report
+  {
+    let (waiting, begun) = try await context.shell.beginRestore(
+      of: lacking, run: context.name.text, on: node.host)
+    for warning in begun.warnings { context.tell(node, warning) }
+    guard begun.isDone, !waiting.isEmpty else {
+      return context.refusal(begun, node, "cannot begin the restore")
+    }
+    var report: Report = PlannedRestore(scope: scope, lacking: waiting).refusal(
+      of: task, on: node, context.next)
+    guard !report.hasErrors else { return report }
+    let directories: [String] = scope.directories.filter(waiting.contains)
+    let served: [String] = node.profile.restoreScopes.flatMap(\.directories).filter { other in
+      !directories.contains { ($0 + "/").hasPrefix(other + "/") }
+    }
+    report = await context.run(
+      task, .init(release: release, protected: served), arguments: directories, on: node)
+    guard !report.hasErrors else { return report }
+    let finished: NodeShell.Outcome = try await context.shell.finishRestore(
+      of: waiting, run: context.name.text, on: node.host)
+    if finished.isDone { context.tell(node, "has restored \(waiting.abridged())") }
+    return context.refusal(finished, node, "cannot finish the restore")
+  }
+}

@@ -1,0 +1,23 @@
+public import Diagnostics
+
+/// What keeps a rollout from parting services and their data.
+public enum DataRules {
+  public static let leftBehind: Rule = Rule(
+    "RO130", "data-left-behind", since: "0.4.0",
+    finds: "A data directory that starts empty or outdated, while another one loses its service.",
+    why: """
+      A service that was renamed or moved would be ready, and serve nothing. New data would go to the new directory, \
+      and the two could not simply be joined.
+      """,
+    example: "service: memo  # was notes\nstate: {data: 1GiB}",
+    instead: "service: memo\nstate: {data: {size: 1GiB, path: notes}}")
+
+  public static let notRestored: Rule = Rule(
+    "RO140", "not-restored",
+    finds: "A `--restore` for nodes that have no restore task, or whose data is in use.",
+    why: "A restore never overwrites data that has been served: that may be newer than any backup.",
+    example: "imagegen deploy web1 --restore  # on the server that runs",
+    instead: "imagegen deploy web1 --restore  # on its replacement")
+
+  public static let all: [Rule] = [leftBehind, notRestored]
+}

@@ -1,0 +1,3 @@
+service: backup
+tasks:
+  restore: {when: restore, script: "true"}

@@ -1,0 +1,7 @@
+fleet: {schema: 1, name: shop, imagegen: 0.4.0}
+release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
+networks:
+  lan: {cidr: 10.77.0.0/24}
+defaults:
+  target: {distribution: debian, version: "13"}
+  first-boot: {cluster-health: false}

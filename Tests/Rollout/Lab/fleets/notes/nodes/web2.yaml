@@ -1,0 +1,3 @@
+node: web2
+addresses: {lan: 10.77.0.12}
+services: []
