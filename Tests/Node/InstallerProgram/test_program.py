@@ -196,8 +196,8 @@ class Program(unittest.TestCase):
                     '&& ! head -c 4m /dev/zero >"$0/filler" 2>"$0/filler.log"',
         }
         (self.folder / "root.full").mkdir()
-        # Where nothing is to be done, a full disk does not matter.
-        expected = {"read-only": (31, 31, 31, 31), "full": (23, 31, 0, 0)}
+        # Where nothing is to be done, a full disk does not matter, and a rollback has the reserve.
+        expected = {"read-only": (31, 31, 31, 31), "full": (23, 0, 0, 0)}
         for disk, script in disks.items():
             for name, status in zip(("install", "rollback", "recover", "gc"), expected[disk]):
                 with self.subTest(disk=disk, verb=name):
