@@ -121,8 +121,12 @@ struct Reserve {
 extension NodeTree {
   /// The file system that a path is on, or would be.
   func space(at path: String) throws(NodeFailure) -> NodeSpace {
-    var here: String = path
-    while here != ".", try status(here)?.kind != .directory { here = Places.parent(here) }
+    var here: String = "."
+    // The state of a dynamic user is behind a link.
+    for step in Places.parents(path) + [path] {
+      guard let place = try resolved(step), try status(place)?.kind == .directory else { break }
+      here = place
+    }
     return try inFolder(here) { folder throws(NodeFailure) in
       switch calls.space(folder) {
       case .success(let space): return space

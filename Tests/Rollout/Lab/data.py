@@ -109,3 +109,12 @@ class Slips(DataCase):
         said = self.lab.deploy(status=1)
         self.assertIn("error[RO130]: web2 would start postgresql without any data", said)
         self.assertIn("warning[RO130]: web2 would start cache without any data", said)
+
+    def test_8_a_directory_inside_the_former_one_is_another(self):
+        self.lab.edit("services/memo.yaml", "user: .*\n", "")
+        self.place(web1="memo", web2="")
+        self.lab.deploy("--start-empty")
+        self.lab.edit("services/memo.yaml", "state: .*", "state: {data: {size: 1MiB, path: memo/inner}}")
+        self.lab.next_version()
+        self.lab.follow(self.lab.deploy(status=1), "--start-empty")
+        self.assertEqual(self.served("web1", "memo/inner"), [])
