@@ -233,9 +233,8 @@ struct Switching {
       }
   }
 
-  /// Removes releases that neither a pointer nor the active release names and that no service uses, and nothing else.
-  @discardableResult
-  func collect(keepsEarlier: Bool = true) throws(NodeFailure) -> [String] {
+  /// Those that a pointer or the active release names.
+  func namedReleases(keepsEarlier: Bool = true) throws(NodeFailure) -> Set<String> {
     var keep = Set<String>()
     for pointer in [Places.current, Places.previous, Places.staged] {
       if let id = try InstalledRelease.name(tree, pointer) { keep.insert(id) }
@@ -243,6 +242,13 @@ struct Switching {
     if keepsEarlier, let active = try InstalledRelease.name(tree, Places.current) {
       keep.formUnion(try InstalledRelease.earlier(tree, than: active))
     }
+    return keep
+  }
+
+  /// Removes releases that neither a pointer nor the active release names and that no service uses, and nothing else.
+  @discardableResult
+  func collect(keepsEarlier: Bool = true) throws(NodeFailure) -> [String] {
+    var keep: Set<String> = try namedReleases(keepsEarlier: keepsEarlier)
     keep.formUnion(try holdersOfWrittenFiles(besides: keep))
     var gone: [String] = []
     for folder in [Places.sets, Places.releases] {

@@ -10,20 +10,23 @@ struct ContainerImages {
 
   /// The script of a container writes a file for each image that it brings, named by its id, with the options for its store.
   private static let records: String = Places.data + "/images"
-  /// sweep RECORDS SETS. A unit that has become a program's did not clean up after its container.
+  /// sweep RECORDS [SET]…. A unit that has become a program's did not clean up after its container.
   /// An image with a name of the host's besides ours only loses ours.
   private static let script: String = """
     exec 2>&1
-    status=0
+    status=0 records=$1
+    shift
     for script in /run/imagegen-containers/*/script; do
       name=${script%/*} && name=${name##*/}
       [ -e "$script" ] && ! grep -qsF "$script" "/etc/systemd/system/$name.service" || continue
       running=$(bash "$script" podman ps --sync --quiet --filter "name=^$name\\$" --filter status=running) &&
         { [ -n "$running" ] || bash "$script" clean; } || status=1
     done
-    for record in "$1"/*; do
+    for record in "$records"/*; do
       name=${record##*/} && id=${name%.*}
-      for blob in "$2"/*/files/opt/*/image/blobs/sha256/"$id"; do [ ! -e "$blob" ] || continue 2; done
+      for set; do
+        for blob in "$set"/files/opt/*/image/blobs/sha256/"$id"; do [ ! -e "$blob" ] || continue 3; done
+      done
       [ -e "$record" ] || continue
       podman="podman $(cat "$record")"
       $podman image exists "$id"
@@ -55,8 +58,11 @@ struct ContainerImages {
   func sweep(isLeaving: Bool = false) {
     guard root == "/", lenient({ () throws(NodeFailure) in try tree.find(Self.records) != nil }) == true
     else { return }
-    let releases: String = isLeaving ? "/dev/null" : "/" + Places.sets
-    guard let cause = failure(of: [Self.script, "sweep", "/" + Self.records, releases]) else { return }
+    guard let kept = lenient({ () throws(NodeFailure) in try Switching(tree).namedReleases() }) else {
+      return
+    }
+    let sets: [String] = isLeaving ? [] : kept.sorted().map { "/" + Places.set($0) }
+    guard let cause = failure(of: [Self.script, "sweep", "/" + Self.records] + sets) else { return }
     console.say("WARN", "an image that no release has stays in Podman's store: \(cause)")
   }
 
