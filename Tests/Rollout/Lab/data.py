@@ -118,3 +118,15 @@ class Slips(DataCase):
         self.lab.next_version()
         self.lab.follow(self.lab.deploy(status=1), "--start-empty")
         self.assertEqual(self.served("web1", "memo/inner"), [])
+
+    def test_9_so_is_a_directory_around_it(self):
+        self.lab.edit("services/memo.yaml", "memo/inner", "diary/inner")
+        self.lab.next_version()
+        self.lab.deploy("--start-empty")
+        self.lab.on("web1", "echo nine >/var/lib/diary/inner/records")
+        self.lab.edit("services/memo.yaml", "diary/inner", "diary")
+        self.lab.next_version()
+        self.lab.follow(self.lab.deploy(status=1), "--start-empty")
+        self.assertEqual(self.served("web1", "diary"), [])
+        self.lab.run("imagegen rollback shop --last --yes")
+        self.assertEqual(self.served("web1", "diary/inner"), ["nine"])

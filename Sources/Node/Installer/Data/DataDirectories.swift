@@ -53,7 +53,18 @@ struct DataDirectories {
       place == "var/lib/private/" + directory.path.dropFirst("var/lib/".utf8.count)
       || manifest.mounts.contains { $0.path != "/" && ("/" + place + "/").hasPrefix($0.path + "/") }
     if isOwn { return nil }
+    if try isOnlyLinks(directory.path) { return nil }
     return try tree.list(place).allSatisfy { $0 == "lost+found" } ? nil : status
+  }
+
+  /// Whether it has nothing but systemd's links to a dynamic user's directories further inside.
+  private func isOnlyLinks(_ path: String) throws(NodeFailure) -> Bool {
+    guard path.hasPrefix("var/lib/"), try tree.find(path)?.kind == .directory else { return false }
+    let entries: [String] = try tree.list(path).map { path + "/" + $0 }
+    for entry in entries where try tree.link(entry)?.hasSuffix("../private/" + entry.dropFirst(8)) != true {
+      guard try isOnlyLinks(entry) else { return false }
+    }
+    return !entries.isEmpty
   }
 
   /// Before anything creates the directories of a release that the rules have let pass.
@@ -88,6 +99,10 @@ struct DataDirectories {
         if isWayBack { continue }
         throw Activation.Failure(
           code: .manager, message: "systemd does not say which user \(unit) runs as", unit: unit)
+      }
+      // systemd would not put its link in the place of that directory.
+      _ = lenient { () throws(NodeFailure) in
+        if named == nil, try isOnlyLinks(directory.path) { try tree.removeTree(directory.path) }
       }
       let user: String = named ?? Self.dynamic
       guard let known = users[directory.path], known != user else { continue }
