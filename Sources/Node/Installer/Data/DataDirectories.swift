@@ -61,10 +61,23 @@ struct DataDirectories {
   private func isOnlyLinks(_ path: String) throws(NodeFailure) -> Bool {
     guard path.hasPrefix("var/lib/"), try tree.find(path)?.kind == .directory else { return false }
     let entries: [String] = try tree.list(path).map { path + "/" + $0 }
-    for entry in entries where try tree.link(entry)?.hasSuffix("../private/" + entry.dropFirst(8)) != true {
+    for entry in entries where try !isPrivateLink(entry) {
       guard try isOnlyLinks(entry) else { return false }
     }
     return !entries.isEmpty
+  }
+
+  private func isPrivateLink(_ path: String) throws(NodeFailure) -> Bool {
+    try tree.find(path) != nil
+      ? try tree.link(path)?.hasSuffix("private/" + path.dropFirst(8)) == true : false
+  }
+
+  /// systemd cannot link a dynamic user's directory where the links of a former one, above or below it, are in the way.
+  private func clearWay(to path: String, among all: [DataDirectory]) throws(NodeFailure) {
+    for above in Places.parents(path) where !all.contains(where: { $0.path == above }) {
+      if try isPrivateLink(above) { try tree.remove(above) }
+    }
+    if try isOnlyLinks(path) { try tree.removeTree(path) }
   }
 
   /// Before anything creates the directories of a release that the rules have let pass.
@@ -93,16 +106,16 @@ struct DataDirectories {
     throws(Activation.Failure)
   {
     guard isRecorded else { return }
-    for directory in DataDirectory.all(of: release, in: tree) where directory.hasOwner {
+    let all: [DataDirectory] = DataDirectory.all(of: release, in: tree)
+    for directory in all where directory.hasOwner {
       let named: String? = directory.user ?? directory.ownerUnit.flatMap(manager.user)
       if named == nil, let unit = directory.ownerUnit {
         if isWayBack { continue }
         throw Activation.Failure(
           code: .manager, message: "systemd does not say which user \(unit) runs as", unit: unit)
       }
-      // systemd would not put its link in the place of that directory.
-      _ = lenient { () throws(NodeFailure) in
-        if named == nil, try isOnlyLinks(directory.path) { try tree.removeTree(directory.path) }
+      if named == nil {
+        _ = lenient { () throws(NodeFailure) in try clearWay(to: directory.path, among: all) }
       }
       let user: String = named ?? Self.dynamic
       guard let known = users[directory.path], known != user else { continue }
