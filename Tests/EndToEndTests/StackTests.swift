@@ -105,7 +105,7 @@ import Testing
     try withStack("shop") { place in
       let job = try place.text("out/shop/db1/units/postgresql-dump.service")
       #expect(
-        job.contains(#""pg_dump -Fc -f \"$$DUMPS/$$(date +%%a).dump\" shop""#)
+        job.contains(#"; pg_dump -Fc -f \"$$DUMPS/$$(date +%%a).dump\" shop""#)
           && job.contains("User=postgres\n"))
       #expect(try place.text("out/shop/db1/units/postgresql-dump.timer").contains("OnCalendar=03:00\n"))
     }

@@ -76,7 +76,7 @@ import Testing
   private static let others: [String: String] = [
     "": "color format help identity jobs profiles quiet version",
     // --app creates only files that are missing.
-    "init": "USER@HOST app port secret nixos flake out secrets vm command build",
+    "init": "backup USER@HOST app port secret nixos flake out secrets vm command build",
     "list": "NODE out secrets", "pin": "FLEET input missing out secrets",
     "check": "NODE explain out secrets",
     "build": "NODE all extra-files secrets signatures rebuild",
@@ -117,7 +117,8 @@ import Testing
     "deploy": """
     NODE all canary confirm-within interrupt offline out pin reboot remove resume rollback secrets secrets-only skip \
     together without yes allow-downgrade allow-failed at-once recover-secret replace-key restore-secret start-anew \
-    dry-run install kexec mirror variation wipe upgrade restart overwrite-kept allow-key rebuild restore start-empty
+    dry-run install kexec mirror variation wipe upgrade restart overwrite-kept allow-key rebuild restore start-empty \
+    signatures
     """,
     "install": "NODE allow-key kexec mirror wipe " + consent, "remove": "NODE discard-secret " + consent,
     "eject": "NODE interrupt " + consent,

@@ -57,18 +57,18 @@ struct ScheduledUnits {
       lines.addText("EnvironmentFile", path.value.description, path.origin)
     }
     if launcher == nil { lines.addCredentials(service.credentials) }
-    addStamp(&lines)
+    addStamp(&lines, on: node)
     lines.add("TimeoutStartSec", task.timeout.description, origin)
     report.merge(lines.report)
     return file(name + ".service", [("Unit", unit), ("Service", lines)])
   }
 
-  private func addStamp(_ lines: inout UnitLines) {
+  private func addStamp(_ lines: inout UnitLines, on node: Node) {
     let entries: [EnvironmentEntry] =
       service.environment + (service.environmentFile?.entries ?? []) + task.environment
     // The command gets the job's variables, and root must not load a library that the service may have written.
     guard !entries.contains(where: { $0.name.value.description.hasPrefix("LD_") }) else { return }
-    let words: [String] = ["/bin/sh", "-c", service.stampingScript(of: task, isNixOS: isNixOS)]
+    let words: [String] = ["/bin/sh", "-c", service.stampingScript(of: task, on: node)]
     lines.add("ExecStartPost", "-+" + UnitQuoting.execLine(words), schedule.origin)
   }
 

@@ -19,6 +19,7 @@ import Testing
     status.certificates = [.init(path: "/a.crt", notAfter: "later")]
     status.groups = [.init(name: "store", voters: 3, unit: "b.service", votes: true)]
     status.lostSettings = [.init(key: "vm.swappiness", wanted: "1", found: "60", file: "/etc/sysctl.conf")]
+    status.directories = ["/var/lib/b"]
     status.keys = .init(trusted: ["01"], revoked: ["02"], threshold: 2, problem: "what")
     status.lastRun = .init(
       operation: "install", release: "ab.2", status: 40, time: "then", run: "ci/1", message: "failed",

@@ -75,7 +75,7 @@ struct NewAddress: Sendable {
     // ssh has found the node's host key there.
     guard !present.contains(address), IPAddress(owner.host.destination) != address else { return nil }
     let step: DeploymentStep? = plan.steps[owner.name]
-    if owner.profile.target.isNixOS, owner.profile.ownConfiguration == nil {
+    if owner.system.isWholeSystem, owner.profile.ownConfiguration == nil {
       return step != nil ? nil : ("does not have", "deploy \(owner.name) too; or \(skip)", replacesAnother)
     }
     if owner.profile.hasNetworkFiles.value {

@@ -1,4 +1,4 @@
-public import Bundles
+internal import Bundles
 internal import Diagnostics
 public import FleetModel
 internal import NodeConnections
@@ -61,7 +61,7 @@ public struct DeploymentChoices: Sendable {
   /// Entries of `keep` whose lines become the profile's.
   public var overwritten: [String] = []
   /// How nodes go on that lack their data.
-  public var data: DataChoice?
+  private(set) var data: DataChoice?
   /// Whether nodes take a release although they have run a later one.
   public var allowsDowngrade = false
   /// Units that may fail under the new release.
@@ -80,6 +80,11 @@ public struct DeploymentChoices: Sendable {
 
   /// Makes the default choices.
   public init() {}
+
+  /// Takes `--restore` or `--start-empty`, whichever was given.
+  public mutating func chooseData(by isGiven: (_ option: String) -> Bool) {
+    data = DataChoice.allCases.first { isGiven($0.rawValue) }
+  }
 
   func confirmation(of node: DeploymentNode) -> Int {
     confirmWithin ?? min(max(120, node.startSeconds + 30), 86_400)

@@ -148,7 +148,7 @@ extension DeploymentNode {
   fileprivate func stampingScript(of task: NodeTask) -> String? {
     guard task.declared.schedule != nil else { return nil }
     let service: Service? = services.first { $0.tasks.contains { $0.name == task.name } }
-    return service?.profile.stampingScript(of: task.declared, isNixOS: profile.target.isNixOS)
+    return service?.profile.stampingScript(of: task.declared, on: profile)
   }
 
   fileprivate func tasks(named word: String) -> [NodeTask] {

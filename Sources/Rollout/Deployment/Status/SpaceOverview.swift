@@ -38,7 +38,8 @@ struct SpaceOverview {
         warn(place, "has \(space.bytes.free >> 20) MiB free", help: roomHelp(place, counting: "-h"))
       } else if Self.isScarce(space.inodes, below: 10_000) {
         let left: String = DeploymentPlan.count(space.inodes.free, "inode")
-        warn(place, "has \(left) free", help: roomHelp(place, counting: "--inodes"))
+        let advice: String = roomHelp(place, counting: "--inodes")
+        warn(place, "has \(left) free", help: advice)
       }
     }
   }

@@ -1,4 +1,3 @@
-internal import Bundles
 internal import CommandLineKit
 internal import Deployment
 internal import Diagnostics
@@ -171,7 +170,7 @@ struct DeployOptions {
     }
     choices.atOnce = atOnce ?? deployment.fleet.atOnce?.value
     choices.overwritten = arguments.values("overwrite-kept")
-    choices.data = DataChoice.allCases.first { arguments.flag($0.rawValue) }
+    choices.chooseData(by: arguments.flag)
     choices.jobs = jobs
     choices.skipped = arguments.values("skip")
     for word in arguments.values("allow-failed") {
