@@ -48,8 +48,8 @@ struct RunbookOperations {
   }
 
   private func tasks(of service: Service, on node: Node, _ page: inout Markdown) {
-    // These need $MEMBER, which only `deploy` sets.
-    let tasks = service.tasks.filter { $0.trigger != .removeMember && $0.trigger != .stepDown }
+    // Only `deploy` sets $MEMBER, or knows what may be restored.
+    let tasks = service.tasks.filter { ![.removeMember, .stepDown, .restore].contains($0.trigger) }
     if !tasks.isEmpty { page.heading(2, "Tasks of \(service.name.value)") }
     page.commands(
       tasks.flatMap { task in

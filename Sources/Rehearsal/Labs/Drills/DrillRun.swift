@@ -126,7 +126,9 @@ public struct DrillRun {
     isCurrent = false
     if await fleet.releases().count < fleet.names.count {
       tell("deploying \(fleet.fleet.name.value) first")
-      if let failure = await fleet.deploy(nil) { throw Self.notReady(failure) }
+      if let failure = await fleet.failure(ofDeploying: nil, options: ["--start-empty"]) {
+        throw Self.notReady(failure.message)
+      }
     }
     for node in fleet.nodes where await fleet.flaw(of: node.name.value) != nil {
       let units: [String] = node.services.flatMap(\.startedUnits)

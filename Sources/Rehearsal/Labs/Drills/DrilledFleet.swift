@@ -73,13 +73,16 @@ struct DrilledFleet: Sendable {
     await failure(ofDeploying: variation, first: first)?.message
   }
 
-  func failure(ofDeploying variation: Variation?, first: Name? = nil) async -> Failure? {
+  func failure(ofDeploying variation: Variation?, first: Name? = nil, options: [String] = []) async
+    -> Failure?
+  {
     // Without this, deploy does not restart a voter of such a group.
     let interrupted: [String] = groups.filter { !$0.survivesLoss }.flatMap {
       ["--interrupt", "\($0.name.value)"]
     }
+    let words: [String] = ["deploy", "\(fleet.name.value)", "--yes"] + options + interrupted
     return await imagegen(
-      ["deploy", "\(fleet.name.value)", "--yes"] + interrupted + (first.map { ["--canary", "\($0)"] } ?? [])
+      words + (first.map { ["--canary", "\($0)"] } ?? [])
         + (variation.map { ["--variation", "\($0)"] } ?? []))
   }
 

@@ -49,7 +49,7 @@ public struct EarlierCommit {
     try checkOut(in: directory)
     tell("deploying \(revision) first")
     let places: [String] = ["--profiles", "\(directory)/\(prefix)", "--out", out]
-    for words in [["up", "--quiet"] + options, ["deploy", "--yes"]] {
+    for words in [["up", "--quiet"] + options, ["deploy", "--yes", "--start-empty"]] {
       var said: String = ""
       let status: ExitStatus = try OwnProgram.run(["lab"] + words + places + nodes) { said = $0 }
       guard status != .done else { continue }
