@@ -124,7 +124,9 @@ struct ReleaseView {
     }
     try mount(["--bind", "/" + folder, "/\(layer)/lower"])
     let options: String = "lowerdir=/\(layer)/lower,upperdir=/\(layer)/upper,workdir=/\(layer)/work"
-    try mount(["-t", "overlay", "-o", options, "none", "/" + folder])
+    // In a user namespace, the kernel cannot otherwise note that a directory has replaced a link.
+    let isNested: Bool = tree.words(in: "proc/1/uid_map").contains { $0.last != "\(UInt32.max)" }
+    try mount(["-t", "overlay", "-o", options + (isNested ? ",userxattr" : ""), "none", "/" + folder])
   }
 
   private func mount(_ words: [String]) throws(Refusal) {
