@@ -3,7 +3,7 @@
 import re
 
 from hosts import retarget
-from lab import ROOT
+from lab import ROOT, guide_section
 from projects import COMMIT, ProjectCase
 
 # Its orders stay in the write-ahead log, and the name of its database is no help to a script.
@@ -151,7 +151,7 @@ class BackupCase(ProjectCase):
 
     def restore(self):
         """The lab pins the key of a new host by itself."""
-        section = (ROOT / "docs/operating/changes.md").read_text().split("## Replace a dead server\n")[1].split("\n## ")[0]
+        section = guide_section("Replace a dead server")
         self.follow(re.sub(r" --pin \S+", "", "".join(block for block in re.findall(r"(?s)```sh\n(.*?)```", section) if "--restore" in block)))
 
 

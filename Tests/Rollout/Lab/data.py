@@ -3,12 +3,12 @@
 import json
 import re
 
-from lab import ROOT, LabCase
+from lab import LabCase, guide_section
 
 
 def blocks(section: str, kind: str) -> list[str]:
     """The examples in a section of the guide."""
-    text = (ROOT / "docs/operating/changes.md").read_text().split(f"## {section}\n")[1].split("\n## ")[0]
+    text = guide_section(section)
     return re.findall(rf"(?s)```{kind}\n(.*?)```", text)
 
 

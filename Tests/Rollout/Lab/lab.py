@@ -38,6 +38,11 @@ def offered_command(said, word):
     return lines[0]
 
 
+def guide_section(title):
+    """The text below this heading of the guide to renames, moves and repairs."""
+    return (ROOT / "docs/operating/changes.md").read_text().split(f"## {title}\n")[1].split("\n## ")[0]
+
+
 def figure(name, value):
     print(f"\nfigure: {name} {value}", flush=True)
 

@@ -3,7 +3,7 @@
 import os
 import re
 
-from lab import HERE, ROOT, LabCase
+from lab import HERE, LabCase, guide_section
 
 ROWS = "select count(*), md5(string_agg(title, '' order by id)) from orders"
 
@@ -30,7 +30,7 @@ class NextDebian(LabCase):
 
     def test_the_manuals_commands_keep_every_row(self):
         lab = self.lab
-        section = (ROOT / "docs/operating/changes.md").read_text().partition("## Upgrade from Debian 12 to 13\n")[2].partition("\n## ")[0]
+        section = guide_section("Upgrade from Debian 12 to 13")
         dump, system, cluster, profile, cleanup = re.findall(r"```sh\n(.*?)```", section, re.DOTALL)
         lab.run(r"""git init -q; git config user.name operator; git config user.email operator@my.example
             printf '/out/\n/secrets/\n' >.gitignore; git add -A; git commit -qm Begin""")

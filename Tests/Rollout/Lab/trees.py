@@ -3,7 +3,7 @@
 import re
 import shutil
 
-from lab import ROOT, LabCase, eventually
+from lab import LabCase, eventually, guide_section
 
 SERVICE = """service: site
 program: {server: {source: ../../site, executable: serve}}
@@ -134,7 +134,7 @@ class FullDisk(SiteCase):
         self.write(WRITES)
         self.assertRegex(lab.deploy(status=1), r"(?s)ND015.*`imagegen-install gc`")
 
-        section = (ROOT / "docs/operating/changes.md").read_text().partition("## Free a full disk\n")[2].partition("\n## ")[0]
+        section = guide_section("Free a full disk")
         look, back, clean, restart = re.findall(r"```sh\n(.*?)```", section, re.DOTALL)
         self.assertRegex(lab.run(look), r"(?s)0 MiB free.*/var/tmp/ballast")
         self.assertEqual(self.there(FILL), ["0", "0"])
