@@ -48,6 +48,8 @@ public enum BuiltInImage {
       ("imagegen-fetch", Resource.imagegenFetch),
       ("imagegen-stage", Resource.imagegenStage),
       ("imagegen-follow", Resource.imagegenFollow),
+      ("imagegen-quote", Resource.imagegenQuote),
+      ("imagegen-boot-next", Resource.imagegenBootNext),
       ("nohup", Resource.nohup),
     ]
 
@@ -94,7 +96,7 @@ public enum BuiltInImage {
 
   /// A node's own members: who it is, what its profile says, whose keys may log in.
   public static func overlay(for node: Node) -> [ArchiveMember] {
-    let keys = node.access.authorizedKeys.map { $0.value + "\n" }.joined()
+    let keys = node.access.allKeys.map { $0.value + "\n" }.joined()
     return [
       text("etc/imagegen/node", facts(of: node)), text("etc/imagegen/links", LinkPlan(node.links).text),
       // Above them, because the archive makes folders that are not named with mode 0755.

@@ -71,4 +71,6 @@ imagegen-mark "$name" "$nonce" "$owner" "$state" "$issued" || refuse 7 "$name do
 # Whoever partitions the disks during this boot asks for these.
 awk '$4 == "format" { print $3 }' "$run/decided" >> "$run/wipe"
 : > "$run/claimed"
+# The server lets no claimed order expire. A report that does not arrive is repeated, and stops nothing.
+imagegen-tell claimed "nonce=$nonce"
 echo "${IMAGEGEN_DEVICES:-/dev}/$name"

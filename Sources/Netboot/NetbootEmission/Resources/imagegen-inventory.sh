@@ -1,6 +1,6 @@
 #!/bin/sh
-# imagegen-inventory: a line for each network card, each disk's path, and each storage or network device without a driver.
-# Written by imagegen.
+# imagegen-inventory: a line for each network card, each disk's path, each memory card or USB disk, and each storage or
+# network device without a driver. Written by imagegen.
 sys=${IMAGEGEN_SYS:-/sys}
 for card in "$sys"/class/net/*; do
   [ -e "$card/device" ] || continue
@@ -21,5 +21,9 @@ while read -r name serial _; do
     *:naa.*) echo "LINK $name:wwn-0x${id#naa.}" ;;
     vd*:none:*) ;;
     vd*) echo "LINK $name:virtio-$serial" ;;
+  esac
+  # Not by the kernel's `removable`, which a disk in a hot-swap bay may have too.
+  case $(cat "$sys/block/$name/device/type" 2> /dev/null):$(readlink "$sys/block/$name") in
+    SD:* | */usb[0-9]*) echo "REMOVABLE $name" ;;
   esac
 done < "${IMAGEGEN_RUN:-/run/imagegen}/disks"

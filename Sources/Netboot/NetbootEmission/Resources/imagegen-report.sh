@@ -34,9 +34,9 @@ fi
 query() { tr -d '\n' | tr -c 'A-Za-z0-9._:,/-' + | cut -c 1-2000; }
 listed() { sed -n "s/^$1 \([^ ]*\).*/\1,/p" "$run/inventory" | query; }
 if [ -d /sys/firmware/efi ]; then more=firmware=uefi; else more=firmware=bios; fi
-more="$more&product=$(cat /sys/class/dmi/id/product_name 2> /dev/null | query)&key=$key&reason=$(head -n 1 "$run/fit" | query)"
-more="$more&links=$(listed LINK)&undriven=$(listed UNDRIVEN)"
-rm -f "$run/untold"
+more="$more&product=$(cat /sys/class/dmi/id/product_name 2> /dev/null | query)&key=$key"
+more="$more&reason=$(imagegen-quote "$(head -n 1 "$run/fit")")"
+more="$more&links=$(listed LINK)&undriven=$(listed UNDRIVEN)&removable=$(listed REMOVABLE)"
 imagegen-tell fit "fit=$fit&mac=$mac&uuid=$uuid&serial=$serial&memory=$memory&disks=$(echo "${disks%,}" | query)&mark=${mark:-none}&$more"
 # The report of a finished installation may have been lost: the machine would stay armed forever.
 imagegen-installed --again

@@ -60,6 +60,10 @@ inside inspect
 # An operator may have disarmed the node since it booted.
 until order=$(imagegen-order); do sleep 5; done
 [ "$order" = same ] || exit 0
+# The download and the questions take time, in which a disk may come or go.
+matched=$(cat /run/imagegen/matched)
+[ "$(imagegen-disks)" = "$(cat /run/imagegen/disks)" ] || imagegen-report
+[ "$matched" = "$(cat /run/imagegen/matched)" ] || fail "the machine's disks have changed since they were examined"
 claim
 imagegen-stage claimed
 inside partition

@@ -26,19 +26,26 @@ install() {
     [ -s "$run/fit" ] || break
     sleep 2
   done
+  cp "$run/disks" "$run/tried"
   : > "$run/ready"
   cd /install && imagegen-fetch "$digest" install.cpio && cpio -i -d < install.cpio && sh ./prepare
 }
-# init starts this again when it is killed.
-if [ ! -e "$run/install.log" ]; then
-  if (install) > "$run/install.log" 2>&1; then
-    : > "$run/finished"
-  else
+attempts() {
+  until (install) > "$run/install.log" 2>&1; do
     tail -n 15 "$run/install.log" | while read -r line; do imagegen-say "  $line"; done
     imagegen-stage failed "$(tail -n 1 "$run/install.log")"
-    [ -e "$run/claimed" ] || imagegen-say "IMAGEGEN-UNCHANGED no disk was written; to start what is on them, restart without the installer"
-  fi &
-fi
+    [ ! -e "$run/claimed" ] || return
+    imagegen-say "IMAGEGEN-UNCHANGED no disk was written; to start what is on them, restart without the installer"
+    # Over ssh, the operator has been told of the failure, and decides what follows.
+    [ "$(imagegen-fact source)" = medium ] && [ -e "$run/tried" ] || return
+    while [ "$(imagegen-disks)" = "$(cat "$run/tried")" ]; do sleep 5 && imagegen-drivers; done
+    rm "$run/tried"
+    umount -l /debian /install 2> /dev/null
+  done
+  : > "$run/finished"
+}
+# init starts this again when it is killed.
+[ -e "$run/install.log" ] || attempts &
 until reason=$(imagegen-watch); do sleep 2; done
 imagegen-say "IMAGEGEN-RESTART $reason"
 sync
