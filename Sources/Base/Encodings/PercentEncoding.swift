@@ -9,4 +9,16 @@ public enum PercentEncoding {
       }
     }
   }
+
+  /// A percent sign without digits stays as it is.
+  public static func decode(_ text: Substring) -> String {
+    let pieces = text.split(separator: "%", omittingEmptySubsequences: false)
+    var bytes = Array(pieces[0].utf8)
+    for piece in pieces.dropFirst() {
+      let byte = UInt8(piece.prefix(2), radix: 16)
+      bytes.append(byte ?? UInt8(ascii: "%"))
+      bytes += piece.utf8.dropFirst(byte == nil ? 0 : 2)
+    }
+    return String(decoding: bytes, as: UTF8.self)
+  }
 }

@@ -1,3 +1,5 @@
+internal import Encodings
+
 /// Where a flake input comes from, in the attributes that Nix has for it: `type`, `owner`, `url`, `ref`, `dir`.
 public struct FlakeReference: Hashable, Sendable {
   public enum Kind: Hashable, Sendable {
@@ -57,7 +59,7 @@ public struct FlakeReference: Hashable, Sendable {
   public var absolutePath: String? {
     if kind == .path { return relativePath == nil ? self["path"] : nil }
     guard kind == .repository, let url = self["url"], url.hasPrefix("file://") else { return nil }
-    return Self.decoded(url.dropFirst("file://".count))
+    return PercentEncoding.decode(url.dropFirst("file://".count))
   }
 
   /// Whether both select the same content. Versions of Nix differ in which other attributes they keep in a lock.
@@ -70,7 +72,7 @@ public struct FlakeReference: Hashable, Sendable {
         ? !["type", "narHash", "lastModified", "revCount", "unpack"].contains(key)
         : keys.contains(key) && (key != "submodules" || value == "1")
     }
-    for key in ["url", "owner"] { selection[key] = selection[key].map { Self.decoded($0[...]) } }
+    for key in ["url", "owner"] { selection[key] = selection[key].map { PercentEncoding.decode($0[...]) } }
     selection["path"] = selection["path"]?.split(separator: "/").joined(separator: "/")
     return selection
   }
@@ -82,7 +84,10 @@ public struct FlakeReference: Hashable, Sendable {
     let words = rest.split(separator: "/").map(String.init)
     guard let first = words.first else { return nil }
     switch scheme {
-    case "path": return ["type": scheme, "path": decoded(rest.hasPrefix("///") ? rest.dropFirst(2) : rest)]
+    case "path":
+      return [
+        "type": scheme, "path": PercentEncoding.decode(rest.hasPrefix("///") ? rest.dropFirst(2) : rest),
+      ]
     case "github", "gitlab", "sourcehut":
       guard words.count > 1 else { return nil }
       return adding(words[2...], to: ["type": scheme, "owner": first, "repo": words[1]])
@@ -106,7 +111,7 @@ public struct FlakeReference: Hashable, Sendable {
     if let last = words.last, last.count == 40, last.allSatisfy(\.isHexDigit) {
       place["rev"] = words.popLast()
     }
-    if !words.isEmpty { place["ref"] = decoded(words.joined(separator: "/")[...]) }
+    if !words.isEmpty { place["ref"] = PercentEncoding.decode(words.joined(separator: "/")[...]) }
     return place
   }
 
@@ -114,17 +119,8 @@ public struct FlakeReference: Hashable, Sendable {
     let pairs = query.split(separator: "&").map { $0.split(separator: "=", maxSplits: 1) }.filter {
       $0.count == 2
     }
-    return Dictionary(pairs.map { (decoded($0[0]), decoded($0[1])) }) { first, _ in first }
-  }
-
-  private static func decoded(_ text: Substring) -> String {
-    let pieces = text.split(separator: "%", omittingEmptySubsequences: false)
-    var bytes = Array(pieces[0].utf8)
-    for piece in pieces.dropFirst() {
-      let byte = UInt8(piece.prefix(2), radix: 16)
-      bytes.append(byte ?? UInt8(ascii: "%"))
-      bytes += piece.utf8.dropFirst(byte == nil ? 0 : 2)
+    return Dictionary(pairs.map { (PercentEncoding.decode($0[0]), PercentEncoding.decode($0[1])) }) {
+      first, _ in first
     }
-    return String(decoding: bytes, as: UTF8.self)
   }
 }

@@ -18,6 +18,13 @@ public struct Netboot: Sendable {
     firmwareFiles.map(\.value).filter { $0.hasPrefix("firmware-") && !$0.contains("/") }
   }
 
+  /// What boards report whose maker has filled in nothing. Every such board would get the node's boot script.
+  public static let stockIdentities: Set<String> = [
+    "03000200-0400-0500-0006-000700080009", "00020003-0004-0005-0006-000700080009",
+    "12345678-1234-5678-90ab-cddeefaabbcc", "0123456789", "123456789", "1234567890", "none", "unknown",
+    "default string", "not specified", "system serial number", "to be filled by o.e.m.",
+  ]
+
   /// Makes one that is known by its cards alone.
   public init() {}
 }
@@ -53,6 +60,16 @@ public struct SystemUUID: Hashable, Comparable, Sendable, CustomStringConvertibl
     let digits = Set(text.utf8).subtracting([UInt8(ascii: "-")])
     guard digits != [UInt8(ascii: "0")], digits != [UInt8(ascii: "f")] else { return nil }
     description = text
+  }
+
+  private init(unchecked text: String) { description = text }
+
+  /// The same with its first three fields in the other byte order. Firmware, iPXE and Linux do not always agree on that.
+  public var swapped: SystemUUID {
+    let text: [UInt8] = Array(description.utf8)
+    let places: [Int] = [6, 7, 4, 5, 2, 3, 0, 1, 8, 11, 12, 9, 10, 13, 16, 17, 14, 15]
+    let start: [UInt8] = places.map { text[$0] }
+    return SystemUUID(unchecked: String(decoding: start + text[places.count...], as: UTF8.self))
   }
 
   public static func < (left: SystemUUID, right: SystemUUID) -> Bool { left.description < right.description }

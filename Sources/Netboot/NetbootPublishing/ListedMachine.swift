@@ -9,6 +9,8 @@ public struct ListedMachine: Sendable {
   private let seen: Sighting?
   /// Seconds since 1970.
   private let now: Int
+  /// The lines for its node file, if it has none.
+  private var profile: [String]?
 
   /// The published ones first.
   static func all(in plan: BootPlan, _ sightings: [MACAddress: Sighting], now: Int) -> [ListedMachine] {
@@ -17,8 +19,14 @@ public struct ListedMachine: Sendable {
       let own = machine.cards.compactMap { unknown.removeValue(forKey: $0.mac) }
       return ListedMachine(machine: machine, seen: own.max { $0.time < $1.time }, now: now)
     }
+    let uuids: [SystemUUID] =
+      known.compactMap { $0.machine?.uuid ?? $0.seen?.uuid } + unknown.values.compactMap(\.uuid)
+    var met: Set<SystemUUID> = []
+    let shared: Set<SystemUUID> = Set(uuids.filter { !met.insert($0).inserted })
     return known
-      + unknown.values.sorted { $0.mac < $1.mac }.map { ListedMachine(machine: nil, seen: $0, now: now) }
+      + unknown.values.sorted { $0.mac < $1.mac }.map {
+        ListedMachine(machine: nil, seen: $0, now: now, profile: $0.profile(without: shared))
+      }
   }
 
   private var mac: String { (seen?.mac ?? machine?.cards.first?.mac).map { "\($0)" } ?? "-" }
@@ -34,7 +42,9 @@ public struct ListedMachine: Sendable {
   private var stage: String? {
     machine?.state.armedNonce == nil || seen?.time ?? 0 < machine?.armedAt ?? 0 ? nil : seen?.stage
   }
-  private var profile: [String]? { machine == nil ? seen?.profile : nil }
+  private var leftAt: String? {
+    machine?.state.armedNonce == nil ? nil : seen?.leftAt.map { Timestamp(secondsSince1970: $0).text }
+  }
 
   public static let columns = ["MACHINE", "MAC", "STATE", "LAST SEEN", "FITS", "ARMED SINCE", "AGE"]
 
@@ -63,10 +73,18 @@ public struct ListedMachine: Sendable {
           + (expiry < now
             ? "expired at \(time); arm it again with --expires, or disarm it" : "expires at \(time)"))
     }
-    lines += (seen?.undriven ?? []).map { "\(name): the image lacks a driver or file for \($0)" }
-    if let profile {
+    if let leftAt {
       lines.append(
-        "\(name): no profile has this \(seen?.product ?? "machine"); check these lines and add them to a node:"
+        "\(name): it restarted for its order at \(leftAt) and has not returned; "
+          + "if it has started from its disk, let it boot from the network again")
+    }
+    lines += (seen?.undriven(missedBy: machine) ?? []).map {
+      "\(name): the image lacks a driver or file for \($0)"
+    }
+    if let profile {
+      let label: String = seen?.serial.map { " with the serial number \($0)" } ?? ""
+      lines.append(
+        "\(name): no profile has this \(seen?.product ?? "machine")\(label); check these lines and add them to a node:"
       )
       lines += profile.map { "  " + $0 }
     }
@@ -90,6 +108,7 @@ public struct ListedMachine: Sendable {
       "stage": stage.map(JSONValue.string), "product": seen?.product.map(JSONValue.string),
       "memory": seen?.memory.map(JSONValue.integer), "disks": disks.map(JSONValue.array),
       "undriven": seen.map { .strings($0.undriven) }, "hostKeyHint": seen?.hostKey.map(JSONValue.string),
+      "serial": seen?.serial.map(JSONValue.string), "leftAt": leftAt.map(JSONValue.string),
       "profile": profile.map { .strings($0) },
     ])
   }

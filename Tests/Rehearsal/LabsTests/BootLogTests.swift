@@ -95,6 +95,16 @@ import Testing
     }
   }
 
+  @Test(arguments: [
+    ("fit?fit=yes&memory=1", "fits its profile"),
+    ("fit?fit=no&reason=a+b", "does not fit its profile: a b"),
+    ("stage?stage=failed:+a%3Db%1B%0A", "installation: failed: a=b"),
+  ])
+  func `a report is printed in words`(report: String, words: String) throws {
+    let event = try #require(try log().event(ofWeb: web("/report/node01/" + report, status: 204)))
+    #expect(event.text.hasSuffix("  \(words)\n"))
+  }
+
   @Test func segmentsAreRead() throws {
     let segment = try LabSegment("230.0.0.1:1234", local: "127.0.0.1")
     #expect(segment.group == "230.0.0.1" && segment.port == 1234)

@@ -9,8 +9,10 @@ public struct Sighting: Hashable, Sendable {
 
   private static let keys = [
     "time", "fit", "reason", "stage", "product", "uuid", "serial", "memory", "firmware", "disks", "links",
-    "undriven", "key",
+    "undriven", "key", "removable", "left",
   ]
+  /// Those that may have commands for the operator.
+  private static let sentences: Set<String> = ["reason", "stage"]
 
   /// Seconds since 1970.
   public var time: Int { facts["time"].flatMap { Int($0) } ?? 0 }
@@ -21,16 +23,33 @@ public struct Sighting: Hashable, Sendable {
   /// How far its installation is.
   public var stage: String? { text("stage") }
   public var product: String? { text("product") }
+  /// When it restarted for an order, if it has not reported since.
+  public var leftAt: Int? { facts["left"].flatMap { Int($0) } }
+  public var uuid: SystemUUID? { facts["uuid"].flatMap(SystemUUID.init) }
+  /// That of its firmware, which the label on its chassis shows.
+  public var serial: String? { facts["serial"] }
   public var memory: Int? { facts["memory"].flatMap { Int($0) } }
   /// The fingerprint of its SSH host key.
   public var hostKey: String? { facts["key"] }
   /// `network:14e4:168e`, `firmware:FILE`.
   public var undriven: [String] { list("undriven").map(String.init) }
 
-  public var disks: [BootMachine.Disk] {
+  public var disks: [BootMachine.Disk] { disks(except: []) }
+
+  /// Those of `undriven` that a node may miss. A machine that fits has its disks, and has reported through one card.
+  public func undriven(missedBy machine: BootMachine?) -> [String] {
+    guard let machine, fits == true else { return undriven }
+    return undriven.filter {
+      $0.hasPrefix("firmware:") || $0.hasPrefix("network:") && machine.cards.count > 1
+    }
+  }
+
+  private func disks(except names: [Substring]) -> [BootMachine.Disk] {
     list("disks").compactMap { entry in
       let parts = entry.split(separator: ":")
-      guard parts.count >= 3, let bytes = parts.last.flatMap({ Int($0) }) else { return nil }
+      guard parts.count >= 3, !names.contains(parts[0]), let bytes = parts.last.flatMap({ Int($0) }) else {
+        return nil
+      }
       let serial = parts.dropFirst().dropLast().joined(separator: ":")
       let link = list("links").first { $0.hasPrefix(parts[0] + ":") }?.dropFirst(parts[0].count + 1)
       return BootMachine.Disk(
@@ -40,36 +59,49 @@ public struct Sighting: Hashable, Sendable {
     }
   }
 
-  /// The lines that a node file for this machine needs.
-  public var profile: [String] {
+  /// The lines that a node file for this machine needs. They name the disk to wipe only where there is no choice.
+  ///
+  /// - Parameter shared: UUIDs that several machines have.
+  public func profile(without shared: Set<SystemUUID>) -> [String] {
     var lines = ["mac: \"\(mac)\""]
-    if let uuid = facts["uuid"].flatMap(SystemUUID.init) { lines.append("netboot: {uuid: \(uuid)}") }
+    if let uuid, !shared.contains(uuid), !Netboot.stockIdentities.contains(uuid.description) {
+      lines.append("netboot: {uuid: \(uuid)}")
+    }
     if let memory, memory < 4 << 30 { lines.append("machine: {memory: \(memory >> 20)MiB}") }
-    for (index, disk) in disks.filter({ $0.bytes >= 1 << 30 }).enumerated() {
+    let large: [BootMachine.Disk] = disks.filter { $0.bytes >= 1 << 30 }
+    let fixed: [BootMachine.Disk] = disks(except: list("removable")).filter(large.contains)
+    if fixed.count != 1, !large.isEmpty { lines.append("# choose the system disk:") }
+    for disk in large {
       let serial = disk.serial.map { "serial: \"\($0)\", " } ?? ""
+      let note: String = fixed.contains(disk) ? "" : "  # a memory card or a USB disk"
       lines.append(
         """
-        \(index == 0 ? "" : "# or ")disk: {layout: single-ext4, device: "\(disk.device)", \(serial)size: \(disk.bytes >> 30)GiB, \
-        firmware: \(facts["firmware"] == "bios" ? "bios" : "uefi"), volumes: {root: rest}}
+        \(fixed == [disk] ? "" : "# ")disk: {layout: single-ext4, device: "\(disk.device)", \(serial)size: \(disk.bytes >> 30)GiB, \
+        firmware: \(facts["firmware"] == "bios" ? "bios" : "uefi"), volumes: {root: rest}}\(note)
         """)
     }
     return lines
   }
 
-  private func text(_ key: String) -> String? { facts[key]?.replacing("+", with: " ") }
+  private func text(_ key: String) -> String? { facts[key].map(ReportText.sentence) }
   private func list(_ key: String) -> [Substring] { facts[key]?.split(separator: ",") ?? [] }
 
   /// Adds the reports of an access log to what is known.
   ///
   /// - Parameter now: The time of lines that have none.
   public static func update(_ known: inout [MACAddress: Sighting], from log: String, now: Int) {
-    for line in ReportLine.all(in: log) where ["fit", "stage"].contains(line.what) {
+    for line in ReportLine.all(in: log) where ["fit", "stage", "left"].contains(line.what) {
       guard let mac = line["mac"].flatMap(MACAddress.init) else { continue }
       let time = line.time ?? now
       guard time >= known[mac]?.time ?? 0 else { continue }
+      if line.what == "left" {
+        if known[mac]?.isRetired == false { known[mac]?.facts["left"] = "\(time)" }
+        continue
+      }
       var sighting = Sighting(mac: mac) { line[$0] }
       if line.what == "stage" { sighting.facts.merge(known[mac]?.facts ?? [:]) { new, _ in new } }
       sighting.facts["time"] = "\(time)"
+      sighting.facts["left"] = nil
       known[mac] = sighting
     }
   }
@@ -82,12 +114,13 @@ public struct Sighting: Hashable, Sendable {
   /// Whether the machine has not been seen since it was retired.
   public var isRetired: Bool { facts.count == 1 }
 
-  /// Keeps only characters that mean nothing to a terminal or inside a quoted YAML string.
+  /// Keeps only characters that mean nothing to a terminal, and outside of sentences nothing in a quoted YAML string.
   private init(mac: MACAddress, value: (String) -> String?) {
     self.mac = mac
     for key in Self.keys {
+      let isSentence: Bool = Self.sentences.contains(key)
       let text = (value(key) ?? "").prefix(4096).filter {
-        $0.isASCII && ($0.isLetter || $0.isNumber || "._:,/+-".contains($0))
+        ReportText.isPrintable($0) && (isSentence || $0.isLetter || $0.isNumber || "._:,/+-".contains($0))
       }
       if !text.isEmpty { facts[key] = text }
     }

@@ -1,4 +1,5 @@
 public import Encodings
+internal import NetbootEmission
 
 /// Something that a boot server did for a machine.
 public struct BootEvent: Hashable, Sendable {
@@ -53,7 +54,8 @@ public struct BootEvent: Hashable, Sendable {
   public var text: String {
     let who = node ?? mac ?? address ?? "-"
     let what = bytes.map { "\($0)" } ?? "-"
-    let words = [path ?? address ?? "", problem.map { "(\($0))" } ?? ""].filter { !$0.isEmpty }
+    let subject: String? = step == .report ? path.map(ReportText.summary) : path
+    let words = [subject ?? address ?? "", problem.map { "(\($0))" } ?? ""].filter { !$0.isEmpty }
     return Self.column(who, 10) + Self.column(step.rawValue, 7)
       + String(repeating: " ", count: max(0, 11 - what.utf8.count))
       + what + "  " + words.joined(separator: "  ") + "\n"

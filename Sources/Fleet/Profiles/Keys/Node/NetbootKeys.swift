@@ -65,7 +65,7 @@ extension NodeSchema {
   private static let uuid = ScalarType(
     "a UUID such as 3f1e0a52-7a4b-4c39-9d5e-0a1b2c3d4e5f that only this machine has",
     pattern: "^[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}$", isUnique: true
-  ) { SystemUUID($0) != nil && !stockIdentities.contains($0.lowercased()) }
+  ) { SystemUUID($0) != nil && !Netboot.stockIdentities.contains($0.lowercased()) }
 
   private static let serial: ScalarType = ScalarType(
     "a serial number that only this machine has"
@@ -73,15 +73,8 @@ extension NodeSchema {
     // VMware's have spaces.
     let isName: Bool = Grammar.fileName.accepts(text.replacing(" ", with: "_"))
     return isName && !text.hasPrefix(" ") && !text.hasSuffix(" ")
-      && !stockIdentities.contains(text.lowercased())
+      && !Netboot.stockIdentities.contains(text.lowercased())
   }
-
-  /// What boards report whose maker has filled in nothing. Every such board would get the node's boot script.
-  private static let stockIdentities: Set<String> = [
-    "03000200-0400-0500-0006-000700080009", "00020003-0004-0005-0006-000700080009",
-    "12345678-1234-5678-90ab-cddeefaabbcc", "0123456789", "123456789", "1234567890", "none", "unknown",
-    "default string", "not specified", "system serial number", "to be filled by o.e.m.",
-  ]
 
   private static let place = ScalarType(
     "an absolute path, or one relative to the fleet's directory", pattern: "^[^ ]+$"
