@@ -304,8 +304,9 @@ extension NodeRule {
         "ND035", "clock-not-synchronised",
         finds: "A clock that the kernel does not report as synchronised.",
         why: "Certificates, leases and elections fail when the clocks of nodes drift apart.",
-        example: "the clock is not synchronised",
-        instead: "timedatectl set-ntp true  # on the node; then wait until it has synchronised",
+        example: "the clock is not synchronised with a time server",
+        instead:
+          "timedatectl set-ntp true  # on the node; if that is on, check gateway, dns and ntp of its network",
         skipWhen: "The clock is right by other means, such as the host of a virtual machine or container.")
     case .date:
       NodeManual(

@@ -27,21 +27,32 @@ extension ToolTable {
 
 extension ParsedArguments {
   /// `--mirror`: a URL as it is, a file with its absolute path, as mmdebstrap runs in another directory.
-  var mirror: String? { value("mirror").map { $0.contains("://") ? $0 : WorkingFolder().absolute($0) } }
+  func mirror() throws(CommandFailure) -> String? {
+    guard let mirror = value("mirror") else { return nil }
+    guard let end = mirror.firstRange(of: "://")?.lowerBound else { return WorkingFolder().absolute(mirror) }
+    let scheme: String = mirror[..<end].split(separator: " ").last.map(String.init) ?? ""
+    // Packages add further schemes to apt. The rest of the URL may have a password.
+    let isKnown: Bool = ["http", "https", "file"].contains(scheme)
+    guard isKnown || !scheme.isEmpty && (try? HostFile.status("/usr/lib/apt/methods/" + scheme)) != nil else {
+      throw .usage("--mirror begins with \(scheme)://, which apt does not know", help: Self.mirrorHelp)
+    }
+    return mirror
+  }
+
+  private static let mirrorHelp: String =
+    "give --mirror a URL such as http://deb.debian.org/debian, or a file of apt sources"
 
   /// `--mirror` and `--allow-key`.
   func rootOptions() throws(CommandFailure) -> RootOptions {
     var options = RootOptions()
     options.allowedKeys = values("allow-key")
-    guard let mirror else { return options }
+    guard let mirror = try mirror() else { return options }
     if mirror.hasPrefix("/") {
       do throws(HostError) {
         options.mirror = .sources(
           String(decoding: try HostFile.readStream(mirror, limit: 1 << 20), as: UTF8.self))
       } catch {
-        throw CommandFailure(
-          status: .environment, message: error.message,
-          help: "give --mirror a URL such as http://deb.debian.org/debian, or a file of apt sources")
+        throw CommandFailure(status: .environment, message: error.message, help: Self.mirrorHelp)
       }
     } else {
       // mmdebstrap also takes a line of sources.list.

@@ -51,6 +51,13 @@ class Orders(ProjectCase):
         fleet.write_text(whole)
         self.assertEqual(self.project.json(*ISO)["diagnostics"], [])
 
+    def test_a_mirror_needs_a_scheme_that_apt_knows(self):
+        for mirror in "htp://me:hidden@mirror.invalid/debian", "deb htps://mirror.invalid trixie main", "://mirror.invalid":
+            said = self.project.run(*ISO, "--mirror", mirror, status=2)[1]
+            self.assertNotIn("hidden", said)
+        for mirror in re.search(r"such as (\S+),", said)[1], "copy:///srv/debian", "deb [trusted=yes] https://mirror.invalid trixie main":
+            self.project.run(*ISO, "--mirror", mirror)
+
     def test_a_missing_file_of_sources_is_named(self):
         self.assertIn("sources.lst", self.project.run(*ISO, "--mirror", "sources.lst", status=3)[1])
 

@@ -12,8 +12,10 @@ extension Inspection {
         help: "set the clock, for example with `timedatectl set-ntp true`")
     } else if tree.calls.isClockSet() == 0 {
       refuse(
-        .clockSource, "the clock is not synchronised",
-        help: "start a time service such as systemd-timesyncd and wait until it has synchronised")
+        .clockSource, "the clock is not synchronised with a time server",
+        help:
+          "check with `timedatectl` that a time service runs, and that the node reaches its time server on UDP port 123"
+      )
     }
   }
 
