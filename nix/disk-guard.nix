@@ -30,12 +30,20 @@ let
   # What messages and `--wipe` call a disk.
   called = name: if said ? ${name} then name else cfg.${name}.device;
   kept = disk: disk.keep or [ ];
-  facts = each (
+  isSystem = name: name == "main" || builtins.attrNames cfg == [ name ];
+  diskFacts = each (
     name: disk:
     "disk ${called name} ${disk.device} ${if disk.serial == null then "-" else disk.serial} ${toString disk.bytes}\n"
-    + lib.optionalString (name == "main" || builtins.attrNames cfg == [ name ]) "system ${called name}\n"
+    + lib.optionalString (isSystem name) "system ${called name}\n"
     + lib.concatStrings (map (content: "keep ${name} ${content}\n") (kept disk))
+    + lib.optionalString (disk.label or null != null) "label ${name} ${disk.label}\n"
   );
+  # A disko file may name a partition as its disk, whose own volume group would then seem to be on another.
+  groups = if said == { } then [ ] else plan.groups;
+  facts =
+    diskFacts
+    + lib.concatStrings (map (group: "group ${group.name}\n") groups)
+    + lib.optionalString (config.imagegen.refusesUnrecognisedDisks or false) "unrecognised refuse\n";
   # As functions: some of disko's scripts are copied to a machine without what they refer to.
   rule = lib.concatStrings (
     map (name: "imagegen-${name}() (\n${builtins.readFile (./disk-guard + "/imagegen-${name}.sh")})\n") [
@@ -73,6 +81,7 @@ let
         "gpt"
         "zfs"
       ];
+      role = lib.optionalString (said ? ${name} && !isSystem name) (name + lib.optionalString (kept disk != [ ]) " keep");
     in
     ''
       name=$(name_of ${lib.escapeShellArg disk.device})
@@ -83,7 +92,7 @@ let
       if [ "$verdict" = format ]; then
         printf '%s\n' ${lib.escapeShellArg disk.device} >> "$run/wipe"
         if ! is_claimed "$name"; then
-          ${if hasTable && owner != null then "own" else "imagegen-forget"} "$name" > /dev/null || exit
+          ${if hasTable && owner != null then "own" else "imagegen-forget"} "$name" ${lib.escapeShellArg role} > /dev/null || exit
         fi
       fi
     '';
@@ -140,11 +149,11 @@ let
     # `imagegen install` claims the disk in that image, and says so here after kexec.
     if [ -e "$run/carried" ]; then claims=yes; fi
     if [ -n "$claims" ] && [ ! -e "$run/claimed" ]; then imagegen-claim > /dev/null || stop ""; fi
-    is_claimed() { [ -n "$claims" ] && imagegen-mark "$1" | grep -q '^IMAGEGEN-OWNER '; }
+    is_claimed() { [ -n "$claims" ] && imagegen-mark "$1" | grep -q -x 'IMAGEGEN-STATE claimed'; }
     # The first call gives the installation a number of its own.
     own() {
       nonce=$(head -c 16 /dev/urandom | od -A n -t x1 | tr -d ' \n')
-      imagegen-mark "$1" "$nonce" "$owner" claimed && imagegen-mark "$1" "$nonce" "$owner" installed
+      imagegen-mark "$1" "$nonce" "$owner" claimed && imagegen-mark "$1" "$nonce" "$owner" installed "" "$2"
     }
     ${each record}
     ) || exit
@@ -223,6 +232,11 @@ in
               default = 0;
               description = "The capacity the layout was planned for; any without.";
             };
+            label = lib.mkOption {
+              type = lib.types.nullOr lib.types.str;
+              default = null;
+              description = "What the label of its first partition begins with, if that is not disk-NAME-.";
+            };
             keep = lib.mkOption {
               type = lib.types.listOf lib.types.str;
               default = [ ];
@@ -250,6 +264,11 @@ in
       type = lib.types.nullOr lib.types.str;
       default = null;
       description = "FLEET/NODE: disks that another node was installed on are refused.";
+    };
+    refusesUnrecognisedDisks = lib.mkOption {
+      type = lib.types.bool;
+      default = false;
+      description = "Whether a further disk that has data without any signature needs --wipe.";
     };
     diskFirmware = lib.mkOption {
       type = lib.types.nullOr lib.types.str;

@@ -19,11 +19,21 @@ public enum DiskGuard {
       "disk \($0.name.value) \($0.device.value) \($0.expectedSerial ?? "-") \($0.size.value.bytes)"
     }
     if let disk = node.systemDisk { lines.append("system \(disk.name.value)") }
-    guard let request = node.disk, request.others.contains(where: { $0.keep != nil }) else { return lines }
-    return lines
-      + (DiskPlanner.plan(request).value?.disks ?? []).flatMap { disk in
-        disk.keptContents.map { "keep \(disk.name.value) \($0)" }
-      }
+    if refusesUnrecognisedDisks(of: node) { lines.append("unrecognised refuse") }
+    guard let request = node.disk, let plan = DiskPlanner.plan(request).value else { return lines }
+    for disk in plan.disks {
+      lines += disk.keptContents.map { "keep \(disk.name.value) \($0)" }
+      if let label = disk.unusualLabel { lines.append("label \(disk.name.value) \(label)") }
+    }
+    return lines + plan.volumeGroups.map { "group \($0.name.value)" }
+  }
+
+  /// Whether data without any signature saves a further disk that has no `keep`. Earlier versions called that blank.
+  public static func refusesUnrecognisedDisks(of node: Node) -> Bool {
+    guard node.ownDisks != nil || node.machineDisks.count > 1, let version = node.toolVersion else {
+      return false
+    }
+    return version >= DottedVersion("0.4.0")
   }
 }
 

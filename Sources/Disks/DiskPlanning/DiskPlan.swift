@@ -90,6 +90,8 @@ public struct DiskPlan: Sendable {
     public var content: Content?
     /// Set where an installation formats it only while it is blank.
     public var keep: Origin?
+    /// Whether only the installer of Debian has its device.
+    public var isNamedBySerial: Bool = false
 
     /// What it holds, with the number of each partition; 0 stands for the whole disk.
     public var parts: [(number: Int, content: Content?)] {

@@ -211,13 +211,13 @@ extension DiskPlanner {
     var serials: [String: Sourced<String>] = [:]
     for disk in disks {
       let path = disk.device.value.description
-      if !["/dev/disk/by-id/", "/dev/disk/by-path/"].contains(where: path.hasPrefix) {
+      if !disk.isNamedBySerial, !["/dev/disk/by-id/", "/dev/disk/by-path/"].contains(where: path.hasPrefix) {
         report.add(
           Diagnostic(
             .deviceNotByID, "\(path) may be a different disk after the next boot",
             at: disk.device.span, help: "use its /dev/disk/by-id link"))
       }
-      if let first = devices.updateValue(disk.device, forKey: disk.device.value) {
+      if !disk.isNamedBySerial, let first = devices.updateValue(disk.device, forKey: disk.device.value) {
         report.add(
           Diagnostic(
             .diskTwice, "another disk of this node already uses \(path)", at: disk.device.span,

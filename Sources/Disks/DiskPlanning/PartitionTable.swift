@@ -12,7 +12,7 @@ struct PartitionTable {
   init(_ disk: DiskRequest.Disk, isFirst: Bool) {
     self.disk = DiskPlan.Disk(
       name: disk.name, device: disk.device, serial: disk.serial, size: disk.size, partitions: [],
-      label: disk.label, content: disk.content, keep: disk.keep)
+      label: disk.label, content: disk.content, keep: disk.keep, isNamedBySerial: disk.isNamedBySerial)
     geometry = Geometry(bytes: disk.size.value.bytes)
     self.isFirst = isFirst
     isArray = false

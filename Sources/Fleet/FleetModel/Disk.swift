@@ -139,6 +139,13 @@ public struct DiskRequest: Sendable {
     public var content: DiskContent?
     /// Set where an installation formats it only while it is blank.
     public var keep: Origin?
+    /// Whether the profile has no `device`. That is then a link which only the installer of Debian has.
+    public var isNamedBySerial: Bool = false
+
+    /// The device, if the profile has one.
+    public var statedDevice: TargetPath? { isNamedBySerial ? nil : device.value }
+    /// What the profile names it by, for people.
+    public var designation: String { statedDevice?.description ?? "serial \(serial?.value ?? "")" }
 
     /// Makes a disk.
     public init(
@@ -246,6 +253,8 @@ public struct DiskRequest: Sendable {
   public var device: Sourced<TargetPath>
   /// The serial number the disk must have; the launch script gives it to QEMU's disk.
   public var serial: Sourced<String>?
+  /// See `Disk.isNamedBySerial`.
+  public var isNamedBySerial: Bool = false
   /// The disk's capacity: the plan must fit, the node's must be at least this.
   public var size: Sourced<ByteCount>
   /// What the firmware boots from.
@@ -311,6 +320,7 @@ public struct DiskRequest: Sendable {
       name: Sourced(.main, .standard("disk.name")), device: device, serial: serial, size: size,
       volumes: [])
     disk.label = label
+    disk.isNamedBySerial = isNamedBySerial
     disk.partitions = partitions
     disk.content = content
     return disk

@@ -98,7 +98,7 @@ public struct PlacedNode: Sendable {
 
   /// Virtual machines have emulated SATA and SAS controllers too, for which the cloud kernel has no drivers.
   public var takesCloudKernel: Bool {
-    node.seemsVirtual
+    node.seemsVirtual && !node.machineDisks.contains(where: \.isNamedBySerial)
       && !node.machineDisks.contains { disk in
         ["ata", "scsi", "usb", "wwn"].contains {
           disk.device.value.description.hasPrefix("/dev/disk/by-id/\($0)-")

@@ -129,7 +129,7 @@ public enum ImageFitness {
 
   private static func needs(of node: Node) -> [Need] {
     var needs: [Need] = []
-    for disk in node.machineDisks {
+    for disk in node.machineDisks where !disk.isNamedBySerial {
       let path = disk.device.value.description
       let last = path.split(separator: "/").last.map(String.init) ?? path
       let what = "disk \(path)"

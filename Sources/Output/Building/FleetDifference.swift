@@ -101,7 +101,7 @@ public struct FleetDifference {
       node: "\(part.context.fleet.name.value)/\(name)",
       entries: changes.map { entry($0, NodeBuilding.meaning(of: $0, on: node)) },
       notCompared: secrets.notCompared,
-      disks: node.machineDisks.map(\.device.value.description),
+      disks: node.machineDisks.map(\.designation),
       units: NodeUnits.table(for: node))
   }
 

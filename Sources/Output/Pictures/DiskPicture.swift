@@ -260,8 +260,8 @@ public struct DiskPicture {
   private func subtitle(_ disk: DiskPlan.Disk) -> String {
     if isNarrow { return "\(Self.size(disk.size.value.bytes)), GPT, \(plan.firmware.value.rawValue)" }
     let serial = disk.serial.map { ", serial number \($0.value)" } ?? ""
-    return
-      "\(disk.device.value), \(Self.size(disk.size.value.bytes)), GPT, \(plan.firmware.value.rawValue)\(serial)"
+    let device: String = disk.isNamedBySerial ? "" : "\(disk.device.value), "
+    return "\(device)\(Self.size(disk.size.value.bytes)), GPT, \(plan.firmware.value.rawValue)\(serial)"
   }
 
   /// Where parts truly begin and end, a pixel at least.

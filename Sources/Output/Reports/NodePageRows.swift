@@ -28,7 +28,7 @@ struct NodePageRows {
       ("Roles", node.roles.map(\.value.description).joined(separator: ", ")),
       ("Joins its cluster through", node.isInCluster ? node.mode.value.rawValue : ""),
       ("Addresses", addresses.joined(separator: ", ")),
-      ("Disk", node.disk.map { "\($0.device.value), \($0.size.value)" } ?? ""),
+      ("Disk", node.disk.map { "\($0.first.designation), \($0.size.value)" } ?? ""),
       ("Services", "\(node.services.count), in \(units.count) unit\(units.count == 1 ? "" : "s")"),
       ("Ports", ports.isEmpty ? "" : "\(ports.count), \(open) of them reached from other machines"),
       ("Most exposed", worst.map { "\($0.name), \(Self.score($0.exposure ?? 0))" } ?? ""),
@@ -163,12 +163,12 @@ struct NodePageRows {
       }
     }
     let whole: [HTML.Cell] = [
-      .code(disk.device.value.description), .words(disk.size.value.description),
+      .code(disk.first.designation), .words(disk.size.value.description),
       .words("\(disk.layout.value.rawValue), \(disk.firmware.value.rawValue)"), .words(""),
     ]
     if disk.layout.value == .custom {
       let others = disk.others.map { other -> [HTML.Cell] in
-        [.code(other.device.value.description), .words(other.size.value.description), .words(""), .words("")]
+        [.code(other.designation), .words(other.size.value.description), .words(""), .words("")]
       }
       return [whole] + others + disk.mountedVolumes.map(volume)
     }
@@ -186,7 +186,7 @@ struct NodePageRows {
     let others = disk.others.flatMap { other -> [[HTML.Cell]] in
       [
         [
-          .code(other.device.value.description), .words(other.size.value.description),
+          .code(other.designation), .words(other.size.value.description),
           .words(other.volumes.isEmpty ? "part of the layout" : "with volumes of its own"), .words(""),
         ]
       ] + other.volumes.map(volume)

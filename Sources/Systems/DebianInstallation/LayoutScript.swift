@@ -65,7 +65,9 @@ struct LayoutScript: Sendable {
     for (index, disk) in plan.disks.enumerated() {
       keeping = disk.keptName
       let device = disk.device.value.description
-      if index > 0 { lines.append(line([disk.partitions.isEmpty ? "unmark" : "own", device])) }
+      if index > 0 {
+        lines.append(line(disk.partitions.isEmpty ? ["unmark", device] : ["own", device, disk.role]))
+      }
       if disk.partitions.contains(where: { $0.type == .biosBoot }) {
         formatting.append(line(["boots_bios", device]))
       }

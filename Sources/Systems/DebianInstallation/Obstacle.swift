@@ -77,6 +77,12 @@ package struct Obstacle: Error {
     if let type = plan.partitions.compactMap(\.hybridType).first {
       add("a hybrid MBR is only available on NixOS", type.span, "remove it")
     }
+    for disk in plan.disks where disk.isNamedBySerial {
+      guard case .swap(let swap)? = disk.content, swap.isEncrypted.value else { continue }
+      add(
+        "every boot must find the encrypted swap space on disk \(disk.name.value), which has no UUID",
+        disk.device.span, "add its `device`")
+    }
     for content in plan.contents {
       if case .encrypted(let luks) = content, let file = luks.keyFile {
         add("a key file is only available on NixOS", file.span, "use a secret")

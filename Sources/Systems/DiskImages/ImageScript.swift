@@ -19,7 +19,7 @@ extension ImagePlan {
     lines += all.sorted { ($0.mount?.place ?? "") > ($1.mount?.place ?? "") }.compactMap(filling)
     lines.append(["bios", Self.file(of: 0), "\(bios.sectors.lowerBound)", "\(esp.number)"])
     lines += plan.disks.indices.filter { !plan.disks[$0].partitions.isEmpty }.map {
-      ["mark", Self.file(of: $0), identity]
+      ["mark", Self.file(of: $0), identity, plan.disks[$0].role]
     }
     lines += converted.enumerated().map { ["qcow2", Self.file(of: $0), $1] }
     return lines.map { $0.map(shellWord).joined(separator: " ") + "\n" }.joined()

@@ -22,6 +22,6 @@ extension [OrderedDisk] {
 
 extension OrderedDisk {
   fileprivate var cells: [String] {
-    ["\(node)", "\(disk.device.value)", disk.serial?.value ?? "-", "\(disk.size.value)"]
+    ["\(node)", disk.statedDevice?.description ?? "-", disk.serial?.value ?? "-", "\(disk.size.value)"]
   }
 }

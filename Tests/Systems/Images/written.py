@@ -129,10 +129,10 @@ class Spread(unittest.TestCase):
         self.assertTrue(self.answer["hasRelease"])
 
     def test_each_disk_is_marked_as_the_nodes(self) -> None:
-        for image in self.first, self.second:
+        for image, role in (self.first, b""), (self.second, b"IMAGEGEN-ROLE logs\n"):
             with image.open("rb") as disk:
                 disk.seek(255 * 4096)
-                self.assertEqual(disk.read(4096).rstrip(b"\0"), b"IMAGEGEN-OWNER shop/web1\nIMAGEGEN-STATE installed\n")
+                self.assertEqual(disk.read(4096).rstrip(b"\0"), b"IMAGEGEN-OWNER shop/web1\nIMAGEGEN-STATE installed\n" + role)
 
     def test_it_gets_security_updates_and_can_be_repaired_at_either_console(self) -> None:
         self.assertEqual([line.split()[2:] for line in read(self.volumes[""], "/etc/apt/sources.list").splitlines()],

@@ -37,9 +37,40 @@ ends() {
 }
 # Without that byte, only the status of the reading may be left.
 ends_are_all() { [ "$({ ends; printf %s $?; } | tr -d "$1" | tr -c 0 x)" = 0 ]; }
-# blkid is also silent about a damaged table, and about encrypted data without a header.
-is_blank() { [ -z "$content" ] && { ends_are_all '\000' || ends_are_all '\377'; }; }
-is_to_be_kept() { imagegen-fact keep | cut -d ' ' -f 1 | grep -q -x -F -e "$disk"; }
+has_clear_ends() { ends_are_all '\000' || ends_are_all '\377'; }
+marked() { printf '%s\n' "$mark" | sed -n "s/^IMAGEGEN-$1 //p"; }
+is_kept() { imagegen-fact keep | cut -d ' ' -f 1 | grep -q -x -F -e "$1"; }
+is_in_profile() { cut -d ' ' -f 1 "$run/matched" | grep -q -x -F -e "$1"; }
+has_identity() { [ "$(column "$disk" 3 < "$run/wanted")" != - ] || [ "${device#/dev/disk/by-id/}" != "$device" ]; }
+
+# Prints a signature that blkid passes over: a damaged one, the copy of a table, or that of a lost first partition.
+remains() (
+  signatures=$(wipefs --no-act --force --parsable "$devices/$name" 2> /dev/null) && probe "$devices/$name" --offset 1048576 || exit
+  {
+    printf '%s\n' "$signatures" | sed '/^#/d; s/.*,//'
+    field TYPE
+    is_named "$disk" || marked OWNER | sed 's/^/the mark of /'
+  } | sed -n '/./{p;q;}'
+)
+# Whether data without any signature saves this disk. An unfinished order may have left such data itself.
+needs_clear_ends() {
+  for other in "$disk" $(column "$disk" 2 < "$run/twins"); do is_kept "$other" && return; done
+  [ "$(imagegen-fact unrecognised)" = refuse ] && { [ -z "$resumed" ] || ! has_identity; }
+}
+# Prints what a disk has of which blkid says nothing, or nothing if it is blank. Fails if that cannot be told.
+unrecognised() {
+  left=$(remains) || return
+  if [ -n "$left" ]; then
+    echo "data without a sound partition table or file system (remains of $left)"
+  elif needs_clear_ends && ! has_clear_ends; then
+    ends > /dev/null && echo "data without a partition table or a signature"
+  fi
+}
+# Prints the commands that make the disk blank.
+erasure() {
+  zero="dd if=/dev/zero of=/dev/$name bs=512 conv=notrunc,fsync"
+  echo "wipefs --all --force /dev/$name && $zero count=16384 && $zero count=2048 seek=$(last_mebibyte)"
+}
 
 # Sets `signer` and `order` from the UUID that imagegen gives a disk without partitions, and the table of a disk image:
 # its first digits stand for the node and the disk, and its last for the order.
@@ -58,9 +89,11 @@ read_signature() {
     ????????????8???8???????????????) signer=${uuid%????????????} order=${uuid#????????????????????} ;;
   esac
 }
-has_own_signature() {
+# Prints the disk of the profile whose signature it has.
+signed_as() {
+  [ -n "$signer" ] || return 1
   for own in $(cut -d ' ' -f 1 "$run/matched"); do
-    printf %s "$owner $own 0 $purpose" | sha256sum | sed 's/./8/13; s/./8/17' | grep -q "^$signer" && return
+    printf %s "$owner $own 0 $purpose" | sha256sum | sed 's/./8/13; s/./8/17' | grep -q "^$signer" && echo "$own" && return
   done
   return 1
 }
@@ -70,19 +103,63 @@ was_written_for_this_order() {
   # Beside a file system without partitions, a mark is left from an earlier use.
   [ -z "$(field TYPE)" ] && printf '%s\n' "$mark" | grep -q -x -e "IMAGEGEN-NONCE $nonce" -e "IMAGEGEN-FORMER $nonce"
 }
-# Prints why the disk is another node's.
+
+# Prints the label of the first partition, from the table and from its copy, for sectors of 512 and of 4096 bytes.
+first_labels() {
+  for start in 2 16 $(($(last_mebibyte) + 2015)) $(($(last_mebibyte) + 2008)); do
+    sectors "$start" 1 | head -c 128 | tail -c 72 | tr -c -d ' -~'
+    echo
+  done
+}
+# Prints the disk of the profile that gets such a label. The longest beginning wins: there may be `data` and `data-2`.
+labelled_as() {
+  { imagegen-fact label; sed 's/ .*//; s/.*/& disk-&-/' "$run/matched"; } | LABELS=$(first_labels) awk '
+    { start = substr($0, length($1) + 2) }
+    index("\n" ENVIRON["LABELS"], "\n" start) && length(start) > longest { longest = length(start); disk = $1 }
+    END { if (longest) print disk; else exit 1 }'
+}
+# Prints the role that the disk was formatted for, as a mark has it. Marks of 0.3.0 have none.
+former_role() {
+  if [ -n "$(field TYPE)" ]; then signed_as; return; fi
+  marked ROLE | grep . || labelled_as || signed_as || {
+    # It may be a disk with `keep` that the profile has renamed since.
+    [ -n "$mark" ] && [ -n "$(imagegen-fact keep)" ] && first_labels | sed -n 's/^disk-\([^ ]*\)-[^ ]*$/\1/p' | head -n 1
+  }
+}
+# Prints why a further disk must not be formatted in the place of another disk.
+other_role() {
+  role=$(former_role) system=$(imagegen-fact system)
+  former=${role% keep}
+  case $former in '' | "$disk" | "$system") return 1 ;; esac
+  back="put it back in its place, or correct the profile"
+  if is_kept "$former"; then
+    echo "disk $disk ($name) is the kept disk $former; $back; to erase it, remove keep and use --wipe $former$(
+      [ "$disk" = "$system" ] || echo " --wipe $disk")"
+  elif [ "$former" != "$role" ] && ! is_in_profile "$former"; then
+    echo "disk $disk ($name) was kept as disk $former; take it out, or list it with keep: true; if its data may go, run $(erasure)"
+  elif [ "$disk" != "$system" ] || is_named "$disk" || { is_in_profile "$former" && is_named "$former"; }; then
+    return 1
+  else
+    echo "disk $disk ($name) was the further disk $former; $back; to format it, use --wipe $disk"
+  fi
+}
+# Prints why the disk is another node's. A node that was renamed finds its own disks so.
 other_owner() {
-  was=$(printf '%s\n' "$mark" | sed -n 's/^IMAGEGEN-OWNER //p')
-  erase="wipefs --all --force /dev/$name"
+  was=$(marked OWNER)
   if [ "$owner" = / ] || [ "$was" = "$owner" ]; then
     return 1
-  elif [ -n "$was" ]; then
+  elif [ -z "$was" ]; then
+    [ -n "$signer" ] && ! signed_as > /dev/null || return 1
+    echo "$name was laid out for another node, or for a node or disk that has been renamed;" \
+      "take it out, or list it with keep: true; if $owner may erase it, run $(erasure)"
+  elif role=$(former_role) && { [ "${role% keep}" != "$role" ] || is_kept "$role"; }; then
+    echo "$name belongs to $was as its kept disk ${role% keep};" \
+      "put it back in its place, or list it with keep: true; if its data may go, run $(erasure)"
+  else
     forget="dd if=/dev/zero of=/dev/$name bs=4096 seek=255 count=1"
     [ ! -x "$(command -v imagegen-forget)" ] || forget="imagegen-forget $name"
-    echo "$name belongs to $was; if $owner may have it, run $forget${signer:+ && $erase}"
-  else
-    [ -n "$signer" ] && ! has_own_signature || return 1
-    echo "$name was laid out for another node, or for a disk of another name; if $owner may erase it, run $erase"
+    [ -z "$signer" ] || forget=$(erasure)
+    echo "$name belongs to $was; to save its data, take it out; if $was was renamed to $owner, or $owner may erase it, run $forget"
   fi
 }
 
@@ -110,55 +187,75 @@ unnamed_twin() {
   return 1
 }
 
-# Prints `format`, `keep`, or a reason.
+unreadable() { echo "disk $disk ($name) $1; check its cable, or replace it"; }
+
+# The three that follow print `format`, `keep`, or a reason.
+verdict_with_keep() {
+  if [ -z "$content" ] && ! unknown=$(unrecognised); then
+    unreadable "is to be kept, but it cannot be read"
+  elif [ -z "$content" ] && [ -z "$unknown" ]; then
+    other_owner || echo format
+  elif twin=$(column "$disk" 2 < "$run/twins" | grep -m 1 .); then
+    echo "disk $disk ($name) is to be kept, but only its name tells it from disk $twin;" \
+      "set their serial numbers; to erase it, remove keep and use --wipe $disk"
+  elif [ -z "$content" ]; then
+    echo "disk $disk ($name) is to be kept, but it has $unknown; repair it with gdisk or fsck, or take it out of the profile;" \
+      "to erase it, remove keep and use --wipe $disk; or, with keep, run $(erasure)"
+  elif reason=$(difference); then
+    echo "disk $disk ($name) is to be kept, but $reason; correct the profile, or repair the disk;" \
+      "to erase it, remove keep and use --wipe $disk"
+  else
+    echo keep
+  fi
+}
+verdict_without_keep() {
+  twin='' saving="to keep a disk with volumes of its own, set keep: true"
+  [ -n "$content" ] || saving="to save its data, take it out of the profile"
+  if other_owner || other_role; then
+    return
+  elif is_named "$disk"; then
+    echo format
+  elif [ "$disk" = "$(imagegen-fact system)" ] && { [ -n "$resumed" ] || ! twin=$(unnamed_twin); }; then
+    echo format
+  elif [ -z "$content" ] && ! content=$(unrecognised); then
+    unreadable "cannot be read, so nobody knows what is on it"
+  elif [ -z "$content" ]; then
+    echo format
+  elif [ -n "$twin" ]; then
+    echo "disk $disk ($name) has $content, and only its name tells it from disk $twin; set their serial numbers, or use --wipe $disk"
+  else
+    echo "disk $disk ($name) has $content; to format it, use --wipe $disk; $saving"
+  fi
+}
 verdict() {
   if ! is_readable "$name" || ! probe "$devices/$name" || ! mark=$(imagegen-mark "$name"); then
-    echo "disk $disk ($name) cannot be read, so nobody knows what is on it"
+    unreadable "cannot be read, so nobody knows what is on it"
     return
   fi
   content=$(field TYPE | grep . || field PTTYPE | sed 's/.*/a partition table/')
   read_signature
-  is_ours=
-  if was_written_for_this_order; then
-    [ -n "$resumed" ] || { echo "$name was given for this nonce before"; return; }
-    is_ours=yes
-  fi
-  if is_to_be_kept && [ -z "$is_ours" ] && ! is_blank; then
-    if twin=$(column "$disk" 2 < "$run/twins" | grep -m 1 .); then
-      echo "disk $disk ($name) is to be kept, but only its name tells it from disk $twin; set their serial numbers"
-    elif [ -z "$content" ] && ! ends > /dev/null; then
-      echo "disk $disk ($name) is to be kept, but it cannot be read"
-    elif [ -z "$content" ]; then
-      zero="dd if=/dev/zero of=/dev/$name bs=512 conv=notrunc,fsync"
-      echo "disk $disk ($name) is to be kept, but it has data without a partition table or a signature;" \
-        "repair it with gdisk or fsck, or take it out of the profile;" \
-        "if its data may go, run $zero count=4096 && $zero count=2048 seek=$(last_mebibyte)"
-    elif reason=$(difference); then
-      echo "disk $disk ($name) is to be kept, but $reason; correct the profile, or remove keep and use --wipe $disk"
-    else
-      echo keep
-    fi
-  elif other_owner; then
-    return
-  elif [ -z "$content" ] || [ -n "$is_ours" ] || is_named "$disk"; then
-    echo format
-  elif [ "$disk" != "$(imagegen-fact system)" ]; then
-    echo "disk $disk ($name) has $content; to format it, use --wipe $disk; to keep a disk with volumes of its own, set keep: true"
-  elif [ -z "$resumed" ] && twin=$(unnamed_twin); then
-    echo "disk $disk ($name) has $content, and only its name tells it from disk $twin; set their serial numbers, or use --wipe $disk"
+  if ! was_written_for_this_order; then
+    if is_kept "$disk"; then verdict_with_keep; else verdict_without_keep; fi
+  elif [ -n "$resumed" ]; then
+    other_owner || echo format
   else
-    echo format
+    echo "$name was given for this nonce before; to install the machine again, give a new order"
   fi
 }
 
 rm -f "$run/decided"
-status=0 decided=
+reasons='' decided=''
 while read -r disk name device; do
   said=$(verdict)
   case $said in
     format | keep) decided="$decided$disk $name $device $said
 " ;;
-    *) printf '%s\n' "${said:-disk $disk ($name) could not be examined}" && status=1 ;;
+    *) reasons="$reasons${said:-disk $disk ($name) could not be examined}
+" ;;
   esac
 done < "$run/matched"
-[ "$status" = 0 ] && printf %s "$decided" > "$run/decided"
+case $(imagegen-fact source):$reasons in
+  medium:*--wipe*) echo "--wipe or a changed profile needs a new ISO image, from imagegen image $owner --format iso" ;;
+esac
+printf %s "$reasons"
+[ -z "$reasons" ] && printf %s "$decided" > "$run/decided"

@@ -22,10 +22,13 @@ wanted=$(imagegen-fact memory)
 if [ -n "$wanted" ] && [ "$1" -lt $((wanted / 8 * 7)) ]; then
   wrong "it has $1 bytes of memory, and the profile says $wanted"
 fi
+# Firmware, iPXE and Linux do not always agree on the byte order of a UUID's first three fields.
+swapped() { echo "$1" | sed -E 's/^(..)(..)(..)(..)-(..)(..)-(..)(..)-/\4\3\2\1-\6\5-\8\7-/'; }
 for fact in uuid serial; do
   wanted=$(imagegen-fact "$fact" | plain)
   [ -n "$wanted" ] || continue
   found=$(plain < "$firmware/product_$fact" 2> /dev/null)
+  if [ "$fact" = uuid ] && [ "$(swapped "$found")" = "$wanted" ]; then continue; fi
   [ "$found" = "$wanted" ] || wrong "its firmware has the $fact ${found:-none}, and the profile says $wanted"
 done
 # No boot server has recognised this machine, and a medium fits into any.
@@ -35,6 +38,16 @@ fi
 # is_about FOUND STATED: a tenth more allows for sizes that were stated in GB or TB. A disko file may state none, which is 0.
 is_about() { [ "$1" -gt 0 ] && { [ "$2" = 0 ] || { [ "$1" -ge "$2" ] && [ "$1" -le $(($2 + $2 / 10)) ]; }; }; }
 is_known_by_size() { [ "$serial" = - ] && [ "${device#/dev/disk/by-id/}" = "$device" ]; }
+world_wide_name() { cat "$block/$1/wwid" "$block/$1/device/wwid" 2> /dev/null | grep -m 1 -E '^(naa|eui)[.]'; }
+# Whether the disks with the profile's path, or else with its serial number, are all one.
+has_several_paths() {
+  [ "$(
+    while read -r other number _; do
+      if [ "$count" = 0 ]; then [ "$number" = "$serial" ]; else imagegen-is "$other" "$number" "$device"; fi || continue
+      world_wide_name "$other" || echo "$other"
+    done < "$run/found" | sort -u | wc -l
+  )" -eq 1 ]
+}
 imagegen-fact disk > "$run/wanted"
 while read -r disk device serial bytes; do
   count=0
@@ -44,9 +57,7 @@ while read -r disk device serial bytes; do
     [ "$serial" = - ] || [ "$number" = "$serial" ] || continue
     # A world wide name decides also if the disk that it names is missing, and another volume has the serial number.
     named=
-    case $device in */wwn-0x* | */scsi-3* | */nvme-eui.*)
-      named=$(cat "$block/$other/wwid" "$block/$other/device/wwid" 2> /dev/null | grep -E '^(naa|eui)[.]') ;;
-    esac
+    case $device in */wwn-0x* | */scsi-3* | */nvme-eui.*) named=$(world_wide_name "$other") ;; esac
     if [ "$serial" = - ] || [ "$sharing" -gt 1 ] || [ -n "$named" ]; then imagegen-is "$other" "$number" "$device" || continue; fi
     count=$((count + 1)) name=$other size=$room own=$number
   done < "$run/found"
@@ -66,7 +77,11 @@ while read -r disk device serial bytes; do
   elif [ "$count" = 0 ] && [ "$sharing" = 1 ]; then
     wrong "disk $disk ($device) is not there; another disk has the serial number $serial"
   elif [ "$count" -gt 1 ] || [ "$sharing" -gt 1 ]; then
-    wrong "several disks match disk $disk; set its device to a path with the world wide name"
+    if has_several_paths; then
+      wrong "disk $disk has several paths, and multipath is unsupported; disconnect all but one, or use a local disk"
+    else
+      wrong "several disks match disk $disk; set its device to a path with the world wide name"
+    fi
   else
     if [ "$serial" != - ]; then
       wrong "disk $disk with serial number $serial is not there; there are: $(cut -d ' ' -f 2 "$run/found" | tr '\n' ' ')"
@@ -87,4 +102,24 @@ while read -r disk name own bytes; do
     fi
   done < "$run/found"
 done < "$run/plain"
+[ "$unfit" = 0 ] || exit 1
+
+# volume_group DISK SECTOR: that of a physical volume which begins there. The boot image has no lvm. The label is in the
+# second sector, and the header in the ninth says where the text is that begins with the group's name.
+volume_group() {
+  sector() { dd if="${IMAGEGEN_DEVICES:-/dev}/$1" bs=512 skip="$2" count=1 2> /dev/null; }
+  sector "$1" $(($2 + 1)) | tr -c -d 'A-Z0-9' | grep -q '^LABELONE.*LVM2001' || return
+  offset=$(sector "$1" $(($2 + 8)) | od -A n -t u4 -j 40 -N 4)
+  sector "$1" $(($2 + 8 + ${offset:-0} / 512)) | sed -n '1s/ {$//p'
+}
+# A system does not boot with two volume groups of one name.
+for group in $(imagegen-fact group); do
+  while read -r other _; do
+    if grep -q -F " $other " "$run/matched"; then continue; fi
+    for start in 0 $(cat "$block/$other"/*/start 2> /dev/null); do
+      [ "$(volume_group "$other" "$start")" != "$group" ] ||
+        wrong "$other is not in the profile and has a volume group named $group too; take the disk out, or set disk.group to another name"
+    done
+  done < "$run/found"
+done
 exit $unfit

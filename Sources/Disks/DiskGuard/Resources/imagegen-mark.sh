@@ -1,7 +1,7 @@
 #!/bin/sh
-# imagegen-mark DISK [NONCE OWNER STATE [ISSUED]]: what a disk remembers of being wiped: for which nonces, whose it is, a number
-# of the installation's own, whether that ended, and when an order without a boot server was given. Writes it with NONCE.
-# Written by imagegen.
+# imagegen-mark DISK [NONCE OWNER STATE [ISSUED [ROLE]]]: what a disk remembers of being wiped: for which nonces, whose it is, a
+# number of the installation's own, whether that ended, and when an order without a boot server was given. Writes it with NONCE.
+# The role of a further disk is its name in the profile, and then `keep` if it has that. Written by imagegen.
 # The mark is in the eight sectors before the first partition of every layout. Partitioning writes the first 34 sectors and
 # the last 33, and disko no more than the first 440 bytes and the signatures of file systems: so the mark outlives the wipe
 # that it allowed.
@@ -21,6 +21,7 @@ former=$(read_mark | sed -n 's/^IMAGEGEN-\(NONCE\|FORMER\) //p' | grep -v -x -F 
 text=$(
   printf 'IMAGEGEN-NONCE %s\nIMAGEGEN-NUMBER %s\nIMAGEGEN-OWNER %s\nIMAGEGEN-STATE %s\n' "$2" "$number" "$3" "$4"
   [ -z "$issued" ] || echo "IMAGEGEN-ISSUED $issued"
+  [ -z "${6:-}" ] || echo "IMAGEGEN-ROLE $6"
   for nonce in $former; do echo "IMAGEGEN-FORMER $nonce"; done
 )
 # The same in the form that GRUB reads, for a medium that was left in the machine. Only a first disk knows its order's time.

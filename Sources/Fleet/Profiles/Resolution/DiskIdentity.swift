@@ -1,10 +1,26 @@
 internal import Diagnostics
 internal import FleetModel
+internal import YAMLSources
 
 /// Names of disks. A link in /dev/disk/by-id is made of the disk's own serial number, so that it says
 /// more than a path: it can be held against the serial that is given, and two machines never share one.
 enum DiskIdentity {
   private static let folder = "/dev/disk/by-id/"
+
+  /// The `device` of a disk, or else the link that the installer of Debian makes for its serial number.
+  static func device(of disk: YAMLNode) -> Sourced<TargetPath>? {
+    disk["device"] == nil
+      ? disk.sourced("serial") { TargetPath("/dev/disk/by-serial/" + $0) }
+      : disk.sourced("device", TargetPath.init)
+  }
+
+  /// disko opens a path, which nothing makes for a serial number.
+  static func missingDevice(beside serial: Sourced<String>) -> Diagnostic {
+    Diagnostic(
+      ProfileRules.missingKey, "a disk needs device on NixOS; a serial number alone is enough only on Debian",
+      at: serial.span,
+      help: "run `ls -l \(folder)` on the machine, and add `device` with the link that has \(serial.value)")
+  }
 
   /// Whether a device is a whole disk, and the one with that serial number.
   static func report(on device: Sourced<TargetPath>, serial: Sourced<String>?) -> Report {
@@ -46,11 +62,16 @@ enum DiskIdentity {
   }
 
   /// What is said of a device that another node has.
-  static func duplicate(_ device: Sourced<TargetPath>, of node: Name, _ first: Sourced<Name>) -> Report {
-    guard device.value.description.hasPrefix(folder) else { return Report() }
+  ///
+  /// - Parameter serial: The serial number, if the profile has nothing else.
+  static func duplicate(
+    _ device: Sourced<TargetPath>, serial: String?, of node: Name, _ first: Sourced<Name>
+  ) -> Report {
+    guard serial != nil || device.value.description.hasPrefix(folder) else { return Report() }
+    let disk: String = serial ?? device.value.description
     return Report(
       Diagnostic(
-        MeaningRules.duplicateDisk, "\(device.value) is already the disk of \(first.value)", at: device.span,
+        MeaningRules.duplicateDisk, "\(disk) is already the disk of \(first.value)", at: device.span,
         related: first.span.map { [Label("first used here", at: $0)] } ?? [],
         help: "run `ls -l \(folder)` on \(node) and use its own disk", node: node.description))
   }

@@ -269,7 +269,9 @@ public struct FleetResolution {
   private mutating func checkDisk(of node: ComposedNode) {
     guard let tree = node.tree["disk"] else { return }
     for disk in [tree] + (tree["disks"]?.entries ?? []).map(\.value) {
-      guard let device = disk.sourced("device", TargetPath.init) else { continue }
+      guard let device = DiskIdentity.device(of: disk) else { continue }
+      let lone: Sourced<String>? = disk["device"] == nil ? disk.text("serial") : nil
+      if let lone, node.isNixOS { report.add(DiskIdentity.missingDevice(beside: lone)) }
       let found = DiskIdentity.report(on: device, serial: disk.text("serial"))
       report.merge(found)
       guard !found.hasErrors else { continue }
@@ -277,7 +279,7 @@ public struct FleetResolution {
       disks[device.value] = first ?? Sourced(node.name.value, device.origin)
       // A node's own disks are held against each other by the plan.
       guard let first, first.value != node.name.value else { continue }
-      report.merge(DiskIdentity.duplicate(device, of: node.name.value, first))
+      report.merge(DiskIdentity.duplicate(device, serial: lone?.value, of: node.name.value, first))
     }
   }
 

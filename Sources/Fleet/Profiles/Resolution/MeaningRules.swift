@@ -82,7 +82,7 @@ public enum MeaningRules {
     instead: "credentials: {a: {secret: a, path: /etc/x/a}, b: {secret: b, path: /etc/x/b}}")
   static let duplicateDisk = Rule(
     "FL049", "duplicate-disk",
-    finds: "Two nodes with the same disk in /dev/disk/by-id.",
+    finds: "Two nodes with the same disk in /dev/disk/by-id, or with the same `serial` and no `device`.",
     why: """
       The link contains the disk's serial number, so one of the two was copied by mistake, and that \
       node's installation finds no disk.

@@ -226,7 +226,9 @@ struct SchemaValidation {
     report.add(
       Diagnostic(
         ProfileRules.unknownKey, "unknown key \(quoted(name)) in \(title)", at: entry.keySpan,
-        help: ContainerHabits.help(forUnknown: name, in: title) ?? suggestion(for: name, among: known)))
+        help: ContainerHabits.help(forUnknown: name, in: title) ?? DiskSchema.help(
+          forUnknown: name, in: title)
+          ?? suggestion(for: name, among: known)))
   }
 
   private mutating func misplacedOperator(_ entry: YAMLEntry, name: String) {

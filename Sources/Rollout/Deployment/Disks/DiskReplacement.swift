@@ -36,8 +36,11 @@ public struct DiskReplacement: Sendable {
     do throws(ConnectionFailure) {
       let identity = node.identityFindings(try await fleet.shell.ask(node.host, .identity))
       guard !identity.hasErrors else { return Checked(nil, identity) }
-      survey = try await fleet.shell.surveyDisks(
-        for: word, profileDisks: plan.disks.map { ("\($0.name.value)", "\($0.device.value)") }, on: node.host)
+      let disks: [(name: String, device: String)] = node.profile.machineDisks.map { disk in
+        let known: String? = disk.statedDevice?.description ?? disk.serial?.value
+        return (disk.name.value.description, known ?? "")
+      }
+      survey = try await fleet.shell.surveyDisks(for: word, profileDisks: disks, on: node.host)
     } catch {
       return Checked(nil, node.finding(error, fleet.next))
     }
@@ -164,7 +167,8 @@ public struct DiskReplacement: Sendable {
 
   private var profileFindings: Report {
     var keys: [String] = []
-    if !new.profileDisks.contains("\(lost.name.value)") { keys.append("`device: \"\(path)\"`") }
+    let needsDevice: Bool = !lost.isNamedBySerial || new.disk.serial == nil
+    if needsDevice, !new.profileDisks.contains("\(lost.name.value)") { keys.append("`device: \"\(path)\"`") }
     if let serial = lost.serial, serial.value != new.disk.serial {
       keys.append(new.disk.serial.map { "`serial: \"\($0)\"`" } ?? "`serial: null`")
     }

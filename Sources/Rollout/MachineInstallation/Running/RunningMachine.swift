@@ -66,9 +66,10 @@ struct RunningMachine: Sendable {
   var rows: [[String]] {
     let wanted: [[String]] = node.machineDisks.map { disk in
       let serial: String = disk.serial.map { ", serial \($0.value)" } ?? ""
+      let device: String = disk.statedDevice.map { "\($0), " } ?? ""
       return [
         "disk", matched["\(disk.name.value)"]?.text ?? "-",
-        "\(disk.device.value), \(disk.size.value)\(serial)\(disk.keep == nil ? "" : ", kept")",
+        "\(device)\(disk.size.value)\(serial)\(disk.keep == nil ? "" : ", kept")",
       ]
     }
     let others: [FoundDisk] = FoundDisk.all(in: facts).filter { disk in

@@ -95,7 +95,7 @@ extension NodeShell {
   ///
   /// - Parameters:
   ///   - word: A disk's path, the kernel's name of it, or its serial number.
-  ///   - profileDisks: The `device` of each disk of the profile.
+  ///   - profileDisks: The `device` of each disk of the profile, or else its serial number.
   public func surveyDisks(
     for word: String, profileDisks: [(name: String, device: String)], on host: RemoteHost
   )

@@ -45,7 +45,7 @@ describe_disk() (
   done
 )
 
-# describe_disks WORD [DISK=PATH]…: WORD is a path, a name or a serial number. The others are the disks of the profile.
+# describe_disks WORD [DISK=PATH|DISK=SERIAL]…: WORD is a path, a name or a serial number. The others are the disks of the profile.
 describe_disks() {
   word=$1
   shift
@@ -64,7 +64,9 @@ describe_disks() {
       *) [ "$word" = "$disk" ] || [ "$word" = "$serial" ] ;;
     esac || continue
     echo "match $disk"
-    for named; do [ "$(readlink -f "${named#*=}")" != "/dev/$disk" ] || echo "named ${named%%=*}"; done
+    for named; do
+      if [ "${named#*=}" = "$serial" ] || [ "$(readlink -f "${named#*=}")" = "/dev/$disk" ]; then echo "named ${named%%=*}"; fi
+    done
     facts=$(describe_disk "$disk")
     printf '%s\ndigest %s\n' "$facts" "$(printf '%s\n' "$facts" | sha256sum)"
   done

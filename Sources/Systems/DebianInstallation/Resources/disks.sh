@@ -27,7 +27,7 @@ unmark() { dd if=/dev/zero of="$1" bs=4096 seek=255 count=1 conv=fsync status=no
 is_kept() { grep -q "^$1 .* keep\$" /run/imagegen/decided; }
 if_blank() { is_kept "$1" || "${@:2}"; }
 if_kept() { ! is_kept "$1" || "${@:2}"; }
-own() { "$files/usr/local/lib/imagegen/imagegen-mark" "${1#/dev/}" "$nonce" "$identity" installed; }
+own() { "$files/usr/local/lib/imagegen/imagegen-mark" "${1#/dev/}" "$nonce" "$identity" installed "" "$2"; }
 table() { sgdisk --clear --align-end "${@:2}" "$(realpath "$1")"; }
 find_partition() {
   local disk

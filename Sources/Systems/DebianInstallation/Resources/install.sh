@@ -15,7 +15,7 @@ step_check() {
   while read -r _ name path; do
     [[ -L $path || ! -e $path ]] && alias_of "/dev/$name" "$path"
     if [[ $(realpath "$path") != "/dev/$name" ]]; then
-      echo "$path is not the disk with the profile's serial number, $name is: use a path in /dev/disk/by-id" >&2
+      echo "$path is not the disk with the profile's serial number, $name is: remove its device from the profile" >&2
       exit 1
     fi
   done < /run/imagegen/matched
@@ -26,7 +26,7 @@ step_check() {
     devices=$(lsblk --list --noheadings --output PATH "/dev/$name" | paste -s -d ,)
     while read -r device group; do
       [[ " $volume_groups " == *" $group "* ]] || continue
-      echo "$device is not in the profile and has a volume group named $group too: choose another name" >&2
+      echo "$device is not in the profile and has a volume group named $group too: take the disk out, or set disk.group to another name" >&2
       exit 1
     done < <(lvm pvs --readonly --noheadings --options pv_name,vg_name)
   done < /run/imagegen/disks

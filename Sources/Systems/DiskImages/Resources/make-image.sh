@@ -148,8 +148,8 @@ swap() {
 }
 
 patch() { dd of="$1" oflag=seek_bytes seek="$2" conv=notrunc status=none; }
-# mark DISK OWNER: what imagegen-mark reads. No order has made this disk, so it has no nonce.
-mark() { printf 'IMAGEGEN-OWNER %s\nIMAGEGEN-STATE installed\n' "$2" | patch "$1" $((255 * 4096)); }
+# mark DISK OWNER ROLE: what imagegen-mark reads. No order has made this disk, so it has no nonce.
+mark() { printf 'IMAGEGEN-%s\n' "OWNER $2" 'STATE installed' ${3:+"ROLE $3"} | patch "$1" $((255 * 4096)); }
 # Eight bytes, the lowest first.
 sector() {
   local shift

@@ -2,9 +2,26 @@ internal import FleetModel
 
 /// Disks: ready-made layouts, layouts that a profile composes, and disko files of one's own.
 enum DiskSchema {
-  private static let device = Field(
-    "device", .scalar(Grammar.device), required: true, "Device path in /dev/disk/by-id.",
-    example: "/dev/disk/by-id/virtio-node01")
+  private static func device(example: String = "/dev/disk/by-id/virtio-node01") -> Field {
+    Field(
+      "device", .scalar(Grammar.device), required: true, unless: ["serial"],
+      "Device path in /dev/disk/by-id; on Debian, `serial` alone is enough.", example: example)
+  }
+
+  /// The help for a key that only a further disk has, in another part of `disk`.
+  static func help(forUnknown key: String, in title: String) -> String? {
+    guard key == "keep" else { return nil }
+    if title == disk.title {
+      return "remove `keep`: the system disk is always formatted; "
+        + "put the data on a further disk in `disks`, and set `keep: true` there"
+    }
+    if [ownFile.title, wiped.title].contains(title) {
+      return "remove `keep`; to keep a disk, leave it out of the disko file and of `wipes`"
+    }
+    let parts: [ObjectSchema] = [volume, partition, subvolume, logicalVolume, array, pool, dataset]
+    return parts.contains { $0.title == title }
+      ? "move `keep` beside the `size` of a further disk in `disks`: only a whole disk can be kept" : nil
+  }
 
   private static let serial = Field(
     "serial", .scalar(Grammar.fileName), "Serial number that the disk must have.", example: "S64ANS0T123456")
@@ -36,7 +53,7 @@ enum DiskSchema {
       Field(
         "layout", .scalar(Grammar.choice(DiskRequest.Layout.self)), required: true, "Layout of the disk.",
         example: "lvm"),
-      device, serial, capacity, firmware,
+      device(), serial, capacity, firmware,
       Field(
         "boot", .scalar(Grammar.space), "Size of the boot partition.", default: .value("512MiB"),
         example: "1GiB"),
@@ -103,7 +120,14 @@ enum DiskSchema {
         example: "{main: {device: /dev/disk/by-id/virtio-node01, size: 100GiB}}"),
     ])
 
-  private static let wiped = ObjectSchema("a disk of a disko file", [device, serial, capacity])
+  private static let wiped = ObjectSchema(
+    "a disk of a disko file",
+    [
+      Field(
+        "device", .scalar(Grammar.device), required: true, "Device path in /dev/disk/by-id.",
+        example: "/dev/disk/by-id/virtio-node01"),
+      serial, capacity,
+    ])
 
   // MARK: Ready-made layouts
 
@@ -113,9 +137,7 @@ enum DiskSchema {
   private static let otherDisk = ObjectSchema(
     "a further disk",
     [
-      Field(
-        "device", .scalar(Grammar.device), required: true, "Device path in /dev/disk/by-id.",
-        example: "/dev/disk/by-id/virtio-node01-b"),
+      device(example: "/dev/disk/by-id/virtio-node01-b"),
       Field(
         "serial", .scalar(Grammar.fileName), "Serial number that the disk must have.",
         example: "S64ANS0T123457"),

@@ -6,7 +6,7 @@ internal import YAMLSources
 extension NodeSettings {
   var disk: DiskRequest? {
     guard let node = tree["disk"], let layout = node.sourced("layout", DiskRequest.Layout.init(rawValue:)),
-      let device = node.sourced("device", TargetPath.init), let size = node.sourced("size", ByteCount.init)
+      let device = DiskIdentity.device(of: node), let size = node.sourced("size", ByteCount.init)
     else { return nil }
     let isCustom = layout.value == .custom
     let group = Name("pool").map { Sourced($0, .standard("disk.group")) } ?? entry.name
@@ -16,6 +16,7 @@ extension NodeSettings {
         ?? (isCustom ? customFirmware(node) : Sourced(.uefi, .standard("disk.firmware"))),
       boot: node.sourced("boot", ByteCount.init, default: ByteCount(bytes: 512 << 20), named: "disk.boot"),
       volumeGroup: node.sourced("group", Name.init) ?? group, volumes: [])
+    disk.isNamedBySerial = node["device"] == nil
     if let generations = node.integer("generations") { disk.generations = generations }
     if let size = node.sourced("generation-size", ByteCount.init) { disk.generationSize = size }
     disk.redundancy = node.sourced("raid", DiskRequest.Redundancy.init(rawValue:))
@@ -87,14 +88,14 @@ extension NodeSettings {
   }
 
   private func otherDisk(_ name: Sourced<Name>, _ node: YAMLNode) -> DiskRequest.Disk? {
-    guard let device = node.sourced("device", TargetPath.init),
-      let size = node.sourced("size", ByteCount.init)
+    guard let device = DiskIdentity.device(of: node), let size = node.sourced("size", ByteCount.init)
     else { return nil }
     var disk = DiskRequest.Disk(
       name: name, device: device, serial: node.text("serial"), size: size,
       volumes: volumes(node, format: "ext4"))
     disk.label = node.text("label")
     disk.partitions = partitions(node)
+    disk.isNamedBySerial = node["device"] == nil
     disk.content = content(node, of: name.map(\.description))
     disk.keep = node.sourced("keep", Grammar.truth).flatMap { $0.value ? $0.origin : nil }
     return disk

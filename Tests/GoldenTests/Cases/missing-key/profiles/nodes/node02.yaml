@@ -4,6 +4,5 @@ mac: "52:54:00:00:00:02"
 addresses: {lan: 10.1.0.12}
 disk:
   layout: lvm
-  serial: lab-node02
   size: 40GiB
   volumes: {root: 20GiB, data: rest}
