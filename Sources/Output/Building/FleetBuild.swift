@@ -212,10 +212,11 @@ public struct FleetBuild {
           if inputs.withholdsSecrets { try withdrawSecrets(of: name, in: stage) }
         }
       }
-      guard gathering.needs(name, hasFlakeFolder: hasFlakeFolder) else { continue }
+      let isNeeded: Bool = gathering.needs(name, hasFlakeFolder: hasFlakeFolder)
+      guard isNeeded || gathering.lists(name) else { continue }
       let resolved = FleetLoading.node(name, in: part.context)
       if let node = resolved.value?.node { gathering.add(node, isBuilt: hasFlakeFolder) }
-      report.merge(resolved.report)
+      if isNeeded { report.merge(resolved.report) }
     }
     return report
   }

@@ -11,16 +11,21 @@ public struct FleetGathering: Sendable {
   private var exemplars: [Node] = []
   private var entries: [Name: FleetPage.Entry] = [:]
   private let wanted: Set<Name>
+  private var listed: [Node] = []
+  /// The other nodes of the runbook's table.
+  private let rows: Set<Name>
 
   /// Makes an empty gathering for a fleet.
   public init(_ fleet: Fleet) {
     wanted = Set(Runbook.exemplars(of: fleet))
+    rows = Set(Runbook.listed(of: fleet)).subtracting(wanted)
   }
 
   /// Takes what is needed of a node; one that is not built has no place in the flake.
   public mutating func add(_ node: Node, isBuilt: Bool = true) {
     if isBuilt { nix.add(node) }
     if wanted.contains(node.name.value) { exemplars.append(node) }
+    if lists(node.name.value) { listed.append(node) }
   }
 
   /// Notes that the results have a node.
@@ -32,6 +37,9 @@ public struct FleetGathering: Sendable {
 
   /// Whether a node that is not built must be resolved all the same: the flake and the runbook name it.
   public func needs(_ name: Name, hasFlakeFolder: Bool) -> Bool { hasFlakeFolder || wanted.contains(name) }
+
+  /// Whether the runbook has only a row for a node, and can do without it if its profile has errors.
+  public func lists(_ name: Name) -> Bool { rows.contains(name) }
 
   /// Whether a node is in the generated flake.
   public var hasFlake: Bool { !nix.isEmpty }
@@ -46,7 +54,7 @@ public struct FleetGathering: Sendable {
 
   /// The text of `RUNBOOK.md`.
   public func runbook(for fleet: Fleet) -> [UInt8] {
-    Runbook.text(for: fleet, nodes: exemplars.sorted { $0.name.value < $1.name.value })
+    Runbook.text(for: fleet, nodes: exemplars.sorted { $0.name.value < $1.name.value }, listed: listed)
   }
 
   /// `RUNBOOK.md`, `fleet.json` and `index.html`. Apart from the flake, so that its list of all nodes and this one are

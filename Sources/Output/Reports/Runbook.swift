@@ -12,23 +12,31 @@ public enum Runbook {
       wanted.insert(group.leader.value)
     }
     var kinds = Set<[String]>()
-    for entry in fleet.roster {
-      guard kinds.count < 3 * RunbookFacts.listLimit else { break }
+    var services: Set<Name> = []
+    for entry in fleet.roster
+    where kinds.count < 3 * RunbookFacts.listLimit || !services.isSuperset(of: entry.services) {
+      services.formUnion(entry.services)
       let kind = [fleet.mode(of: entry).value.rawValue] + entry.services.map(\.description)
       if kinds.insert(kind).inserted { wanted.insert(entry.name.value) }
     }
     return fleet.roster.map(\.name.value).filter(wanted.contains)
   }
 
+  /// Names of the nodes that have a row in the table.
+  public static func listed(of fleet: Fleet) -> [Name] {
+    fleet.roster.prefix(RunbookFacts.rowLimit).map(\.name.value)
+  }
+
   /// The runbook.
   ///
   /// - Parameters:
-  ///   - nodes: the nodes that `exemplars` named; of others only the name is known.
+  ///   - nodes: the nodes that `exemplars` named.
+  ///   - listed: the others that `listed` named; of the rest only the name is known.
   ///   - notes: Markdown of the fleet's own, by service, put after what the model says of it.
   public static func text(
-    for fleet: Fleet, nodes: [Node], notes: [Name: String] = [:]
+    for fleet: Fleet, nodes: [Node], listed: [Node] = [], notes: [Name: String] = [:]
   ) -> [UInt8] {
-    let facts = RunbookFacts(fleet: fleet, nodes: nodes)
+    let facts = RunbookFacts(fleet: fleet, nodes: nodes, listed: listed)
     var page = Markdown()
     RunbookOverview(facts: facts).write(to: &page)
     RunbookBringUp(facts: facts).write(to: &page)
@@ -72,14 +80,14 @@ struct RunbookOverview {
 
   private func nodes(_ page: inout Markdown) {
     let (roster, hasCluster) = (facts.fleet.roster, facts.hasCluster)
-    let limit = 4 * RunbookFacts.listLimit
+    let limit = RunbookFacts.rowLimit
     page.table(
       ["Node", "Addresses", "ssh"] + (hasCluster ? ["Mode"] : []) + ["Services"],
       roster.prefix(limit).map { entry in
         let cells: [String?] = [
           entry.name.value.description,
           entry.addresses.map { "\($0.address.value) (\($0.network))" }.joined(separator: ", "),
-          facts.node(entry.name.value)?.sshTarget ?? "",
+          facts.known.first { $0.name.value == entry.name.value }?.sshTarget ?? "",
           hasCluster ? facts.fleet.mode(of: entry).value.rawValue : nil,
           RunbookFacts.names(entry.services.map(\.description)),
         ]

@@ -22,6 +22,7 @@ struct RunbookBringUp {
       ["imagegen secrets \(fleet)"]
         + (facts.hasCluster ? ["imagegen bringup \(fleet)    # show the order of the start"] : []))
     order(&page)
+    tryFlake(&page)
     let rehearsal: RunbookRehearsal? = RunbookRehearsal(facts: facts)
     if rehearsal != nil { page.heading(3, "On real machines") }
     startBootServer(&page)
@@ -48,10 +49,7 @@ struct RunbookBringUp {
 
   private func pinInputs(_ page: inout Markdown) {
     let floating: [FlakeInput] = facts.fleet.flakeInputs.filter { $0.pin == nil }
-    guard facts.fleet.lock == nil, !floating.isEmpty,
-      facts.nodes.contains(where: {
-        $0.target.isNixOS && $0.outputs.contains(.nixos) && $0.ownConfiguration == nil
-      })
+    guard facts.fleet.lock == nil, !floating.isEmpty, facts.nodes.contains(where: \.isInGeneratedFlake)
     else { return }
     let names: String = RunbookFacts.names(floating.map(\.name.value.description))
     page.paragraph(
@@ -70,6 +68,19 @@ struct RunbookBringUp {
     page.list(Set(commands).sorted().map { "`\($0)`" })
   }
 
+  private func tryFlake(_ page: inout Markdown) {
+    guard facts.known.contains(where: \.isInGeneratedFlake) else { return }
+    let flake: String = "path:out/\(fleet)/flake"
+    page.paragraph(
+      "With KVM, you can first try the NixOS nodes in virtual machines. After `imagegen build \(fleet)`:")
+    page.list([
+      "`nix flake show \(flake)` lists the tests that can work for this fleet, among its packages.",
+      "`nix build -L '\(flake)#vm_fleet'` boots the nodes with throw-away secrets, and waits until they are healthy.",
+      "`nix build -L '\(flake)#vm_install_NODE'` formats virtual disks with that node's layout, and boots from them.",
+      "`nix build '\(flake)#checks.SYSTEM.NODE'` only builds a node's system, and does not need KVM.",
+    ])
+  }
+
   private func startBootServer(_ page: inout Markdown) {
     guard facts.bootsFromNetwork else { return }
     page.paragraph(
@@ -78,6 +89,11 @@ struct RunbookBringUp {
     page.commands([
       "imagegen publish \(fleet) --to /srv/pxe", "sudo sh /srv/pxe/state/systemd/boot-server enable",
     ])
+    page.paragraph(
+      """
+      If machines use UEFI HTTP boot, add `--server ADDRESS` with the boot server's address to `publish`. At any time, \
+      `imagegen boot list --to /srv/pxe` shows which machines are armed or installed.
+      """)
     page.paragraph(
       """
       To boot a machine from the network once, use its BMC, with IPMI or with Redfish. Both ask for its password. \
@@ -113,7 +129,7 @@ struct RunbookBringUp {
   }
 
   private func installDebian(_ page: inout Markdown) {
-    let nodes = facts.nodes.filter { !$0.target.isNixOS && $0.disk != nil && $0.outputs.contains(.netboot) }
+    let nodes = facts.known.filter { !$0.target.isNixOS && $0.disk != nil && $0.outputs.contains(.netboot) }
     guard !nodes.isEmpty else { return }
     page.paragraph(
       "**Installing Debian wipes the disks.** Armed machines install themselves when they boot from the network."

@@ -5,20 +5,24 @@ import FleetModel
 struct RunbookFacts {
   /// Most nodes that a list or a set of commands names.
   static let listLimit = 9
+  static let rowLimit: Int = 4 * listLimit
 
   let fleet: Fleet
   /// In order of name.
   let nodes: [Node]
+  /// Those and the other nodes of the table, in order of name.
+  let known: [Node]
   /// Each service once, in order of name, with a node that runs it: a voter of its group if possible.
   let services: [(service: Service, node: Node)]
   /// Groups in order of name.
   let groups: [QuorumGroup]
   private let places: [Name: Int]
 
-  init(fleet: Fleet, nodes: [Node]) {
+  init(fleet: Fleet, nodes: [Node], listed: [Node] = []) {
     self.fleet = fleet
     let sorted = nodes.sorted { $0.name.value < $1.name.value }
     self.nodes = sorted
+    known = (nodes + listed).sorted { $0.name.value < $1.name.value }
     places = Dictionary(
       sorted.enumerated().map { ($1.name.value, $0) }, uniquingKeysWith: { first, _ in first })
     groups = fleet.groups.values.sorted { $0.name.value < $1.name.value }
@@ -66,6 +70,8 @@ struct RunbookFacts {
 
 extension Node {
   var getsNixOS: Bool { target.isNixOS && hasDiskLayout }
+
+  var isInGeneratedFlake: Bool { target.isNixOS && outputs.contains(.nixos) && ownConfiguration == nil }
 
   var isInCluster: Bool { !memberships.isEmpty || services.contains { $0.join != nil } }
 

@@ -55,6 +55,17 @@ import Testing
         "imagegen boot arm demo --to /srv/pxe\nimagegen install demo --kexec kexec.tar.gz\n"))
   }
 
+  @Test func `the flake's tests come before the installation`() throws {
+    var fixture = try Fixture(system: Self.nixos)
+    for index in fixture.nodes.indices { fixture.nodes[index].outputs = [.nixos, .netboot] }
+    let page: String = text(fixture)
+    let install: Range<String.Index> = try #require(page.firstRange(of: "imagegen install demo"))
+    let before: Substring = page[..<install.lowerBound]
+    for piece in ["flake#vm_fleet", "flake#vm_install_NODE", "--server ADDRESS", "imagegen boot list"] {
+      #expect(before.contains(piece), "\(piece)")
+    }
+  }
+
   @Test func `only a fleet with a floating input begins with pin`() throws {
     var fixture = try Fixture(system: Self.nixos)
     for index in fixture.nodes.indices { fixture.nodes[index].outputs = [.nixos] }

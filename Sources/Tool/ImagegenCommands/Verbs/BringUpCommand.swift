@@ -25,7 +25,8 @@ enum BringUpCommand {
       let node = checked.value?.node
       return (
         node: node.map { StartOrder.Member($0, in: fleet) },
-        whole: gathering.needs(name, hasFlakeFolder: false) ? node : nil, report: checked.report
+        whole: gathering.needs(name, hasFlakeFolder: false) || gathering.lists(name) ? node : nil,
+        report: checked.report
       )
     }
     resolved.forEach { report.merge($0.report) }
