@@ -26,7 +26,7 @@ public struct DiskImage {
       }
       return Checked(nil, report)
     }
-    if let obstacle = Obstacle(system: subject, out: request.out) { return refusal([obstacle]) }
+    if let obstacle = Obstacle(system: subject) { return refusal([obstacle]) }
     guard let disk = node.disk, let plan = DiskPlanner.plan(disk).value else {
       let example: String =
         "disk: {layout: single-ext4, device: /dev/disk/by-id/virtio-system, serial: system, size: 20GiB, volumes: {root: rest}}"

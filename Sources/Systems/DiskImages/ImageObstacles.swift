@@ -7,16 +7,19 @@ internal import FleetModel
 /// Why a node gets no disk image.
 extension Obstacle {
   /// What rules out any image of Debian, before the layout is looked at.
-  init?(system subject: ImageRequest.Subject, out: String) {
+  init?(system subject: ImageRequest.Subject) {
     let node: Node = subject.node
-    if node.target.isNixOS {
-      let flake: String = subject.ownFlake ?? "path:\(out)/\(node.fleet)/flake"
+    if let flake = subject.ownFlake {
       let name: String = node.ownConfiguration?.value ?? node.name.value.description
       let target: String = "\(flake)#nixosConfigurations.\(name).config.system.build.diskoImages"
-      let first: String = subject.ownFlake == nil ? "`imagegen build \(node.identity)`, then " : ""
       self.init(
         "it runs NixOS, whose images disko makes", node.target.system.span,
-        "run \(first)`nix build \(shellWord(target))`")
+        "run `nix build \(shellWord(target))`")
+    } else if node.target.isNixOS {
+      // disko's image builder renames the disks, which the disk guard refuses.
+      self.init(
+        "it runs NixOS, and imagegen makes only images of Debian", node.target.system.span,
+        "start the machine with any Linux, and run `imagegen install \(node.identity)`")
     } else {
       self.init(architectureOf: node)
     }

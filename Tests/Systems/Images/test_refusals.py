@@ -48,9 +48,9 @@ class Nodes(RefusalCase):
         self.project.node(f"layout: custom, firmware: bios, partitions: {{{partitions}}}")
         self.refused("no room for an ESP", "type: esp")
 
-    def test_a_nixos_node_names_the_image_of_disko(self) -> None:
+    def test_a_nixos_node_is_sent_to_install(self) -> None:
         self.project.node(target='{nixos: "25.05"}', packages=None)
-        self.refused("NixOS", "path:out/shop/flake#nixosConfigurations.web1.config.system.build.diskoImages")
+        self.refused("NixOS", "`imagegen install shop/web1`")
 
     def test_aarch64_is_refused_by_name(self) -> None:
         self.project.node(target='{distribution: debian, version: "13", architecture: aarch64}')
