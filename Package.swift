@@ -244,7 +244,7 @@ let package = Package(
       "Output/NixEmission",
       [
         "Artifacts", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings", "FleetModel",
-        "NodeUnits", "SystemdUnits",
+        "NodeUnits", "ScriptProbes", "SecretStore", "SystemdUnits",
       ], resources: true),
     module(
       "Output/BundleEmission",
@@ -299,16 +299,18 @@ let package = Package(
       plugins: ["Resources"]),
 
     // Rollout: releases on running nodes
+    module("Rollout/ScriptProbes", ["Encodings", "FleetModel"], resources: true),
     module("Rollout/RolloutPlanning", ["Diagnostics", "FleetModel"]),
     module(
-      "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Digests", "Encodings", "Host"], resources: true),
+      "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Digests", "Encodings", "Host", "ScriptProbes"],
+      resources: true),
     module(
       "Rollout/Deployment",
       [
         "BringUp", "BundleEmission", "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel",
         "DiskPlanning", "Hardening", "Host",
         "NodeConnections", "NodeFiles", "NodeUnits", "Pipeline", "Profiles", "RolloutPlanning",
-        "SecretGeneration",
+        "ScriptProbes", "SecretGeneration",
         "SecretKeeping", "SecretStore", "SystemdUnits",
       ]),
     module(

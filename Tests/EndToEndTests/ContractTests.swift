@@ -28,7 +28,7 @@ import Testing
         #expect(
           modules == [
             "configuration.nix", "disko.nix", "first-boot.json", "hardware.nix", "network.nix",
-            "services.nix",
+            "services.nix", "test.json",
           ])
         #expect(try place.names("out/plasmacloud/\(node)/bundle") == [node + "-0.1.0.tar"])
         let mac = "mac-52-54-00-00-01-\(node.suffix(2)).ipxe"

@@ -94,7 +94,11 @@ import Testing
       #expect(systems.allSatisfy { $0.value["type"]?.text == "nixos-configuration" })
       let packages = json["packages"]?["x86_64-linux"]?.members ?? []
       #expect(packages.map(\.key).contains("chainfire-server"))
-      #expect(packages.count { $0.key != "imagegen-install" } == 9)
+      #expect(packages.count { $0.key.hasSuffix("-server") } == 9)
+      let others: [String] = packages.map(\.key).filter {
+        !$0.hasSuffix("-server") && $0 != "imagegen-install"
+      }
+      #expect(others == ["vm_fleet", "vm_install_node01"])
       #expect(packages.allSatisfy { $0.value["type"]?.text == "derivation" })
       let checks = json["checks"]?["x86_64-linux"]?.members ?? []
       #expect(checks.map(\.key) == ["node01", "node02", "node03"])
@@ -112,10 +116,14 @@ import Testing
       outputs = _: rec {
         lib = {
           genAttrs = names: f: builtins.listToAttrs (map (name: { inherit name; value = f name; }) names);
+          optionalString = condition: text: if condition then text else "";
+          escapeShellArgs = toString;
           nixosSystem = { modules, specialArgs ? { } }: assert builtins.isList modules; {
-            config.system.build = lib.genAttrs [ "kernel" "netbootIpxeScript" "netbootRamdisk" "toplevel" ]
-              (name: { type = "derivation"; inherit name; });
+            config.system.build = lib.genAttrs [ "installTest" "kernel" "netbootIpxeScript" "netbootRamdisk" "toplevel" ]
+              (name: { type = "derivation"; drvPath = name; inherit name; });
+            config.imagegen.vmTest.leaveOut = false;
           };
+          nixos.runTest = { name, ... }: { type = "derivation"; drvPath = name; inherit name; };
         };
         legacyPackages.x86_64-linux = {
           nixfmt-tree = { type = "derivation"; name = "nixfmt-tree"; };

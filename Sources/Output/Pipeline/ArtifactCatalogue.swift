@@ -57,7 +57,17 @@ enum ArtifactCatalogue {
     let plan = NixEmission.installPlan(for: draft.node)
     var report = nix.report
     report.merge(plan.report)
-    return Checked((nix.value ?? []) + (plan.value ?? []), report)
+    let modules: [Artifact] = nix.value.map { $0 + testFile(draft, beside: $0) } ?? []
+    return Checked(modules + (plan.value ?? []), report)
+  }
+
+  private static func testFile(_ draft: NodeDraft, beside modules: [Artifact]) -> [Artifact] {
+    var node: Node = draft.node
+    // Its URL may contain a token.
+    node.clusterConfig?.webhook = nil
+    let file: Artifact? = NixEmission.testFile(
+      for: node, of: draft.fleet, beside: modules, clusterConfig: NodeFiles.clusterConfig(of: node))
+    return file.map { [$0] } ?? []
   }
 
   private static func bundle(_ draft: NodeDraft) -> Checked<[Artifact]> {

@@ -1,5 +1,6 @@
 internal import Bundles
 internal import Host
+public import ScriptProbes
 
 /// What a node is asked, with one command that changes nothing.
 public struct NodeQuestion: Hashable, Sendable {

@@ -36,6 +36,7 @@ in
 {
   lib = lib // {
     nixosSystem = system;
+    nixos = import (nixpkgs + "/nixos/lib") { inherit lib; };
   };
   legacyPackages = lib.genAttrs lib.systems.flakeExposed (name: packages { system = name; });
 }

@@ -258,7 +258,7 @@ let
     all
     // lib.genAttrs (builtins.filter (lib.hasPrefix "postgresql") names) (_: postgresql)
     # Sets of packages, each of which may have any.
-    // lib.genAttrs [ "perlPackages" "python3Packages" "unixtools" "xorg" ] (_: all)
+    // lib.genAttrs [ "perlPackages" "unixtools" "xorg" ] (_: all)
     // {
       _type = "pkgs";
       inherit
@@ -339,6 +339,20 @@ let
         more.enabledCryptSchemeIds = [ "y" ];
       };
       nixosTests = { };
+      # For NixOS's test framework.
+      python3Packages = all // {
+        buildPythonApplication = named;
+      };
+      qemu_test = make {
+        name = "qemu";
+        more.ga = make { name = "qemu-ga"; };
+      };
+      OVMF = make {
+        name = "OVMF";
+        more = lib.genAttrs [ "firmware" "variables" ] (name: make { inherit name; }) // {
+          systemManagementModeRequired = false;
+        };
+      };
       # Pictures that boot loaders and desktops show.
       nixos-artwork.wallpapers = lib.genAttrs names (
         name:
@@ -404,7 +418,8 @@ let
       nixosOptionsDoc =
         _:
         lib.genAttrs [ "optionsAsciiDoc" "optionsCommonMark" "optionsJSON" ] (name: make { inherit name; });
-      callPackage = lib.callPackageWith (self // { inherit lib; });
+      # These arguments of disko's default.nix are words, but not packages.
+      callPackage = lib.callPackageWith (removeAttrs self [ "diskoLib" "rootMountPoint" ]);
       callPackages = lib.callPackagesWith (self // { inherit lib; });
       makeWrapper = make { name = "make-wrapper"; };
       copyPathToStore = one: "${one}";

@@ -52,6 +52,9 @@ class FleetCase(unittest.TestCase):
                          NIX_CONFIG="\n".join(settings), NIX_REMOTE="local", NIX_STORE_DIR=f"{self.work}/store",
                          NIX_STATE_DIR=f"{self.work}/state", NIX_LOG_DIR=f"{self.work}/log")
 
+    def value(self, question: str) -> Any:
+        return json.loads(self.nix("eval", question).stdout)
+
     def ask(self, config: str, *options: str) -> list[Any]:
         """Values of a configuration. NixOS's own modules also have to make a system of it, without a warning."""
         whole = "assert warnings == [ ]; builtins.seq system.build.toplevel.outPath" if HAS_NIXOS else ""

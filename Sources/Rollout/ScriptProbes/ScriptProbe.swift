@@ -2,6 +2,12 @@ internal import Encodings
 
 /// A probe that travels with a command, for a unit of which the node has no health check.
 public struct ScriptProbe: Hashable, Sendable {
+  /// The paths of a certificate that a probe shows, and of the CA that it then trusts.
+  public typealias Client = (authority: String, certificate: String, key: String)
+
+  /// nixos-health.sh.
+  public static var script: String { Resource.nixosHealth }
+
   /// Calls of nixos-health.sh, which all have to succeed.
   private let calls: [[String]]
 
@@ -17,27 +23,34 @@ public struct ScriptProbe: Hashable, Sendable {
   public init(command: [String]) { calls = [["probe_command"] + command] }
 
   /// GET has one of the statuses, and this body or these fields.
+  ///
+  /// - Parameter clients: They are tried in turn, and then the system's CAs.
   public init(
     url: String, headers: [(name: String, value: String)], statuses: [Int], body: String?,
-    fields: [(key: String, value: String)]
+    fields: [(key: String, value: String)], clients: [Client]
   ) {
     // To curl, `Name:` means that the header is left out.
     let options =
       [("url", url)]
       + headers.map { ("header", $1.allSatisfy(\.isWhitespace) ? "\($0);" : "\($0): \($1)") }
-    let configuration = options.map {
-      "\($0) = \"\($1.replacing("\\", with: "\\\\").replacing("\"", with: "\\\""))\"\n"
+    let ways: [[(String, String)]] = clients.map {
+      [("cacert", $0.authority), ("cert", $0.certificate), ("key", $0.key)]
     }
+    let configurations: [String] = (ways + [[]]).map { Self.configuration(options + $0) }
     // Messages leave out the query, which may have a token.
-    let request = [
-      "probe_http", String(url.prefix { $0 != "?" }), statuses.map { "\($0)" }.joined(separator: " "),
-      configuration.joined(),
-    ]
+    let request: [String] =
+      [
+        "probe_http", String(url.prefix { $0 != "?" }), statuses.map { "\($0)" }.joined(separator: " "),
+      ] + configurations
     calls = [request] + (body.map { [["has_body", $0]] } ?? []) + fields.map { ["has_field", $0, $1] }
   }
 
+  private static func configuration(_ options: [(String, String)]) -> String {
+    options.map { "\($0) = \"\($1.replacing("\\", with: "\\\\").replacing("\"", with: "\\\""))\"\n" }.joined()
+  }
+
   /// The functions that nixos-health.sh expects, for the probes of each service with an existing unit.
-  static func functions(_ checks: [String: [ScriptProbe]]) -> String {
+  public static func functions(_ checks: [String: [ScriptProbe]]) -> String {
     let services = checks.sorted { $0.key < $1.key }
     let names = services.map { "\(shellWord($0.key))) ;; " }
     let cases = services.map { name, probes -> String in

@@ -22,13 +22,18 @@ probe_command() {
   return 1
 }
 
-# probe_http PATH STATUSES CURL-CONFIGURATION: leaves the answer for `has_body` and `has_field`.
+# probe_http PATH STATUSES CURL-CONFIGURATION…: leaves the first answer that comes for `has_body` and `has_field`.
 probe_http() {
-  asked="GET $1"
-  body=$(printf %s "$3" | curl -q --silent --show-error --globoff --noproxy '*' --max-time 5 --max-filesize 1M \
-    --write-out ' %{http_code}' --config - 2>&1) || { printf '%s: %s\n' "$asked" "${body#*) }"; return 1; }
+  asked="GET $1" statuses=$2 refusal=
+  shift 2
+  until body=$(printf %s "$1" | curl -q --silent --show-error --globoff --noproxy '*' --max-time 5 --max-filesize 1M \
+    --write-out ' %{http_code}' --config - 2>&1); do
+    refusal=${refusal:-${body#*) }}
+    shift
+    [ $# != 0 ] || { printf '%s: %s\n' "$asked" "$refusal"; return 1; }
+  done
   code=${body##* } body=${body% *}
-  case " $2 " in *" $code "*) ;; *) echo "$asked: $code"; return 1 ;; esac
+  case " $statuses " in *" $code "*) ;; *) echo "$asked: $code"; return 1 ;; esac
 }
 
 trimmed() { printf %s "$1" | sed -z 's/^[[:space:]]*//; s/[[:space:]]*$//'; }

@@ -1,0 +1,9 @@
+# What a node needs in both tests.
+{ lib, ... }:
+{
+  # The initrd's host key is made on the real machine.
+  imagegen.unlock.sshPort = lib.mkForce null;
+  # The test framework sets these plainly, and so do many servers.
+  boot.consoleLogLevel = lib.mkOverride 55 7;
+  networking.usePredictableInterfaceNames = lib.mkOverride 55 false;
+}
