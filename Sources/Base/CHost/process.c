@@ -79,6 +79,15 @@ long linux_read_hidden(int descriptor, const char *prompt, void *buffer, size_t 
     else if ((size_t)count < capacity) line[count++] = next;
   }
   tcsetattr(descriptor, TCSAFLUSH, &shown);
+  if (next == 3) {
+    // Now it does what it does at any other moment. The threads of tasks block signals.
+    sigset_t interrupt, before;
+    sigemptyset(&interrupt);
+    sigaddset(&interrupt, SIGINT);
+    pthread_sigmask(SIG_UNBLOCK, &interrupt, &before);
+    raise(SIGINT);
+    pthread_sigmask(SIG_SETMASK, &before, NULL);
+  }
   return count;
 }
 

@@ -2,6 +2,7 @@
 
 import json
 import re
+import signal
 
 from asking import QUESTION, Terminal
 from lab import Lab, LabCase
@@ -71,6 +72,10 @@ class Passwords(LabCase):
         said = terminal.until("sudo password of ada on web").type(PASSWORD + "\n").until(QUESTION).type("y\n").end()
         self.assertEqual((said.count("sudo password"), said.count("c0rrect")), (1, 0))
         self.assertEqual(self.lab.versions(), [version] * 2)
+
+    def test_ctrl_c_at_the_question_ends_the_command_without_a_finding(self) -> None:
+        terminal = Terminal(self.lab, f"unset {VARIABLE}; exec imagegen status shop")
+        self.assertNotIn("RO004", terminal.until("sudo password of ada on web").type("\x03").end(-signal.SIGINT))
 
     def test_a_wrong_password_is_one_failed_attempt_in_the_whole_fleet(self) -> None:
         for count, setting in enumerate(("passwd_tries=3", "passwd_tries=1"), 1):

@@ -82,7 +82,9 @@ public final class SudoPassword: Sendable {
     case .nothing, nil: break
     }
     if let refuser = state.withLock({ $0.refuser }) { return .untriedPassword(refusedBy: refuser) }
-    guard let password = password(for: host) else { return .needsPassword }
+    guard let password = password(for: host) else {
+      return HostInterruption.isWanted ? .interrupted : .needsPassword
+    }
     do throws(ConnectionFailure) { try await trial(password) } catch {
       if error == .wrongPassword { noteRefusal(by: host) }
       if case .noCommand = error { state.withLock { $0.needs[host] = .refused(error) } }
