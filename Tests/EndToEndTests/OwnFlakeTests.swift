@@ -48,11 +48,13 @@ import Testing
     try Workplace.with { place in
       let said = try shell(
         """
+        echo '{ lib, ... }: { imports = [ ./e.nix ./port.nix ]; config.deployment.targetHost = "e.lan"; }' >e.nix
+        echo '{ imports = [ ({ lib, ... }: { config = lib.mkIf true { }; }) ]; deployment.targetPort = 2201; }' >port.nix
         git init -q; cat >flake.nix <<'END'
         { outputs = _: {
           nixosConfigurations = { "a.example.org" = { }; b.config.deployment = { targetHost = "10.0.0.2"; targetUser = "ops"; };
             c = { }; d = { }; e = { }; };
-          colmena = { meta = throw "unread"; defaults.deployment.targetUser = "hive";
+          colmena = { meta = throw "unread"; defaults.deployment.targetUser = "hive"; e = ./e.nix;
             c = { name, pkgs, ... }: { deployment = { targetHost = "${name}.lan"; targetPort = 2200; }; imports = [ pkgs ]; }; };
           deploy = { sshUser = "admin"; sshOpts = [ "-p" "22" ]; nodes.other.hostname = "other.example.org";
             nodes.d = { hostname = "mx.example.org"; sshOpts = [ "-A" "-J" "bastion" "-o" "Port=2222" ]; }; };
@@ -67,6 +69,7 @@ import Testing
           "access: {ssh: a.example.org}", "access: {ssh: 10.0.0.2, user: ops}",
           "access: {ssh: c.lan, user: hive, port: 2200}",
           "access: {ssh: mx.example.org, user: admin, port: 2222, jump: bastion}",
+          "access: {ssh: e.lan, user: hive, port: 2201}",
         ])
     }
   }

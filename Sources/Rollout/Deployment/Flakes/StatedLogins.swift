@@ -7,11 +7,16 @@ extension OwnFlake {
   private static let sources: [(output: String, function: String)] = [
     ("nixosConfigurations", "builtins.mapAttrs (name: node: colmena (node.config.deployment or { }))"),
     (
-      // A node of a hive is a module. Only what it says without its arguments is read.
+      // A node of a hive is a module. Only what it and its imports say without their arguments is read.
       "colmena",
       """
-      hive: let own = name: module: (if builtins.isFunction module then module (builtins.mapAttrs (_: _: throw "") \
-      (builtins.functionArgs module) // { inherit name; }) else if builtins.isAttrs module then module else { }).deployment or { }; \
+      hive: let tried = value: fallback: if (builtins.tryEval value).success then value else fallback; \
+      load = name: module: if builtins.isFunction module then module (builtins.mapAttrs (_: _: throw "") \
+      (builtins.functionArgs module // { config = 0; lib = 0; options = 0; pkgs = 0; }) // { inherit name; }) \
+      else if builtins.isAttrs module then module else load name (import module); \
+      read = seen: name: given: let module = tried (if builtins.isPath given && builtins.elem given seen then { } \
+      else load name given) { }; in builtins.foldl' (all: one: all // read (seen ++ [ given ]) name one) { } \
+      (tried (module.imports or [ ]) [ ]) // tried (module.deployment or module.config.deployment or { }) { }; own = read [ ]; \
       in builtins.mapAttrs (name: node: colmena (own name (hive.defaults or { }) // own name node)) (removeAttrs hive [ "meta" "defaults" ])
       """
     ),
