@@ -13,7 +13,7 @@ struct NixOSScriptTests {
     let folder: String = try HostFile.makeTemporaryDirectory(prefix: "nixos-script")
     defer { try? HostFile.removeTree(folder) }
     var all: [String: String] = programs
-    for name in ["cat", "cut", "grep", "mktemp", "nix-instantiate", "rm", "sed", "tr"] {
+    for name in ["cat", "cut", "find", "grep", "mkdir", "mktemp", "nix-instantiate", "rm", "sed", "tr"] {
       all[name] = "exec \(try #require(HostProgram.find(name))) \"$@\""
     }
     for (name, text) in all {
@@ -44,6 +44,14 @@ struct NixOSScriptTests {
   @Test func `an answer is blanked only by an installer that is told the secrets`() throws {
     #expect(try quote(secrets: "/etc/token", installer: Self.blanking) == "it is [secret]\n")
     #expect(try quote(secrets: nil, installer: "exec cat").hasPrefix("[withheld"))
+  }
+
+  @Test func `units that cannot be read are not taken for units without directories`() throws {
+    let line: String = "directories key ."
+    #expect(try output(of: line).contains("unreadable cannot list the data directories"))
+    let unit: String =
+      "mkdir -p etc/systemd/system; echo StateDirectory=a -b /c >etc/systemd/system/a.service; "
+    #expect(try output(of: unit + line) == "key /var/lib/a\nkey /c\n")
   }
 
   @Test func `a long field is blanked before it is cut`() throws {

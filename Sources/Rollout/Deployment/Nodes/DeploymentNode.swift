@@ -4,6 +4,7 @@ public import FleetModel
 public import NodeConnections
 internal import NodeUnits
 internal import Profiles
+internal import ScriptProbes
 internal import SecretStore
 
 /// A node that takes part in a rollout: how it is reached, and what it should run.
@@ -145,6 +146,13 @@ public struct DeploymentNode: Sendable {
     return Set(effect + chosen.flatMap(\.startedUnits)).sorted()
   }
 
+  /// Units that systemd stops together with these, because they require them.
+  func dependants(of units: [String]) -> [String] {
+    let table: UnitTable = NodeUnits.table(for: profile)
+    let files: [String] = table.units.filter { $0.startedNames.contains(where: units.contains) }.map(\.name)
+    return table.effect(on: files).restarts.filter { !units.contains($0) }
+  }
+
   /// The services that it requires of other nodes.
   var needs: [Name] { profile.services.flatMap(\.dependencies).filter(\.isRemote).map(\.service.value) }
 
@@ -210,12 +218,7 @@ public struct DeploymentNode: Sendable {
     }
     question.units = serving.flatMap { service in service.units.map { "\(service.name):\($0)" } }
     question.votingUnits = groups.compactMap(service).flatMap(\.units)
-    for service in profile.services where service.existingUnit != nil && system.isDescribedByScripts {
-      question.checks[service.name.value.description] = [service.health.live, service.health.ready].compactMap
-      {
-        $0.map { ScriptProbe($0) }
-      }
-    }
+    if system.isDescribedByScripts { question.checks = ScriptProbe.checks(of: profile) }
     return question
   }
 }

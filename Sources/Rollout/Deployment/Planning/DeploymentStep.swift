@@ -30,7 +30,9 @@ struct DeploymentStep: Sendable {
   /// What the node said of the release.
   @Indirect var preview: NodePreview?
   /// What a NixOS node said of its next system.
-  @Indirect var system: SystemPreview?
+  @Indirect private(set) var system: SystemPreview?
+  /// Running services that restart with the units of that preview, which does not name them.
+  private var dependants: [String] = []
   /// Directories into which the operator has copied the data that another one leaves behind.
   var copiedData: [String] = []
   private let reboot: DeploymentChoices.Reboot
@@ -77,6 +79,15 @@ struct DeploymentStep: Sendable {
     guard let action = action ?? (reboots ? .reboot : owes ? .tasks : nil) else { return nil }
     reboot = choices.reboot
     (self.node, self.action, self.answer, self.secrets) = (node, action, answer, secrets)
+  }
+
+  mutating func add(_ preview: SystemPreview) {
+    system = preview
+    guard let activation, let status = answer?.status else { return }
+    let running: Set<String> = Set(status.services.filter(\.isLive).map(\.unit) + status.doubted)
+    dependants = node.dependants(of: activation.restarts).filter {
+      running.contains($0) && !activation.stops.contains($0)
+    }
   }
 
   /// Whether the node has anything to switch, or to record.
@@ -158,9 +169,8 @@ struct DeploymentStep: Sendable {
   /// Units that are known to restart.
   var restarts: [String] {
     if case .restart(let units) = action { return units }
-    return isFirst
-      ? []
-      : Set((effect?.restarts ?? activation?.restarts ?? []) + node.restarts(forSecrets: secrets)).sorted()
+    let changed: [String] = effect?.restarts ?? activation?.restarts ?? []
+    return isFirst ? [] : Set(changed + dependants + node.restarts(forSecrets: secrets)).sorted()
   }
 
   /// Units that are reloaded, and go on running.

@@ -30,7 +30,7 @@ extension FleetDeployment {
     var findings: [Name: Report] = [:]
     for (name, answer) in answers.compactMapValues(\.self) {
       switch answer {
-      case .preview(let preview): steps[name]?.system = preview
+      case .preview(let preview): steps[name]?.add(preview)
       case .unbuilt(let failure): unbuilt[name] = failure
       case .findings(let report): findings[name] = report
       }

@@ -86,7 +86,11 @@ extension NodeShell {
   public func preview(system: String, units: [String], on host: RemoteHost) async throws(ConnectionFailure)
     -> SystemPreview?
   {
-    SystemPreview(
-      try await step(Self.nixosScript(), ["preview", system] + units, on: host, seconds: 300).output)
+    let result: HostProgram.Result = try await step(
+      Self.nixosScript(), ["preview", system] + units, on: host, seconds: 300)
+    if let reason = AnswerLines(result.output).lists["unreadable"]?.first {
+      throw .unreadable(NodeFault(.machine, reason))
+    }
+    return SystemPreview(result.output)
   }
 }

@@ -38,9 +38,14 @@ boot_changes() {
 
 # directories KEY SYSTEM: what its services write to, with a directory for each instance that has one.
 directories() {
-  grep -hsE '^(StateDirectory|ReadWritePaths)=' "$2"/etc/systemd/system/*.service | sed 's/^[^=]*=//; s/%i$/*/' | while read -r names; do
-    (cd /var/lib && for name in $names; do case $name in /*) echo "$1 $name" ;; [!-]*) echo "$1 /var/lib/$name" ;; esac; done)
-  done
+  # A masked unit is not a file, and neither is a link that leads nowhere.
+  written=$(find -L "$2/etc/systemd/system/" -maxdepth 1 -name '*.service' -type f \
+    -exec sed -En 's/%i$/*/; s/^(StateDirectory|ReadWritePaths)=//p' {} +) && (
+    cd /var/lib || exit
+    for name in $written; do
+      case $name in /*) printf '%s\n' "$1 $name" ;; [!-]*) printf '%s\n' "$1 /var/lib/$name" ;; esac
+    done
+  ) || echo "unreadable cannot list the data directories in $2/etc/systemd/system"
 }
 
 # describe SERVICE:UNIT…: lines for `NodeStatus`.
