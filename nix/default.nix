@@ -1,6 +1,7 @@
 # What every node of the fleet has beside its own files.
 {
   imports = [
+    ./closed-ports.nix
     ./data-disks.nix
     ./deploy-access.nix
     ./disk-guard.nix
@@ -9,5 +10,7 @@
     ./disk-wait.nix
     ./existing-units.nix
     ./first-boot-automation.nix
+    ./stale-links.nix
+    ./vm-option.nix
   ];
 }

@@ -4,7 +4,10 @@
 let
   disko = {
     key = "imagegen-disko";
-    imports = [ inputs.disko.nixosModules.disko ];
+    imports = [
+      inputs.disko.nixosModules.disko
+      (import ./vm-install.nix inputs.disko)
+    ];
   };
 
   isIn =
@@ -41,6 +44,15 @@ let
         in
         if module ? __functor then { imports = [ file ]; } else identity // module // { inherit imports; };
       load = file: withArguments (directory + "/${file}");
+
+      # For a system that has the node's disks without its network.
+      ownerOfPools =
+        { config, lib, ... }@given:
+        {
+          networking.hostId = lib.mkIf (config.disko.devices.zpool or { } != { }) (
+            lib.mkDefault (load "network.nix" given).networking.hostId
+          );
+        };
     in
     {
       hasDisks = builtins.pathExists (directory + "/disko.nix");
@@ -58,11 +70,16 @@ let
         ./disk-wait.nix
         (load "disko.nix")
         (load "hardware.nix")
+        ownerOfPools
       ];
-      network.imports = [ (load "network.nix") ];
+      network.imports = [
+        ./closed-ports.nix
+        (load "network.nix")
+      ];
       services.imports = [
         ./existing-units.nix
         ./first-boot-automation.nix
+        ./stale-links.nix
         (load "services.nix")
       ];
     };

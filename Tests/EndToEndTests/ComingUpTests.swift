@@ -186,10 +186,10 @@ import Testing
   }
 
   @Test(arguments: [
-    ("#!/bin/bash\n", "patchShebangs --host"), ("#!/usr/bin/env python3\n", ".python3"),
+    ("#!/bin/bash\n", #""bash""#), ("#!/usr/bin/env python3\n", #""python3""#),
     (
       "\u{7f}ELF\u{2}\u{1}" + String(repeating: "\0", count: 12) + ">" + String(repeating: "\0", count: 50)
-        + "/lib64/ld-linux", "autoPatchelf $out"
+        + "/lib64/ld-linux", #""required""#
     ),
   ])
   func `a payload gets its interpreter from nixpkgs`(payload: String, line: String) throws {
@@ -197,7 +197,7 @@ import Testing
     let lab = Lab(
       isNixOS: true, program: "{nix: \"self#s\", payload: payloads/s, sha256: \(digest)}",
       files: ["payloads/s": payload])
-    let built = try lab.build("flake/flake.nix")
+    let built = try lab.build("flake/fleet.json")
     #expect(built.files.contains(line), "\(built)")
   }
 

@@ -115,6 +115,7 @@ import Testing
         self.packages.x86_64-linux = builtins.listToAttrs (map package fleet.packages.x86_64-linux);
         module = import \(merge) \(place.out)/plasmacloud/flake/nodes/\(node)/services.nix {
           inherit self;
+          lib.mkOrder = _: list: list;
           config.services.first-boot-automation = module.services.first-boot-automation;
           config.environment.etc = builtins.mapAttrs (name: _: { source = name; }) module.environment.etc;
         };
@@ -131,10 +132,11 @@ import Testing
   }
 
   /// What NixOS makes of a unit's options, as sorted lines `section key=value`. Files that restart the unit are no
-  /// setting of systemd.
+  /// setting of systemd, and NixOS makes a variable of `path`.
   private static func directives(of unit: JSONValue) -> [String] {
     let sections = ["unitConfig": "Unit", "serviceConfig": "Service", "wantedBy": "Install"]
-    return (unit.members ?? []).filter { $0.key != "restartTriggers" }.flatMap { option -> [String] in
+    return (unit.members ?? []).filter { !["restartTriggers", "path"].contains($0.key) }.flatMap {
+      option -> [String] in
       if let inner = option.value.members {
         return inner.flatMap { lines(sections[option.key] ?? option.key, $0.key, $0.value) }
       }

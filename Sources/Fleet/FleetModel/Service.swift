@@ -169,6 +169,15 @@ public struct Service: Sendable {
 
 /// An executable of a service.
 public struct Program: Sendable {
+  /// What the kernel starts for a file.
+  public indirect enum Interpreter: Hashable, Sendable {
+    /// That of a program with shared libraries.
+    case loader
+    /// `path` follows the `#!`. `name` is its file name, or the program that it starts if it is env(1). `hasSettings` says
+    /// whether env gets variables or other options than -S.
+    case script(path: String, name: String, hasSettings: Bool)
+  }
+
   /// A file of the fleet folder that is the program.
   public struct Payload: Sendable {
     /// Path relative to the fleet folder; may lead to the fleet that it uses.
@@ -179,8 +188,8 @@ public struct Program: Sendable {
     public var size: Int
     /// What it was compiled for; `nil` for scripts and data.
     public var architecture: Architecture?
-    /// The file name of what runs it: `python3`, or `ld.so` for a program with shared libraries.
-    public var interpreter: String?
+    /// What runs it.
+    public var interpreter: Interpreter?
     /// What it says, if that interpreter is a shell.
     public var shellScript: ShellScript?
 
@@ -204,6 +213,8 @@ public struct Program: Sendable {
     public var size: Int
     /// Whether it may be run.
     public var isExecutable: Bool
+    /// What runs it, if it may be run.
+    public var interpreter: Interpreter?
 
     /// Makes a file.
     public init(name: String, source: String, digest: SHA256Digest, size: Int, isExecutable: Bool) {

@@ -2,21 +2,20 @@ internal import Diagnostics
 internal import FleetModel
 
 /// `flake.nix`: modules and a system for each node of fleet.json, the netboot installer, packages of payloads, and all of them
-/// as checks and as jobs of Hydra.
+/// as checks and as jobs of Hydra. The tests in virtual machines are only packages.
 struct FlakeFile {
   /// The system that nodes boot over the network to be installed.
   static let installer = "netboot-installer"
 
   private let fleet: Fleet
   private let inputs: FlakeInputs
-  /// `nil` for a flake without packages.
-  private let recipe: PackageRecipe?
+  private let hasPackages: Bool
   private let origin = Origin.standard("nix.flake")
 
-  init(_ fleet: Fleet, inputs: FlakeInputs, recipe: PackageRecipe?) {
+  init(_ fleet: Fleet, inputs: FlakeInputs, hasPackages: Bool) {
     self.fleet = fleet
     self.inputs = inputs
-    self.recipe = recipe
+    self.hasPackages = hasPackages
   }
 
   /// Names of nodes that the flake uses for something else.
@@ -42,8 +41,6 @@ struct FlakeFile {
     }
   }
 
-  private var hasPackages: Bool { recipe != nil }
-
   var expression: NixExpression {
     var flake = NixSet()
     flake.add(
@@ -63,10 +60,15 @@ struct FlakeFile {
       "forSystems", to: .apply(.reference("lib", "genAttrs"), [.reference("fleet", "systems")]), origin)
     local.add("node", to: node, origin, startsGroup: true)
     local.add("installer", to: installer, origin, startsGroup: true)
-    if let recipe {
-      local.add("package", to: recipe.expression(origin), origin, startsGroup: true)
+    if hasPackages {
+      local.add("package", to: self.package, origin, startsGroup: true)
       local.add("packagesOf", to: packagesOf, origin, startsGroup: true)
+      local.add(
+        "programs",
+        to: .apply(
+          .reference("builtins", "mapAttrs"), [.name("packagesOf"), .reference("fleet", "packages")]), origin)
     }
+    local.add("withTests", to: imported("./modules/vm-tests.nix"), origin, startsGroup: true)
     local.add("toplevel", to: toplevel, origin, startsGroup: true)
     local.add("systemOf", to: systemOf, origin)
     local.add("nodesOf", to: nodesOf, origin)
@@ -84,14 +86,8 @@ struct FlakeFile {
     let nodes = NixExpression.apply(
       .reference("builtins", "mapAttrs"), [.name("node"), .reference("fleet", "nodes")])
     result.add("nixosConfigurations", to: .update(nodes, .set(installers)), origin)
-    result.add("nixosModules", to: modules, origin, startsGroup: true)
-    if hasPackages {
-      result.add(
-        "packages",
-        to: .apply(
-          .reference("builtins", "mapAttrs"), [.name("packagesOf"), .reference("fleet", "packages")]),
-        origin, startsGroup: true)
-    }
+    result.add("nixosModules", to: imported("./modules/node-modules.nix"), origin, startsGroup: true)
+    result.add("packages", to: .apply(.name("forSystems"), [packages]), origin, startsGroup: true)
     result.add(
       "checks", to: .apply(.reference("builtins", "mapAttrs"), [.name("checksOf"), .name("nodesOf")]), origin,
       startsGroup: true)
@@ -141,11 +137,8 @@ struct FlakeFile {
   /// What a fleet that outgrows one machine has built by Hydra.
   private var jobs: NixSet {
     var jobs = NixSet()
-    if hasPackages {
-      jobs.inherit("checks", "packages", from: .name("self"), origin: origin)
-    } else {
-      jobs.inherit("checks", from: .name("self"), origin: origin)
-    }
+    jobs.inherit("checks", from: .name("self"), origin: origin)
+    if hasPackages { jobs.add("packages", to: .name("programs"), origin) }
     var installer = NixSet()
     installer.inherit(
       "kernel", "netbootIpxeScript", "netbootRamdisk", from: .name("netboot"), origin: origin)
@@ -167,10 +160,17 @@ struct FlakeFile {
           ])))
   }
 
-  private var modules: NixExpression {
+  private var packages: NixExpression {
+    let none: NixExpression = .set(NixSet())
+    let programs: NixExpression =
+      hasPackages ? .select(.name("programs"), [.interpolation(.name("system"))], fallback: none) : none
+    return .function(.variable("system"), .apply(.name("withTests"), [.name("system"), programs]))
+  }
+
+  private func imported(_ file: String) -> NixExpression {
     var arguments = NixSet()
     arguments.inherit("fleet", "inputs", origin: origin)
-    return .apply(.name("import"), [Self.path("./modules/node-modules.nix"), .set(arguments)])
+    return .apply(.name("import"), [Self.path(file), .set(arguments)])
   }
 
   private var installer: NixExpression {
@@ -190,6 +190,12 @@ struct FlakeFile {
     if let arguments { set.add("specialArgs", to: .set(arguments), origin) }
     set.add("modules", to: .list(modules), origin)
     return .apply(.reference("lib", "nixosSystem"), [.set(set)])
+  }
+
+  private var package: NixExpression {
+    var arguments: NixSet = NixSet()
+    arguments.inherit("fleet", "nixpkgs", origin: origin)
+    return .apply(.name("import"), [Self.path("./modules/package.nix"), .set(arguments)])
   }
 
   private var packagesOf: NixExpression {

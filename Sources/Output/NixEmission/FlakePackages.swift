@@ -4,13 +4,14 @@ internal import Digests
 internal import FleetModel
 
 /// Packages that the flake makes of payloads: `self#NAME`, a folder `payloads/SYSTEM/NAME` with the
-/// executables that its `bin` has.
+/// files of its programs.
 struct FlakePackages {
   /// By system, in order: the packages' names, in order.
   private(set) var names: [(system: String, packages: [String])] = []
   /// The payloads, in order of path.
   private(set) var artifacts: [Artifact] = []
-  private(set) var recipe = PackageRecipe()
+  /// By system and name.
+  private(set) var recipes: [String: [String: PackageRecipe]] = [:]
 
   /// `onNodePrograms`: packaged for the systems whose nodes run them.
   init(_ nodes: NixNodes, onNodePrograms: [Architecture: OnNodeProgram], _ report: inout Report) {
@@ -53,7 +54,7 @@ struct FlakePackages {
             origin: payload.path.origin))
       }
       packages[system, default: []].insert(attribute)
-      recipe.add(program)
+      recipes[system, default: [:]][attribute, default: PackageRecipe()].add(program)
     }
     for (architecture, name) in nodes.onNodePrograms {
       let system = architecture.nixSystem

@@ -26,9 +26,17 @@ struct FleetData {
     writer.endObject()
     writer.add(
       "packages", .object(packages.names.map { JSONValue.Member($0.system, .strings($0.packages)) }))
+    writer.add("recipes", recipes)
     writer.add("systems", .strings(nodes.systems))
     writer.add("version", .string(fleet.release.version.value))
     return writer.finish()
+  }
+
+  private var recipes: JSONValue {
+    let systems: [JSONValue.Member] = packages.recipes.map { system, recipes in
+      JSONValue.Member(system, .object(recipes.map { JSONValue.Member($0.key, $0.value.json) }))
+    }
+    return JSONValue.object(systems).sorted
   }
 
   /// A node that has its place in the flake.

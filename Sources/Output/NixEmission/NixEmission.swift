@@ -105,7 +105,7 @@ public enum NixEmission {
       bytes(Array(module.text.utf8), at: "flake/modules/" + module.name, .nix, .standard("nix.modules"))
     }
     let flake = FlakeFile(
-      fleet, inputs: inputs, recipe: packages.names.isEmpty ? nil : packages.recipe)
+      fleet, inputs: inputs, hasPackages: !packages.names.isEmpty)
     files += [file(flake.expression, at: "flake/flake.nix", fleet.name.origin, &report)].compactMap { $0 }
     let data = FleetData(fleet, nodes: nodes, packages: packages).bytes
     files += [bytes(data, at: "flake/fleet.json", .configuration, fleet.name.origin)].compactMap { $0 }
@@ -144,6 +144,7 @@ public enum NixEmission {
     report.merge(HardwareCheck.report(on: node))
     report.merge(InstallCheck.report(on: node))
     report.merge(OwnDiskCheck.report(on: node, plan: plan))
+    report.merge(InterpreterCheck.report(on: node))
     report.merge(ProgramPathCheck.report(on: node, units: units))
     return report
   }

@@ -11,9 +11,9 @@ public enum NixRules {
     .laterStateVersion,
     .pinOfOtherBranch, .ownFileSystem, .optionTwice, .systemDoesNotFit,
     .noDiskoDevices, .noRootFileSystem, .secretInMemory, .stateInMemory, .unknownOwnDisks,
-    .programOutsideStore,
+    .programOutsideStore, .recordsInMemory,
     .shallowLock, .outdatedLock, .damagedLock, .idleFollows, .privateInput, .unsupportedRelease,
-    .taskWithoutProgram, .noBootLoader,
+    .taskWithoutProgram, .noBootLoader, .scriptWithoutInterpreter,
   ]
 }
 

@@ -12,6 +12,7 @@ struct Programs {
   private var byPath: [TargetPath: Package] = [:]
   private var places: [(unit: String, path: String, place: [NixStringPart])] = []
   private var links: [Name: [Sourced<NixExpression>]] = [:]
+  private var trees: Set<String> = []
   private var profile: [Name: [Package]] = [:]
 
   init(of node: Node, _ report: inout Report) {
@@ -57,27 +58,34 @@ struct Programs {
     }
     packages.append((["packages", serviceName, name], Sourced(package(nix.value), nix.origin)))
     let package = NixExpression.reference("packages", serviceName, name)
-    for link in program.linksOnNixOS where byPath[link.path] == nil {
-      links[service.name.value, default: []].append(Sourced(Self.line(link, into: package), nix.origin))
+    let directory: String = program.directoryInPackage
+    var lines: [NixExpression] = program.linksOnNixOS.filter { byPath[$0.path] == nil }.map {
+      Self.line($0.path.description, to: directory + "/" + $0.name, in: package)
     }
+    if let prefix = program.treePrefix, trees.insert(prefix).inserted {
+      lines.append(Self.line(prefix + "/bin", to: directory, in: package))
+    }
+    links[service.name.value, default: []] += lines.map { Sourced($0, nix.origin) }
     for path in program.paths where byPath[path] == nil {
       byPath[path] = (nix.value, Sourced(package, nix.origin))
     }
     if !profile[service.name.value, default: []].contains(where: { $0.attribute == nix.value }) {
       profile[service.name.value, default: []].append((nix.value, Sourced(package, nix.origin)))
     }
-    let place = [NixStringPart.interpolation(package), .literal("/bin/" + program.executable.value)]
-    for path in [program.path.value.description, program.commandOnNixOS] {
+    let place = [NixStringPart.interpolation(package), .literal(directory + "/" + program.executable.value)]
+    for path in [
+      program.path.value.description, program.commandOnNixOS, Program.profilePath(program.executable.value),
+    ] {
       places.append((service.unitFileName, path, place))
     }
   }
 
   /// The target is the rest of the line: it has escapes and specifiers, but no quotes.
-  private static func line(_ link: Program.Link, into package: NixExpression) -> NixExpression {
-    let path = UnitQuoting.listWord(link.path.description) ?? link.path.description
+  private static func line(_ link: String, to file: String, in package: NixExpression) -> NixExpression {
+    let path = UnitQuoting.listWord(link) ?? link
     let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "%": "%%", " ": "\\x20"]
-    let name = link.name.unicodeScalars.map { escapes[$0] ?? String($0) }.joined()
-    return .string([.literal("L+ \(path) - - - - "), .interpolation(package), .literal("/bin/" + name)])
+    let name = file.unicodeScalars.map { escapes[$0] ?? String($0) }.joined()
+    return .string([.literal("L+ \(path) - - - - "), .interpolation(package), .literal(name)])
   }
 
   /// A unit's own programs come first: another service may have an executable of the same name.

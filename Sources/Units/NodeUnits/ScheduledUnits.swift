@@ -78,7 +78,10 @@ struct ScheduledUnits {
     if let path = service.workingDirectory {
       lines.addText("WorkingDirectory", path.value.description, path.origin)
     }
-    if isNixOS { lines.add("Environment", "PATH=/run/wrappers/bin:/run/current-system/sw/bin:/bin", origin) }
+    if isNixOS {
+      let directories: [String] = service.searchPrefixesOnNixOS.map { $0 + "/bin" } + ["/bin"]
+      lines.add("Environment", "PATH=" + directories.joined(separator: ":"), origin)
+    }
     let own: Set<VariableName> = Set(task.environment.map(\.name.value))
     let inherited: [EnvironmentEntry] = service.environment + (service.environmentFile?.entries ?? [])
     for var entry in inherited.filter({ !own.contains($0.name.value) }) + task.environment {

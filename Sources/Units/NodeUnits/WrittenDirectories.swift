@@ -39,8 +39,13 @@ struct WrittenDirectories {
       }
     }
     // systemd-tmpfiles refuses to go from an account's directory into one of root's, so what lies on the way to a
-    // directory further in belongs to the account too.
-    let inner = found.values.map(\.path) + node.services.compactMap(\.workingDirectory)
+    // directory or a link further in belongs to the account too.
+    var inner = found.values.map(\.path) + node.services.compactMap(\.workingDirectory)
+    for program in node.target.isNixOS && !found.isEmpty ? node.services.flatMap(\.programs) : [] {
+      let top: TargetPath = program.directoryPath ?? program.path.value
+      guard found.keys.contains(where: { $0.isAtOrBelow(top) || top.isAtOrBelow($0) }) else { continue }
+      inner += Set(program.linksOnNixOS.compactMap(\.path.parent)).map { Sourced($0, program.path.origin) }
+    }
     for path in inner.sorted(by: { $0.value < $1.value }) {
       var owner: AccountName?
       for step in path.value.steps {

@@ -49,13 +49,12 @@ enum ExpectedFlake {
               ];
             };
 
-          package =
-            system: name:
-            nixpkgs.legacyPackages.${system}.runCommand name { } ''
-              install -D -m 0755 -t $out/bin ${./payloads/${system}/${name}}/*
-            '';
+          package = import ./modules/package.nix { inherit fleet nixpkgs; };
 
           packagesOf = system: names: lib.genAttrs names (package system);
+          programs = builtins.mapAttrs packagesOf fleet.packages;
+
+          withTests = import ./modules/vm-tests.nix { inherit fleet inputs; };
 
           toplevel = name: self.nixosConfigurations.${name}.config.system.build.toplevel;
           systemOf = name: fleet.nodes.${name}.system;
@@ -70,12 +69,13 @@ enum ExpectedFlake {
 
           nixosModules = import ./modules/node-modules.nix { inherit fleet inputs; };
 
-          packages = builtins.mapAttrs packagesOf fleet.packages;
+          packages = forSystems (system: withTests system programs.${system} or { });
 
           checks = builtins.mapAttrs checksOf nodesOf;
 
           hydraJobs = {
-            inherit (self) checks packages;
+            inherit (self) checks;
+            packages = programs;
             installer = {
               inherit (netboot) kernel netbootIpxeScript netbootRamdisk;
             };

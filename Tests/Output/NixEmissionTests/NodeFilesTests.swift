@@ -96,7 +96,7 @@ import Testing
       self.packages.x86_64-linux = { chainfire-server = "STORE-c"; imagegen-install = "STORE-i"; };
       inputs.plasmacloud.legacyPackages.x86_64-linux.flaredb-server = "STORE-f";
     in
-    import ./services.nix { inherit config self inputs; }
+    import ./services.nix { inherit config self inputs; lib.mkOrder = _: list: list; }
     """
 
   private let expectedServices = #"""
@@ -113,14 +113,15 @@ import Testing
     "wantedBy":["multi-user.target"]}}}},
     "systemd":{"services":{"chainfire":{"after":["network-online.target"],
     "description":"Chainfire: \"the\" store, 100%%","documentation":["man:x(1)","https://example.org/a"],
-    "restartTriggers":["STORE-1","STORE-c"],
+    "path":["/run/wrappers","/run/current-system/sw"],"restartTriggers":["STORE-1","STORE-c"],
     "serviceConfig":{"CapabilityBoundingSet":"","ExecReload":"/opt/plasmacloud/bin/chainfire-server-old",
     "ExecStart":"STORE-c/bin/chainfire-server --config /etc/plasmacloud/chainfire.toml --x \"$${Y} %%\"",
     "LoadCredential":["tls.crt:/etc/nixos/secrets/node01.crt","tls.key:/etc/nixos/secrets/node01.key"],
     "SystemCallFilter":["@system-service","~@privileged @resources"],"Type":"notify"},
     "unitConfig":{"StartLimitIntervalSec":"0"},"wantedBy":["multi-user.target"],"wants":["network-online.target"]},
     "flaredb":{"after":["network-online.target","chainfire.service","chainfire-cluster-join.service"],
-    "description":"FlareDB","requires":["chainfire-cluster-join.service","chainfire.service"],
+    "description":"FlareDB","path":["/run/wrappers","/run/current-system/sw"],
+    "requires":["chainfire-cluster-join.service","chainfire.service"],
     "restartTriggers":["STORE-2","STORE-3","0640 flaredb","STORE-f"],
     "serviceConfig":{"EnvironmentFile":"/opt/flaredb/cluster.env","ExecStart":"STORE-f/bin/flaredb-server"},
     "wantedBy":["multi-user.target"],"wants":["network-online.target"]}},
@@ -161,7 +162,7 @@ import Testing
         self.packages.x86_64-linux.chainfire-server = "C";
         inputs.plasmacloud.packages.x86_64-linux.flaredb-server = "F";
         config.environment.etc = { };
-        systemd = (import ./services.nix { inherit config self inputs; }).systemd;
+        systemd = (import ./services.nix { inherit config self inputs; lib.mkOrder = _: list: list; }).systemd;
       in
       [ systemd.targets (systemd.services."chainfire@" ? wantedBy) ]
       """
@@ -181,7 +182,10 @@ import Testing
   }
 
   private let network = #"""
-    {"networking":{"domain":"plasma.local","firewall":{"allowedTCPPorts":[2379],"enable":true,
+    {"imagegen":{"closedPorts":{"exceptions":"ip saddr 192.168.100.0/24 tcp dport { 2380, 2480 } accept\n
+    ip saddr 192.168.100.0/24 udp dport { 2381 } accept\nip daddr 192.168.100.11 tcp dport { 2479 } accept\n",
+    "tcp":[2380,2382,2479,2480],"udp":[2381]}},
+    "networking":{"domain":"plasma.local","firewall":{"allowedTCPPorts":[2379],"enable":true,
     "extraInputRules":"ip saddr 192.168.100.0/24 tcp dport { 2380, 2480 } accept\n
     ip saddr 192.168.100.0/24 udp dport { 2381 } accept\nip daddr 192.168.100.11 tcp dport { 2479 } accept\n"},
     "hostId":"a1b2c3d4","hostName":"node01","hosts":{"127.0.0.2":["forced",[]],
@@ -257,7 +261,6 @@ import Testing
   @Test func `A server finds its disks, and asks for passphrases on its screen`() throws {
     let guest = try boot { _ in }
     #expect(guest.hardware.contains("qemu-guest.nix"))
-    #expect(guest.hardware.contains(#"kernelParams = [ "console=ttyS0,115200" ];"#))
     let server = try boot { node in
       node.disk?.device = Fixture.path("/dev/disk/by-id/wwn-0x6b07b25000000001")
       node.kernelModules = ["br_netfilter", "mpt2sas", "dm-raid"].map { written($0, $0) }
@@ -269,6 +272,7 @@ import Testing
     #expect(!server.hardware.contains("qemu-guest.nix"))
     #expect(server.hardware.contains("enableRedistributableFirmware = true;"))
     let words = { (text: String) in text.split { $0.isWhitespace }.joined(separator: " ") }
+    #expect(words(guest.hardware).contains(#"kernelParams = [ "console=tty0" "console=ttyS0,115200" ];"#))
     #expect(words(server.hardware).contains(#"kernelParams = [ "console=ttyS0,115200" "console=tty0" ];"#))
     #expect(words(server.hardware).contains(#"initrd.kernelModules = [ "own_driver" "mpt2sas" "dm-raid" ];"#))
     let serial = try boot { node in

@@ -22,6 +22,7 @@ LISTS = {"After", "Before", "BindsTo", "Conflicts", "PartOf", "Requires", "Requi
          "Wants", "RequiredBy"}
 OWN = re.compile(r'^Environment="(LOCALE_ARCHIVE|PATH|TZDIR)=/nix/store/[^"]*"$')
 STORE = re.compile(r"/nix/store/[a-z0-9]{32}-[A-Za-z0-9+._?=-]+/bin/")
+TREE = re.compile(r"/nix/store/[a-z0-9]{32}-([^/]+)/libexec/\1/")
 PROFILE = "/run/current-system/sw/bin/"
 # Mount options that depend on the initrd, not on the plan. Tests/Output/NixModules checks the second.
 OF_THE_INITRD = {"x-initrd.mount", "x-systemd.device-timeout=infinity"}
@@ -40,7 +41,7 @@ def normalised(text):
         if OWN.match(line) or line.startswith(("X-Restart-Triggers=", "X-RestartIfChanged=")):
             continue
         key, value = line.split("=", 1)
-        value = STORE.sub(PROFILE, value)
+        value = TREE.sub(r"/run/imagegen-programs/\1/bin/", STORE.sub(PROFILE, value))
         for word in value.split(" ") if key in LISTS else [value]:
             # Lines of one key keep their order: it may mean something. Dependencies are a set.
             place = 0 if key in LISTS else order.setdefault((section, key), 0)
@@ -58,6 +59,8 @@ def test():
          'Environment="TZDIR=/nix/store/x"\nEnvironment="LOCALE_ARCHIVE=/nix/store/x"\n', "[Service]\n"),
         ("a program's path", f"[Service]\nExecStart=/nix/store/{'a' * 32}-x-1.0/bin/x --y\n",
          "[Service]\nExecStart=/run/current-system/sw/bin/x --y\n"),
+        ("a program in a directory", f"[Service]\nExecStart=/nix/store/{'a' * 32}-x/libexec/x/y\n",
+         "[Service]\nExecStart=/run/imagegen-programs/x/bin/y\n"),
         ("what NixOS restarts a unit for", "[Unit]\nX-Restart-Triggers=/nix/store/x\n", "[Unit]\n"),
         ("whether NixOS restarts it", "[Service]\nX-RestartIfChanged=false\n", "[Service]\n"),
         ("a blank at the end", "[Service]\nExecStart=/bin/x \n", "[Service]\nExecStart=/bin/x\n"),

@@ -13,7 +13,7 @@ class Programs(FleetCase):
         names = ("other", "store", "shell")
         other, store, shell = self.ask(SYSTEM, *(f"systemd.services.{name}.serviceConfig.ExecStart" for name in names))
         self.assertIn("-other/bin/server", other)
-        self.assertIn("-store/bin/server", store)
+        self.assertIn("-store/libexec/store/server", store)
         self.assertRegex(shell, "^/bin/sh ")
         self.assertNotRegex(self.imagegen("check"), "NX006|NX035|NX050")
 

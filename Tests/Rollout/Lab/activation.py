@@ -178,7 +178,7 @@ class Reboots(ModuleCase):
         self.assertEqual((self.boots(), self.generations()), ([], generations))
         maker = """environment.systemPackages = [ (derivation { name = "key"; system = "x86_64-linux"; builder = "/bin/busybox";
             program = builtins.toFile "key" "#!/bin/sh\\necho new >/var/lib/initrd-key"; PATH = "/build"; args = [ "sh" "-ec"
-              "/bin/busybox --install -s /build; mkdir $out; cp $program $out/imagegen-initrd-host-key; chmod +x $out/*" ]; }) ];"""
+              "/bin/busybox --install -s /build; mkdir -p $out/bin; cd $out/bin; cp $program imagegen-initrd-host-key; chmod +x *" ]; }) ];"""
         self.inhibit(service("web"), secret, maker)
         self.lab.run(f"imagegen deploy bare/{FIRST} --yes --reboot needed")
         self.assertEqual(self.boots(), self.systems()[:1])

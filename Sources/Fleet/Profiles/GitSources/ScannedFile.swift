@@ -45,9 +45,10 @@ struct ScannedFile {
         size += reader.status.size
         if size > ProfileLimits.payloadBytes { break }
         let (digest, start) = try PayloadInspection.digest(of: reader, keeping: SecretContent.length)
-        let file = Program.PayloadFile(
+        var file = Program.PayloadFile(
           name: member.name, source: source(member), digest: digest, size: reader.status.size,
           isExecutable: member.isExecutable)
+        if member.isExecutable { file.interpreter = PayloadContent.interpreter(of: start) }
         files.append(
           ScannedFile(
             file: file, path: member.path, link: member.link, isPointer: PayloadContent.isPointer(start),

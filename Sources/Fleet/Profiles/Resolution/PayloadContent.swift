@@ -40,8 +40,8 @@ enum PayloadContent {
   /// Adds what the first bytes say.
   static func describe(_ payload: inout Program.Payload, startingWith start: [UInt8]) {
     payload.architecture = architecture(of: start)
-    payload.interpreter = interpreter(of: Array(start.prefix(length)))
-    if payload.interpreter.map(ShellScript.shells.contains) == true {
+    payload.interpreter = interpreter(of: start)
+    if case .script(_, let name, _)? = payload.interpreter, ShellScript.shells.contains(name) {
       payload.shellScript = ShellScript(start)
     }
   }
@@ -55,14 +55,15 @@ enum PayloadContent {
     }
   }
 
-  /// The file name of the program that the kernel starts for it, or that `env` does; `ld.so` for any dynamic loader.
-  static func interpreter(of start: [UInt8]) -> String? {
-    if start.starts(with: elf) { return start.firstRange(of: "/ld-".utf8).map { _ in "ld.so" } }
+  static func interpreter(of bytes: [UInt8]) -> Program.Interpreter? {
+    let start: ArraySlice<UInt8> = bytes.prefix(length)
+    if start.starts(with: elf) { return start.firstRange(of: "/ld-".utf8) == nil ? nil : .loader }
     guard start.starts(with: "#!".utf8) else { return nil }
-    let words = String(decoding: start.dropFirst(2).prefix { $0 != 0x0a }, as: UTF8.self).split(
-      separator: " ")
-    return words.compactMap { $0.split(separator: "/").last }.first { $0 != "env" && !$0.hasPrefix("-") }.map(
-      String.init)
+    let line: String = String(decoding: start.dropFirst(2).prefix { $0 != 0x0a }, as: UTF8.self)
+    let words: [Substring] = line.split(whereSeparator: \.isWhitespace).filter { $0 != "-S" }
+    let place: Int? = words.firstIndex { !$0.hasSuffix("/env") && !$0.hasPrefix("-") && !$0.contains("=") }
+    guard let place, let name = words[place].split(separator: "/").last else { return nil }
+    return .script(path: String(words[0]), name: String(name), hasSettings: place > 1)
   }
 
   private static let elf: [UInt8] = [0x7f, 0x45, 0x4c, 0x46]

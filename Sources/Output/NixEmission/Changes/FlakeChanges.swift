@@ -95,6 +95,7 @@ extension NixEmission {
     switch name {
     case "default.nix", "node-modules.nix": ChangeMeaning(.restart, "restarts the services it configures")
     case "deploy-access.nix", "existing-units.nix": NixOptions.checks
+    case "closed-ports.nix": NixOptions.firewall
     case "await-disk.sh", "data-disks.nix":
       ChangeMeaning(.content, "nodes with data disks wait differently at the next boot")
     case "disk-retry.nix", "disk-wait.nix":
@@ -104,6 +105,12 @@ extension NixEmission {
     case "disk-unlock.nix":
       ChangeMeaning(.content, "nodes with `unlock` open their disks differently at the next boot")
     case "first-boot-automation.nix": ChangeMeaning(.restart, "reconfigures the first-boot steps")
+    case "package.nix": ChangeMeaning(.restart, "the flake builds its packages differently")
+    case "prune-links.sh", "stale-links.nix":
+      ChangeMeaning(.content, "changes how the links of earlier releases are removed")
+    case "vm-choice.nix", "vm-fleet.nix", "vm-guest.nix", "vm-health.sh", "vm-install.nix", "vm-option.nix",
+      "vm-secrets.nix", "vm-tests.nix":
+      TestFacts.meaning
     case "netboot-base.nix": ChangeMeaning(.content, "the installer changes")
     default: nil
     }

@@ -1,5 +1,6 @@
 internal import DiskGuard
 internal import DiskPlanning
+internal import ScriptProbes
 
 /// A module of the folder `nix/`, as it stands there.
 public struct ModuleText: Sendable {
@@ -13,6 +14,7 @@ public struct ModuleText: Sendable {
 public enum ModuleTexts {
   /// In order of name.
   public static let all: [ModuleText] = [
+    ModuleText(name: "closed-ports.nix", text: Resource.closedPorts),
     ModuleText(name: "data-disks.nix", text: Resource.dataDisks),
     ModuleText(name: "default.nix", text: Resource.default),
     ModuleText(name: "deploy-access.nix", text: Resource.deployAccess),
@@ -25,10 +27,21 @@ public enum ModuleTexts {
     ModuleText(name: "first-boot-automation.nix", text: Resource.firstBootAutomation),
     ModuleText(name: "netboot-base.nix", text: Resource.netbootBase),
     ModuleText(name: "node-modules.nix", text: Resource.nodeModules),
+    ModuleText(name: "package.nix", text: Resource.package),
+    ModuleText(name: "stale-links.nix", text: Resource.staleLinks),
+    ModuleText(name: "vm-choice.nix", text: Resource.vmChoice),
+    ModuleText(name: "vm-fleet.nix", text: Resource.vmFleet),
+    ModuleText(name: "vm-guest.nix", text: Resource.vmGuest),
+    ModuleText(name: "vm-install.nix", text: Resource.vmInstall),
+    ModuleText(name: "vm-option.nix", text: Resource.vmOption),
+    ModuleText(name: "vm-secrets.nix", text: Resource.vmSecrets),
+    ModuleText(name: "vm-tests.nix", text: Resource.vmTests),
   ]
 
-  /// What data-disks.nix and disk-guard.nix run.
+  /// What those modules run.
   public static let programs: [ModuleText] =
     [ModuleText(name: "await-disk.sh", text: DataDisks.script)]
     + DiskGuard.programs.map { ModuleText(name: "disk-guard/\($0.name).sh", text: $0.text) }
+    + [ModuleText(name: "vm-health.sh", text: ScriptProbe.script)]
+    + [ModuleText(name: "prune-links.sh", text: Resource.pruneLinks)]
 }

@@ -75,11 +75,7 @@ struct ServiceModule {
     guard let options = UnitOptions(unit, references: references, where: isTaken) else { return }
     var set: NixSet = options.options
     if let service, service.isGenerated, service.unitFileName == unit.name {
-      // On NixOS, a unit's PATH does not have the system's packages.
-      if let first = service.packages.first {
-        set.add(
-          "path", to: .list(service.packages.map { ConfigurationModule.package($0.value) }), first.origin)
-      }
+      set.add("path", to: Self.path(of: service), origin)
       for (option, reloads) in [("restartTriggers", false), ("reloadTriggers", true)] {
         let triggers: [Sourced<NixExpression>] = all.triggers(of: service, reloading: reloads)
         if let first = triggers.first { set.add(option, to: .list(triggers.map(\.value)), first.origin) }
@@ -91,6 +87,15 @@ struct ServiceModule {
       parent + [options.name], to: .set(set), set.bindings.first?.origin ?? origin, startsGroup: true)
   }
 
+  /// On NixOS, a unit's PATH does not have the system's programs. They come after all that modules add, `mkAfter` included, and
+  /// as plain paths, so that a new package of the node restarts nothing.
+  private static func path(of service: Service) -> NixExpression {
+    let system: NixExpression = .apply(
+      .reference("lib", "mkOrder"), [.integer(2000), .literals(service.searchPrefixesOnNixOS)])
+    let own: [NixExpression] = service.packages.map { ConfigurationModule.package($0.value) }
+    return own.isEmpty ? system : .apply(.reference("lib", "mkMerge"), [.list([.list(own), system])])
+  }
+
   /// What targets start of a template. NixOS has no place for it in the template: there its WantedBy= would ask for the
   /// template itself.
   private func addInstances(of service: Service, to module: inout NixSet) {
@@ -98,8 +103,12 @@ struct ServiceModule {
     let instances: [Sourced<String>] = zip(service.startedUnits, service.instances).map {
       Sourced($0, $1.origin)
     }
-    for target in Set(unit.values("WantedBy", in: "Install")).sorted() where target.hasSuffix(".target") {
-      module.add("systemd", "targets", String(target.dropLast(7)), "wants", list: instances)
+    for (key, option) in [("WantedBy", "wants"), ("RequiredBy", "requires")] {
+      let lines: [UnitFile.Directive] = unit.directives(in: "Install").filter { $0.key == key }
+      for parent in Set(UnitOptions.words(of: lines).map(\.value)).sorted() {
+        guard let (kind, name) = UnitOptions.place(of: parent) else { continue }
+        module.add("systemd", kind, name, option, list: instances)
+      }
     }
   }
 
@@ -127,7 +136,8 @@ struct ServiceModule {
     }
     local.add(contentsOf: programs.bindings(among: used).folded)
     let names: Set<String> = Set(used.union(NixExpression.set(local).variables).map { $0[0] })
-    let arguments: [String] = ["config", "inputs", "pkgs", "self", NodeValues.name].filter(names.contains)
+    let arguments: [String] = ["config", "inputs", "lib", "pkgs", "self", NodeValues.name].filter(
+      names.contains)
     let body: NixExpression = local.isEmpty ? .set(module) : .local(local, .set(module))
     return arguments.isEmpty ? body : .function(.attributes(arguments, isOpen: true), body)
   }

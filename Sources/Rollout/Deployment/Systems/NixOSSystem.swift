@@ -27,10 +27,17 @@ struct NixOSSystem: NodeSystem {
   /// A task runs on the system that the node has now. One that an earlier version generated has no links to programs, and
   /// its before-update task would prevent the update that brings them.
   func taskPreparation(for service: Service) -> [String] {
-    let links = service.programs.flatMap(\.linksOnNixOS)
     // Tasks that were written for Debian count on its directory for backups.
-    return ["--directory", "/var/backups"]
-      + links.flatMap { ["--link", Program.profilePath($0.name), $0.path.description] }
+    var words: [String] = ["--directory", "/var/backups"]
+    for program in service.programs {
+      if let package = program.treePackage, let prefix = program.treePrefix {
+        words += ["--tree", package, Program.profilePath(program.executable.value), prefix + "/bin"]
+      }
+      words += program.linksOnNixOS.flatMap {
+        ["--link", program.runningPath(of: $0.name), $0.path.description]
+      }
+    }
+    return words
   }
 
   func upgradeHelp(for node: Name, _ next: NextCommands) -> String {

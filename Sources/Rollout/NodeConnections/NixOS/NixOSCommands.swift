@@ -1,4 +1,5 @@
 internal import Host
+internal import ScriptProbes
 
 /// The steps of a rollout on a NixOS node.
 extension NodeShell {
@@ -7,8 +8,8 @@ extension NodeShell {
   /// - Parameter checks: See `NodeQuestion.checks`.
   static func nixosScript(checks: [String: [ScriptProbe]] = [:]) -> String {
     [
-      Resource.blank, Resource.nixosSystem, Resource.nixosLease, Resource.nixosHealth,
-      Resource.nixosActivation,
+      Resource.blank, Resource.nixosSystem, Resource.nixosLease, ScriptProbe.script,
+      Resource.pruneLinks, Resource.nixosActivation,
       Resource.nixosSwitch, Resource.nixosBootLoader, Resource.nixosTrial, ScriptProbe.functions(checks),
       callingArguments,
     ].joined()
@@ -16,18 +17,26 @@ extension NodeShell {
 
   /// Copies a system and everything it needs into the node's Nix store.
   public func copy(system: String, to host: RemoteHost) async throws(ConnectionFailure) -> Outcome {
+    var result: HostProgram.Result = try await nixCopy(system, to: host, ["--substitute-on-destination"])
+    // The node's Nix gives up if one of its caches is down, but this machine has every path.
+    if result.status != 0, !HostInterruption.isWanted { result = try await nixCopy(system, to: host, []) }
+    // Later errors only say that the node's Nix has ended.
+    let first: String? = result.errors.textLines.first { $0.drop(while: \.isWhitespace).hasPrefix("error: ") }
+    return first.map { Outcome(status: result.status, message: $0) } ?? Outcome(result)
+  }
+
+  private func nixCopy(_ system: String, to host: RemoteHost, _ flags: [String])
+    async throws(ConnectionFailure) -> HostProgram.Result
+  {
     // Nix accepts unsigned paths only from root and from trusted users.
     let sudo: String = try await sudo(on: host).map { $0.replacing("=", with: "%3D") + "%20" }.joined()
     let program: String = sudo.isEmpty ? "" : "?remote-program=\(sudo)nix-store"
     let options = try await connections.connection(to: host, .shared).options
-    return Outcome(
-      try await LocalProgram.run(
-        [
-          "env", "NIX_SSHOPTS=" + options.joined(separator: " "), "nix",
-          "--extra-experimental-features",
-          "nix-command", "copy", "--substitute-on-destination", "--to",
-          "ssh://\(host.user)@\(host.bracketed)\(program)", system,
-        ], seconds: 4 * 3600))
+    let words: [String] = [
+      "env", "NIX_SSHOPTS=" + options.joined(separator: " "), "nix", "--extra-experimental-features",
+      "nix-command", "copy", "--to", "ssh://\(host.user)@\(host.bracketed)\(program)", system,
+    ]
+    return try await LocalProgram.run(words + flags, seconds: 4 * 3600)
   }
 }
 

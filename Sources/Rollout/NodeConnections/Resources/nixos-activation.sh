@@ -13,6 +13,16 @@ starting_units() {
   done
 }
 
+# leaves_links SYSTEM: whether an earlier version has generated it. A node of a user's own flake has no release keys.
+leaves_links() { [ -d /etc/imagegen/keys.d ] && ! prunes_itself "$1"; }
+prune_for() { ! leaves_links "$1" || prune_links "$1"; }
+
+# After a change that was given up, NixOS may see no reason to run systemd-tmpfiles.
+restore_links() {
+  [ ! -e "${links_record:?}" ] || { prune_links /run/current-system &&
+    grep -hE "^'?(d|L\\+)'? " /run/current-system/etc/tmpfiles.d/*.conf | systemd-tmpfiles --create -; }
+}
+
 # launch SYSTEM [VARIABLE=VALUE]. `timeout` gives it a process group.
 launch() {
   earlier_jobs=$(queued_jobs) began=$(uptime_seconds)
@@ -50,6 +60,7 @@ give_up() {
 # limit, while `deploy` reaches the node: ending a migration half way may do more harm than waiting for it.
 activate() {
   rm -f "$state/incomplete"
+  prune_for "$1" || return
   launch "$1"
   told=
   while is_activating; do
@@ -70,6 +81,7 @@ activate() {
 # (status 2) has not kept this system from running before.
 reactivate() {
   rm -f "$state/incomplete"
+  prune_for "$1"
   launch "$1" NIXOS_NO_CHECK=1
   waited=0
   while is_activating; do

@@ -9,17 +9,22 @@ is_unconfirmed() { [ -e "$state/previous" ] || has_trial; }
 grant() { echo $(($(uptime_seconds) + $1)) | replace "$state/deadline"; }
 seconds_left() { echo $(($(cat "$state/deadline" 2>/dev/null || echo 0) - $(uptime_seconds))); }
 
-# place DIRECTORY [BACKUP]: puts its files at their paths. A file that is replaced keeps its owner.
+# place DIRECTORY [BACKUP]: puts its files at their paths. A file that is replaced keeps its owner. A new one gets
+# that of the running system's rules, as a switch applies these only if they have changed.
 place() {
   (cd "$1" && find . -type f) | while IFS= read -r path; do
     path=${path#.}
     ! cmp -s "$1$path" "$path" || continue
     (umask 022 && mkdir -p "${path%/*}/") && cp -p "$1$path" "$path.imagegen-new" || exit
+    is_new=yes
     if [ -e "$path" ]; then
+      is_new=
       chown --reference="$path" "$path.imagegen-new" || exit
       [ -z "${2-}" ] || { mkdir -p "$2${path%/*}" && cp -p "$path" "$2$path"; } || exit
     fi
     sync "$path.imagegen-new" && mv -f "$path.imagegen-new" "$path" || exit
+    # A faulty rule must not keep out the system that mends it.
+    [ -z "$is_new" ] || systemd-tmpfiles --create --prefix="$path" 9>&- </dev/null || echo "$path may lack its owner" >&2
   done
 }
 
@@ -52,6 +57,7 @@ undo() {
     return 1
   fi
   ! stays is_in_emergency || { reboot_back; return 1; }
+  restore_links
   restart_readers "$state/readers"
   rm -rf "$state/previous" "$state/backup"
 }

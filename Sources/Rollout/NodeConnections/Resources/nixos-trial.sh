@@ -96,7 +96,7 @@ try_boot() {
   shift 4
   lock && undo && ! is_rebooting && record_trial "$next" "$seconds" "$how" "$@" || return
   if ! { { ! can_count_down_after_boot || install_trial_unit; } && place "$secrets" $trial_backup &&
-    select_trial_system "$next" && reboot_node; }; then
+    select_trial_system "$next" && prune_for "$next" && reboot_node; }; then
     leave_trial 2>/dev/null
     return 1
   fi
@@ -137,9 +137,11 @@ leave_trial() {
   if ! restore_default "$(cat $trial/previous)"; then
     is_on_trial && rm $trial/once 2>/dev/null && reboot_node
   elif is_on_trial; then
+    prune_for "$(cat $trial/previous)"
     touch "$state/rebooting" && end_trial
     reboot_node
   else
+    restore_links
     [ "$(cat $trial/boot)" = "$(boot_id)" ] || restart_readers $trial/readers
     end_trial
   fi

@@ -8,6 +8,7 @@
 # A PLACE is `--directory PATH`, `--state PATH` for the user, or `--link TARGET PATH`, and is made if it is missing. In a mount
 # namespace of its own, `--view RELEASE` shows a staged release, or `--credentials DIRECTORY` copies those of a running unit.
 # After either, `--credential FILE PATH` is what systemd would pass, and `--read-only DIRECTORY` protects that.
+# `--tree PACKAGE EXECUTABLE DIRECTORY` is a PLACE too: the directory of a program on NixOS, with which the PATH ends.
 # A VARIABLE is NAME=VALUE, or `--secret COUNT NAME FILE line|exact PART…` with COUNT parts: +TEXT, or the encoding in which the
 # secret follows (none, url). Only builtins get a secret as an argument, so it is in no command line.
 # The task may have variables of any name, and a PATH of its own: so these have a prefix, and programs are looked up first.
@@ -105,8 +106,16 @@ make_state() {
   install -d -m $imagegen_mode -o "${2:-$imagegen_id}" -g "${3:-$imagegen_group}" "$1"
 }
 
+# A system of an earlier version lacks the link, and has the directory as `bin` of the package.
+link_tree() (
+  umask 022
+  file=$(readlink -e "$2") || exit 0
+  case ${file#/nix/store/*-} in "$1"/bin/*) mkdir -p "${3%/*}" && ln -sfn "${file%%/bin/*}/bin" "$3" ;; esac
+)
+
 while :; do
   case $1 in
+    --tree) link_tree "$2" "$3" "$4" || exit; PATH=$PATH:$4; shift 4 ;;
     --directory) (umask 022 && mkdir -p "$2"); shift 2 ;;
     --link) [ -e "$3" ] || [ ! -e "$2" ] || (umask 022 && mkdir -p "${3%/*}/" && ln -sfn "$2" "$3"); shift 3 ;;
     --state) [ -e "$2" ] || make_state "$2" || exit; shift 2 ;;

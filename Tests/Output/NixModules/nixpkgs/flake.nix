@@ -4,13 +4,23 @@
     _:
     let
       lib = import ./lib.nix;
-      pkgs = {
+      # As in nixpkgs, a script gets its interpreter only from `buildInputs`.
+      hooks = ''
+        patchShebangs() {
+          shift
+          for input in $buildInputs; do sed -Ei "1s,^#!.*[/ ](''${input##*/})\b,#!$input/bin/\1," "$@"; done
+        }
+        autoPatchelf() { echo "$nativeBuildInputs $buildInputs ignores [$autoPatchelfIgnoreMissingDeps]" >$1/patched; }
+      '';
+      pkgs = lib.genAttrs [ "autoPatchelfHook" "bash" "perl" "python3" ] (name: "/nix/store/${name}") // {
+        stdenv.cc.cc.lib = "/nix/store/libraries";
         curl = "/nix/store/curl";
         stdenv.hostPlatform.isx86 = true;
         runCommand =
           name: variables: text:
-          derivation (
-            variables
+          { meta = variables.meta or { }; }
+          // derivation (
+            removeAttrs variables [ "meta" ]
             // {
               inherit name;
               system = "x86_64-linux";
@@ -18,7 +28,7 @@
               PATH = "/usr/bin:/bin";
               args = [
                 "-ec"
-                text
+                (hooks + text)
               ];
             }
           );

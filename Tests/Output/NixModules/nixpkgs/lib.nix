@@ -6,12 +6,15 @@ rec {
   mkOverride = priority: content: { mark = { inherit priority; }; inherit content; };
   mkBefore = content: { mark.isFirst = true; inherit content; };
   mkAfter = content: content;
+  mkOrder = _: mkAfter;
   mkMerge = merged: { inherit merged; };
+  mkOptionDefault = mkOverride 1500;
   mkDefault = mkOverride 1000;
   mkForce = mkOverride 50;
   mkOption = declared: { inherit declared; };
   mkEnableOption = _: mkOption { default = false; };
-  types = genAttrs [ "anything" "attrs" "bool" "int" "package" "port" "str" ] (_: { }) // {
+  types = genAttrs [ "anything" "attrs" "bool" "int" "lines" "package" "port" "str" ] (_: { }) // {
+    either = _: _: { };
     nullOr = type: type;
     submodule = module: { inherit module; };
     attrsOf = each: { inherit each; };
@@ -24,7 +27,10 @@ rec {
   filterAttrs = keeps: set: removeAttrs set (filter (name: !keeps name set.${name}) (attrNames set));
   hasPrefix = start: text: substring 0 (stringLength start) text == start;
   optional = condition: one: if condition then [ one ] else [ ];
+  escapeShellArgs = words: toString (map (word: "'${replaceStrings [ "'" ] [ "'\\''" ] word}'") words);
+  makeBinPath = packages: concatStringsSep ":" (map (package: "${package}/bin") packages);
   optionalAttrs = condition: set: if condition then set else { };
+  optionalString = condition: text: if condition then text else "";
   optionals = condition: list: if condition then list else [ ];
   intersectLists = others: filter (one: elem one others);
   subtractLists = others: filter (one: !elem one others);

@@ -4,7 +4,6 @@ results:
 with builtins;
 let
   names = directory: if pathExists directory then attrNames (readDir directory) else [ ];
-  paths = directory: map (name: directory + "/${name}") (names directory);
   files =
     directory:
     concatMap (
@@ -24,13 +23,13 @@ let
     {
       imports = map (file: results + "/flake/nodes/${node}/own/${file}") (files (results + "/flake/nodes/${node}/own"));
       networking.hostName = node;
-      environment.systemPackages = paths (results + "/flake/payloads/x86_64-linux");
       environment.etc = forEach etc (file: { text = read "files/etc/${file}"; });
       system.activationScripts.accounts = "systemd-sysusers; [ ! -e /etc/tmpfiles.d/imagegen.conf ] || systemd-tmpfiles --create imagegen.conf";
       systemd.units = forEach (names (results + "/${node}/units")) (unit: rec {
         text = "${read "units/${unit}"}[Unit]\nX-Restart-Triggers=${triggers (read "units/${unit}")}\n";
-        wantedBy = filter (target: has "WantedBy=${target}" text) [ "multi-user.target" "sockets.target" ];
+        wantedBy = filter (target: has "WantedBy=${target}" text) [ "multi-user.target" "sockets.target" ]
+          ++ concatLists (filter isList (split "WantedBy=([a-z-]+[.]service)" text));
       });
     };
 in
-forEach (names (results + "/flake/nodes")) (node: import ./system.nix { modules = [ (module node) ]; })
+forEach (names (results + "/flake/nodes")) (node: import ./system.nix { modules = [ (module node) (import ./programs.nix (results + "/flake") node) ]; })

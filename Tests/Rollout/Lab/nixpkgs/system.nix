@@ -42,12 +42,15 @@ let
   section = name: set: lines ([ "[${name}]" ] ++ each set (key: value: "${key}=${if isBool value then toJSON value else toString value}"));
   service = name: options: {
     name = "${name}.service";
+    isEnabled = options.enable or true;
     value = {
       wantedBy = options.wantedBy or [ ];
       text =
         section "Unit" {
           Description = options.description or name;
           After = options.after or [ ];
+          Before = options.before or [ ];
+          DefaultDependencies = options.unitConfig.DefaultDependencies or true;
           Requires = options.requires or [ ];
           Conflicts = options.conflicts or [ ];
           X-Restart-Triggers = hashString "sha256" (toString (options.restartTriggers or [ ]));
@@ -62,10 +65,21 @@ let
         );
     };
   };
-  units = config.systemd.units // listToAttrs (each config.systemd.services service);
+  units = config.systemd.units // listToAttrs (filter (one: one.isEnabled) (each config.systemd.services service));
 
   put = path: source: "mkdir -p $out/${dirOf path}; cp ${source} $out/${path}";
-  write = path: text: put path (toFile "text" text);
+  # `toFile` takes no text that names a package.
+  write = path: text:
+    if hasContext text then "mkdir -p $out/${dirOf path}; printf %s '${replaceStrings [ "'" ] [ "'\\''" ] text}' >$out/${path}"
+    else put path (toFile "text" text);
+  # nixos/lib/systemd-lib.nix, `stage2ServiceConfig`: a service sees a few basic programs and its `path`, unless it sets the variable.
+  surroundings = unit: section "Service" {
+    Environment = "PATH=/run/unit-path${concatStringsSep "" (map (prefix: ":${prefix}/bin") unit.path or [ ])}";
+    X-Packages = unit.packages or [ ];
+  };
+  # nixos/modules/config/system-path.nix gives its own programs the priority 8, so that any package of the default 5 replaces them.
+  ranks = partition (package: package.meta.priority or 5 < 8) config.environment.systemPackages;
+  link = map (package: "ln -sf ${package}/bin/* $out/sw/bin");
   toplevel = derivation {
     name = "nixos-system-${config.networking.hostName}";
     system = "x86_64-linux";
@@ -90,16 +104,14 @@ let
     ++ map (source: ''
       printf '#!/bin/sh\nexec cat %s >>"$1"\n' ${source} >$out/append-initrd-secrets; chmod +x $out/append-initrd-secrets
     '') (attrValues (config.boot.initrd.secrets or { }))
-    ++ map (programs: "ln -sf ${programs}/* $out/sw/bin") config.environment.systemPackages
+    ++ link ranks.wrong
+    ++ [ "for name in awk bash curl flock gzip hostname sh sync tar test; do ln -sfn /usr/bin/$name $out/sw/bin/$name; done" ]
+    ++ link ranks.right
     ++ each config.environment.etc (path: file: write "etc/${path}" file.text)
     ++ concatLists (
       each units (
         name: unit:
-        [
-          (write "etc/systemd/system/${name}" unit.text)
-          # nixos/lib/systemd-lib.nix, `stage2ServiceConfig`: a service does not see the system's programs.
-          (write "etc/systemd/system/${name}.d/path.conf" "[Service]\nEnvironment=PATH=/run/unit-path\n")
-        ]
+        [ (write "etc/systemd/system/${name}" ((if match ".*[.]service" name == null then "" else surroundings unit) + unit.text)) ]
         ++ map (target: "cd $out/etc/systemd/system; mkdir -p ${target}.wants; ln -s ../${name} ${target}.wants") unit.wantedBy
       )
     )

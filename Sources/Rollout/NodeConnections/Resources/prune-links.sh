@@ -1,0 +1,1 @@
+../../../../nix/prune-links.sh

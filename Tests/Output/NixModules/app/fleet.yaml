@@ -1,0 +1,8 @@
+fleet: {schema: 1, name: site, imagegen: 0.3.0}
+release: {version: 0.1.0, sequence: 1, epoch: 2026-01-01}
+networks:
+  lan: {cidr: 10.77.0.0/24}
+defaults:
+  target: {nixos: "25.11"}
+  access:
+    authorized-keys: [ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIB6tWyKlR4FX9iA6TyKWAi1EFEq8hX1zLPHAAkFCDZZ4 operator@example]

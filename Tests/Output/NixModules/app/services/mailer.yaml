@@ -1,0 +1,4 @@
+service: mailer
+program: {sh: {path: /bin/sh}}
+command: [{program: sh}, -c, sleep infinity]
+requires: [shop]

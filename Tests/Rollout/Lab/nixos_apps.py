@@ -1,0 +1,74 @@
+"""An app that is a directory, on a generated NixOS node."""
+
+import nixos
+from hosts import EQUIPPED
+from lab import LabCase, eventually
+
+# The system of an earlier version leaves the links of others alone.
+EARLIER = '{ system.activationScripts.imagegen-links = ""; systemd.services.imagegen-links.enable = false; }'
+
+
+class AppCase(LabCase):
+    example, fleet, nodes, packages = "Tests/Output/NixModules/app", "site", {"one": "10.77.0.11"}, EQUIPPED
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.lab.edit("fleet.yaml", r"ssh-ed25519 [^]]*", (cls.lab.directory / "operator.pub").read_text().strip())
+        cls.lab.run("git init -q; git add profiles")
+        nixos.install(cls.lab)
+        cls.lab.wait_until_well()
+
+    def deploy(self, change, options="", status=0):
+        self.lab.next_version()
+        self.lab.run(f"cd profiles/site/shop; {change}; git add ..; git -c user.name=ada -c user.email=ada commit -qm change")
+        return self.lab.deploy(options, status)
+
+    def public(self):
+        return self.lab.on("one", "cd /opt/shop/public; find * ! -type d | sort").split()
+
+
+class App(AppCase):
+    def test_root_runs_no_file_of_the_app_and_the_plan_names_what_stops_with_it(self):
+        said = self.deploy("rm public/customers.csv public/help; mkdir public/help; echo new >public/help/index")
+        self.assertEqual(self.lab.on("one", "cat /run/synced 2>/dev/null || true"), "")
+        self.assertEqual(self.public(), ["help/index"])
+        self.assertIn("restarts mailer.service, shop.service", said)
+
+    def test_a_service_has_the_tools_of_its_tasks_and_both_find_their_scripts_by_name(self):
+        self.assertIn("the report works", self.lab.run("imagegen run one report"))
+        self.lab.on("one", "systemctl start shop-report")
+        self.assertEqual(eventually(lambda: self.lab.on("one", "cat /var/lib/shop/said || true")), "the report works")
+
+
+class WaysBack(AppCase):
+    def test_a_system_that_removes_no_links_gets_its_own_files_back(self):
+        lab, first = self.lab, self.public()
+        lab.edit("nodes/one.yaml", r"\Z", "nix: [own.nix]\n")
+        self.deploy(f"echo '{EARLIER}' >../own.nix")
+        change = "echo '{ }' >../own.nix; rm -rf public; mkdir public; echo new >public/new"
+        for options in ("", "--reboot always"):
+            self.deploy(f"{change}; sed -i 's/^exec/exit; &/' start", f"{options} --confirm-within 15", 1)
+            lab.wait_until_well()
+            self.assertEqual(self.public(), first)
+            self.deploy("sed -i 's/^exit; //' start", options)
+            self.assertEqual(self.public(), ["new"])
+            lab.deploy(f"--rollback {options}")
+            self.assertEqual(self.public(), first)
+
+
+class Copying(AppCase):
+    def test_a_system_arrives_while_the_cache_of_the_node_is_down(self):
+        self.lab.on("one", """set -e; mkdir /srv/cache; echo 'StoreDir: /nix/store' >/srv/cache/nix-cache-info
+            printf 'substituters = http://127.0.0.1:8099\\ndownload-attempts = 1\\n' >>/etc/nix/nix.conf
+            systemd-run -u cache python3 -m http.server -d /srv/cache -b 127.0.0.1 8099
+            curl -s --retry 20 --retry-connrefused --retry-delay 1 127.0.0.1:8099""")
+        self.deploy("touch public/first")
+        self.lab.on("one", "systemctl stop cache")
+        self.deploy("touch public/second")
+        self.assertIn("second", self.public())
+
+    def test_the_first_error_of_nix_is_shown(self):
+        self.lab.on("one", "echo 'not a setting' >>/etc/nix/nix.conf")
+        self.addCleanup(self.lab.on, "one", "sed -i '$d' /etc/nix/nix.conf")
+        self.assertRegex(self.deploy("touch public/third", status=1), "cannot take the release: .*not a setting")

@@ -1,0 +1,47 @@
+# What a generated flake says about a node's programs: their packages, their links, and the PATH of their units.
+flake: node:
+with builtins;
+let
+  lib = {
+    escapeShellArgs = words: toString (map (word: "'${word}'") words);
+    genAttrs = names: value: listToAttrs (map (name: { inherit name; value = value name; }) names);
+    makeBinPath = _: "/usr/bin";
+    # Without the service's `packages`, which only nixpkgs has.
+    mkMerge = parts: elemAt parts 1;
+    mkOrder = _: list: list;
+    optional = condition: one: if condition then [ one ] else [ ];
+    optionalString = condition: text: if condition then text else "";
+  };
+  # The hosts have their interpreters and libraries where the programs look for them. Debian's busybox lacks `install`.
+  tools = ''
+    /bin/busybox --install -s /build
+    patchShebangs() { :; }
+    autoPatchelf() { :; }
+    install() { [ "$1 $2 $4" = '-D -m -t' ]; mode=$3 place=$5; shift 5; mkdir -p $place; cp "$@" $place; chmod $mode $place/*; }
+  '';
+  runCommand = name: attributes: text: { meta = attributes.meta or { }; } // derivation {
+    inherit name;
+    system = "x86_64-linux";
+    builder = "/bin/busybox";
+    PATH = "/build";
+    args = [ "sh" "-ec" (tools + text) ];
+  };
+  nixpkgs = { inherit lib; legacyPackages.x86_64-linux = { inherit runCommand; }; };
+  self = (import (flake + "/flake.nix")).outputs { inherit self nixpkgs; };
+  load = file: let one = import file; in if isFunction one then one (functionArgs one // { inherit lib self; }) else one;
+  services = map load (load (flake + "/nodes/${node}/services.nix")).imports or [ ];
+  packages = concatMap (one: one.environment.systemPackages or [ ]);
+in
+{
+  # An earlier version's flake lacks it.
+  imports = map load (filter pathExists [ (flake + "/modules/stale-links.nix") ]);
+  environment.systemPackages = packages services ++ catAttrs "imagegen-install" [ self.packages.x86_64-linux or { } ];
+  environment.etc."tmpfiles.d/00-nixos.conf".text =
+    concatStringsSep "" (map (rule: rule + "\n") (concatMap (one: one.systemd.tmpfiles.rules or [ ]) services));
+  # systemd-tmpfiles-resetup.service, which follows the other snippets, and does not fail for a link that it cannot make.
+  system.activationScripts.tmpfiles = "[ ! -e /run/booted-system ] || systemd-tmpfiles --create 00-nixos.conf || :";
+  systemd.units = listToAttrs (concatMap (one: map (name: {
+    name = "${name}.service";
+    value = { path = one.systemd.services.${name}.path or [ ]; packages = packages [ one ]; };
+  }) (filter (name: one.systemd.services.${name} ? serviceConfig.ExecStart) (attrNames one.systemd.services or { }))) services);
+}
