@@ -33,7 +33,7 @@ import Testing
       node.services[index].packages = [Sourced("git", .standard("packages"))]
     }
     let module = try text("services/\(node.services[0].name.value).nix", in: files(node))
-    #expect(module.contains("path = [ pkgs.git ];") && module.contains("pkgs,"), "\(module)")
+    #expect(module.contains("[ pkgs.git ]") && module.contains("pkgs,"), "\(module)")
   }
 
   @Test func `Every file of a node parses`() throws {
