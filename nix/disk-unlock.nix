@@ -62,6 +62,11 @@ in
       default = null;
       description = "The port where root can log in to type passphrases while disks are locked; none without.";
     };
+    adminKeys = lib.mkOption {
+      type = lib.types.listOf lib.types.str;
+      default = [ ];
+      description = "The keys that may log in there besides root's.";
+    };
   };
 
   # Every encrypted device that the initrd opens, whoever defines it.
@@ -84,6 +89,8 @@ in
           enable = true;
           port = cfg.sshPort;
           hostKeys = [ hostKey ];
+          # Adds to the default, which is root's keys. A list in another module replaces both.
+          authorizedKeys = lib.mkOptionDefault cfg.adminKeys;
         };
         systemd = {
           # The same interfaces and addresses as in the running system.

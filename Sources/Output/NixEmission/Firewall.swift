@@ -20,9 +20,26 @@ struct Firewall {
       set.add(key, to: .list(Self.unique(numbers.map(\.value)).map { .integer(Int($0.value)) }), first.origin)
     }
     if let origin = access.origin {
-      set.add("extraInputRules", to: .literal(access.lines.map { $0 + "\n" }.joined()), origin)
+      set.add("extraInputRules", to: Self.rules(access), origin)
     }
     return set
+  }
+
+  /// For closed-ports.nix.
+  var closedPorts: NixSet {
+    var set: NixSet = NixSet()
+    guard node.hasFirewall.value else { return set }
+    let access: PortAccess = PortAccess(node)
+    for transport in Port.TransportProtocol.allCases {
+      let numbers: [NixExpression] = access.closed(transport).map { .integer(Int($0.value)) }
+      if !numbers.isEmpty { set.add(transport.rawValue, to: .list(numbers), node.hasFirewall.origin) }
+    }
+    if let origin = access.origin { set.add("exceptions", to: Self.rules(access), origin) }
+    return set
+  }
+
+  private static func rules(_ access: PortAccess) -> NixExpression {
+    .literal(access.lines.map { $0 + "\n" }.joined())
   }
 
   private static func unique(_ ports: [PortNumber]) -> [PortNumber] {

@@ -25,13 +25,14 @@ struct HardwareModule {
         ["initrd", "availableKernelModules"], to: .literals(drivers), .standard("nixos.initrd-modules"))
     }
     boot.add("initrd", "kernelModules", list: DiskDrivers.wanted(by: node))
-    // The launch script shows the serial line. Passphrases are asked for at the last console: a server's screen.
+    // The launch script shows the serial line, and a hosting provider the screen. The last console is the main one.
     if node.hasDiskLayout, node.outputs.contains(.vm),
       !node.kernelArguments.contains(where: { $0.value.hasPrefix("console=") })
     {
       let line = isGuest && node.target.architecture.value == .aarch64 ? "ttyAMA0" : "ttyS0"
+      let (serial, screen): (String, String) = ("console=\(line),115200", "console=tty0")
       boot.add(
-        "kernelParams", to: .literals(["console=\(line),115200"] + (isGuest ? [] : ["console=tty0"])),
+        "kernelParams", to: .literals(isGuest ? [screen, serial] : [serial, screen]),
         .standard("nixos.serial-console"))
     }
     let storage = plan.map { StorageOptions(node: node, plan: $0) }
@@ -52,8 +53,7 @@ struct HardwareModule {
       module.add("imagegen", set: set, startsGroup: true)
     }
     if let own = node.ownDisks { module.add("imagegen", set: guarding(own), startsGroup: true) }
-    let arguments = (storage?.usesLib == true ? ["lib"] : []) + (isGuest ? ["modulesPath"] : [])
-    return arguments.isEmpty ? .set(module) : .function(.attributes(arguments, isOpen: true), .set(module))
+    return isGuest ? .function(.attributes(["modulesPath"], isOpen: true), .set(module)) : .set(module)
   }
 
   private var hardware: NixSet {
@@ -76,14 +76,15 @@ struct HardwareModule {
   /// What must be so before anything is wiped: modules/disk-guard.nix compares it with the machine.
   private func guarding(_ plan: DiskPlan) -> NixSet {
     var set = guarding(
-      plan.disks.map { ($0.name, $0.device, $0.serial, $0.size, $0.keptContents) }, plan.firmware)
+      plan.disks.map { ($0.name, $0.device, $0.serial, $0.size, $0.keptContents, $0.unusualLabel) },
+      plan.firmware)
     if let unlocking = node.disk?.unlocking { set.add("unlock", set: unlock(unlocking)) }
     return set
   }
 
   /// Of disks that the profile does not list, modules/disk-guard.nix knows what disko evaluates.
   private func guarding(_ own: OwnDisks) -> NixSet {
-    var set = guarding(own.disks.map { ($0.name, $0.device, $0.serial, $0.size, []) }, own.firmware)
+    var set = guarding(own.disks.map { ($0.name, $0.device, $0.serial, $0.size, [], nil) }, own.firmware)
     if own.disks.isEmpty, node.outputs.contains(.netboot) {
       set.add(
         "armedDevices", to: .list(own.machineDisks.map { .literal($0.device.value.description) }),
@@ -94,7 +95,7 @@ struct HardwareModule {
 
   private typealias Disk = (
     name: Sourced<Name>, device: Sourced<TargetPath>, serial: Sourced<String>?, size: Sourced<ByteCount>,
-    kept: [String]
+    kept: [String], label: String?
   )
 
   private func guarding(_ disks: [Disk], _ firmware: Sourced<DiskRequest.Firmware>) -> NixSet {
@@ -103,6 +104,9 @@ struct HardwareModule {
     if [.uefi, .bios].contains(firmware.value) {
       set.add("diskFirmware", to: .literal(firmware.value.rawValue), firmware.origin)
     }
+    if DiskGuard.refusesUnrecognisedDisks(of: node) {
+      set.add("refusesUnrecognisedDisks", to: .boolean(true), node.name.origin)
+    }
     var inner = NixSet()
     for disk in disks {
       var set = NixSet()
@@ -110,6 +114,7 @@ struct HardwareModule {
       if let serial = disk.serial { set.add("serial", serial) }
       set.add("bytes", to: .integer(Int(clamping: disk.size.value.bytes)), disk.size.origin)
       if !disk.kept.isEmpty { set.add("keep", to: .literals(disk.kept), disk.name.origin) }
+      if let label = disk.label { set.add("label", to: .literal(label), disk.name.origin) }
       inner.add(disk.name.value.description, to: .set(set), disk.device.origin)
     }
     set.add("disks", set: inner)
@@ -122,6 +127,7 @@ struct HardwareModule {
     if let tpm = unlocking.way(.tpm) { set.add("tpm", to: .boolean(true), tpm.origin) }
     if let ssh = unlocking.way(.ssh) {
       set.add("sshPort", to: .integer(Int(unlocking.port.value.value)), ssh.origin)
+      set.add("adminKeys", list: node.access.admins.flatMap(\.keys))
     }
     return set
   }

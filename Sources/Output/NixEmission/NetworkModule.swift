@@ -15,6 +15,7 @@ struct NetworkModule {
     network.add("networks", set: links.networks)
     var module = NixSet()
     module.add("networking", set: networking(&report))
+    module.add("imagegen", "closedPorts", set: Firewall(node).closedPorts, startsGroup: true)
     module.add(["systemd", "network"], to: .set(network), node.name.origin, startsGroup: true)
     return .function(.attributes(["lib"], isOpen: true), .set(module))
   }

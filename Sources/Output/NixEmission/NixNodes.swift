@@ -25,7 +25,7 @@ public struct NixNodes: Sendable {
     guard node.target.isNixOS else { return }
     let architecture = node.target.architecture.value
     architectures[node.name.value] = architecture
-    keys.formUnion(node.access.authorizedKeys.map(\.value))
+    keys.formUnion(node.access.allKeys.map(\.value))
     if Self.hasSteps(node), onNodePrograms[architecture] == nil {
       onNodePrograms[architecture] = node.firstBoot.executable.map(\.lastComponent)
     }

@@ -28,7 +28,9 @@ enum OwnDiskCheck {
           node: name))
     }
     if !node.hasDiskLayout { report.merge(withoutLayout(node)) }
-    if let disk = node.disk, !disk.inMemory.isEmpty { report.merge(memory(of: node, disk)) }
+    if let disk = node.disk, !disk.inMemory.isEmpty {
+      report.merge(MemoryCheck(node: node, disk: disk).report)
+    }
     return report
   }
 
@@ -45,32 +47,6 @@ enum OwnDiskCheck {
         help:
           "add the partition, or write `disk: {file: \(own.file.value), firmware: \(hasESP ? "uefi" : "bios")}`",
         node: node))
-  }
-
-  /// What a node needs after its next start, and would not find in memory.
-  private static func memory(of node: Node, _ disk: DiskRequest) -> Report {
-    var report = Report()
-    let name = node.name.value.description
-    let label = disk.inMemory.first?.mountPoint.span.map { [Label("directories in memory", at: $0)] } ?? []
-    if let secret = node.deliveries.first(where: { disk.isInMemory($0.path.value) }) {
-      report.add(
-        Diagnostic(
-          .secretInMemory, "\(secret.path.value) is gone when \(name) starts again",
-          at: secret.path.span ?? node.name.span,
-          related: label,
-          help: "set `secrets-directory` to a directory on a volume, or add a volume for it", node: name))
-    }
-    for service in node.services {
-      for state in service.state {
-        guard let path = TargetPath("/var/lib/" + state.path.value), disk.isInMemory(path) else { continue }
-        report.add(
-          Diagnostic(
-            .stateInMemory, "\(service.name.value) loses its data in \(path) when \(name) starts again",
-            at: state.path.span ?? service.name.span, related: label, help: "add a volume for /var/lib",
-            node: name))
-      }
-    }
-    return report
   }
 
   /// A machine that runs already has its file systems and its boot loader in modules of the user's.
@@ -99,7 +75,7 @@ enum OwnDiskCheck {
   /// Modules can import others: only those that are certainly silent about it count as such.
   private static func setsRoot(_ node: Node) -> Bool { mentions(["fileSystems", "imports"], on: node) }
 
-  private static func mentions(_ words: [String], on node: Node) -> Bool {
+  static func mentions(_ words: [String], on node: Node) -> Bool {
     node.ownModules.flatMap(\.files).contains { file in
       let text = String(decoding: file.bytes, as: UTF8.self)
       return words.contains { text.contains($0) }
@@ -129,21 +105,6 @@ extension Rule {
       "`boot arm` could not show the disks, and the boot image could not tell whether it wiped them before.",
     example: "disk: disks.nix  # device = builtins.head devices;",
     instead: "disk: {file: disks.nix, wipes: {main: {device: /dev/disk/by-id/virtio-node01, size: 100GiB}}}")
-
-  static let secretInMemory = Rule(
-    "NX032", "secret-in-memory",
-    finds: "A secret that is delivered into a directory in memory.",
-    why: "The installation delivers it once. After the next start it is missing, and the service fails.",
-    example: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: rest}}  # and secrets in /etc/nixos/secrets",
-    instead: "secrets-directory: /var/lib/secrets  # on a volume")
-
-  static let stateInMemory = Rule(
-    "NX033", "state-in-memory", .warning,
-    finds: "A service whose state directory is in memory.",
-    why: "The service starts without its data each time the node starts.",
-    example: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: rest}}",
-    instead: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: 40GiB, data: rest}}",
-    ignoreWhen: "The service can rebuild its data, as a cache does.")
 
   static let noRootFileSystem = Rule(
     "NX031", "no-root-file-system",

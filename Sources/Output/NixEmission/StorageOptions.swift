@@ -7,8 +7,6 @@ struct StorageOptions {
   let node: Node
   let plan: DiskPlan
 
-  var usesLib: Bool { !plan.pools.isEmpty }
-
   func add(to module: inout NixSet) {
     if let thin = plan.volumeGroups.lazy.flatMap(\.volumes).compactMap(\.thinPool).first {
       // The initrd checks thin pools before it opens them, with programs that it does not have otherwise.
@@ -17,10 +15,6 @@ struct StorageOptions {
     }
     for path in earlyMounts {
       module.add(["fileSystems", path, "neededForBoot"], to: .boolean(true), .standard("nixos.early-mounts"))
-    }
-    if !plan.pools.isEmpty {
-      // For a system that has the node's disks without its network.
-      module.add(["networking", "hostId"], to: .literal(node.hostID.value).asDefault, node.hostID.origin)
     }
   }
 

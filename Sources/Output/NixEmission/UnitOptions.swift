@@ -63,6 +63,12 @@ struct UnitOptions {
     ("path", "paths", "Path", "pathConfig"), ("slice", "slices", "Slice", "sliceConfig"),
   ]
 
+  /// Where a unit is below `systemd`; `nil` for a type that has no options by name.
+  static func place(of unit: String) -> (kind: String, name: String)? {
+    guard let kind = kinds.first(where: { unit.hasSuffix("." + $0.suffix) }) else { return nil }
+    return (kind.attribute, String(unit.dropLast(kind.suffix.utf8.count + 1)))
+  }
+
   /// The type of units that an attribute of `systemd` has; `nil` for other attributes.
   static func suffix(of attribute: String) -> String? { kinds.first { $0.attribute == attribute }?.suffix }
 
@@ -81,7 +87,7 @@ struct UnitOptions {
   private static func addUnit(
     _ section: UnitFile.Section, to options: inout NixSet, _ references: PathReferences
   ) {
-    for directive in section.directives where directive.key == "Description" {
+    if let directive = section.directives.last(where: { $0.key == "Description" }) {
       options.add("description", to: .literal(directive.value), directive.origin)
     }
     addLists(section, lists, to: &options)
@@ -99,11 +105,14 @@ struct UnitOptions {
   ) {
     for (key, directives) in grouped(section.directives) {
       guard let option = names[key] else { continue }
-      options.add(
-        option,
-        list: directives.flatMap { directive in
-          directive.value.split(separator: " ").map { Sourced(String($0), directive.origin) }
-        })
+      options.add(option, list: words(of: directives))
+    }
+  }
+
+  /// The items of a directive's lines.
+  static func words(of directives: [UnitFile.Directive]) -> [Sourced<String>] {
+    directives.flatMap { directive in
+      directive.value.split(separator: " ").map { Sourced(String($0), directive.origin) }
     }
   }
 

@@ -68,7 +68,7 @@ public enum NodeBuilding {
         var settings = LintSettings(inFleetOf: context.fleet.toolVersion)
         settings.refusesIgnoredLines = true
         return UnitLint.run(
-          UnitSet(generated: unitFiles), asked: nil, settings, stock: .standard.including(node.existingUnits))
+          UnitSet(generated: unitFiles), asked: nil, settings, stock: .standard.including(node.foreignUnits))
       })
     let identity = InputIdentity.node(
       resolvedNode.inputDigest, fleet: inputs, toolVersion: environment.toolVersion)

@@ -3,6 +3,7 @@ internal import BootSimulation
 internal import Diagnostics
 internal import DiskPlanning
 internal import FleetModel
+internal import NodeUnits
 internal import Pictures
 internal import Reports
 internal import SystemdUnits
@@ -82,7 +83,7 @@ enum NodeReport {
     options.showsFullOrder = false
     // A ring is an error of the linter's: there is no report then.
     return GraphView(
-      UnitGraph(UnitSet(generated: draft.units), stock: .standard.including(draft.node.existingUnits)),
+      UnitGraph(UnitSet(generated: draft.units), stock: .standard.including(draft.node.foreignUnits)),
       options, cycles: [])
   }
 }

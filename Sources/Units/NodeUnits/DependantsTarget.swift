@@ -9,11 +9,13 @@ struct DependantsTarget {
   let name: String
   private let owner: String
   private let dependants: [NodePlan.Edge]
+  /// The unit of a NixOS module gets no drop-in, so the target states both dependencies from its own side.
+  private var attachesItself: Bool = false
 
-  /// `nil` if nothing requires the service, or if its unit is a NixOS module's.
+  /// `nil` if nothing requires the service.
   init?(of service: Service, _ plan: NodePlan) {
-    guard service.isGenerated || !plan.node.target.isNixOS else { return nil }
     self.init(service.dependantsTarget, of: service.startedUnits, plan)
+    attachesItself = service.existingUnit != nil && plan.node.target.isNixOS
   }
 
   init?(ofJoinOf service: Service, _ plan: NodePlan) {
@@ -43,10 +45,16 @@ struct DependantsTarget {
     lines.add("DefaultDependencies", "no", origin)
     lines.add("ConditionPathExists", "!/", origin)
     for edge in dependants { lines.add("Wants", edge.unit, edge.origin) }
+    var install: UnitLines = UnitLines()
+    if attachesItself {
+      lines.add("Before", owner, origin)
+      install.add("WantedBy", owner, origin)
+    }
     return UnitFile(
       name: name,
       comments: [NodeUnits.comment, "It is always skipped, so that every start asks for these units again."],
-      sections: [UnitFile.Section("Unit", lines.directives)])
+      sections: [UnitFile.Section("Unit", lines.directives), UnitFile.Section("Install", install.directives)]
+        .filter { !$0.directives.isEmpty })
   }
 }
 

@@ -29,11 +29,8 @@ public struct NodeFirewall {
   /// The file's lines. nft applies them at once or not at all.
   public var lines: [String] {
     let access = access
-    let open = access.open.mapValues { Set($0.map(\.value)) }
-    let ports = node.services.flatMap(\.ports)
     let closing = Port.TransportProtocol.allCases.compactMap { transport -> String? in
-      let numbers = Set(ports.filter { $0.transport == transport }.map(\.number.value))
-        .subtracting(open[transport] ?? []).sorted()
+      let numbers: [PortNumber] = access.closed(transport)
       guard !numbers.isEmpty else { return nil }
       return ClosedPorts.rule(transport.rawValue, numbers.map { Int($0.value) })
     }

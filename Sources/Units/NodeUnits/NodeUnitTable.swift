@@ -44,14 +44,15 @@ private struct UnitRows {
   init(_ node: Node, _ units: [UnitFile]) {
     let places = node.services.indices.filter { !node.services[$0].isFilesOnly }
     services = Dictionary(places.map { (node.services[$0].unitFileName, $0) }) { first, _ in first }
-    // A drop-in stands for its unit: the rest is the package's.
     // A target of dependants never runs.
     let targets: Set<String> = Set(node.services.flatMap { [$0.dependantsTarget, $0.joinDependantsTarget] })
-    let units =
-      units.filter { !targets.contains($0.name) }
-      + zip(node.existingUnits, NodeUnits.dropIns(for: node).value ?? []).map { name, dropIn in
-        UnitFile(name: name, comments: [], sections: dropIn.sections)
-      }
+    // A drop-in stands for its unit: the rest is the package's. A NixOS module's unit has none, and still reads its secrets.
+    let dropIns: [UnitFile] = NodeUnits.dropIns(for: node).value ?? []
+    let existing: [UnitFile] = node.services.filter { $0.existingUnit != nil }.map { service in
+      let dropIn: UnitFile? = dropIns.first { $0.name == service.dropInName }
+      return UnitFile(name: service.unit, comments: [], sections: dropIn?.sections ?? [])
+    }
+    let units = units.filter { !targets.contains($0.name) } + existing
     (self.node, self.units, inputs) = (node, units, ServiceInputs(node))
     for service in node.services {
       for unit in service.socketUnits { roles[unit] = .socket }

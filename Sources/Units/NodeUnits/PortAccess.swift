@@ -33,6 +33,13 @@ public struct PortAccess {
     }
   }
 
+  /// The services' ports that are not `open`, in order.
+  public func closed(_ transport: Port.TransportProtocol) -> [PortNumber] {
+    let all: [PortNumber] = node.services.flatMap(\.ports).filter { $0.transport == transport }.map(
+      \.number.value)
+    return Set(all).subtracting((open[transport] ?? []).map(\.value)).sorted()
+  }
+
   /// Rules of nft(8) that accept what only some may reach, one a line.
   public var lines: [String] { rules.texts }
 

@@ -104,6 +104,7 @@ struct ServiceUnit {
         case .after: break
         }
         lines.add("After", unit, origin)
+        if let later = plan.node.completion(of: unit) { lines.add("After", later, origin) }
       }
     }
     if let step = plan.join(of: service), plan.joinsBeforeStart(step) {

@@ -123,7 +123,7 @@ public struct UnitSelection: Sendable {
         hosts.append(
           HostUnits(
             title: "\(node.fleet)/\(node.name.value)", generated: units.value ?? [], node: node,
-            stock: .standard.including(node.existingUnits),
+            stock: .standard.including(node.foreignUnits),
             written: places.wantsCompanions ? NodeCompanions(of: node) : nil))
       }
     }

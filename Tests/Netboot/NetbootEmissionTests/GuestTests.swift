@@ -1,3 +1,4 @@
+import Archives
 import Diagnostics
 import FleetModel
 import Host
@@ -21,6 +22,14 @@ import Testing
     #expect(try place.run("cat $IMAGEGEN_RUN/disks").output == "vda node01 4194304\n")
     #expect(try place.run("cat $IMAGEGEN_RUN/target").output == "vda\n")
     #expect(try place.run("imagegen-fact mac").output == "52:54:00:00:01:01\n")
+  }
+
+  @Test func `admins can log in to the image`() throws {
+    var node = try Self.node()
+    node.access.authorizedKeys = [said("one")]
+    node.access.admins = [Admin(name: said(try #require(AccountName("ada"))), keys: [said("two")])]
+    let keys = BuiltInImage.overlay(for: node).first { $0.path == "root/.ssh/authorized_keys" }
+    #expect(keys?.content == .file(Array("one\ntwo\n".utf8)))
   }
 
   @Test func `a profile that names no memory demands none`() throws {

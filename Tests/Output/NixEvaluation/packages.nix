@@ -223,6 +223,7 @@ let
     cc = make {
       name = "gcc";
       more.libc = make { name = "glibc"; };
+      more.bintools.dynamicLinker = "/lib/ld-linux-x86-64.so.2";
     };
     mkDerivation =
       arguments:
@@ -330,6 +331,13 @@ let
         name = "vim";
         more.customize = arguments: make { inherit (arguments) name; };
       };
+      nginxStable = make {
+        name = "nginx";
+        more = {
+          modules = [ ];
+          override = _: self.nginxStable;
+        };
+      };
       grub2 = make {
         name = "grub";
         more.override = _: make { name = "grub"; };
@@ -369,6 +377,7 @@ let
       writeShellScript = script;
       writeShellScriptBin = program;
       writeShellApplication = arguments: program arguments.name arguments.text;
+      writers.writeNginxConfig = name: file name "";
       # A path as a name is where it lies in the package, and the last part of it the name.
       writers.makeScriptWriter =
         { interpreter, ... }:

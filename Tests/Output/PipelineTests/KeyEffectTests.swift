@@ -28,6 +28,17 @@ import Testing
     "program.NAME.sha256",
   ]
 
+  /// Keys of nodes and services that change nothing in a NixOS system, and that a command reads as it does for Debian. Before
+  /// you add one, see that its command does not leave the work to the bundle's installer; if it does, add a `NixOSDifference`.
+  private static let readAlike: Set<String> = [
+    "access.ssh", "access.jump", "health.steady", "posture", "start.estimate", "start.notifies", "tasks",
+    "tasks.NAME.script", "tasks.NAME.when", "tasks.NAME.also-before", "tasks.NAME.run-as",
+    "tasks.NAME.description",
+    "tasks.NAME.environment", "tasks.NAME.example", "tasks.NAME.timeout",
+    // `check` reads these. The examples of `state` and `target` change only the key beside them here.
+    "sandbox.except.NAME.reason", "state", "state.NAME.size", "target", "target.systemd",
+  ]
+
   @Test(arguments: nodes.keys.sorted())
   func `every key changes an output or gets a finding`(kind: String) throws {
     var fleet = KeyFleet(node: try #require(Self.nodes[kind]))
@@ -39,7 +50,9 @@ import Testing
       if kind.hasSuffix("alone"), key.field.effect == nil || key.path[0] == "disk" { continue }
       if kind == "Debian", key.path[0] == "disk", key.path.count > 2 { continue }
       let (without, with) = try fleet.pair(for: key)
-      if let fault = Self.fault(of: key, without: without, with: with) {
+      if let fault = Self.fault(of: key, without: without, with: with)
+        ?? (kind == "NixOS" ? Self.faultOnNixOS(of: key, without: without, with: with) : nil)
+      {
         faults.append("\(key.description): \(fault)")
       }
     }
@@ -75,6 +88,24 @@ import Testing
       }
     return isReadLater && text(of: before) != text(of: after)
       ? nil : "it is ignored in silence: give it an effect, or say in its row where it has one"
+  }
+
+  /// A NixOS node has its units, files and bundle only to look at, so a change in them is no effect.
+  private static func faultOnNixOS(of key: ProfileKey, without: TextFleet, with: TextFleet) -> String? {
+    let isTold = with.findings.contains {
+      $0.severity == .error || $0.code == IntentRules.idleKey.code && with.isIn("key.yaml", $0)
+    }
+    // Disks and the boot server are planned before there is a system.
+    guard key.place != .fleet, !isTold, !["disk", "netboot"].contains(key.path[0]) else { return nil }
+    let applied = { (fleet: TextFleet) in
+      fleet.outputs.filter { path, _ in
+        ["flake/", "extra-files/", "netboot/", "vm/"].contains(where: path.hasPrefix)
+          && !path.hasSuffix("/test.json")
+      }
+    }
+    return applied(with) != applied(without) || readAlike.contains(key.description)
+      ? nil
+      : "it does not reach NixOS: give it an effect there, or a NixOSDifference, or list it in readAlike"
   }
 
   /// A value by its parts, without the places that they come from.

@@ -13,15 +13,15 @@ enum ServiceShape {
   /// Keys that can run a `program`.
   static let programRunners: [String] = ["command", "tasks"]
 
-  private static let ofModule: KeySelection = KeySelection(
+  static let ofModule: KeySelection = KeySelection(
     "service", "existing-unit", "description", "parameters", "ports", "health", "tasks", "posture",
-    "start.timeout", "start.stop-timeout", "start.estimate")
+    "start.timeout", "start.stop-timeout", "start.estimate", "user", "credentials")
 
-  private static let ofPackage: KeySelection = ofModule.adding(
+  static let ofPackage: KeySelection = ofModule.adding(
     "packages", "replaces", "replaces-packages", "documentation", "requires", "wants", "after", "state",
     "writes",
     "runtime-directory",
-    "working-directory", "user", "credentials", "environment", "environment-file", "limits", "files",
+    "working-directory", "environment", "environment-file", "limits", "files",
     "validate", "start.attempts",
     "reload", "unit.Unit", "unit.Service")
 
@@ -72,79 +72,12 @@ enum ServiceShape {
       node.target.system.span == nil && node.ownConfiguration == nil
       ? "give nodes that should not run NixOS a `target`, such as {distribution: debian, version: \"13\"}; or "
       : ""
-    var report: Report = Report()
-    switch service.kind {
-    case .generated, .files: break
-    case .existing: report = refusals(ofModule, in: tree, help: "and configure the unit in its NixOS module")
-    case .container(let container):
-      return Report(
-        Diagnostic(
-          OwnSystemRules.notOnNixOS, "container does not work on NixOS", at: container.origin.span,
-          help: choice
-            + "use `virtualisation.oci-containers` in a module, and name its unit in `existing-unit`"))
-    }
-    var lacks: [(key: String, node: YAMLNode?, instead: String)] = [
-      (
-        "validate", tree["validate"],
-        "remove it, and check the file in ExecStartPre= below `unit`, or with `system.checks` in a module"
-      ),
-      (
-        "health.leader", tree["health"]?["leader"],
-        "remove it, and name the node that should go last in the group's `leader`"
-      ),
-      (
-        "start.attempts", tree["start"]?["attempts"],
-        "remove it; `start.timeout` says how long the node waits"
-      ),
-      (
-        "try-first", tree.sourced("try-first", Grammar.truth)?.value == true ? tree["try-first"] : nil,
-        "remove it; `socket: true` on a port keeps connections waiting during a restart"
-      ),
-    ]
-    for (_, program) in tree.named("program") {
-      lacks.append(
-        ("build", program["build"], "make the program a package of a flake, and name that with `nix`"))
-    }
-    for directory in service.directories {
-      lacks.append(
-        (
-          "a directory in files", tree["files"]?[directory.name.value.description],
-          "put it into the `source` of a program"
-        ))
-    }
-    for (_, file) in tree.named("files") {
-      lacks.append(
-        (
-          "keep", file["keep"],
-          "let ExecStartPre= below `unit` copy the file to a state directory, or use the daemon's module"
-        ))
-    }
-    for (_, task) in tree.named("tasks") {
-      let when: YAMLNode? = task["when"]
-      switch when?.scalarText.flatMap(ServiceTask.Trigger.init) {
-      case .beforeRollout:
-        lacks.append(
-          (
-            "when: before-rollout", when,
-            "make it a service with `start: {type: oneshot}` that this one requires"
-          ))
-      case .restore:
-        lacks.append(
-          ("when: restore", when, "remove `when`, and start the task with `imagegen run` on a new node"))
-      case .stepDown:
-        lacks.append(
-          ("when: step-down", when, "use `when: before-update`, with a script that asks who leads"))
-      default: break
-      }
-      if node.ownConfiguration != nil {
-        lacks.append(("schedule", task["schedule"], "define a timer in your flake"))
-      }
-    }
-    for lack in lacks where lack.node != nil {
-      report.add(
-        Diagnostic(
-          OwnSystemRules.notOnNixOS, "\(lack.key) does not work on NixOS", at: lack.node?.span,
-          help: choice + lack.instead))
+    var report: Report =
+      service.existingUnit == nil
+      ? Report() : refusals(ofModule, in: tree, help: "and configure the unit in its NixOS module")
+    let differences: [NixOSDifference] = service.container == nil ? NixOSDifference.checked : [.container]
+    for difference in differences {
+      for finding in difference.findings(in: template, of: node, choice: choice) { report.add(finding) }
     }
     return report
   }

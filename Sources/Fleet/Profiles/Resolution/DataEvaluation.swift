@@ -2,9 +2,9 @@ internal import Diagnostics
 public import FleetModel
 
 extension Service {
-  /// Whether its unit is one of Debian's PostgreSQL, whose data is in no `state`.
+  /// Whether its unit is one of PostgreSQL's, whose data is in no `state`.
   public var isPostgreSQL: Bool {
-    existingUnit.map { $0.value == "postgresql.service" || $0.value.hasPrefix("postgresql@") } ?? false
+    existingUnit.map { $0.value.hasPrefix("postgresql.") || $0.value.hasPrefix("postgresql@") } ?? false
   }
 }
 

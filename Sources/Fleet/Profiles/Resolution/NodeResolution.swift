@@ -91,6 +91,7 @@ public struct NodeResolution {
       hostID: settings.hostID, mode: context.fleet.mode(of: entry), target: settings.target,
       access: settings.access,
       firstBoot: settings.firstBoot, machine: settings.machine)
+    node.toolVersion = context.fleet.toolVersion
     node.roles = composed.roles
     node.clusterRole = settings.clusterRole(of: composed.roles)
     node.outputs = settings.outputs(isNixOS: composed.isNixOS)
@@ -227,7 +228,8 @@ public struct NodeResolution {
     if composed.changes(name.value) { report.merge(checked.report) }
     let parameters = ParameterResolution.resolve(template, settings: tree)
     let unfit = ServiceShape.report(on: template, of: node)
-    guard !unfit.hasErrors else { return report.merge(unfit) }
+    report.merge(unfit)
+    guard !unfit.hasErrors else { return }
     checkPrograms(template.fixed.programs, on: node.target)
     var resolution = ServiceResolution(
       template: template, secretsDirectory: secretsDirectory,

@@ -134,7 +134,8 @@ extension Evaluation {
             SecretValueRules.misplaced, "{secret-value: \(word)} only works in variables and files",
             at: node.span, help: instead)
           : Diagnostic(
-            OwnSystemRules.notOnNixOS, "{secret-value: \(word)} does not work in a file on NixOS",
+            OwnSystemRules.notOnNixOS,
+            "{secret-value: \(word)} does not work in a file on NixOS: \(NixOSDifference.secretInFile.reason)",
             at: node.span, help: instead))
       return nil
     }

@@ -5,7 +5,7 @@ internal import YAMLSources
 struct KeySelection: Sendable {
   typealias Other = (path: String, span: Span)
 
-  private var paths: [[Substring]]
+  private(set) var paths: [[Substring]]
 
   /// - Parameter paths: Such as `ports.*.tcp`. Each stands for all keys below it, too.
   init(_ paths: String...) { self.paths = paths.map { $0.split(separator: ".") } }

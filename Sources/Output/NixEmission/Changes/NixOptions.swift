@@ -13,7 +13,8 @@ struct NixOptions {
     if let unit = unit(of: option) { return unit }
     switch (option.first, option.dropFirst().first) {
     case ("environment", "etc") where option.count > 2: return file(option[2])
-    case ("systemd", "targets") where option.last == "wants": return instances(option)
+    case ("systemd", "targets") where option.last == "wants" || option.last == "requires":
+      return instances(option)
     case ("packages", let service?):
       return .units(
         restarts: node.services.first { $0.name.value.description == service }?.startedUnits ?? [])
@@ -28,6 +29,7 @@ struct NixOptions {
   }
 
   static let checks = ChangeMeaning(.content, "changes what Nix checks of the system")
+  static let firewall: ChangeMeaning = ChangeMeaning(.port, "reconfigures the firewall")
 
   /// Options by how they begin; the first that fits counts. A test finds every option in it that this module writes.
   private static let table: [(prefix: String, meaning: ChangeMeaning)] = [
@@ -54,8 +56,9 @@ struct NixOptions {
     ("imagegen.dataDisks", ChangeMeaning(.reboot, "file systems are mounted differently at the next boot")),
     ("imagegen.unlock", ChangeMeaning(.reboot, "disks are unlocked in another way at the next boot")),
     ("imagegen.deploysAsRoot", checks), ("imagegen.existingUnits", checks),
+    ("imagegen.existingUsers", checks), ("imagegen.closedPorts", firewall),
     ("imagegen", ChangeMeaning(.content, "changes the disk check of the next installation")),
-    ("networking.firewall", ChangeMeaning(.port, "reconfigures the firewall")),
+    ("networking.firewall", firewall),
     ("networking.hosts", ChangeMeaning(.content, "rewrites /etc/hosts")),
     ("networking.hostName", ChangeMeaning(.reboot, "the host name takes effect at the next boot")),
     ("networking.hostId", ChangeMeaning(.reboot, "takes effect at the next boot")),

@@ -89,6 +89,14 @@ struct NodeServices {
     return references
   }
 
+  /// The users of existing units, which their modules define.
+  var existingUsers: [Sourced<String>] {
+    node.services.compactMap { service -> Sourced<String>? in
+      guard service.existingUnit != nil, case .account(let name) = service.identity else { return nil }
+      return name.map(\.description)
+    }
+  }
+
   func add(_ account: Account, to module: inout NixSet) {
     guard account.name.value != .root else { return }
     let name: Sourced<String> = account.name.map(\.description)

@@ -91,6 +91,7 @@ struct ServicesModule {
         startsGroup: true)
     }
     module.add("imagegen", "existingUnits", list: node.services.compactMap(\.existingUnit))
+    module.add("imagegen", "existingUsers", list: all.existingUsers)
     for account in node.accounts where !node.services.contains(where: { $0.user == account.name.value }) {
       all.add(account, to: &module)
     }

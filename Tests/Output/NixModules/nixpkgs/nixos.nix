@@ -18,7 +18,15 @@ in
       initrd.systemd = defaults { enable = false; services = { }; };
     };
     networking = defaults { hostName = "nixos"; useNetworkd = false; } // {
-      firewall = defaults { allowedTCPPorts = [ ]; };
+      firewall = defaults {
+        enable = true;
+        allowedTCPPorts = [ ];
+        allowedTCPPortRanges = [ ];
+        allowedUDPPorts = [ ];
+        allowedUDPPortRanges = [ ];
+        interfaces = { };
+        trustedInterfaces = [ "lo" ];
+      };
       nftables = defaults { enable = false; };
     };
     services.openssh = defaults { enable = false; settings = { }; };

@@ -1,0 +1,128 @@
+internal import Diagnostics
+internal import FleetModel
+
+/// What a node needs after its next start, and would not find in memory.
+struct MemoryCheck {
+  let node: Node
+  let disk: DiskRequest
+
+  /// No system promises to keep what is written there.
+  private static let scratch: [TargetPath] = [
+    "/dev", "/proc", "/run", "/sys", "/tmp", "/var/cache", "/var/run", "/var/tmp",
+  ]
+  .compactMap(TargetPath.init)
+
+  private var name: String { node.name.value.description }
+
+  var report: Report {
+    var report: Report = Report()
+    for finding in [secrets, records].compactMap(\.self) + node.services.flatMap(data(of:)) {
+      report.add(finding)
+    }
+    return report
+  }
+
+  private var secrets: Diagnostic? {
+    let delivered: Sourced<TargetPath>? = node.deliveries.map(\.path).first { disk.isInMemory($0.value) }
+    guard let path = delivered?.value ?? node.builtSecrets.first(where: disk.isInMemory) else { return nil }
+    // A node starts its services without the files that the build makes, such as the console's password.
+    return finding(
+      .secretInMemory, "\(path) is gone when \(name) starts again", at: delivered?.span ?? node.name.span,
+      help: "set `secrets-directory` to a directory on a volume, or add a volume for it",
+      severity: delivered == nil ? .warning : nil)
+  }
+
+  private func data(of service: Service) -> [Diagnostic] {
+    let states: [(path: Sourced<String>, volume: String)] = service.state.map { state in
+      (state.path.map { "/var/lib/" + $0 }, "/var/lib")
+    }
+    let written: [(path: Sourced<String>, volume: String)] = service.writablePaths.filter { path in
+      !Self.scratch.contains { path.value.isAtOrBelow($0) }
+    }.map { ($0.map(\.description), $0.value.description) }
+    return (states + written).filter { isLost($0.path.value) }.map { path, volume in
+      finding(
+        .stateInMemory, "\(service.name.value) loses its data in \(path.value) when \(name) starts again",
+        at: path.span ?? service.name.span, help: "add a volume for \(volume)")
+    }
+  }
+
+  /// imagegen does not mount these itself: the mount would hide what a running node has there.
+  private var records: Diagnostic? {
+    var lost: [(path: String, content: String)] = [
+      ("/var/lib/nixos", "the numbers of its accounts"), ("/var/lib/imagegen", "its history of releases"),
+    ]
+    if node.firstBoot.isEnabled.value, node.services.contains(where: { $0.join != nil || $0.setup != nil }) {
+      lost.append(("/var/lib/" + node.firstBoot.stateDirectory.value, "the marks of its first boot"))
+    }
+    lost.removeAll { !isLost($0.path) }
+    guard !lost.isEmpty else { return nil }
+    // NixOS mounts /nix early by itself.
+    let hasOwnVolume: Bool = disk.mountedVolumes.contains { $0.mountPoint.value == "/persist" }
+    let place: String = hasOwnVolume ? "/persist" : "/nix/persist"
+    var lines: [String] = lost.map {
+      #"fileSystems."\#($0.path)" = { device = "\#(place)\#($0.path)"; fsType = "none"; options = [ "bind" ]; };"#
+    }
+    if hasOwnVolume { lines.append(#"fileSystems."/persist".neededForBoot = true;"#) }
+    let directories: String = lost.map(\.path).joined(separator: " ")
+    if isLost("/etc/machine-id"), !OwnDiskCheck.mentions(["machine-id"], on: node) {
+      lost.append(("/etc/machine-id", "its machine ID"))
+      lines.append(#"environment.etc.machine-id.source = "\#(place)/etc/machine-id";"#)
+    }
+    let paths: String = lost.map(\.path).joined(separator: " ")
+    let contents: String = lost.map { "\($0.content) (\($0.path))" }.joined(separator: ", ")
+    return finding(
+      .recordsInMemory, "at each start, \(name) loses \(contents)", at: node.name.span,
+      help: """
+        add a volume for /var/lib before you install it; if it runs already, run \
+        `mkdir -p \(place) \(directories) && cp -a --parents \(paths) \(place)` there, and add these lines to a module \
+        in `nix`: `\(lines.joined(separator: " "))`
+        """)
+  }
+
+  /// A user's module may mount the path or a directory above it, also through impermanence or preservation.
+  private func isLost(_ path: String) -> Bool {
+    let parts: [Substring] = path.split(separator: "/")
+    let places: [String] = parts.indices.map { "\"/" + parts[...$0].joined(separator: "/") + "\"" }
+    let isMounted: Bool =
+      OwnDiskCheck.mentions(places.map { "fileSystems." + $0 }, on: node)
+      || OwnDiskCheck.mentions(["persistence", "preservation", "\"bind\""], on: node)
+        && OwnDiskCheck.mentions(places, on: node)
+    return TargetPath(path).map(disk.isInMemory) == true && !isMounted
+  }
+
+  private func finding(
+    _ rule: Rule, _ message: String, at span: Span?, help: String, severity: Severity? = nil
+  ) -> Diagnostic {
+    let labels: [Label] =
+      disk.inMemory.first?.mountPoint.span.map { [Label("directories in memory", at: $0)] } ?? []
+    return Diagnostic(rule, message, at: span, related: labels, help: help, severity: severity, node: name)
+  }
+}
+
+extension Rule {
+  static let secretInMemory = Rule(
+    "NX032", "secret-in-memory",
+    finds: "A secret that is delivered into a directory in memory.",
+    why: "The installation delivers it once. After the next start it is missing, and the service fails.",
+    example: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: rest}}  # and secrets in /etc/nixos/secrets",
+    instead: "secrets-directory: /var/lib/secrets  # on a volume")
+
+  static let stateInMemory = Rule(
+    "NX033", "state-in-memory", .warning,
+    finds: "A service whose state directory is in memory.",
+    why: "The service starts without its data each time the node starts.",
+    example: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: rest}}",
+    instead: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: 40GiB, data: rest}}",
+    ignoreWhen: "The service can rebuild its data, as a cache does.")
+
+  static let recordsInMemory: Rule = Rule(
+    "NX036", "records-in-memory", .warning,
+    finds: "A NixOS node that has the records of NixOS or of imagegen in memory.",
+    why: """
+      NixOS numbers the accounts anew at each boot, so a service can come to own another's files. The node also forgets \
+      which releases it has run, and repeats its first-boot steps.
+      """,
+    example: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: 40GiB, persist: rest}}",
+    instead: "disk: {tmpfs: {/: 2GiB}, volumes: {nix: 40GiB, data: rest}}",
+    ignoreWhen: "A module from a flake input keeps these directories on a disk.")
+}
