@@ -4,6 +4,7 @@ import datetime
 import os
 import re
 import shlex
+import subprocess
 
 from project import KEY, PLAIN, ProjectCase
 
@@ -50,6 +51,19 @@ class Orders(ProjectCase):
         self.assertIn("add `gateway` and `dns` to the network lan", finding["help"])
         fleet.write_text(whole)
         self.assertEqual(self.project.json(*ISO)["diagnostics"], [])
+
+    def test_a_script_needs_yes_once_the_fleet_names_that_version(self):
+        # Without its programs, a command that goes on ends with 3.
+        self.project.environment["PATH"] = str(self.path / "tmp")
+
+        def said(*options, status):
+            return self.project.run("image", "web1", "--to", "a.iso", *options, status=status, stdin=subprocess.DEVNULL)[1]
+
+        self.assertRegex(said(status=3), "warning: .*--yes")
+        fleet = self.path / "profiles/shop/fleet.yaml"
+        fleet.write_text(fleet.read_text().replace("schema: 1", "schema: 1, imagegen: 0.4.0"))
+        self.assertRegex(said(status=1), "(?s)--yes.*nothing was written")
+        self.assertNotIn("--yes", said("--yes", status=3))
 
     def test_a_mirror_needs_a_scheme_that_apt_knows(self):
         for mirror in "htp://me:hidden@mirror.invalid/debian", "deb htps://mirror.invalid trixie main", "://mirror.invalid":

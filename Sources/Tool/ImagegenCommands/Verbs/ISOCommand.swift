@@ -31,7 +31,8 @@ enum ISOCommand {
     let order: [JSONValue.Member] =
       [.init("disks", image.disks.json)] + (expiry.map { [.init("expires", .string($0))] } ?? [])
     let isTrial: Bool = session.arguments.flag("dry-run")
-    if isTrial || !session.arguments.flag("yes") && HostQuestion.isPossible && !Console.agrees("Write it?") {
+    let isAnswered: Bool = session.arguments.flag("yes")
+    if isTrial || !Console.agreesToWipe("Write it?", isAnswered: isAnswered, isStrict: image.needsConsent) {
       try session.show(checked.report, sources: registry, members: order + [.init("images", .array([]))])
       session.tell("nothing was written")
       return isTrial ? .done : .findings
