@@ -15,7 +15,7 @@ WAITING = "imagegen.fleet=rack imagegen.node=n1"
 ARMED = f"{WAITING} imagegen.nonce={NONCE}"
 APPLETS = subprocess.check_output(["busybox", "--list"], text=True).split()
 STAND_INS = {
-    "mount": "", "umount": "", "sync": "", "pidof": "", "dmesg": "", "cpio": "", "imagegen-drivers": "",
+    "mount": "", "umount": "", "sync": "", "pidof": "", "dmesg": "", "cpio": "", "modprobe": "", "imagegen-drivers": "",
     "imagegen-say": 'echo "$*" >> "$HOME/console"',
     "imagegen-fetch": 'touch install.cpio; cp "$HOME/prepare" .',
     "reboot": "kill $PPID",

@@ -2,7 +2,7 @@
 
 import shutil
 
-from guest import ARMED, NONCE, WAITING, GuestCase
+from guest import ARMED, MAC, NONCE, SOURCES, WAITING, GuestCase
 
 DEBIAN = ARMED + " imagegen.install=ab"
 VARIABLE = "sys/firmware/efi/efivars/Boot{}-8be4df61-93ca-11d2-aa0d-00e098032b8c"
@@ -76,6 +76,20 @@ class Installations(GuestCase):
         self.boot(DEBIAN)
         self.assertRegex(self.follow(":", "mv late sys/block/vda", ":"), "(?s)failed.*is not there.*FIT yes.*WAITING installed")
         self.assertEqual(self.told(), ["fit", "stage", "fit", "claimed", "installed"])
+
+    def test_a_medium_installs_a_late_disk_too(self):
+        script = (SOURCES / "Systems/PortableInstaller/Resources/follow.sh").read_text()
+        script = script.replace("=/run/imagegen", "=$IMAGEGEN_RUN").replace(" /install", " $IMAGEGEN_INSTALL")
+        self.write("bin/imagegen-follow", script.replace("until reason=", "wait; until reason="))
+        for name, text in {"imagegen-medium": "echo sr0", "imagegen-watch": "", "umount": "rm -r install",
+                           "imagegen-drivers": "mv late sys/block/vda || kill $PPID"}.items():
+            self.write(f"bin/{name}", f"#!/bin/sh\n{text}\n")
+        self.write("prepare", "imagegen-claim --repeatable")
+        self.write("sys/class/net/eth0/address", MAC)
+        self.sh(f"echo source medium >> node; echo mac {MAC} >> node; mv sys/block/vda late")
+        self.boot(DEBIAN)
+        self.assertRegex(self.follow(), "(?s)is not there.*UNCHANGED.*FIT yes")
+        self.sh("ls run/claimed run/finished")
 
     def test_a_new_disk_does_not_repeat_what_failed_after_the_claim(self):
         self.write("prepare", "imagegen-claim --repeatable; false")
