@@ -110,6 +110,7 @@ nav:
           - reference/machines/disks.md
           - reference/machines/nixos-installation.md
           - reference/machines/nixos-system.md
+          - reference/machines/nixos-tests.md
           - reference/machines/nixos-updates.md
           - reference/machines/own-flake.md
       - Rollouts in detail:

@@ -220,7 +220,9 @@ def users(evaluated, folder, fleet, profiles, say):
     others = {name for name in theirs if name not in STANDARD and not re.fullmatch(r"nixbld[0-9]+", name)}
     for name in sorted((wanted | services) - set(theirs)):
         say(f"NixOS has no account {name}")
-    for name in sorted(others - wanted - services):
+    # The module of an existing unit brings that unit's account.
+    existing = "\n".join(one["text"] for name, one in evaluated["units"].items() if name in evaluated["existingUnits"])
+    for name in sorted(others - wanted - services - set(re.findall(r"(?m)^User=(.*)", existing))):
         say(f"NixOS has an account {name}, which no profile asks for")
     for name in sorted(services & set(theirs)):
         one = theirs[name]

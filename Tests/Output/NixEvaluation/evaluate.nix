@@ -66,6 +66,7 @@ in
       "password"
     ];
   }) (lib.filterAttrs (_: one: one.enable or true) config.users.users);
+  existingUnits = config.imagegen.existingUnits or [ ];
   groups = builtins.attrNames config.users.groups;
   inherit (config.users) mutableUsers;
   packages = map lib.getName config.environment.systemPackages;

@@ -29,6 +29,14 @@ class Framework(FleetCase):
         self.assertLessEqual({"systemd.mask=store.service", "systemd.mask=other.service"}, set(arguments))
         self.assertEqual(ready.replace("'", "").splitlines()[-1], "steady 600 5 new queue:queue@first.service shell:shell.service")
 
+    def test_a_machine_needs_neither_a_switch_with_lacp_nor_a_dns_server(self):
+        self.edit("fleet.yaml", "dns: [10.20.0.1]", "dns: [10.20.0.1], names: dns")
+        self.edit("nodes/web.yaml", 'mac: "52:54:00:20:00:11"\naddresses: {lan: 10.20.0.11}',
+                  'links: {both: {bond: ["52:54:00:20:00:11", "52:54:00:20:01:11"], mode: 802.3ad, addresses: {lan: 10.20.0.11}}}')
+        bonds, hosts = self.value(f'with {TEST}.nodes.web; [ (lib.catAttrs "bondConfig" (lib.attrValues systemd.network.netdevs)) networking.hosts ]')
+        self.assertEqual(bonds, [{"Mode": "active-backup"}])
+        self.assertIn("web.example.internal", hosts["10.20.0.11"])
+
     def test_a_module_that_contradicts_the_framework_fails_only_the_test(self):
         self.module('{ config, ... }: { assertions = [ { assertion = config.fileSystems ? "/boot"; message = "not here"; } ]; }')
         self.assertIn("#packages.x86_64-linux.vm_fleet.cause", self.value(f"{TEST}.buildCommand"))

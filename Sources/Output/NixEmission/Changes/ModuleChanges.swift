@@ -8,6 +8,7 @@ extension NixEmission {
     if change.path.hasPrefix(SharedServices.directory) { return services(change, on: node) }
     switch change.path(below: "flake/nodes/\(node.name.value)") {
     case HardwareModule.reportName: return ChangeMeaning(.reboot, "takes effect at the next boot")
+    case TestFacts.fileName: return TestFacts.meaning
     case "disko.nix": return DiskChanges.meaning(ofLayout: change)
     case "configuration.nix", "hardware.nix", "network.nix": return module(change, on: node)
     case "services.nix", ServicesModule.stepsName: return services(change, on: node)
