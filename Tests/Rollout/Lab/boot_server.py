@@ -77,7 +77,7 @@ class BootServer(unittest.TestCase):
 
     def test_it_serves_and_takes_reports_after_a_restart_and_can_be_disabled(self):
         on = self.stack.on
-        enable = re.search(r"`sudo (sh .* enable)`", self.publish("boot arm n1"))[1]
+        enable = re.search(r"`sudo (sh .* enable)`", self.publish("boot arm n1 --yes"))[1]
         self.assertEqual(json.loads(self.stack.type(f"imagegen lint '{self.srv}{PXE[4:]}/state/systemd' --format json"))["diagnostics"], [])
         on("boot", "systemctl start nginx")
         self.addCleanup(on, "boot", "systemctl enable nginx")
@@ -89,7 +89,7 @@ class BootServer(unittest.TestCase):
         self.serves()
         reloads = "journalctl --quiet --boot --unit imagegen-boot-dhcp | grep -c 'read .*hosts.d'"
         before = on("boot", reloads)
-        nonce = re.search(r"imagegen.nonce=(\w+)", on("boot", f"cat '{PXE}/current/manifest.json'"))[1]
+        nonce = re.search(r"imagegen.nonce=(\w+)", on("boot", f"cat '{PXE}/current/http/node/rack-n1.ipxe'"))[1]
         self.assertEqual(self.get(f"report/n1/installed?nonce={nonce}"), "204")
         eventually(lambda: self.machine()["state"] == "installed")
         eventually(lambda: on("boot", reloads) != before)
