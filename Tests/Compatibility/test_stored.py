@@ -92,6 +92,23 @@ class StoredFiles(unittest.TestCase):
         self.assert_states_are_kept(nonce)
         self.run_line("cd pxe/current && sha256sum --quiet --check SHA256SUMS")
 
+    def test_only_a_command_that_writes_migrates_a_root_and_no_report_is_lost(self):
+        before, scripts = self.files("pxe"), self.files("pxe/current/http/mac")
+        nonce = re.search(r"nonce=\w+", self.boot_script("node02"))[0]
+        listed = json.loads(self.run_line("imagegen boot list --to pxe --format json"))["machines"]
+        self.assertEqual([(machine["state"], machine["installed"]) for machine in listed if "name" in machine],
+                         [("discover", False), ("armed", False), ("installed", True)])
+        self.run_line("imagegen lint pxe && imagegen publish --all --to pxe --ipxe loaders --dry-run")
+        self.assertEqual(self.files("pxe"), before)
+
+        self.assertRegex(self.run_line("imagegen boot disarm node01 --to pxe 2>&1"), "restart.*reports")
+        for path, (_, script) in self.files("pxe/current/http/mac").items():
+            self.assertEqual(*(re.findall(rb"(?m)^(?:kernel|initrd) .*", text) for text in (script, scripts[path][1])))
+        self.assert_states_are_kept(nonce)
+        (self.directory / "access.log").write_text(f'"GET /report/node02/installed?{nonce} HTTP/1.1"\n')
+        self.assertNotIn("restart", self.run_line("imagegen boot reports access.log --to pxe 2>&1"))
+        self.assertIn("IMAGEGEN-LOCAL", self.boot_script("node02"))
+
     # The installer
 
     def install(self, line, root="node", expected=0):
