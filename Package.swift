@@ -225,8 +225,8 @@ let package = Package(
     module(
       "Netboot/NetbootPublishing",
       [
-        "Archives", "BootImages", "BootRoots", "Building", "DebianInstallation", "Diagnostics", "DiskGuard",
-        "DiskPlanning", "Encodings", "FleetModel", "Host", "MachineInstallation", "NetbootCheck",
+        "Archives", "BootImages", "BootRoots", "Building", "DebianInstallation", "Diagnostics", "Digests",
+        "DiskGuard", "DiskPlanning", "Encodings", "FleetModel", "Host", "MachineInstallation", "NetbootCheck",
         "NetbootEmission", "Pipeline", "Profiles", "SecretStore", "SystemAssembly", "SystemdUnits",
       ], resources: true),
 
@@ -355,7 +355,8 @@ let package = Package(
       [
         "AllRules", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation", "Deployment",
         "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "Encodings", "FleetModel", "Host",
-        "Labs", "LanguageServer", "NetbootPublishing", "NodeConnections", "Pipeline", "Profiles",
+        "Labs", "LanguageServer", "NetbootEmission", "NetbootPublishing", "NodeConnections", "Pipeline",
+        "Profiles",
         "SecretGeneration", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(

@@ -441,7 +441,8 @@ class ShippedFiles(SharedFiles):
     def test_an_order_keeps_its_terms_and_the_boot_server_its_units(self):
         def order():
             script = self.text("depot/pxe/current/http/mac/52-54-00-00-01-02.ipxe")
-            return ([self.machine("pxe")[name] for name in ("valid", "wipe")],
+            machine = self.machine("pxe")
+            return ([machine.get("order", machine)[name] for name in ("valid", "wipe")],
                     [re.search(rf"imagegen\.{name}=\S+", script)[0] for name in ("nonce", "valid", "wipe")])
 
         before, generation = order(), (self.directory / "depot/pxe/current").readlink()

@@ -111,7 +111,7 @@ import Testing
     "prove": "NODE accel firmware grub installer ipxe kernel modules out secrets server timeout",
     "publish": """
     NODE again all arm dhcp dry-run grub installer ipxe kernel modules out require-proof secrets server sign-cert \
-    sign-key uki yes discover follow mirror allow-key expires wipe
+    sign-key uki yes discover follow mirror allow-key expires wipe interrupt
     """,
     // It writes results as `build` does.
     "deploy": """
@@ -133,10 +133,10 @@ import Testing
     "boot": "out secrets", "boot list": "out secrets to", "boot collect": "out secrets to",
     "boot rollback": "out secrets to", "boot reports": "LOG follow out secrets to",
     "boot disarm": "NODE all out secrets to", "boot installed": "NODE all out secrets to",
-    "boot retire": "NODE out secrets to",
+    "boot retire": "NODE out secrets to", "boot receive": "fleet only out secrets to",
     "boot arm": """
     NODE again all dhcp discover dry-run grub installer ipxe kernel mirror modules out require-proof secrets server \
-    sign-cert sign-key to uki yes allow-key expires wipe
+    sign-cert sign-key to uki yes allow-key expires wipe interrupt
     """,
     // A lab writes to its own directory in the results, and to the cache.
     "lab": "out secrets", "lab up": "NODE from latency mirror out package preinstall secrets",

@@ -6,14 +6,16 @@ public struct WipeRequest: Sendable {
   private let words: [String]
   /// Seconds; `nil` for never.
   private let lifetime: Int?
+  private let hasLifetime: Bool
 
-  /// An order that names no disk, and never expires.
-  public init() { (words, lifetime) = ([], nil) }
+  /// An order that names no disk, and has no `--expires`.
+  public init() { (words, lifetime, hasLifetime) = ([], nil, false) }
 
   /// - Parameter expires: A span of time, or `never`.
-  public init(wipe words: [String], expires: String) throws(CommandFailure) {
-    self.words = words
-    lifetime = TimeSpan(expires).map { $0.milliseconds / 1000 }
+  public init(wipe words: [String], expires: String?) throws(CommandFailure) {
+    (self.words, hasLifetime) = (words, expires != nil)
+    lifetime = expires.flatMap { TimeSpan($0) }.map { $0.milliseconds / 1000 }
+    guard let expires else { return }
     guard expires == "never" || (1...100 * 365 * 86400).contains(lifetime ?? 0) else {
       throw .usage(
         "--expires needs a span of time from one second to a hundred years, or never; not \(expires.debugDescription)",
@@ -45,11 +47,13 @@ public struct WipeRequest: Sendable {
   }
 
   /// The terms of an order that is given now.
-  public func terms(for node: Node, now: Int) -> WipeTerms {
+  ///
+  /// - Parameter standard: Its seconds without `--expires`.
+  public func terms(for node: Node, now: Int, standard: Int? = nil) -> WipeTerms {
     WipeTerms(
       named: node.machineDisks.filter { $0.keep == nil && words.contains(where: $0.isCalled) }.map(
         \.name.value),
-      validity: lifetime.map { now...now + $0 })
+      validity: (hasLifetime ? lifetime : standard).map { now...now + $0 })
   }
 }
 

@@ -16,8 +16,10 @@ public struct ImageOptions: Sendable {
   public var usesGRUB = false
   /// How many threads compress.
   public var jobs = 1
-  /// The boot server's root, which remembers images and has their files.
-  public var root = ""
+  /// The boot server's root, which remembers images and has their files; `nil` if it is on another host.
+  public var root: String?
+  /// Published files that were fetched from such a host.
+  public var fetched: [StoredFile: [UInt8]] = [:]
   /// What serves, if nodes are being armed: they keep the kernel with which they have reported their hardware.
   public var armedOver: BootPlan?
 
@@ -83,7 +85,7 @@ public struct PlacedNode: Sendable {
     default: break
     }
     if let former = options.armedOver?.machine(node.name.value, in: node.fleet), former.hasHardware(of: node),
-      former.probesDisks, let version = former.kernelVersion, let base = former.initrds.first?.file
+      former.diskGuard == .contents, let version = former.kernelVersion, let base = former.initrds.first?.file
     {
       return .published(kernel: former.kernel, base: base, version: version)
     }

@@ -42,19 +42,11 @@ public struct NodeImageSet: Sendable {
     }
   }
 
-  /// A plan with these machines in the place of former ones.
-  public func plan(over former: BootPlan, server: String?, isProxy: Bool? = nil) -> BootPlan {
-    var plan = former
-    for machine in machines { plan.put(machine) }
-    for subnet in subnets where !plan.subnets.contains(subnet) {
-      plan.subnets.removeAll { $0.block == subnet.block }
-      plan.subnets.append(subnet)
-    }
-    // What machines of former plans boot through stays.
-    plan.loaders.merge(loaders) { $1 }
-    if let server { plan.server = server }
-    plan.set(isProxy: isProxy ?? plan.isProxy)
-    return plan
+  /// What a root is asked to serve.
+  public var edition: Edition {
+    var edition: Edition = Edition()
+    (edition.machines, edition.subnets, edition.loaders) = (machines, subnets, loaders)
+    return edition
   }
 
   /// How a node boots from the network, as `prove` calls it.
@@ -115,8 +107,10 @@ public struct NodeImageSet: Sendable {
     machine.words = image.words.filter { !machine.words.contains($0) } + machine.words
     machine.kernelVersion = image.kernelVersion
     machine.drivers = node.imageDrivers
-    machine.probesDisks = image.takesOverlay
-    if image.takesOverlay, options.armedOver?.machine(machine.node, in: machine.fleet)?.probesDisks == false {
+    machine.diskGuard = image.takesOverlay ? .contents : .unknown
+    if image.takesOverlay, let former = options.armedOver?.machine(machine.node, in: machine.fleet),
+      former.diskGuard != .contents
+    {
       notes.append(
         "\(node.identity) gets a new boot image: the published one cannot tell whether a disk is blank")
     }
@@ -191,12 +185,12 @@ public struct NodeImageSet: Sendable {
   private mutating func builtIn(
     _ source: KernelSource, _ hardware: ImageChoice.Hardware, wanted: [String]
   ) throws(CommandFailure) -> ImageMemo.Image {
-    let memo = ImageMemo(root: options.root)
+    let memo = options.root.map(ImageMemo.init)
     let key =
       ImageParts.key(source, wanted: wanted, installer: options.installer) + [hardware.drivers.rawValue]
     // The memo would not notice a new file in their directories.
     let hasFirmware: Bool = !hardware.firmwareDirectories.isEmpty || !hardware.firmwarePackages.isEmpty
-    if !hasFirmware, let image = memo.image(for: key) { return image }
+    if !hasFirmware, let image = memo?.image(for: key) { return image }
     let base = try BaseImage(
       source, hardware, wanted: wanted, installer: options.installer, jobs: options.jobs)
     let image = ImageMemo.Image(
@@ -217,7 +211,7 @@ public struct NodeImageSet: Sendable {
 
   /// Lets the root, whose store has these files by now, remember the images.
   public func remember() {
-    for (image, files) in made { ImageMemo(root: options.root).keep(image, madeOf: files) }
+    for (image, files) in made { options.root.map(ImageMemo.init)?.keep(image, madeOf: files) }
   }
 
   /// iPXE as the firmware loads it; which there are decides what DHCP offers.

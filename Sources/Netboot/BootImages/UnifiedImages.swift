@@ -5,22 +5,20 @@ public import NetbootEmission
 extension NodeImageSet {
   /// Gives the machines that are published a unified image for the state that they are in, and for the one without a
   /// nonce, which `--disarm` goes back to.
+  ///
+  /// - Parameter plan: What the edition leads to.
   public mutating func unify(
-    _ machines: [BootMachine], in plan: inout BootPlan, over formerPlan: BootPlan,
-    with maker: UnifiedImageMaker
+    _ edition: inout Edition, in plan: BootPlan, over formerPlan: BootPlan, with maker: UnifiedImageMaker
   ) throws(HostError) {
-    let root = options.root
-    for own in machines {
-      guard let index = plan.machines.firstIndex(where: { $0.fleet == own.fleet && $0.node == own.node })
-      else { continue }
-      let machine = plan.machines[index]
-      let former = formerPlan.machines.first { $0.fleet == own.fleet && $0.node == own.node }?.unified ?? []
+    for (index, machine) in edition.machines.enumerated() {
+      let former = formerPlan.machine(machine.node, in: machine.fleet)?.unified ?? []
       var images: [BootMachine.Unified] = []
-      for nonce in [nil, machine.state.armedNonce] where nonce != nil || images.isEmpty {
-        let line = (machine.words + machine.orderWords(nonce: nonce)).joined(separator: " ")
+      for order in [nil, plan.machine(machine.node, in: machine.fleet)?.order]
+      where order != nil || images.isEmpty {
+        let line = (machine.words + (order?.words ?? [])).joined(separator: " ")
         let source = maker.source(machine, line)
         if let same = former.first(where: { $0.source == source }),
-          try HostFile.status(root + "/" + same.file.path)?.size == same.file.size
+          try isStored(same.file)
         {
           images.append(same)
           continue
@@ -29,14 +27,21 @@ extension NodeImageSet {
         for initrd in machine.initrds { initrds.append(try bytes(of: initrd.file)) }
         let bytes = try maker.make(line, kernel: try bytes(of: machine.kernel), initrds: initrds)
         let file = put("\(machine.fleet)-\(machine.node).efi", bytes)
-        images.append(BootMachine.Unified(nonce: nonce, source: source, file: file))
+        images.append(BootMachine.Unified(nonce: order?.nonce, source: source, file: file))
       }
-      plan.machines[index].unified = images
+      edition.machines[index].unified = images
     }
   }
 
+  /// Another host says itself what it lacks.
+  private func isStored(_ file: StoredFile) throws(HostError) -> Bool {
+    guard let root = options.root else { return true }
+    return try HostFile.status(root + "/" + file.path)?.size == file.size
+  }
+
   func bytes(of file: StoredFile) throws(HostError) -> [UInt8] {
-    if let content = files[file.path] { return content.bytes }
-    return try HostFile.read(options.root + "/" + file.path, limit: 2 << 30)
+    if let bytes = files[file.path]?.bytes ?? options.fetched[file] { return bytes }
+    guard let root = options.root else { throw HostError(operation: "read", path: file.path, errno: 2) }
+    return try HostFile.read(root + "/" + file.path, limit: 2 << 30)
   }
 }

@@ -1,5 +1,5 @@
 public import Digests
-internal import Host
+public import Host
 internal import Encodings
 
 /// A boot server's root: a store of files by digest, generations that name them, and `current`, the link that says
@@ -88,12 +88,12 @@ public struct BootRoot: ~Copyable {
   }
 
   /// A file of a generation; `nil` when it has none of that name.
-  public func read(_ name: String, of number: Int) throws(BootRootError) -> [UInt8]? {
+  public static func read(_ name: String, of number: Int, in path: String) throws(HostError) -> [UInt8]? {
     do throws(HostError) {
       return try HostFile.read("\(path)/\(Self.generations)/\(Self.folder(number))/\(name)", limit: 256 << 20)
     } catch {
       if error.isAbsence { return nil }
-      throw .host(error)
+      throw error
     }
   }
 

@@ -16,13 +16,11 @@ public enum BootRootError: Error, Hashable, Sendable {
   /// A generation's manifest is damaged, or of a later version.
   case unreadable(path: String)
   /// So many machines of the root have that name, and one was meant.
-  case unknownMachine(String, count: Int)
+  case unknownMachine(String, count: Int, root: String)
   /// Machines, each with its firmware, without a passing boot test, and the command that makes one.
   case unproved([String], command: String)
-  /// Why addresses cannot be lent to unknown machines.
-  case discovery([String])
-  /// Machines that are not published again while the server's address becomes one of IPv6.
-  case leftOnIPv4([String])
+  /// The plan does not allow what is asked for.
+  case refused(CommandFailure)
   /// There is no generation to go back to.
   case nothingBefore
 
@@ -36,15 +34,12 @@ public enum BootRootError: Error, Hashable, Sendable {
     case .wrongPath(let path): "\(path) is not the path of its content in the store"
     case .changed(let path): "\(path) changed while it was published"
     case .unreadable(let path): "\(path) is not a manifest that this version supports"
-    case .unknownMachine(let name, let count):
+    case .unknownMachine(let name, let count, _):
       count == 0
         ? "node \(name) is not published in this root"
         : "node name \(name) is ambiguous: several fleets have it"
     case .unproved(let machines, _): "no passing boot test for: " + machines.joined(separator: ", ")
-    case .discovery(let faults): "cannot discover machines: " + faults.joined(separator: "; ")
-    case .leftOnIPv4(let machines):
-      "with an IPv6 address as --server, all machines report over IPv6, but these were published for IPv4: "
-        + machines.joined(separator: ", ")
+    case .refused(let failure): failure.message
     case .nothingBefore: "there is no previous generation"
     }
   }
@@ -55,14 +50,13 @@ public enum BootRootError: Error, Hashable, Sendable {
     case .host(let error) where error.isLackOfSpace: "free some space on the disk of the boot server's root"
     case .host, .wrongPath, .nothingBefore: nil
     case .foreign(let work): work.help
-    case .discovery: "use --discover FIRST-LAST with free addresses, `any` with --dhcp proxy, or `none`"
-    case .leftOnIPv4: "publish them in the same command, or use a root of its own for IPv6"
+    case .refused(let failure): failure.help
     case .busy: "wait until the other run has finished"
     case .changed: "publish again; if it happens again, find out what writes to the file"
     case .unreadable:
-      "use the version of imagegen that created it, or publish everything to an empty directory"
-    case .unknownMachine(_, let count):
-      count == 0 ? "run `imagegen boot list --to DIR` to see the machines" : "use FLEET/NODE"
+      "use the version of imagegen that created it; a new root would not know which machines are installed"
+    case .unknownMachine(_, let count, let root):
+      count == 0 ? "run `imagegen boot list --to \(root)` to see the machines" : "use FLEET/NODE"
     case .unproved(_, let command): "run `\(command)`"
     }
   }
@@ -70,7 +64,8 @@ public enum BootRootError: Error, Hashable, Sendable {
   /// The same as a command's failure.
   public var failure: CommandFailure {
     switch self {
-    case .unknownMachine, .nothingBefore, .unproved, .foreign, .discovery, .leftOnIPv4:
+    case .refused(let failure): failure
+    case .unknownMachine, .nothingBefore, .unproved, .foreign:
       CommandFailure(status: .findings, message: message, help: help)
     default: CommandFailure(status: .environment, message: message, help: help)
     }

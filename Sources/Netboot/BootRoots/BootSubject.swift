@@ -22,9 +22,13 @@ public struct BootSubject: Sendable {
     self.machine = machine
     var own = BootPlan()
     // What was wiped and installed is in the command line, and decides nothing else about a boot.
-    own.put(machine.withoutHistory)
+    own.machines = [machine.withoutHistory]
+    (own.machines[0].groups, own.machines[0].guardsGroups) = ([], false)
     let addresses = machine.cards.compactMap(\.address)
-    own.subnets = plan.subnets.filter { addresses.contains(where: $0.block.contains) }
+    let subnets: [BootSubnet] = plan.subnets.filter { addresses.contains(where: $0.block.contains) }
+    let fleet: Name? = subnets.first { $0.fleet == machine.fleet }?.fleet
+    own.subnets = subnets.filter { $0.fleet == fleet }
+    for index in own.subnets.indices { own.subnets[index].fleet = nil }
     own.loaders = plan.loaders
     own.server = plan.server
     let texts = BootTree.testedTexts(of: own)

@@ -36,27 +36,42 @@ public struct PublishedRoot: ~Copyable {
 
   /// The plan of a generation; `nil` when there is none, or its manifest is none.
   public func plan(of number: Int) throws(BootRootError) -> BootPlan? {
-    try manifest(of: number)?["plan"].flatMap(BootPlan.init(json:))
-  }
-
-  private func manifest(of number: Int) throws(BootRootError) -> JSONValue? {
-    guard let bytes = try root.read("manifest.json", of: number) else { return nil }
-    return try? JSONReader.parse(bytes, limits: JSONLimits(bytes: 256 << 20, depth: 64))
+    let path: String = root.path
+    return try BootRootError.host { () throws(HostError) in try RootManifest(of: number, in: path)?.plan }
   }
 
   /// What serves.
   public struct Served: Sendable {
     /// Empty before the first.
     public private(set) var plan = BootPlan()
+    public private(set) var generation: Int?
+    /// Whether earlier programs can still read the root, which ends with the next generation.
+    public private(set) var isFirstFormat: Bool = false
     /// Digests of its files by their paths, where this very version of the tool wrote and checked them.
     var digests: [String: SHA256Digest] = [:]
 
     /// Nothing: before the first generation.
     public init() {}
 
-    init(plan: BootPlan, digests: [String: SHA256Digest] = [:]) {
-      self.plan = plan
-      self.digests = digests
+    /// Reads a root without its lock, and without any change. A directory that is no root yet serves nothing.
+    public init(in root: String) throws(BootRootError) {
+      let link: String = root + "/" + BootRoot.current
+      guard try BootRootError.host({ () throws(HostError) in try HostFile.status(link) }) != nil else {
+        return
+      }
+      let target: String = try BootRootError.host { () throws(HostError) in try HostFile.target(of: link) }
+      guard let number = Int(target.split(separator: "/").last ?? ""),
+        let manifest = try BootRootError.host({ () throws(HostError) in
+          try RootManifest(serving: number, in: root)
+        })
+      else { throw .unreadable(path: link + "/manifest.json") }
+      (generation, plan, isFirstFormat) = (number, manifest.plan, manifest.isFirstFormat)
+      // Without the list, all files are made again.
+      guard manifest.json["tool"]?.text == ToolVersion.name, !isFirstFormat,
+        let list = try? BootRoot.read("SHA256SUMS", of: number, in: root),
+        SHA256.digest(of: list).description == manifest.json["files"]?.text
+      else { return }
+      digests = DigestList.read(list) ?? [:]
     }
 
     /// Places of a plan's machines whose files it has as they are; `named` ones are made again all the same.
@@ -65,15 +80,7 @@ public struct PublishedRoot: ~Copyable {
     }
   }
 
-  public func served() throws(BootRootError) -> Served {
-    guard let number = try root.serving() else { return Served() }
-    guard let manifest = try manifest(of: number), let plan = manifest["plan"].flatMap(BootPlan.init(json:))
-    else { throw .unreadable(path: "\(root.path)/current/manifest.json") }
-    guard manifest["tool"]?.text == ToolVersion.name, let list = try root.read("SHA256SUMS", of: number),
-      SHA256.digest(of: list).description == manifest["files"]?.text
-    else { return Served(plan: plan) }
-    return Served(plan: plan, digests: DigestList.read(list) ?? [:])
-  }
+  public func served() throws(BootRootError) -> Served { try Served(in: root.path) }
 
   /// The number of the next generation.
   public func next() throws(BootRootError) -> Int { ((try root.numbers()).last ?? 0) + 1 }
@@ -121,7 +128,7 @@ public struct PublishedRoot: ~Copyable {
 
   private func manifest(of plan: BootPlan, _ number: Int, files: SHA256Digest) -> [UInt8] {
     var writer = JSONObjectWriter(capacity: 1000 * plan.machines.count)
-    writer.add("version", .integer(1))
+    writer.add("version", .integer(RootManifest.version))
     writer.add("generation", .integer(number))
     writer.add("tool", .string(ToolVersion.name))
     writer.add("files", .string(files.description))

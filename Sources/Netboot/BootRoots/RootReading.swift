@@ -83,6 +83,13 @@ public enum RootReading {
     }
   }
 
+  /// Whether a root's store has a file, with the content that its digest stands for.
+  public static func has(_ file: StoredFile, in root: String) throws(HostError) -> Bool {
+    let path: String = root + "/" + file.path
+    guard try HostFile.status(path)?.size == file.size else { return false }
+    return try blob(path, digest: file.digest.description).isWhole
+  }
+
   private static func blob(_ path: String, digest: String) throws(HostError) -> PublishedTree.Blob {
     let reader = try HostReader(path)
     var hash = SHA256()

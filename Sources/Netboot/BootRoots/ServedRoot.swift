@@ -1,4 +1,3 @@
-internal import Encodings
 public import Host
 public import NetbootEmission
 
@@ -38,10 +37,6 @@ public struct ServedRoot: Sendable {
   private static func read(_ path: String) throws(HostError) -> (Int, BootPlan)? {
     let target = try HostFile.target(of: path + "/current")
     guard let number = Int(target.split(separator: "/").last ?? "") else { return nil }
-    let bytes = try HostFile.read("\(path)/\(target)/manifest.json", limit: 256 << 20)
-    guard let json = try? JSONReader.parse(bytes, limits: JSONLimits(bytes: 256 << 20, depth: 64)),
-      let plan = json["plan"].flatMap(BootPlan.init(json:))
-    else { return nil }
-    return (number, plan)
+    return try RootManifest(serving: number, in: path).map { (number, $0.plan) }
   }
 }

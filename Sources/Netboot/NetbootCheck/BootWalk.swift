@@ -148,6 +148,11 @@ public struct BootWalk: Sendable {
       fetches.append(ChainFetch(scheme: isHTTP ? "http" : "tftp", path: path, bytes: size))
       return size != nil
     }
+    if dhcp.isOff {
+      let entry: String = "current/http/boot.ipxe"
+      return fetch(entry, isHTTP: true)
+        ? .script(entry, ScriptRun.Network()) : .end(.stuck("\(entry) does not exist"))
+    }
     var client = DHCPConfiguration.Client(
       architecture: firmware.architecture, isIPXE: firmware == .ipxe, tags: tags)
     while true {

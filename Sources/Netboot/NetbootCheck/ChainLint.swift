@@ -57,7 +57,7 @@ public enum ChainLint {
             at: machine.span,
             related: [Label("the first", at: other)],
             help:
-              "assign one of them another address, or remove the old one with `imagegen boot retire NODE`"
+              "assign one of them another address; after a rename, publish the whole fleet; `imagegen boot retire NODE` forgets the old machine"
           ))
       }
       for mac in machine.macs {
@@ -67,7 +67,7 @@ public enum ChainLint {
               ChainRules.macTwice, "\(mac) already belongs to another machine", at: machine.span,
               related: [Label("the first", at: other)],
               help:
-                "correct the MAC address in one of the two profiles, or remove the old machine with `imagegen boot retire NODE`"
+                "correct the MAC address in one of the two profiles; after a rename, publish the whole fleet, which keeps the machine's history; `imagegen boot retire NODE` forgets the old machine"
             ))
         }
         var scripts = [tree.script(of: mac)]
@@ -165,7 +165,7 @@ public enum ChainLint {
     Firmware.allCases.filter { firmware in
       let client = DHCPConfiguration.Client(
         architecture: firmware.architecture, isIPXE: firmware == .ipxe, tags: tags)
-      return dhcp.boot(for: client) != nil
+      return dhcp.isOff || dhcp.boot(for: client) != nil
     }
   }
 

@@ -35,7 +35,12 @@ struct DHCPConfiguration: Sendable {
   /// Tags whose clients get HTTPClient sent back.
   private(set) var echoed: Set<String> = []
 
+  /// Whether it serves nothing, as the menu of another server chains to the first script.
+  let isOff: Bool
+
   init(_ file: PublishedTree.Text) {
+    isOff = file.text.pieces(at: "\n").filter { !$0.hasPrefix("#") } == ["port=0"]
+    answersUnknown = isOff
     for (line, span) in file.lines {
       let parts = line.split(separator: "=", maxSplits: 1).map(String.init)
       guard parts.count == 2 else { continue }

@@ -13,6 +13,8 @@ public struct ArmedMachine: Sendable {
   public let expiry: Int?
   /// Whether the root knew it as installed before this order.
   public let wasInstalled: Bool
+  /// Whether its fleet demands an answer to the question, and lets the server end an expired order.
+  public let isStrict: Bool
   /// Whether it installs Debian without another command.
   public let installsItself: Bool
   /// Whether nixos-anywhere installs it.
@@ -21,8 +23,11 @@ public struct ArmedMachine: Sendable {
   /// Whether the store lacks a secret that it needs, or cannot tell.
   public let lacksSecrets: Bool
 
-  init(_ node: Node, on terms: WipeTerms, wasInstalled: Bool, installsItself: Bool, secrets: SecretStores) {
-    self.wasInstalled = wasInstalled
+  init(
+    _ node: Node, on terms: WipeTerms, wasInstalled: Bool, isStrict: Bool, installsItself: Bool,
+    secrets: SecretStores
+  ) {
+    (self.wasInstalled, self.isStrict) = (wasInstalled, isStrict)
     (name, fleet) = (node.identity, node.fleet.description)
     (disks, expiry) = (terms.disks(of: node), terms.validity?.upperBound)
     (self.installsItself, isNixOS) = (installsItself, node.target.isNixOS)

@@ -12,8 +12,10 @@ struct BootServices {
   let secrets: String
   /// The address at which machines reach this server, if the root knows it.
   let server: String?
+  let hasDHCP: Bool
 
   private var directory: String { root + "/state/systemd" }
+  private static let dhcpUnit: String = "imagegen-boot-dhcp.service"
   private static let log: String = "/var/log/imagegen-boot/reports.log"
 
   /// - Returns: The command that enables them, unless systemd has them as they are now.
@@ -21,19 +23,21 @@ struct BootServices {
     let (program, store): (String, String) = (try HostProgram.ownPath(), WorkingFolder().absolute(secrets))
     // A unit file has no spelling for such a path.
     guard [root, program, store].allSatisfy({ UnitQuoting.listWord($0) != nil }) else { return nil }
-    let units: [(name: String, text: String)] = [
-      ("imagegen-boot-dhcp.service", dhcp), ("imagegen-boot-http.service", http),
-      (
-        "imagegen-boot-reports.service",
-        reports(program, store, user: try HostFile.status(root + "/state")?.owner ?? 0)
-      ),
-      ("imagegen-boot-reload.path", watch), ("imagegen-boot-reload.service", reload),
-    ]
+    let units: [(name: String, text: String)] =
+      (hasDHCP ? [(Self.dhcpUnit, dhcp)] : []) + [
+        ("imagegen-boot-http.service", http),
+        (
+          "imagegen-boot-reports.service",
+          reports(program, store, user: try HostFile.status(root + "/state")?.owner ?? 0)
+        ),
+        ("imagegen-boot-reload.path", watch), ("imagegen-boot-reload.service", reload),
+      ]
     let command: String = "sudo sh " + shellWord(directory + "/boot-server")
     let script: String =
       "root=\(shellWord(root)) program=\(shellWord(program)) self=\(shellWord(command))\n"
       + Resource.bootServer
     try HostFile.makeDirectories(directory, mode: 0o755)
+    if !hasDHCP { try HostFile.removeTree(directory + "/" + Self.dhcpUnit) }
     for (name, text) in units + [("nginx.conf", nginx), ("boot-server", script)]
     where !Self.has(text, at: "\(directory)/\(name)") {
       try HostFile.write(Array(text.utf8), to: "\(directory)/\(name)", mode: 0o644)
@@ -215,7 +219,7 @@ struct BootServices {
 
     [Service]
     Type=oneshot
-    ExecStart=/usr/bin/systemctl --no-block try-reload-or-restart imagegen-boot-dhcp.service imagegen-boot-http.service
+    ExecStart=/usr/bin/systemctl --no-block try-reload-or-restart \(hasDHCP ? Self.dhcpUnit + " " : "")imagegen-boot-http.service
     ProtectHome=yes
     PrivateNetwork=yes
     CapabilityBoundingSet=

@@ -30,20 +30,20 @@ public struct ListedMachine: Sendable {
   }
 
   private var mac: String { (seen?.mac ?? machine?.cards.first?.mac).map { "\($0)" } ?? "-" }
-  private var state: String { machine?.state.word ?? "unknown" }
+  private var state: String { machine?.state.rawValue ?? "unknown" }
   private var fits: Bool? { machine == nil ? nil : seen?.fits }
   private var lastSeen: String? { seen.map { Timestamp(secondsSince1970: $0.time).text } }
-  private var armedSince: String? { machine?.armedAt.map { Timestamp(secondsSince1970: $0).text } }
+  private var armedSince: String? { machine?.order?.time.map { Timestamp(secondsSince1970: $0).text } }
   /// Of its order, in seconds.
-  private var age: Int? { machine?.armedAt.map { max(now - $0, 0) } }
-  private var expiry: Int? { machine?.terms.validity?.upperBound }
-  private var named: [String] { machine?.terms.named.map(\.description) ?? [] }
+  private var age: Int? { machine?.order?.time.map { max(now - $0, 0) } }
+  private var expiry: Int? { machine?.order?.terms.validity?.upperBound }
+  private var named: [String] { machine?.order?.terms.named.map(\.description) ?? [] }
   /// A stage from before the order is that of an earlier installation.
   private var stage: String? {
-    machine?.state.armedNonce == nil || seen?.time ?? 0 < machine?.armedAt ?? 0 ? nil : seen?.stage
+    machine?.order == nil || seen?.time ?? 0 < machine?.order?.time ?? 0 ? nil : seen?.stage
   }
   private var leftAt: String? {
-    machine?.state.armedNonce == nil ? nil : seen?.leftAt.map { Timestamp(secondsSince1970: $0).text }
+    machine?.order == nil ? nil : seen?.leftAt.map { Timestamp(secondsSince1970: $0).text }
   }
 
   public static let columns = ["MACHINE", "MAC", "STATE", "LAST SEEN", "FITS", "ARMED SINCE", "AGE"]
@@ -66,7 +66,12 @@ public struct ListedMachine: Sendable {
     let name = machine?.identity ?? mac
     var lines = [seen?.reason, stage.map { "installation: \($0)" }].compactMap { $0.map { "\(name): \($0)" } }
     if !named.isEmpty { lines.append("\(name): its order has --wipe for \(named.joined(separator: ", "))") }
-    if let expiry {
+    if machine?.history.isInstalled == true, machine?.state != .installed {
+      lines.append("\(name): it is installed; `boot installed` lets it boot from its disk again")
+    }
+    if machine?.order?.isClaimed == true {
+      lines.append("\(name): it has claimed its order, which lasts until the installation has ended")
+    } else if let expiry {
       let time: String = Timestamp(secondsSince1970: expiry).text
       lines.append(
         "\(name): its order "
@@ -100,6 +105,7 @@ public struct ListedMachine: Sendable {
     }
     return .object([
       "name": machine.map { .string($0.identity) }, "mac": .string(mac), "state": .string(state),
+      "installed": machine.map { .bool($0.history.isInstalled) },
       "lastSeen": lastSeen.map(JSONValue.string), "fits": fits.map(JSONValue.bool),
       "reason": seen?.reason.map(JSONValue.string), "armedSince": armedSince.map(JSONValue.string),
       "armedSeconds": age.map(JSONValue.integer),

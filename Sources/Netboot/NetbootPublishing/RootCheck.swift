@@ -15,6 +15,7 @@ public struct RootCheck {
   ///
   /// - Parameter option: The option that named the root, for a message.
   public init(_ path: String, option: String? = nil) throws(CommandFailure) {
+    try RootLocation(path).requireLocal(for: option.map { "--\($0)" } ?? "this command")
     guard RootReading.isRoot(path) else {
       throw .usage(
         "\(option.map { "--\($0) " } ?? "")\(path) is not a boot server root",

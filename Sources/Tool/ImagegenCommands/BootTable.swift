@@ -2,7 +2,10 @@ internal import CommandLineKit
 
 /// The verbs for a boot server's root, once nodes are published in it.
 extension ToolTable {
-  static let bootRoot = OptionSpec("to", .one("DIR"), help: "root directory of the boot server")
+  static let bootRoot = OptionSpec(
+    "to", .one("DIR"), help: "root directory of the boot server, or [USER@]HOST:DIR for one behind ssh")
+  private static let localRoot: OptionSpec = OptionSpec(
+    "to", .one("DIR"), help: "root directory of the boot server")
 
   /// Options of `boot arm` that `publish` does not show.
   static let arming =
@@ -12,7 +15,9 @@ extension ToolTable {
       allowKey,
       OptionSpec("again", help: "with --all or a fleet: arm installed nodes too"),
       OptionSpec("yes", help: "arm without asking"),
-    ] + wipeOptions(expires: "never")
+      OptionSpec(
+        "interrupt", .many("GROUP"), help: "arm voters although this group may lose its quorum and its data"),
+    ] + wipeOptions(expires: "1d; never for a fleet before imagegen 0.4.0")
 
   private static let machines = OperandSpec("NODE", .any, help: "node name, FLEET/NODE, or a fleet's name")
   private static let allMachines = OptionSpec("all", short: "a", help: "all nodes of the boot server")
@@ -36,7 +41,11 @@ extension ToolTable {
         options: publish.options.filter { !$0.isHidden } + arming,
         examples: [.init("imagegen boot arm node01 --to /srv/pxe", "allow node01 to be installed")]),
       CommandSpec(
-        "disarm", summary: "revoke arm: nodes boot the image and only report",
+        "disarm", summary: "end the orders of nodes",
+        discussion: """
+          A node then boots what it did before it was armed. An installed node that is named and has no order boots \
+          the image instead of its disk, until `boot installed`.
+          """,
         usage: "NODE... | --all --to DIR",
         operands: [machines], options: [allMachines, bootRoot],
         examples: [.init("imagegen boot disarm --all --to /srv/pxe", "let no machine be wiped")]),
@@ -49,7 +58,8 @@ extension ToolTable {
         "reports", summary: "mark nodes that reported their installation as installed", usage: "LOG --to DIR",
         operands: [OperandSpec("LOG", .one, help: "access log of the HTTP server")],
         options: [
-          OptionSpec("follow", short: "f", help: "keep running, and read what is added to the log"), bootRoot,
+          OptionSpec("follow", short: "f", help: "keep running, and read what is added to the log"),
+          localRoot,
         ],
         examples: [
           .init(
@@ -57,7 +67,8 @@ extension ToolTable {
             "do it as reports arrive")
         ]),
       CommandSpec(
-        "retire", summary: "remove nodes from the boot server", usage: "NODE... --to DIR",
+        "retire", summary: "remove nodes from the boot server, and forget their history",
+        usage: "NODE... --to DIR",
         operands: [OperandSpec("NODE", .oneOrMore, help: machines.help)], options: [bootRoot],
         examples: [.init("imagegen boot retire node03 --to /srv/pxe", "serve nothing to node03 any more")]),
       CommandSpec(
@@ -69,6 +80,18 @@ extension ToolTable {
         "collect", summary: "delete files that no generation of the last ten, or of the last day, needs",
         usage: "--to DIR", options: [bootRoot],
         examples: [.init("imagegen boot collect --to /srv/pxe", "free the space of old generations")]),
+      CommandSpec(
+        "receive", summary: "answer commands that have --to HOST:DIR; ssh runs this on the boot server",
+        usage: "--to DIR [--only publish] [--fleet FLEET]",
+        options: [
+          localRoot,
+          OptionSpec(
+            "only", .choice(["publish"]), help: "let the key list and publish, but change no machine's state"),
+          OptionSpec("fleet", .one("FLEET"), help: "let the key change only this fleet"),
+        ],
+        examples: [
+          .init("imagegen boot receive --to /srv/pxe --only publish", "the forced command of a key for CI")
+        ]),
     ],
     examples: [
       .init("imagegen boot arm node01 --to /srv/pxe", "allow node01 to be installed"),

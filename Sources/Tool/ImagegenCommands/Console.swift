@@ -46,6 +46,8 @@ enum Console {
     return !isStrict
   }
 
+  static func warn(_ text: String) { say("warning: \(text)\n") }
+
   /// Writes talk; where stderr is closed nobody wants to hear it.
   static func say(_ text: String) { try? HostStream.write(Array(text.utf8), to: .standardError) }
 }

@@ -62,7 +62,7 @@ extension ParsedArguments {
   }
 
   /// `--wipe` and `--expires`.
-  func wipeRequest(expires standard: String) throws(CommandFailure) -> WipeRequest {
+  func wipeRequest(expires standard: String?) throws(CommandFailure) -> WipeRequest {
     try WipeRequest(wipe: values("wipe"), expires: value("expires") ?? standard)
   }
 }

@@ -73,16 +73,16 @@ extension ToolTable {
         help: "private key that signs the UKI for Secure Boot; needs mode 0600"),
       OptionSpec("sign-cert", .one("FILE"), help: "certificate of that key, enrolled in the firmware"),
       OptionSpec(
-        "dhcp", .choice(["own", "proxy"]),
+        "dhcp", .choice(["own", "proxy", "none"]),
         help: """
-          own: this server assigns addresses; proxy: another DHCP server does; remembered until changed, \
-          initially own
+          own: this server assigns addresses; proxy: another DHCP server does; none: another server's menu \
+          chains to this one; remembered until changed, initially own
           """
       ),
       OptionSpec(
         "discover", .many("FIRST-LAST"),
         help:
-          "addresses for unknown machines, which then report their hardware; `any` with --dhcp proxy; remembered until `none`"
+          "addresses for unknown machines, which then report their hardware; `any` beside another DHCP server; remembered until `none`"
       ),
       OptionSpec("dry-run", help: "check everything, show what would be armed, and write nothing"),
       OptionSpec(
@@ -91,6 +91,7 @@ extension ToolTable {
     ] + formerOptions,
     examples: [
       .init("imagegen publish --all --to /srv/pxe --kernel debian", "publish all nodes with Debian's kernel"),
+      .init("imagegen publish --all --to ci@pxe1:/srv/pxe", "publish to another host, over ssh"),
       .init(
         "imagegen publish --all --require-proof --to /srv/pxe",
         "publish only if every node has passed its boot test"),

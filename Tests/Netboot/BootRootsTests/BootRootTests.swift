@@ -57,8 +57,8 @@ private final class End: Sendable {
       try await Self.use(path) { root in
         #expect(try root.serving() == 3)
         #expect(try root.numbers() == [1, 2, 3])
-        #expect(try root.read("http/boot.ipxe", of: 2) == Array("00000002".utf8))
-        #expect(try root.read("http/none.ipxe", of: 2) == nil)
+        #expect(try BootRoot.read("http/boot.ipxe", of: 2, in: root.path) == Array("00000002".utf8))
+        #expect(try BootRoot.read("http/none.ipxe", of: 2, in: root.path) == nil)
         let same = try HostFile.status(path + "/generations/00000003/http/same.ipxe")
         #expect(same?.links == 3, "what does not change has a name more")
         try root.serve(1)
@@ -82,7 +82,7 @@ private final class End: Sendable {
         }
         try await root.publish(
           2, files: [BootFile(kept: "http/kept", else: { text }), BootFile("http/read", text)], links: [])
-        let isMended = try root.read("http/\(file.path)", of: 2) == text
+        let isMended = try BootRoot.read("http/\(file.path)", of: 2, in: root.path) == text
         #expect(isMended == (file != ("kept", "damage")))
       }
     }
@@ -105,7 +105,7 @@ private final class End: Sendable {
         }
         try await root.publish(
           2, files: [BootFile(kept: "kept", else: { text }), BootFile("read", text)], links: [])
-        for file in ["kept", "read"] { #expect(try root.read(file, of: 2) == text) }
+        for file in ["kept", "read"] { #expect(try BootRoot.read(file, of: 2, in: root.path) == text) }
       }
     }
   }

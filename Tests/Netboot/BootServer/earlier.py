@@ -50,7 +50,8 @@ class Upgrade(OfficeCase):
                 status, said = self.office.attempt(self.earlier(words))
                 after = contents(self.office.root)
                 self.assertEqual([path for path in before | after if before.get(path) != after.get(path)], [])
-                self.assertIn(status, (1, 3), said)
+                # `collect` needs no plan, and keeps the whole store when it cannot read one.
+                self.assertIn(status, (0,) if words == "boot collect" else (1, 3), said)
 
     def test_a_report_that_its_service_could_not_take_counts_after_the_restart(self):
         with self.office.service(self.earlier("boot reports access.log --follow")) as output:

@@ -8,14 +8,20 @@ from office import SERVER, Fleet, Node, OfficeCase, mac
 
 
 class TwoFleets(OfficeCase):
+    def lease(self, card):
+        """The router and the resolver that the real dnsmasq gives a card."""
+        self.office.script("bound", '[ "$1" != bound ] || echo $router $dns')
+        self.office.script("lease", f"""set -e
+            ip link add server type veth peer name machine address {card}
+            ip address add {SERVER}/16 dev server; ip link set server up; ip link set machine up
+            dnsmasq --no-daemon --no-ping --leasefile-ro --conf-file=pxe/current/dhcp/dnsmasq.conf 2>dnsmasq.log &
+            busybox udhcpc -f -q -n -t 60 -T 1 -i machine -s ./bound 2>udhcpc.log""")
+        return self.office.run("env -u LD_PRELOAD unshare --map-root-user --net --pid --fork ./lease").split()
+
     def test_a_second_fleet_does_not_change_the_gateway_or_the_resolver_of_the_first(self):
         self.publish(Fleet.of(1))
-        for difference in {"gateway": "10.9.0.254"}, {"dns": "10.9.0.254"}:
-            self.office.check_out(Fleet({"t1": Node.number(2)}, name="trial", **difference))
-            for words in "publish trial", "publish --all":
-                self.assertRegex(self.refused(words), "rack.*trial|trial.*rack")
-        self.publish(Fleet({"t1": Node.number(2)}, name="trial"), "trial")
-        self.assert_boots(IMAGE, IMAGE)
+        self.publish(Fleet({"t1": Node.number(2)}, name="trial", gateway="10.9.0.254", dns="10.9.0.253"), "trial")
+        self.assertEqual([self.lease(mac(1)), self.lease(mac(2))], [[SERVER, SERVER], ["10.9.0.254", "10.9.0.253"]])
 
     def test_fleets_change_their_gateway_alone_or_together(self):
         self.publish(Fleet.of(2))

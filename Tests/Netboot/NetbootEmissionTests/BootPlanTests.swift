@@ -21,12 +21,13 @@ import Testing
         node, kernel: file("vmlinuz", [1]),
         initrds: [("base", file("base.cpio", [2])), ("node", file("node01.cpio", [3]))], commandLine: line))
     var plan = BootPlan()
-    plan.put(machine)
+    plan.put([machine])
     plan.subnets = BootSubnet.all(of: node)
     plan.loaders = [
       "undionly.kpxe": file("undionly.kpxe", [4]), "snponly-x86_64.efi": file("snponly-x86_64.efi", [5]),
     ]
-    plan.set(state, of: machine.node, in: machine.fleet)
+    if state != .discover { plan.machines[0].give(machine.nextOrder(nonce: nonce, at: 1)) }
+    if state == .installed { plan.machines[0].markInstalled() }
     return plan
   }
 
@@ -35,7 +36,7 @@ import Testing
   }
 
   @Test(arguments: [
-    BootState.discover, .armed(nonce: nonce), .installed(nonce: nonce), .installed(nonce: nil),
+    BootState.discover, .armed, .installed,
   ])
   func aPlanIsReadBackFromItsManifest(state: BootState) throws {
     var plan = try Self.plan(state)
@@ -46,7 +47,7 @@ import Testing
   }
 
   @Test func whatIsNoPlanIsRefused() throws {
-    let text = String(decoding: try Self.plan(.armed(nonce: Self.nonce)).json.compact, as: UTF8.self)
+    let text = String(decoding: try Self.plan(.armed).json.compact, as: UTF8.self)
     for (old, new) in [
       ("\"armed\"", "\"discover\""), ("\"armed\"", "\"formatted\""), (Self.nonce, "0F"),
       ("vmlinuz", "../vmlinuz"),
@@ -60,14 +61,14 @@ import Testing
   }
 
   @Test func theNonceIsOnTheCommandLineOfAnArmedMachineAlone() throws {
-    for state in [BootState.discover, .installed(nonce: Self.nonce)] {
+    for state in [BootState.discover, .installed] {
       #expect(try !Self.plan(state).machines[0].commandLine.contains("nonce"))
     }
-    let armed = try Self.plan(.armed(nonce: Self.nonce))
+    let armed = try Self.plan(.armed)
     #expect(armed.machines[0].commandLine.hasSuffix(" imagegen.nonce=\(Self.nonce)"))
     let script = try text("http/mac/52-54-00-00-01-01.ipxe", of: armed)
     #expect(script.contains("/vmlinuz \(armed.machines[0].commandLine) || goto retry\n"))
-    let local = try text("http/mac/52-54-00-00-01-01.ipxe", of: Self.plan(.installed(nonce: Self.nonce)))
+    let local = try text("http/mac/52-54-00-00-01-01.ipxe", of: Self.plan(.installed))
     #expect(!local.contains("kernel") && local.contains("sanboot"))
   }
 
@@ -89,34 +90,33 @@ import Testing
       line("node01", Self.nonce).replacing("installed", with: "fit"),
       line("node01/..", Self.nonce), line("node01", Self.nonce + "0"),
     ] {
-      var plan = try Self.plan(.armed(nonce: Self.nonce))
-      #expect(plan.take(reports: InstallReport.all(in: log)).isEmpty, "\(log)")
-      #expect(plan.machines[0].state == .armed(nonce: Self.nonce))
+      var plan = try Self.plan(.armed)
+      #expect(plan.take(MachineReports(log: log, now: 2)).isEmpty, "\(log)")
+      #expect(plan.machines[0].state == .armed)
     }
-    var plan = try Self.plan(.armed(nonce: Self.nonce))
+    var plan = try Self.plan(.armed)
     let log = line("node02", other) + line("node01", Self.nonce) + line("node01", Self.nonce)
-    #expect(plan.take(reports: InstallReport.all(in: log)) == ["node01"])
-    #expect(plan.machines[0].state == .installed(nonce: Self.nonce))
-    #expect(plan.take(reports: InstallReport.all(in: log)).isEmpty, "once")
+    #expect(plan.take(MachineReports(log: log, now: 2)) == ["node01"])
+    #expect(plan.machines[0].state == .installed)
+    #expect(plan.take(MachineReports(log: log, now: 2)).isEmpty, "once")
   }
 
   @Test func publishingAgainKeepsTheState() throws {
-    var plan = try Self.plan(.installed(nonce: Self.nonce))
-    var machine = plan.machines[0]
-    machine.state = .discover
+    var plan = try Self.plan(.installed)
+    var machine = plan.machines[0].withoutHistory
     machine.host = "renamed"
-    plan.put(machine)
+    plan.put([machine])
     #expect(plan.machines.count == 1 && plan.machines[0].host == "renamed")
-    #expect(plan.machines[0].state == .installed(nonce: Self.nonce))
+    #expect(plan.machines[0].state == .installed)
   }
 
-  @Test(arguments: [false, true]) func dnsmasqTakesItsConfiguration(isProxy: Bool) throws {
+  @Test(arguments: DHCPMode.allCases) func dnsmasqTakesItsConfiguration(dhcp: DHCPMode) throws {
     let folder = try HostFile.makeTemporaryDirectory(prefix: "dnsmasq")
     defer { try? HostFile.removeTree(folder) }
     var plan = try Self.plan()
     plan.server = "192.168.100.1"
     plan.loaders[GRUBTree.shim] = Self.file(GRUBTree.shim, [7])
-    plan.set(isProxy: isProxy)
+    plan.set(dhcp: dhcp)
     #expect(try BootPlan(json: JSONReader.parse(plan.json.pretty))?.machines == plan.machines)
     for (path, text) in BootTree.files(of: plan, number: 1, root: folder).texts where path.hasPrefix("dhcp/")
     {
@@ -135,7 +135,7 @@ import Testing
   @Test func grubTakesItsScripts() throws {
     let folder = try HostFile.makeTemporaryDirectory(prefix: "grub")
     defer { try? HostFile.removeTree(folder) }
-    for state in [BootState.discover, .armed(nonce: Self.nonce), .installed(nonce: nil)] {
+    for state in [BootState.discover, .armed, .installed] {
       var plan = try Self.plan(state)
       plan.machines[0].bootsByGRUB = true
       plan.machines[0].words.append("motd=$5;{}|&")
@@ -150,7 +150,7 @@ import Testing
         let result = try HostProgram.run(["grub-script-check", folder + "/script"])
         #expect(result.status == 0, "\(String(decoding: result.errors, as: UTF8.self))")
       }
-      #expect(scripts[1].text.contains("'motd=$5;{}|&'") == (state != .installed(nonce: nil)))
+      #expect(scripts[1].text.contains("'motd=$5;{}|&'") == (state != .installed))
       // dnsmasq 2.90 crashes when it reads hosts with tags again.
       #expect(try !text("dhcp/hosts.d/plasmacloud-node01", of: plan).contains("set:"))
       #expect(try text("dhcp/dnsmasq.conf", of: plan).contains("\ndhcp-mac=set:grub,52:54:00:00:01:01\n"))

@@ -1,5 +1,4 @@
 internal import Digests
-internal import DiskGuard
 internal import FleetModel
 public import Encodings
 
@@ -8,32 +7,28 @@ extension BootPlan {
   /// The plan.
   public var json: JSONValue {
     .object(
-      shared + [
+      shared(subnetsAs: "subnets") + [
         JSONValue.Member("machines", .object(machines.map { JSONValue.Member($0.identity, $0.json) }))
       ])
   }
 
   /// Writes the members of `json` into the object that is open: of machines each on a line.
   public func write(to writer: inout JSONObjectWriter) {
-    for member in shared { writer.add(member.key, member.value) }
+    // Earlier programs do not read a manifest's version, but they refuse a plan without `subnets`.
+    for member in shared(subnetsAs: "networks") { writer.add(member.key, member.value) }
     writer.beginObject("machines")
     for machine in machines { writer.addLine(machine.identity, machine.json) }
     writer.endObject()
   }
 
   /// What is not of a single machine.
-  private var shared: [JSONValue.Member] {
+  private func shared(subnetsAs key: String) -> [JSONValue.Member] {
     JSONValue.object([
-      "subnets": .array(
-        subnets.map { subnet in
-          .object([
-            "block": .string(subnet.block.description), "gateway": subnet.gateway.map { .string("\($0)") },
-            "dns": .strings(subnet.dns.map { "\($0)" }),
-          ])
-        }),
+      key: .array(subnets.map(\.json)),
       "loaders": .object(
         loaders.sorted { $0.key < $1.key }.map { JSONValue.Member($0.key, $0.value.json) }),
-      "server": server.map { .string($0) }, "proxy": isProxy ? .bool(true) : nil,
+      "server": server.map { .string($0) }, "dhcp": dhcp == .own ? nil : .string(dhcp.rawValue),
+      "departed": departed.isEmpty ? nil : .array(departed.map(\.json)),
       "discovery": discovery.isEmpty ? nil : .strings(discovery.map(\.description)),
     ]).members ?? []
   }
@@ -43,7 +38,9 @@ extension BootPlan {
     self.init()
     // Former versions wrote an array.
     guard let machines = json["machines"]?.members?.map(\.value) ?? json["machines"]?.elements,
-      let subnets = json["subnets"]?.elements,
+      let subnets = (json["networks"] ?? json["subnets"])?.elements,
+      let departed = json.list("departed", BootMachine.init(json:)),
+      let dhcp = DHCPMode(rawValue: json["dhcp"]?.text ?? (json["proxy"] == .bool(true) ? "proxy" : "own")),
       let loaders = json["loaders"]?.members
     else { return nil }
     for value in machines {
@@ -51,11 +48,8 @@ extension BootPlan {
       self.machines.append(machine)
     }
     for value in subnets {
-      guard let block = value["block"]?.text.flatMap(AddressBlock.init) else { return nil }
-      self.subnets.append(
-        BootSubnet(
-          block: block, gateway: value["gateway"]?.text.flatMap(IPAddress.init),
-          dns: (value["dns"]?.elements ?? []).compactMap { $0.text.flatMap(IPAddress.init) }))
+      guard let subnet = BootSubnet(json: value) else { return nil }
+      self.subnets.append(subnet)
     }
     for member in loaders {
       guard let file = StoredFile(json: member.value) else { return nil }
@@ -63,7 +57,26 @@ extension BootPlan {
     }
     server = json["server"]?.text
     discovery = (json["discovery"]?.elements ?? []).compactMap { $0.text.flatMap(DiscoveryRange.init) }
-    set(isProxy: json["proxy"] == .bool(true))
+    self.departed = departed
+    set(dhcp: dhcp)
+  }
+}
+
+extension BootSubnet {
+  public var json: JSONValue {
+    .object([
+      "block": .string(block.description), "gateway": gateway.map { .string("\($0)") },
+      "dns": .strings(dns.map { "\($0)" }), "fleet": fleet.map { .string("\($0)") },
+    ])
+  }
+
+  public init?(json: JSONValue) {
+    guard let block = json["block"]?.text.flatMap(AddressBlock.init),
+      let dns = json.words("dns", IPAddress.init)
+    else { return nil }
+    self.init(
+      block: block, gateway: json["gateway"]?.text.flatMap(IPAddress.init), dns: dns,
+      fleet: json["fleet"]?.text.flatMap(Name.init))
   }
 }
 
@@ -84,7 +97,7 @@ extension StoredFile {
 }
 
 extension BootMachine {
-  fileprivate var json: JSONValue {
+  public var json: JSONValue {
     .object([
       "fleet": .string("\(fleet)"), "node": .string("\(node)"), "host": .string(host),
       "cards": .array(
@@ -104,14 +117,11 @@ extension BootMachine {
               "file": $0.file.json,
             ])
           }),
-      "grub": bootsByGRUB ? .bool(true) : nil, "state": .string(state.word),
-      "nonce": state.nonce.map { .string($0) }, "former": former.isEmpty ? nil : .strings(former),
-      "installation": installation.map { .string($0) }, "reported": reported.map { .string($0.text) },
-      "armedAt": armedAt.map { .integer($0) }, "kernelVersion": kernelVersion.map { .string($0) },
-      "wipe": terms.named.isEmpty ? nil : .strings(terms.named.map(\.description)),
-      "valid": terms.validity.map { .array([.integer($0.lowerBound), .integer($0.upperBound)]) },
-      "probesDisks": probesDisks ? .bool(true) : nil,
-      "drivers": drivers.map { .string($0) }, "system": system.isEmpty ? nil : .array(system.map(\.json)),
+      "grub": bootsByGRUB ? .bool(true) : nil, "state": .string(state.rawValue),
+      "disk": history == DiskHistory() ? nil : history.json, "order": order?.json,
+      "kernelVersion": kernelVersion.map { .string($0) }, "drivers": drivers.map { .string($0) },
+      "probesDisks": .flag(diskGuard == .signatures), "readsDisks": .flag(diskGuard == .contents),
+      "groups": .strings(ifAny: groups.map(\.description)), "guardsGroups": .flag(guardsGroups),
       "disks": disks.isEmpty
         ? nil
         : .array(
@@ -124,16 +134,16 @@ extension BootMachine {
     ])
   }
 
-  fileprivate init?(json: JSONValue) {
+  public init?(json: JSONValue) {
     guard let fleet = json["fleet"]?.text.flatMap(Name.init),
       let node = json["node"]?.text.flatMap(Name.init),
       let host = json["host"]?.text, let kernel = json["kernel"].flatMap(StoredFile.init(json:)),
       let words = json["words"]?.elements?.compactMap(\.text), let cards = json["cards"]?.elements,
-      let initrds = json["initrds"]?.elements, let state = BootState(json)
+      let initrds = json["initrds"]?.elements, let groups = json.words("groups", Name.init)
     else { return nil }
     self.init(
-      fleet: fleet, node: node, host: host, cards: [], words: words, kernel: kernel, initrds: [], state: state
-    )
+      fleet: fleet, node: node, host: host, cards: [], words: words, kernel: kernel, initrds: [])
+    guard readHistory(json) else { return nil }
     for value in cards {
       guard let mac = value["mac"]?.text.flatMap(MACAddress.init) else { return nil }
       self.cards.append(Card(mac: mac, address: value["address"]?.text.flatMap(IPAddress.init)))
@@ -144,27 +154,14 @@ extension BootMachine {
       else { return nil }
       unified.append(Unified(nonce: value["nonce"]?.text, source: source, file: file))
     }
-    for value in json["system"]?.elements ?? [] {
-      guard let file = StoredFile(json: value) else { return nil }
-      system.append(file)
-    }
-    (armedAt, kernelVersion) = (json["armedAt"]?.number, json["kernelVersion"]?.text)
-    drivers = json["drivers"]?.text
-    probesDisks = json["probesDisks"] == .bool(true)
-    terms.named = (json["wipe"]?.elements ?? []).compactMap { $0.text.flatMap(Name.init) }
-    if let valid = json["valid"] {
-      // An order whose end cannot be read must not pass for one without an end.
-      guard let ends = valid.elements?.compactMap(\.number), ends.count == 2, ends[0] >= 0, ends[0] <= ends[1]
-      else { return nil }
-      terms.validity = ends[0]...ends[1]
-    }
+    (kernelVersion, drivers) = (json["kernelVersion"]?.text, json["drivers"]?.text)
+    diskGuard =
+      json["readsDisks"] == .bool(true)
+      ? .contents : json["probesDisks"] == .bool(true) ? .signatures : .unknown
+    (self.groups, guardsGroups) = (groups, json["guardsGroups"] == .bool(true))
     bootsByGRUB = json["grub"] == .bool(true)
     uuid = json["uuid"]?.text.flatMap(SystemUUID.init)
     serial = json["serial"]?.text
-    former = json["former"]?.elements?.compactMap(\.text) ?? []
-    installation = json["installation"]?.text
-    reported = json["reported"]?.text.flatMap(DiskMark.init)
-    guard (former + [installation].compactMap(\.self)).allSatisfy(DiskMark.isOrder) else { return nil }
     for value in json["disks"]?.elements ?? [] {
       guard let device = value["device"]?.text, let bytes = value["bytes"]?.number else { return nil }
       disks.append(
@@ -177,23 +174,5 @@ extension BootMachine {
       }
       self.initrds.append((name, file))
     }
-  }
-}
-
-extension BootState {
-  fileprivate init?(_ json: JSONValue) {
-    let nonce = json["nonce"]?.text
-    if let nonce, !Self.isNonce(nonce) { return nil }
-    switch (json["state"]?.text, nonce) {
-    case ("discover", nil): self = .discover
-    case ("armed", .some(let nonce)): self = .armed(nonce: nonce)
-    case ("installed", _): self = .installed(nonce: nonce)
-    default: return nil
-    }
-  }
-
-  /// Whether a text is a nonce: 32 hexadecimal digits, lower case.
-  public static func isNonce(_ text: String) -> Bool {
-    text.utf8.count == 32 && text.utf8.allSatisfy { (48...57).contains($0) || (97...102).contains($0) }
   }
 }

@@ -33,15 +33,20 @@ public enum BootTree {
     var texts: [(path: String, text: String)] = [
       ("http/boot.ipxe", dispatcher(of: plan, folder: folder(of: number)) + LastResort.ipxeToDisk),
       ("http/unknown.ipxe", others + LastResort.disk.ipxe),
-      ("tftp/\(firstScript)", first(isProxy: plan.isProxy)),
+      ("tftp/\(firstScript)", first(of: plan)),
       ("dhcp/dnsmasq.conf", DHCPFiles.configuration(of: plan, root: root)),
       ("dhcp/nginx.conf", ServerPaths(root: root).nginx(for: plan)),
       ("dhcp/dnsmasq-portable.conf", DHCPFiles.configuration(of: plan, root: nil)),
       ("dhcp/nginx-portable.conf", ServerPaths.locations),
     ]
     if plan.loaders[GRUBTree.shim] != nil { texts.append(GRUBTree.first(else: resort)) }
+    let uuids: Set<SystemUUID> = Set(plan.machines.compactMap(\.uuid))
     for (place, machine) in plan.machines.enumerated() {
       let name = machine.fileName
+      // Firmware may tell it in the other byte order. That is no part of a boot test's name.
+      if let other = machine.uuid?.swapped, !uuids.contains(other), resort == .disk {
+        texts.append(("http/uuid/\(other).ipxe", MachineScript(machine).text(else: resort)))
+      }
       if unchanged.contains(place) {
         kept += machine.scripts.map { ($0, { MachineScript(machine).text(else: resort) }) }
         kept += machine.scriptsOfGRUB.map { ($0, { GRUBTree.script(of: machine, else: resort) }) }
@@ -57,6 +62,7 @@ public enum BootTree {
         texts.append(("dhcp/opts.d/\(name)", DHCPFiles.options(of: machine, uri: uri)))
       }
     }
+    texts += plan.unpublishedCards.map { ($0.mac.script, MachineScript.local("formerly=\($0.node)")) }
     var links = plan.loaders.sorted { $0.key < $1.key }.map { (path: "tftp/\($0.key)", file: $0.value) }
     for machine in plan.machines {
       if let file = machine.unifiedImage { links.append(("efi/\(machine.fileName).efi", file)) }
@@ -78,8 +84,13 @@ public enum BootTree {
   /// Debian 13's iPXE for UEFI runs a file of this name by itself, before it opens a card, and after UEFI HTTP boot without
   /// a next server. `netX` is the card that was opened last, so no other is opened if there is one. The first `set`
   /// after the card has opened makes iPXE resolve relative paths at the next server, so it must come before `chain`.
-  private static func first(isProxy: Bool) -> String {
-    let server: String = isProxy ? "${proxydhcp/dhcp-server}" : "${next-server}"
+  private static func first(of plan: BootPlan) -> String {
+    let server: String =
+      switch plan.dhcp {
+      case .own: "${next-server}"
+      case .proxy: "${proxydhcp/dhcp-server}"
+      case .off: plan.serverInURL ?? ""
+      }
     return """
       #!ipxe
       ifopen netX || ifopen ||
@@ -179,9 +190,13 @@ extension BootMachine {
 
   /// Where its script is, below the generation: by its name, and by each thing that it is known by.
   var scripts: [String] {
-    ["http/node/\(fileName).ipxe"] + cards.map { "http/mac/\($0.mac.hyphenated).ipxe" }
+    ["http/node/\(fileName).ipxe"] + cards.map(\.mac.script)
       + [uuid.map { "http/uuid/\($0).ipxe" }, serial.map { "http/serial/\($0).ipxe" }].compactMap(\.self)
   }
+}
+
+extension MACAddress {
+  fileprivate var script: String { "http/mac/\(hyphenated).ipxe" }
 }
 
 /// A machine's script: the image, or its own disk.
@@ -191,18 +206,20 @@ struct MachineScript {
   init(_ machine: BootMachine) { self.machine = machine }
 
   func text(else resort: LastResort) -> String {
-    if case .installed = machine.state { return local }
+    if case .installed = machine.state { return Self.local("node=\(machine.node)") }
     return image(as: "\(machine.node)", root: "../../../..") + resort.ipxe
   }
 
   func image(as name: String, root: String) -> String {
     BootScript.tried(
-      node: name, state: machine.state.word, setup: ["set s \(root)/store/sha256"],
+      node: name, state: machine.state.rawValue, setup: ["set s \(root)/store/sha256"],
       kernel: ("kernel", uri(of: machine.kernel)), words: machine.commandLine,
       initrds: machine.initrds.map { ($0.name, uri(of: $0.file)) })
   }
 
-  private var local: String { "#!ipxe\necho IMAGEGEN-LOCAL node=\(machine.node)\n" + LastResort.ipxeToDisk }
+  static func local(_ who: String) -> String {
+    "#!ipxe\necho IMAGEGEN-LOCAL \(who)\n" + LastResort.ipxeToDisk
+  }
 
   private func uri(of file: StoredFile) -> String { "${s}" + file.path.dropFirst("store/sha256".count) }
 }

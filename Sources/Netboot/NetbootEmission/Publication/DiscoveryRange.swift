@@ -1,4 +1,4 @@
-public import FleetModel
+internal import FleetModel
 
 /// Addresses that DHCP lends to machines without a profile.
 public enum DiscoveryRange: Hashable, Sendable, CustomStringConvertible {
@@ -25,6 +25,8 @@ public enum DiscoveryRange: Hashable, Sendable, CustomStringConvertible {
   public var description: String { self == .any ? "any" : ends.map { "\($0)" }.joined(separator: "-") }
 
   func isInside(_ subnet: BootSubnet) -> Bool { self != .any && ends.allSatisfy(subnet.block.contains) }
+
+  func contains(_ address: IPAddress) -> Bool { self != .any && (ends[0]...ends[1]).contains(address) }
 }
 
 extension BootPlan {
@@ -36,25 +38,15 @@ extension BootPlan {
     }
   }
 
-  /// Serves the networks that the ranges are in, also those of a new rack, which have no machine yet.
-  public mutating func addDiscoverySubnets(of networks: [Network]) {
-    for range in discovery where !subnets.contains(where: range.isInside) {
-      let sorted = networks.sorted { $0.name.value < $1.name.value }
-      if let subnet = sorted.lazy.compactMap(BootSubnet.init).first(where: range.isInside) {
-        subnets.append(subnet)
-      }
-    }
-  }
-
   /// Why the ranges for unknown machines cannot be served.
   ///
   /// - Parameter others: Addresses of nodes that may not be published.
-  public func discoveryFaults(taken others: [IPAddress]) -> [String] {
+  func discoveryFaults(taken others: [IPAddress]) -> [String] {
     discovery.compactMap { range in
-      guard (range == .any) == isProxy else {
-        return isProxy
-          ? "with --dhcp proxy, another server assigns the addresses, not \(range)"
-          : "--discover any needs --dhcp proxy"
+      guard (range == .any) == (dhcp != .own) else {
+        return dhcp != .own
+          ? "with --dhcp \(dhcp.rawValue), another server assigns the addresses, not \(range)"
+          : "--discover any needs --dhcp proxy or --dhcp none"
       }
       guard range != .any else { return nil }
       guard let subnet = subnets.first(where: range.isInside) else {
@@ -63,10 +55,7 @@ extension BootPlan {
       let taken =
         [subnet.block.base, subnet.block.broadcast, subnet.gateway, server.flatMap(IPAddress.init)]
         + machines.flatMap { $0.cards.map(\.address) }
-      return (taken.compactMap(\.self) + subnet.dns + others).first(
-        where: (range.ends[0]...range.ends[1]).contains
-      )
-      .map {
+      return (taken.compactMap(\.self) + subnet.dns + others).first(where: range.contains).map {
         "\(range) contains \($0), which is in use"
       }
     }

@@ -36,7 +36,7 @@ public enum GRUBTree {
     let archives = machine.initrds.map { "/\($0.file.path)" }.joined(separator: " ")
     return """
       for try in \((1...BootScript.tries).map { "\($0)" }.joined(separator: " ")); do
-        echo IMAGEGEN-BOOT node=\(machine.node) state=\(machine.state.word) try=$try platform=grub
+        echo IMAGEGEN-BOOT node=\(machine.node) state=\(machine.state.rawValue) try=$try platform=grub
         if linux /\(machine.kernel.path) \(words); then
           if initrd \(archives); then
             boot

@@ -4,7 +4,8 @@
 set -eu
 : "${root:?}" "${program:?}" "${self:?}"
 here=$root/state/systemd units=/etc/systemd/system
-running='imagegen-boot-dhcp.service imagegen-boot-http.service imagegen-boot-reports.service imagegen-boot-reload.path'
+dhcp=imagegen-boot-dhcp.service
+running="$dhcp imagegen-boot-http.service imagegen-boot-reports.service imagegen-boot-reload.path"
 fail() { printf 'boot-server: %s\n  help: %s\n' "$1" "$2" >&2; exit 1; }
 
 # is_free PROTOCOL PORT ADVICE
@@ -15,12 +16,17 @@ is_free() {
 
 enable() {
   [ "$(realpath "$(dirname "$0")")" = "$(realpath -m "$here")" ] || fail "these units are for the root $root" "run \`imagegen publish\` for this copy"
-  [ -x /usr/sbin/dnsmasq ] && [ -x /usr/sbin/nginx ] && command -v ss > /dev/null ||
+  { [ ! -e "$here/$dhcp" ] || [ -x /usr/sbin/dnsmasq ]; } && [ -x /usr/sbin/nginx ] && command -v ss > /dev/null ||
     fail "dnsmasq, nginx or ss is not installed" "run \`apt-get install dnsmasq-base nginx iproute2\`"
   [ -x "$program" ] || fail "$program does not exist" "run \`imagegen publish\` on this machine"
   for unit in $running; do [ ! -e "$units/$unit" ] || systemctl stop "$unit"; done
   is_free tcp 80 "if that is Debian's nginx with its default page, run \`systemctl disable --now nginx\`, and this command again"
-  is_free udp 69 "stop that TFTP server, and run this command again"
+  if [ -e "$here/$dhcp" ]; then
+    is_free udp 69 "stop that TFTP server, and run this command again"
+  else
+    [ ! -e "$units/$dhcp" ] || { systemctl --quiet disable "$dhcp" && rm "$units/$dhcp"; }
+    running=${running#"$dhcp"}
+  fi
   # Copies: systemd reads its units before it mounts the root's file system.
   install -m 644 "$here"/imagegen-boot-* $units/
   systemctl daemon-reload

@@ -49,19 +49,19 @@ public struct BootServers: Sendable {
   }
 
   /// Whether both serve.
-  public var isReady: Bool { isNaming && isWebbing }
+  public var isReady: Bool { (isNaming || root.plan.dhcp == .off) && isWebbing }
 
   /// Starts both; they serve when `isReady` says so.
   public func start(in children: inout ChildProcesses) throws(LabError) {
-    var paths: [String] = []
-    for (program, package) in Self.programs { paths.append(try Self.find(program, package: package)) }
+    if root.plan.dhcp != .off { try Self.require() }
+    let nginx: String = try Self.find(Self.web, package: "nginx-light")
     let foreign = try LabError.host { () throws(HostError) in try OwnWork.objection(toLoggingIn: logs) }
     if let foreign { throw .input(foreign.message, help: foreign.help) }
     do throws(HostError) {
       try HostFile.makeDirectories(logs + "/nginx", mode: 0o755)
       try HostFile.write(Array(webConfiguration.utf8), to: logs + "/nginx.conf", mode: 0o644)
       try children.start(
-        Self.web, [paths[1], "-c", logs + "/nginx.conf", "-p", logs, "-e", "stderr"])
+        Self.web, [nginx, "-c", logs + "/nginx.conf", "-p", logs, "-e", "stderr"])
     } catch {
       throw .host(error)
     }
@@ -70,6 +70,7 @@ public struct BootServers: Sendable {
 
   /// Starts dnsmasq.
   func startNames(in children: inout ChildProcesses) throws(LabError) {
+    guard root.plan.dhcp != .off else { return }
     let configuration = root.isCopy ? logs + "/dnsmasq.conf" : root.path + "/current/dhcp/dnsmasq.conf"
     // Not as the user of its own that it would become: the kernel forgets then that it ends with this program, and a
     // root below a home folder could not be read.

@@ -77,9 +77,9 @@ public struct BootService: ~Copyable {
     from path: String, logs: String?, interface: String?, address: String?, segment: LabSegment?
   ) throws(LabError) {
     let root = try LabError.host { () throws(HostError) in try ServedRoot(path) }
-    guard segment == nil || !root.plan.isProxy else {
+    guard segment == nil || root.plan.dhcp == .own else {
       throw .input(
-        "\(path) was published with --dhcp proxy, but a segment has no other DHCP server",
+        "\(path) was published with --dhcp \(root.plan.dhcp.rawValue), but a segment has no other DHCP server",
         help: "publish with --dhcp own, or use --interface on a network with a DHCP server")
     }
     let logs = try LabError.host { () throws(HostError) in
@@ -150,7 +150,13 @@ public struct BootService: ~Copyable {
   public mutating func next(milliseconds: Int) throws(LabError) -> Happening {
     if try LabError.host({ () throws(HostError) in try root.update() }) {
       isRestarting = isRestarting || BootTree.needsRestart(from: log.plan, to: root.plan)
+      let hadNames: Bool = log.plan.dhcp != .off
       (log.plan, servers.root) = (root.plan, root)
+      guard hadNames else {
+        isRestarting = false
+        try servers.startNames(in: &children)
+        return .generation
+      }
       guard isRestarting else {
         children.reload(BootServers.names)
         return .generation

@@ -74,7 +74,7 @@ public struct BootTrials: Sendable {
         let root = try ServedRoot(path)
         plan = root.plan
         // Where another server gives the addresses there is none here: the machine boots from a root of its own.
-        if !plan.isProxy { generation = "generations/\(BootTree.folder(of: root.generation))" }
+        if plan.dhcp == .own { generation = "generations/\(BootTree.folder(of: root.generation))" }
       } catch {
         throw .environment(error)
       }
@@ -87,14 +87,16 @@ public struct BootTrials: Sendable {
       report.merge(images.report)
       if report.hasErrors { return }
       do throws(BootRootError) {
-        let served = try await PublishedRoot.with(path, secrets: request.published.secrets) {
+        plan = try await PublishedRoot.with(path, secrets: request.published.secrets) {
           root async throws(BootRootError) in try root.served().plan
         }
-        plan = images.plan(over: served, server: request.published.server)
-        files = images.files
       } catch {
         throw error.failure
       }
+      var edition: Edition = images.edition
+      edition.server = request.published.server
+      edition.acknowledgeOrders(of: plan)
+      (plan, files) = (try RevisedPlan(edition, over: plan, root: path).plan, images.files)
     }
     let selection = try FleetSelection(
       profiles: request.published.profiles, operands: request.published.nodes

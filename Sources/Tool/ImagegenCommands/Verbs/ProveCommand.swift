@@ -18,6 +18,7 @@ enum ProveCommand {
         "prove needs either --from DIR or --to DIR",
         help: "use --from to boot what a root serves now, or --to to boot what publish --to would put there")
     }
+    try RootLocation(arguments.value("from") ?? arguments.value("to") ?? "").requireLocal(for: "prove")
     let patience = try number(arguments.value("timeout"))
     do throws(LabError) {
       try BootServers.require()

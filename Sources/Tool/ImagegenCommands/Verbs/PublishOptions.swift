@@ -4,13 +4,15 @@ internal import Diagnostics
 internal import DiskGuard
 internal import Encodings
 internal import FleetModel
+internal import NetbootEmission
 internal import NetbootPublishing
 
 /// The arguments of `publish` and of the commands of `boot`, which were options of `publish` before.
 struct PublishOptions {
   /// What is done instead of publishing nodes.
   enum Action: Equatable {
-    case list, rollback, collect, disarm, installed, retire
+    case list, receive
+    case change(RootAction)
     case reports(log: String)
   }
 
@@ -26,7 +28,7 @@ struct PublishOptions {
   private let isAll: Bool
   private let isArming: Bool
   let action: Action?
-  let isProxy: Bool?
+  let dhcp: DHCPMode?
   /// Whether --yes answers what a terminal would be asked.
   let isAnswered: Bool
   let isTrial: Bool
@@ -47,18 +49,16 @@ struct PublishOptions {
     let log = (hasLog ? arguments.operands.first : arguments.value("reports")) ?? ""
     (root, nodes, isAll) = (path, hasLog ? [] : arguments.operands, arguments.flag("all"))
     isArming = isMeant("arm")
-    let actions: [(word: String, action: Action)] = [
-      ("list", .list), ("rollback", .rollback), ("collect", .collect), ("disarm", .disarm),
-      ("installed", .installed), ("retire", .retire),
-      ("reports", .reports(log: log)),
-    ].filter { isMeant($0.0) }
+    let actions: [(word: String, action: Action)] =
+      ([("list", .list)] + RootAction.allCases.map { ($0.rawValue, .change($0)) }
+      + [("reports", .reports(log: log)), ("receive", .receive)]).filter { isMeant($0.0) }
     guard actions.count <= 1, actions.isEmpty || !isArming else {
       throw .usage(
         "--\(actions[0].word) cannot be combined with another action",
         help: "run one at a time; `imagegen boot --help` lists them")
     }
     action = actions.first?.action
-    isProxy = arguments.value("dhcp").map { $0 == "proxy" }
+    dhcp = arguments.value("dhcp").flatMap(DHCPMode.init)
     (isAnswered, isTrial) = (arguments.flag("yes"), arguments.flag("dry-run"))
     guard let word = actions.first?.word else {
       try checkPublishing()
@@ -66,7 +66,7 @@ struct PublishOptions {
     }
     if arguments.verb == "publish" {
       try check(action: word)
-    } else if action == .disarm || action == .installed {
+    } else if action == .change(.disarm) || action == .change(.installed) {
       try checkNodes()
     }
   }
@@ -81,7 +81,7 @@ struct PublishOptions {
 
   private mutating func idle(_ option: String, _ circumstance: String) throws(CommandFailure) {
     let message = "--\(option) has no effect \(circumstance)"
-    guard Self.tolerated.contains(option), action != .retire else {
+    guard Self.tolerated.contains(option), action != .change(.retire) else {
       throw .usage(message, help: "remove --\(option)")
     }
     notes.append(message)
@@ -138,21 +138,21 @@ struct PublishOptions {
     try Self.check(server: arguments.value("server"))
     for (option, needed) in [
       ("yes", "arm"), ("again", "arm"), ("wipe", "arm"), ("expires", "arm"), ("follow", "reports"),
-      ("sign-key", "uki"), ("sign-cert", "uki"),
+      ("interrupt", "arm"), ("sign-key", "uki"), ("sign-cert", "uki"),
     ] where arguments.flag(option) && !(needed == "arm" ? isArming : arguments.flag(needed)) {
       try idle(option, "without --\(needed)")
     }
-    if isProxy == true {
+    if let dhcp, dhcp != .own {
       guard arguments.value("server") != nil else {
         throw .usage(
-          "--dhcp proxy needs --server",
+          "--dhcp \(dhcp.rawValue) needs --server",
           help: "add --server ADDRESS: nodes report to it, and the other DHCP server does not announce it")
       }
       for option in ["uki", "grub"] where arguments.flag(option) {
         throw .usage(
-          "--\(option) cannot be used with --dhcp proxy",
+          "--\(option) cannot be used with --dhcp \(dhcp.rawValue)",
           help: """
-            remove --\(option), or use --dhcp own: with a proxy, UEFI HTTP boot gets no answer and the signed \
+            remove --\(option), or use --dhcp own: otherwise, UEFI HTTP boot gets no answer and the signed \
             GRUB cannot find its script
             """)
       }
@@ -164,14 +164,14 @@ struct PublishOptions {
 
   func request(_ session: Session) throws(CommandFailure) -> PublishRequest {
     var request = PublishRequest(session, root: root)
-    request.isProxy = isProxy
+    (request.dhcp, request.interrupted) = (dhcp, arguments.values("interrupt"))
     request.isUnified = arguments.flag("uki")
     request.signingKey = arguments.value("sign-key")
     request.signingCertificate = arguments.value("sign-cert")
     request.isArming = isArming
     request.armsInstalled = arguments.flag("again")
     request.rootOptions = try arguments.rootOptions()
-    request.wipe = try arguments.wipeRequest(expires: "never")
+    request.wipe = try arguments.wipeRequest(expires: nil)
     request.isTrial = isTrial
     request.requiresProof = arguments.flag("require-proof")
     return request

@@ -1,0 +1,82 @@
+internal import FleetModel
+
+/// What machines have said of their disks, in a log of HTTP requests. Lines of anything else are passed over, and a log
+/// that is read again changes nothing.
+public struct MachineReports {
+  fileprivate struct Installation {
+    let node: String
+    let nonce: String
+    /// `nil` from images of former versions.
+    let number: String?
+  }
+
+  /// `GET /report/NODE/installed?nonce=NONCE&number=NUMBER`, by the first 16 digits of the nonce.
+  fileprivate var installations: [Substring: [Installation]] = [:]
+  /// The nonces of `GET /report/NODE/claimed?nonce=NONCE`.
+  fileprivate var claims: Set<String> = []
+  /// `GET /report/NODE/fit?mac=MAC&mark=MARK`.
+  fileprivate var marks: [MACAddress: DiskMark] = [:]
+  /// By node, when its cards last reported a stage past the claim. Earlier images tell a claim in no other way.
+  fileprivate var stages: [String: [MACAddress: Int]] = [:]
+
+  /// - Parameter now: The time of lines that have none.
+  public init(log: String, now: Int) {
+    for line in ReportLine.all(in: log) {
+      switch (line.what, line["nonce"], line["mac"].flatMap(MACAddress.init)) {
+      case ("installed", let nonce?, _) where BootOrder.isNonce(nonce):
+        let number: String? = line["number"].flatMap { DiskMark.isOrder($0) ? $0 : nil }
+        installations[nonce.prefix(16), default: []].append(
+          Installation(node: line.node, nonce: nonce, number: number))
+        stages[line.node] = nil
+      case ("claimed", let nonce?, _): claims.insert(nonce)
+      case ("fit", _, let mac?): marks[mac] = line["mark"].flatMap(DiskMark.init) ?? marks[mac]
+      case ("stage", _, let mac?) where ["claimed", "partitioned", "copied"].contains(line["stage"]):
+        stages[line.node, default: [:]][mac] = line.time ?? now
+      default: break
+      }
+    }
+  }
+}
+
+extension BootPlan {
+  /// Takes note of claims and installations; returns the nodes whose installation has ended.
+  public mutating func take(_ reports: MachineReports) -> [String] {
+    for index in departed.indices { _ = departed[index].take(reports) }
+    return machines.indices.filter { machines[$0].take(reports) }.map { "\(machines[$0].node)" }
+  }
+
+  /// Ends the orders that nobody has claimed in time, and names their machines.
+  public mutating func endLapsedOrders(at now: Int) -> [String] {
+    let lapsed: [Int] = machines.indices.filter { machines[$0].order?.hasLapsed(at: now) == true }
+    for index in lapsed { machines[index].endOrder() }
+    return lapsed.map { machines[$0].identity }
+  }
+}
+
+extension BootMachine {
+  /// Whether an installation has ended. That of a former order ends the present one too, which was given before.
+  fileprivate mutating func take(_ reports: MachineReports) -> Bool {
+    history.reported = cards.compactMap { reports.marks[$0.mac] }.last ?? history.reported
+    // The node of a former order may have had another name.
+    var ended: [MachineReports.Installation] = history.former.filter { $0.hasSuffix("-") }.flatMap {
+      reports.installations[$0.dropLast()] ?? []
+    }
+    if let order {
+      ended += (reports.installations[order.nonce.prefix(16)] ?? []).filter {
+        $0.nonce == order.nonce && $0.node == "\(node)"
+      }
+      let stage: Int? = cards.compactMap { reports.stages["\(node)"]?[$0.mac] }.max()
+      if reports.claims.contains(order.nonce) || history.reported?.nonce == order.nonce
+        || stage.map({ $0 >= order.time ?? 0 }) == true
+      {
+        self.order?.isClaimed = true
+        history.become(.unfinished)
+      }
+    }
+    guard let last = ended.last else { return false }
+    endOrder()
+    history.former.removeAll { former in ended.contains { former.hasPrefix($0.nonce.prefix(16)) } }
+    history.become(.installed, by: last.number ?? last.nonce)
+    return true
+  }
+}

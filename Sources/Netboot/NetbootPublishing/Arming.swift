@@ -1,0 +1,116 @@
+internal import BootImages
+internal import Diagnostics
+internal import DiskGuard
+internal import Encodings
+internal import FleetModel
+internal import Host
+internal import NetbootEmission
+
+/// Decides which of the published nodes get an order, and on which terms.
+struct Arming {
+  private struct Choice {
+    let node: Node
+    /// With what the root knows of it.
+    let machine: BootMachine
+    let nonce: String
+    let isStrict: Bool
+  }
+
+  /// Installed machines that are not armed with the rest of their fleet.
+  private(set) var spared: [String] = []
+  private var choices: [Choice] = []
+  private let request: PublishRequest
+
+  /// Refuses what no image is needed for.
+  static func check(_ request: PublishRequest, _ selected: PublishedNodes, _ view: RootView)
+    throws(CommandFailure)
+  {
+    if view.rights.onlyPublishes { throw view.rights.refusal(to: "arm") }
+    if !view.exists {
+      if !request.isTrial, selected.fleets.contains(where: \.armsStrictly) {
+        throw LocalRoot.absence(of: shellWord(request.root))
+      }
+      request.warn(
+        "\(request.root) is not a boot server root yet, so it knows of no installed machine; check --to")
+    }
+    let groups: [String] = Set(selected.fleets.flatMap(\.groups.keys).map(\.description)).union(
+      view.plan.machines.flatMap(\.groups).map(\.description)
+    ).sorted()
+    if let word = request.interrupted.first(where: { !groups.contains($0) }) {
+      throw .usage(
+        "--interrupt \(word) names no group",
+        help: groups.isEmpty
+          ? "remove --interrupt \(word)" : "use one of these: " + groups.joined(separator: ", "))
+    }
+    for node in selected.nodes.map(\.node) where !request.isUnified && !request.usesGRUB {
+      // Its order is part of the signed image, and firmware would refuse anything else.
+      guard view.plan.machine(node.name.value, in: node.fleet)?.unified.isEmpty == false else { continue }
+      throw .usage(
+        "\(node.name.value) boots a unified image, which arming builds again",
+        help: "add --uki, and the signing options that it was published with")
+    }
+  }
+
+  /// - Parameter plan: The root's plan with these nodes published in it.
+  init(_ request: PublishRequest, _ selected: PublishedNodes, in plan: BootPlan) throws(CommandFailure) {
+    self.request = request
+    let strict: [Name] = selected.fleets.filter(\.armsStrictly).map(\.name.value)
+    for node in selected.nodes.map(\.node) where request.isArming {
+      guard let machine = plan.machine(node.name.value, in: node.fleet) else { continue }
+      if machine.history.isInstalled, selected.wholeFleets.contains(node.fleet), !request.armsInstalled {
+        spared.append(node.identity)
+      } else {
+        choices.append(
+          Choice(node: node, machine: machine, nonce: try Self.nonce(), isStrict: strict.contains(node.fleet))
+        )
+      }
+    }
+  }
+
+  /// The orders if they are given now, by `FLEET/NODE`.
+  func orders(at now: Int, installing systems: [String: [StoredFile]]) -> [String: Edition.Arming] {
+    choices.reduce(into: [:]) { orders, choice in
+      var order: BootOrder = choice.machine.nextOrder(nonce: choice.nonce, at: now)
+      (order.terms, order.lapses) = (terms(of: choice, at: now), choice.isStrict)
+      order.system = systems[choice.node.identity] ?? []
+      orders[choice.node.identity] = Edition.Arming(order: order, shown: choice.machine.standing)
+    }
+  }
+
+  /// The same as the operator is shown them.
+  func machines(at now: Int, installing systems: [String: [StoredFile]]) -> [ArmedMachine] {
+    choices.map {
+      ArmedMachine(
+        $0.node, on: terms(of: $0, at: now), wasInstalled: $0.machine.history.isInstalled,
+        isStrict: $0.isStrict,
+        installsItself: systems[$0.node.identity] != nil, secrets: request.secrets)
+    }
+  }
+
+  /// What new orders lack of those that they replace.
+  var notes: [String] {
+    choices.flatMap { choice in
+      terms(of: choice, at: 0).dropped(from: choice.machine.order?.terms ?? WipeTerms()).map {
+        "\(choice.node.identity) was armed with \($0), which its new order lacks; repeat the option to keep that"
+      }
+    }
+  }
+
+  private func terms(of choice: Choice, at now: Int) -> WipeTerms {
+    request.wipe.terms(for: choice.node, now: now, standard: choice.isStrict ? 86400 : nil)
+  }
+
+  /// One that no machine ever had: what a disk holds of former ones is different.
+  private static func nonce() throws(CommandFailure) -> String {
+    do throws(HostError) {
+      return try HostRandom.bytes(16).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+    } catch {
+      throw .environment(error)
+    }
+  }
+}
+
+extension Fleet {
+  /// Whether its orders need an answer, end by themselves, and spare its groups even before they have formed.
+  var armsStrictly: Bool { toolVersion.map { $0 >= DottedVersion("0.4.0") } ?? false }
+}

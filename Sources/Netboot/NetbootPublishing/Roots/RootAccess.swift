@@ -1,0 +1,71 @@
+public import Diagnostics
+public import Digests
+internal import FleetModel
+public import NetbootEmission
+
+/// The requests that a root takes, on this host or on another.
+public protocol RootAccess: Sendable {
+  nonisolated(nonsending) func look(_ scope: RootView.Scope) async throws(CommandFailure) -> RootView
+  nonisolated(nonsending) func read(_ file: StoredFile) async throws(CommandFailure) -> [UInt8]
+  /// - Parameter files: By their paths in the store; at least those that it lacks.
+  nonisolated(nonsending) func publish(_ edition: Edition, files: [String: DigestedBytes])
+    async throws(CommandFailure) -> RootOutcome
+  /// - Parameter nodes: `NODE`, `FLEET/NODE` or `FLEET`; none means all.
+  nonisolated(nonsending) func perform(_ action: RootAction, on nodes: [String])
+    async throws(CommandFailure) -> RootOutcome
+}
+
+/// What is done to a root without the profiles.
+public enum RootAction: String, CaseIterable, Sendable {
+  case rollback, collect, disarm, installed, retire
+}
+
+/// What a root says of itself.
+public struct RootView: Sendable {
+  public enum Scope: String, Sendable {
+    /// The settings, and the armed machines whose installers a publication renews.
+    case orders
+    case plan
+    /// The plan, the generations and what machines have reported.
+    case list
+  }
+
+  /// A generation that the root has.
+  public struct Generation: Sendable {
+    /// As its directory is called.
+    public let name: String
+    public let isServing: Bool
+    /// `FLEET/NODE` of each, with the word for its state.
+    public let machines: [String]
+  }
+
+  var plan: BootPlan
+  var exists: Bool
+  var rights: RootRights
+  /// By the root's clock, which ends the orders.
+  var now: Int
+  var sightings: [MACAddress: Sighting] = [:]
+  public internal(set) var generations: [Generation] = []
+
+  /// The machines that are published or were seen.
+  public var machines: [ListedMachine] { ListedMachine.all(in: plan, sightings, now: now) }
+  /// Installed machines that are no longer published.
+  public var remembered: [String] { plan.departed.filter(\.history.isInstalled).map(\.identity) }
+}
+
+/// What came of a request.
+public struct RootOutcome: Sendable {
+  /// `nil` if none was written.
+  public internal(set) var generation: Int?
+  /// What was done, in words.
+  public internal(set) var summary: String = ""
+  public internal(set) var notes: [String] = []
+  public internal(set) var warnings: [String] = []
+  /// The first few published machines that are neither installed nor armed.
+  public internal(set) var waiting: [String] = []
+  /// The command that lets systemd run this root's servers; `nil` if it has their units already.
+  public internal(set) var enabling: String?
+  /// Why a machine would not boot from the new generation.
+  var report: Report = Report()
+  var registry: SourceRegistry = SourceRegistry()
+}
