@@ -59,6 +59,7 @@ nav:
       - machines/networks.md
       - machines/disks.md
       - machines/network-boot.md
+      - machines/remote-boot-server.md
       - machines/install-debian.md
       - machines/nixos.md
       - machines/nixos-own-flake.md
