@@ -67,7 +67,9 @@ public struct ListedMachine: Sendable {
     var lines = [seen?.reason, stage.map { "installation: \($0)" }].compactMap { $0.map { "\(name): \($0)" } }
     if !named.isEmpty { lines.append("\(name): its order has --wipe for \(named.joined(separator: ", "))") }
     if machine?.history.isInstalled == true, machine?.state != .installed {
-      lines.append("\(name): it is installed; `boot installed` lets it boot from its disk again")
+      lines.append(
+        "\(name): it is installed; `boot \(machine?.order == nil ? "installed" : "disarm")` lets it boot from its disk again"
+      )
     }
     if machine?.order?.isClaimed == true {
       lines.append("\(name): it has claimed its order, which lasts until the installation has ended")

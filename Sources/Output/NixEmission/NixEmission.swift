@@ -138,7 +138,8 @@ public enum NixEmission {
       report.add(
         Diagnostic(
           .noAuthorizedKey, "\(name.value) has no ssh key that may log in\(whom)", at: name.span,
-          help: "add an operator's public key to `authorized-keys` under `access`",
+          help: (admins.first.map { "set `user: \($0.name.value)` under `access`, or " } ?? "")
+            + "add an operator's public key to `authorized-keys` under `access`",
           node: name.value.description))
     }
     report.merge(HardwareCheck.report(on: node))

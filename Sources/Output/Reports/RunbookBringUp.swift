@@ -84,7 +84,7 @@ struct RunbookBringUp {
   private func startBootServer(_ page: inout Markdown) {
     guard facts.bootsFromNetwork else { return }
     page.paragraph(
-      "Start the boot server. It has to be in the nodes' network, so run this and the `boot` commands on such a machine, with a copy of this directory:"
+      "Start the boot server. It has to be in the nodes' network, so run this and the `boot` commands on such a machine, with a copy of this directory, or give them `--to HOST:/srv/pxe`:"
     )
     page.commands([
       "imagegen publish \(fleet) --to /srv/pxe", "sudo sh /srv/pxe/state/systemd/boot-server enable",
@@ -115,9 +115,11 @@ struct RunbookBringUp {
       """
       **Installing NixOS wipes the disks.** Arm the machines, and then boot them from the network.
       """)
+    // Without a cluster, a node's mode means nothing.
+    let first: [Node] = facts.hasCluster ? facts.founders : Array(facts.nodes.prefix(RunbookFacts.listLimit))
     let nodes =
-      facts.nodes.allSatisfy(\.getsNixOS) && facts.joining.isEmpty
-      ? fleet.description : facts.founders.filter(\.getsNixOS).map(\.operand).joined(separator: " ")
+      facts.nodes.allSatisfy(\.getsNixOS) && (facts.joining.isEmpty || !facts.hasCluster)
+      ? fleet.description : first.filter(\.getsNixOS).map(\.operand).joined(separator: " ")
     guard !nodes.isEmpty else { return }
     page.commands(["imagegen boot arm \(nodes) --to /srv/pxe"])
     page.paragraph(

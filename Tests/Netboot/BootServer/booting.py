@@ -59,7 +59,8 @@ class Served:
         """The MAC addresses of each node."""
         cards = {}
         for card, boot in self.scripts.items():
-            cards.setdefault(boot.node, set()).add(card)
+            if boot.node:
+                cards.setdefault(boot.node, set()).add(card)
         return cards
 
     def kinds(self):

@@ -95,7 +95,7 @@ class Game:
             for _ in range(count):
                 self.office.now += 61
                 (move,) = self.dice.choices(list(self.moves), list(self.moves.values()))
-                getattr(self, move if self.served.scripts else "publish")()
+                getattr(self, move if self.served.cards() else "publish")()
                 self.model.judge(self.served)
                 self.counts["moves"] += 1
         except AssertionError as error:
@@ -127,7 +127,7 @@ class Game:
         for report in reports:
             self.model.take_report(*report)
         self.had_orders = {name for name, machine in self.model.machines.items() if machine.order}
-        if self.ends_orders and (writes or has_written):
+        if self.ends_orders and words.startswith("boot reports"):
             self.model.expire(self.office.now)
         return True
 
@@ -147,7 +147,7 @@ class Game:
 
     def clashes(self, nodes):
         """Whether the root has a card or an address of these nodes under another name."""
-        return any(boot.node != name and (card in node.cards or node.address in self.served.leases.get(card, ()))
+        return any(boot.node not in (name, None) and (card in node.cards or node.address in self.served.leases.get(card, ()))
                    for name, node in nodes.items() for card, boot in self.served.scripts.items())
 
     def published(self, nodes, is_whole):
@@ -185,6 +185,7 @@ class Game:
 
     def roll_back(self):
         if self.command("boot rollback", may_refuse=int(self.served.generation) == 1):
+            self.model.restore(self.served.cards())
             self.model.publish(self.served.cards())
             # The former profile may name another disk, which only an armed machine's script would show.
             for machine in self.model.machines.values():
@@ -252,11 +253,10 @@ class Game:
             machine.install()
 
     def retire(self):
-        name, machine = self.pick()
+        name, _ = self.pick()
         if self.command(f"boot retire {name}"):
             demand(name not in self.served.cards(), OBEYS, f"{name} is still served")
-            del self.model.machines[name]
-            self.model.traces -= {name, *machine.cards}
+            self.model.retire(name)
 
     def collect(self):
         self.command("boot collect", writes=False)
@@ -306,8 +306,11 @@ class Game:
     def read_log(self):
         """The whole log is read each time, as after a restart of the service, until it is rotated."""
         if self.command("boot reports access.log", reports=self.unread):
-            self.unread = []
+            # A rollback can bring back the machine that a report was about.
+            known = {nonce for machine in self.model.machines.values() for nonce in machine.nonces}
+            self.unread = [report for report in self.unread if report[1] not in known]
             if self.dice.random() < 0.05:
+                self.unread = []
                 self.story.append("the log is rotated")
                 self.office.log.write_text("")
 

@@ -61,7 +61,7 @@ class Machine:
 
 class Model:
     def __init__(self):
-        self.machines = {}
+        self.machines, self.retired = {}, {}
         # Names and cards that installed machines once had. The root may remember them, and need not.
         self.traces = set()
 
@@ -102,6 +102,17 @@ class Model:
             if name not in nodes and left and not is_renamed and machine.is_installed:
                 heirs[name] = dataclasses.replace(machine, cards=left, order=None)
         self.machines = heirs
+
+    def retire(self, name):
+        machine = self.retired[name] = self.machines.pop(name)
+        machine.end_order()
+        self.traces -= {name, *machine.cards}
+
+    def restore(self, nodes):
+        """A rollback undoes `boot retire`."""
+        for name in nodes.keys() & self.retired.keys():
+            if not self.records(name, nodes[name]):
+                self.machines[name] = self.retired.pop(name)
 
     def take_report(self, card, nonce, is_finished):
         for machine in self.machines.values():

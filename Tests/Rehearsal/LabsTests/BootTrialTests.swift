@@ -32,7 +32,7 @@ import Testing
     #expect(try subject(plan(kernel: 2)).digest != digest)
     #expect(try subject(plan(), "uefi-http").digest != digest)
     var other = try plan()
-    other.subnets += [BootSubnet(block: try #require(AddressBlock("10.9.0.0/24")), gateway: nil, dns: [])]
+    other.subnets += [try #require(BootSubnet(json: .object(["block": .string("10.9.0.0/24")])))]
     #expect(try subject(other).digest == digest)
     other.machines[0].words.append("quiet")
     #expect(try subject(other).digest != digest)

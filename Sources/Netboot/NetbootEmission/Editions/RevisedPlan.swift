@@ -42,7 +42,7 @@ public struct RevisedPlan: Sendable {
         published.append(machine)
         continue
       }
-      notes.append("\(machine.identity) stays as it is in the root: \(reason)")
+      notes.append("\(machine.identity) is left out, and the root keeps what it has: \(reason)")
     }
     let names: Set<String> = Set(edition.machines.map(\.identity))
     let lacking: [BootMachine] = former.machines.filter {
@@ -86,7 +86,8 @@ public struct RevisedPlan: Sendable {
     guard !rights.onlyPublishes else { return "\(name) stays, as this key retires nothing: \(cause)" }
     let order: String = machine.order == nil ? "" : "; it is no longer armed"
     if let successor, successor.identity != name {
-      return "\(name) is retired, and \(successor.identity) has its network card and its history\(order)"
+      return
+        "\(name) is retired as a name: \(successor.identity) has its network card and its history\(order)"
     }
     guard machine.history.isInstalled else { return "\(name) is retired: \(cause)\(order)" }
     return

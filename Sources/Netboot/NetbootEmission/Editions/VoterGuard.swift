@@ -20,7 +20,7 @@ struct VoterGuard {
       for group in groups(of: machine).subtracting(edition.interrupted).sorted() {
         let others: [String] = busy.filter {
           $0.fleet == machine.fleet && $0.node != machine.node && groups(of: $0).contains(group)
-        }.map(Self.condition)
+        }.map(condition)
         guard !others.isEmpty else { continue }
         let risk: String =
           "group \(group) may lose its quorum and its data: the installed voter \(machine.identity) would be wiped while "
@@ -44,8 +44,9 @@ struct VoterGuard {
       edition.groups.filter { $0.fleet == machine.fleet && $0.nodes.contains(machine.node) }.map(\.group))
   }
 
-  private static func condition(of machine: BootMachine) -> String {
-    machine.identity
+  private func condition(of machine: BootMachine) -> String {
+    if edition.orders[machine.identity] != nil { return machine.identity + " would be armed too" }
+    return machine.identity
       + (machine.history.content == .unfinished ? " has not finished its installation" : " is armed")
   }
 }

@@ -84,7 +84,7 @@ public struct BootPlan: Sendable {
   /// Whether machines reach the server over IPv6, which needs another DHCP server.
   public var isIPv6: Bool { server.flatMap(IPAddress.init)?.width == 128 }
 
-  var serverInURL: String? { server.map { isIPv6 ? "[\($0)]" : $0 } }
+  private var serverInURL: String? { server.map { isIPv6 ? "[\($0)]" : $0 } }
 
   /// Places of machines whose files are what they were by a former plan.
   ///

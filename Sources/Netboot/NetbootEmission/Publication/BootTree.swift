@@ -33,7 +33,7 @@ public enum BootTree {
     var texts: [(path: String, text: String)] = [
       ("http/boot.ipxe", dispatcher(of: plan, folder: folder(of: number)) + LastResort.ipxeToDisk),
       ("http/unknown.ipxe", others + LastResort.disk.ipxe),
-      ("tftp/\(firstScript)", first(of: plan)),
+      ("tftp/\(firstScript)", first(isProxy: plan.dhcp == .proxy)),
       ("dhcp/dnsmasq.conf", DHCPFiles.configuration(of: plan, root: root)),
       ("dhcp/nginx.conf", ServerPaths(root: root).nginx(for: plan)),
       ("dhcp/dnsmasq-portable.conf", DHCPFiles.configuration(of: plan, root: nil)),
@@ -84,13 +84,8 @@ public enum BootTree {
   /// Debian 13's iPXE for UEFI runs a file of this name by itself, before it opens a card, and after UEFI HTTP boot without
   /// a next server. `netX` is the card that was opened last, so no other is opened if there is one. The first `set`
   /// after the card has opened makes iPXE resolve relative paths at the next server, so it must come before `chain`.
-  private static func first(of plan: BootPlan) -> String {
-    let server: String =
-      switch plan.dhcp {
-      case .own: "${next-server}"
-      case .proxy: "${proxydhcp/dhcp-server}"
-      case .off: plan.serverInURL ?? ""
-      }
+  private static func first(isProxy: Bool) -> String {
+    let server: String = isProxy ? "${proxydhcp/dhcp-server}" : "${next-server}"
     return """
       #!ipxe
       ifopen netX || ifopen ||

@@ -37,7 +37,9 @@ public struct LocalRoot: RootAccess {
   static func absence(of name: String) -> CommandFailure {
     CommandFailure(
       status: .findings, message: "\(name) is not a boot server root",
-      help: "correct --to, or run `imagegen publish --all --to \(name)` to create one")
+      help:
+        "correct --to (HOST:DIR for another host), or run `imagegen publish --all --to \(name)` to create one"
+    )
   }
 
   /// Refuses others' work before images are made, which takes minutes.

@@ -31,6 +31,9 @@ extension LocalRoot {
         .map {
           "\($0.identity) is no longer armed: that generation has other disks or network cards for it, or lacks it"
         }
+        outcome.notes += served.plan.machines.filter { plan.machine($0.node, in: $0.fleet) == nil }.map {
+          "\($0.identity) is not in that generation under this name; its machine keeps its history"
+        }
       case .retire:
         plan.retire(try select(nodes, in: plan).all)
         outcome.summary = "retired \(nodes.joined(separator: ", ")); \(done)"

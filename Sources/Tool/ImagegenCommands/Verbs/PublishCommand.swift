@@ -48,7 +48,10 @@ enum PublishCommand {
         """)
     }
     try session.show(published.report, sources: published.registry, summary: [("nodes", published.count)])
-    guard !published.report.hasErrors else { return .findings }
+    guard !published.report.hasErrors else {
+      if !published.armed.isEmpty { session.tell("nothing was armed") }
+      return .findings
+    }
     guard !published.isRefused else {
       session.tell("nothing was published")
       return .findings
