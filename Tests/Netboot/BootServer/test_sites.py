@@ -3,7 +3,7 @@
 import re
 import urllib.parse
 
-from booting import DISK, IMAGE, Served, run_script
+from booting import DISK, Served, run_script
 from office import SERVER, Fleet, Node, OfficeCase, mac
 
 

@@ -43,6 +43,10 @@ class Services(FleetCase):
 
 
 class Machines(FleetCase):
+    def test_the_runbook_installs_a_fleet_without_a_cluster(self):
+        self.imagegen("build parts")
+        self.assertRegex((self.out / "RUNBOOK.md").read_text(), r"(?s)\nimagegen boot arm .*\nimagegen install ")
+
     def test_an_admin_can_unlock_the_disk_and_reach_the_installer(self):
         self.edit("nodes/lvm.yaml", "disk:\n", f"access: {{admins: {{ada: [{ADMIN}]}}}}\ndisk:\n  unlock: {{ways: [ssh]}}\n")
         keys, roots = self.ask("system [ lvm ]", "boot.initrd.network.ssh.authorizedKeys",
