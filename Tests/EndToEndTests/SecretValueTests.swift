@@ -45,7 +45,7 @@ import Testing
       }
       let file = try #require(holders.first { $0.contains("/vault/") && $0.hasSuffix(".env") })
       let evaluated = try shop.require(
-        "nix-instantiate --store dummy:// --eval --strict --json --arg self '{}' --arg config '{}' --arg inputs '{}' --arg thisNode '{}' -A systemd.services.app.serviceConfig.EnvironmentFile out/shop/flake/services/app.nix"
+        "nix-instantiate --store dummy:// --eval --strict --json --arg self '{}' --arg config '{}' --arg inputs '{}' --arg lib '{}' --arg pkgs '{}' --arg thisNode '{}' -A systemd.services.app.serviceConfig.EnvironmentFile out/shop/flake/services/app.nix"
       )
       #expect(
         evaluated.contains("\"\(file.trimmingPrefix("out/shop/vault/extra-files"))\""))

@@ -59,7 +59,9 @@ enum BootCommand {
           .init("remembered", .strings(view.remembered)),
         ])
     }
-    session.tell("Generations of this root; the one with a star is served:")
+    if HostTerminal.isTerminal(.standardOutput) {
+      session.tell("Generations of this root; the one with a star is served:")
+    }
     var text: String = ""
     for generation in view.generations {
       let names: String = generation.machines.isEmpty ? "-" : generation.machines.joined(separator: ", ")
