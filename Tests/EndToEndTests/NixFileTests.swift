@@ -15,7 +15,7 @@ import Testing
       try place.require("build", "--all", "--profiles", "profiles/examples", "--out", "out/grown")
       let files = try place.files("out").filter { $0.hasSuffix(".nix") }
       // For each of nine nodes five, for each of three fleets the flake and its modules.
-      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 5 + 3 * 13)
+      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 5 + 3 * 23)
       let parsed = try nix(["--parse"] + files.map { place.out + "/" + $0 })
       #expect(parsed.status == 0, "\(parsed.errors)")
     }
