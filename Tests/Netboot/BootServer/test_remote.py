@@ -185,7 +185,7 @@ class RestrictedKey(ServerCase):
     def test_loaders_and_settings_stay(self):
         loaders = contents(self.office.root / "current/tftp")
         (self.office.parts / "loaders/undionly.kpxe").write_text("another loader")
-        for options in "--server 10.9.0.2", "--dhcp proxy --server 10.9.0.1", "--dhcp none", "--discover 10.9.200.1-10.9.200.9":
+        for options in "--server 10.9.0.2", "--dhcp proxy --server 10.9.0.1", "--dhcp none --server 10.9.0.1", "--discover 10.9.200.1-10.9.200.9":
             self.job(self.fleet, options)
             self.assertEqual((self.served().dhcp, self.served().scripts), (self.before.dhcp, self.before.scripts), options)
             self.assertEqual(contents(self.office.root / "current/tftp"), loaders)
