@@ -45,6 +45,8 @@ import Testing
     "boot": [], "boot arm": [], "boot disarm": [], "boot installed": [], "boot reports": [],
     "boot retire": [],
     "boot rollback": [], "boot collect": [],
+    // It answers a client; Tests/Netboot/BootServer cuts its connection.
+    "boot receive": [],
     "lab": [], "lab up": [], "lab drill": [], "lab exec": [], "lab forward": [], "lab off": [], "lab on": [],
     "lab cut": [], "lab mend": [], "lab wire": [], "lab down": ["--format json"],
     "schema": [""], "completions": ["bash"], "man": [""],
