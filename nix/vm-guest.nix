@@ -3,7 +3,8 @@
 {
   # The initrd's host key is made on the real machine.
   imagegen.unlock.sshPort = lib.mkForce null;
-  # The test framework sets these plainly, and so do many servers.
+  # The test framework sets this plainly, and so do many servers.
   boot.consoleLogLevel = lib.mkOverride 55 7;
+  # It also counts on names such as eth0.
   networking.usePredictableInterfaceNames = lib.mkOverride 55 false;
 }
