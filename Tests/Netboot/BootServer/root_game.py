@@ -87,13 +87,14 @@ class Game:
         office.check_out(self.older)
         # With discovery, a machine that the root has forgotten boots the image.
         office.run(office.line("publish --all" + (" --discover 10.9.200.1-10.9.200.99" if seed % 4 else "")))
-        self.served = Served(office.root)
+        self.served, self.voters_cards = Served(office.root), set()
         self.model.publish(self.served.cards())
 
     def play(self, count):
         try:
             for _ in range(count):
                 self.office.now += 61
+                self.voters_cards |= {card for card, boot in self.served.scripts.items() if boot.node in VOTERS}
                 (move,) = self.dice.choices(list(self.moves), list(self.moves.values()))
                 getattr(self, move if self.served.cards() else "publish")()
                 self.model.judge(self.served)
@@ -209,8 +210,11 @@ class Game:
         if is_guarded and nodes.keys() & VOTERS and self.dice.random() < 0.2:
             option, is_guarded = option + " --interrupt kv", False
         heirs = self.model.machines | {name: self.model.heir(name, set(node.cards)) for name, node in nodes.items()}
-        busy = {name for name in heirs.keys() & VOTERS if name in nodes or heirs[name].order or heirs[name].is_half_installed}
-        is_risky = any(heirs[name].is_installed is not False and busy - {name} for name in nodes.keys() & VOTERS)
+        # A machine that gets a voter's card may be that voter.
+        owned = self.served.cards()
+        voters = {*VOTERS} | {name for name, node in nodes.items() if self.voters_cards & {*node.cards} - owned.get(name, set())}
+        busy = {name for name in heirs.keys() & voters if name in nodes or heirs[name].order or heirs[name].is_half_installed}
+        is_risky = any(heirs[name].is_installed is not False and busy - {name} for name in nodes.keys() & voters)
         if not self.command(f"boot arm {words} --yes{option}", is_guarded and is_risky or not is_whole and self.clashes(nodes)):
             return
         self.published(nodes, is_whole)

@@ -90,6 +90,9 @@ class Model:
             machine.is_half_installed = any(record.is_half_installed for record in records.values())
         if not machine.is_installed and self.traces & {name, *cards}:
             machine.doubt()
+        # A card that an installed machine once had leads to a second record, and "installed" wins.
+        if machine.boots != DISK and self.traces & cards.difference(*(record.cards for record in records.values())):
+            machine.boots = None
         return machine
 
     def publish(self, nodes):
