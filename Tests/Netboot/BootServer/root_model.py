@@ -105,6 +105,7 @@ class Model:
             if name not in nodes and left and not is_renamed and machine.is_installed:
                 heirs[name] = dataclasses.replace(machine, cards=left, order=None)
         self.machines = heirs
+        self.retired = {name: machine for name, machine in self.retired.items() if name not in nodes}
 
     def retire(self, name):
         machine = self.retired[name] = self.machines.pop(name)
