@@ -85,6 +85,12 @@ extension BootMachine {
       for index in records.indices { records[index].endOrder() }
     }
     (machine.history, machine.order) = (records[0].history, records[0].order)
+    // The report of an installation may still come from any of its cards.
+    for record in records.dropFirst() where !Set(record.everyCard).isDisjoint(with: cards.map(\.mac)) {
+      for order in record.history.former where order.hasSuffix("-") {
+        machine.history.remember(order, isInstalled: false)
+      }
+    }
     let installed: [DiskHistory] = records.map(\.history).filter(\.isInstalled)
     if let first = installed.first {
       (machine.history.content, machine.history.installation) = (.installed, first.installation)
