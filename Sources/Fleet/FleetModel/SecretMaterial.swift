@@ -1,3 +1,5 @@
+public import Diagnostics
+
 /// What a certificate is for (extended key usage, RFC 5280 4.2.1.12).
 public enum CertificateUsage: String, CaseIterable, Sendable {
   case server, client
@@ -71,9 +73,9 @@ public indirect enum SecretReference: Hashable, Sendable {
 
 extension Fleet {
   /// The command that puts a node's missing secret material into the store.
-  public func command(supplying reference: SecretReference, on node: Name) -> String {
+  public func command(supplying reference: SecretReference, on node: Name) -> OfferedCommand {
     guard let secret = reference.declared.flatMap({ secrets[$0] }), secret.kind.value.isGiven else {
-      return "imagegen secrets \(name.value)"
+      return OfferedCommand(.secrets, [name.value.description])
     }
     return secret.command(in: name.value, on: node)
   }
@@ -83,11 +85,12 @@ extension SecretDeclaration {
   /// The command that gives it a new value.
   ///
   /// - Parameter node: `nil` for any node.
-  public func command(in fleet: Name, on node: Name?) -> String {
+  public func command(in fleet: Name, on node: Name?) -> OfferedCommand {
     let node = scope.value == .fleet ? nil : node?.description ?? (kind.value.isGiven ? "NODE" : nil)
-    return "imagegen secrets \(kind.value.isGiven ? "set" : "replace") \(fleet)/\(name.value)"
-      + (node.map { " --node \($0)" } ?? "")
-      + (kind.value == .givenCertificate ? " --from CERTIFICATE --from KEY" : "")
+    var words: [String] = ["\(fleet)/\(name.value)"]
+    if let node { words += ["--node", node] }
+    if kind.value == .givenCertificate { words += ["--from", "CERTIFICATE", "--from", "KEY"] }
+    return OfferedCommand(kind.value.isGiven ? .secretsSet : .secretsReplace, words)
   }
 }
 

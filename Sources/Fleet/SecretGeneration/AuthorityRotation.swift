@@ -27,7 +27,7 @@ public struct AuthorityRotation {
   /// Writes the CA's files as a step has them. The certificates that it signs are due for renewal afterwards.
   public func advance(to step: RotationStep) throws(HostError) -> Report {
     do throws(MintingFailure) { return try write(step) } catch {
-      return refusal(try error.reason(), help: "run `imagegen secrets \(fleet)`, and fix what it reports")
+      return refusal(try error.reason(), help: "run `\(imagegen: .secrets, fleet)`, and fix what it reports")
     }
   }
 
@@ -58,7 +58,7 @@ public struct AuthorityRotation {
     } else if try [exists(old.certificate), exists(new.certificate)].contains(false) {
       return refusal(
         "the rotation has not begun",
-        help: "run `imagegen secrets \(fleet) --rotate \(authority.name.value) --step trust` first")
+        help: "run `\(imagegen: .secrets, fleet, "--rotate", authority.name.value, "--step", "trust")` first")
     }
     let pairs = step == .trust ? [old, new] : step == .sign ? [new, old] : [new]
     var trusted: [UInt8] = []

@@ -157,6 +157,6 @@ struct Minter {
     report.add(
       Diagnostic(
         CertificateRules.mintingFailed, "cannot create \(names): \(reason)", at: item.span,
-        help: "fix the cause and run `imagegen secrets` again", node: item.node?.description))
+        help: "fix the cause and run `\(imagegen: .secrets)` again", node: item.node?.description))
   }
 }

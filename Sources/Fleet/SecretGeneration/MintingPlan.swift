@@ -79,7 +79,7 @@ public struct MintingPlan: Sendable {
         Diagnostic(
           CertificateRules.missingMaterial,
           item.state == .missing ? "\(names) \(verb) missing" : "\(names) \(verb) incomplete",
-          at: item.span, help: "run `imagegen secrets \(request.fleet)`", node: item.node?.description))
+          at: item.span, help: "run `\(imagegen: .secrets, request.fleet)`", node: item.node?.description))
     }
     return report
   }

@@ -34,7 +34,7 @@ struct StoreInspection {
       let help =
         switch finding.remedy {
         case .renewCertificate where finding.isExpiry && file.folder != SecretFile.authorities, .addLoopback:
-          "run `imagegen secrets` to renew it"
+          "run `\(imagegen: .secrets)` to renew it"
         case .renewCertificate: removal(of: [file])
         case .renewBoth: removal(of: [key, file])
         case .none(let help): help
@@ -56,7 +56,7 @@ struct StoreInspection {
       return "restore \(folder.path(of: .releaseKey)) from a backup: the nodes trust no other key"
     }
     let paths = files.map(folder.path(of:)).joined(separator: " and ")
-    return "to create it again, delete \(paths) and run `imagegen secrets`"
+    return "to create it again, delete \(paths) and run `\(imagegen: .secrets)`"
   }
 
   /// How many bytes a file has; `nil` when it is missing or, with a finding, flawed.

@@ -36,7 +36,7 @@ public struct Exposures {
   private var reaches: [(person: FormerOperator, reach: Reach)] = []
   private(set) var entries: [Entry] = []
 
-  private var rekey: String { "imagegen secrets rekey \(secrets.name)" }
+  private var rekey: String { "\(imagegen: .secretsRekey, secrets.name)" }
 
   /// Needs no key.
   public init(of store: SecretFolder, for secrets: FleetSecrets) throws(SecretError) {
@@ -65,7 +65,8 @@ public struct Exposures {
         report.add(
           Diagnostic(
             StoreRules.knownToFormerOperator, "\(names) \(entry.text)", at: span,
-            help: entry.help + "; to leave it, run `imagegen secrets accept \(secrets.name)/\(entry.name)`",
+            help: entry.help
+              + "; to leave it, run `\(imagegen: .secretsAccept, "\(secrets.name)/\(entry.name)")`",
             severity: severity))
       }
     }
@@ -135,7 +136,7 @@ public struct Exposures {
     var remedies: [Name: String] = [:]
     for authority in secrets.request.authorities {
       let name: Name = authority.name.value
-      let rotation: String = "`imagegen secrets \(secrets.name) --rotate \(name) --step trust`"
+      let rotation: String = "`\(imagegen: .secrets, secrets.name, "--rotate", name, "--step", "trust")`"
       if !AuthorityRotation(authority, fleet: secrets.name, in: store, now: 0).createsSuccessor {
         manual.insert(name)
         remedies[name] = "rotate CA \(name) with a successor of your own: begin with \(rotation)"
@@ -158,7 +159,7 @@ public struct Exposures {
         || !manual.contains(pair.authority) && trustedKeys(of: pair.authority).contains { files[$0] != nil }
     }
     let renewal: String =
-      "run `imagegen secrets \(secrets.name) --new-keys` and deploy, before you rotate their CA"
+      "run `\(imagegen: .secrets, secrets.name, "--new-keys")` and deploy, before you rotate their CA"
     found.append(
       entry(
         "certificates", "the keys of certificates", keys,
@@ -208,7 +209,7 @@ public struct Exposures {
 
   private var values: [Entry] {
     Dictionary(grouping: secrets.declared, by: \.name).sorted { $0.key < $1.key }.map { name, values in
-      let command: String = values[0].declaration.command(in: secrets.name, on: nil)
+      let command: OfferedCommand = values[0].declaration.command(in: secrets.name, on: nil)
       let help: String =
         values[0].kind.isGiven
         ? "get a new one from its issuer, run `\(command)`, deploy, and revoke the old one"
@@ -232,7 +233,7 @@ extension StoreChange {
           throw .refused(
             "no warning about a former operator is called \(name)",
             help: Suggestion.nearest(to: name, in: entries.map(\.name)).map { "did you mean \($0)?" }
-              ?? "run `imagegen secrets \(secrets.name) --check` to see what remains")
+              ?? "run `\(imagegen: .secrets, secrets.name, "--check")` to see what remains")
         }
         try draft.write(Set(people + (earlier ?? [])).sorted(), as: .acceptance(of: name))
         outcome.notes.append("accepted \(name)")

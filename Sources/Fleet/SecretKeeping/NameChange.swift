@@ -83,8 +83,9 @@ extension StoreCompletion {
         Diagnostic(
           StoreRules.undeclared, "\(store.path) has a value of \(name), which fleet.yaml does not declare",
           at: nil,
-          help: "run `imagegen secrets remove \(secrets.name)/\(name)`; if it has another name now, run "
-            + "`imagegen secrets rename \(secrets.name)/\(name) NEW`"))
+          help:
+            "run `\(imagegen: .secretsRemove, "\(secrets.name)/\(name)")`; if it has another name now, run "
+            + "`\(imagegen: .secretsRename, "\(secrets.name)/\(name)", "NEW")`"))
     }
   }
 }

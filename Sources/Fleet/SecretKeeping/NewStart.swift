@@ -45,7 +45,8 @@ public struct NewStart {
       try identity.findings(ofIncomplete: store).hasErrors || isOther || abandoned != nil || !orphans.isEmpty
     else {
       throw .refused(
-        "\(store.path) has lost nothing", help: "run `imagegen secrets \(secrets.name)` without --start-anew")
+        "\(store.path) has lost nothing",
+        help: "run `\(imagegen: .secrets, secrets.name)` without --start-anew")
     }
   }
 
@@ -72,7 +73,7 @@ public struct NewStart {
   ) {
     if isOther || !kept.contains(.releaseKey) {
       costs.append(
-        "release key: the nodes refuse this store until `imagegen secrets adopt \(secrets.name)`, and the old one after it"
+        "release key: the nodes refuse this store until `\(imagegen: .secretsAdopt, secrets.name)`, and the old one after it"
       )
     }
     if !kept.contains(.releaseKey) { orphans.append(.releasePublicKey) }

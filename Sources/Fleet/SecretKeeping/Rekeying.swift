@@ -27,7 +27,8 @@ public struct Rekeying {
     try completion.apply { draft, identity throws(SecretError) in
       guard try !Operators(of: draft).former.isEmpty else {
         throw .refused(
-          "no operator was removed from \(draft.path)", help: "run `imagegen operators remove NAME` first")
+          "no operator was removed from \(draft.path)",
+          help: "run `\(imagegen: .operatorsRemove, "NAME")` first")
       }
       let exposures: Exposures = try Exposures(of: draft, for: secrets)
       // They would read the new keys on the nodes.

@@ -16,7 +16,7 @@ struct SharingAdvice {
         Diagnostic(
           StoreRules.notInGit, "only \(operators.current[0].name) can open \(store.path)", at: nil,
           help:
-            "add a second operator, or a key that you keep offline: `imagegen operators add NAME PUBLIC-KEY-FILE`"
+            "add a second operator, or a key that you keep offline: `\(imagegen: .operatorsAdd, "NAME", "PUBLIC-KEY-FILE")`"
         ))
     }
     if store.isIgnoredByGit {

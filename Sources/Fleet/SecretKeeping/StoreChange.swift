@@ -115,13 +115,14 @@ public struct StoreChange {
       outcome.notes.append("wrote \(identity.path): commit it")
       if !store.isSealed {
         outcome.notes.append(
-          "git does not take \(store.path) until `imagegen operators add` encrypts it")
+          "git does not take \(store.path) until `\(imagegen: .operatorsAdd)` encrypts it")
       }
     } catch {
       outcome.report.add(
         Diagnostic(
           StoreRules.otherStore, "other checkouts cannot know of this store: \(error.message)", at: nil,
-          help: "run `imagegen secrets \(secrets.name)` where the profiles are writable", severity: .warning))
+          help: "run `\(imagegen: .secrets, secrets.name)` where the profiles are writable",
+          severity: .warning))
     }
   }
 

@@ -140,7 +140,7 @@ public struct StoreCompletion {
         Diagnostic(
           StoreRules.storedOfflineKey, "\(draft.path(of: file)) is the key of an offline CA", at: nil,
           help:
-            "save what `imagegen secrets show \(secrets.name)/\(file)` prints in a safe place, then delete the file"
+            "save what `\(imagegen: .secretsShow, "\(secrets.name)/\(file)")` prints in a safe place, then delete the file"
         ))
     }
     for key in change.offlineKeys { try key.lend(to: draft, passphrases) }

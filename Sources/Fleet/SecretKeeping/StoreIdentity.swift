@@ -93,7 +93,7 @@ struct StoreIdentity {
     return Report(
       Diagnostic(
         StoreRules.damagedStore, "\(path) \(SecretFlaw.conflict.message)", at: nil,
-        help: "run `imagegen secrets \(secrets.name)`, which keeps the lines of both sides"))
+        help: "run `\(imagegen: .secrets, secrets.name)`, which keeps the lines of both sides"))
   }
 
   /// Whether the fleet's identity names this store.
@@ -119,9 +119,10 @@ struct StoreIdentity {
         "\(secrets.name) has a secret store, as \(isUnaccounted ? "it is formed" : "\(path) says"), but \(store.path) \(state)",
         at: isUnaccounted ? secrets.fleet.formed.span : nil,
         help:
-          "ask whoever has the store to share it with `imagegen operators add`, or name it with --secrets; if every "
-          + "copy is lost, `imagegen secrets \(secrets.name) --start-anew` shows what a new one costs; for staging or a "
-          + "test, `imagegen secrets \(secrets.name) --secrets DIR --second-store` creates a second one"))
+          "ask whoever has the store to share it with `\(imagegen: .operatorsAdd)`, or name it with --secrets; if every "
+          + "copy is lost, `\(imagegen: .secrets, secrets.name, "--start-anew")` shows what a new one costs; for staging or a "
+          + "test, `\(imagegen: .secrets, secrets.name, "--secrets", "DIR", "--second-store")` creates a second one"
+      ))
   }
 
   /// Says what the fleet has and this copy of its store lacks, unless an operator has deleted it here to get another.
@@ -132,7 +133,7 @@ struct StoreIdentity {
     for (file, secret) in lacking {
       guard !deletable.contains(file) || secret.flatMap(secrets.risk) != nil else { continue }
       let other = secret.map {
-        "run `imagegen secrets recover \(secrets.name)/\($0.name)` to fetch it from the nodes; "
+        "run `\(imagegen: .secretsRecover, "\(secrets.name)/\($0.name)")` to fetch it from the nodes; "
           + "`\($0.command)` generates another"
       }
       report.add(
@@ -142,7 +143,7 @@ struct StoreIdentity {
           help: (store.isSealed
             ? "pull, or ask whoever declared it to commit its file; or "
             : "restore it from an up-to-date copy of the store, or ")
-            + (other ?? "see what `imagegen secrets \(secrets.name) --start-anew` costs"),
+            + (other ?? "see what `\(imagegen: .secrets, secrets.name, "--start-anew")` costs"),
           node: secret?.node?.description))
     }
     return report
@@ -174,7 +175,7 @@ struct StoreIdentity {
     else { return false }
     let lines =
       [
-        "# The public identity of this fleet's secret store. `imagegen secrets` writes it; commit it.",
+        "# The public identity of this fleet's secret store. `\(imagegen: .secrets)` writes it; commit it.",
         "fleet \(secrets.name)",
       ]
       + keys.sorted().map { "release-key \($0)" }

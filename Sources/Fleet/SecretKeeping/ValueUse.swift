@@ -23,14 +23,14 @@ extension FleetSecrets {
     } else {
       return Report()
     }
-    let name: String = "\(name)/\(secret.name)" + (secret.node.map { " --node \($0)" } ?? "")
+    let words: [String] = ["\(name)/\(secret.name)"] + (secret.node.map { ["--node", "\($0)"] } ?? [])
     let firstLine: String = #"sed -n '1s/^\xef\xbb\xbf//; 1p'"#
     return Report(
       Diagnostic(
         StoreRules.unfitValue, "the value of \(secret.name) \(flaw), and goes into \(place) like that",
         at: secret.declaration.name.span,
         help: "to keep only the text of its first line, run "
-          + "`imagegen secrets show \(name) | \(firstLine) | imagegen secrets set \(name)`",
+          + "`\(OfferedCommand(.secretsShow, words)) | \(firstLine) | \(OfferedCommand(.secretsSet, words))`",
         node: secret.node?.description))
   }
 }

@@ -1,3 +1,4 @@
+internal import Diagnostics
 public import FleetModel
 
 /// One value of a secret that the profiles declare: the fleet's, or one node's.
@@ -25,5 +26,5 @@ public struct DeclaredSecret: Sendable {
   public var pair: SecretFile.Pair { SecretFile.givenCertificate(name, of: node) }
 
   /// What gives it a new value.
-  public var command: String { declaration.command(in: fleet, on: node) }
+  public var command: String { declaration.command(in: fleet, on: node).description }
 }

@@ -50,9 +50,9 @@ public enum SecretFlaw: Error, Hashable, Sendable {
     case .empty, .tooLarge, .damaged: "restore \(path) from git's history or a backup"
     case .conflict: SecretError.takeOneSide(of: path)
     case .moved:
-      "undo that in git; `imagegen secrets rename` gives a value another name"
+      "undo that in git; `\(imagegen: .secretsRename)` gives a value another name"
     case .otherKey:
-      "run `imagegen secrets` with an operator's identity; if \(path) is of another store, restore it from git's history"
+      "run `\(imagegen: .secrets)` with an operator's identity; if \(path) is of another store, restore it from git's history"
     }
   }
 
@@ -101,7 +101,7 @@ public indirect enum SecretError: Error, Hashable, Sendable {
   /// What to do about it.
   public var help: String? {
     switch self {
-    case .missing, .taken: "run `imagegen secrets --check` to see what the store has and lacks"
+    case .missing, .taken: "run `\(imagegen: .secrets, "--check")` to see what the store has and lacks"
     case .flawed(let file, let flaw): flaw.help(for: file, at: file.path)
     case .busy: "wait for the other run to finish, then run the command again"
     case .foreign(let work): work.help

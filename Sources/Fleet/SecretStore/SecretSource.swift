@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Encodings
 public import FleetModel
 
@@ -37,7 +38,7 @@ public struct SecretSource: Hashable, Sendable {
         throw .refused(
           "secret \(file(of: variable)) cannot be the value of \(variable.name): it \(flaw)",
           help:
-            "give the program the path of the file with {secret: …}, or store another value with `imagegen secrets set`"
+            "give the program the path of the file with {secret: …}, or store another value with `\(imagegen: .secretsSet)`"
         )
       }
     }

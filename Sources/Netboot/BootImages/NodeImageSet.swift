@@ -145,7 +145,7 @@ public struct NodeImageSet: Sendable {
     switch choice {
     case .published(let kernel, let base, let version):
       if options.kernel != nil {
-        notes.append("arming keeps the published kernel \(version); run `imagegen publish` to change it")
+        notes.append("arming keeps the published kernel \(version); run `\(imagegen: .publish)` to change it")
       }
       return NodeImage(
         kernel: kernel, initrds: [("base", base)], words: [], takesOverlay: true, contents: nil,

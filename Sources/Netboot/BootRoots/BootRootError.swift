@@ -56,7 +56,7 @@ public enum BootRootError: Error, Hashable, Sendable {
     case .unreadable:
       "use the version of imagegen that created it; a new root would not know which machines are installed"
     case .unknownMachine(_, let count, let root):
-      count == 0 ? "run `imagegen boot list --to \(root)` to see the machines" : "use FLEET/NODE"
+      count == 0 ? "run `\(imagegen: .bootList, "--to", root)` to see the machines" : "use FLEET/NODE"
     case .unproved(_, let command): "run `\(command)`"
     }
   }

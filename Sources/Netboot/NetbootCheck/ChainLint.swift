@@ -31,7 +31,7 @@ public enum ChainLint {
         Diagnostic(
           ChainRules.edited, "\(path) differs from what was published",
           at: Span(source: text.source, start: 0, end: 0),
-          help: "run `imagegen publish` for its node again, or with --all"))
+          help: "run `\(imagegen: .publish)` for its node again, or with --all"))
     }
     let server = BootServer(tree, scripts: scripts)
     checkMachines(server.machines, tree, &report)
@@ -57,7 +57,7 @@ public enum ChainLint {
             at: machine.span,
             related: [Label("the first", at: other)],
             help:
-              "assign one of them another address; after a rename, publish the whole fleet; `imagegen boot retire NODE` forgets the old machine"
+              "assign one of them another address; after a rename, publish the whole fleet; `\(imagegen: .bootRetire, "NODE")` forgets the old machine"
           ))
       }
       for mac in machine.macs {
@@ -67,7 +67,7 @@ public enum ChainLint {
               ChainRules.macTwice, "\(mac) already belongs to another machine", at: machine.span,
               related: [Label("the first", at: other)],
               help:
-                "correct the MAC address in one of the two profiles; after a rename, publish the whole fleet, which keeps the machine's history; `imagegen boot retire NODE` forgets the old machine"
+                "correct the MAC address in one of the two profiles; after a rename, publish the whole fleet, which keeps the machine's history; `\(imagegen: .bootRetire, "NODE")` forgets the old machine"
             ))
         }
         var scripts = [tree.script(of: mac)]

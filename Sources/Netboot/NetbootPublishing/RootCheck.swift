@@ -19,7 +19,7 @@ public struct RootCheck {
     guard RootReading.isRoot(path) else {
       throw .usage(
         "\(option.map { "--\($0) " } ?? "")\(path) is not a boot server root",
-        help: "run `imagegen publish --all --to \(path)` to create one")
+        help: "run `\(imagegen: .publish, "--all", "--to", path)` to create one")
     }
     var registry = SourceRegistry()
     tree = try RootReading.read(path, &registry)

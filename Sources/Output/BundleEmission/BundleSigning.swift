@@ -69,7 +69,7 @@ struct ManifestSignatures {
         report.add(
           Diagnostic(
             BundleRules.idleKey, "\(signer.name) cannot sign: the key is unusable", at: nil,
-            help: "run `imagegen secrets --check` to see why"))
+            help: "run `\(imagegen: .secrets, "--check")` to see why"))
       }
     }
     if let taken = signing.taken { take(taken(node.name.value, bundle), signing.others) }
@@ -82,7 +82,7 @@ struct ManifestSignatures {
         Diagnostic(
           BundleRules.unsigned, "the bundles are not signed: the store has no release key", at: nil,
           help:
-            "run `imagegen secrets` for a new fleet, or restore its store, and build again; nodes refuse unsigned bundles"
+            "run `\(imagegen: .secrets)` for a new fleet, or restore its store, and build again; nodes refuse unsigned bundles"
         ))
     }
     if signatures.count > BundleFormat.signatureLimit {

@@ -15,14 +15,14 @@ extension FleetSelection {
     fileprivate func help(_ fleet: Name) -> String {
       switch self {
       case .files:
-        "run `imagegen deploy \(fleet)` to see what would change; without --yes it activates nothing"
+        "run `\(imagegen: .deploy, fleet)` to see what would change; without --yes it activates nothing"
       case .units: "build the system with Nix, and name its directory etc/systemd/system in place of the node"
       case .secrets:
-        "keep them in your flake, for example with sops-nix or agenix; `imagegen deploy \(fleet)` needs none"
+        "keep them in your flake, for example with sops-nix or agenix; `\(imagegen: .deploy, fleet)` needs none"
       case .inputs: "run `nix flake update` in your flake"
       case .installation, .bootFiles:
-        "install the machine from your flake, for example with nixos-anywhere, then run `imagegen deploy \(fleet)`"
-      case .startOrder: "run `imagegen deploy \(fleet) --offline` to see the order of a rollout"
+        "install the machine from your flake, for example with nixos-anywhere, then run `\(imagegen: .deploy, fleet)`"
+      case .startOrder: "run `\(imagegen: .deploy, fleet, "--offline")` to see the order of a rollout"
       case .members:
         "remove the member with the service's own tool, then delete the node from `voters` and from nodes/"
       }

@@ -52,7 +52,7 @@ public enum PublishingError: Error, Hashable, Sendable {
     case .changed: "build again; if it happens again, find out what writes to the file"
     case .notCompressed:
       "use a libzstd with thread support, as distributions ship it, or set release.compression to none"
-    case .secret(.flawed): "run `imagegen secrets --check` to see what is missing"
+    case .secret(.flawed): "run `\(imagegen: .secrets, "--check")` to see what is missing"
     case .secret(let error): error.help
     case .cannotExchange: "use --out with a directory on ext4, xfs, btrfs or tmpfs"
     }

@@ -1,3 +1,4 @@
+internal import Diagnostics
 import FleetModel
 
 /// From nothing to a cluster: secrets, installation, and a start that forms a quorum.
@@ -61,7 +62,7 @@ struct RunbookBringUp {
     let commands = facts.nodes.prefix(RunbookFacts.listLimit).flatMap { node in
       node.deliveries.map(\.reference)
         .filter { $0.declared.flatMap { facts.fleet.secrets[$0] }?.kind.value.isGiven == true }
-        .map { facts.fleet.command(supplying: $0, on: node.name.value) }
+        .map { facts.fleet.command(supplying: $0, on: node.name.value).anywhere }
     }
     guard !commands.isEmpty else { return }
     page.paragraph("Supply the secrets that imagegen does not generate:")

@@ -102,7 +102,7 @@ public struct FleetDeployment: Sendable {
     let nearest = Suggestion.nearest(to: word, in: nodes.prefix(2000).map(\.name.description))
     throw CommandFailure(
       status: .findings, message: "\(fleet.name.value) has no node \(word)",
-      help: nearest.map { "did you mean \($0)?" } ?? "run `\(next.command("list"))` to see its nodes")
+      help: nearest.map { "did you mean \($0)?" } ?? "run `\(next.command(.list))` to see its nodes")
   }
 
   /// The service of a word of the command line.

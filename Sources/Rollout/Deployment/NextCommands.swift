@@ -1,33 +1,31 @@
 internal import Bundles
+public import Diagnostics
 internal import Encodings
 
-/// The commands that messages offer. They keep the operator's directories and decisions, so they work when pasted.
+/// The commands that messages about a fleet offer. They keep the operator's decisions, so they work when pasted.
 public struct NextCommands: Sendable {
-  private let program: [String]
   private let fleet: String
+  private let verb: String
   private let words: [String]
-  private let places: [String]
   private var decisions: [String]
   /// Whether a commit gives the sequence, and not fleet.yaml.
   var isReleaseFromGit = false
 
   /// - Parameters:
-  ///   - program: The words before a verb.
-  ///   - words: The verb that runs now, and what it was asked for.
-  ///   - places: Options that name directories.
+  ///   - verb: The one that runs now.
+  ///   - words: What it was asked for.
   ///   - decisions: Options that every rollout of this fleet needs again, such as waived rules.
-  public init(program: [String], fleet: String, words: [String], places: [String], decisions: [String] = []) {
-    self.program = program
-    (self.fleet, self.words, self.places, self.decisions) = (fleet, words, places, decisions)
+  public init(fleet: String, verb: String, words: [String], decisions: [String] = []) {
+    (self.fleet, self.verb, self.words, self.decisions) = (fleet, verb, words, decisions)
   }
 
   /// The command that runs now.
-  public var again: String { line(words, decisions) }
+  public var again: String { again(words) }
 
   /// The same with this choice in place of any other.
   func choosing(_ choice: DataChoice) -> String {
     let options: [String] = DataChoice.allCases.map { "--" + $0.rawValue }
-    return line(words.filter { !options.contains($0) } + ["--" + choice.rawValue], decisions)
+    return again(words.filter { !options.contains($0) } + ["--" + choice.rawValue])
   }
 
   /// The same without a decision, such as `--without`.
@@ -54,8 +52,8 @@ public struct NextCommands: Sendable {
   /// How an operator gets an earlier release back that the nodes no longer keep.
   var redeployment: String {
     isReleaseFromGit
-      ? "check out the earlier commit, and run `\(command("deploy", "--allow-downgrade"))`"
-      : "restore the earlier profiles, increase release.sequence, and run `\(command("deploy"))`"
+      ? "check out the earlier commit, and run `\(command(.deploy, "--allow-downgrade"))`"
+      : "restore the earlier profiles, increase release.sequence, and run `\(command(.deploy))`"
   }
 
   /// How an old commit is deployed with the secrets of today.
@@ -65,29 +63,29 @@ public struct NextCommands: Sendable {
   }
 
   /// A verb for the whole fleet.
-  public func command(_ verb: String, _ options: String...) -> String {
-    line([verb, fleet] + options, ["deploy", "rollback"].contains(verb) ? decisions : [])
+  public func command(_ verb: OfferedCommand.Verb, _ options: String...) -> String {
+    line(verb, [fleet] + options, [.deploy, .rollback].contains(verb) ? decisions : [])
   }
 
-  func remove(_ node: String) -> String { line(["remove", "\(fleet)/\(node)"]) }
+  func remove(_ node: String) -> String { line(.remove, ["\(fleet)/\(node)"]) }
 
-  func eject(_ node: String) -> String { line(["eject", "\(fleet)/\(node)"]) }
+  func eject(_ node: String) -> String { line(.eject, ["\(fleet)/\(node)"]) }
 
-  func restart(_ service: String) -> String { line(["restart", service, fleet], decisions) }
+  func restart(_ service: String) -> String { line(.restart, [service, fleet], decisions) }
 
-  func restore(_ secret: String) -> String { line(["secrets", "restore", "\(fleet)/\(secret)"], decisions) }
+  func restore(_ secret: String) -> String { line(.secretsRestore, ["\(fleet)/\(secret)"], decisions) }
 
-  func recover(_ secret: String) -> String { line(["secrets", "recover", "\(fleet)/\(secret)"], absences) }
+  func recover(_ secret: String) -> String { line(.secretsRecover, ["\(fleet)/\(secret)"], absences) }
 
   func rename(_ secret: String, to name: String) -> String {
-    line(["secrets", "rename", "\(fleet)/\(secret)", name])
+    line(.secretsRename, ["\(fleet)/\(secret)", name])
   }
 
   /// Replaces the keys that former operators know.
-  public var rekey: String { line(["secrets", "rekey", fleet]) }
+  public var rekey: String { line(.secretsRekey, [fleet]) }
 
   /// Has the nodes trust a new store.
-  public var adoptNodes: String { line(["secrets", "adopt", fleet], absences) }
+  public var adoptNodes: String { line(.secretsAdopt, [fleet], absences) }
 
   /// The only decisions that a command without steps reads.
   private var absences: [String] {
@@ -95,21 +93,21 @@ public struct NextCommands: Sendable {
   }
 
   /// Runs a shell command on a node.
-  func run(_ command: String, on node: String) -> String { line(["run", "\(fleet)/\(node)", "-c", command]) }
+  func run(_ command: String, on node: String) -> String { line(.run, ["\(fleet)/\(node)", "-c", command]) }
 
   /// Unlike journalctl(1), it blanks secrets.
-  func logs(of unit: String, on node: String) -> String { line(["logs", unit, "\(fleet)/\(node)"]) }
+  func logs(of unit: String, on node: String) -> String { line(.logs, [unit, "\(fleet)/\(node)"]) }
 
   /// With a placeholder for the new disk.
-  func replaceDisk(on node: String) -> String { line(["disk", "replace", "\(fleet)/\(node)", "DISK"]) }
+  func replaceDisk(on node: String) -> String { line(.diskReplace, ["\(fleet)/\(node)", "DISK"]) }
 
-  /// Another command of the tool, with the operator's directories.
-  func placed(_ command: String) -> String { ([command] + places.map(shellWord)).joined(separator: " ") }
+  private func again(_ words: [String]) -> String {
+    var words: [String] = words
+    words.insert(contentsOf: decisions, at: words.firstIndex(of: "--") ?? words.endIndex)
+    return OfferedCommand(typed: verb, words.map(shellWord)).description
+  }
 
-  private func line(_ words: [String], _ decisions: [String] = []) -> String {
-    let end = words.firstIndex(of: "--") ?? words.endIndex
-    var words = words
-    words.insert(contentsOf: decisions + places, at: end)
-    return (program + words).map(shellWord).joined(separator: " ")
+  private func line(_ verb: OfferedCommand.Verb, _ words: [String], _ decisions: [String] = []) -> String {
+    OfferedCommand(verb, (words + decisions).map(shellWord)).description
   }
 }

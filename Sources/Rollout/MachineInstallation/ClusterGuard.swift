@@ -27,7 +27,7 @@ struct ClusterGuard {
       if !isFormed, wasInstalled, group.voters.contains(where: { others.answering.contains($0.value) }) {
         return Objection(
           "was installed before, and would start a second cluster beside the running voters of \(group.name.value)",
-          "set `formed: true` in fleet.yaml, then run `imagegen remove FLEET/\(node)`")
+          "set `formed: true` in fleet.yaml, then run `\(imagegen: .remove, "FLEET/\(node)")`")
       }
     }
     return nil

@@ -97,7 +97,8 @@ public struct FleetInstallation: Sendable {
     guard !node.machineDisks.isEmpty else {
       return [
         Objection(
-          "has no disk in its profile", "add `disk`, or update the running machine with `imagegen deploy`")
+          "has no disk in its profile",
+          "add `disk`, or update the running machine with `\(imagegen: .deploy)`")
       ]
     }
     if let objection = cluster.objection(to: name, wasInstalled: false) { return [objection] }
@@ -136,7 +137,7 @@ public struct FleetInstallation: Sendable {
       return [
         Objection(
           "runs an installed system, which imagegen cannot replace",
-          "correct the profile, or update the machine with `imagegen deploy`")
+          "correct the profile, or update the machine with `\(imagegen: .deploy)`")
       ]
     }
     report.merge(portable.warnings(with: request.root))

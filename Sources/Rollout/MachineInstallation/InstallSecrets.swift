@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import FleetModel
 internal import Host
 internal import SecretStore
@@ -51,7 +52,7 @@ struct InstallSecrets {
       return try SecretSource(reference, of: node.name.value)?.read(from: store)
     } catch {
       throw Objection(
-        "cannot get its secrets: \(error.message)", error.help ?? "run `imagegen secrets --check`")
+        "cannot get its secrets: \(error.message)", error.help ?? "run `\(imagegen: .secrets, "--check")`")
     }
   }
 

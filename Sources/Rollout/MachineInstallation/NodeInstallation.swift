@@ -33,7 +33,7 @@ struct NodeInstallation: Sendable {
   private func installDebian() async throws(Objection) {
     try await sendPassphrases()
     pin()
-    let progress: String = machine.hasServer ? "`imagegen boot list --to DIR`" : "its console"
+    let progress: String = machine.hasServer ? "`\(imagegen: .bootList, "--to", "DIR")`" : "its console"
     tell("has what it needs and installs Debian by itself; \(progress) shows how far it is")
   }
 
@@ -60,7 +60,8 @@ struct NodeInstallation: Sendable {
       }
     } catch {
       tell(
-        "its host key is not pinned: \(error.message); `imagegen deploy \(node.fleet)` shows how to pin it")
+        "its host key is not pinned: \(error.message); `\(imagegen: .deploy, node.fleet)` shows how to pin it"
+      )
     }
   }
 
@@ -96,7 +97,7 @@ struct NodeInstallation: Sendable {
     try await nixosAnywhere(["reboot"])
     tell(
       system == .installer
-        ? "is installed; if a boot server knows it, run `imagegen boot installed`" : "is installed")
+        ? "is installed; if a boot server knows it, run `\(imagegen: .bootInstalled)`" : "is installed")
   }
 
   /// Runs phases of `install.json` within their time limits.

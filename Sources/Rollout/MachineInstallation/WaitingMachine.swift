@@ -1,4 +1,5 @@
 internal import Deployment
+internal import Diagnostics
 internal import FleetModel
 internal import Host
 internal import NodeConnections
@@ -50,8 +51,8 @@ struct WaitingMachine: Sendable {
   func objection(to node: Node, wiped: [String], hasKexec: Bool) -> Objection? {
     let arm: String =
       hasServer
-      ? "run `imagegen boot arm \(node.name.value) --to DIR`, and let the machine boot from the network"
-      : "run `imagegen image \(node.name.value) --format iso`, and let the machine boot the new image"
+      ? "run `\(imagegen: .bootArm, node.name.value, "--to", "DIR")`, and let the machine boot from the network"
+      : "run `\(imagegen: .image, node.name.value, "--format", "iso")`, and let the machine boot the new image"
     switch system {
     case .running: return Objection("runs an installed system", arm)
     case .carried: return nil
@@ -76,7 +77,7 @@ struct WaitingMachine: Sendable {
       if case let reasons = facts["refusal"], !reasons.isEmpty {
         return Objection(
           "refuses the wipe: " + reasons.joined(separator: "; "),
-          "correct that, " + (hasServer ? "run `imagegen boot disarm` if the node is armed, " : "") + arm)
+          "correct that, " + (hasServer ? "run `\(imagegen: .bootDisarm)` if the node is armed, " : "") + arm)
       }
       guard facts["order"] == ["same"] else {
         return Objection("has an order that its boot server does not confirm", arm)

@@ -18,7 +18,7 @@ package struct Obstacle: Error {
     guard architecture.value != .x86_64 else { return nil }
     self.init(
       "it is \(architecture.value.rawValue), and imagegen makes Debian only for x86_64", architecture.span,
-      "create it from a cloud's image with `outputs+: [cloud-init]`, then run `imagegen deploy`")
+      "create it from a cloud's image with `outputs+: [cloud-init]`, then run `\(imagegen: .deploy)`")
   }
 
   static func all(_ node: Node, _ request: DiskRequest, _ plan: DiskPlan) -> [Obstacle] {

@@ -48,13 +48,13 @@ public struct ISOImage {
       "its console shows the host key: IMAGEGEN-HOSTKEY \(node.name.value)=SHA256:…",
     ]
     if node.disk?.passphrases.isEmpty == false {
-      steps.append("type the disk's passphrase there, or run `imagegen install \(name) \(pin)`")
+      steps.append("type the disk's passphrase there, or run `\(imagegen: .install, name, pin)`")
     }
     return steps + [
       "remove it when the machine restarts",
       hasRelease
-        ? "it installs its release by itself; later, deploy with the key that its console shows: `imagegen deploy \(name) \(pin)`"
-        : "after its restart, run `imagegen deploy \(name) \(pin) --yes`",
+        ? "it installs its release by itself; later, deploy with the key that its console shows: `\(imagegen: .deploy, name, pin)`"
+        : "after its restart, run `\(imagegen: .deploy, name, pin, "--yes")`",
     ]
   }
 

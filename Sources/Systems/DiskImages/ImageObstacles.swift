@@ -19,7 +19,7 @@ extension Obstacle {
       // disko's image builder renames the disks, which the disk guard refuses.
       self.init(
         "it runs NixOS, and imagegen makes only images of Debian", node.target.system.span,
-        "start the machine with any Linux, and run `imagegen install \(node.identity)`")
+        "start the machine with any Linux, and run `\(imagegen: .install, node.identity)`")
     } else {
       self.init(architectureOf: node)
     }
@@ -30,7 +30,7 @@ extension Obstacle {
     var found: [Obstacle] = []
     func add(_ reason: String, _ span: Span?) {
       guard !found.contains(where: { $0.reason == reason }) else { return }
-      let help: String = "run `imagegen image \(node.identity) --format iso`, and install from that"
+      let help: String = "run `\(imagegen: .image, node.identity, "--format", "iso")`, and install from that"
       found.append(Obstacle(reason, span ?? request.layout.span, help))
     }
     if !plan.arrays.isEmpty { add("only a running kernel can create RAID arrays", nil) }

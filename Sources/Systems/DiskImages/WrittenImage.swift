@@ -62,7 +62,7 @@ public struct WrittenImage: Sendable {
 
   /// What the operator runs once the console has shown the host key.
   public var deploy: String {
-    "imagegen deploy \(node.identity) --pin \(node.name.value)=SHA256:… --yes"
+    "\(imagegen: .deploy, node.identity, "--pin", "\(node.name.value)=SHA256:…", "--yes")"
   }
 
   /// The commands, with comments for a shell.

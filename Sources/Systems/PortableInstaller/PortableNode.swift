@@ -39,7 +39,7 @@ public struct PortableNode: Sendable {
   private static func examine(_ node: Node) -> (DebianSystem?, [Obstacle]) {
     guard !node.target.isNixOS else {
       let help: String =
-        "start NixOS's own installer, then run `imagegen install \(node.identity) --wipe SERIAL`"
+        "start NixOS's own installer, then run `\(imagegen: .install, node.identity, "--wipe", "SERIAL")`"
       return (
         nil, [Obstacle("it runs NixOS, and this installer makes Debian", node.target.system.span, help)]
       )

@@ -55,7 +55,7 @@ public struct DebianRoot: Sendable {
         case "build-suite":
           (
             "was built without \(suite): this host cannot reach \(url)",
-            "set `mirrors.security` to a mirror of it, or run `imagegen upgrade \(node.identity)` once the node runs"
+            "set `mirrors.security` to a mirror of it, or run `\(imagegen: .upgrade, node.identity)` once the node runs"
           )
         case "repository":
           (

@@ -30,7 +30,7 @@ public struct FirstReleases: Sendable {
             "\(node.name.value) gets no services with Debian: \(node.fleet) has no release key",
             at: node.name.span,
             help:
-              "run `imagegen secrets \(node.fleet)` for a new fleet, or restore its store; then run this again",
+              "run `\(imagegen: .secrets, node.fleet)` for a new fleet, or restore its store; then run this again",
             node: node.name.value.description))
       }
     }
@@ -67,7 +67,7 @@ public struct FirstReleases: Sendable {
       if let first = built.report.errors.diagnostics.first {
         throw CommandFailure(
           status: .findings, message: "cannot build the first release: \(first.message)",
-          help: "run `imagegen build \(part.context.fleet.name.value)` to see all errors")
+          help: "run `\(imagegen: .build, part.context.fleet.name.value)` to see all errors")
       }
     }
     var bundles: [String: [UInt8]] = [:]

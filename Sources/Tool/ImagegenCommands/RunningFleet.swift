@@ -10,7 +10,7 @@ internal import Profiles
 internal import SecretStore
 
 extension Session {
-  /// The commands that messages about a fleet offer, with the directories that were given to this one.
+  /// The commands that messages about a fleet offer.
   ///
   /// - Parameters:
   ///   - verb: The present name of this command, if it was typed in a former way.
@@ -19,13 +19,8 @@ extension Session {
   func nextCommands(
     _ part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [String] = []
   ) -> NextCommands {
-    // What was given for a file may be the key itself.
-    let identities: [String] = arguments.flag("identity") ? arguments.values("identity") : []
-    let files: [String] = identities.filter { !KeyText.mayBeValue($0) || (try? HostFile.status($0)) != nil }
-    return NextCommands(
-      program: offers.program, fleet: part.context.fleet.name.value.description,
-      words: (verb ?? arguments.verb).split(separator: " ").map(String.init) + words,
-      places: arguments.words(of: "profiles", "out", "secrets") + files.flatMap { ["--identity", $0] },
+    NextCommands(
+      fleet: part.context.fleet.name.value.description, verb: verb ?? arguments.verb, words: words,
       decisions: decisions)
   }
 

@@ -71,7 +71,6 @@ struct Session {
   var places: ProjectPlaces {
     ProjectPlaces(project: project, profiles: profiles, secrets: place("secrets"), out: place("out"))
   }
-  var offers: OfferedCommands { OfferedCommands(arguments) }
   var isQuiet: Bool { arguments.flag("quiet") }
 
   private func place(_ option: String) -> String {
@@ -100,7 +99,7 @@ struct Session {
     let format = other ?? format
     let map = Self.sources(sources, known: known)
     let text = DiagnosticRenderer.render(
-      offers.adapted(report), command: arguments.verb, format: format, sources: map, color: color,
+      report, command: arguments.verb, format: format, sources: map, color: color,
       isFitted: isFitted && HostTerminal.isTerminal(.standardError),
       rules: RuleCatalogue.all,
       version: ToolTable.version, summary: summary, members: members)
@@ -118,6 +117,6 @@ struct Session {
 
   /// Tells a person what is going on, unless they asked for quiet or a machine listens.
   func tell(_ text: String) {
-    if !isQuiet, format == .text { Console.say(offers.adapted(text) + "\n") }
+    if !isQuiet, format == .text { Console.say(text + "\n") }
   }
 }

@@ -129,7 +129,7 @@ struct StoreSession {
 
   /// Says what something costs, and returns if --yes or the person at the terminal accepts that.
   func confirm(_ costs: String, _ question: String) throws(CommandFailure) {
-    Console.say(session.offers.adapted(costs) + "\n")
+    Console.say(costs + "\n")
     guard !session.arguments.flag("yes"), !Console.agrees(question) else { return }
     throw CommandFailure(
       status: .findings, message: "nothing was changed", help: "add --yes if you accept this")

@@ -33,16 +33,13 @@ public enum Tool {
       Console.say(message)
       return ExitStatus.usage.rawValue
     case .run(let arguments):
+      OfferedCommand.settle(beside: arguments)
       do throws(CommandFailure) {
         let session = try Session(arguments)
         if arguments.under != nil || Session.lab != nil { try LabCommand.admit(session) }
         return try await session.command.run(session)
       } catch {
-        let failure: CommandFailure = CommandFailure(
-          status: error.status, message: error.message,
-          help: error.help.map(OfferedCommands(arguments).adapted))
-        return WrittenFailure(command: arguments.verb, failure).tell(
-          asJSON: arguments.printedFormat == "json")
+        return WrittenFailure(command: arguments.verb, error).tell(asJSON: arguments.printedFormat == "json")
       }
     }
   }

@@ -22,7 +22,7 @@ enum BuiltImage {
       return Report(
         Diagnostic(
           ShippingRules.unfitImage, "the kept copy of \(step.subject) \(error.message)", at: step.output.span,
-          help: "run `imagegen build --rebuild`"))
+          help: "run `\(imagegen: .build, "--rebuild")`"))
     }
     container.image = Container.Image(id: SHA256.digest(of: layout.configuration), user: layout.user)
     service.kind = .container(container)

@@ -177,7 +177,7 @@ public final class BuiltOutputs: Sendable {
       if case .registry? = step.image {
         throw Diagnostic(
           ShippingRules.notBuilt, "\(step.subject) has not been fetched", at: step.output.span,
-          help: "run `imagegen build`; `deploy` does that too")
+          help: "run `\(imagegen: .build)`; `deploy` does that too")
       }
       if case .archive(let path)? = step.image {
         // ImageInspection has reported a path that cannot be looked at.
@@ -186,14 +186,14 @@ public final class BuiltOutputs: Sendable {
           ShippingRules.notBuilt, "\(step.subject) \(exists ? "has not been read" : "does not exist")",
           at: step.output.span,
           help: exists
-            ? "run `imagegen build`; `deploy` does that too"
+            ? "run `\(imagegen: .build)`; `deploy` does that too"
             : "write it with `podman save` or `docker save`, or correct the path")
       }
       let isOld: Bool = (try? HostFile.list(placed.directory))?.contains { !$0.name.hasPrefix(".") } == true
       throw Diagnostic(
         ShippingRules.notBuilt,
         "\(step.subject) \(isOld ? "is older than its source" : "has not been built")",
-        at: step.output.span, help: "run `imagegen build`; `deploy` does that too")
+        at: step.output.span, help: "run `\(imagegen: .build)`; `deploy` does that too")
     }
     let key: String = ([placed.place, "\(status.inode)"] + step.excluded).joined(separator: "\0")
     // Under the lock: other nodes would only read the same meanwhile.
@@ -232,7 +232,7 @@ public final class BuiltOutputs: Sendable {
     throw ShippingFlaw(
       ShippingRules.secret,
       isDirectory ? "has \(first.file.name), \(first.secret ?? "")" : "is \(first.secret ?? "")",
-      help: "keep secrets in the store, with `imagegen secrets set NAME`"
+      help: "keep secrets in the store, with `\(imagegen: .secretsSet, "NAME")`"
         + (isDirectory ? "; add what is not needed to `exclude`: \(secrets.map(\.file.name).abridged())" : "")
     )
   }

@@ -77,7 +77,7 @@ struct SourceFiles {
         return ShippingFlaw(
           ShippingRules.secret, "\(subject) \(secret)",
           help:
-            "store the secret with `imagegen secrets set NAME`, run `git rm --cached \(file)` and add the file to .gitignore"
+            "store the secret with `\(imagegen: .secretsSet, "NAME")`, run `git rm --cached \(file)` and add the file to .gitignore"
             + (isDirectory ? "; or add \(found.file.name) to the program's `exclude`" : ""))
       }
       guard found.isPointer else { return nil }

@@ -35,7 +35,8 @@ extension NodeSettings {
           "\(name.value) is a \(kind.rawValue), and "
             + (kind == .password ? "NixOS takes only a hash" : "not a password or a hash"),
           at: name.span, related: secret.kind.span.map { [Label("it is declared here", at: $0)] } ?? [],
-          help: "use a secret of kind given, and store the output of `mkpasswd` with `imagegen secrets set`"))
+          help:
+            "use a secret of kind given, and store the output of `mkpasswd` with `\(imagegen: .secretsSet)`"))
     }
     node.access.consolePassword = ConsolePassword(
       kind == .given ? .givenHash(name) : .generated(name), path: path)

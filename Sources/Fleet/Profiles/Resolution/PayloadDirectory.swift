@@ -148,7 +148,7 @@ enum PayloadDirectory {
       found.secret.map {
         ShippingFlaw(
           ShippingRules.privateFile, "has \(found.file.name), \($0), which every user on the node can read",
-          help: "move it out of the directory, and store the secret with `imagegen secrets set NAME`")
+          help: "move it out of the directory, and declare the secret among the fleet's `secrets`")
       }
     }
     if others.count < files.count {

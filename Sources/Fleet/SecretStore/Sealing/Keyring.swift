@@ -87,12 +87,12 @@ public final class Keyring: Sendable {
             : "no operator has the identity \(tried)"),
         help:
           "name your private key with --identity FILE, or set $\(Self.keyVariable); for access, send your public key "
-          + "to an operator (\(names)), who runs `imagegen operators add`")
+          + "to an operator (\(names)), who runs `\(imagegen: .operatorsAdd)`")
     }
     guard keys[current.id] != nil else {
       throw Self.locked(
         "operator \(caller.name) does not have the current key of \(directory.path)",
-        help: "ask another operator to run `imagegen secrets`, and to push the result")
+        help: "ask another operator to run `\(imagegen: .secrets)`, and to push the result")
     }
     return keys
   }
@@ -111,7 +111,7 @@ public final class Keyring: Sendable {
     throw Self.locked(
       "$\(Self.keyVariable) \(cause)",
       help:
-        "set it to what `imagegen operators key` prints; an operator's own key belongs into $IMAGEGEN_IDENTITY"
+        "set it to what `\(imagegen: .operatorsKey)` prints; an operator's own key belongs into $IMAGEGEN_IDENTITY"
     )
   }
 

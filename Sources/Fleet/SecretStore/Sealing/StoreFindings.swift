@@ -47,7 +47,7 @@ private struct StoreCheck {
   var report = Report()
 
   private var mend: String {
-    "run `imagegen secrets \(fleet.name.value)` as an operator, and commit the result"
+    "run `\(imagegen: .secrets, fleet.name.value)` as an operator, and commit the result"
   }
 
   mutating func lookAtOperators() throws(HostError) {
@@ -61,7 +61,7 @@ private struct StoreCheck {
       guard let grant = person.grant else {
         add(
           StoreRules.operatorWithoutKey, "\(path) gives no access: no operator has added it",
-          help: "delete it; if you know whose key it is, run `imagegen operators add \(person.name) \(path)`")
+          help: "delete it; if you know whose key it is, run `\(imagegen: .operatorsAdd, person.name, path)`")
         continue
       }
       if grant.key != key.id {
@@ -109,7 +109,7 @@ private struct StoreCheck {
         add(
           StoreRules.plainFile, "\(store.path)/\(file) is not used, as \(file.name).age exists",
           help:
-            "run `imagegen secrets \(fleet.name.value)`, which deletes it if both have the same value; if it stays, "
+            "run `\(imagegen: .secrets, fleet.name.value)`, which deletes it if both have the same value; if it stays, "
             + "move it out of the store")
       }
     }

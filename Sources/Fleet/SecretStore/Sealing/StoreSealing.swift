@@ -1,4 +1,5 @@
 internal import Age
+internal import Diagnostics
 public import FleetModel
 internal import Host
 
@@ -39,12 +40,12 @@ public struct StoreSealing {
       guard operators.current.contains(where: { $0.key != person.key }) else {
         throw .refused(
           "\(name) is the last operator of \(store.path): nobody could open it",
-          help: "run `imagegen operators add NAME PUBLIC-KEY-FILE` for another one first")
+          help: "run `\(imagegen: .operatorsAdd, "NAME", "PUBLIC-KEY-FILE")` for another one first")
       }
       try person.removed.write(to: directory)
     } else if !operators.former.contains(where: { $0.name == name }) {
       throw .refused(
-        "\(store.path) has no operator \(name)", help: "run `imagegen operators list` to see them")
+        "\(store.path) has no operator \(name)", help: "run `\(imagegen: .operatorsList)` to see them")
     }
     try settle()
   }
@@ -111,7 +112,7 @@ public struct StoreSealing {
         throw .refused(
           "your keys cannot confirm that an operator has added \(path)",
           help:
-            "look at its history in git; if the key is right, run `imagegen operators add \(stranger.name) \(path)`"
+            "look at its history in git; if the key is right, run `\(imagegen: .operatorsAdd, stranger.name, path)`"
         )
       }
       if !leaving.isEmpty {
@@ -120,7 +121,7 @@ public struct StoreSealing {
         keys[current.id] = key
         store.keyring.remember(keys, of: directory)
         notes.append(
-          "the store has a new key: set $\(Keyring.keyVariable) in CI to what `imagegen operators key` prints"
+          "the store has a new key: set $\(Keyring.keyVariable) in CI to what `\(imagegen: .operatorsKey)` prints"
         )
       }
       for var person in leaving {

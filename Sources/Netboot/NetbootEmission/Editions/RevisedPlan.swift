@@ -55,7 +55,7 @@ public struct RevisedPlan: Sendable {
     for fleet in Set(plan.machines.map(\.fleet)).subtracting(edition.wholeFleets).sorted()
     where edition.isEverything && !rights.isLimited {
       notes.append(
-        "\(fleet) has no profiles here and is still served; to remove it, run `imagegen boot retire \(fleet) --to \(root)`"
+        "\(fleet) has no profiles here and is still served; to remove it, run `\(imagegen: .bootRetire, fleet, "--to", root)`"
       )
     }
   }
@@ -92,7 +92,7 @@ public struct RevisedPlan: Sendable {
     guard machine.history.isInstalled else { return "\(name) is retired: \(cause)\(order)" }
     return
       "\(name) is no longer published: \(cause)\(order); it boots from its disk, and counts as installed "
-      + "until `imagegen boot retire \(name) --to \(root)`"
+      + "until `\(imagegen: .bootRetire, name, "--to", root)`"
   }
 
   private mutating func putSettings(of edition: Edition) {
@@ -134,7 +134,7 @@ public struct RevisedPlan: Sendable {
       status: .findings,
       message:
         "nothing was armed: the state of \(waiting.keys.sorted().joined(separator: ", ")) has changed meanwhile",
-      help: "look at `imagegen boot list --to \(root)`, and then run the command again")
+      help: "look at `\(imagegen: .bootList, "--to", root)`, and then run the command again")
   }
 
   /// Refuses settings that some machines could not boot with, and notes what the servers have to read again.

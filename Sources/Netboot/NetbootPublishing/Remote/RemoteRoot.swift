@@ -64,7 +64,7 @@ struct RemoteRoot: RootAccess {
       guard let file = files[path] else {
         throw CommandFailure(
           status: .environment, message: "\(name) has lost a file that these nodes were published with",
-          help: "run `imagegen publish --all --to \(shellWord(name))`, and then this command again")
+          help: "run `\(imagegen: .publish, "--all", "--to", shellWord(name))`, and then this command again")
       }
       bytes += file.bytes
     }
@@ -108,7 +108,7 @@ struct RemoteRoot: RootAccess {
     let help: String =
       switch answer.status {
       case _ where changes:
-        "the root has either all of the change or none; look at `imagegen boot list --to \(shellWord(name))`"
+        "the root has either all of the change or none; look at `\(imagegen: .bootList, "--to", shellWord(name))`"
       case 2, 126, 127:
         "install imagegen 0.4.0 or later on that host, in the PATH of an ssh command, and check the key's forced command"
       default: "nothing was changed; see that `ssh \(shellWord(host))` logs in, and run the command again"

@@ -38,7 +38,7 @@ public struct LocalRoot: RootAccess {
     CommandFailure(
       status: .findings, message: "\(name) is not a boot server root",
       help:
-        "correct --to (HOST:DIR for another host), or run `imagegen publish --all --to \(name)` to create one"
+        "correct --to (HOST:DIR for another host), or run `\(imagegen: .publish, "--all", "--to", name)` to create one"
     )
   }
 
@@ -170,7 +170,7 @@ public struct LocalRoot: RootAccess {
     guard !missing.isEmpty else { return }
     throw .unproved(
       missing.map { "\($0.identity) with \($1)" },
-      command: "imagegen prove \(missing.map(\.0.identity).joined(separator: " ")) --to \(shellWord(path))")
+      command: OfferedCommand(.prove, missing.map(\.0.identity) + ["--to", shellWord(path)]).description)
   }
 }
 

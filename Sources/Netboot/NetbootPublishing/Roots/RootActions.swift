@@ -73,7 +73,7 @@ extension LocalRoot {
         plan.machines[index].holdInImage()
         notes.append(
           "\(machine.identity) had no order, and now boots the image in place of its disk; "
-            + "to undo that, run `imagegen boot installed \(machine.identity) --to \(name)`")
+            + "to undo that, run `\(imagegen: .bootInstalled, machine.identity, "--to", name)`")
       } else if machine.order?.isClaimed == true {
         notes.append("\(machine.identity) has begun its installation, so its former system is gone")
       }

@@ -35,7 +35,7 @@ extension Session {
     guard let verb = begun?.kind.rawValue, verb != kind?.rawValue else { return }
     throw Refusal(
       .layout, "`\(verb)` has begun on this node, and was interrupted",
-      help: "finish it with `imagegen \(verb) NODE`, or with `imagegen-install \(verb)` on the node")
+      help: "finish it with imagegen's `\(verb)`, or with `imagegen-install \(verb)` on the node")
   }
 
   func depart(_ kind: DeparturePlan.Kind) throws(Refusal) -> ExitCode {
@@ -70,7 +70,7 @@ extension Session {
       guard ["activating", "failed"].contains(activation.manager.state(unit.name)) else { continue }
       throw Refusal(
         .units, "\(unit.name) has not succeeded yet, and needs this program",
-        help: "run `imagegen logs \(unit.name)` to see why")
+        help: "see why in the `logs` of \(unit.name)")
     }
     return release
   }

@@ -122,7 +122,7 @@ public struct SecretOmissions: Sendable {
       if case .variables = file.reference { continue }
       // A secret that has existed is to be found again, not replaced.
       guard file.record == nil else { continue }
-      let command: String = fleet.command(supplying: file.reference, on: secrets.node)
+      let command: String = fleet.command(supplying: file.reference, on: secrets.node).description
       if file.reference.declared.flatMap({ fleet.secrets[$0] })?.kind.value.isGiven == true {
         commands.insert(command)
       } else {

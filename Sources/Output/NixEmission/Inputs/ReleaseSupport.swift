@@ -26,7 +26,7 @@ public struct ReleaseSupport {
     return report(
       on: release, at: place ?? fleet.name.span,
       help:
-        "\(edit), run `imagegen pin \(name) --input nixpkgs`, then `imagegen deploy \(name) --reboot needed`; "
+        "\(edit), run `imagegen pin \(name) --input nixpkgs`, then `\(imagegen: .deploy, name, "--reboot", "needed")`; "
         + "do not change `target.nixos`, the state version")
   }
 

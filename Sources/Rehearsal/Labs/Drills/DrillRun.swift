@@ -22,7 +22,7 @@ public struct DrillRun {
     if let missing = nodes.first(where: { !hosts.contains($0.name.value) }) {
       throw CommandFailure(
         status: .findings, message: "a drill needs the whole fleet, and \(missing.name.value) has no host",
-        help: "run `imagegen lab up \(fleet.name.value)`")
+        help: "run `\(imagegen: .labUp, fleet.name.value)`")
     }
     self.fleet = DrilledFleet(
       lab: lab, fleet: fleet, nodes: nodes, program: [try OwnProgram.path(), "--profiles", profiles])
@@ -146,7 +146,7 @@ public struct DrillRun {
   private static func notReady(_ reason: String) -> CommandFailure {
     CommandFailure(
       status: .findings, message: "the fleet does not run in the lab: \(reason)",
-      help: "run `imagegen lab deploy` and `imagegen lab logs` to see why")
+      help: "run `\(imagegen: .deploy)` and `\(imagegen: .logs)` to see why")
   }
 }
 

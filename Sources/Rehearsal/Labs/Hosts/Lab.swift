@@ -34,7 +34,7 @@ public struct Lab: Sendable {
   @discardableResult
   public func requireUp() throws(CommandFailure) -> String {
     if let fleet { return fleet }
-    throw CommandFailure(status: .findings, message: "the lab is not up", help: "run `imagegen lab up`")
+    throw CommandFailure(status: .findings, message: "the lab is not up", help: "run `\(imagegen: .labUp)`")
   }
 
   /// The hosts that words such as `NODE` or `FLEET/NODE` name.
@@ -127,7 +127,7 @@ public struct Lab: Sendable {
     let lines: [Substring] = String(decoding: result.errors, as: UTF8.self).split(separator: "\n")
     throw CommandFailure(
       status: .environment, message: "cannot \(action): \(lines.first ?? "status \(result.status)")",
-      help: help ?? "run `imagegen lab down`, and see what the lab needs in docs/operating/lab.md")
+      help: help ?? "run `\(imagegen: .labDown)`, and see what the lab needs in docs/operating/lab.md")
   }
 
   /// A file of the directory; `nil` if it is missing.

@@ -27,6 +27,6 @@ extension Lab {
   /// Also of a lab whose start or whose keeper was killed.
   func stop() throws(CommandFailure) {
     guard text(of: "cgroup") != nil else { return }
-    try call("stop", toDo: "end the lab", help: "run `imagegen lab down` as the user who has started it")
+    try call("stop", toDo: "end the lab", help: "run `\(imagegen: .labDown)` as the user who has started it")
   }
 }

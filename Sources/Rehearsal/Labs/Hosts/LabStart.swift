@@ -82,7 +82,7 @@ public struct LabStart {
     let running: String? = lab.fleet
     if let running, running != fleet.name.value.description {
       throw refusal(
-        "the lab is up with the fleet \(running)", "run `imagegen lab down`, or use another --out")
+        "the lab is up with the fleet \(running)", "run `\(imagegen: .labDown)`, or use another --out")
     }
     let present: [Name] = running == nil ? [] : lab.hosts
     guard Set(present + plans.map(\.name)).count <= Self.hostLimit else {
@@ -95,13 +95,13 @@ public struct LabStart {
       {
         throw refusal(
           "\(plan.name) is \(old) in the lab, but \(plan.summary) in the profiles",
-          "run `imagegen lab down \(plan.name)`, which deletes the host, and then this command again")
+          "run `\(imagegen: .labDown, plan.name)`, which deletes the host, and then this command again")
       }
       for address in plan.node.addresses.map(\.address.value.description) {
         guard let other = owners.updateValue(plan.name, forKey: address), other != plan.name else { continue }
         throw refusal(
           "\(other) and \(plan.name) both have \(address), and a lab has one network",
-          "give only one of them a host; `imagegen lab down NODE` deletes one")
+          "give only one of them a host; `\(imagegen: .labDown, "NODE")` deletes one")
       }
     }
     return running != nil
@@ -151,7 +151,7 @@ public struct LabStart {
           help: "check the names after --package")
       }
       if !lacking.isEmpty {
-        tell("note: cannot fetch \(lacking.joined(separator: ", ")); `imagegen lab up` tries again")
+        tell("note: cannot fetch \(lacking.joined(separator: ", ")); `\(imagegen: .labUp)` tries again")
       }
       paths[plan.name] = path
     }
@@ -203,6 +203,7 @@ public struct LabStart {
   private func makeKey(_ name: String) throws(CommandFailure) {
     try DownloadCache.run(
       ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "lab", "-f", "./" + name], in: lab.directory,
-      failure: "cannot make a key for the lab", help: "run `imagegen lab down`, and then this command again")
+      failure: "cannot make a key for the lab",
+      help: "run `\(imagegen: .labDown)`, and then this command again")
   }
 }

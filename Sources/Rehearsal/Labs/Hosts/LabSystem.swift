@@ -32,7 +32,7 @@ struct LabSystem: Hashable {
       throw refusal(
         "runs NixOS, which a lab cannot: its hosts have no disks and no boot loader",
         node.ownConfiguration == nil
-          ? "run `imagegen build \(node.fleet)/\(name)`, and start a virtual machine with vm/launch in its results"
+          ? "run `\(imagegen: .build, "\(node.fleet)/\(name)")`, and start a virtual machine with vm/launch in its results"
           : "start a virtual machine of your flake with `nixos-rebuild build-vm`")
     }
     guard let known = node.target.known, let apt = known.apt else {

@@ -68,7 +68,7 @@ public struct BootTrials: Sendable {
       guard RootReading.isRoot(path) else {
         throw .usage(
           "--from \(path) is not a boot server root",
-          help: "run `imagegen publish --all --to \(path)` to create one")
+          help: "run `\(imagegen: .publish, "--all", "--to", path)` to create one")
       }
       do throws(HostError) {
         let root = try ServedRoot(path)
@@ -130,17 +130,18 @@ public struct BootTrials: Sendable {
         message:
           "\(name) is \(architecture.rawValue), and prove boots only \(TrialMachine.architecture.rawValue)",
         help:
-          "run `imagegen build \(node.identity)`, and start a virtual machine with vm/launch in its results")
+          "run `\(imagegen: .build, node.identity)`, and start a virtual machine with vm/launch in its results"
+      )
     }
     guard let machine = plan.machines.first(where: { $0.node == name && $0.fleet == node.fleet }) else {
       throw CommandFailure(
         status: .findings, message: "node \(name) is not published in this root",
-        help: "run `imagegen publish \(name) --to \(keeper)`")
+        help: "run `\(imagegen: .publish, name, "--to", keeper)`")
     }
     if case .installed = machine.state {
       throw CommandFailure(
         status: .findings, message: "\(name) is marked as installed, so it boots from disk",
-        help: "run `imagegen boot disarm \(name) --to \(keeper)` to make it boot the image")
+        help: "run `\(imagegen: .bootDisarm, name, "--to", keeper)` to make it boot the image")
     }
     let own = NodeImageSet.firmware(of: node)
     let firmware = request.firmware ?? own
@@ -150,7 +151,7 @@ public struct BootTrials: Sendable {
     if firmware == "uefi-http", plan.server == nil {
       throw .usage(
         "the boot server's address for UEFI HTTP boot is not set",
-        help: "run `imagegen publish --all --server ADDRESS --to \(keeper)`")
+        help: "run `\(imagegen: .publish, "--all", "--server", "ADDRESS", "--to", keeper)`")
     }
     return Trial(
       subject: BootSubject(machine, of: plan, firmware: firmware),

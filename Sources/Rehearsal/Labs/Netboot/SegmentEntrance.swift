@@ -20,7 +20,9 @@ public struct SegmentEntrance: Sendable {
     guard let first = found.first else {
       throw CommandFailure(
         status: .environment, message: "this account serves no segment" + (root.map { " from \($0)" } ?? ""),
-        help: "run `imagegen serve --from \(root ?? "DIR") --segment 230.0.0.1:1234` in another terminal")
+        help:
+          "run `\(imagegen: .serve, "--from", root ?? "DIR", "--segment", "230.0.0.1:1234")` in another terminal"
+      )
     }
     guard found.count == 1 else {
       throw .usage(

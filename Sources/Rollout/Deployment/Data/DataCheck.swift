@@ -127,7 +127,7 @@ struct DataCheck {
       "\(clear)mkdir -p \(target) && tar -C \(target) -xf -", on: new.node.description)
     // Until the old node has changed, a boot would start the service there again.
     let again: String =
-      plan.choices.nodes.contains(old.node) || !old.isInUse ? next.again : next.command("deploy")
+      plan.choices.nodes.contains(old.node) || !old.isInUse ? next.again : next.command(.deploy)
     return
       "copy it with `\(RolloutTalk.printable(read)) | \(RolloutTalk.printable(write))`, then run `\(again)`"
   }

@@ -39,7 +39,7 @@ struct LastCopyCheck {
       let recovery: String =
         declared.contains(name)
         ? "run `\(next.recover(name))` to copy it into the store"
-        : "declare it in fleet.yaml again, and copy it with `imagegen secrets recover`"
+        : "declare it in fleet.yaml again, and copy it with `\(imagegen: .secretsRecover)`"
       report.merge(
         node.finding(
           DepartureRules.lastCopy, "has a value of \(name) that \(store.path) lacks",

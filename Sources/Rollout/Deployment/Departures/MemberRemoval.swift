@@ -70,7 +70,7 @@ public struct MemberRemoval: FinalPlan {
           node.finding(
             RolloutRules.majority,
             "cannot leave group \(group.name.value): only \(ready.count) of the other \(others.count) voters are ready",
-            help: "run `\(next.command("status"))`, and repair the others first"))
+            help: "run `\(next.command(.status))`, and repair the others first"))
         continue
       }
       report.merge(unknownVote(in: group, removed: deployment.removals.groups))
@@ -138,7 +138,7 @@ public struct MemberRemoval: FinalPlan {
   public var isEmpty: Bool { node.clusterServices.isEmpty && departure?.plan == nil }
 
   public func summary(_ next: NextCommands) -> String {
-    "removed \(node.name); delete it from the profiles or replace its machine, then run `\(next.command("deploy"))`"
+    "removed \(node.name); delete it from the profiles or replace its machine, then run `\(next.command(.deploy))`"
   }
 
   /// The node may have been deleted from `voters` already; its running release still names the group then.

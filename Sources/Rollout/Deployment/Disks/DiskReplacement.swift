@@ -160,7 +160,7 @@ public struct DiskReplacement: Sendable {
 
   /// What to do once it is carried out.
   public var farewell: String {
-    "\(node.name) rebuilds its arrays; `\(next.command("status"))` shows how far they are"
+    "\(node.name) rebuilds its arrays; `\(next.command(.status))` shows how far they are"
   }
 
   private var path: String { new.links.first ?? "/dev/\(new.disk.name)" }

@@ -34,7 +34,7 @@ public struct GeneratedFlake: Sendable {
       do throws(FlakeFailure) { _ = try await evaluate(node, applying: parts) } catch {
         let names = nodes.map { "\(fleet)/\($0)" }.joined(separator: " ")
         return error.finding(
-          "\(node) has no system to install", again: "imagegen install \(names)", node: node)
+          "\(node) has no system to install", again: "\(imagegen: .install, names)", node: node)
       }
     }
     return Report()

@@ -77,8 +77,8 @@ extension FleetDeployment {
       context.tell(node, "gets the new host key")
       let outcome = try await context.shell.replaceHostKey(with: keys[node.name] ?? [], on: node.host)
       let byHand: String =
-        "install the output of `imagegen secrets show \(fleet.name.value)/\(SecretFile.hostKey(of: node.name))` as its host key "
-        + "yourself, and run `\(context.next.command("deploy", "--pin", "\(node.name)=\(plan.keys.hostKeys[node.name] ?? "")"))`"
+        "install the output of `\(imagegen: .secretsShow, "\(fleet.name.value)/\(SecretFile.hostKey(of: node.name))")` as its host key "
+        + "yourself, and run `\(context.next.command(.deploy, "--pin", "\(node.name)=\(plan.keys.hostKeys[node.name] ?? "")"))`"
       guard outcome.isDone else {
         return node.finding(
           SecretRules.unfinishedRekeying, "cannot replace its host key: \(outcome.message)", help: byHand,

@@ -93,7 +93,7 @@ struct KeyHandover: Sendable {
           SecretRules.unfinishedRekeying,
           "CA \(authority.name) was replaced, which \(others.abridged) must follow in the same run",
           at: nil,
-          help: "run `\(deployment.next.command("deploy"))`; leave out a node that is down with --without",
+          help: "run `\(deployment.next.command(.deploy))`; leave out a node that is down with --without",
           severity: .error))
     }
   }
@@ -108,7 +108,7 @@ struct KeyHandover: Sendable {
       report.add(
         Diagnostic(
           SecretRules.unfinishedRekeying, "\(kind.text) \(kind.nodes.sorted().abridged)", at: nil,
-          help: "run `\(next.command("deploy"))`, and commit what that changes in the store"))
+          help: "run `\(next.command(.deploy))`, and commit what that changes in the store"))
     }
   }
 }

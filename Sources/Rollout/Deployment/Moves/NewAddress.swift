@@ -67,7 +67,7 @@ struct NewAddress: Sendable {
       }
       return (
         "cannot be asked whether it has",
-        "run `\(next.command("status"))` to see why; if the address leads to \(owner.name), \(skip)",
+        "run `\(next.command(.status))` to see why; if the address leads to \(owner.name), \(skip)",
         replacesAnother && !plan.choices.without.contains(owner.name)
       )
     }

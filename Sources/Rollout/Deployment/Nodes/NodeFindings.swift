@@ -25,13 +25,13 @@ extension DeploymentNode {
       case .noHostKey:
         (
           RolloutRules.hostKey,
-          "pin it with --pin \(name)=FINGERPRINT; `\(next.command("deploy"))` prints the fingerprint"
+          "pin it with --pin \(name)=FINGERPRINT; `\(next.command(.deploy))` prints the fingerprint"
         )
       case .otherHostKey(let shown, _):
         (
           RolloutRules.otherHostKey,
           "compare the key with the machine's console; if it was installed again, run "
-            + "`\(next.command("deploy", "--pin", "\(name)=\(shown ?? "FINGERPRINT")"))`"
+            + "`\(next.command(.deploy, "--pin", "\(name)=\(shown ?? "FINGERPRINT")"))`"
         )
       case .noHostKeyType: (RolloutRules.noAccess, "run `ssh-keygen -A` on the node, and restart sshd")
       case .noLogin:
@@ -57,7 +57,7 @@ extension DeploymentNode {
       case .tooMuchOutput:
         (
           RolloutRules.task,
-          "write it to a file on the node; `imagegen run` has no limit with text as its format"
+          "write it to a file on the node; `\(imagegen: .run)` has no limit with text as its format"
         )
       case .interrupted: (RolloutRules.task, "check what it has left unfinished")
       case .needsPassword:
@@ -76,9 +76,9 @@ extension DeploymentNode {
 
   private func remedy(for part: NodeFault.Part, _ next: NextCommands) -> String {
     switch part {
-    case .installer: "run `\(next.command("deploy"))`, which brings this version's installer"
+    case .installer: "run `\(next.command(.deploy))`, which brings this version's installer"
     case .release:
-      "run `\(next.command("deploy", "--skip", NodeRule.edit.rawValue))` to install the release again"
+      "run `\(next.command(.deploy, "--skip", NodeRule.edit.rawValue))` to install the release again"
     case .machine:
       "repair the node, or use a newer imagegen if one has deployed it; deploy leaves it out with --without \(name)"
     }
@@ -109,7 +109,7 @@ extension DeploymentNode {
     let found: String = answer.system.isEmpty ? "an unknown system" : RolloutTalk.printable(answer.system)
     return finding(
       HostRules.otherDistribution, "runs \(found), but its profile says \(id) \(version)",
-      help: "correct `target` in the profile, \(next.renumbering), and run `\(next.command("deploy"))`")
+      help: "correct `target` in the profile, \(next.renumbering), and run `\(next.command(.deploy))`")
   }
 
   /// Says if the machine that answered is not this node.

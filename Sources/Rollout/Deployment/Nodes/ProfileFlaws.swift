@@ -29,7 +29,7 @@ extension FleetDeployment {
       Diagnostic(
         ProfileFlawRules.salvaged, "going on in spite of \(count) in the profiles: \(first.message)",
         at: first.span,
-        help: "run `\(next.command("check"))`"
+        help: "run `\(next.command(.check))`"
           + (idle.isEmpty ? "" : "; until that passes, no task of \(idle.abridged) runs")))
   }
 

@@ -1,4 +1,5 @@
 internal import Bundles
+internal import Diagnostics
 internal import NodeConnections
 
 extension NodeRefusal {
@@ -19,17 +20,17 @@ extension NodeRefusal {
         next.isReleaseFromGit
         ? "pull the latest commits, or make a new one if you have them"
         : "pull the latest profiles or increase release.sequence in fleet.yaml"
-      return "\(newer), \(again); to return to an earlier release, run `\(next.command("rollback"))`"
+      return "\(newer), \(again); to return to an earlier release, run `\(next.command(.rollback))`"
         + (rule == .floor ? ", or `\(next.again) --allow-downgrade` for this one" : "")
     case .otherSecrets where nodeHelp == nil: return "fix the cause, \(again)"
-    case .otherSecrets: return "run `\(next.command("secrets"))`, then `\(next.again)`"
+    case .otherSecrets: return "run `\(next.command(.secrets))`, then `\(next.again)`"
     case .setAside: return "move or restore the file on the node, \(again); or run \(skip) to set it aside"
     case .dataChoice:
       return "if a service was renamed or moved, bring its data along; on a replaced server, run "
         + "`\(next.choosing(.restore))`; if there is no data yet, run "
         + "`\(next.choosing(.startEmpty))`"
     case .confirmation:
-      return "run `\(next.command("deploy", "--resume", "--yes"))`, or wait until the node has gone back"
+      return "run `\(next.command(.deploy, "--resume", "--yes"))`, or wait until the node has gone back"
     }
   }
 }

@@ -19,7 +19,7 @@ extension DeploymentPlan {
       case .restart: return "nothing to do: no node runs that service\n"
       case .rollback where choices.destination == .beforeLastRollout:
         return
-          "nothing to take back: no node runs an update of the last rollout; `\(next.command("rollback"))` goes further back\n"
+          "nothing to take back: no node runs an update of the last rollout; `\(next.command(.rollback))` goes further back\n"
       case .rollback: return "nothing to take back: no node runs another release\n"
       }
     }

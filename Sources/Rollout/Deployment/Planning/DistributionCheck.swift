@@ -42,7 +42,7 @@ struct DistributionCheck {
     return step.node.finding(
       RolloutRules.refused, "refuses the rollback: \(rule.rawValue): \(cause)",
       help:
-        "fix the release and run `\(next.command("deploy"))`; if \(exception), run `\(next.again) --skip \(rule.rawValue)`"
+        "fix the release and run `\(next.command(.deploy))`; if \(exception), run `\(next.again) --skip \(rule.rawValue)`"
     )
   }
 

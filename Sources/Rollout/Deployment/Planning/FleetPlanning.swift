@@ -59,7 +59,7 @@ extension FleetDeployment {
       if choices.resumes, let built = node.release, built.digest != earlier?[node.name]?.digest {
         throw CommandFailure(
           status: .findings, message: "\(node.name) was built again since that rollout",
-          help: "run `\(next.command("deploy", "--yes"))` to roll out the new build")
+          help: "run `\(next.command(.deploy, "--yes"))` to roll out the new build")
       }
       steps[node.name] = DeploymentStep(
         node, survey?[node.name], returningTo: targets[node.name], choices,
@@ -122,12 +122,12 @@ extension FleetDeployment {
     if isResumed, record?.isTakenBack == true {
       throw CommandFailure(
         status: .findings, message: "the last rollout was taken back, or began to be",
-        help: "run `\(next.command("rollback", "--last", "--yes"))` to finish that, or "
-          + "`\(next.command("deploy", "--yes"))` to roll out again")
+        help: "run `\(next.command(.rollback, "--last", "--yes"))` to finish that, or "
+          + "`\(next.command(.deploy, "--yes"))` to roll out again")
     }
     guard isResumed, record == nil else { return record }
     throw CommandFailure(
-      status: .findings, message: "\(records) has no earlier rollout", help: "run `\(next.command("deploy"))`"
+      status: .findings, message: "\(records) has no earlier rollout", help: "run `\(next.command(.deploy))`"
     )
   }
 
@@ -141,7 +141,7 @@ extension FleetDeployment {
       status: .findings,
       message:
         "another checkout has changed the nodes since that rollout: \(later.to.version) was \(later.credit)",
-      help: "run `\(next.command("history"))`, then `\(next.command("deploy"))` for a new plan")
+      help: "run `\(next.command(.history))`, then `\(next.command(.deploy))` for a new plan")
   }
 
   /// Asks the nodes, and waits for the switches that a killed run of this operator has left running.

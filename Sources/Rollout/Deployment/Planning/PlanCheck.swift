@@ -35,7 +35,7 @@ struct PlanCheck {
         report.merge(
           node.finding(
             RolloutRules.unhealthy, "needs no change, but \(broken) is not ready",
-            help: "run `\(next.command("status"))`", severity: .warning))
+            help: "run `\(next.command(.status))`", severity: .warning))
       }
     }
     // A node that cannot be asked for such a reason is not down: the majorities follow once it is mended.
@@ -113,7 +113,7 @@ struct PlanCheck {
     }
     return node.finding(
       RolloutRules.secrets, "has an unsigned bundle",
-      help: "run `\(next.command("secrets"))`, then `\(next.again)`")
+      help: "run `\(next.command(.secrets))`, then `\(next.again)`")
   }
 
   /// What the node itself has against the step.
@@ -232,7 +232,7 @@ struct PlanCheck {
         if refusal.kind == .start {
           (
             "\(need) to start, and \(down) \(verb) missing",
-            "run `\(next.dropping("--without").command("deploy"))` to start them together"
+            "run `\(next.dropping("--without").command(.deploy))` to start them together"
           )
         } else if refusal.kind == .grow, !down.isEmpty {
           (

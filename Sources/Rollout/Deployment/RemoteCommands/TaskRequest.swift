@@ -123,7 +123,8 @@ public enum TaskRequest: Sendable {
     if found.count == 1, found[0].declared.trigger == .restore {
       throw CommandFailure(
         status: .findings, message: "task \(found[0].name) is a restore, and would overwrite the data in use",
-        help: "run `imagegen deploy \(node.identity) --restore`, which restores only what the node lacks")
+        help:
+          "run `\(imagegen: .deploy, node.identity, "--restore")`, which restores only what the node lacks")
     }
     if found.count == 1 { return found[0] }
     if found.isEmpty, !node.doubts.services.isEmpty {

@@ -125,7 +125,7 @@ struct DeploymentRun: Sendable {
 
   private var resume: String {
     plan.choices.goal == .release && plan.steps.values.allSatisfy { $0.action == .install }
-      ? context.next.command("deploy", "--resume", "--yes") : context.next.again
+      ? context.next.command(.deploy, "--resume", "--yes") : context.next.again
   }
 
   private func interruption(before node: DeploymentNode) -> Report {

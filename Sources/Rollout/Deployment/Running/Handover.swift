@@ -93,7 +93,7 @@ struct Handover: Sendable {
       return node.finding(
         StackRules.handover, "has not handed \(service.name) over after \(seconds) s",
         help:
-          "run `\(context.next.command("status"))`, fix the task or the cause, then run `\(context.next.again)`"
+          "run `\(context.next.command(.status))`, fix the task or the cause, then run `\(context.next.again)`"
       )
     }
     context.tell(node, "has handed \(service.name) over to \(leader)")

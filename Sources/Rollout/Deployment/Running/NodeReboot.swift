@@ -19,7 +19,7 @@ extension NodeSwitch {
         help: (step.system?.bootsOnce == true
           ? "reset the machine, which then boots the previous system"
           : "choose the previous generation in the boot menu at its console")
-          + "; then run `\(context.next.command("status"))`")
+          + "; then run `\(context.next.command(.status))`")
     }
     guard answer.bootID != boot else {
       guard let state = try? await shell.switchState(on: node.host), let outcome = state.outcome,
@@ -56,7 +56,7 @@ extension NodeSwitch {
   }
 
   private func returns(from before: NodeAnswer) async throws(ConnectionFailure) -> Report {
-    let help = "look at its console, then run `\(context.next.command("status"))`"
+    let help = "look at its console, then run `\(context.next.command(.status))`"
     // The node is still healthy for a moment before it goes down.
     guard let booted = await answer(within: node.stopSeconds + Self.bootLimit, { $0.bootID != before.bootID })
     else { return node.finding(RolloutRules.lost, "has not returned from its reboot", help: help) }

@@ -25,7 +25,7 @@ extension NodeSwitch {
   var lost: Report {
     node.finding(
       RolloutRules.lost, "does not answer after the switch",
-      help: "check its network, then run `\(context.next.command("status"))`; the node goes back by itself")
+      help: "check its network, then run `\(context.next.command(.status))`; the node goes back by itself")
   }
 
   /// Shows the journal, has the node go back, and says what it runs then.
@@ -70,7 +70,7 @@ extension NodeSwitch {
       ?? problem.outcome?.refusals.first?.help(context.next) ?? "\(remedy(for: units)), \(again)"
     let back =
       step.isFirst || context.choices.goal != .release || context.opener == node.name
-      ? "" : "; or take back the other nodes with `\(context.next.command("rollback", "--last", "--yes"))`"
+      ? "" : "; or take back the other nodes with `\(context.next.command(.rollback, "--last", "--yes"))`"
     return node.finding(
       RolloutRules.failed, "failed: \(reason); \(active)",
       help: help + waiver(for: problem.outcome) + back + SecretDelivery(step).suspicion(context.next))
@@ -84,13 +84,13 @@ extension NodeSwitch {
     guard let outcome else {
       return node.finding(
         RolloutRules.unhealthy, "could not be asked whether it is still ready",
-        help: "run `\(context.next.command("status"))`", severity: .warning)
+        help: "run `\(context.next.command(.status))`", severity: .warning)
     }
     guard !outcome.isDone else { return Report() }
     _ = await showJournal(of: outcome.units, until: nil)
     let back =
       step.action == .install
-      ? "if the release is at fault, run `\(context.next.command("rollback", "--last", "--yes"))`; otherwise "
+      ? "if the release is at fault, run `\(context.next.command(.rollback, "--last", "--yes"))`; otherwise "
       : ""
     return node.finding(
       RolloutRules.unhealthy, "has failed since its update: \(outcome.message)",

@@ -98,8 +98,8 @@ struct CheckoutKeys: Sendable {
   private func unknownKeys(_ nodes: [String: [DeploymentNode]], _ next: NextCommands) -> Report {
     nodes.sorted { $0.key < $1.key }.reduce(into: Report()) { report, entry in
       let (key, nodes) = entry
-      let removal =
-        "imagegen run \(nodes[0].identity) -c 'grep -l \(key) \(NodeTrust.directory)/*.pub | xargs rm'"
+      let removal: String = next.run(
+        "grep -l \(key) \(NodeTrust.directory)/*.pub | xargs rm", on: nodes[0].name.description)
       report.add(
         Diagnostic(
           SecretRules.unknownKey,
@@ -108,7 +108,7 @@ struct CheckoutKeys: Sendable {
           help: isDowngrade && store.isSealed
             ? next.withTodaysStore(store.path)
             : "pull first, as it may be a new key; if another signer uses it, get its .pub; if it was replaced, run "
-              + "`\(next.placed(removal))`, likewise for each node", node: nodes[0].name.description))
+              + "`\(removal)`, likewise for each node", node: nodes[0].name.description))
     }
   }
 
@@ -124,7 +124,7 @@ struct CheckoutKeys: Sendable {
     let lost =
       "\(get); only if every copy is lost, run "
       + (held.isEmpty
-        ? "`\(next.command("secrets", "--start-anew"))`, then \(anew)" : "\(anew) to see what that costs")
+        ? "`\(next.command(.secrets, "--start-anew"))`, then \(anew)" : "\(anew) to see what that costs")
     switch distrust {
     case .otherKeys(let keys):
       let own = held.isEmpty ? "no private release key" : "the release key \(list(held))"
@@ -137,7 +137,7 @@ struct CheckoutKeys: Sendable {
     case .revoked:
       return (
         "its release key \(list(held)) is revoked",
-        "\(get); if this is it, run `\(next.command("secrets", "--release-key", "next"))`, "
+        "\(get); if this is it, run `\(next.command(.secrets, "--release-key", "next"))`, "
           + "and copy release-next.pub to \(NodeTrust.directory) on each node"
       )
     case .fault(let fault):

@@ -70,7 +70,7 @@ extension DeliveredFile {
 
   /// The command that creates it, or puts it into the store.
   func supply(on node: Name, of fleet: Fleet, _ next: NextCommands) -> String {
-    reference.map { next.placed(fleet.command(supplying: $0, on: node)) } ?? next.command("build")
+    reference.map { fleet.command(supplying: $0, on: node).description } ?? next.command(.build)
   }
 
   var isCertificate: Bool { role != .hostKey && stored?.isPrivate == false }

@@ -60,7 +60,7 @@ struct NodeValues: Sendable {
   }
 
   /// What the nodes run, or ran last. Where a rollout has reached only some of them, that is its value.
-  func current(_ files: [SecretFile], again: String) async throws(CommandFailure) -> Values {
+  func current(_ files: [SecretFile], again: OfferedCommand) async throws(CommandFailure) -> Values {
     var offers = try await fetch { holder in
       files.reduce(into: [:]) { $0[$1] = holder.history.entries[$1.path]?.value }
     }
@@ -88,7 +88,8 @@ struct NodeValues: Sendable {
       return entries.compactMapValues { $0.generation == last ? $0.previous : $0.value }
     }
     guard offers.isEmpty else {
-      return try agreed(offers, again: "imagegen secrets restore \(deployment.fleet.name.value)/\(name)")
+      return try agreed(
+        offers, again: OfferedCommand(.secretsRestore, ["\(deployment.fleet.name.value)/\(name)"]))
     }
     let isCurrent = !own.isEmpty && own.allSatisfy { runs($0.value, as: $0.key) }
     throw CommandFailure(
@@ -131,7 +132,7 @@ struct NodeValues: Sendable {
     return offers
   }
 
-  private func agreed(_ offers: Offers, again: String) throws(CommandFailure) -> Values {
+  private func agreed(_ offers: Offers, again: OfferedCommand) throws(CommandFailure) -> Values {
     if let (file, values) = offers.sorted(by: { $0.key < $1.key }).first(where: { $0.value.count > 1 }) {
       throw CommandFailure(
         status: .findings,

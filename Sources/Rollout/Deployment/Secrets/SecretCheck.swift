@@ -81,13 +81,13 @@ struct SecretCheck {
     case .certificate(let request):
       let files = stored.isPrivate ? [stored, .certificate(request, of: nodes[0].name)] : [stored]
       help +=
-        "; or delete \(files.map(store.path(of:)).joined(separator: " and ")), and run `\(next.command("secrets"))` "
+        "; or delete \(files.map(store.path(of:)).joined(separator: " and ")), and run `\(next.command(.secrets))` "
         + "to issue a new certificate"
     case .authority(let name) where store.isRotating(name):
       (help, severity) = (help + ", unless you are returning to a step of the rotation", .warning)
     case .authority(let name):
       help +=
-        "; if that is lost, run `\(next.command("secrets", "--rotate", name.description, "--step", "trust"))`"
+        "; if that is lost, run `\(next.command(.secrets, "--rotate", name.description, "--step", "trust"))`"
     case .hostKey, .derived: break
     }
     if plan.choices.allowsDowngrade, store.isSealed { help = next.withTodaysStore(store.path) }
@@ -112,7 +112,7 @@ struct SecretCheck {
     guard !names.isEmpty else { return Report() }
     return node.finding(
       SecretRules.needsRelease, "runs a release that reads \(names.abridged()) under a former name",
-      help: "run `\(next.command("deploy"))` to deploy the release too")
+      help: "run `\(next.command(.deploy))` to deploy the release too")
   }
 
   /// A service's variables are in a file whose name changes with their declaration.
@@ -129,7 +129,7 @@ struct SecretCheck {
       SecretRules.needsRelease,
       "runs a release without the variables that the profile makes of \(names.abridged())",
       help:
-        "run `\(next.command("deploy"))` to deploy the release too, or put the profile's change aside first")
+        "run `\(next.command(.deploy))` to deploy the release too, or put the profile's change aside first")
   }
 }
 

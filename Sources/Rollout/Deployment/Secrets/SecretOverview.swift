@@ -67,7 +67,7 @@ struct SecretOverview {
           SecretRules.revokedSignature,
           "runs a release that was signed by the revoked key \(keys.joined(separator: ", "))",
           help:
-            "change the profiles and \(deployment.next.renumbering), then run `\(deployment.next.command("deploy"))` with a trusted key"
+            "change the profiles and \(deployment.next.renumbering), then run `\(deployment.next.command(.deploy))` with a trusted key"
         ))
     }
     let removed: RemovedSecrets = RemovedSecrets(on: node, answer, deployment.secrets)
@@ -99,9 +99,9 @@ struct SecretOverview {
     var dates: [JSONValue.Member] = []
     let next = deployment.next
     for (file, end) in ends where seen.insert(file.declaration?.name).inserted {
-      var renewal = next.command("secrets")
+      var renewal = next.command(.secrets)
       if case .authority(let name) = file.role {
-        renewal = next.command("secrets", "--rotate", name.description, "--step", "trust")
+        renewal = next.command(.secrets, "--rotate", name.description, "--step", "trust")
       } else if let name = file.declaration?.name {
         renewal = file.supply(on: node.name, of: deployment.fleet, next)
         let date = CalendarDate(daysSince1970: end / 86_400).text
@@ -114,7 +114,7 @@ struct SecretOverview {
         node.finding(
           RolloutRules.expiry,
           "has a certificate that \(end < now ? "has expired" : "expires in \(days) days"): \(file.path)",
-          help: "run `\(renewal)`, then `\(next.command("deploy", "--secrets-only", "--yes"))`",
+          help: "run `\(renewal)`, then `\(next.command(.deploy, "--secrets-only", "--yes"))`",
           severity: end < now ? .error : nil))
     }
     if !dates.isEmpty { members.append(.init("givenCertificates", .object(dates))) }

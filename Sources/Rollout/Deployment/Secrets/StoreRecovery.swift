@@ -40,7 +40,8 @@ public struct StoreRecovery: Sendable {
   private mutating func recover() async throws(CommandFailure) {
     for name in choices.secrets.recovered.sorted() {
       let found = try await source.current(
-        source.files(of: name), again: "imagegen secrets recover \(deployment.fleet.name.value)/\(name)")
+        source.files(of: name),
+        again: OfferedCommand(.secretsRecover, ["\(deployment.fleet.name.value)/\(name)"]))
       guard !found.isEmpty else {
         throw CommandFailure(
           status: .findings, message: "no node has a value of \(name)",
@@ -89,7 +90,7 @@ public struct StoreRecovery: Sendable {
       }
     }
     let found = try await source.current(
-      wanted, again: "imagegen secrets adopt \(deployment.fleet.name.value)")
+      wanted, again: OfferedCommand(.secretsAdopt, ["\(deployment.fleet.name.value)"]))
     let lost = Set(wanted).subtracting(found.keys)
     for (name, _) in declared {
       let files = source.files(of: name)

@@ -38,7 +38,7 @@ struct TrustCheck {
         else { continue }
         built[name] = nil
         let atOnce =
-          "`\(next.dropping("--without").command("deploy"))"
+          "`\(next.dropping("--without").command(.deploy))"
           + groups.filter { !plan.choices.together.contains($0) }.map { " --together \($0)" }.joined() + "`"
         let help =
           rotation(of: name, from: old, to: new, node.secrets.store?.folder).map {
@@ -69,7 +69,7 @@ struct TrustCheck {
     }
     guard let old = keys("old"), let new = keys("new") else { return nil }
     let command = { (step: RotationStep) in
-      "`\(next.command("secrets", "--rotate", authority.description, "--step", step.rawValue))`"
+      "`\(next.command(.secrets, "--rotate", authority.description, "--step", step.rawValue))`"
     }
     if Self.agree(running, new + old) { return command(.sign) }
     guard Self.agree(running, old + new) else { return nil }

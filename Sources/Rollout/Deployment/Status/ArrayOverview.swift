@@ -42,7 +42,7 @@ struct ArrayOverview {
     case .rebuilding:
       add(
         ArrayRules.notReady, "rebuilds array \(array.name)\(progress)",
-        help: "leave its disks in place until `\(next.command("status"))` no longer says so")
+        help: "leave its disks in place until `\(next.command(.status))` no longer says so")
     case .inactive: add(ArrayRules.notReady, "has not started array \(array.name)", help: look)
     case .broken:
       add(ArrayRules.degraded, "has lost too many members of array \(array.name)", help: look)

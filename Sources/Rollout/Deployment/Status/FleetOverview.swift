@@ -67,7 +67,7 @@ public struct FleetOverview: Sendable {
           Diagnostic(
             RolloutRules.unhealthy, "group \(group.name.value) has \(ready) of \(voters.count) voters ready",
             at: nil,
-            help: "repair the other voters, or run `\(deployment.next.command("deploy"))` to install them",
+            help: "repair the other voters, or run `\(deployment.next.command(.deploy))` to install them",
             severity: ready < group.majority ? nil : .warning))
       }
       groups.append(

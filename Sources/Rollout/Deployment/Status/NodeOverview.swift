@@ -82,7 +82,7 @@ struct NodeOverview {
     report.merge(
       node.finding(
         HostRules.noRelease, "has no release",
-        help: "run `\(next.command("deploy"))`, or delete the node's profile if it has left the fleet"))
+        help: "run `\(next.command(.deploy))`, or delete the node's profile if it has left the fleet"))
   }
 
   private mutating func describe(_ active: NodeStatus.Release, _ status: NodeStatus) {
@@ -105,7 +105,7 @@ struct NodeOverview {
       report.merge(
         node.finding(
           ActivationRules.otherSystem, "runs another system than its boot default",
-          help: "check its boot loader unless an operator did this, then run `\(next.command("deploy"))`"))
+          help: "check its boot loader unless an operator did this, then run `\(next.command(.deploy))`"))
     }
     if let first = status.addedFiles.first {
       let others: String = status.addedFiles.count > 1 ? " and others" : ""
@@ -116,7 +116,7 @@ struct NodeOverview {
       report.merge(
         node.finding(
           RolloutRules.interrupted, "has an interrupted installation",
-          help: "run `\(next.command("deploy", "--yes"))`"))
+          help: "run `\(next.command(.deploy, "--yes"))`"))
     } else if let reason = status.unattested {
       add("filesUnknown", .string(reason), note: "files not compared")
       report.merge(
@@ -131,7 +131,7 @@ struct NodeOverview {
         node.finding(
           RolloutRules.edited, "has files that differ from the signed release, such as \(first)",
           help:
-            "run `imagegen-install attest` on the node to see them; `\(next.command("deploy", "--skip", "ND041"))` restores them"
+            "run `imagegen-install attest` on the node to see them; `\(next.command(.deploy, "--skip", "ND041"))` restores them"
         ))
     }
   }
@@ -143,7 +143,7 @@ struct NodeOverview {
     add("lastChange", last.json, note: last.result == .done ? nil : RolloutTalk.printable(note))
     // That run may have been killed, or still go on, so this is no finding, and the command only plans.
     if last.action == .deploy, last.result == .notStarted {
-      notes.append("`\(next.command("deploy"))` shows what is left")
+      notes.append("`\(next.command(.deploy))` shows what is left")
     }
   }
 
@@ -196,7 +196,7 @@ struct NodeOverview {
       report.merge(
         node.finding(
           ActivationRules.missingUnit, "runs a system without \(unit)",
-          help: "correct `existing-unit`, or run `\(next.command("deploy"))` if the next system has it"))
+          help: "correct `existing-unit`, or run `\(next.command(.deploy))` if the next system has it"))
     }
     for unit in status.broken {
       let reason = status.services.first { $0.unit == unit }?.reason.map { " (\($0))" } ?? ""
@@ -204,7 +204,7 @@ struct NodeOverview {
         node.finding(
           RolloutRules.unhealthy, "is not ready: \(unit)\(reason)",
           help: "run `\(next.logs(of: unit, on: node.name.description))`; "
-            + "`\(next.command("deploy"))` starts it again"))
+            + "`\(next.command(.deploy))` starts it again"))
     }
   }
 }

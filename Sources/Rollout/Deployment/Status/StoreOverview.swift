@@ -54,7 +54,7 @@ struct StoreOverview {
     ]
     for text in texts.compactMap(\.self) {
       report.merge(
-        node.finding(SecretRules.unfinishedRekeying, text, help: "pull, then run `\(next.command("deploy"))`")
+        node.finding(SecretRules.unfinishedRekeying, text, help: "pull, then run `\(next.command(.deploy))`")
       )
     }
   }

@@ -41,7 +41,7 @@ struct BundleSystem: NodeSystem {
   func buildFindings(of node: DeploymentNode, _ next: NextCommands) -> Report {
     guard node.release == nil else { return Report() }
     return node.finding(
-      RolloutRules.secrets, "has no bundle in the output directory", help: "run `\(next.command("build"))`")
+      RolloutRules.secrets, "has no bundle in the output directory", help: "run `\(next.command(.build))`")
   }
 
   func keptReleases(on node: DeploymentNode, _ answer: NodeAnswer, _ supplies: Supplies?, _ shell: NodeShell)

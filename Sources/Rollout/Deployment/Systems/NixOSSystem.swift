@@ -41,12 +41,12 @@ struct NixOSSystem: NodeSystem {
   }
 
   func upgradeHelp(for node: Name, _ next: NextCommands) -> String {
-    "run `\(next.command("pin"))`, then `\(next.command("deploy"))`"
+    "run `\(next.command(.pin))`, then `\(next.command(.deploy))`"
   }
 
   func runs(on answer: NodeAnswer) -> Bool { answer.systemID == KnownSystem.nixos.id }
   var wrongMachineHelp: String {
-    "check access: {ssh: …} and the node's addresses; \(isGenerated ? "`imagegen install`" : "nixos-anywhere") installs NixOS"
+    "check access: {ssh: …} and the node's addresses; \(isGenerated ? "`\(imagegen: .install)`" : "nixos-anywhere") installs NixOS"
   }
   func stuckHelp(_ next: NextCommands) -> String { "reboot the node" }
 

@@ -102,7 +102,7 @@ struct InstallerWatch: Sendable {
     }
     throw Objection(
       "\(reason); its installation goes on without this command",
-      "look at its console; when the new system runs, run `imagegen deploy \(node.name.value) --yes`")
+      "look at its console; when the new system runs, run `\(imagegen: .deploy, node.name.value, "--yes")`")
   }
 
   private func failure(_ text: String, _ state: InstallerState) async -> Objection {
@@ -119,7 +119,7 @@ struct InstallerWatch: Sendable {
   func system() async throws(Objection) {
     let isLocked: Bool = node.disk?.passphrases.isEmpty == false
     tell(isLocked ? "restarts; type its disk's passphrase at its console" : "restarts")
-    let next: String = "when the new system runs, run `imagegen deploy \(node.name.value) --yes`"
+    let next: String = "when the new system runs, run `\(imagegen: .deploy, node.name.value, "--yes")`"
     var reason: String = "does not restart"
     let start: Int = HostClock.milliseconds
     while await pause(since: start) {

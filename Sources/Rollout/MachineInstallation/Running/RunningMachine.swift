@@ -104,11 +104,11 @@ struct RunningMachine: Sendable {
 
   /// What keeps it from starting another kernel.
   private var obstacle: Objection? {
-    let medium: String = "install it from `imagegen image \(node.name.value) --format iso`"
+    let medium: String = "install it from `\(imagegen: .image, node.name.value, "--format", "iso")`"
     if facts["guest"] == ["container"] {
       return Objection(
         "runs an installed system in a container, which has no kernel of its own to replace",
-        "update it with `imagegen deploy`")
+        "update it with `\(imagegen: .deploy)`")
     }
     if facts["guest"] == ["xen"] { return Objection("runs under Xen, where kexec does not work", medium) }
     if facts["complete"].isEmpty || facts["address"].isEmpty {

@@ -121,7 +121,7 @@ struct Takeover: Sendable {
     throw Objection(
       "cannot start the installer: \(said?["message"]?.text ?? result.lastErrors)",
       (said?["help"]?.text.map { $0 + ", or " } ?? "")
-        + "install it from `imagegen image \(node.name.value) --format iso`")
+        + "install it from `\(imagegen: .image, node.name.value, "--format", "iso")`")
   }
 
   /// Another kernel may find other disks.

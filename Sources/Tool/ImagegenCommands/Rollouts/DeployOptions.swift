@@ -87,7 +87,7 @@ struct DeployOptions {
       guard parts.count == 2, parts[1].hasPrefix("SHA256:") else {
         throw .usage(
           "--pin needs NODE=SHA256:…, not \(word)",
-          help: "run `imagegen deploy` without --pin to see the keys")
+          help: "run `\(imagegen: .deploy)` without --pin to see the keys")
       }
       pins.append((parts[0], parts[1]))
     }

@@ -59,7 +59,7 @@ struct JobOperands {
       guard let words = reordered(session) else { throw error }
       throw CommandFailure(
         status: error.status, message: error.message,
-        help: "change the order of the operands: `imagegen \(job.verb) \(words.joined(separator: " "))`")
+        help: "change the order of the operands: `\(OfferedCommand(typed: job.verb, words))`")
     }
   }
 
@@ -110,7 +110,7 @@ struct JobOperands {
     guard let name = last.split(separator: "/").last, Name(String(name)) == nil else { return nil }
     throw .usage(
       "`\(last)` is not a node, a version or a commit's hash",
-      help: "run `imagegen history` to see what the nodes can return to")
+      help: "run `\(imagegen: .history)` to see what the nodes can return to")
   }
 
   /// Whether a word has the form of a commit, or of the beginning of a store path's hash.

@@ -29,7 +29,7 @@ enum BootCommand {
       guard !HostTerminal.isTerminal(0) else {
         throw .usage(
           "boot receive talks to imagegen, and not to a terminal",
-          help: "run `imagegen publish --all --to HOST:DIR` on the other machine")
+          help: "run `\(imagegen: .publish, "--all", "--to", "HOST:DIR")` on the other machine")
       }
       var receiver: RootReceiver = try RootReceiver(
         local, onlyPublishes: session.arguments.flag("only"), fleet: session.arguments.value("fleet"))
@@ -41,7 +41,7 @@ enum BootCommand {
       }
       if let outcome = try await local.take(reports: log) { return tell(outcome) }
       session.tell(
-        "read \(log): no node has reported an installation; `imagegen boot list --to \(shellWord(location.text))` shows what the machines have said"
+        "read \(log): no node has reported an installation; `\(imagegen: .bootList, "--to", shellWord(location.text))` shows what the machines have said"
       )
     }
   }

@@ -21,7 +21,7 @@ enum BuildCommand {
         guard !part.context.fleet.hasOwnFlake else {
           report.merge(FleetChecking.report(on: part.nodes, in: part.context))
           session.tell(
-            "\(part.context.fleet.name.value) has its own flake: nothing to generate; `imagegen deploy` has Nix build its systems"
+            "\(part.context.fleet.name.value) has its own flake: nothing to generate; `\(imagegen: .deploy)` has Nix build its systems"
           )
           continue
         }

@@ -93,7 +93,8 @@ struct DeployCommand {
     }
     let node = try deployment.node(word)
     guard part.nodes.contains(node.name) else {
-      throw .usage("--remove names \(word), and the operands do not", help: "run `imagegen remove \(word)`")
+      throw .usage(
+        "--remove names \(word), and the operands do not", help: "run `\(imagegen: .remove, word)`")
     }
     let scope = options.removal
     return try await end(in: deployment) { () async throws(CommandFailure) in
@@ -226,7 +227,7 @@ struct DeployCommand {
     if asks, try !agrees(to: recovery.text, of: deployment) { return recovery.report }
     let report = try await recovery.carryOut(talk: session.rolloutTalk)
     if !report.hasErrors {
-      session.tell("done; commit or back up the store, then run `\(deployment.next.command("deploy"))`")
+      session.tell("done; commit or back up the store, then run `\(deployment.next.command(.deploy))`")
     }
     return report
   }

@@ -40,7 +40,8 @@ enum DiffCommand {
     for message in Set(report.diagnostics.filter { $0.code == ShippingRules.notBuilt.code }.map(\.message))
       .sorted()
     {
-      Console.say("warning: \(message), so its files were not compared; `imagegen build` runs the step\n")
+      Console.say(
+        "warning: \(message), so its files were not compared; `\(imagegen: .build)` runs the step\n")
     }
     try Console.print(session.format == .json ? json(changes) : Array(text(changes).utf8))
     guard let limit = options.limit else { return .done }

@@ -9,7 +9,7 @@ internal import Profiles
 
 /// `imagegen exec`: a command as a service, on one running node.
 enum ExecCommand {
-  private static let form: String = "run `imagegen exec SERVICE [NODE] -- COMMAND`"
+  private static let form: String = "run `\(imagegen: .exec, "SERVICE", "[NODE]", "--", "COMMAND")`"
 
   /// - Returns: The exit status, which is any that the node's command gives.
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> Int32 {
@@ -77,7 +77,7 @@ enum ExecCommand {
       throw .usage(
         "several fleets have a service \(service): "
           + having.map(\.fleet.description).joined(separator: ", "),
-        help: "run `imagegen exec \(service) FLEET -- COMMAND`")
+        help: "run `\(imagegen: .exec, service, "FLEET", "--", "COMMAND")`")
     }
     if nodes.count > 1 {
       session.tell("running on \(nodes[0]), the first of \(nodes.count) nodes with \(service)")

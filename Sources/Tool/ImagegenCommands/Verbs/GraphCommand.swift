@@ -42,7 +42,9 @@ extension Session {
     guard let operand else {
       throw .usage(
         "\(arguments.verb) needs a node or path",
-        help: "run `imagegen \(arguments.verb) NODE`, `imagegen \(arguments.verb) PATH`, or use --root DIR")
+        help:
+          "run `\(OfferedCommand(typed: arguments.verb, ["NODE"]))`, `imagegen \(arguments.verb) PATH`, or use --root DIR"
+      )
     }
     return try unitHost(named: operand)
   }

@@ -42,7 +42,8 @@ enum InitCommand {
       session.tell("next, run `imagegen pin \(new.name) --profiles \(folder)` to lock nixpkgs and disko")
     }
     session.tell(
-      "next, run `imagegen check --profiles \(folder)` and `imagegen build --all --profiles \(folder)`")
+      "next, run `imagegen check --profiles \(folder)` and `\(imagegen: .build, "--all", "--profiles", folder)`"
+    )
     return .done
   }
 
@@ -79,9 +80,11 @@ enum InitCommand {
     ignore(session)
     starter.assumptions.forEach(session.tell)
     let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
-    let place = isAtHome ? "" : " --profiles " + shellWord(new.folder)
-    session.tell("next, create the key that signs its releases: `imagegen secrets \(new.name)\(place)`")
-    session.tell("then write its disk: `imagegen image \(new.name)/\(MachineStarter.node)\(place)`")
+    let place: [String] = isAtHome ? [] : ["--profiles", shellWord(new.folder)]
+    session.tell(
+      "next, create the key that signs its releases: `\(OfferedCommand(.secrets, ["\(new.name)"] + place))`")
+    session.tell(
+      "then write its disk: `\(OfferedCommand(.image, ["\(new.name)/\(MachineStarter.node)"] + place))`")
     return .done
   }
 
@@ -159,14 +162,15 @@ enum InitCommand {
     for other in starter.leftOut {
       Console.say("left out \(other.debugDescription): give it a plainer name in the flake\n")
     }
-    let place = WorkingFolder().shown(folder) == "profiles/" + name ? "" : " --profiles " + shellWord(folder)
+    let named: [String] = ["--profiles", shellWord(folder)]
+    let place: [String] = WorkingFolder().shown(folder) == "profiles/" + name ? [] : named
     // The name of a node wins over that of its fleet.
-    let fleet =
-      starter.nodes.contains { $0.name == name } ? "--all --profiles " + shellWord(folder) : name + place
+    let fleet: [String] = starter.nodes.contains { $0.name == name } ? ["--all"] + named : [name] + place
     session.tell(
       "next, say in \(folder)/nodes how ssh reaches each machine, and in fleet.yaml which ones form a cluster"
     )
-    session.tell("then run `imagegen check\(place)`, and `imagegen deploy \(fleet)` to see the plan")
+    session.tell(
+      "then run `\(OfferedCommand(.check, place))`, and `\(OfferedCommand(.deploy, fleet))` to see the plan")
     return .done
   }
 

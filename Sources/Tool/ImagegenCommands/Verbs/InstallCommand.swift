@@ -53,7 +53,8 @@ enum InstallCommand {
       ["deploy", "--yes"] + nodes + (session.isQuiet ? ["--quiet"] : [])
       + session.arguments.words(of: "profiles", "out", "secrets", "identity", "format", "jobs", "color")
     guard case .run(let arguments) = ToolTable.tool.parse(words) else {
-      throw .usage("cannot go on with the release", help: "run `imagegen \(words.joined(separator: " "))`")
+      throw .usage(
+        "cannot go on with the release", help: "run `\(OfferedCommand(.deploy, nodes + ["--yes"]))`")
     }
     return try Session(arguments)
   }

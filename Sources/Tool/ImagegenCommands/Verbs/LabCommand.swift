@@ -68,7 +68,9 @@ enum LabCommand {
     guard own != name, !part.nodes.contains(where: lab.hosts.contains) else { return }
     throw CommandFailure(
       status: .findings, message: "the lab runs the fleet \(own), and not \(name)",
-      help: "name \(own) or one of its nodes; or run `imagegen lab down`, and then `imagegen lab up \(name)`")
+      help:
+        "name \(own) or one of its nodes; or run `\(imagegen: .labDown)`, and then `\(imagegen: .labUp, name)`"
+    )
   }
 
   /// They may fetch libraries, so they run before the command enters the lab.
@@ -186,7 +188,7 @@ enum LabCommand {
     }
     guard lab.process(of: host) != nil else {
       throw CommandFailure(
-        status: .environment, message: "\(host) is off", help: "run `imagegen lab on \(host)`")
+        status: .environment, message: "\(host) is off", help: "run `\(imagegen: .labOn, host)`")
     }
     return .environment(HostProgram.replace(by: lab.console(of: host, arguments.operands)))
   }
@@ -215,7 +217,7 @@ enum LabCommand {
 
   private static func delayPackets(_ arguments: ParsedArguments) throws(CommandFailure) {
     guard let milliseconds = Int(arguments.operands[0]), Session.lab != nil else {
-      throw .usage("only a lab runs `lab wire`", help: "run `imagegen lab up --latency 50ms`")
+      throw .usage("only a lab runs `lab wire`", help: "run `\(imagegen: .labUp, "--latency", "50ms")`")
     }
     do throws(HostError) { try HostNetwork.delayPackets(of: "wire", milliseconds: milliseconds) } catch {
       throw .environment(error)

@@ -42,8 +42,8 @@ enum LabUpCommand {
     do throws(HostError) { fleets = try FleetFinder.folders(in: session.profiles) } catch {
       throw .environment(error)
     }
-    let name: String = fleets.count > 1 ? " \(fleet.name.value)" : ""
-    session.tell("the lab is up, without disks or kernels of its own; run `imagegen lab deploy\(name)`")
+    let deploy: OfferedCommand = OfferedCommand(.labDeploy, fleets.count > 1 ? ["\(fleet.name.value)"] : [])
+    session.tell("the lab is up, without disks or kernels of its own; run `\(deploy)`")
     return .done
   }
 

@@ -64,7 +64,7 @@ struct LogsOptions {
       guard having.count == 1 || having.contains(name) else {
         throw .usage(
           "several fleets have a service \(first): " + having.map(\.description).joined(separator: ", "),
-          help: "run `imagegen logs \(first) FLEET`")
+          help: "run `\(imagegen: .logs, first, "FLEET")`")
       }
       return (
         first,

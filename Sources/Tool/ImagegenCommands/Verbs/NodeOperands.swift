@@ -31,7 +31,7 @@ struct NodeOperands {
     )
     let ways =
       ["all", "fleet"].filter(arguments.flag).map { "--" + $0 } + (names.isEmpty ? [] : ["node names"])
-    let help = "run `imagegen \(arguments.verb) \(form)`"
+    let help = "run `\(OfferedCommand(typed: arguments.verb, [form]))`"
     guard ways.count < 2 else { throw .usage("\(ways[0]) cannot be combined with \(ways[1])", help: help) }
     guard fleet != "" else { throw .usage("--fleet needs a name", help: help) }
     if isImplied, let option = (harmful + ["yes"]).first(where: arguments.flag) {
@@ -57,7 +57,7 @@ struct NodeOperands {
       profiles: Session(arguments).profiles, operands: [], reading: .salvaging)
     let names: [String] = all?.parts.map(\.context.fleet.name.value.description) ?? []
     let operands: String = names.count == 1 ? form.replacing("FLEET", with: names[0]) : form
-    return "run `imagegen \(arguments.verb) \(operands)` with --yes"
+    return "run `\(OfferedCommand(typed: arguments.verb, [operands]))` with --yes"
   }
 
   /// For a command whose operands are nodes or fleets.

@@ -40,7 +40,7 @@ struct OperatorsCommand {
     let (file, name): (String, String) = (arguments.operands[0], arguments.operands[1])
     guard Name(name) != nil, file == "-" || (try? HostFile.status(file)) != nil else { return nil }
     let words: [String] = ([name, file] + arguments.words(of: "fleet")).map(shellWord)
-    return "change the order of the operands: `imagegen operators add \(words.joined(separator: " "))`"
+    return "change the order of the operands: `\(imagegen: .operatorsAdd, words.joined(separator: " "))`"
   }
 
   private static func name(_ word: String, help: String? = nil) throws(CommandFailure) -> Name {
@@ -62,7 +62,7 @@ struct OperatorsCommand {
         help: "name a file that has the public key, or pipe the key into the command and name -")
     }
     let next =
-      store.isSealed ? "" : "; `\(fleet.next.command("build"))` takes the plain secrets out of the results"
+      store.isSealed ? "" : "; `\(fleet.next.command(.build))` takes the plain secrets out of the results"
     return try fleet.finish(next: "\(name) is an operator\(next)") {
       () throws(SecretError) in
       try change.add(operator: name, key: OperatorKey(bytes, of: path))
@@ -81,7 +81,7 @@ struct OperatorsCommand {
     guard store.isSealed else {
       throw CommandFailure(
         status: .findings, message: "\(store.path) is not encrypted, so it has no key",
-        help: "run `imagegen operators add NAME PUBLIC-KEY-FILE` first")
+        help: "run `\(imagegen: .operatorsAdd, "NAME", "PUBLIC-KEY-FILE")` first")
     }
     let key = try fleet.attempt(store.currentKey)
     return try fleet.answer(Array(key.utf8) + [10], json: .init("key", .string(key)))

@@ -11,7 +11,7 @@ enum ProveCommand {
     try PublishOptions.check(server: session.arguments.value("server"))
     let arguments = session.arguments
     guard !arguments.operands.isEmpty else {
-      throw .usage("prove needs a node name", help: "run `imagegen prove NODE --from DIR`")
+      throw .usage("prove needs a node name", help: "run `\(imagegen: .prove, "NODE", "--from", "DIR")`")
     }
     guard (arguments.value("from") == nil) != (arguments.value("to") == nil) else {
       throw .usage(

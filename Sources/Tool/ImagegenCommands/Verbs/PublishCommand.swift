@@ -84,31 +84,31 @@ enum PublishCommand {
     guard !published.armed.isEmpty else {
       guard !outcome.waiting.isEmpty else { return steps }
       return steps + [
-        "boot the machines from the network, and see that they fit: `imagegen boot list --to \(root)`",
-        "allow their installation: `imagegen boot arm \(operands(outcome.waiting)) --to \(root)`",
+        "boot the machines from the network, and see that they fit: `\(imagegen: .bootList, "--to", root)`",
+        "allow their installation: `\(imagegen: .bootArm, operands(outcome.waiting), "--to", root)`",
       ]
     }
     steps.append(
-      "boot the machines from the network, and see how far they are: `imagegen boot list --to \(root)`")
+      "boot the machines from the network, and see how far they are: `\(imagegen: .bootList, "--to", root)`")
     for (fleet, machines) in Dictionary(grouping: published.armed, by: \.fleet).sorted(by: { $0.key < $1.key }
     ) {
       let (nixos, debian) = (
         machines.filter(\.isNixOS).map(\.name), machines.filter(\.installsItself).map(\.name)
       )
       if machines.contains(where: \.lacksSecrets) {
-        steps.append("create their secrets: `imagegen secrets \(fleet)`")
+        steps.append("create their secrets: `\(imagegen: .secrets, fleet)`")
       }
       if !nixos.isEmpty {
         steps.append(
-          "install NixOS, with its kexec installer: `imagegen install \(operands(nixos)) --kexec kexec.tar.gz`"
+          "install NixOS, with its kexec installer: `\(imagegen: .install, operands(nixos), "--kexec", "kexec.tar.gz")`"
         )
       }
       let locked: [String] = machines.filter { $0.installsItself && $0.needsPassphrase }.map(\.name)
       if !locked.isEmpty {
-        steps.append("send the disks' passphrases: `imagegen install \(operands(locked))`")
+        steps.append("send the disks' passphrases: `\(imagegen: .install, operands(locked))`")
       }
       if !debian.isEmpty {
-        steps.append("once they run Debian, deploy to them: `imagegen deploy \(operands(debian))`")
+        steps.append("once they run Debian, deploy to them: `\(imagegen: .deploy, operands(debian))`")
       }
     }
     return steps

@@ -76,7 +76,9 @@ struct PublishOptions {
     throw .usage(
       nodes.isEmpty
         ? "\(arguments.verb) needs a node name or --all" : "--all cannot be combined with node names",
-      help: "run `imagegen \(arguments.verb) \(arguments.verb == "publish" ? "--all" : "NODE") --to \(root)`")
+      help:
+        "run `\(OfferedCommand(typed: arguments.verb, [arguments.verb == "publish" ? "--all" : "NODE", "--to", root]))`"
+    )
   }
 
   private mutating func idle(_ option: String, _ circumstance: String) throws(CommandFailure) {
@@ -99,7 +101,7 @@ struct PublishOptions {
       guard !nodes.isEmpty || isAll && takesAll else {
         throw .usage(
           "--\(action) needs a node name\(takesAll ? " or --all" : "")",
-          help: "run `imagegen boot \(action) NODE --to \(root)`")
+          help: "run `\(OfferedCommand(typed: "boot \(action)", ["NODE", "--to", root]))`")
       }
       if takesAll, isAll, !nodes.isEmpty {
         try idle("all", "with node names: --\(action) applies only to \(names)")

@@ -37,7 +37,7 @@ enum RekeyCommand {
     let arguments: ParsedArguments = session.arguments
     guard
       let fleet = try StoreSession(
-        session, fleet: arguments.operands.first, naming: "`imagegen secrets rekey FLEET`")
+        session, fleet: arguments.operands.first, naming: "`\(imagegen: .secretsRekey, "FLEET")`")
     else {
       return .findings
     }
@@ -46,7 +46,7 @@ enum RekeyCommand {
       arguments.values("ca"), of: "CA", among: Array(fleet.secrets.fleet.authorities.keys))
     rekeying.hostKeys = try names(
       arguments.values("host-key"), of: "node", among: fleet.profiles.nodes.map(\.name))
-    return try fleet.finish(next: nil, delivery: "run `\(fleet.next.command("deploy"))`", rekeying.run)
+    return try fleet.finish(next: nil, delivery: "run `\(fleet.next.command(.deploy))`", rekeying.run)
   }
 
   static func runAccept(_ session: Session) throws(CommandFailure) -> ExitStatus {

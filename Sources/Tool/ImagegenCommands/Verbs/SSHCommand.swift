@@ -14,7 +14,7 @@ enum SSHCommand {
     guard session.format == .text else {
       throw .usage(
         "ssh passes the node's output on as it is, and has no JSON",
-        help: "use `imagegen run NODE --command SCRIPT --format json`")
+        help: "use `\(imagegen: .run, "NODE", "--command", "SCRIPT", "--format", "json")`")
     }
     // ssh would open a shell.
     guard command != [""] else { throw .usage("the command is empty", help: "leave it out to open a shell") }

@@ -40,7 +40,7 @@ struct SecretNameCommand {
   private let name: Name
 
   private var declared: [Name: SecretDeclaration] { fleet.secrets.fleet.secrets }
-  private var deploy: String { "`\(fleet.next.command("deploy"))`" }
+  private var deploy: String { "`\(fleet.next.command(.deploy))`" }
 
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let words: [(fleet: String?, name: String)] = session.arguments.operands.map(StoreSession.parts)
@@ -50,7 +50,7 @@ struct SecretNameCommand {
     guard Set(words.compactMap(\.fleet)).count < 2 else {
       throw .usage(
         "a secret cannot move to another fleet",
-        help: "pipe `imagegen secrets show` into `imagegen secrets set`")
+        help: "pipe `\(imagegen: .secretsShow)` into `\(imagegen: .secretsSet)`")
     }
     guard let fleet = try StoreSession(session, fleet: words.compactMap(\.fleet).first, naming: "FLEET/NAME")
     else {

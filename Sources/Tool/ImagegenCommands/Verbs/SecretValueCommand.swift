@@ -77,7 +77,7 @@ struct SecretValueCommand {
   }
 
   private var delivery: String {
-    "run `\(fleet.next.command("deploy", "--secrets-only"))`"
+    "run `\(fleet.next.command(.deploy, "--secrets-only"))`"
   }
 
   private func confirm(_ secret: DeclaredSecret) throws(CommandFailure) {

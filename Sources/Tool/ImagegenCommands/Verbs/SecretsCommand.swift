@@ -39,7 +39,7 @@ enum SecretsCommand {
         to: arguments.operands[0], in: session.command.spec.subcommands.map(\.name))
       throw .usage(
         "secrets takes one fleet, or a subcommand and a name",
-        help: near.map { "did you mean `imagegen secrets \($0)`?" } ?? "see `imagegen secrets --help`")
+        help: near.map { "did you mean `\(imagegen: .secrets, $0)`?" } ?? "see `imagegen secrets --help`")
     }
     if arguments.flag("second-store") {
       try arguments.refuse(["release-key", "check"], in: "--second-store")
@@ -54,7 +54,7 @@ enum SecretsCommand {
     }
     guard
       let fleet = try StoreSession(
-        session, fleet: arguments.operands.first, naming: "`imagegen secrets FLEET`",
+        session, fleet: arguments.operands.first, naming: "`\(imagegen: .secrets, "FLEET")`",
         takesNode: arguments.flag("check"))
     else { return .findings }
     let options = try CertificateChoices(arguments, fleet: fleet.secrets.fleet)
@@ -70,10 +70,10 @@ enum SecretsCommand {
     if arguments.flag("start-anew") { return try startAnew(completion, fleet) }
     let next = options.rotation.map { authority, step in
       let then = step.next.map {
-        ", then `\(fleet.next.command("secrets", "--rotate", authority.name.value.description, "--step", $0.rawValue))`"
+        ", then `\(fleet.next.command(.secrets, "--rotate", authority.name.value.description, "--step", $0.rawValue))`"
       }
       return
-        "run `\(fleet.next.command("deploy", "--secrets-only", "--yes"))`\(then ?? " to finish the rotation")"
+        "run `\(fleet.next.command(.deploy, "--secrets-only", "--yes"))`\(then ?? " to finish the rotation")"
     }
     return try fleet.finish(next: next) { () throws(SecretError) in
       try arguments.flag("check") ? completion.check() : completion.run()

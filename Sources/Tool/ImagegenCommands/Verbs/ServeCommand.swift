@@ -14,11 +14,14 @@ enum ServeCommand {
     let arguments = session.arguments
     if arguments.flag("exec") { throw try enter(session) }
     guard arguments.operands.isEmpty else {
-      throw .usage("serve takes a command only with --exec", help: "run `imagegen serve --exec -- COMMAND…`")
+      throw .usage(
+        "serve takes a command only with --exec",
+        help: "run `\(imagegen: .serve, "--exec", "--", "COMMAND…")`")
     }
     guard let path = arguments.value("from") else {
       throw .usage(
-        "serve needs --from DIR, the root of a boot server", help: "run `imagegen serve --from DIR`")
+        "serve needs --from DIR, the root of a boot server",
+        help: "run `\(imagegen: .serve, "--from", "DIR")`")
     }
     let check = try RootCheck(path, option: "from")
     if arguments.value("segment") != nil,
@@ -48,7 +51,8 @@ enum ServeCommand {
   private static func enter(_ session: Session) throws(CommandFailure) -> CommandFailure {
     let arguments: ParsedArguments = session.arguments
     guard !arguments.operands.isEmpty else {
-      throw .usage("--exec needs a command", help: "run `imagegen serve --exec -- imagegen status`")
+      throw .usage(
+        "--exec needs a command", help: "run `\(imagegen: .serve, "--exec", "--", "imagegen", "status")`")
     }
     if let idle = ["interface", "address", "segment", "localaddr", "logs", "jobs", "format"].first(
       where: arguments.flag)
@@ -94,7 +98,7 @@ enum ServeCommand {
       Console.say(
         """
         warning: machines that boot over HTTP are sent to \(server), but this server is \(service.address)
-          help: run `imagegen publish --all --server \(service.address) --to \(service.path)`
+          help: run `\(imagegen: .publish, "--all", "--server", service.address, "--to", service.path)`
 
         """
       )
