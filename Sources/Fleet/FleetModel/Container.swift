@@ -9,6 +9,8 @@ public struct Container: Sendable {
     public let id: SHA256Digest
     /// As its `USER` says it; empty for root.
     public let user: String
+    /// What the service starts in it.
+    public var program: String?
 
     public init(id: SHA256Digest, user: String) { (self.id, self.user) = (id, user) }
   }
@@ -106,7 +108,9 @@ extension SHA256Digest {
 
 extension Target {
   /// Whether its Podman is known to keep a container's variables off the disk: `--transient-store` came with 4.4.
-  public var hasTransientContainers: Bool { known == .debian13 || known == .ubuntu2404 }
+  public var hasTransientContainers: Bool {
+    known == .debian13 || known == .ubuntu2404 || known == .ubuntu2604
+  }
 }
 
 extension Architecture {

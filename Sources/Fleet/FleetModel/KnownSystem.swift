@@ -10,6 +10,8 @@ public struct KnownSystem: Hashable, Sendable {
     public let kernels: Kernels
     /// The version of its python3.
     public let python: String
+    /// The major version of its nodejs.
+    public let nodejs: String
   }
 
   /// The packages that bring a distribution's kernel.
@@ -39,14 +41,19 @@ public struct KnownSystem: Hashable, Sendable {
   public let installsItself: Bool
 
   /// Every row.
-  public static let all = [debian12, debian13, ubuntu2204, ubuntu2404, nixos]
+  public static let all = [debian12, debian13, ubuntu2204, ubuntu2404, ubuntu2604, nixos]
 
-  public static let debian12 = debian("12", "bookworm", systemd: 252, python: "3.11", adding: [])
+  public static let debian12 = debian(
+    "12", "bookworm", systemd: 252, python: "3.11", nodejs: "18", adding: [])
   public static let debian13 = debian(
-    "13", "trixie", systemd: 257, python: "3.13", adding: ["login", "systemd-cryptsetup"])
-  public static let ubuntu2204 = ubuntu("22.04", "jammy", systemd: 249, python: "3.10", adding: [])
+    "13", "trixie", systemd: 257, python: "3.13", nodejs: "20", adding: ["login", "systemd-cryptsetup"])
+  public static let ubuntu2204 = ubuntu(
+    "22.04", "jammy", systemd: 249, python: "3.10", nodejs: "12", adding: [])
   public static let ubuntu2404 = ubuntu(
-    "24.04", "noble", systemd: 255, python: "3.12", adding: ["systemd-resolved"])
+    "24.04", "noble", systemd: 255, python: "3.12", nodejs: "18", adding: ["systemd-resolved"])
+  public static let ubuntu2604 = ubuntu(
+    "26.04", "resolute", systemd: 259, python: "3.14", nodejs: "22",
+    adding: ["systemd-cryptsetup", "systemd-resolved"])
   public static let nixos = KnownSystem(
     id: "nixos", version: nil, title: "NixOS", systemdVersion: 258, apt: nil, installsItself: false)
 
@@ -66,7 +73,7 @@ public struct KnownSystem: Hashable, Sendable {
   ]
 
   private static func debian(
-    _ version: String, _ suite: String, systemd: Int, python: String, adding: [String]
+    _ version: String, _ suite: String, systemd: Int, python: String, nodejs: String, adding: [String]
   )
     -> KnownSystem
   {
@@ -74,12 +81,12 @@ public struct KnownSystem: Hashable, Sendable {
       id: "debian", version: version, title: "Debian \(version)", systemdVersion: systemd,
       apt: Apt(
         suite: suite, basePackages: (commonPackages + ["systemd-resolved"] + adding).sorted(),
-        kernels: .debian, python: python),
+        kernels: .debian, python: python, nodejs: nodejs),
       installsItself: true)
   }
 
   private static func ubuntu(
-    _ version: String, _ suite: String, systemd: Int, python: String, adding: [String]
+    _ version: String, _ suite: String, systemd: Int, python: String, nodejs: String, adding: [String]
   )
     -> KnownSystem
   {
@@ -87,7 +94,7 @@ public struct KnownSystem: Hashable, Sendable {
       id: "ubuntu", version: version, title: "Ubuntu \(version)", systemdVersion: systemd,
       apt: Apt(
         suite: suite, basePackages: (commonPackages + adding).sorted(),
-        kernels: .ubuntu, python: python),
+        kernels: .ubuntu, python: python, nodejs: nodejs),
       installsItself: false)
   }
 }
