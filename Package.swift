@@ -140,7 +140,7 @@ let package = Package(
       "Fleet/Starters",
       [
         "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NodeConnections", "Pipeline",
-        "Profiles", "SecretStore",
+        "Profiles", "SecretStore", "YAMLSources",
       ],
       resources: true),
     .target(

@@ -65,10 +65,12 @@ nav:
       - machines/nixos-own-flake.md
   - Apps:
       - apps/recipes.md
+      - apps/your-repository.md
       - apps/programs.md
       - apps/outages.md
       - apps/containers.md
       - apps/data-and-jobs.md
+      - apps/https.md
       - apps/backups.md
       - apps/packages.md
       - apps/repositories.md

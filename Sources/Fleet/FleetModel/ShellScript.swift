@@ -51,6 +51,13 @@ public struct ShellScript: Sendable {
     if !words.isEmpty { commands.append(Command(words: words, end: .sequence)) }
   }
 
+  /// Of each command, the program and its arguments.
+  public var calls: [[String]] {
+    let leading: Set<String> = ["do", "else", "env", "exec", "if", "then"]
+    return commands.map { Array($0.words.drop { Self.isAssignment($0) || leading.contains($0) }) }
+      .filter { !$0.isEmpty }
+  }
+
   /// Whether it is one program with its arguments, so that it means the same after `exec`.
   public var isOneProgram: Bool {
     commands.count == 1 && commands[0].end == .sequence && Self.isProgram(commands[0].words[0])

@@ -38,7 +38,7 @@ class Projects(ShopCase):
 
     def test_a_script_gets_the_libraries_beside_it(self) -> None:
         self.write("requirements.txt", "flask\n")
-        self.assertIn("assumed: pip fetches", self.init("--app server.py"))
+        self.assertIn("assumed: uv fetches", self.init("--app server.py"))
         self.assertRegex(self.user.run("git add -A; imagegen check 2>&1; git check-ignore .libraries/a"), r"(?s)FL087.*\n.libraries/a")
 
     def test_a_command_stays_text(self) -> None:

@@ -1,12 +1,12 @@
 /// Tells files that should not be given to every user of every node.
-enum SecretContent {
+public enum SecretContent {
   /// How many bytes of a file are looked at.
-  static let length = 64 << 10
+  public static let length = 64 << 10
 
   /// What secret a file is; `nil` for others.
   ///
   /// - Parameter names: Its file name, and that of a link to it.
-  static func kind(of start: [UInt8], names: [String]) -> String? {
+  public static func kind(of start: [UInt8], names: [String]) -> String? {
     if names.contains(where: isEnvironment) { return "a .env file" }
     if names.contains(where: { $0.hasSuffix(".p12") || $0.hasSuffix(".pfx") }) { return "a key store" }
     // Programs have keys for their own tests compiled in.

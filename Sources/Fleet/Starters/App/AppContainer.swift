@@ -26,10 +26,10 @@ enum AppContainer {
   static func recipe(_ name: String) -> AppRecipe {
     AppRecipe(
       start: .container(name),
-      assumptions: [
+      notes: AppNotes(assumed: [
         "podman or docker builds \(name) on this machine, with the tracked files of its directory",
         "the container listens on the port of --port, as it shares the host's network",
-      ])
+      ]))
   }
 
   /// A warning if the Dockerfile names other ports than the operator.
@@ -46,13 +46,12 @@ enum AppContainer {
     ]
   }
 
-  /// - Parameter source: The directory, as a profile has it.
-  static func lines(building name: String, in source: String) -> String {
+  static func lines(building name: String, in files: AppFiles) -> String {
     """
     # Your machine builds the image whenever a tracked file of `build` has changed. Nodes get the layers that they lack,
     # and run it with Podman.
     container:
-      build: \(source)
+      build: \(files.source)\(files.exclusion(after: "\n  "))
     \(["Dockerfile", "Containerfile"].contains(name) ? "" : "  dockerfile: \(ProfileText.scalar(name))\n")
     """
   }

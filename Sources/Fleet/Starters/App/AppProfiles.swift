@@ -13,12 +13,15 @@ struct AppProfiles {
   var files: [NewFleet.File] {
     let nodes = hosts.map { NewFleet.File("nodes", $0.remote.node, text(of: $0)) }
     let backup: [NewFleet.File] = settings.hasBackup ? [BackupService.file(databases: [])] : []
-    return [.fleet(fleetText), NewFleet.File("services", fleet.name, service.text)] + backup
+    let proxy: [NewFleet.File] = caddy.map { [$0.file] } ?? []
+    return [.fleet(fleetText), NewFleet.File("services", fleet.name, service.text)] + proxy + backup
       + (hosts.isEmpty ? [NewFleet.File("nodes", "web1", labNodeText)] : nodes)
   }
 
-  private var service: AppService {
-    AppService(fleet: fleet, program: program, settings: settings, package: package)
+  var service: AppService {
+    AppService(
+      fleet: fleet, program: program, settings: settings, packages: packages,
+      files: AppFiles(of: program, in: fleet, systems: systems))
   }
   private var name: String { ProfileText.scalar(fleet.name) }
 
@@ -60,8 +63,11 @@ struct AppProfiles {
     if let address = host.address, hosts.count(where: { $0.address == address }) == 1 {
       lines.append("addresses: {main: \(ProfileText.scalar(address.description))}")
     }
-    return lines.joined(separator: "\n") + "\n"
+    return (lines + ownServices).joined(separator: "\n") + "\n"
   }
+
+  /// Not in the defaults, as a second node would get no certificate.
+  private var ownServices: [String] { caddy == nil ? [] : ["services+: [\(CaddyService.name)]"] }
 
   private var labNodeText: String {
     let lines = [
@@ -69,17 +75,20 @@ struct AppProfiles {
       "node: web1",
       "target: " + HostSystem().text, "addresses: {main: 10.10.0.11}",
     ]
-    return lines.joined(separator: "\n") + "\n"
+    return (lines + ownServices).joined(separator: "\n") + "\n"
   }
 
-  /// The package with the interpreter, if a host lacks that and all can install it. The lab's hosts have three anyway.
-  var package: String? {
-    guard let package = program.recipe.interpreter?.package, hosts.allSatisfy(\.system.hasApt) else {
-      return nil
-    }
-    let isLacking: Bool =
-      hosts.isEmpty
-      ? !["bash", "perl", "python3"].contains(package) : hosts.contains(where: \.lacksInterpreter)
-    return isLacking ? package : nil
+  /// Each once.
+  var systems: [HostSystem] {
+    let all: [HostSystem] = hosts.isEmpty ? [HostSystem()] : hosts.map(\.system)
+    return Dictionary(all.map { ($0.name, $0) }) { first, _ in first }.values.sorted { $0.name < $1.name }
+  }
+
+  /// Those with the interpreters, if all hosts can install them. A server that replaces one of these may have none but
+  /// Debian's essential ones.
+  var packages: [String] {
+    guard systems.allSatisfy(\.hasApt) else { return [] }
+    let interpreters: [Interpreter?] = [program.recipe.interpreter] + program.recipe.otherInterpreters
+    return Set(interpreters.compactMap { $0?.package }).subtracting(["bash", "perl"]).sorted()
   }
 }

@@ -61,11 +61,18 @@ public struct AppProgram: Sendable {
       }
       recipe = try Self.recipe(
         of: AppRecipe.Step(script: [build], output: name), isDirectory: isDirectory, git)
-    case .project: recipe = try AppProject(directory: directory, shown: path).recipe(command: command)
-    case .dockerfile: recipe = AppContainer.recipe(name)
+    case .project:
+      recipe = try RecipeChoice.recipe(
+        of: try AppProject(directory: directory, shown: path, root: root), command: command)
+    case .dockerfile:
+      var container: AppRecipe = AppContainer.recipe(name)
+      try ProjectRemainder(project: try AppProject(directory: directory, shown: path, root: root))
+        .excludeSecrets(from: &container)
+      recipe = container
     case .program(let interpreter):
-      recipe = try AppProject(directory: directory, shown: WorkingFolder().shown(directory))
-        .withLibraries(AppRecipe(start: .file(name), interpreter: interpreter))
+      recipe = try RecipeChoice.recipe(
+        of: try AppProject(directory: directory, shown: WorkingFolder().shown(directory), root: root),
+        script: name, interpreter: interpreter)
     }
   }
 
@@ -122,7 +129,9 @@ public struct AppProgram: Sendable {
   }
 
   /// What `init` has chosen for the operator.
-  public var assumptions: [String] { recipe.assumptions }
+  public var assumptions: [String] { recipe.notes.assumed }
+  /// What the repository declares, and the profile does not use.
+  public var passedOver: [String] { recipe.notes.passedOver }
   /// Directories that git should ignore.
   public var scratch: [String] { recipe.scratch.map { directory + "/" + $0 } }
 
@@ -146,17 +155,12 @@ public struct AppProgram: Sendable {
         "git tracks \(step.output), which --build makes",
         "run `git rm -r --cached \(step.output)`, and name it in .gitignore")
     }
-    guard !isDirectory else {
-      return AppRecipe(
-        start: .pages(step), scratch: [step.output],
-        assumptions: ["nginx serves the files of \(step.output), in place of its default site"])
-    }
+    guard !isDirectory else { return .pages(of: step.output, step: step) }
+    let assumed: [String] =
+      ["nodes get only \(step.output); name the libraries that it needs in the service's `packages`"]
+      + (git.line("check-ignore", "--", step.output) == nil ? ["you add \(step.output) to .gitignore"] : [])
     return AppRecipe(
-      start: .built(step), interpreter: try interpreter(of: step.output),
-      assumptions: [
-        "nodes get only \(step.output); name the libraries that it needs in the service's `packages`"
-      ] + (git.line("check-ignore", "--", step.output) == nil ? ["you add \(step.output) to .gitignore"] : [])
-    )
+      start: .built(step), interpreter: try interpreter(of: step.output), notes: AppNotes(assumed: assumed))
   }
 
   /// What its fleet is called by default.

@@ -27,17 +27,42 @@ struct AppRecipe: Sendable {
 
   /// A directory that a package manager fills.
   struct Libraries: Sendable {
-    /// The step runs again when this file or directory changes.
-    let source: String
     let step: Step
-    /// That in which the interpreter looks for them.
-    var variable: String?
+    /// The directory with their commands.
+    let programs: String
+  }
+
+  /// What Django collects.
+  struct StaticFiles: Sendable {
+    /// Relative to the app.
+    let directory: String
+    /// `/static/`.
+    let url: String
+    let step: Step
+    let isServedByApp: Bool
   }
 
   var start: Start
   /// `nil` for a compiled program.
   var interpreter: Interpreter?
+  /// Those that its lines for sh call.
+  var otherInterpreters: [Interpreter] = []
+  /// What the project asks of its interpreter.
+  var versions: [DeclaredVersion] = []
   var libraries: Libraries?
+  /// The file from which the steps take the versions of the libraries.
+  var lock: String?
+  /// The directories in which Python looks for modules.
+  var modules: [String] = []
+  var staticFiles: StaticFiles?
+  /// Whether a compiled program runs in a copy of the tracked files.
+  var hasWorkingFiles: Bool = false
+  /// A line for sh that starts a compiled program, which is its `$0`.
+  var launcher: String?
+  /// What the project wants to run before each rollout, for sh.
+  var release: String?
+  /// Tracked files that nodes do not get.
+  var excluded: [String] = []
   /// Makes a directory beside the tracked files, such as JavaScript of TypeScript.
   var translation: Step?
   /// Whether the program takes its socket from systemd.
@@ -46,6 +71,16 @@ struct AppRecipe: Sendable {
   var migration: String?
   /// Directories that the steps write, and that git should ignore.
   var scratch: [String] = []
-  /// Sentences for the operator.
-  var assumptions: [String] = []
+  var notes: AppNotes = AppNotes()
+
+  /// Those that a proxy has to serve.
+  var unservedFiles: StaticFiles? { staticFiles.flatMap { $0.isServedByApp ? nil : $0 } }
+
+  static func pages(of directory: String, step: Step? = nil) -> AppRecipe {
+    AppRecipe(
+      start: .pages(step), scratch: step.map { [$0.output] } ?? [],
+      notes: AppNotes(assumed: [
+        "a web server serves the files of \(directory), with its index.html, in place of its default site"
+      ]))
+  }
 }

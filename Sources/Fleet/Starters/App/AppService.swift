@@ -1,48 +1,45 @@
-internal import Host
-
 /// The profile of an app's service.
 struct AppService {
   let fleet: NewFleet
   let program: AppProgram
   let settings: AppSettings
-  /// The one with the interpreter, if the service has to bring it.
-  let package: String?
+  /// Those with the interpreters.
+  let packages: [String]
+  let files: AppFiles
 
   var text: String {
     let head: String = "service: \(ProfileText.scalar(fleet.name))\n\n"
     switch program.recipe.start {
-    case .pages(let step): return head + nginx(step)
+    case .pages(let step): return head + (settings.domain == nil ? nginx(step) : pages(step))
     case .container(let name):
-      return head + AppContainer.lines(building: name, in: source())
+      return head + AppContainer.lines(building: name, in: files)
         + rest(advice: AppContainer.dataLines(hasState: settings.hasBackup))
     case .file(let executable):
       let own: String = """
         # Nodes get the files that git tracks in `source`, in \(home).
         program:
-          server: {source: \(source()), executable: \(ProfileText.scalar(executable))}
+          server: {source: \(files.source), executable: \(ProfileText.scalar(executable))}
         command: [{program: server}]
         working-directory: \(home)
 
         """
-      return head + own + (libraries.isEmpty ? "" : "files:\n" + libraries) + rest
+      return head + own + (files.built.isEmpty ? "" : "files:\n" + files.built) + rest
     case .built(let step):
       return head + """
-        # Nodes get what the build step leaves. It runs on your machine, whenever a tracked file of `source` has changed.
+        # Nodes get what the build step leaves. It runs on your machine, whenever a tracked file has changed.
         program:
           server:
-            source: \(source())
-        \(Self.text(of: step))command: [{program: server}]
-
-        """ + rest
+            source: \(files.source)
+        \(files.text(of: step))
+        """ + compiledStart + rest
     case .installed(let path, let arguments):
       let words: [String] = arguments.map {
         if case .text(let text) = $0 { ProfileText.scalar(text) } else { "{listen: web}" }
       }
       return head + """
-        # Nodes get the files that git tracks in `source`. A build step runs on your machine, whenever its `source` has changed.
+        # Nodes get the files that git tracks in `source`. A build step runs on your machine, whenever a tracked file has changed.
         files:
-          app: {source: \(source()), path: \(home)}
-        \(translation)\(libraries)program:
+        \(files.tracked(at: home))\(files.built)program:
           server: {path: \(path)}
         command: [{program: server}, \(words.joined(separator: ", "))]
         working-directory: \(home)
@@ -51,39 +48,31 @@ struct AppService {
     }
   }
 
-  private var home: String { "/opt/" + fleet.name }
+  private var home: String { files.home }
 
-  private func source(_ name: String = ".") -> String {
-    ProfileText.scalar(
-      WorkingFolder.way(from: HostFile.real(fleet.folder), to: program.directory)
-        + (name == "." ? "" : "/" + name))
+  /// How a compiled program is started, and where.
+  private var compiledStart: String {
+    let command: String =
+      program.recipe.launcher.map {
+        "  shell: {path: /bin/sh}\ncommand: [{program: shell}, '-c', \(ProfileText.scalar($0)), {program: server}]\n"
+      } ?? "command: [{program: server}]\n"
+    guard program.recipe.hasWorkingFiles else { return command }
+    return command + """
+      # If the program reads no file of the repository, delete these lines.
+      files:
+      \(files.tracked(at: root))working-directory: \(root)
+
+      """
   }
 
-  private var translation: String {
-    program.recipe.translation.map { step in
-      "  built:\n    source: \(source())\n    path: \(ProfileText.scalar(home + "/" + step.output))\n"
-        + Self.text(of: step)
-    } ?? ""
-  }
-
-  private var libraries: String {
-    guard let libraries = program.recipe.libraries else { return "" }
+  /// A comment, unless the project declares the task, or the app has a place for its database.
+  private var tasks: String {
+    let recipe: AppRecipe = program.recipe
+    let script: String =
+      recipe.release.map(ProfileText.scalar) ?? recipe.migration ?? #"'mkdir -p "$DATA/uploads"'"#
+    let isOn: Bool = recipe.release != nil || recipe.migration != nil && settings.hasBackup
     return
-      "  libraries:\n    source: \(source(libraries.source))\n    path: \(home)/\(libraries.step.output)\n"
-      + Self.text(of: libraries.step)
-  }
-
-  private static func text(of step: AppRecipe.Step) -> String {
-    """
-        build:
-          command:
-            - sh
-            - -ec
-            - |
-    \(step.script.map { "          " + $0 }.joined(separator: "\n"))
-          output: \(ProfileText.scalar(step.output))
-
-    """
+      "\(isOn ? "" : "# ")tasks: {\(recipe.release == nil ? "migrate" : "release"): {when: before-rollout, run-as: service, script: \(script)}}"
   }
 
   private var rest: String {
@@ -97,7 +86,7 @@ struct AppService {
         \(comment)user: \(ProfileText.scalar(fleet.name))
         \(comment)state: {data: 1GiB}
         # A task that writes there, such as a migration, has to run as the app does:
-        # tasks: {migrate: {when: before-rollout, run-as: service, script: \(program.recipe.migration ?? #"'mkdir -p "$DATA/uploads"'"#)}}
+        \(tasks)
 
         # With this, a broken release costs no request: a second copy of the app has to answer, on another port, before the
         # first one stops. It is safe unless the app locks its data, migrates it when it starts, or runs jobs by itself.
@@ -111,30 +100,38 @@ struct AppService {
   private func rest(advice: String) -> String {
     let credentials: String = ProfileText.mapping(
       "credentials", settings.secrets.map { ($0.name, "{secret: \(ProfileText.scalar($0.name))}") })
-    var path: [(String, String)] =
-      program.recipe.libraries?.variable.map { [($0, "{file: libraries}")] } ?? []
+    var path: [(String, String)] = files.searchPaths
     if settings.hasBackup { path.append(("DATA", "{state: data}")) }
     let environment: String = ProfileText.mapping(
       "environment",
       [(AppSettings.portVariable, "{port: web}")] + path
         + settings.secrets.map { ($0.variable, "{secret-value: \(ProfileText.scalar($0.name))}") })
     return """
-      \(package.map { "packages: [\($0)]\n" } ?? "")
+      \(packages.isEmpty ? "" : "packages: [\(packages.joined(separator: ", "))]\n")
       \(program.recipe.takesSocket ? "# systemd holds the socket, so connections wait while the app restarts.\n" : "")ports:
-        web: {tcp: \(settings.port), from: [clients]\(program.recipe.takesSocket ? ", socket: true" : "")}
+        web: {tcp: \(settings.port), from: [\(settings.domain == nil ? "clients" : "local")]\(program.recipe.takesSocket ? ", socket: true" : "")}
       \(credentials)\(environment)
       \(advice)
 
-      # A node goes back to its last release unless the app answers so. If it has a page for that, name it in `path`
-      # and delete `status`. If it does not speak HTTP, write `ready: {tcp: web}`.
-      health:
-        ready:
-          http: web
-          host: localhost
-          path: /
-          status: [200, 204, 301, 302, 303, 307, 308, 400, 401, 403, 404, 405, 426, 501]
+      \(AppHealth.text(for: settings.domain, choosesAddress: program.recipe.choosesAddress))
 
       """
+  }
+
+  /// What Caddy serves of it.
+  var content: CaddyService.Content {
+    if case .pages = program.recipe.start { return .pages(directory: root) }
+    let unserved: CaddyService.StaticFiles? = program.recipe.unservedFiles.map {
+      CaddyService.StaticFiles(url: $0.url, directory: home + "/" + $0.directory)
+    }
+    return .app(service: fleet.name, port: "web", files: unserved)
+  }
+
+  private var root: String { "/srv/" + fleet.name }
+
+  private func pages(_ step: AppRecipe.Step?) -> String {
+    "files:\n  pages:\n    source: \(files.source)\n    path: \(root)\n"
+      + (step.map { files.text(of: $0) } ?? files.exclusion(after: "    ", before: "\n"))
   }
 
   private func nginx(_ step: AppRecipe.Step?) -> String {
@@ -143,17 +140,13 @@ struct AppService {
     existing-unit: nginx
     ports:
       web: {tcp: \(settings.port), from: [clients]}
-    files:
-      pages:
-        source: \(source())
-        path: /srv/\(fleet.name)
-    \(step.map(Self.text(of:)) ?? "")  site:
+    \(pages(step))  site:
         path: /etc/nginx/sites-available/default
         text: |
           server {
             listen @PORT@ default_server;
             listen [::]:@PORT@ default_server;
-            root /srv/\(fleet.name);
+            root \(root);
             location ~ /\\.(?!well-known/) { deny all; }
           }
         fill: {'@PORT@': {port: web}}

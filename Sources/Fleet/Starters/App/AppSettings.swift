@@ -13,21 +13,23 @@ public struct AppSettings: Sendable {
 
   let port: Int
   let hasBackup: Bool
+  let domain: SiteName?
   private(set) var secrets: [Secret] = []
   private(set) var hosts: [HostOperand] = []
 
-  public init(port: String, secrets variables: [String], hosts words: [String], hasBackup: Bool)
-    throws(CommandFailure)
-  {
-    self.hasBackup = hasBackup
+  public init(
+    port: String, secrets variables: [String], hosts words: [String], hasBackup: Bool, domain: SiteName?
+  ) throws(CommandFailure) {
+    (self.hasBackup, self.domain) = (hasBackup, domain)
     self.port = try HostOperand.port(port, of: "--port")
     for word in words { hosts.append(try HostOperand(word)) }
+    if domain != nil { try CaddyService.requireOne(of: words) }
     for variable in variables {
       // No message repeats what may be a value.
       guard VariableName(variable) != nil else {
         throw .usage(
           "--secret takes the name of a variable, such as API_TOKEN",
-          help: "give the value later, to `imagegen secrets set`")
+          help: "give the value later, to `\(imagegen: .secretsSet)`")
       }
       guard variable != Self.portVariable else {
         throw .usage(

@@ -69,6 +69,7 @@ public struct AppStarter {
     }
     profiles = AppProfiles(fleet: fleet, program: program, settings: settings, hosts: hosts)
     try requireOwnMachines()
+    try profiles.requireRoomForCaddy()
   }
 
   /// Writes profiles and pins, and checks them. They stay if all errors are about the repository's files, as the
@@ -118,58 +119,62 @@ public struct AppStarter {
     }
   }
 
-  /// What the hosts lack to run the program, and what speaks against its port.
-  public var warnings: [String] {
-    if case .container(let name) = profiles.program.recipe.start {
-      return AppContainer.warnings(about: name, in: profiles.program.directory, port: profiles.settings.port)
-    }
-    guard let interpreter = profiles.program.recipe.interpreter, profiles.package == nil else { return [] }
-    return profiles.hosts.filter(\.lacksInterpreter).map { host in
-      let lack =
-        "\(host.remote.node) lacks \(interpreter.program), which starts the app"
-      guard host.system.hasApt, let package = interpreter.package else { return lack + "; install it there" }
-      let sudo = host.remote.user == "root" ? "" : "sudo "
-      return
-        "\(lack); run\n  \(host.remote.login) '\(sudo)apt-get update && \(sudo)apt-get install -y \(package)'"
-    }
+  /// What will probably keep the app from working as its repository says.
+  public var warnings: [String] { AppWarnings(profiles: profiles).lines }
+
+  /// What only the operator knows.
+  public var questions: [String] {
+    AppQuestions.lines(
+      of: profiles.program.recipe, settings: profiles.settings,
+      service: "\(profiles.fleet.folder)/services/\(profiles.fleet.name).yaml")
   }
+
+  /// What `--domain` cannot see to.
+  public var siteWarnings: [String] { profiles.siteWarnings }
 
   /// The commands that lead to a running app.
   ///
   /// - Parameter places: Options that name directories.
   public func nextSteps(places: [String]) -> [String] {
-    let (fleet, place) = (profiles.fleet.name, places.map { " " + shellWord($0) }.joined())
-    let steps: [String] = stepsToDeploy(fleet, place)
-    guard profiles.settings.hasBackup else { return steps }
+    let (fleet, place) = (profiles.fleet.name, places.map(shellWord))
+    let site: [String] =
+      profiles.caddy?.advice(on: profiles.hosts.first?.remote.node ?? "web1", place: place) ?? []
+    return stepsToDeploy(fleet, place) + backupSteps(fleet, place) + site
+  }
+
+  private func backupSteps(_ fleet: String, _ place: [String]) -> [String] {
+    guard profiles.settings.hasBackup else { return [] }
     guard !profiles.hosts.isEmpty else {
-      return steps + BackupService.firstRuns("imagegen lab", on: ["web1"], of: fleet, place: place)
+      return BackupService.firstRuns(.labRun, on: ["web1"], of: fleet, place: place)
         + ["in the lab, the backup stays on its host; for servers:"]
         + BackupService.advice(for: fleet, place: place)
     }
     let nodes: [String] = profiles.hosts.map(\.remote.node)
-    return steps + BackupService.firstRuns("imagegen", on: nodes, of: fleet, place: place)
+    return BackupService.firstRuns(.run, on: nodes, of: fleet, place: place)
       + BackupService.advice(for: fleet, place: place)
   }
 
-  private func stepsToDeploy(_ fleet: String, _ place: String) -> [String] {
+  private func stepsToDeploy(_ fleet: String, _ place: [String]) -> [String] {
     let hasBackup: Bool = profiles.settings.hasBackup
-    let deploy: String = "deploy \(fleet)\(hasBackup ? " --start-empty" : "")\(place)"
+    let deploy: [String] = (hasBackup ? [fleet, "--start-empty"] : [fleet]) + place
     var lines = ["next, run:"]
     if !profiles.program.isCommitted { lines = ["next, add the app's files with `git add`, and run:"] }
     let paths = [profiles.fleet.folder, ".gitignore"].filter { (try? HostFile.status($0)) != nil }
     let commit = "  git add \(paths.map(shellWord).joined(separator: " ")) && git commit -m 'Add the fleet'"
     guard !profiles.hosts.isEmpty else {
-      return lines + [commit, "  imagegen lab up \(fleet)\(place)", "  imagegen lab \(deploy)"]
+      return lines + [
+        commit, "  \(OfferedCommand(.labUp, [fleet] + place))", "  \(OfferedCommand(.labDeploy, deploy))",
+      ]
     }
     let given: [String] =
       profiles.settings.secrets.map(\.name) + (hasBackup ? [BackupService.repository] : [])
-    let secrets = given.map { "  imagegen secrets set \(fleet)/\($0)\(place)" }
-    let store = secrets.isEmpty ? ["  imagegen secrets \(fleet)\(place)"] : secrets
+    let secrets = given.map { "  \(OfferedCommand(.secretsSet, ["\(fleet)/\($0)"] + place))" }
+    let store = secrets.isEmpty ? ["  \(OfferedCommand(.secrets, [fleet] + place))"] : secrets
     // The first of these commands adds a file to the fleet's directory, but needs a release.
     lines += profiles.program.isCommitted ? store + [commit] : [commit] + store
     let pins = profiles.hosts.filter { !isPinned($0) }.map { "\($0.remote.node)=\($0.key.shown.fingerprint)" }
     if !pins.isEmpty { lines.append("compare these host keys with the machines' consoles, then run:") }
-    return lines + [(["  imagegen \(deploy)"] + pins).joined(separator: " \\\n    --pin ")]
+    return lines + [(["  \(OfferedCommand(.deploy, deploy))"] + pins).joined(separator: " \\\n    --pin ")]
   }
 
   private func isPinned(_ host: SurveyedHost) -> Bool { acceptsKeys || host.key.isTrusted }

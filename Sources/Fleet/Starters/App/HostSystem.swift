@@ -8,6 +8,8 @@ struct HostSystem: Hashable, Sendable {
   /// `nil` where imagegen knows it.
   private var systemd: Int?
   private var architecture = Architecture.x86_64
+  /// `3.13`, as the host has said.
+  private var python: String?
 
   /// That of a node without a host.
   init() {}
@@ -34,11 +36,24 @@ struct HostSystem: Hashable, Sendable {
     }
     (self.id, self.version, self.architecture) = (id, version, architecture)
     self.systemd = known == nil ? systemd : nil
+    python = answer["python"].flatMap { Self.isWord($0) ? $0 : nil }
   }
 
-  private var known: KnownSystem? { KnownSystem.all.first { $0.id == id && $0.version == version } }
+  var known: KnownSystem? { KnownSystem.all.first { $0.id == id && $0.version == version } }
   var hasApt: Bool { KnownSystem.all.contains { $0.id == id && $0.apt != nil } }
-  var title: String { "\(known?.title ?? "\(id) \(version ?? "")"), \(architecture.rawValue)" }
+  var name: String { known?.title ?? "\(id) \(version ?? "")" }
+  var title: String { "\(name), \(architecture.rawValue)" }
+
+  func version(of language: Interpreter.Language) -> String? {
+    language == .python ? known?.apt?.python ?? python : known?.apt?.nodejs
+  }
+
+  /// Tells a build step what imagegen does not know of this system. Its C library may be older than those of the known ones.
+  var pythonLine: String? {
+    guard known == nil, let python else { return nil }
+    return
+      "[ \"$IMAGEGEN_SYSTEM $IMAGEGEN_SYSTEM_VERSION\" != '\(name)' ] || IMAGEGEN_PYTHON_VERSION=\(python) manylinux=2_28"
+  }
 
   /// The value of `target`.
   var text: String {

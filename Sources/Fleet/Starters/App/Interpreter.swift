@@ -1,6 +1,9 @@
 /// The program that a script's `#!` line names.
 struct Interpreter: Sendable {
-  enum Language { case python, node }
+  enum Language: String {
+    case python = "Python"
+    case node = "Node.js"
+  }
 
   static let python: Interpreter = Interpreter(program: "/usr/bin/python3")
   static let node: Interpreter = Interpreter(program: "/usr/bin/node")

@@ -7,4 +7,7 @@ echo "architecture $(uname -m)"
 echo "$SSH_CONNECTION" | { read -r _ _ address _ && echo "address $address"; }
 echo "machine $(uname -n) $(cat /proc/sys/kernel/random/boot_id)"
 [ ! -r /etc/imagegen/node ] || echo "identity $(cat /etc/imagegen/node)"
+# Where Python is missing, apt knows which one the host would get.
+{ /usr/bin/python3 --version || apt-cache show --no-all-versions python3; } 2>/dev/null |
+  sed -En 's/^(Python|Version:) (3\.[0-9]+).*/python \2/p'
 [ $# = 0 ] || command -v "$1" >/dev/null || echo "missing $1"

@@ -14,13 +14,14 @@ enum InitCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let arguments = session.arguments
     guard !arguments.flag("app") else { return try await runForApp(session) }
-    if let option = ["port", "secret", "command", "build"].first(where: arguments.flag) {
+    let ofApp: [String] = (arguments.flag("domain") ? [] : ["port"]) + ["secret", "command", "build"]
+    if let option = ofApp.first(where: arguments.flag) {
       throw .usage("--\(option) needs --app", help: example)
     }
     guard arguments.operands.count < 2, !arguments.operands.contains(where: HostOperand.isMeant) else {
       throw .usage("init takes one directory, and hosts only with --app", help: example)
     }
-    guard !arguments.flag("backup") else { return try runForBackup(session) }
+    guard !arguments.flag("backup"), !arguments.flag("domain") else { return try runForAdditions(session) }
     guard !arguments.flag("vm") else { return try runForMachine(session) }
     guard arguments.flag("flake") else { return try runForStarter(session) }
     try arguments.refuse(["nixos"], in: "--flake")
@@ -47,23 +48,31 @@ enum InitCommand {
     return .done
   }
 
-  private static func runForBackup(_ session: Session) throws(CommandFailure) -> ExitStatus {
+  private static func domain(_ arguments: ParsedArguments) throws(CommandFailure) -> SiteName? {
+    guard let text = arguments.value("domain") else { return nil }
+    return try SiteName(text)
+  }
+
+  private static func runForAdditions(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let arguments: ParsedArguments = session.arguments
-    try arguments.refuse(["nixos", "flake", "vm"], in: "--backup")
+    let site: SiteName? = try domain(arguments)
+    let option: String = site.map { "--domain \($0)" } ?? "--backup"
+    try arguments.refuse(["nixos", "flake", "vm"], in: option)
     let selection: FleetSelection = try FleetSelection(
       onlyFleetIn: arguments.operands.first ?? session.profiles, places: session.places
     ) { (names: [String]) -> CommandFailure in
       .usage(
         "there are several fleets: " + names.joined(separator: ", "),
-        help: "name the directory of one: `imagegen init DIR --backup`")
+        help: "name the directory of one: `imagegen init DIR \(option)`")
     }
     guard let context = selection.parts.first?.context, !selection.report.hasErrors else {
       try session.show(selection.report.errors, sources: selection.registry)
       session.tell("nothing was written; correct this, then run the command again")
       return .findings
     }
-    let starter: BackupStarter = try BackupStarter(context)
-    session.tell("wrote " + (try starter.write()))
+    let starter: FleetAdditions = try FleetAdditions(
+      context, domain: site, port: arguments.value("port"), hasBackup: arguments.flag("backup"))
+    for path in try starter.write() { session.tell("wrote " + path) }
     let folder: String = context.profiles.folder
     let isAtHome: Bool = WorkingFolder.parent(of: WorkingFolder().shown(folder)) == "profiles"
     let places: [String] = (isAtHome ? [] : ["--profiles", folder]) + arguments.words(of: "out", "secrets")
@@ -93,18 +102,22 @@ enum InitCommand {
   {
     let arguments = session.arguments
     try arguments.refuse(["nixos", "flake", "vm"], in: "--app")
-    guard let path = arguments.value("app"), !path.isEmpty, let port = arguments.value("port") else {
-      throw .usage(
-        "--app needs a program, and --port the port that it listens on",
-        help: arguments.value("app")?.isEmpty == false
-          ? "add --port and the number, such as --port 8000" : example)
+    let path: String = arguments.value("app") ?? ""
+    let lack: CommandFailure = .usage(
+      "--app needs a program, and --port the port that it listens on",
+      help: path.isEmpty ? example : "add --port and the number, such as --port 8000")
+    // Pages with a domain have Caddy's port.
+    guard !path.isEmpty, let port = arguments.value("port") ?? (arguments.flag("domain") ? "443" : nil) else {
+      throw lack
     }
     let folder = arguments.operands.first.flatMap { HostOperand.isMeant($0) ? nil : $0 }
     let settings = try AppSettings(
       port: port, secrets: arguments.values("secret"),
-      hosts: Array(arguments.operands.dropFirst(folder == nil ? 0 : 1)), hasBackup: arguments.flag("backup"))
+      hosts: Array(arguments.operands.dropFirst(folder == nil ? 0 : 1)), hasBackup: arguments.flag("backup"),
+      domain: try domain(arguments))
     if let folder { try HostOperand.refuse(asDirectory: folder) }
     let program = try AppProgram(path, command: arguments.value("command"), build: arguments.value("build"))
+    guard arguments.flag("port") || program.isPages else { throw lack }
     let new = try newFleet(in: folder, named: program.name, session)
     let isTold = !session.isQuiet && session.format == .text
     let user = AppStarter.Operator(
@@ -127,9 +140,11 @@ enum InitCommand {
     if arguments.flag("backup") {
       session.tell("assumed: the app keeps its data in $DATA; nothing else is saved")
     }
-    for warning in starter.warnings { Console.say("warning: \(warning)\n") }
+    for declaration in program.passedOver { session.tell("passed over: " + declaration) }
+    for warning in starter.warnings + starter.siteWarnings { Console.say("warning: \(warning)\n") }
     let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
     let places = (isAtHome ? [] : ["--profiles", new.folder]) + arguments.words(of: "out", "secrets")
+    starter.questions.forEach(session.tell)
     if outcome == .flawed { session.tell("correct the errors above first") }
     starter.nextSteps(places: places).forEach(session.tell)
     return outcome == .ready ? .done : .findings
