@@ -108,8 +108,9 @@ public struct DirectiveCatalogue: Sendable {
   /// Reads a table of words `name/kind/sections[/since[/until]]`; words that are none are left out.
   init(table: String) {
     var directives: [Directive] = []
-    for word in table.split(whereSeparator: { $0 == " " || $0 == "\n" }).prefix(Int(UInt16.max)) {
-      let fields = word.split(separator: "/", omittingEmptySubsequences: false)
+    for word in table.utf8.split(whereSeparator: { $0 <= 0x20 }).prefix(Int(UInt16.max)) {
+      let fields: [Substring] = word.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+        .map { Substring($0) }
       guard fields.count >= 3 else { continue }
       let isList = fields[1].hasSuffix("+")
       guard let kind = DirectiveKind(rawValue: String(isList ? fields[1].dropLast() : fields[1])) else {

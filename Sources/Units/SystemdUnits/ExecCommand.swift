@@ -88,7 +88,7 @@ public struct VariableReference: Hashable, Sendable {
   }
 
   /// Whether systemd takes the bytes for the name of a variable.
-  public static func isName(_ bytes: some Collection<UInt8>) -> Bool {
+  @inlinable public static func isName(_ bytes: some Collection<UInt8>) -> Bool {
     guard let first = bytes.first, !(UInt8(ascii: "0")...UInt8(ascii: "9")).contains(first) else {
       return false
     }

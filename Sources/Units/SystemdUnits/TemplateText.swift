@@ -9,7 +9,10 @@ public enum TemplateText {
   /// Whether a value has a word that can only be meant for sed, such as `__PREFIX__`, `<PORT>` or
   /// `PATH_PLACEHOLDER`.
   public static func hasMarker(_ text: String) -> Bool {
-    text.utf8.split { !isName($0) }.contains { word in
+    guard ["__", "<", "PLACEHOLDER"].contains(where: { text.utf8.contains(run: $0.utf8) }) else {
+      return false
+    }
+    return text.utf8.split { !isName($0) }.contains { word in
       let isFramed =
         word.starts(with: "__".utf8) && word.suffix(2).elementsEqual("__".utf8)
         || text.utf8[..<word.startIndex].last == UInt8(ascii: "<")

@@ -28,20 +28,23 @@ public struct UnitName: Hashable, Comparable, Sendable, CustomStringConvertible 
   /// Checks and takes a name: at most 255 bytes, a known type behind the last dot, before it
   /// ASCII letters, digits and `:-_.\`, and a prefix before the first `@`; `nil` for any other text.
   public init?(_ text: String) {
-    let bytes = text.utf8
-    guard bytes.count <= Self.maximumLength, let dot = bytes.lastIndex(of: UInt8(ascii: ".")),
-      dot != bytes.startIndex, let type = UnitType(rawValue: String(text[bytes.index(after: dot)...]))
-    else { return nil }
-    var at: Int?
-    var offset = 0
-    for byte in bytes[..<dot] {
-      if byte == UInt8(ascii: "@") {
-        if at == nil { at = offset }
-      } else if !UnitEscaping.isAllowed(byte) {
-        return nil
+    let utf8: String.UTF8View = text.utf8
+    let bytes = utf8.span
+    guard bytes.count <= Self.maximumLength else { return nil }
+    var (at, dot): (Int?, Int) = (nil, 0)
+    for offset in bytes.indices {
+      switch bytes[offset] {
+      case UInt8(ascii: "."): dot = offset
+      case UInt8(ascii: "@"): at = at ?? offset
+      case let byte: guard UnitEscaping.isAllowed(byte) else { return nil }
       }
-      offset += 1
     }
+    let length: Int = bytes.count - dot - 1
+    guard dot > 0,
+      let type = UnitType.allCases.first(where: {
+        $0.rawValue.utf8.count == length && text.hasSuffix($0.rawValue)
+      })
+    else { return nil }
     if at == 0 { return nil }
     self.description = text
     self.type = type

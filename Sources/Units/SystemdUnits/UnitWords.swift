@@ -67,6 +67,7 @@ private struct WordSplitter {
   }
 
   mutating func split() {
+    words.reserveCapacity(bytes.count(where: Self.isBlank) + 1)
     while true {
       while position < bytes.count, Self.isBlank(bytes[position]) { position += 1 }
       guard position < bytes.count, readWord() else { return }

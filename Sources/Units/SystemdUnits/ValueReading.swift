@@ -42,7 +42,8 @@ public enum ValueReading {
     let whole = rest.prefix(while: isDigit)
     rest = rest[whole.endIndex...]
     guard rest.first == UInt8(ascii: ".") else {
-      return whole.isEmpty || whole.count > 19 ? nil : Double(String(decoding: whole, as: UTF8.self))
+      return whole.isEmpty || whole.count > 19
+        ? nil : Double(whole.reduce(UInt64(0)) { $0 * 10 + UInt64($1 - UInt8(ascii: "0")) })
     }
     let fraction = rest.dropFirst().prefix(while: isDigit)
     guard !fraction.isEmpty, whole.count <= 19 else { return nil }

@@ -101,6 +101,7 @@ public final class LoadedUnit: Sendable {
   /// Indices of all assignments of a directive that count: those behind the last empty one, which
   /// resets lists. Dependencies cannot be reset, so for them every assignment counts.
   public func indices(of key: SettingKey) -> [Int] {
+    guard has(key) else { return [] }
     var found: [Int] = []
     func take(_ index: Int) {
       if !settings[index].value.isEmpty {

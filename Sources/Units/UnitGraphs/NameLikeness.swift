@@ -14,7 +14,17 @@ public enum NameLikeness {
     return isMisspelt(name.prefix, for: other.prefix)
   }
 
-  /// The same for words such as names of files.
+  /// A hash of the first letter and the digits, which a misspelt name shares with the right one.
+  static func outline(of name: UnitName) -> Int {
+    var hash: Int = Int(name.description.utf8.first ?? 0)
+    for byte in name.description.utf8 {
+      if byte == UInt8(ascii: "@") { break }
+      if (0x30...0x39).contains(byte) { hash = hash &* 31 &+ Int(byte) }
+    }
+    return hash
+  }
+
+  /// The same as for units, for words such as names of files.
   public static func isMisspelt(_ name: String, for other: String) -> Bool {
     let (words, others) = (words(of: name), words(of: other))
     guard words.count == others.count else { return words.joined() == others.joined() }
@@ -100,7 +110,7 @@ extension StockKnowledge {
   public func meant(by name: UnitName, in set: UnitSet) -> UnitName? {
     if projectUnits.contains((name.template ?? name).description) { return nil }
     if Self.lookalikes.contains(name.description) { return nil }
-    for unit in set.units.prefix(Self.mostNames) where unit.hasFile {
+    for unit in set.byOutline[NameLikeness.outline(of: name), default: []].prefix(Self.mostNames) {
       if NameLikeness.isMisspelt(name, for: unit.name) {
         // Whoever installs a template chooses the name, often with other separators.
         let isRenamed =

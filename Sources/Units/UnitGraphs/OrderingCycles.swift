@@ -85,7 +85,8 @@ extension UnitGraph {
       "sleep", "suspend", "hibernate", "update", "debug", "ctrl-alt-del", "sigpwr", "factory-reset",
       "runlevel",
     ]
-    return words.contains { name.prefix.contains($0) } || name.type == .mount || name.type == .slice
+    let prefix: String = name.prefix
+    return words.contains { prefix.utf8.contains(run: $0.utf8) } || name.type == .mount || name.type == .slice
   }
 
   private func cycles(

@@ -123,6 +123,8 @@ public struct UnitSet: Sendable {
   /// The files that their generator does not write. They are linted, and the manager does not find them.
   let withheld: Set<SourceID>
   private let byName: [String: Int]
+  /// The units with a file, by the `NameLikeness.outline` of their names and aliases.
+  let byOutline: [Int: [LoadedUnit]]
 
   /// Loads what a unit folder, or several in order of precedence, and the generator have to say.
   public init(entries: [UnitFolderEntry] = [], generated: [UnitFile] = []) {
@@ -146,6 +148,13 @@ public struct UnitSet: Sendable {
     // A unit's own name counts before any alias of another.
     for (index, unit) in units.enumerated() { byName[unit.name.description] = index }
     self.byName = byName
+    var byOutline: [Int: [LoadedUnit]] = [:]
+    for unit in units where unit.hasFile {
+      for name in [unit.name] + unit.aliases {
+        byOutline[NameLikeness.outline(of: name), default: []].append(unit)
+      }
+    }
+    self.byOutline = byOutline
   }
 
   /// The index of the unit that a name leads to; `nil` when the set has none of it.

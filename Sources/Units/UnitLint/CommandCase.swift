@@ -102,7 +102,7 @@ extension String {
 
   /// Whether a path is `folder` or lies below it; `folder` has no slash at its end.
   func isBelow(_ folder: String) -> Bool {
-    guard utf8.starts(with: folder.utf8) else { return false }
+    guard hasPrefix(folder) else { return false }
     let rest = utf8.dropFirst(folder.utf8.count)
     return rest.isEmpty || rest.first == UInt8(ascii: "/")
   }

@@ -1,4 +1,5 @@
 import Diagnostics
+import Synchronization
 import SystemdUnits
 import UnitGraphs
 
@@ -23,6 +24,18 @@ struct LintChecks {
   /// By row: indices into `keyed`.
   private let keyedOf: RowValues<[Int]>
   private(set) var host: [@Sendable (LintContext, inout Report) -> Void] = []
+
+  /// By the rules that are on. Sorting them takes longer than linting a directory, of which a project may have thousands.
+  private static let known: Mutex<[[Int]: LintChecks]> = Mutex([:])
+  private static let reported: [[Rule]] = UnitLintRules.rules.map(\.rules)
+
+  static func running(in context: LintContext) -> LintChecks {
+    let running: [Int] = reported.indices.filter { reported[$0].contains(where: context.runs) }
+    if let checks = known.withLock({ $0[running] }) { return checks }
+    let checks: LintChecks = LintChecks(running.map { UnitLintRules.rules[$0] })
+    known.withLock { $0[running] = checks }
+    return checks
+  }
 
   init(_ rules: [UnitRule]) {
     var settingsOf: [SettingKey: [SettingCheck]] = [:]

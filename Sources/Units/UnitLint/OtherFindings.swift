@@ -26,7 +26,7 @@ extension UnitLint {
   public static func unsuppressed(
     _ findings: [Diagnostic], in texts: [UnitSource], _ settings: LintSettings
   ) -> [Diagnostic] {
-    let commented: [UnitSource] = texts.filter { $0.bytes.firstRange(of: "imagegen:".utf8) != nil }
+    let commented: [UnitSource] = texts.filter(Suppressions.areIn)
     guard !commented.isEmpty else { return findings }
     // Comments are read from units, so each text poses as one.
     let entries: [UnitFolderEntry] = commented.map {

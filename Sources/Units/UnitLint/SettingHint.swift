@@ -16,9 +16,12 @@ struct SettingHint {
   }
 
   /// For what only the installation shows: the file's name, or a value.
-  init?(_ finding: Diagnostic, of entry: UnitRule, in source: UnitSource, _ unit: LoadedUnit, path: String?) {
+  init?(
+    _ finding: Diagnostic, of entry: UnitRule, in source: UnitSource, _ unit: LoadedUnit,
+    path: @autoclosure () -> String?
+  ) {
     for case .restsOnFileName(let kind) in entry.traits {
-      guard let path, let name = kind.name(of: unit) else { return nil }
+      guard let path = path(), let name = kind.name(of: unit) else { return nil }
       condition = "if the file is installed as \(name)"
       setting = "installed-as: {\(Self.scalar(path)): \(Self.scalar(name))}"
       return

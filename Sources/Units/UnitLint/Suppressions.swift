@@ -47,6 +47,11 @@ struct Suppressions {
     return kept.diagnostics
   }
 
+  static func areIn(_ source: UnitSource) -> Bool {
+    let found: Suppressions = Suppressions(source, unit: "")
+    return !found.items.isEmpty || !found.malformed.isEmpty
+  }
+
   private init(_ source: UnitSource, unit: String) {
     self.source = source
     self.unit = unit

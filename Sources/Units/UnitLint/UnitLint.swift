@@ -33,7 +33,7 @@ public enum UnitLint {
   ) -> Report {
     let context = LintContext(graph, asked: asked, settings, stock: stock)
     var report = Report()
-    let checks = LintChecks(UnitLintRules.rules.filter { $0.rules.contains(where: context.runs) })
+    let checks = LintChecks.running(in: context)
     var seen = Set<SourceID>()
     for unit in context.set.units where context.isAsked(unit) && !unit.isMasked {
       checks.run(unit, context, &seen, &report)

@@ -41,6 +41,7 @@ extension Findings {
   }
 
   private mutating func checkSpelling(ofPath word: String, at span: Span, in unit: LoadedUnit) {
+    guard !set.paths.isEmpty else { return }
     let marks: Substring = word.prefix { $0 == "-" || $0 == "+" }
     let parts: [Substring] = word.dropFirst(marks.count).split(separator: "/")
     let path: String = "/" + parts.joined(separator: "/")

@@ -190,8 +190,8 @@ enum AssignedValues {
   /// The assignments of a value of Environment=.
   static func assignments(_ value: String) -> [(word: UnitWords.Word, name: Substring, value: Substring)] {
     UnitWords.split(value, .command).words.compactMap { word in
-      guard let equals = word.text.firstIndex(of: "=") else { return nil }
-      return (word, word.text[..<equals], word.text[word.text.index(after: equals)...])
+      guard let equals = word.text.utf8.firstIndex(of: UInt8(ascii: "=")) else { return nil }
+      return (word, word.text[..<equals], word.text[word.text.utf8.index(after: equals)...])
     }
   }
 

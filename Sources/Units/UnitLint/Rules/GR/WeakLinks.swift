@@ -114,6 +114,7 @@ extension UnitCase {
     }
     let asked = own.filter { $0.kind == kind }
     let tied = Set(own.filter { ties($0.kind) }.map(\.to))
+    guard asked.contains(where: { !tied.contains($0.to) }) else { return [] }
     // The other side may say it as well.
     let known = tied.union(own.filter { $0.kind == .before }.map(\.to)).union(
       dependants.filter { $0.kind.isOrdering || $0.kind.pullsIn }.map(\.from))

@@ -5,11 +5,15 @@ import SystemdUnits
 enum CompoundValues {
   /// What a value should be, when it is not; `nil` when it is fine, or the directive is not one of these.
   static func expectation(_ name: String, _ value: String) -> String? {
-    guard let (wanted, accepts) = grammar(of: name) else { return nil }
+    guard knows(name), let (wanted, accepts) = grammar(of: name) else { return nil }
     return accepts(value) ? nil : wanted
   }
 
-  static func knows(_ name: String) -> Bool { grammar(of: name) != nil }
+  static func knows(_ name: String) -> Bool { names.contains(name) }
+
+  /// The switch below compares a name with each of its cases, which is too slow for every setting.
+  private static let names: Set<String> = Set(
+    DirectiveCatalogue.standard.directives.map(\.name).filter { grammar(of: $0) != nil })
 
   private static func grammar(of name: String) -> (wanted: String, accepts: (String) -> Bool)? {
     switch name {

@@ -14,11 +14,14 @@ enum WrongSection {
   static let unitRule = UnitRule(
     rule, traits: [.restsOnName, .wasWarning],
     nearMisses: ["[Unit]\nDescription=a\n[Service]\nExecStart=/bin/true\nType=simple\nDelegate=yes"],
-    fires: ["# a.slice\n[Slice]\nDelegate=yes", "# a.slice\n[Slice]\nDelegateSubgroup=main"],
+    fires: [
+      "# a.slice\n[Slice]\nDelegate=yes", "# a.slice\n[Slice]\nDelegateSubgroup=main",
+      "[Unit]\nNice=5\n[Service]\nExecStart=/bin/true",
+    ],
     .setting { item, report in
       // systemd knows these keys in all units with a control group, and rejects them when it reads the value.
-      if ["Delegate", "DelegateSubgroup"].contains(item.setting.name), item.setting.directive != nil,
-        ![.service, .scope].contains(item.unit.name.type)
+      if item.unit.name.type != .service, item.unit.name.type != .scope, item.setting.directive != nil,
+        ["Delegate", "DelegateSubgroup"].contains(item.setting.name)
       {
         return report.add(
           item.atName(
@@ -55,28 +58,23 @@ enum WrongSection {
 }
 
 extension SettingCase {
-  /// Whether a unit that works while systemd ignores this line may fail once it takes effect.
-  var mayPreventStart: Bool {
-    ["requi", "bindsto", "conflicts", "condition", "assert", "exec", "user", "group"]
-      .contains(where: setting.name.lowercased().hasPrefix)
-  }
-
   /// Moves the setting's lines to another section of the file, which is made if there is none.
   func move(to section: UnitSection) -> Fix? {
-    guard let source = fragment.source, let index = setting.assignment,
+    guard let source = fragment.source, !source.isRefused, let index = setting.assignment,
       let element = source.element(withAssignment: index)
     else { return nil }
     var text = String(decoding: source.bytes[element.range], as: UTF8.self)
-    if !text.hasSuffix("\n") { text += "\n" }
+    let ending: String = source.lineBreak
+    if text.utf8.last != 0x0a { text += ending }
     let removal = Fix.Edit(source.span(element.range), "")
     let lines = source.lastLine(of: section)
     let place = lines ?? source.bytes.count
     let end = source.span(place..<place)
     let isEnded = place == 0 || source.bytes[place - 1] == UInt8(ascii: "\n")
     // A line feed that is missing at the end of the file is made up for.
-    let addition = Fix.Edit(
-      end, (isEnded ? "" : "\n") + (lines == nil ? "\n[\(section.rawValue)]\n" : "") + text)
-    return Fix(mayPreventStart ? .unsafe : .safe, [removal, addition].sorted { $0.span < $1.span })
+    let header: String = lines == nil ? "\(ending)[\(section.rawValue)]\(ending)" : ""
+    let addition = Fix.Edit(end, (isEnded ? "" : ending) + header + text)
+    return Fix(setting.mending, [removal, addition].sorted { $0.span < $1.span })
   }
 }
 
