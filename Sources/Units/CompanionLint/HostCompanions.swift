@@ -24,6 +24,11 @@ public struct HostCompanions: Sendable {
     return HostCompanions(files.map { texts[$0.source].map($0.rendered) ?? $0 }, among: set, layer: layer)
   }
 
+  /// The Quadlets of several directories of the same run.
+  public func withQuadlets(of all: [HostCompanions]) -> HostCompanions {
+    HostCompanions(all.flatMap(\.files).filter(\.isQuadlet), among: set, layer: layer)
+  }
+
   /// The services that Podman's generator writes, and their drop-ins. Each has the source of its Quadlet.
   public var entries: [UnitFolderEntry] { services.entries }
 

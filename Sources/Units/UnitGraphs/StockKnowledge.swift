@@ -33,6 +33,8 @@ public struct StockKnowledge: Sendable {
   public let manager: Manager
   /// Whether units that nobody read may be installed as well.
   public private(set) var isOpen = false
+  /// Whether the units are those of several directories, each of which is also linted by itself.
+  public var isJoined: Bool = false
   /// Names of the units in all directories of the repository.
   public var projectUnits: Set<String> = []
   /// The services that settings in those directories name.
@@ -87,7 +89,7 @@ private struct StockTableReader {
 
   mutating func read(_ table: String) {
     var current = ""
-    for word in table.split(whereSeparator: { $0 == " " || $0 == "\n" }) {
+    for word in table.utf8.split(whereSeparator: { $0 <= 0x20 }).map({ Substring($0) }) {
       if word.hasPrefix("==") {
         aliases[current] = String(word.dropFirst(2))
         facts[current] = nil
@@ -111,12 +113,13 @@ private struct StockTableReader {
     }
   }
 
+  private static let kinds: [Character: DependencyKind] = [
+    "R": .requires, "Q": .requisite, "W": .wants, "B": .bindsTo, "P": .partOf, "C": .conflicts, "a": .after,
+    "b": .before, "U": .upholds,
+  ]
+
   private mutating func apply(_ letter: Character, _ value: String, to unit: String) {
-    let kinds: [Character: DependencyKind] = [
-      "R": .requires, "Q": .requisite, "W": .wants, "B": .bindsTo, "P": .partOf, "C": .conflicts, "a": .after,
-      "b": .before, "U": .upholds,
-    ]
-    if let kind = kinds[letter] {
+    if let kind = Self.kinds[letter] {
       facts[unit]?.declared.append(.init(kind: kind, name: value, setting: -1))
       return
     }

@@ -2,11 +2,12 @@ internal import CompanionLint
 internal import Diagnostics
 internal import Host
 internal import Profiles
+internal import SystemdUnits
 
 /// Reads the files beside units: Quadlets, and those of networkd, tmpfiles.d and sysusers.d.
 struct CompanionReader {
   private(set) var files: [CompanionFile] = []
-  private(set) var registry: SourceRegistry
+  var registry: SourceRegistry
   /// The files that links lead to, as this machine opens them.
   private(set) var linkedFiles: [SourceID: String] = [:]
   /// Files that only have such a name, or cannot be read.
@@ -49,8 +50,10 @@ struct CompanionReader {
 
   /// Whether a file's path, which is absolute, allows it to be one of these.
   static func mayBe(_ path: String) -> Bool {
-    let name: String = path.split(separator: "/").last.map(String.init) ?? ""
-    return name != "meson.build" && CompanionFile.mayBe(UnitSourceNames.withoutTemplateSuffixes(path))
+    let start: String.Index? = path.utf8.lastIndex(of: UInt8(ascii: "/")).map { path.utf8.index(after: $0) }
+    let name: String = String(path[(start ?? path.startIndex)...])
+    return UnitName(name) == nil && name != "meson.build"
+      && CompanionFile.mayBe(UnitSourceNames.withoutTemplateSuffixes(path))
       && UnitSourceNames.variant(name) == nil
   }
 

@@ -10,6 +10,8 @@ struct RootSurvey {
   private var paths: RootPaths
   /// A package lacks what other packages bring: programs, interpreters, accounts and units.
   private var isWhole = true
+  /// The file systems of fstab whose files the tree does not show.
+  private var unmounted: [String] = []
 
   /// More paths than the units of a host name.
   private static let maximum = 200_000
@@ -24,8 +26,9 @@ struct RootSurvey {
   static func files(of root: String, isWhole: Bool, _ selection: UnitSelection) -> KnownFiles {
     var survey = RootSurvey(root: root)
     survey.isWhole = isWhole
-    let entries = selection.hosts.flatMap(\.files.entries)
-    var files = survey.files(for: UnitSet(entries: entries))
+    let hosts: [HostUnits] = selection.hosts
+    var files = survey.files(
+      for: hosts.count == 1 ? hosts[0].set : UnitSet(entries: hosts.flatMap(\.files.entries)))
     for host in selection.hosts { files.unitFiles.merge(modes(of: host)) { $1 } }
     return files
   }
@@ -59,24 +62,18 @@ struct RootSurvey {
     var files = KnownFiles()
     files.isComplete = isWhole
     files.isOfPackage = !isWhole
-    for path in KnownFiles.paths(namedBy: set).prefix(Self.maximum) { add(path, to: &files) }
-    for unit in set.units {
-      for value in unit.values(.environmentFile) {
-        let path = value.hasPrefix("-") ? String(value.dropFirst()) : value
-        guard files.environmentFiles[path] == nil else { continue }
-        switch paths.place(of: path) {
-        case .success(let place) where place.kind == .file:
-          files.environmentFiles[path] = read(place.path, limit: Self.maximumEnvironment) ?? []
-        case .success, .failure(.unknown), .failure(.circle): files.environmentFiles[path] = []
-        case .failure(.missing), .failure(.dangling): break
-        }
-      }
-    }
+    unmounted = emptyMountPoints()
+    files.programDirectories = programDirectoriesOfNixOS() ?? files.programDirectories
+    files.managerVariables = managerVariables()
+    for path in files.paths(namedBy: set).prefix(Self.maximum) { add(path, to: &files) }
     for folder in ["usr/lib", "lib", "usr/local/lib", "run", "etc"] {
       for bytes in contents(of: "/" + folder + "/tmpfiles.d") { files.add(tmpfiles: bytes) }
       for bytes in contents(of: "/" + folder + "/udev/rules.d", suffix: ".rules") {
         files.add(udevRules: bytes)
       }
+    }
+    for value in Set(set.units.flatMap { $0.values(.environmentFile) }) {
+      addEnvironmentFile(String(value.trimmingPrefix("-")), to: &files)
     }
     files.accounts = isWhole ? accounts() : nil
     if !isWhole {
@@ -85,6 +82,57 @@ struct RootSurvey {
     }
     return files
   }
+
+  private mutating func addEnvironmentFile(_ path: String, to files: inout KnownFiles) {
+    if case .missing = look(path), !files.mayComeAtBoot(path) { return }
+    files.environmentFiles[path] = bytes(path, limit: Self.maximumEnvironment)
+    if files.environmentFiles[path] == nil { files.unreadFiles.insert(path) }
+  }
+
+  /// There, systemd looks only in its own package. `nil` for other systems.
+  private mutating func programDirectoriesOfNixOS() -> [String]? {
+    guard ["/etc/NIXOS", "/etc/static", "/nixos-version"].contains(where: { has($0) }) else { return nil }
+    let systems: [String] = ["/run/current-system", "/nix/var/nix/profiles/system", ""]
+    return systems.map { $0 + "/systemd/bin" }.compactMap { try? paths.place(of: $0).get().path }
+  }
+
+  private mutating func emptyMountPoints() -> [String] {
+    rows(of: "/etc/fstab").compactMap { $0.dropFirst().first }.filter {
+      $0.hasPrefix("/") && names(in: $0).isEmpty
+    }
+  }
+
+  private mutating func managerVariables() -> Set<String> {
+    var texts: [[UInt8]] = []
+    for file in ["/etc/systemd/system.conf", "/usr/lib/systemd/system.conf"] {
+      texts.append(bytes(file) ?? [])
+      texts += contents(of: file + ".d")
+    }
+    let lines: [UnitSource.Assignment] = texts.flatMap {
+      UnitSource($0, source: SourceID(index: 0)).assignments
+    }
+    let words: [String] = lines.filter { $0.key == "DefaultEnvironment" }.flatMap {
+      UnitWords.names($0.value)
+    }
+    return Set(words.map { word in String(word.prefix { $0 != "=" }) })
+  }
+
+  /// Whether accounts also come from a server. Many systems name sss without using it.
+  private mutating func asksForAccounts() -> Bool {
+    let servers: [String] = ["ldap", "nis", "winbind"] + (has("/etc/sssd/sssd.conf") ? ["sss"] : [])
+    return rows(of: "/etc/nsswitch.conf").contains {
+      $0.first == "passwd:" && $0.contains(where: servers.contains)
+    }
+  }
+
+  /// The words of each line, without comments.
+  private mutating func rows(of path: String) -> [[String]] {
+    String(decoding: bytes(path) ?? [], as: UTF8.self).split(separator: "\n").map { line in
+      line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
+    }
+  }
+
+  private mutating func has(_ path: String) -> Bool { (try? paths.place(of: path).get()) != nil }
 
   /// Whether the tree has a file whose name is nearly the same, in the same directory.
   private mutating func isMisspelt(_ path: String) -> Bool {
@@ -114,7 +162,7 @@ struct RootSurvey {
     // Systems whose /usr is an image keep their own accounts there.
     let folders = ["/etc", "/usr/lib", "/usr/etc"]
     let users = folders.compactMap { bytes($0 + "/passwd") }
-    guard !users.isEmpty else { return nil }
+    guard !users.isEmpty, !asksForAccounts() else { return nil }
     var accounts = KnownAccounts()
     for bytes in users { accounts.add(database: bytes, isGroup: false) }
     for bytes in folders.compactMap({ bytes($0 + "/group") }) { accounts.add(database: bytes, isGroup: true) }
@@ -147,12 +195,12 @@ struct RootSurvey {
     }
   }
 
-  private mutating func bytes(_ path: String) -> [UInt8]? {
+  private mutating func bytes(_ path: String, limit: Int = Self.maximumBytes) -> [UInt8]? {
     guard case .success(let place) = paths.place(of: path), place.kind == .file else { return nil }
-    return read(place.path)
+    return read(place.path, limit: limit)
   }
 
-  private func read(_ place: String, limit: Int = Self.maximumBytes) -> [UInt8]? {
+  private func read(_ place: String, limit: Int) -> [UInt8]? {
     do throws(HostError) {
       return try HostFile.read(paths.host(place), limit: limit)
     } catch {
@@ -164,7 +212,8 @@ struct RootSurvey {
     let place: String
     switch paths.place(of: path) {
     case .success(let found): place = found.path
-    case .failure(.missing), .failure(.dangling): return .missing
+    case .failure(.missing), .failure(.dangling):
+      return unmounted.contains { WorkingFolder.relative(path, to: $0) != nil } ? .unknown : .missing
     case .failure(.circle), .failure(.unknown): return .unknown
     }
     guard let status = paths.status(of: place) else { return .unknown }

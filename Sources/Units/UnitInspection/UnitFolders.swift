@@ -19,6 +19,10 @@ struct UnitFolders {
   private var read: [String: Int] = [:]
   /// Services that are made of other files.
   private var made: Set<SourceID> = []
+  /// Whether a directory that was named has units itself.
+  private(set) var hasNamedUnits: Bool = false
+  /// By the entries of a folder: the further sources of its units.
+  private var alternatives: [Range<Int>: [Alternative]] = [:]
   /// Init scripts.
   private(set) var scripts: Set<SourceID> = []
   /// Files that are no units although their names end so, by their place.
@@ -39,7 +43,7 @@ struct UnitFolders {
     /// Set for another one's units with one of them from a different source.
     var alternative: Alternative?
     var companions: [CompanionFile] = []
-    /// Files that only have the name of a companion, or cannot be read.
+    /// Files that only have the name of a companion or a drop-in, or cannot be read.
     var others: [LeftOut] = []
   }
 
@@ -92,9 +96,12 @@ struct UnitFolders {
         $0.layer < UnitReader.linkedLayer && UnitName($0.path) != nil
       }
       let names = Set(own.map(\.path)).union(folder.companions.filter(\.isQuadlet).map(\.name))
-      let host = hosts.firstIndex {
-        !$0.isApart && !folder.isApart && $0.isOfUsers == folder.isOfUsers && $0.names.isDisjoint(with: names)
-      }
+      let host: Int? =
+        folder.isApart
+        ? nil
+        : hosts.firstIndex {
+          !$0.isApart && $0.isOfUsers == folder.isOfUsers && $0.names.isDisjoint(with: names)
+        }
       if let host {
         hosts[host].entries += entries[folder.range]
         hosts[host].companions += folder.companions
@@ -114,7 +121,7 @@ struct UnitFolders {
   /// Whether a folder counts: of several sources of a unit those that are asked about.
   private func isShown(_ folder: Folder) -> Bool {
     if let alternative = folder.alternative { return asked.contains(alternative.source) }
-    return !folders.contains { $0.alternative?.original == folder.range && isShown($0) }
+    return !alternatives[folder.range, default: []].contains { asked.contains($0.source) }
       || entries[folder.range].contains { asked.contains($0.source) }
       || folder.companions.contains { asked.contains($0.source) }
   }
@@ -134,10 +141,14 @@ struct UnitFolders {
         if try addCompanions(in: path, place: place.path) { return }
         range = try folder(path)
         let hasUnits: Bool = [askAll(of: range), try askAllCompanions(in: path)].contains(true)
-        if hasUnits, places.isOneHost { return }
+        hasNamedUnits = hasNamedUnits || hasUnits
+        if hasUnits, places.isOneHost, places.isClosed { return }
         let search: UnitSearch = try UnitSearch(
           WorkingFolder.trimmed(path), installedAs: Set(installedAs.keys),
-          wantsCompanions: places.wantsCompanions)
+          wantsCompanions: places.wantsCompanions,
+          known: Set(
+            entries[range].lazy.filter { $0.layer < UnitReader.linkedLayer }.map(\.source).compactMap(
+              registry.path(of:))))
         passed += search.leftOut
         for directory in search.directories {
           _ = askAll(of: try folder(directory, isFound: true))
@@ -215,8 +226,7 @@ struct UnitFolders {
       passed.append(LeftOut(path, .foreign))
       return true
     }
-    for case let alternative? in folders.map(\.alternative)
-    where alternative.original == range && isFile(name, alternative.source) {
+    for alternative in alternatives[range, default: []] where isFile(name, alternative.source) {
       asked.insert(alternative.source)
       return true
     }
@@ -233,8 +243,7 @@ struct UnitFolders {
   /// Asks about all units of a directory, and about each source of theirs that no build has made a unit of.
   private mutating func askAll(of range: Range<Int>) -> Bool {
     whole.insert(range)
-    for case let alternative? in folders.map(\.alternative)
-    where alternative.original == range && !alternative.isBuilt {
+    for alternative in alternatives[range, default: []] where !alternative.isBuilt {
       asked.insert(alternative.source)
     }
     return ask(about: range, where: Self.mayBeUnit)
@@ -273,9 +282,13 @@ struct UnitFolders {
     guard case .success(let place) = paths.place(of: Self.absolute(path)) else { return 0..<0 }
     if let number = read[place.path] { return folders[number].range }
     read[place.path] = folders.count
-    var beside = CompanionReader(registry, wantsAll: places.wantsCompanions, units: Set(installedAs.keys))
+    // The registry is handed on, because a second reference would copy it for each directory.
+    var beside = CompanionReader(
+      exchange(&registry, with: SourceRegistry()), wantsAll: places.wantsCompanions,
+      units: Set(installedAs.keys))
     beside.read(WorkingFolder.trimmed(path), place: place.path)
-    var reader = UnitReader(beside.registry, installedAs: installedAs, taken: beside.taken)
+    var reader = UnitReader(
+      exchange(&beside.registry, with: SourceRegistry()), installedAs: installedAs, taken: beside.taken)
     try reader.read(WorkingFolder.trimmed(path), place: place.path)
     return take(reader, beside, isOfUsers: isOfUsers || UnitSearch.isOfUsers(place.path), isFound: isFound)
   }
@@ -293,16 +306,19 @@ struct UnitFolders {
     linkedFiles.merge(beside.linkedFiles) { $1 }
     folders.append(
       Folder(
-        range: range, isOfUsers: isOfUsers, isApart: isFound, companions: beside.files, others: beside.leftOut
+        range: range, isOfUsers: isOfUsers, isApart: isFound, companions: beside.files,
+        others: beside.leftOut + reader.leftOut
       ))
     for alternative in reader.alternatives {
       let first = entries.count
+      let own: Alternative = .init(
+        original: range, source: alternative.entry.source, isBuilt: alternative.isBuilt)
+      alternatives[range, default: []].append(own)
       entries += entries[range].filter { $0.path != alternative.entry.path } + [alternative.entry]
       folders.append(
         Folder(
           range: first..<entries.count, isOfUsers: isOfUsers, isApart: true,
-          alternative: .init(
-            original: range, source: alternative.entry.source, isBuilt: alternative.isBuilt),
+          alternative: own,
           companions: beside.files))
     }
     return range

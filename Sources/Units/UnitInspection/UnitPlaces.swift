@@ -18,7 +18,7 @@ public struct UnitPlaces: Sendable {
   var installedAs: [String: String] = [:]
   /// Whether the files of networkd, tmpfiles.d and sysusers.d are read too. Quadlets always are, for their services.
   var wantsCompanions: Bool = false
-  /// Whether a directory with units stands for these alone, and not for those below it as well.
+  /// Whether one host is wanted. If that is closed, a directory with units stands for these alone.
   private(set) var isOneHost: Bool = false
   /// Nodes as `NODE` or `FLEET/NODE`: their units are generated from profiles.
   public var nodes: [String] = []

@@ -11,6 +11,8 @@ struct UnitSearch {
   private let installedAs: Set<String>
   /// Whether other files beside units than Quadlets count.
   private let wantsCompanions: Bool
+  /// The paths of files that were read as units already.
+  private let known: Set<String>
   private var open: [(path: String, depth: Int)]
 
   /// Deeper and larger trees are no repositories of units.
@@ -21,7 +23,10 @@ struct UnitSearch {
   private static let packages: Set<String> = [".cache", ".tox", ".venv", "node_modules"]
 
   /// Links to directories are not followed, so that the search ends.
-  init(_ top: String, installedAs: Set<String>, wantsCompanions: Bool) throws(HostError) {
+  init(_ top: String, installedAs: Set<String>, wantsCompanions: Bool, known: Set<String> = [])
+    throws(HostError)
+  {
+    self.known = known
     (self.installedAs, self.wantsCompanions) = (installedAs, wantsCompanions)
     open = [(top, 0)]
     var next: Int = 0
@@ -39,12 +44,18 @@ struct UnitSearch {
     directories.sort()
   }
 
+  /// Whether a directory is one that git, a package manager or a compiler fills.
+  static func isOfTools(_ name: String) -> Bool {
+    histories.contains(name) || packages.contains(name) || name == ".build"
+  }
+
   /// Whether a directory has units.
   private mutating func visit(_ directory: String, depth: Int) throws(HostError) -> Bool {
     let real: String = HostFile.real(directory)
     var hasUnits: Bool = false
     for entry in try HostFile.list(directory) where !Self.histories.contains(entry.name) {
       let path: String = (directory == "." ? "" : directory == "/" ? "/" : directory + "/") + entry.name
+      if entry.kind == .file, known.contains(path), UnitName(entry.name) != nil { continue }
       let noted: Int = leftOut.count
       let isBeside: Bool =
         !CompanionFile.hasDropIns(real) && isCompanion(entry, at: path, place: real + "/" + entry.name)

@@ -15,7 +15,9 @@ public struct HostUnits: Sendable {
   /// What the command line calls the host.
   let title: String
   /// Its files, as they were read; none where units are generated.
-  var files = LintTarget([])
+  var files = LintTarget([]) { didSet { loaded = nil } }
+  /// The units of these files, so that they are parsed once.
+  var loaded: UnitSet?
   /// The units generated for a node.
   var generated: [UnitFile] = []
   /// The node that they were generated for.
@@ -24,6 +26,8 @@ public struct HostUnits: Sendable {
   var root: String?
   /// Whether these are another host's units, one of them from a different source.
   var isAlternative = false
+  /// The directories that it was joined of.
+  var parts: [HostUnits] = []
   /// What is known of units that were not read.
   var stock = StockKnowledge.standard
   /// The files that linked units lead to, as this machine opens them.
@@ -40,7 +44,7 @@ public struct HostUnits: Sendable {
   /// What was passed over while reading, although its name says that it is meant to be a unit.
   public var unread: Report { UnitLint.unread(of: set, stock: stock) }
 
-  var set: UnitSet { UnitSet(entries: files.entries, generated: generated) }
+  var set: UnitSet { loaded ?? UnitSet(entries: files.entries, generated: generated) }
 
   var places: PlaceNames { PlaceNames(SourceMap(registry: registry, known: texts, read: SourceFile.bytes)) }
 
@@ -75,6 +79,9 @@ public struct UnitSelection: Sendable {
   /// What may be or contain units, and was not read.
   private(set) var leftOut: [LeftOut] = []
 
+  /// Whether the first host is a directory that was named, and not found by a search.
+  private var startsWithNamed: Bool = false
+
   /// Reads units. Their sources are added to `registry`.
   public init(_ places: UnitPlaces, registry: SourceRegistry = SourceRegistry()) throws(CommandFailure) {
     self.registry = registry
@@ -82,24 +89,36 @@ public struct UnitSelection: Sendable {
     if places.root != nil || !places.paths.isEmpty { try addFiles(places) }
     for index in hosts.indices {
       hosts[index].registry = self.registry
+      if hosts[index].node == nil, !hosts[index].isAlternative { hosts[index].loaded = hosts[index].set }
       if places.isClosed { hosts[index].stock = .none }
     }
   }
 
-  /// The only host; `nil` where the report says why there is none.
+  /// The only host, or the graph of a project; `nil` where the report says why there is none.
   public var host: HostUnits? {
     get throws(CommandFailure) {
       if report.hasErrors { return nil }
       // One source of each unit is enough to show how they work together.
       let hosts = hosts.filter { !$0.isAlternative }
       guard hosts.count > 1 else { return hosts.first ?? self.hosts.first }
-      let directories = hosts.compactMap { host in
-        host.files.entries.first.flatMap { registry.path(of: $0.source) }.map(WorkingFolder.parent)
+      let projects: [UnitProject] = UnitProject.all(of: hosts)
+      if startsWithNamed {
+        return projects.first { $0.hosts[0].directory == hosts[0].directory }?.graph(of: [0]) ?? hosts[0]
       }
+      if projects.count == 1, projects[0].hosts.count == 1 { return projects[0].hosts[0] }
+      if let project = projects.first, let graph = project.graph(of: project.common) { return graph }
       throw .usage(
-        "there are units in several directories: \(directories.prefix(8).joined(separator: ", "))",
-        help: "name one of them")
+        "there are units in several directories that repeat a name or are for different managers: "
+          + hosts.compactMap(\.directory).abridged(to: 8), help: "name one of them")
     }
+  }
+
+  /// The directories with units that are not part of a host.
+  public func directories(outside host: HostUnits) -> [String] {
+    let sources: Set<SourceID> = Set(host.files.entries.map(\.source))
+    return hosts.filter { other in
+      !other.isAlternative && !other.files.entries.contains { sources.contains($0.source) }
+    }.compactMap(\.directory)
   }
 
   private mutating func addNodes(_ places: UnitPlaces) throws(CommandFailure) {
@@ -138,6 +157,7 @@ public struct UnitSelection: Sendable {
     let asked = places.paths.isEmpty ? nil : folders.asked
     let isWhole: Bool = places.root != nil && !places.isPackage
     leftOut = folders.leftOut
+    startsWithNamed = folders.hasNamedUnits
     let found = folders.hosts
     let beside: [HostCompanions] = found.map {
       HostCompanions($0.companions, among: set, layer: UnitReader.madeLayer)

@@ -70,6 +70,7 @@ struct UnitSourceNames {
 
   /// `web.service` for `web.service##hostname.box`, which yadm links to that name on the hosts that it is for.
   static func withoutConditions(_ path: String) -> String {
+    guard path.utf8.contains(UInt8(ascii: "#")) else { return path }
     let start: String.Index = path.lastIndex(of: "/") ?? path.startIndex
     return path[start...].firstRange(of: "##").map { String(path[..<$0.lowerBound]) } ?? path
   }
@@ -118,6 +119,17 @@ struct UnitSourceNames {
   /// Whether a file in a directory of drop-ins is one, or becomes one.
   static func isDropIn(_ file: String) -> Bool { file.hasSuffix(".conf") || dropIn(ofTemplate: file) != nil }
 
+  /// Whether a name goes on behind a drop-in's, as `limits.conf#PACKAGE` and `limits.conf.debian` do, and is not a copy's.
+  static func isVariantOfDropIn(_ file: String) -> Bool {
+    guard !file.hasSuffix(".conf"), let end = file.firstRange(of: ".conf")?.upperBound else { return false }
+    return "#.".contains(file[end])
+      && !file[end...].split(separator: ".").map(String.init).contains(where: isCopy)
+  }
+
+  private static func isCopy(_ suffix: String) -> Bool {
+    copies.contains(suffix) || suffix.hasPrefix("dpkg-") || suffix.hasPrefix("ucf-")
+  }
+
   /// The drop-in that a build makes of a template such as `override.conf.j2`; `nil` for other files.
   static func dropIn(ofTemplate file: String) -> String? {
     guard let dot = file.lastIndex(of: "."), built.contains(String(file[dot...].dropFirst())),
@@ -137,9 +149,10 @@ struct UnitSourceNames {
       let unit = UnitName(parts[...type].joined(separator: "."))
     else { return nil }
     let rest = parts[(type + 1)...]
-    let isCopy = rest.contains { copies.contains($0) || $0.hasPrefix("dpkg-") || $0.hasPrefix("ucf-") }
     // One that ends so is a drop-in for a unit, or the settings of its program.
-    guard !rest.isEmpty, !isCopy, !rest.contains(where: ["conf", "d", "override"].contains) else {
+    guard !rest.isEmpty, !rest.contains(where: isCopy),
+      !rest.contains(where: ["conf", "d", "override"].contains)
+    else {
       return nil
     }
     return Variant(unit: unit, isBuilt: rest.contains(where: built.contains))

@@ -23,6 +23,8 @@ public struct LintSettings: Sendable {
   public var isInstalled: Bool = false
   /// What the project's settings call a file; `nil` where there are no settings to point to.
   public var pathInProject: @Sendable (SourceID) -> String? = { _ in nil }
+  /// Whether a file of the project that is not linted, such as a script, has these words, and so may create what they name.
+  public var isInOtherText: @Sendable (String) -> Bool = { _ in false }
   /// The files of the host that are known, for rules that follow paths.
   public var files = KnownFiles()
 
@@ -71,11 +73,10 @@ public struct LintSettings: Sendable {
     var finding: Diagnostic = new(finding, if: rule?.since != nil)
     if let chosen = severities[finding.code] {
       finding.severity = chosen
-    } else if finding.span.flatMap({ pathInProject($0.source) }) != nil,
+    } else if let hint = hint
       // An error that has a fix is a slip, which nobody wants to allow.
-      let hint = hint
-        ?? (finding.severity == .error && finding.fix != nil ? nil : rule).flatMap(
-          SettingHint.init(lowering:))
+      ?? (finding.severity == .error && finding.fix != nil ? nil : rule).flatMap(SettingHint.init(lowering:)),
+      finding.span.flatMap({ pathInProject($0.source) }) != nil
     {
       finding.help = [finding.help, hint.text].compactMap(\.self).joined(separator: "; ")
     }

@@ -1,5 +1,5 @@
 import SystemdUnits
-import UnitGraphs
+public import UnitGraphs
 
 /// Whose manager runs a unit. A project may keep a user's unit anywhere, and advice for the system's stops it from starting.
 enum UnitOwner {
@@ -30,9 +30,21 @@ extension UnitCase {
   var runner: UnitOwner {
     if context.isUser { return .user }
     if !context.isOpen || context.settings.isInstalled || unit.isGenerated { return .system }
-    if unit.has(.user) || unit.has(.dynamicUser) { return .system }
+    return unit.apparentOwner
+  }
+}
+
+extension UnitSet {
+  /// Whether some units show that they are a user's, and none that it is the system's.
+  public var seemsOfUsers: Bool { Set(units.map(\.apparentOwner)).subtracting([.unknown]) == [.user] }
+}
+
+extension LoadedUnit {
+  fileprivate var apparentOwner: UnitOwner {
+    if has(.user) || has(.dynamicUser) { return .system }
     if signOfUser != nil { return .user }
-    let targets = (words(.wantedBy) + words(.requiredBy)).compactMap { UnitName($0.word) }
+    let targets: [UnitName] = (indices(of: .wantedBy) + indices(of: .requiredBy)).flatMap { names(at: $0) }
+      .compactMap { UnitName($0) }
     return targets.contains(where: StockKnowledge.user.isOfSystemOnly) ? .system : .unknown
   }
 
@@ -42,13 +54,15 @@ extension UnitCase {
       "graphical-session.target", "graphical-session-pre.target", "xdg-desktop-autostart.target",
     ]
     for key in [SettingKey.after, .before, .partOf, .bindsTo, .requisite, .requires, .wants, .wantedBy] {
-      if let found = words(key).first(where: { targets.contains($0.word) }) { return found }
+      for index in indices(of: key) {
+        if let word = names(at: index).first(where: { targets.contains($0) }) { return (index, word) }
+      }
     }
     // For the system's manager this is /root, where nobody installs programs.
-    return unit.has(.user)
+    return has(.user)
       ? nil
-      : unit.indices(of: .execStart).first { index in
-        unit.commands(at: index).contains { $0.program.hasPrefix("%h/") }
+      : indices(of: .execStart).first { index in
+        commands(at: index).contains { $0.program.hasPrefix("%h/") }
       }.map { ($0, "%h") }
   }
 }

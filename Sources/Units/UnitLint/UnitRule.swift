@@ -69,6 +69,7 @@ final class LintContext: Sendable {
   let latentCycles: [OrderingCycle]
   /// The folders that services have systemd make, and those above; none when no tree is known.
   let madeFolders: Set<String>
+  let hasMounts: Bool
   /// By directive of the catalogue: whether it is newer than the systemd that the units are for, or gone from it.
   let isNewer: [Bool]
   let isGone: [Bool]
@@ -94,6 +95,7 @@ final class LintContext: Sendable {
     let found = graph.cyclesByStart()
     (cycles, latentCycles) = (found.started, found.latent)
     madeFolders = settings.files.paths.isEmpty ? [] : ServiceDirectories.all(of: graph.set)
+    hasMounts = graph.set.units.contains { $0.name.type == .mount || $0.name.type == .automount }
     var along = Set<String>()
     for unit in set.units {
       for value in unit.values(.also) { along.formUnion(UnitWords.names(value)) }
@@ -186,13 +188,13 @@ final class UnitCase: Sendable {
   }
 
   /// Adds a line behind a setting, in the same file.
-  func insertion(_ line: String, after setting: Int, _ applicability: Fix.Applicability = .safe) -> Fix? {
+  func insertion(_ line: String, after setting: Int, _ applicability: Fix.Applicability = .unsafe) -> Fix? {
     let fragment = unit.fragment(of: setting)
     guard let source = fragment.source, let assignment = unit.settings[setting].assignment else { return nil }
     let end = source.endOfElement(withAssignment: assignment)
     let isEnded = end > 0 && (source.bytes[end - 1] == 0x0a || source.bytes[end - 1] == 0x0d)
     let text = isEnded ? line + "\n" : "\n" + line
-    return Fix(applicability, [.init(source.span(end..<end), text)])
+    return Fix(applicability, [.init(source.span(end..<end), text.replacing("\n", with: source.lineBreak))])
   }
 }
 
@@ -275,6 +277,9 @@ struct FileCase: Sendable {
 }
 
 extension UnitSource {
+  /// What ends the file's first line.
+  var lineBreak: String { bytes.prefix { $0 != 0x0a }.last == 0x0d ? "\r\n" : "\n" }
+
   /// The element that an assignment stands in.
   func element(withAssignment index: Int) -> Element? {
     // Elements stand in the file's order: the last one that starts at or before the name.

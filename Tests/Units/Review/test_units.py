@@ -28,6 +28,16 @@ class Boots(ReviewCase):
         self.assertEqual([failure[key] for key in ("kind", "unit", "affected", "file", "line")],
                          ["failure", "db.service", ["web.service"], "units/web.service", 2])
 
+    def test_units_in_several_directories_boot_together(self):
+        self.user.run("mkdir store; git mv units/db.service store")
+        self.assertEqual(self.lines(), [])
+        self.settle()
+        self.edit("store/db.service", "[Service]", "[Unit]\nAfter=web.service\n[Service]")
+        self.assertEqual([found["severity"] for found in self.document()["diagnostics"]], ["warning"])
+        self.assertIn("db.service may no longer start at boot", self.review())
+        self.user.run("git rm -qrf store")
+        self.assertIn("web.service still has Wants=db.service, which is removed", self.review())
+
     def test_a_refused_quadlet_does_not_start_nor_what_requires_it(self):
         container = "[Container]\nImage=registry.example/a\n{}\n[Install]\nWantedBy=default.target\n"
         self.write({"pods/db.container": container.format("Volume=/a:/a"), "pods/icon.container": container.format("Label=a=b"),

@@ -63,6 +63,9 @@ extension Session {
       return nil
     }
     try show(host.unread, sources: selection.registry, as: .text)
+    if case let others = selection.directories(outside: host), !others.isEmpty {
+      note(["left out the units in \(others.abridged(to: 3)), which may be for another host or manager"])
+    }
     return host
   }
 }

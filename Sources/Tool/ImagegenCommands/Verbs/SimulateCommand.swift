@@ -16,6 +16,9 @@ enum SimulateCommand {
     }
     let answer = try request.answer(for: host, comparedWith: other)
     try Console.print(answer.written(as: request.format))
+    if answer.isRefusedOnlyTogether {
+      session.note(["systemd refuses this start only if one host has the units of several directories"])
+    }
     return answer.isWrong ? .findings : .done
   }
 }

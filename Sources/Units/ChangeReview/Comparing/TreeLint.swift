@@ -8,8 +8,19 @@ struct TreeLint {
   /// Files that take the place of the copy's, by their path in the repository.
   typealias Overlay = [String: [UInt8]]
 
+  /// A directory of units, or a version of it with another source of one unit.
+  struct Directory {
+    let units: HostUnits
+    let registry: SourceRegistry
+    /// The same for all that may boot together; `nil` for one that stays apart.
+    var project: Int?
+    /// The directories whose units it names.
+    var needs: [String] = []
+  }
+
   private(set) var findings: [Finding] = []
-  private(set) var hosts: [(units: HostUnits, registry: SourceRegistry)] = []
+  private(set) var hosts: [Directory] = []
+  private var projects: Int = 0
   /// Why lint has no answer for a directory.
   private(set) var failures: [(directory: String, message: String)] = []
   /// What lint leaves out, by its path in the repository.
@@ -39,10 +50,22 @@ struct TreeLint {
     }
     findings += Finding.all(in: answer.report, registry: answer.registry, known: answer.texts, of: tree)
       .filter { isOwn($0.place?.file ?? directory) }
-    hosts += answer.allHosts.filter { $0.directory.map(tree.path(of:)).map(isOwn) ?? false }
-      .map { ($0, answer.registry) }
+    add(answer.allHosts.filter { $0.directory.map(tree.path(of:)).map(isOwn) ?? false }, answer.registry)
     for place in answer.unread where isOwn(tree.path(of: place.path)) {
       unread[tree.path(of: place.path)] = place
+    }
+  }
+
+  private mutating func add(_ found: [HostUnits], _ registry: SourceRegistry) {
+    for project in UnitProject.all(of: found) {
+      projects += 1
+      let common: Set<Int> = Set(project.common)
+      for (index, units) in project.hosts.enumerated() {
+        hosts.append(
+          Directory(
+            units: units, registry: registry, project: common.contains(index) ? projects : nil,
+            needs: project.needs(of: index).compactMap { project.hosts[$0].directory }))
+      }
     }
   }
 }

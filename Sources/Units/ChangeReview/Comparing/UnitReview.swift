@@ -3,7 +3,7 @@ internal import UnitInspection
 
 /// What a change does to the units that the repository has as files.
 struct UnitReview {
-  private typealias Host = (units: HostUnits, registry: SourceRegistry)
+  private typealias Host = TreeLint.Directory
 
   /// A directory, or the file in which a version of it differs.
   private struct Key: Hashable {
@@ -57,14 +57,18 @@ struct UnitReview {
       else { continue }
       old[next] = old.removeValue(forKey: key)
     }
-    let keys = Set(old.keys).union(new.keys)
+    let keys: [Key] = Set(old.keys).union(new.keys).sorted { $0.path < $1.path }
     let failed = (base.failures + head.failures).map(\.directory)
-    return keys.sorted { $0.path < $1.path }.flatMap { key -> [Change] in
-      if let before = old[key], new[key]?.units.hasFiles(of: before.units) == true { return [] }
-      if old[key] == nil || new[key] == nil, failed.contains(where: key.path.isWithin) { return [] }
-      let before = old[key].flatMap { HostVersion($0.units, registry: $0.registry, in: trees.base) }
-      let after = new[key].flatMap { HostVersion($0.units, registry: $0.registry, in: trees.head) }
-      guard (before == nil) == (old[key] == nil), (after == nil) == (new[key] == nil) else {
+    func isKnown(_ key: Key) -> Bool {
+      old[key] != nil && new[key] != nil || !failed.contains(where: key.path.isWithin)
+    }
+    func isChanged(_ key: Key) -> Bool { old[key].flatMap { new[key]?.units.hasFiles(of: $0.units) } != true }
+    func compare(_ group: [Key]) -> [Change] {
+      guard let key = group.first(where: isChanged) else { return [] }
+      let (former, next): ([Host], [Host]) = (group.compactMap { old[$0] }, group.compactMap { new[$0] })
+      let (before, after) = (Self.version(of: former, in: trees.base), Self.version(of: next, in: trees.head))
+      guard (before == nil) == former.isEmpty, (after == nil) == next.isEmpty else {
+        if group.count > 1 { return group.flatMap { compare([$0]) } }
         return [
           .notReviewed(
             key.path, "the boot of more than \(own: "\(HostConduct.mostUnits)") units is not simulated")
@@ -75,6 +79,17 @@ struct UnitReview {
       if keys.count > 1 { boot.directory = key.isFile ? key.path.directory : key.path }
       return boot.changes
     }
+    return HostGroups([old, new]).groups(of: keys).flatMap { group in
+      compare(group.filter(isKnown).sorted { $0.path < $1.path })
+    }
+  }
+
+  /// `nil` for directories that cannot be simulated together.
+  private static func version(of hosts: [Host], in tree: Snapshot) -> HostVersion? {
+    guard let first = hosts.first, hosts.allSatisfy({ $0.project == first.project }),
+      let units = hosts.count > 1 ? HostUnits(joining: hosts.map(\.units)) : first.units
+    else { return nil }
+    return HostVersion(units, registry: first.registry, in: tree)
   }
 
   private static func hosts(of lint: TreeLint, in tree: Snapshot) -> [Key: Host] {

@@ -16,8 +16,9 @@ public struct LintAnswer {
   var fixed: LintRepair.Outcome?
   var baseline: WrittenBaseline?
   var security: SecurityTable?
-  var leftOut: [LeftOut] = []
-  var judgedByLine: Set<SourceID> = []
+  let leftOut: [LeftOut]
+  let judgedByLine: Set<SourceID>
+  private let coverage: LintCoverage
   /// Set where `--root` may have been meant for the files of a package.
   var rootWithoutShell: String?
 
@@ -29,9 +30,12 @@ public struct LintAnswer {
   /// Whether a finding is as severe as those that fail the run.
   public internal(set) var isFailed = false
 
-  init(hosts: [HostUnits], registry: SourceRegistry) {
+  init(hosts: [HostUnits], leftOut: [LeftOut] = [], registry: SourceRegistry) {
     self.hosts = hosts
     self.registry = registry
+    self.leftOut = leftOut
+    judgedByLine = Set(hosts.flatMap { HostTemplates(of: $0).judgedByLine })
+    coverage = LintCoverage(hosts, leftOut: leftOut, judgedByLine: judgedByLine, registry)
   }
 
   /// The texts that were linted, by source.
@@ -42,7 +46,6 @@ public struct LintAnswer {
   /// Counts for a program's summary.
   public var summary: [(String, Int)] {
     if baseline != nil { return [] }
-    let coverage: LintCoverage = self.coverage
     let others: [(String, Int)] = coverage.otherFiles > 0 ? [("otherFiles", coverage.otherFiles)] : []
     return [("units", coverage.units)] + others + (fixed.map { [("fixed", $0.count)] } ?? [])
   }
@@ -50,10 +53,6 @@ public struct LintAnswer {
   /// What else programs are told.
   public var members: [JSONValue.Member] {
     (security.map { [.init("security", $0.json)] } ?? []) + coverage.members
-  }
-
-  private var coverage: LintCoverage {
-    LintCoverage(hosts, leftOut: leftOut, judgedByLine: judgedByLine, registry)
   }
 
   /// What was read and what was left out, for people.

@@ -41,20 +41,19 @@ struct LintCoverage {
       }
     ).subtracting(unitFiles).subtracting(dropInFiles)
     otherFiles = hosts.reduce(others.count) { $0 + ($1.written?.count ?? 0) }
-    directories =
-      Set(
-        unitFiles.union(dropInFiles).union(others).compactMap { registry.path(of: $0) }.compactMap(
-          Self.directory)
-      ).count
+    let paths: [String] = unitFiles.union(dropInFiles).union(others).compactMap { registry.path(of: $0) }
+    let parents: [String] = paths.filter { $0 != UnitPlaces.input }.map { path in
+      String(path[..<(path.utf8.lastIndex(of: UInt8(ascii: "/")) ?? path.startIndex)])
+    }
+    directories = Set(Set(parents).map(Self.directory)).count
     nodes = hosts.count { $0.node != nil }
     self.leftOut = leftOut
     self.judgedByLine = judgedByLine.compactMap(registry.path).sorted()
   }
 
   /// Drop-ins count for the directory of their unit.
-  private static func directory(of path: String) -> [Substring]? {
-    guard path != UnitPlaces.input else { return nil }
-    let parts: [Substring] = path.split(separator: "/").dropLast()
+  private static func directory(for parent: String) -> [Substring] {
+    let parts: [Substring] = parent.split(separator: "/")
     return parts.last.map { UnitSearch.isPartOfUnit(String($0)) || CompanionFile.hasDropIns(String($0)) }
       == true ? parts.dropLast() : parts
   }

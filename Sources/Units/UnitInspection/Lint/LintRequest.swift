@@ -12,6 +12,8 @@ public struct LintRequest: Sendable {
   public enum Task: Sendable {
     /// Report findings.
     case report
+    /// Report findings, and call only those fixes safe that fixing would write.
+    case tryFixes
     /// Write what safe fixes make of the files, then report what is left.
     case fix
     /// Show what fixing would write, then report everything.
@@ -54,20 +56,18 @@ public struct LintRequest: Sendable {
     if let root = units.root { setup.know(RootSurvey.files(of: root, isWhole: !units.isPackage, selection)) }
     let baseline = try task == .writeBaseline ? Checked(nil) : readBaseline(setup, &registry)
     let run = LintRun(setup: setup, registry: registry)
-    var answer = LintAnswer(hosts: selection.hosts, registry: registry)
-    answer.leftOut = selection.leftOut
-    answer.judgedByLine = Set(selection.hosts.flatMap { HostTemplates(of: $0).judgedByLine })
+    var answer = LintAnswer(hosts: selection.hosts, leftOut: selection.leftOut, registry: registry)
     if let root = units.root, !units.isPackage, !RootSurvey.hasShell(root) { answer.rootWithoutShell = root }
-    let repair = LintRepair(run)
+    let repair = LintRepair(run, named: selected)
     switch task {
-    case .report, .writeBaseline: break
+    case .report, .tryFixes, .writeBaseline: break
     case .showFixes: answer.difference = repair.difference(of: answer.hosts)
     case .fix: answer.fixed = try repair.write(&answer.hosts)
     }
-    var found = Report()
-    for host in answer.hosts { found.merge(run.findings(in: host)) }
+    var found: Report = run.findings(in: answer.hosts)
+    if task == .tryFixes { found = repair.tried(found, in: answer.hosts) }
     if task == .writeBaseline {
-      answer.baseline = try writeBaseline(found, setup, registry)
+      answer.baseline = try writeBaseline(run.withoutTastes(found, in: answer.hosts), setup, registry)
       answer.report = setup.findings
       answer.isFailed = setup.findings.hasErrors
       return answer
@@ -78,7 +78,7 @@ public struct LintRequest: Sendable {
     answer.report.merge(selection.report)
     answer.report.merge(setup.findings)
     answer.report.merge(baseline.report)
-    answer.report.merge(found)
+    answer.report.merge(run.withoutTastes(found, in: answer.hosts))
     answer.report.merge(run.unusedExceptions(in: answer.hosts))
     answer.isFailed = answer.report.diagnostics.contains { $0.severity >= setup.failOn }
     if showsSecurity { answer.security = SecurityTable(answer.hosts) }

@@ -15,13 +15,12 @@ struct LintRun {
   /// The names of all texts.
   let registry: SourceRegistry
 
-  /// What is found in a host's units, less what the settings leave out.
-  func findings(in host: HostUnits) -> Report {
-    let found = lint(host)
-    guard !setup.exceptions.isEmpty else { return found }
+  /// What is found in the units of all hosts, less what the settings leave out.
+  func findings(in hosts: [HostUnits]) -> Report {
     let matched = Matches(setup.exceptions)
     var kept = Report()
-    for finding in found.diagnostics where !matched.covers(finding, name(finding)) { kept.add(finding) }
+    for finding in ProjectFindings.of(hosts, lint: lint)
+    where setup.exceptions.isEmpty || !matched.covers(finding, name(finding)) { kept.add(finding) }
     return kept
   }
 
@@ -32,20 +31,24 @@ struct LintRun {
       settings.files = NodeKnowledge.files(of: node)
       settings.pathInProject = { _ in nil }
     }
-    var report = HostTemplates(of: host).findings(settings) { host, settings in
-      host.companions.lint(with: host.set, asked: host.files.asked, settings, stock: host.stock)
+    var report = setup.installation.findings(in: host, settings) { host, settings in
+      HostTemplates(of: host).findings(settings) { host, settings in
+        host.companions.lint(with: host.set, asked: host.files.asked, settings, stock: host.stock)
+      }
     }
     if let written = host.written { report.merge(written.findings(settings)) }
     return GeneratedUnits.judged(report, in: host.scripts)
   }
 
-  /// A host's files once nothing is left to fix.
-  func settled(_ host: HostUnits) -> LintFixes.Settled {
-    LintFixes.settle(host.files) { files in
-      var host = host
-      host.files = files
-      return findings(in: host)
+  /// Only a fleet's own units get notes of taste unasked.
+  func withoutTastes(_ found: Report, in hosts: [HostUnits]) -> Report {
+    let files: Set<SourceID> = Set(hosts.flatMap(\.sources).map(\.source))
+    var kept: Report = Report()
+    for finding in found.diagnostics {
+      let isOfFile: Bool = finding.span.map { files.contains($0.source) } ?? false
+      if !(isOfFile && setup.settings.isUnaskedTaste(finding.code)) { kept.add(finding) }
     }
+    return kept
   }
 
   /// A file's name as patterns of the settings have it; `nil` when it lies elsewhere.
@@ -61,10 +64,12 @@ struct LintRun {
     var report = Report()
     guard !setup.exceptions.isEmpty else { return report }
     let matched = Matches(setup.exceptions)
-    for host in hosts where host.node == nil {
+    let read: [HostUnits] = hosts.filter { $0.node == nil }
+    // One that a directory needs by itself is in use, as a run may name that directory alone.
+    for host in read + UnitProject.graphs(of: read) {
       for finding in lint(host).diagnostics { _ = matched.covers(finding, name(finding)) }
-      for (source, isAsked) in host.sources { matched.saw(name(source), isAsked: isAsked) }
     }
+    for (source, isAsked) in read.flatMap(\.sources) { matched.saw(name(source), isAsked: isAsked) }
     for rule in matched.unused where setup.settings.isReported(LintRunRules.unusedException.code) {
       report.add(
         Diagnostic(

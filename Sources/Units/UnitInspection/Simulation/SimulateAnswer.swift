@@ -24,7 +24,10 @@ public struct SimulateAnswer {
   }
 
   /// Whether systemd would start nothing at all, or did not start units in the order that they ask for.
-  public var isWrong: Bool { isRefused || !contradictions.isEmpty }
+  public var isWrong: Bool { isRefused && !isRefusedOnlyTogether || !contradictions.isEmpty }
+
+  /// Whether no directory of a project is refused by itself. They may be for different hosts then.
+  public internal(set) var isRefusedOnlyTogether: Bool = false
 
   public func written(as format: SimulateRequest.Format) -> [UInt8] {
     switch format {

@@ -44,6 +44,13 @@ public struct SimulateRequest: Sendable {
     let estimates = try estimates.map { path throws(CommandFailure) in try TimesFile.estimates(path) }
     let boot = try boot(host, estimates)
     var answer = SimulateAnswer(host: host, boot: boot, version: version(for: host))
+    if answer.isWrong, !host.parts.isEmpty {
+      // A directory that lacks the target has no boot to refuse.
+      answer.isRefusedOnlyTogether = !host.parts.contains { part in
+        guard let alone = try? self.boot(part, estimates) else { return false }
+        return SimulateAnswer(host: part, boot: alone, version: version(for: part)).isWrong
+      }
+    }
     if let failing { answer.failure = try impact(of: failing, in: boot) }
     if showsMatrix { answer.matrix = FailureModel(boot.jobs).matrix() }
     if showsStopOrder { answer.stopOrder = StopOrder(boot.jobs) }

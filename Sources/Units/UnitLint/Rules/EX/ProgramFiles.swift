@@ -45,8 +45,8 @@ enum ProgramFiles {
     ],
     .command { item, report in
       guard !item.command.ignoresFailure else { return }
-      let places = ProgramPlaces.candidates(item.command.program, of: item.unit)
       let files = item.setting.context.settings.files
+      let places = files.candidates(item.command.program, of: item.unit)
       guard let first = places.first, places.allSatisfy(files.isMissing), !item.mayAppear(first) else {
         return
       }
@@ -95,7 +95,7 @@ extension CommandCase {
   var programFile: (path: String, file: KnownFile)? {
     let files = setting.context.settings.files
     guard !files.paths.isEmpty else { return nil }
-    for path in ProgramPlaces.candidates(command.program, of: unit) {
+    for path in files.candidates(command.program, of: unit) {
       if let file = files.file(path) { return (path, file) }
     }
     return nil
@@ -128,6 +128,7 @@ extension UnitCase {
 
   /// Whether a mount of the set lies on a path.
   private func isBelowMount(_ path: String) -> Bool {
+    guard context.hasMounts else { return false }
     var folder = ""
     for part in path.split(separator: "/").prefix(64) {
       folder += "/" + part

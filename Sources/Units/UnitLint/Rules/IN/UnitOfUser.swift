@@ -31,7 +31,7 @@ enum UnitOfUser {
       // IN006 reports the units of a user's directory.
       guard !item.context.isUser, !item.unit.has(.user), let first = targets.first,
         targets.allSatisfy({ UnitName($0.word).map(StockKnowledge.user.isOfSystemOnly) == true }),
-        let sign = item.signOfUser
+        let sign = item.unit.signOfUser
       else { return }
       let own = sign.word == "%h" ? "default.target" : "graphical-session.target"
       report.add(

@@ -1,0 +1,76 @@
+internal import Diagnostics
+internal import UnitLint
+
+/// Corrects the findings of single directories by those of the graphs that they share. Nothing proves that two
+/// directories are for one host, so no error comes or goes.
+enum ProjectFindings {
+  /// What is the same cycle in two graphs.
+  private enum Key: Hashable {
+    case place(Code, Span?)
+    /// It may be told from another of its lines, and by another rule.
+    case edges(Set<String>, in: Set<SourceID>)
+  }
+
+  static func of(_ hosts: [HostUnits], lint: (HostUnits) -> Report) -> [Diagnostic] {
+    let alone: [Diagnostic] = hosts.flatMap { lint($0).diagnostics }
+    let graphs: [HostUnits] = UnitProject.graphs(of: hosts)
+    guard !graphs.isEmpty else { return alone }
+    let together: [Diagnostic] = graphs.flatMap { lint($0).diagnostics }
+    var worst: [Key: Severity] = [:]
+    func record(_ finding: Diagnostic) {
+      for key in keys(of: finding) { worst[key] = max(worst[key] ?? .note, finding.severity) }
+    }
+    for finding in alone { record(finding) }
+    let told: [Span?: [Diagnostic]] = Dictionary(grouping: alone, by: \.span)
+    let again: [Span?: [Diagnostic]] = Dictionary(grouping: together, by: \.span)
+    var gained: [Diagnostic] = []
+    for finding in together.filter(\.holdsAcrossDirectories).map(lowered) {
+      if finding.isPath {
+        if keys(of: finding).compactMap({ worst[$0] }).contains(where: { $0 >= finding.severity }) {
+          continue
+        }
+        record(finding)
+      } else if isAmong(finding, told, own: again) {
+        continue
+      }
+      gained.append(finding)
+    }
+    let judged: Set<SourceID> = Set(graphs.flatMap { $0.files.asked ?? [] })
+    let kept: [Diagnostic] = alone.filter { finding in
+      guard finding.severity < .error, let span = finding.span, judged.contains(span.source) else {
+        return true
+      }
+      if finding.isPath { return keys(of: finding).allSatisfy { worst[$0] == finding.severity } }
+      return !finding.mayBeRefutedElsewhere || isAmong(finding, again, own: told)
+    }
+    return kept + gained
+  }
+
+  private static func keys(of finding: Diagnostic) -> [Key] {
+    guard finding.isPath else { return [] }
+    return [
+      .place(finding.code, finding.span),
+      .edges(Set(finding.related.map(\.message)), in: Set(finding.related.map(\.span.source))),
+    ]
+  }
+
+  /// Whether another run has a finding too. A message may change with the graph, so it only counts where the other run
+  /// finds less in that line.
+  private static func isAmong(
+    _ finding: Diagnostic, _ other: [Span?: [Diagnostic]], own: [Span?: [Diagnostic]]
+  ) -> Bool {
+    let messages: ([Span?: [Diagnostic]]) -> Set<String> = { run in
+      Set(run[finding.span, default: []].filter { $0.code == finding.code }.map(\.message))
+    }
+    return messages(other).contains(finding.message) || messages(other).count >= messages(own).count
+  }
+
+  private static func lowered(_ finding: Diagnostic) -> Diagnostic {
+    var lowered: Diagnostic = finding
+    lowered.severity = min(finding.severity, .warning)
+    lowered.fix = finding.fix.map { Fix(.unsafe, $0.edits) }
+    lowered.help = [finding.help, "this assumes that one host has the units of several directories"]
+      .compactMap(\.self).joined(separator: "; ")
+    return lowered
+  }
+}
