@@ -31,6 +31,8 @@ public struct OfferedCommand: CustomStringConvertible, Sendable {
     case labDown = "lab down"
     case labOn = "lab on"
     case labDeploy = "lab deploy"
+    case labExec = "lab exec"
+    case labRun = "lab run"
   }
 
   /// The words that keep a verb where the operator is.
@@ -46,6 +48,8 @@ public struct OfferedCommand: CustomStringConvertible, Sendable {
 
   private struct Settings {
     var ofVerb: @Sendable (String) -> Setting = { _ in Setting() }
+    /// The lines that have been written, each with its form for a generated file.
+    var written: [String: String] = [:]
   }
 
   /// Of the whole process, so that no message can be written without them, whichever way it takes to the operator.
@@ -65,10 +69,20 @@ public struct OfferedCommand: CustomStringConvertible, Sendable {
     settings.withLock { $0.ofVerb = setting }
   }
 
-  public var description: String { line(in: Self.settings.withLock { $0 }.ofVerb(verb)) }
+  public var description: String {
+    let line: String = line(in: Self.settings.withLock { $0.ofVerb }(verb))
+    Self.settings.withLock { $0.written[line] = anywhere }
+    return line
+  }
 
   /// For a generated file, whose bytes do not depend on where it was built.
   public var anywhere: String { line(in: Setting()) }
+
+  /// A help line as a generated file repeats it.
+  public static func anywhere(in help: String) -> String {
+    let parts: [String] = help.split(separator: "`", omittingEmptySubsequences: false).map(String.init)
+    return settings.withLock { settings in parts.map { settings.written[$0] ?? $0 } }.joined(separator: "`")
+  }
 
   private func line(in setting: Setting) -> String {
     let own: ArraySlice<String> = words.prefix { $0 != "--" }

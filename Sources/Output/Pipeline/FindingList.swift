@@ -34,6 +34,7 @@ extension PageFinding {
   init(_ diagnostic: Diagnostic, place: (Span) -> String?) {
     self.init(
       severity: diagnostic.severity.rawValue, code: diagnostic.code.description, message: diagnostic.message,
-      place: diagnostic.span.flatMap(place) ?? "", help: diagnostic.help ?? "", node: diagnostic.node ?? "")
+      place: diagnostic.span.flatMap(place) ?? "", help: OfferedCommand.anywhere(in: diagnostic.help ?? ""),
+      node: diagnostic.node ?? "")
   }
 }
