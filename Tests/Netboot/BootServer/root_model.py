@@ -102,8 +102,8 @@ class Model:
             takers = {taker for taker, cards in nodes.items() if cards & machine.cards}
             left = machine.cards.difference(*nodes.values())
             is_renamed = bool(takers - self.machines.keys())
-            if name not in nodes and left and not is_renamed and machine.is_installed:
-                heirs[name] = dataclasses.replace(machine, cards=left, order=None)
+            if name not in nodes and left and not is_renamed and (machine.is_installed or machine.is_half_installed):
+                heirs[name] = dataclasses.replace(machine, cards=left, order=None, boots=DISK if machine.is_installed else None)
         self.machines = heirs
         self.retired = {name: machine for name, machine in self.retired.items() if name not in nodes}
 

@@ -41,6 +41,8 @@ extension BootPlan {
     departed = (others.departed + others.machines.filter(leaves)).compactMap { record in
       var record: BootMachine = record
       record.endOrder()
+      // It boots its disk from now on, and publishing it again must not change that.
+      record.history.bootsImage = false
       let isRenamed: Bool = record.cards.contains { newcomers.contains($0.mac) }
       record.cards.removeAll { macs.contains($0.mac) }
       return isRenamed || record.cards.isEmpty || record.history == DiskHistory() ? nil : record
@@ -82,7 +84,15 @@ extension BootMachine {
     // A rollback brings a retired machine back with the history that it had.
     var records: [BootMachine] = found.isEmpty ? [self] : found
     if found.count != 1 || !obeysOrder(of: records[0]) {
-      for index in records.indices { records[index].endOrder() }
+      for index in records.indices {
+        // An order is not served to a former card, so its report is about another machine.
+        if records[index].identity != identity,
+          Set(records[index].cards.map(\.mac)).isDisjoint(with: cards.map(\.mac))
+        {
+          records[index].order = nil
+        }
+        records[index].endOrder()
+      }
     }
     (machine.history, machine.order) = (records[0].history, records[0].order)
     // The report of an installation may still come from any of its cards.
