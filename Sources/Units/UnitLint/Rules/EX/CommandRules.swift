@@ -5,6 +5,6 @@ extension UnitLintRules {
     Preparations.rules, ProgramFiles.rules,
     RootDirectories.rules, Scripts.rules, ServiceFiles.rules, ServiceTypes.rules, ShellSyntax.rules,
     StartCommands.rules, StopCommands.rules, Wrappers.rules,
-    [ReloadCommands.unitRule, StoppedContainers.unitRule],
+    [BashWords.unitRule, ReloadCommands.unitRule, StoppedContainers.unitRule],
   ].flatMap { $0 }
 }

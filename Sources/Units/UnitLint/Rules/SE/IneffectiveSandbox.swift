@@ -64,10 +64,9 @@ enum IneffectiveSandbox {
 
   static let undone = Rule(
     "SE028", "protection-undone", .warning,
-    finds:
-      "ReadWritePaths= with / or /usr in a unit with ProtectSystem=, or with /etc and ProtectSystem=full.",
+    finds: "ReadWritePaths=/usr in a unit with ProtectSystem=strict.",
     why: "It makes writable what ProtectSystem= protects.",
-    example: "[Service]\nProtectSystem=strict\nReadWritePaths=/\nExecStart=/bin/serverd",
+    example: "[Service]\nProtectSystem=strict\nReadWritePaths=/usr\nExecStart=/bin/serverd",
     instead: "[Service]\nProtectSystem=strict\nReadWritePaths=/srv/app\nExecStart=/bin/serverd")
 
   static let joined = Rule(
@@ -119,7 +118,7 @@ enum IneffectiveSandbox {
     })
 
   static let orderRule = UnitRule(
-    order,
+    order, traits: [.missesEntry],
     nearMisses: [
       "[Service]\nSystemCallFilter=@system-service\nSystemCallFilter=~@mount\nExecStart=/a",
       "[Service]\nSystemCallFilter=~@mount\nSystemCallFilter=\nSystemCallFilter=@system-service\nExecStart=/a",
@@ -212,10 +211,9 @@ enum IneffectiveSandbox {
       "[Service]\nProtectSystem=strict\nReadWritePaths=/etc\nExecStart=/a",
     ],
     .units(having: [.readWritePaths]) { item, report in
-      guard item.isOn(.protectSystem), let level = item.unit.value(.protectSystem) else { return }
-      // With strict, /usr and the rest stay closed: to open /etc is what it is for.
-      let closed = level == "full" ? ["/", "/usr", "/etc"] : ["/", "/usr"]
-      for (index, path, _) in item.paths(.readWritePaths) where closed.contains(path) {
+      // The other levels mount /usr itself, which then stays read-only: SE011 says so.
+      guard item.unit.value(.protectSystem) == "strict" else { return }
+      for (index, path, _) in item.paths(.readWritePaths) where path == "/usr" {
         report.add(
           item.finding(
             undone, "this makes \(path) writable, which ProtectSystem= protects", at: index,

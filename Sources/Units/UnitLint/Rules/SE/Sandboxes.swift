@@ -20,7 +20,8 @@ enum Sandboxes {
     finds: "A sandbox setting that blocks something another setting or the command needs.",
     why: """
       The start fails, or the program fails when it first uses a file in /home, a device, a socket in /tmp, \
-      or sudo.
+      or sudo. ReadWritePaths= does not open a hidden path, nor the very path that a setting such as \
+      ProtectKernelTunables= makes read-only. It does open a path below a read-only one.
       """,
     example: "[Service]\nUser=app\nProtectHome=yes\nExecStart=/home/app/bin/serverd",
     instead: "[Service]\nUser=app\nExecStart=/home/app/bin/serverd",
@@ -101,7 +102,9 @@ enum Sandboxes {
       "[Service]\nPrivateNetwork=yes\nExecStart=/bin/serverd --listen 0.0.0.0:80",
       "[Service]\nPrivateTmp=yes\nExecStart=/bin/serverd --socket /tmp/app.sock",
     ],
-    .units(having: [.protectHome, .privateDevices, .noNewPrivileges, .privateNetwork, .privateTmp]) {
+    .units(having: [
+      .protectHome, .privateDevices, .noNewPrivileges, .privateNetwork, .privateTmp, .readWritePaths,
+    ]) {
       item, report in
       guard item.unit.name.type == .service else { return }
       let uses = Uses(item)
@@ -180,7 +183,7 @@ enum Sandboxes {
   ]
 
   private static func dataFolders(_ command: ExecCommand) -> [(path: String, flag: String)] {
-    var found: [(String, String)] = []
+    var found: [(path: String, flag: String)] = []
     for (position, word) in command.arguments.enumerated() {
       guard word.text.utf8.first == UInt8(ascii: "-") else { continue }
       let (flag, joined) = word.flagAndValue
@@ -207,6 +210,7 @@ private struct Uses {
   init(_ item: UnitCase) {
     let commands = item.confinedCommands
     takeHome(item, commands)
+    takeWritablePaths(item)
     if item.unit.flag(.privateDevices, false) {
       for (index, word) in item.words(.deviceAllow) where word.isBelow("/dev") {
         let pseudo = ["null", "zero", "full", "random", "urandom", "tty", "ptmx", "pts"]
@@ -260,7 +264,7 @@ private struct Uses {
     guard let value = item.unit.value(.protectHome), value == "tmpfs" || ValueReading.boolean(value) == true,
       !item.unit.has(.bindPaths), !item.unit.has(.bindReadOnlyPaths)
     else { return }
-    let homes = ["/home", "/root", "/run/user"]
+    let homes: [String] = ProtectedPaths.homes
     for (setting, command) in commands where homes.contains(where: command.program.isBelow) {
       found.append(
         (
@@ -275,13 +279,29 @@ private struct Uses {
           (index, "ProtectHome=\(value) hides \(path)", "use StateDirectory=, or remove ProtectHome="))
       }
     }
-    for (index, path, isOptional) in item.paths(.readWritePaths)
-    where !isOptional && homes.contains(where: path.isBelow) {
-      found.append(
-        (
-          index, "ProtectHome=\(value) hides \(path), and ReadWritePaths= does not undo that",
-          "use BindPaths=, or remove ProtectHome="
-        ))
+  }
+
+  private mutating func takeWritablePaths(_ item: UnitCase) {
+    guard item.unit.has(.readWritePaths) else { return }
+    let protections: [ProtectedPaths] = ProtectedPaths.all(of: item)
+    let hasBinds: Bool = item.unit.has(.bindPaths) || item.unit.has(.bindReadOnlyPaths)
+    for (index, written, isOptional) in item.paths(.readWritePaths) {
+      let path: String = ProtectedPaths.plain(written)
+      let isHome: Bool = ProtectedPaths.homes.contains(where: path.isBelow)
+      if let setting = protections.first(where: { $0.hidden.contains(where: path.isBelow) })?.setting {
+        guard !isOptional, !(isHome && hasBinds) else { continue }
+        found.append(
+          (
+            index, "\(setting) hides \(written), and ReadWritePaths= does not undo that",
+            "remove \(setting)" + (isHome ? ", or replace it with ProtectHome=tmpfs and BindPaths=" : "")
+          ))
+      } else if let setting = protections.first(where: { $0.readOnly.contains(path) })?.setting {
+        found.append(
+          (
+            index, "\(setting) keeps \(written) read-only, and ReadWritePaths= does not undo that",
+            "list the paths below it that the service writes to, or remove \(setting)"
+          ))
+      }
     }
   }
 }

@@ -1,0 +1,113 @@
+import Diagnostics
+import SystemdUnits
+import UnitGraphs
+
+/// EX069
+enum BashWords {
+  static let rule: Rule = Rule(
+    "EX069", "bash-in-sh", .warning,
+    finds: "Syntax of bash in the script of sh -c, such as `[[`, `echo -e`, `source`, `&>`, `<<<` or `<(`.",
+    why: """
+      On Debian and Ubuntu, /bin/sh is dash. It fails there or does something else: it prints the -e, and `&>` \
+      starts the command in the background.
+      """,
+    example: "[Service]\nType=oneshot\nExecStart=/bin/sh -c '[[ -e /dev/sdb ]] || attach'",
+    instead: "[Service]\nType=oneshot\nExecStart=/bin/sh -c '[ -e /dev/sdb ] || attach'",
+    ignoreWhen: "The unit only runs where /bin/sh understands it, as on Fedora, Arch or NixOS.")
+
+  static let unitRule: UnitRule = UnitRule(
+    rule, traits: [.restsOnKeptWords],
+    nearMisses: [
+      "[Service]\nExecStart=/bin/bash -c 'source /etc/a'",
+      "[Service]\nExecStart=/usr/bin/docker exec a sh -c 'source /etc/a'",
+    ],
+    fires: ["[Service]\nExecStart=/usr/bin/env A=1 sh -ec 'source /etc/a'"],
+    .command { item, report in
+      guard let script = scriptOfSh(item), !item.unit.has(.rootDirectory), !item.unit.has(.rootImage),
+        let (word, portable) = firstWord(in: code(of: script.text))
+      else { return }
+      report.add(
+        item.at(
+          script, rule, "`\(word)` needs bash, but sh runs this script",
+          help: (portable.map { "write `\($0)`, or " } ?? "") + "run the script with /bin/bash"))
+    })
+
+  private static let shells: Set<String> = [
+    "sh", "/bin/sh", "/usr/bin/sh", "dash", "/bin/dash", "/usr/bin/dash",
+  ]
+  private static let launchers: Set<Substring> = ["env", "flock", "ionice", "nice", "nohup", "timeout"]
+  private static let keywords: Set<Substring> = [
+    "!", "{", "do", "elif", "else", "if", "then", "until", "while",
+  ]
+  private static let operators: [(word: String, portable: String?)] = [
+    ("&>>", ">>FILE 2>&1"), ("&>", ">FILE 2>&1"), ("|&", "2>&1 |"), ("<<<", "echo TEXT |"), ("<(", nil),
+    (">(", nil),
+  ]
+
+  private static func scriptOfSh(_ item: CommandCase) -> UnitWords.Word? {
+    if shells.contains(item.command.program) { return item.script?.word }
+    guard launchers.contains(item.program) else { return nil }
+    // A plain word before the shell may be a program that runs it elsewhere, such as ssh.
+    let rest: [UnitWords.Word] = Array(
+      item.arguments.drop { !shells.contains($0.text) && !$0.text.lastPathPart.allSatisfy(\.isLetter) })
+    guard rest.count > 2, shells.contains(rest[0].text), rest[1].text.hasPrefix("-"),
+      rest[1].text.contains("c")
+    else { return nil }
+    return rest[2]
+  }
+
+  private static func firstWord(in code: String) -> (word: String, portable: String?)? {
+    for command in code.split(whereSeparator: { ";&|()`\n".contains($0) }) {
+      let words: [Substring] = Array(
+        command.split(whereSeparator: \.isWhitespace).drop(while: keywords.contains))
+      // A word alone may be a pattern of `case`.
+      guard words.count > 1 else { continue }
+      switch words[0] {
+      case "[[": return ("[[", "[ … ]")
+      case "source": return ("source", ". FILE")
+      case "function": return ("function", "NAME() { …; }")
+      case "declare", "disown", "let", "mapfile", "pushd", "readarray", "shopt":
+        return (String(words[0]), nil)
+      case "[", "test": if words.contains("==") { return ("==", "=") }
+      case "echo":
+        let options: ArraySlice<Substring> = words.dropFirst().prefix {
+          ["-n", "-e", "-ne", "-en"].contains($0)
+        }
+        if options.contains(where: { $0 != "-n" }) { return ("echo -e", "printf") }
+      default: break
+      }
+    }
+    return operators.first { code.contains($0.word) }
+  }
+
+  /// The script without comments, and with `_` for what is quoted, escaped or arithmetic.
+  private static func code(of script: String) -> String {
+    var code: String = ""
+    var rest: Substring = script[...]
+    // What ends each open quote or parenthesis, and whether it contains commands.
+    var open: [(end: Character, isCode: Bool)] = []
+    while let letter = rest.popFirst() {
+      let (end, isCode): (Character?, Bool) = (open.last?.end, open.last?.isCode ?? true)
+      var shown: Character = isCode ? letter : "_"
+      if letter == end {
+        open.removeLast()
+      } else if end == "'" {
+        continue
+      } else if letter == "\\" {
+        (rest, shown) = (rest.dropFirst(), "_")
+      } else if letter == "$", rest.first == "(" {
+        (rest, shown) = (rest.dropFirst(), "(")
+        code.append("$")
+        open.append((")", rest.first != "("))
+      } else if letter == "(", end != "\"" {
+        open.append((")", isCode))
+      } else if isCode, letter == "\"" || letter == "'" {
+        open.append((letter, false))
+      } else if isCode, letter == "#", code.last?.isWhitespace ?? true {
+        rest = rest.drop { $0 != "\n" }
+      }
+      code.append(shown)
+    }
+    return code
+  }
+}
