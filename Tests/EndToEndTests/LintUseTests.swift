@@ -44,7 +44,7 @@ import Testing
       #expect(fixed.status == 1 && fixed.errors.contains("fixed "), "\(fixed.errors)")
       let text = try place.text("u/a.service")
       #expect(text.contains("# kept\n# up\nRestart=always\n") && text.contains("Foo=1\n"))
-      #expect(text.contains("After=time-sync.target\n") && text.contains("Wants=network-online.target\n"))
+      #expect(text.contains("After=time-sync.target\nFoo=1\n") && !text.contains("Wants="))
       for program in [["patch", "-p1", "-s", "--dry-run"], ["git", "apply", "--check", "-p1"]] {
         try write(place, ["w/u/a.service": Self.wrong])
         let words = ["env", "-C", place.folder + "/w", "GIT_CEILING_DIRECTORIES=" + place.folder] + program

@@ -1,5 +1,4 @@
 public import Diagnostics
-internal import UnitGraphs
 
 /// Puts the fixes of findings into the texts they are for.
 public enum LintFixes {
@@ -13,8 +12,8 @@ public enum LintFixes {
 
   /// Files once nothing is left to fix.
   public struct Settled: Sendable {
-    /// The target with the new texts.
-    public let target: LintTarget
+    /// The targets with the new texts.
+    public let targets: [LintTarget]
     /// The files that changed, in order.
     public let changed: [SourceID]
     /// How many fixes were applied.
@@ -55,47 +54,38 @@ public enum LintFixes {
     return Result(texts: results, applied: applied)
   }
 
-  /// Lints and fixes in turn until nothing changes. Only the files asked about are touched, and only by fixes that
-  /// are proved: with them the units have no error that they did not have before, and what they are for is gone.
+  /// The findings with a safe fix that is proved: it keeps comments and what systemd accepts, removes its finding, and
+  /// brings no warning or error.
   ///
   /// - Parameters:
-  ///   - target: The files.
-  ///   - lint: What is found in them; what it leaves out is not mended.
-  public static func settle(_ target: LintTarget, lint: @escaping (LintTarget) -> Report) -> Settled {
-    var entries = target.entries
-    var texts: [SourceID: [UInt8]] = [:]
-    for entry in entries where target.asked?.contains(entry.source) ?? true {
-      if case .file(let bytes) = entry.content { texts[entry.source] = bytes }
-    }
+  ///   - findings: Those to mend.
+  ///   - targets: All files of the project. Only those asked about may change.
+  ///   - lint: Everything that is found in them, also what the user does not want to see.
+  public static func proved(
+    _ findings: [Diagnostic], in targets: [LintTarget], lint: @escaping ([LintTarget]) -> Report
+  ) -> [Diagnostic] {
+    let safe: [Diagnostic] = findings.filter { $0.fix?.applicability == .safe }
+    return safe.isEmpty ? [] : FixProof(targets, lint: lint).proved(safe[...])
+  }
+
+  /// Applies the proved fixes of the findings that `wanted` gives, until nothing changes.
+  public static func settle(
+    _ targets: [LintTarget], wanted: ([LintTarget]) -> [Diagnostic], lint: @escaping ([LintTarget]) -> Report
+  ) -> Settled {
+    var targets: [LintTarget] = targets
     var changed = Set<SourceID>()
     var count = 0
-    var found = lint(target)
     for _ in 0..<turns {
-      let current = entries
-      let proof = FixProof(before: found, texts: texts) { changes in
-        lint(LintTarget(replacing(changes, in: current), asked: target.asked))
-      }
-      let result = apply(proof.proved(), to: texts)
+      let result = apply(proved(wanted(targets), in: targets, lint: lint), to: targets.askedTexts)
       guard !result.texts.isEmpty else { break }
       count += result.applied.count
-      texts.merge(result.texts) { $1 }
       changed.formUnion(result.texts.keys)
-      entries = replacing(result.texts, in: entries)
-      found = lint(LintTarget(entries, asked: target.asked))
+      targets = targets.with(result.texts)
     }
-    return Settled(
-      target: LintTarget(entries, asked: target.asked), changed: changed.sorted(), count: count)
+    return Settled(targets: targets, changed: changed.sorted(), count: count)
   }
 
-  private static func replacing(
-    _ texts: [SourceID: [UInt8]], in entries: [UnitFolderEntry]
-  ) -> [UnitFolderEntry] {
-    entries.map { entry in
-      texts[entry.source].map(entry.withText) ?? entry
-    }
-  }
-
-  static func isWanted(_ fix: Fix, _ withUnsafe: Bool = false) -> Bool {
+  private static func isWanted(_ fix: Fix, _ withUnsafe: Bool) -> Bool {
     switch fix.applicability {
     case .safe: true
     case .unsafe: withUnsafe

@@ -13,10 +13,17 @@ async def test_a_fix_behind_an_emoji_mends_the_finding(unstarted, client):
     editor.type("web.service", "[Service]\r\nExecStart=/bin/echo 😀 %Q é\r\n")
     [found] = await editor.findings("web.service", "SY018")
     fix = (await editor.actions("web.service", found))["Fix SY018: replace '%' with '%%'"]
-    assert fix.is_preferred
     editor.apply(fix)
     assert editor.read("web.service") == "[Service]\r\nExecStart=/bin/echo 😀 %%Q é\r\n"
     assert "SY018" not in await editor.codes("web.service")
+
+
+@pytest.mark.parametrize("other, is_safe", [("", True), ("Nice=1\n", False)])
+async def test_a_fix_is_preferred_unless_it_overrides_a_line(editor, other, is_safe):
+    editor.type("web.service", f"[Service]\nExecStart=/bin/true\n{other}nice=5\n")
+    [found] = await editor.findings("web.service", "SY005")
+    fix = (await editor.actions("web.service", found))["Fix SY005: replace 'nice' with 'Nice'"]
+    assert fix.is_preferred == is_safe
 
 
 @pytest.mark.parametrize("name, wrong, right", [

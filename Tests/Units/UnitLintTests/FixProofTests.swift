@@ -45,6 +45,7 @@ import UnitGraphs
     "[Unit]\nDefaultDependencies=no\nBefore=sysinit.target\nRequires=other.service\n",
     "[Unit]\nBefore=network-pre.target\nRequires=docker.service\n",
     "[Service]\nType=oneshot\nRestart=always\n", "[Service]\nRuntimeDirectory=/run/lock\n",
+    "[Service]\nExecStop=/bin/printf 'stopped %n'\n",
   ])
   func `a safe fix does not change whether a unit starts`(lines: String) {
     let found = UnitLint.run(LintTarget(LintHarness.entries(lines + Self.run)), stock: .standard.amongOthers)
@@ -57,19 +58,22 @@ import UnitGraphs
     ("Environment=OPTS=-a -b -Dc.d=e", "Environment=\"OPTS=-a -b -Dc.d=e\""),
     ("ExecStop=/bin/sh -c 'date +%m >/log/%n-%H'", "ExecStop=/bin/sh -c 'date +%%m >/log/%n-%H'"),
     ("ExecStop=/bin/printf %s %n", "ExecStop=/bin/printf %%s %n"),
-    ("ExecStop=/bin/printf 'stopped %n'", "ExecStop=/bin/printf 'stopped %n'"),
     ("StateDirectory=/var/lib/web", "StateDirectory=web"),
   ])
-  func `a fix leaves the rest of its line as it works`(line: String, fixed: String) {
-    let texts = settle("# web.service\n[Service]\n\(line)\n" + Self.run).texts
-    #expect(texts.joined().contains("\n\(fixed)\n"), "\(texts)")
+  func `an unsafe fix leaves the rest of its line as it works`(line: String, fixed: String) {
+    let text = "[Service]\n\(line)\n" + Self.run
+    #expect(settle(text).texts == [text])
+    let source = SourceID(index: 0)
+    let result = LintFixes.apply(LintHarness.lint(text), to: [source: Array(text.utf8)], withUnsafe: true)
+    let after = result.texts[source].map { String(decoding: $0, as: UTF8.self) } ?? text
+    #expect(after.contains("\n\(fixed)\n"), "\(after)")
   }
 
-  @Test func `of two units that require each other one gets an order`() {
+  @Test func `of two units that require each other neither gets an order`() {
     let settled = settle(
       "# a.service\n[Unit]\nRequires=b.service\n\(Self.run)# b.service\n[Unit]\nRequires=a.service\n\(Self.run)"
     )
-    #expect(settled.texts.filter { $0.contains("After=") }.count == 1, "\(settled.texts)")
+    #expect(settled.texts.filter { $0.contains("After=") }.isEmpty, "\(settled.texts)")
     #expect(settled.again == 0)
   }
 
@@ -80,6 +84,24 @@ import UnitGraphs
     // The line beside the mistyped one was meant.
     let typo = once.replacing("Restart=on-failure", with: "Restrat=always\nRestartSec=30")
     #expect(settle(typo).texts == [typo])
+  }
+
+  @Test(arguments: [
+    ("# why\n", ""), (" --auth", ""), ("Nice=5", "Nice=6"), ("Nice=5\n", ""),
+    ("[Unit]\n", "[Unit]\nAfter=b.service\n"),
+    (" # B=2", "\n# B=2"), ("nice=7", "Nice=7"),
+  ])
+  func `a harmful fix is not written although its rule calls it safe`(old: String, new: String) {
+    let text = "[Unit]\n[Service]\n# why\nExecStart=/bin/a --auth\nNice=5\nnice=7\nEnvironment=A=1 # B=2\n"
+    let rule = Rule("XX001", "test", finds: "", why: "", example: "", instead: "")
+    let span = Span(source: SourceID(index: 0), start: 0, end: text.utf8.count)
+    func isProved(_ fixed: String) -> Bool {
+      let finding = Diagnostic(rule, "wrong", at: span, fix: Fix(.safe, [.init(span, fixed)]))
+      return !LintFixes.proved([finding], in: [LintTarget(LintHarness.entries(text))]) { _ in Report() }
+        .isEmpty
+    }
+    #expect(isProved(text + "\n"))
+    #expect(!isProved(text.replacing(old, with: new)))
   }
 
   /// A fix is tried with the units that it makes: here one brings an error, and one leaves its finding.

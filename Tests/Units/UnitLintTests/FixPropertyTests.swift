@@ -56,7 +56,7 @@ import UnitGraphs
   /// Thousands of lines that go to one place, and a line of thousands of findings: the time is spent on
   /// sorting at most, so this ends at once.
   @Test func `many fixes are no more work than their number`() {
-    let moved = String(repeating: "After=a.service\n", count: 4_000)
+    let moved = String(repeating: "Documentation=man:a\n", count: 4_000)
     let entries = LintHarness.entries("[Service]\nType=oneshot\nExecStart=/bin/true\n" + moved)
     let findings = UnitLint.run(LintTarget(entries), LintHarness.settings).sorted
     guard case .file(let bytes)? = entries.first?.content else { return }

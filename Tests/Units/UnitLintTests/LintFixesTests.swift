@@ -5,15 +5,15 @@ import UnitGraphs
 @testable import UnitLint
 
 @Suite struct LintFixesTests {
-  private func fix(_ text: String) -> (text: String, count: Int) {
+  private func fix(_ text: String, withUnsafe: Bool = false) -> (text: String, count: Int) {
     let entries = LintHarness.entries(text)
     guard case .file(let bytes)? = entries.first?.content else { return (text, 0) }
     let source = SourceID(index: 0)
-    let result = LintFixes.apply(LintHarness.lint(text), to: [source: bytes])
+    let result = LintFixes.apply(LintHarness.lint(text), to: [source: bytes], withUnsafe: withUnsafe)
     return (String(decoding: result.texts[source] ?? bytes, as: UTF8.self), result.applied.count)
   }
 
-  @Test func `all safe fixes of a file are applied in one go`() {
+  @Test func `all fixes of a file are applied in one go`() {
     let (text, count) = fix(
       """
       [Unit]
@@ -27,7 +27,7 @@ import UnitGraphs
       After=time-sync.target
       [Install]
       WantedBy=multi-user.target
-      """)
+      """, withUnsafe: true)
     #expect(count >= 5)
     #expect(text.contains("Wants=network-online.target\n"))
     #expect(text.contains("Requires=dbus.service\n"))
@@ -58,16 +58,17 @@ import UnitGraphs
     let found = LintHarness.lint("[Service]\nExecStart=/bin/true\n" + line).filter {
       [InlineComment.rule.code, InlineComment.kept.code].contains($0.code)
     }
-    #expect(found.count == 1 && found.allSatisfy { $0.fix == nil })
+    #expect(found.count == 1 && found.allSatisfy { $0.fix?.applicability != .safe })
   }
 
   @Test(arguments: [
     ("User=nobody", false), ("# who\n  User = nobody", false), ("[Install]", false), ("  --port=80", true),
   ])
-  func `joining the line after a backslash is safe unless it works by itself`(line: String, isSafe: Bool) {
+  func `joining the line after a backslash is left to the user`(line: String, isRest: Bool) {
     let found = LintHarness.lint("[Service]\nExecStart=/bin/echo a \\ \n" + line)
-    let fix = found.first { $0.code == BlankAfterBackslash.rule.code }?.fix
-    #expect(fix?.applicability == (isSafe ? .safe : .unsafe))
+    let finding = found.first { $0.code == BlankAfterBackslash.rule.code }
+    #expect(finding?.fix?.applicability == .unsafe)
+    #expect(finding?.help?.contains("or the backslash") == !isRest)
   }
 
   @Test func `fixing ends`() {

@@ -90,7 +90,7 @@ enum LintHarness {
     files.paths["/opt/known/missing"] = .missing
     files.paths["/var/lib/made"] = .missing
     files.paths["/run/app"] = .missing
-    for folder in ProgramPlaces.folders { files.paths[folder + "/known-tool"] = .missing }
+    for folder in files.programDirectories { files.paths[folder + "/known-tool"] = .missing }
     files.paths["/usr/bin/known-tool"] = .found(KnownFile(.file, mode: 0o755))
     files.created = ["/run/known"]
     files.accounts = KnownAccounts()
@@ -132,4 +132,15 @@ enum LintHarness {
     }
     return String(decoding: result, as: UTF8.self)
   }
+}
+
+extension LintFixes {
+  /// Mends every finding of one host, notes included.
+  static func settle(_ target: LintTarget, lint: @escaping (LintTarget) -> Report) -> Settled {
+    settle([target], wanted: { lint($0[0]).sorted }, lint: { lint($0[0]) })
+  }
+}
+
+extension LintFixes.Settled {
+  var target: LintTarget { targets[0] }
 }

@@ -39,7 +39,8 @@ struct Examination {
     } else {
       var units = UnitPlaces(profiles: place.tree.top)
       units.paths = [place.path]
-      let request = LintRequest(units)
+      var request = LintRequest(units)
+      request.task = .tryFixes
       let answer = try place.profile == .settings ? request.answerForSettings() : request.answer()
       take(answer.report, around, file: answer.file(of:))
       if let note = Self.note(onLink: place.path + ".d", around) { findings.append(note) }

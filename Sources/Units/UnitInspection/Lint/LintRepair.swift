@@ -22,14 +22,48 @@ struct LintRepair {
   }
 
   private let run: LintRun
+  /// The codes and families on the command line. Only their notes are fixed.
+  private let named: [String]
 
-  init(_ run: LintRun) {
+  init(_ run: LintRun, named: [String]) {
     self.run = run
+    self.named = named
+  }
+
+  /// The findings, in which a fix is safe only if `write` would apply it.
+  func tried(_ found: Report, in hosts: [HostUnits]) -> Report {
+    let proved: Set<Diagnostic> = Set(
+      LintFixes.proved(wanted(found), in: hosts.map(\.files)) { everything(in: hosts.with($0)) })
+    var report: Report = Report()
+    for var finding in found.diagnostics {
+      if let fix = finding.fix, fix.applicability == .safe, !proved.contains(finding) {
+        finding.fix = Fix(.unsafe, fix.edits)
+      }
+      report.add(finding)
+    }
+    return report
+  }
+
+  private func settle(_ hosts: [HostUnits]) -> LintFixes.Settled {
+    LintFixes.settle(
+      hosts.map(\.files), wanted: { wanted(run.findings(in: hosts.with($0))) },
+      lint: { everything(in: hosts.with($0)) })
+  }
+
+  private func wanted(_ found: Report) -> [Diagnostic] {
+    found.sorted.filter { $0.severity > .note || named.contains(where: $0.isNamed) }
+  }
+
+  /// A fix may do harm that only another rule finds, or only in a file that was not asked about.
+  private func everything(in hosts: [HostUnits]) -> Report {
+    var hosts: [HostUnits] = hosts
+    for index in hosts.indices where !hosts[index].isAlternative { hosts[index].files.asked = nil }
+    return LintRun(setup: run.setup.unfiltered, registry: run.registry).findings(in: hosts)
   }
 
   /// The difference that `write` would make, as `patch -p1` and `git apply` take it.
   func difference(of hosts: [HostUnits]) -> [UInt8] {
-    onlyOnce(hosts.flatMap { changes(in: $0, run.settled($0)) }).flatMap { change in
+    onlyOnce(changes(in: hosts, settle(hosts))).flatMap { change in
       UnifiedDiff.text(from: change.old, to: change.new, path: run.setup.place.shown(change.path))
     }
   }
@@ -43,8 +77,8 @@ struct LintRepair {
   /// Writes the files that change, each in one step, with its mode and owner, and gives the hosts the new texts.
   /// A file that was changed since it was read is left alone, and no other is written then.
   func write(_ hosts: inout [HostUnits]) throws(CommandFailure) -> Outcome {
-    let settled = hosts.map { run.settled($0) }
-    let changes = onlyOnce(zip(hosts, settled).flatMap { self.changes(in: $0, $1) })
+    let settled = settle(hosts)
+    let changes = onlyOnce(self.changes(in: hosts, settled))
     do throws(HostError) {
       for change in changes
       where try HostFile.read(change.path, limit: max(change.old.count, 1)) != change.old {
@@ -58,17 +92,29 @@ struct LintRepair {
         : error.isLackOfSpace ? "free some space, then run the command again: no file was changed" : nil
       throw CommandFailure(status: .environment, message: error.message, help: help)
     }
-    for index in hosts.indices { hosts[index].files = settled[index].target }
-    return Outcome(count: settled.reduce(0) { $0 + $1.count }, files: changes.count)
+    hosts = hosts.with(settled.targets)
+    return Outcome(count: settled.count, files: changes.count)
   }
 
-  private func changes(in host: HostUnits, _ settled: LintFixes.Settled) -> [Change] {
+  private func changes(in hosts: [HostUnits], _ settled: LintFixes.Settled) -> [Change] {
     let changed = Set(settled.changed)
-    return zip(host.files.entries, settled.target.entries).compactMap { old, new in
-      guard changed.contains(old.source), let path = host.file(of: old.source),
-        case .file(let before) = old.content, case .file(let after) = new.content, before != after
-      else { return nil }
-      return Change(path: path, old: before, new: after)
+    return zip(hosts, settled.targets).flatMap { host, target -> [Change] in
+      zip(host.files.entries, target.entries).compactMap { old, new in
+        guard changed.contains(old.source), let path = host.file(of: old.source),
+          case .file(let before) = old.content, case .file(let after) = new.content, before != after
+        else { return nil }
+        return Change(path: path, old: before, new: after)
+      }
+    }
+  }
+}
+
+extension [HostUnits] {
+  fileprivate func with(_ targets: [LintTarget]) -> [HostUnits] {
+    zip(self, targets).map { host, files in
+      var host: HostUnits = host
+      host.files = files
+      return host
     }
   }
 }

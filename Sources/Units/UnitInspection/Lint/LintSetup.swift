@@ -23,6 +23,7 @@ struct LintSetup {
   private(set) var installedAs: [String: String] = [:]
   private var report = Report()
   let place: WorkingFolder
+  let installation: Installation
 
   /// Settings are small.
   private static let maximumBytes = 1 << 20
@@ -30,6 +31,7 @@ struct LintSetup {
   /// Reads the settings of the directories that the units are in.
   init(_ request: LintRequest, _ registry: inout SourceRegistry) throws(CommandFailure) {
     place = WorkingFolder()
+    installation = Installation(of: request.units.paths)
     let units = request.units
     let profiles = units.nodes.isEmpty ? [] : [units.profiles]
     if let file = try settingsFile(for: units.paths + (units.root.map { [$0] } ?? []) + profiles) {
@@ -45,6 +47,16 @@ struct LintSetup {
     if let level = request.failOn { failOn = level }
     if let version = request.systemdVersion { target(version) }
     if let path = request.baseline { baseline = path }
+  }
+
+  /// The same without what hides a warning or an error.
+  var unfiltered: LintSetup {
+    var setup: LintSetup = self
+    setup.exceptions = []
+    setup.settings.selected = []
+    setup.settings.ignored = []
+    setup.settings.severities = settings.severities.filter { $0.value > .note }
+    return setup
   }
 
   /// The folder that files of the baseline are named from.

@@ -90,7 +90,8 @@ enum Credentials {
         let name = mayAssign ? word.text.prefix { $0 != "=" } : word.text[...]
         guard !VariableReference.isName(name.utf8), !name.utf8.contains(UInt8(ascii: "%")) else { continue }
         let bare = name.filter { $0 != "$" && $0 != "{" && $0 != "}" }
-        let isClear = name.hasPrefix("$") && VariableReference.isName(bare.utf8) && !word.isQuoted
+        let isClear =
+          name == word.text && name.hasPrefix("$") && VariableReference.isName(bare.utf8) && !word.isQuoted
         report.add(
           item.atValue(
             badName, "'\(word.text)' is not a variable name", word.range,

@@ -39,7 +39,7 @@ enum EnvironmentAssignments {
           unquoted, "systemd ignores '\(words[first].text)': it is not an assignment", words[first].range,
           help: first == 0 && words[0].text.hasPrefix("/")
             ? "use EnvironmentFile= for a file" : "quote the whole assignment",
-          fix: isOne ? item.replacing(0..<item.setting.value.utf8.count, by: quoted, .safe) : nil))
+          fix: isOne ? item.replacing(0..<item.setting.value.utf8.count, by: quoted, .unsafe) : nil))
     })
 
   static let badNameRule = UnitRule(

@@ -94,14 +94,13 @@ enum PlacesOfFiles {
         }
       }
       guard let first = starts.first else { return }
-      let isCommand = kind == .exec || kind == .environ
       let edits = starts.compactMap { start in
         item.fragment.span(item.setting, start..<start + 4).map { Fix.Edit($0, "") }
       }
       report.add(
         item.atValue(
           varRun, "/var/run is the old name of /run", first..<first + 8, help: "write /run",
-          fix: item.fragment.source == nil ? nil : Fix(isCommand ? .unsafe : .safe, edits)))
+          fix: item.fragment.source == nil ? nil : Fix(.unsafe, edits)))
     })
 
   static let unusedRule = UnitRule(
@@ -138,7 +137,7 @@ enum PlacesOfFiles {
     })
 
   static let noFolderRule = UnitRule(
-    noFolder,
+    noFolder, traits: [.misses(.runtimeDirectory)],
     nearMisses: [
       "[Service]\nType=forking\nUser=root\nPIDFile=/run/app/a.pid\nExecStart=/a",
       "[Service]\nType=forking\nUser=app\nPIDFile=/run/known/a.pid\nExecStart=/a",

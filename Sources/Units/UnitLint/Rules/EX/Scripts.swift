@@ -36,7 +36,7 @@ enum Scripts {
     instead: "[Service]\nWorkingDirectory=/srv/app\nExecStart=/usr/bin/python3 app.py")
 
   static let pipeline = Rule(
-    "EX046", "pipeline-as-main-process", .note,
+    "EX046", "pipeline-as-main-process", .warning,
     finds: "A main process sh -c whose script ends with a pipe to tee, logger, grep or a similar program.",
     why: """
       The exit status is that of the last program. systemd does not notice when the first one fails, and \
@@ -74,7 +74,7 @@ enum Scripts {
           item.at(
             script, variable, "systemd replaces ${\(name)} before the script sets it",
             help: "write $${\(name)}",
-            fix: item.setting.fragment.source == nil || edits.isEmpty ? nil : Fix(.safe, edits)))
+            fix: item.setting.fragment.source == nil || edits.isEmpty ? nil : Fix(.unsafe, edits)))
         return
       }
     })
@@ -100,7 +100,7 @@ enum Scripts {
     })
 
   static let backgroundRule = UnitRule(
-    background,
+    background, traits: [.misses(.type)],
     nearMisses: [
       "[Service]\nType=forking\nExecStart=/bin/sh -c '/bin/serverd &'",
       "[Service]\nExecStart=/bin/sh -c 'a & b & wait'",
@@ -123,6 +123,7 @@ enum Scripts {
     nearMisses: [
       "[Service]\nWorkingDirectory=/srv\nExecStart=/usr/bin/node app.js",
       "[Service]\nExecStart=/usr/bin/python3 -m app.py",
+      "[Service]\nExecStart=/bin/sh -euc 'exec /srv/job.py'",
       "[Service]\nEnvironment=TOP=/srv\nExecStart=/usr/bin/python3 ${TOP}/app.py\nExecStop=/bin/sh %S/stop.sh",
       "[Service]\nExecStart=/usr/bin/python3 /srv/app.py x.py",
       "[Service]\nExecStart=/usr/bin/java -jar /srv/app.jar",
@@ -131,7 +132,7 @@ enum Scripts {
     .command { item, report in
       guard item.unit.value(.workingDirectory) == nil, !item.unit.has(.rootDirectory),
         !item.unit.has(.rootImage),
-        isInterpreter(item.program)
+        isInterpreter(item.program), item.script == nil
       else { return }
       var isPath = item.program != "java"
       for word in item.arguments {

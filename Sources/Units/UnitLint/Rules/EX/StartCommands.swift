@@ -61,7 +61,7 @@ enum StartCommands {
       var fix: Fix?
       if let source = fragment.source, let assignment = item.unit.settings[second].assignment {
         let start = source.assignments[assignment].keyRange.lowerBound
-        fix = Fix(item.unit.hasFile ? .safe : .unsafe, [.init(source.span(start..<start), "ExecStart=\n")])
+        fix = Fix(.unsafe, [.init(source.span(start..<start), "ExecStart=" + source.lineBreak)])
       }
       report.add(
         item.finding(

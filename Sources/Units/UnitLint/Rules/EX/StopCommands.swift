@@ -111,7 +111,7 @@ enum StopCommands {
       report.add(
         item.at(
           last, noPID, "kill needs a process ID", help: "add $MAINPID",
-          fix: item.setting.replacing(end..<end, by: " $MAINPID", .safe)))
+          fix: item.setting.replacing(end..<end, by: " $MAINPID", .unsafe)))
     })
 
   static let needlessRule = UnitRule(
@@ -141,7 +141,7 @@ enum StopCommands {
     })
 
   static let oneshotRule = UnitRule(
-    oneshot, splits: [asleep],
+    oneshot, splits: [asleep], traits: [.misses(.remainAfterExit)],
     nearMisses: [
       "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=/a\nExecStop=/b",
       "[Service]\nExecStart=/a\nExecStop=/b",

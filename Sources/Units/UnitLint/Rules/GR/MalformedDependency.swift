@@ -34,7 +34,7 @@ enum MalformedDependency {
             rule, "'\(word.text)' is not a unit name", word.range,
             help: meant.map { "write \($0)" }
               ?? "add the suffix, such as \(word.text).service",
-            fix: meant.flatMap { item.replacing(word.range, by: $0, .safe) }))
+            fix: meant.flatMap { item.replacing(word.range, by: $0, item.setting.mending) }))
       }
     })
 

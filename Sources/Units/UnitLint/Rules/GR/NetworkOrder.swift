@@ -134,7 +134,7 @@ enum NetworkOrder {
           obsolete, "\(word.text) is obsolete", word.range,
           help: isLevel ? "use \(target)" : "remove it",
           fix: isLevel
-            ? item.replacing(word.range, by: target, .safe) : item.removing(word.range)))
+            ? item.replacing(word.range, by: target, .unsafe) : item.removing(word.range)))
     }
   }
 }

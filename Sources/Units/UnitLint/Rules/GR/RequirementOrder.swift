@@ -95,10 +95,6 @@ enum RequirementOrder {
         let mayBeOrdered =
           item.context.isOpen && item.context.set.index(providing: graph.nodes[other].name) == nil
           && (item.context.stock.projectUnits.contains(name) || graph.nodes[other].name.type == .mount)
-        // Nothing is known of the order of another package's unit, so no cycle through it can be ruled out.
-        let mayCloseCycle =
-          graph.nodes[other].state == .assumed
-          && (item.unit.has(.before) || !item.unit.flag(.defaultDependencies, true))
         let offersNothing = key == .requires && [.timer, .path].contains(graph.nodes[other].name.type)
         // A target follows what it requires, if that has default dependencies.
         let followsAnyway =
@@ -112,9 +108,7 @@ enum RequirementOrder {
         report.add(
           item.finding(
             rule, "\(key.rawValue)=\(name) does not define an order", at: index, help: "add After=\(name)",
-            fix: item.insertion(
-              "After=\(name)", after: index,
-              key == .bindsTo || mayCloseCycle ? .unsafe : .safe)))
+            fix: item.insertion("After=\(name)", after: index, .unsafe)))
       }
     }
   }

@@ -40,6 +40,6 @@ extension SettingCase {
     while end < bytes.count, bytes[end] == 0x20 { end += 1 }
     if end == bytes.count { while start > 0, bytes[start - 1] == 0x20 { start -= 1 } }
     // An empty list would be a reset, which dependencies do not have.
-    return start == 0 && end == bytes.count ? nil : replacing(start..<end, by: "", .safe)
+    return start == 0 && end == bytes.count ? nil : replacing(start..<end, by: "", .unsafe)
   }
 }

@@ -126,6 +126,6 @@ extension UnitCase {
     guard let source = unit.fragment(of: setting).source, let assignment = unit.settings[setting].assignment,
       let element = source.element(withAssignment: assignment)
     else { return nil }
-    return Fix(.safe, [.init(source.span(element.range), "")])
+    return Fix(.unsafe, [.init(source.span(element.range), "")])
   }
 }

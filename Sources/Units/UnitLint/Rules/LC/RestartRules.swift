@@ -48,7 +48,8 @@ enum RestartRules {
     })
 
   static let neverRule = UnitRule(
-    never, nearMisses: ["[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true"],
+    never, traits: [.misses(.restart)],
+    nearMisses: ["[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true"],
     .unit { item, report in
       guard item.isDaemon, item.unit.index(of: .restart) == nil, !item.hasMisspelt(.restart),
         !item.unit.flag(.remainAfterExit, false),
@@ -85,7 +86,8 @@ extension UnitCase {
   }
 
   /// Replaces a setting's value.
-  func replacingValue(of setting: Int, by value: String, _ applicability: Fix.Applicability = .safe) -> Fix? {
+  func replacingValue(of setting: Int, by value: String, _ applicability: Fix.Applicability = .unsafe) -> Fix?
+  {
     let fragment = unit.fragment(of: setting)
     guard fragment.source != nil, let span = fragment.valueSpan(unit.settings[setting]) else { return nil }
     return Fix(applicability, [.init(span, value)])

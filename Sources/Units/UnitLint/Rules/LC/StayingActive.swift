@@ -76,7 +76,7 @@ enum StayingActive {
         }
       }),
     UnitRule(
-      daemon, splits: [ending],
+      daemon, splits: [ending], traits: [.misses(.type)],
       nearMisses: [
         "[Service]\nType=oneshot\nExecStart=/bin/true\nRemainAfterExit=yes",
         "[Service]\nType=forking\nExecStart=/etc/init.d/a start\nRemainAfterExit=yes",
@@ -89,13 +89,15 @@ enum StayingActive {
           let index = item.unit.index(of: .remainAfterExit)
         else { return }
         let hasStop = item.unit.has(.execStop)
+        let isJob: Bool = hasStop || item.unit.has(.before) && !item.restarts
         // What a stop undoes was no daemon's work, and what is not always restarted may well end.
         let mayEnd = hasStop || !["always", "on-success"].contains(item.unit.value(.restart))
         report.add(
           item.finding(
-            mayEnd ? ending : daemon, "the unit stays active after the daemon exits", at: index,
-            help: hasStop ? "use Type=oneshot" : "remove RemainAfterExit=yes",
-            fix: item.replacingValue(of: index, by: "no", mayEnd ? .unsafe : .safe)))
+            mayEnd ? ending : daemon,
+            "the unit stays active after the \(mayEnd ? "program" : "daemon") exits", at: index,
+            help: isJob ? "use Type=oneshot" : "remove RemainAfterExit=yes",
+            fix: isJob ? nil : item.replacingValue(of: index, by: "no", .unsafe)))
       }),
     UnitRule(
       endless, traits: [.misses(.timeoutStartSec)],

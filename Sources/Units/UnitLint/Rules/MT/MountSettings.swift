@@ -115,7 +115,7 @@ enum MountSettings {
             help: "use unit settings instead: TimeoutSec=, After=, [Install]",
             fix: rest.isEmpty
               ? item.owner.removal(of: item.index)
-              : item.replacing(0..<item.setting.value.utf8.count, by: rest, .safe)))
+              : item.replacing(0..<item.setting.value.utf8.count, by: rest, .unsafe)))
       }),
     UnitRule(
       nofail,
@@ -153,7 +153,7 @@ enum MountSettings {
           network, "\(device) needs the network, but the mount does not have the option _netdev", at: index,
           help: "add _netdev to Options=",
           fix: settings.map {
-            item.replacingValue(of: $0, by: item.unit.settings[$0].value + ",_netdev", .safe)
+            item.replacingValue(of: $0, by: item.unit.settings[$0].value + ",_netdev", .unsafe)
           } ?? item.insertion("Options=_netdev", after: index)))
     }
     let path = item.unit.value(.wherePath) ?? "/"

@@ -27,7 +27,7 @@ enum BlankAfterBackslash {
           item.finding(
             rule, "because of the space after the backslash, the value ends here", at: end - 1..<blank,
             help: "remove the space" + (joinsSetting ? ", or the backslash if the value ends here" : ""),
-            fix: Fix(joinsSetting ? .unsafe : .safe, [.init(item.source.span(end..<blank), "")])))
+            fix: Fix(.unsafe, [.init(item.source.span(end..<blank), "")])))
       }
     })
 

@@ -21,6 +21,7 @@ enum DeprecatedDirectives {
       "[Unit]\nStartLimitIntervalSec=5\n[Service]\nExecStart=/bin/true\nStandardOutput=journal",
       "[Service]\nExecStart=/bin/true\nIOWeight=100\nReadOnlyPaths=/etc",
     ],
+    fires: ["[Service]\nExecStart=/bin/true\nReadOnlyDirectories=/etc"],
     .setting { item, report in
       guard let kind = item.setting.kind else { return }
       if kind == .output {
@@ -39,8 +40,6 @@ enum DeprecatedDirectives {
       if moved.contains(item.setting.name), !isOldHome { return }
       // SY004 tells of those.
       if item.setting.section == .service, item.setting.name.hasPrefix("StartLimit") { return }
-      // Beside its successor it serves hosts with the first version of control groups.
-      let isKept = item.unit.settings.contains { new.advice.contains(" \($0.name)=") }
       let gone = item.directive?.removal.map { ", and systemd \($0) ignores it" } ?? ""
       report.add(
         item.atName(
@@ -52,9 +51,12 @@ enum DeprecatedDirectives {
           fix: isOldHome
             ? item.move(to: .unit)
             : new.name.flatMap {
-              item.renaming(to: $0, isKept && told.contains(item.setting.name) ? .unsafe : .safe)
+              item.renaming(to: $0, synonym(of: item.setting.name) == nil ? .unsafe : .safe)
             }))
     })
+
+  /// The current name of a directive that systemd reads in the same way under both.
+  static func synonym(of name: String) -> String? { told.contains(name) ? nil : replacements[name]?.name }
 
   /// What to write instead; the name alone where nothing but the name has changed.
   private struct Replacement: Sendable {
@@ -101,7 +103,7 @@ enum DeprecatedDirectives {
     replacements[$0.name] != nil
   }
 
-  private static let outputs = [
+  static let outputs = [
     "syslog": "journal", "syslog+console": "journal+console",
   ]
 }

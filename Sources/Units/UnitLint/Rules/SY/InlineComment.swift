@@ -31,18 +31,21 @@ enum InlineComment {
       }
       let end = item.setting.value.utf8.count
       let bytes = Array(item.setting.value.utf8)
+      let isDropped: Bool = isRejected(item, kind)
       report.add(
         item.atValue(
-          isRejected(item, kind) ? rule : kept,
+          isDropped ? rule : kept,
           "the text from '\(Character(Unicode.Scalar(bytes[start])))' on becomes part of the value",
           start..<end,
           help: "move the comment to its own line"
             + (kind == .exec ? "; if the # is an argument, put it in quotes" : ""),
-          fix: kind == .exec ? nil : moving(start..<end, above: item)))
+          fix: moving(start..<end, above: item, isDropped ? .safe : .unsafe)))
     })
 
   /// `nil` if the comment may hold more of the value: a further line, or a template's tag.
-  private static func moving(_ comment: Range<Int>, above item: SettingCase) -> Fix? {
+  private static func moving(
+    _ comment: Range<Int>, above item: SettingCase, _ applicability: Fix.Applicability
+  ) -> Fix? {
     guard let source = item.fragment.source, let assignment = item.setting.assignment,
       let line = source.element(withAssignment: assignment),
       let span = item.fragment.span(item.setting, comment), item.maskedValue == item.setting.value
@@ -55,10 +58,9 @@ enum InlineComment {
     else { return nil }
     let top: Int = line.range.lowerBound
     let indent: ArraySlice<UInt8> = source.bytes[top...].prefix { $0 == 0x20 || $0 == 0x09 }
-    let ending: String = source.bytes[..<top].suffix(2) == [0x0d, 0x0a] ? "\r\n" : "\n"
-    let moved: String = String(decoding: indent + text, as: UTF8.self) + ending
+    let moved: String = String(decoding: indent + text, as: UTF8.self) + source.lineBreak
     return Fix(
-      .safe, [.init(source.span(top..<top), moved), .init(source.span(last + 1..<text.endIndex), "")])
+      applicability, [.init(source.span(top..<top), moved), .init(source.span(last + 1..<text.endIndex), "")])
   }
 
   /// Whether systemd drops the value, or the comment's words of a list.

@@ -48,7 +48,7 @@ enum RelativePaths {
         rule,
         isQuoted ? "the quotes become part of the path" : "'\(value)' is not an absolute path", range,
         help: isQuoted ? "remove the quotes" : advice(value),
-        fix: isQuoted ? item.replacing(range, by: unquoted, .safe) : nil))
+        fix: isQuoted ? item.replacing(range, by: unquoted, item.setting.mending) : nil))
   }
 
   private static func checkList(_ item: SettingCase, isBinding: Bool, _ report: inout Report) {
@@ -114,15 +114,13 @@ enum AbsoluteDirectories {
             })
         else { continue }
         let rest = word.text.isBelow(base) ? String(word.text.dropFirst(base.utf8.count + 1)) : ""
-        // systemd takes the directory over: it changes the owner, and removes one in /run.
-        let isOwn = rest.split(separator: "/").first == item.owner.unit.name.prefix[...]
         let isPlain = !rest.isEmpty && !rest.contains("..") && !word.isQuoted
         report.add(
           item.atValue(
             rule, "\(item.setting.name)= takes names relative to \(base); systemd ignores '\(word.text)'",
             word.range,
             help: isPlain ? "write \(rest)" : "write a name relative to \(base), or use ReadWritePaths=",
-            fix: isPlain ? item.replacing(word.range, by: rest, isOwn ? .safe : .unsafe) : nil))
+            fix: isPlain ? item.replacing(word.range, by: rest, .unsafe) : nil))
       }
     })
 }

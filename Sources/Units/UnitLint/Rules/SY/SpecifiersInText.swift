@@ -52,14 +52,12 @@ enum SpecifiersInText {
         let isInFormat = offsets.map { offset in formats.contains { $0.contains(offset) } }
         let letters = zip(offsets, isInFormat).filter(\.1).map { bytes[$0.0 + 1] }
         guard let letter = letters.first(where: { Specifiers.isKnown($0, version: 257) }) else { continue }
-        // A message for printf may well name the unit or the host.
-        let isCertain = !text.contains("%%") && letters.allSatisfy { !"inN".utf8.contains($0) }
         report.add(
           item.setting.atValue(
             format, "systemd replaces %\(Character(Unicode.Scalar(letter))) before the program sees it",
             range,
             help: "write %% for each literal %",
-            fix: fix(item.setting, range, doubling: isInFormat, isCertain ? .safe : .unsafe)))
+            fix: fix(item.setting, range, doubling: isInFormat)))
       }
     })
 
@@ -93,9 +91,7 @@ enum SpecifiersInText {
     })
 
   /// `isDoubled` has an item for each specifier of the word.
-  private static func fix(
-    _ item: SettingCase, _ word: Range<Int>, doubling isDoubled: [Bool], _ applicability: Fix.Applicability
-  ) -> Fix? {
+  private static func fix(_ item: SettingCase, _ word: Range<Int>, doubling isDoubled: [Bool]) -> Fix? {
     let offsets = Specifiers.offsets(
       in: String(decoding: Array(item.setting.value.utf8)[word], as: UTF8.self))
     guard item.fragment.source != nil, offsets.count == isDoubled.count else { return nil }
@@ -104,6 +100,6 @@ enum SpecifiersInText {
         Fix.Edit($0, "%%")
       }
     }
-    return edits.isEmpty ? nil : Fix(applicability, edits)
+    return edits.isEmpty ? nil : Fix(.unsafe, edits)
   }
 }

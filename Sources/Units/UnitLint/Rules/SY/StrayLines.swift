@@ -15,17 +15,21 @@ enum MalformedSection {
     rule,
     .file { item, report in
       for element in item.source.elements where element.kind == .stray(.malformedSection) {
-        let text = item.source.bytes[element.text]
-        let close = text.firstIndex(of: UInt8(ascii: "]"))
-        let fix = close.map {
-          Fix(.safe, [.init(item.source.span($0 + 1..<element.text.upperBound), "")])
-        }
         report.add(
           item.finding(
             rule, "a section header must end with ']'; systemd refuses this file", at: element.text,
-            help: "write only '[Name]' on the line", fix: fix))
+            help: "write only '[Name]' on the line", fix: breaking(element.text, in: item.source)))
       }
     })
+
+  /// Puts what follows the bracket on a line of its own.
+  private static func breaking(_ header: Range<Int>, in source: UnitSource) -> Fix? {
+    guard let close = source.bytes[header].firstIndex(of: UInt8(ascii: "]")),
+      let next = source.bytes[close + 1..<header.upperBound].firstIndex(where: { $0 > 0x20 })
+    else { return nil }
+    let isComment: Bool = "#;".utf8.contains(source.bytes[next])
+    return Fix(isComment ? .safe : .unsafe, [.init(source.span(close + 1..<next), source.lineBreak)])
+  }
 }
 
 /// SY010

@@ -61,7 +61,7 @@ enum UnknownNames {
     if kind == .boundingset, known.contains("cap_" + name.lowercased()) {
       return item.atValue(
         rule, "capability names start with CAP_", range, help: "write CAP_\(name.uppercased())",
-        fix: item.replacing(range, by: "CAP_" + name.uppercased(), .safe))
+        fix: item.replacing(range, by: "CAP_" + name.uppercased(), .unsafe))
     }
     let meant = SpellingHints.nearest(
       to: kind == .boundingset ? name.lowercased() : name, among: known.sorted())

@@ -28,6 +28,10 @@ public enum UnknownSpecifier {
       let isCredential = item.setting.key == .setCredential || item.setting.key == .setCredentialEncrypted
       let value = isCredential ? String(item.maskedValue.prefix { $0 != ":" }) : item.maskedValue
       let bytes = Array(value.utf8)
+      // Beside `%20`, the `%C` of `%C3` is probably text too. A later systemd may also know more letters.
+      let hasSpecifier: Bool = Specifiers.offsets(in: value).contains {
+        Specifiers.isKnown(bytes[$0 + 1], version: .max)
+      }
       for offset in offsets(in: value, item.context.settings) {
         let letter = Character(Unicode.Scalar(bytes[offset + 1]))
         // An install script may replace `%FIND_PORT`, and would leave the added % behind.
@@ -36,7 +40,8 @@ public enum UnknownSpecifier {
         let finding = item.atValue(
           rule, "%\(letter) is not a specifier", offset..<offset + 2,
           help: "write %%\(letter) for the literal text",
-          fix: item.replacing(offset..<offset + 1, by: "%%", mayBePlaceholder ? .unsafe : .safe))
+          fix: item.replacing(
+            offset..<offset + 1, by: "%%", mayBePlaceholder || hasSpecifier ? .unsafe : item.setting.mending))
         // With one in a command, the unit has never started.
         let isNew = kind != .exec && (letter.isNumber || !kind.expandsSpecifiers)
         report.add(item.context.settings.new(finding, if: isNew))

@@ -88,7 +88,9 @@ enum ValueShapes {
           item.atValue(
             item.setting.key == .description ? quotedText : quoted,
             "the quotes become part of the value", help: "remove them",
-            fix: item.replacing(0..<value.utf8.count, by: String(value.dropFirst().dropLast()), .safe)))
+            fix: item.replacing(
+              0..<value.utf8.count, by: String(value.dropFirst().dropLast()),
+              InvalidValue.finding(in: item) == nil ? .unsafe : item.setting.mending)))
       } else if isPlainList(kind, item) {
         for word in UnitWords.split(value, .names).words where word.isQuoted && !word.text.isEmpty {
           report.add(
@@ -96,7 +98,7 @@ enum ValueShapes {
               item.setting.key == .supplementaryGroups ? quoted : quotedName,
               "the quotes become part of the name, so systemd ignores it", word.range,
               help: "remove them",
-              fix: item.replacing(word.range, by: word.text, .safe)))
+              fix: item.replacing(word.range, by: word.text, item.setting.mending)))
         }
       }
     })
@@ -155,7 +157,7 @@ enum ValueShapes {
           item.atValue(
             isDropped ? commaInNames : comma, "the comma becomes part of '\(word.text)'", word.range,
             help: "separate the items with spaces",
-            fix: item.replacing(word.range, by: text, .safe)))
+            fix: item.replacing(word.range, by: text, isDropped ? .safe : .unsafe)))
       }
     })
 

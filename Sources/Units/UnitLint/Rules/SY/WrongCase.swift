@@ -15,6 +15,7 @@ enum WrongCase {
 
   static let unitRule = UnitRule(
     rule, traits: [.restsOnName], nearMisses: ["[Service]\nExecStart=/bin/true\nUMask=0077"],
+    fires: ["[Service]\nExecStart=/bin/true\nUmask=0077"],
     .setting { item, report in
       guard item.setting.directive == nil, let section = item.setting.section,
         section.isTaken(by: item.unit.name.type)
@@ -27,7 +28,7 @@ enum WrongCase {
         item.atName(
           rule, "unknown directive \(item.setting.name)=: names are case-sensitive",
           help: "write \(meant.name)=",
-          fix: item.renaming(to: meant.name, item.mayPreventStart ? .unsafe : .safe)))
+          fix: item.renaming(to: meant.name, item.setting.mending)))
     })
 
   /// The same for sections, which are no settings.
