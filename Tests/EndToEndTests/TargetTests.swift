@@ -76,7 +76,7 @@ import Testing
   private static let others: [String: String] = [
     "": "color format help identity jobs profiles quiet version",
     // --app creates only files that are missing.
-    "init": "backup USER@HOST app port secret nixos flake out secrets vm command build",
+    "init": "backup domain USER@HOST app port secret nixos flake out secrets vm command build",
     "list": "NODE out secrets", "pin": "FLEET input missing out secrets",
     "check": "NODE explain out secrets",
     "build": "NODE all extra-files secrets signatures rebuild",

@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// The service that `init --backup` writes, and what an operator has to do for it.
 enum BackupService {
   static let name: String = "backup"
@@ -67,17 +69,19 @@ enum BackupService {
   }
 
   /// The repository is created by hand, so that a mistyped address does not start a new history.
-  static func firstRuns(_ program: String, on nodes: [String], of fleet: String, place: String) -> [String] {
+  static func firstRuns(_ verb: OfferedCommand.Verb, on nodes: [String], of fleet: String, place: [String])
+    -> [String]
+  {
     let run = { (node: String, task: String) -> String in
-      "  \(program) run \(fleet)/\(node) \(name).\(task)\(place)"
+      "  \(OfferedCommand(verb, ["\(fleet)/\(node)", "\(name).\(task)"] + place))"
     }
     return nodes.prefix(1).map { run($0, "restic") + " -- init" } + nodes.map { run($0, "save") }
   }
 
-  static func advice(for fleet: String, place: String) -> [String] {
+  static func advice(for fleet: String, place: [String]) -> [String] {
     [
       "\(repository) is restic's address of a place away from your servers, such as rest:https://USER:PASSWORD@HOST/\(fleet)",
-      "no backup can be read without its password, so keep a copy elsewhere: `imagegen secrets show \(fleet)/\(password)\(place)`",
+      "no backup can be read without its password, so keep a copy elsewhere: `\(OfferedCommand(.secretsShow, ["\(fleet)/\(password)"] + place))`",
     ]
   }
 }

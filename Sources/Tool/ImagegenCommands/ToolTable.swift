@@ -62,7 +62,7 @@ enum ToolTable {
   static let initialize = CommandSpec(
     "init", summary: "write a fleet for your app or your flake, or a starter fleet",
     discussion: """
-      Without --app, --backup, --vm and --flake, writes three nodes with a small program to DIR (default: profiles/starter). With --app, \
+      Without --app, --domain, --backup, --vm and --flake, writes three nodes with a small program to DIR (default: profiles/starter). With --app, \
       asks the hosts what they are, pins the host keys that your known_hosts has and asks about the others; the hosts \
       stay unchanged. Refuses a directory that is not empty.
       """,
@@ -79,7 +79,8 @@ enum ToolTable {
           "write a fleet that runs this program, this Dockerfile, this Cargo, Go, Python or Node project or these pages; to profiles/NAME, after its directory, if DIR is left out"
       ),
       OptionSpec(
-        "port", .one("N"), help: "with --app: port on which the program answers HTTP; it gets it as $PORT"),
+        "port", .one("N"),
+        help: "with --app or --domain: port on which the program answers HTTP; a new app gets it as $PORT"),
       OptionSpec(
         "command", .one("COMMAND"),
         help: "with --app DIRECTORY: line for sh that starts the app there, on the node"),
@@ -89,6 +90,11 @@ enum ToolTable {
       OptionSpec(
         "secret", .many("VARIABLE"),
         help: "with --app: variable whose value you give to `imagegen secrets set`"),
+      OptionSpec(
+        "domain", .one("NAME"),
+        help:
+          "write a service that serves the app over HTTPS under this name, with Caddy; without --app, into the fleet in DIR or the only one"
+      ),
       OptionSpec(
         "backup",
         help:
@@ -111,6 +117,7 @@ enum ToolTable {
         "run your app on a server"),
       .init(
         "imagegen init --app . --port 8000", "write a fleet for the project here, with a node for the lab"),
+      .init("imagegen init profiles/shop --domain shop.example.org", "add HTTPS to the fleet shop"),
       .init("imagegen init profiles/shop --backup", "add a nightly backup to the fleet shop"),
       .init("imagegen init profiles/mycluster", "create a fleet called mycluster"),
       .init("imagegen init profiles/web --vm", "create a virtual machine, ready for `imagegen image`"),

@@ -2,7 +2,7 @@ internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
 
-/// The profiles of one app on its hosts. They leave the hosts' network, firewall and logins alone.
+/// The profiles of one app on its hosts. They leave the hosts' network, logins and own firewall alone.
 struct AppProfiles {
   let fleet: NewFleet
   let program: AppProgram
@@ -63,11 +63,8 @@ struct AppProfiles {
     if let address = host.address, hosts.count(where: { $0.address == address }) == 1 {
       lines.append("addresses: {main: \(ProfileText.scalar(address.description))}")
     }
-    return (lines + ownServices).joined(separator: "\n") + "\n"
+    return (lines + siteLinesOfNode).joined(separator: "\n") + "\n"
   }
-
-  /// Not in the defaults, as a second node would get no certificate.
-  private var ownServices: [String] { caddy == nil ? [] : ["services+: [\(CaddyService.name)]"] }
 
   private var labNodeText: String {
     let lines = [
@@ -75,7 +72,7 @@ struct AppProfiles {
       "node: web1",
       "target: " + HostSystem().text, "addresses: {main: 10.10.0.11}",
     ]
-    return (lines + ownServices).joined(separator: "\n") + "\n"
+    return (lines + siteLinesOfNode).joined(separator: "\n") + "\n"
   }
 
   /// Each once.

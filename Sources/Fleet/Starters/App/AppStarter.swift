@@ -129,7 +129,7 @@ public struct AppStarter {
       service: "\(profiles.fleet.folder)/services/\(profiles.fleet.name).yaml")
   }
 
-  /// What `--domain` cannot see to.
+  /// What `--domain` leaves without effect.
   public var siteWarnings: [String] { profiles.siteWarnings }
 
   /// The commands that lead to a running app.

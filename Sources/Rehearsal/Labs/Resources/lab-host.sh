@@ -14,6 +14,8 @@ unpack() {
   : >"$2.new/etc/resolv.conf"
   mkdir -p "$2.new/etc/containers/containers.conf.d"
   printf '[containers]\npids_limit = 0\n' >"$2.new/etc/containers/containers.conf.d/lab.conf"
+  # No authority can be reached. The Caddyfile of `init --domain` imports this.
+  mkdir -p "$2.new/etc/caddy" && printf 'local_certs\nskip_install_trust\n' >"$2.new/etc/caddy/lab.global"
   # A server has a source of security updates, and `status` looks for it. This one is empty.
   mkdir -p "$2.new/var/cache/lab/debian-security" && : >"$2.new/var/cache/lab/debian-security/Packages"
   echo 'deb [trusted=yes] file:/var/cache/lab debian-security/' >"$2.new/etc/apt/sources.list.d/debian-security.list"
