@@ -328,6 +328,8 @@ public struct StartPolicy: Sendable {
   public var restartDelay: Sourced<TimeSpan>
   /// After how many exits of a new release the node goes back; `nil` for the installer's own limit.
   public var attempts: Int?
+  /// Whether a new release that keeps answering 500 is given up before its time is over.
+  public var failsFast: Bool = false
   /// The file with the main process's number; for `forking`.
   public var pidFile: Sourced<TargetPath>?
 

@@ -205,6 +205,15 @@ public struct BundleManifest: Sendable {
       }
     }
 
+    /// One that holds if the same request gets a 500 which this one does not accept. A program that is still starting does
+    /// not answer, or says 503.
+    public var broken: Probe? {
+      guard case .http(let url, _, _) = kind, !statuses.contains(500) else { return nil }
+      var probe: Probe = self
+      (probe.kind, probe.statuses) = (.http(url: url, fields: [], body: nil), [500])
+      return probe
+    }
+
     /// Makes a probe.
     public init(_ kind: Kind, quorum: String?) {
       self.kind = kind

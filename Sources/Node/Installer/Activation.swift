@@ -12,6 +12,8 @@ struct Activation {
   var timeout: Int?
   /// How long the operator wants services to stay ready, in seconds.
   var steady: Int?
+  /// Units that are given up early if they keep answering 500.
+  var failingFast: [String] = []
   var moving: MovingUnits = MovingUnits()
 
   /// The units that start now, if not all. The others stay unsettled, for `recover`.

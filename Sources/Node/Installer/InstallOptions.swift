@@ -27,6 +27,7 @@ final class InstallOptions {
   var isPartial = false
   /// How long services have to stay ready without a break, in seconds.
   var steady: Int?
+  var failingFast: [String] = []
   /// How long there is time to confirm the release, in seconds.
   var confirmWithin: Int?
   /// How long a lease lasts, in seconds.
@@ -91,7 +92,8 @@ final class InstallOptions {
       case "--root", "--keys", "--secrets", "--from", "--skip", "--allow-downgrade", "--timeout",
         "--leader-srv",
         "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest", "--to", "--only",
-        "--start-first", "--reload-first", "--overwrite-kept", "--release", "--layers", "--adopt":
+        "--start-first", "--reload-first", "--overwrite-kept", "--release", "--layers", "--adopt",
+        "--fail-fast":
         guard let value = inline ?? rest.popFirst(), !value.isEmpty else {
           return .failure(UsageError("\(name) needs a value"))
         }
@@ -159,6 +161,7 @@ final class InstallOptions {
     case "--layers": layers = value
     case "--start-first": moving.starting.append(value)
     case "--reload-first": moving.reloading.append(value)
+    case "--fail-fast": failingFast.append(value)
     case "--adopt": adopted.append(value)
     case "--only": only.append(value)
     case "--overwrite-kept": overwritten.append(value)

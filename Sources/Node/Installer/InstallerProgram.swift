@@ -157,6 +157,7 @@ public enum InstallerProgram {
     if options.steady != nil, !switches, verb.name != "health" || count != 0 {
       return "--steady is an option of health without STEP, of install and secrets, and of rollback with --to"
     }
+    if !options.failingFast.isEmpty, verb.name != "install" { return "--fail-fast is an option of install" }
     if options.isNew, verb.name != "health" || count != 0 {
       return "--new is an option of health without STEP"
     }
@@ -266,6 +267,7 @@ public enum InstallerProgram {
         "  --secrets DIR          secrets to install with the bundle, at their paths on the node",
         "  --no-start             do not start, stop or reload any unit",
         "  --only UNIT            install, secrets, recover: start only these units, and leave the others to `recover`",
+        "  --fail-fast UNIT       install: go back once this unit has answered its probe with 500 for 10 seconds",
         "  --start-first UNIT     install, rollback: this new unit is ready before others reload or restart",
         "  --reload-first UNIT    install, rollback: this unit reloads before those stop that the release lacks",
         "  --overwrite-kept TEXT  install: the lines that this entry of `keep` holds become the release's, once",

@@ -7,6 +7,9 @@ struct Prober {
   /// For HTTPS, tried one after the other until one holds.
   let clients: [WebClient]
 
+  private static let adviceOnName: String =
+    "; if the app allows only certain names, give the probe one with `headers: {Host: NAME}`"
+
   /// Whether a probe holds, asked once; why not, otherwise.
   func refusal(_ probe: BundleManifest.Probe) -> String? {
     let host = Self.host(probe.address)
@@ -26,7 +29,9 @@ struct Prober {
       return status == 0 ? nil : "\(words[0]) ended with \(status)"
     case .http(let url, let fields, let body):
       let reason = refusal(WebRequest(url: url, headers: probe.headers)) { status, answer in
-        guard (probe.statuses.isEmpty ? [200] : probe.statuses).contains(status) else { return "\(status)" }
+        guard (probe.statuses.isEmpty ? [200] : probe.statuses).contains(status) else {
+          return "\(status)" + (status == 400 ? Self.adviceOnName : "")
+        }
         return ProbeAnswer.difference(answer, fields, body).map { "\(status), but \($0)" }
       }
       // Without the query, which may have a token.
@@ -43,12 +48,23 @@ struct Prober {
         guard let reason = judging(status, answer) else { return nil }
         unfit = unfit ?? reason
       case .failure(let found):
+        if found == .unreachable(.refused), isOnLoopbackOnly(request, client) {
+          return found.reason
+            + "; the app listens only on a loopback address, so let it listen on 0.0.0.0, or give the probe `host: localhost`"
+        }
         guard found.mayBeOfCertificates else { return unfit ?? found.reason }
         // A client that a server does not trust says less than one that came further.
         if failure == .untrusted { failure = found }
       }
     }
     return unfit ?? failure.reason
+  }
+
+  /// The request is repeated, as the program may have begun to listen in between.
+  private func isOnLoopbackOnly(_ request: WebRequest, _ client: WebClient) -> Bool {
+    guard let port = WebAddress(request.url)?.portOrStandard else { return false }
+    return ["127.0.0.1", "::1"].contains { calls.connect($0, port: port, milliseconds: 500) == 0 }
+      && client.send(request, seconds: 5) == .failure(.unreachable(.refused))
   }
 
   /// Where something answers that is bound to an address: a wildcard is this node's loopback interface as well.

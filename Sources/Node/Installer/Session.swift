@@ -237,7 +237,7 @@ struct Session {
   var activation: Activation {
     Activation(
       tree: tree, root: options.root, console: console, manager: manager, timeout: options.timeout,
-      steady: options.steady, moving: options.moving,
+      steady: options.steady, failingFast: options.failingFast, moving: options.moving,
       only: options.only)
   }
 

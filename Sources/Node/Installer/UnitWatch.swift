@@ -6,6 +6,8 @@ internal import InstallerCalls
 struct UnitWatch {
   /// How long a unit may take to become active, and to live, unless it asks for more; in seconds.
   static let patience = 120
+  /// The same for a unit of `--fail-fast` that answers 500.
+  private static let patienceWithErrors: Int = 10
 
   /// Milliseconds until a service that is not ready is asked again: most are quick, and a slow one is asked less often.
   static func pause(after waited: Int) -> Int { min(1000, max(100, waited / 10)) }
@@ -97,6 +99,7 @@ struct UnitWatch {
     let began = calls.milliseconds()
     var deadline = began + patience * 1000
     var waiting = units
+    var brokenSince: Int?
     while true {
       awaitStart(of: waiting)
       manager.look(at: waiting.map { $0.unit.name })
@@ -119,6 +122,11 @@ struct UnitWatch {
       }
       if now >= deadline, !late.isEmpty {
         throw failure(late.first { $0.phase != .queued && $0.phase != .blocked } ?? late[0], after: patience)
+      }
+      // While another unit is starting, that may be what they lack.
+      brokenSince = !late.isEmpty && late.allSatisfy({ isBroken($0) }) ? brokenSince ?? now : nil
+      if let brokenSince, now - brokenSince >= Self.patienceWithErrors * 1000 {
+        throw failure(late[0], after: Self.patienceWithErrors)
       }
       if now - began >= 1000 { for unit in late { tell(unit) } }
       // A process that dies at once was active for a moment: it is asked again a second later.
@@ -225,6 +233,14 @@ struct UnitWatch {
     let probes = ReleaseProbes(activation.tree, manifest: release.manifest)
     for probe in watched.probes { if let answer = probes.refusal(probe) { return answer } }
     return nil
+  }
+
+  private func isBroken(_ watched: Watched) -> Bool {
+    guard case .unready = watched.phase, activation.failingFast.contains(watched.unit.name) else {
+      return false
+    }
+    let probes: ReleaseProbes = ReleaseProbes(activation.tree, manifest: release.manifest)
+    return watched.probes.compactMap { $0.broken }.contains { probes.refusal($0) == nil }
   }
 
   /// Says what a unit is waited for, whenever that changes.

@@ -93,7 +93,7 @@ class PlainHTTP(NodeCase):
         (self.root / "nginx.conf").write_text(NGINX)
         self.daemon(80, "nginx", "-p", self.root, "-c", "nginx.conf", "-e", "stderr")
         shop = {"host": "shop.example", "X-Probe": 'a "b"'}
-        self.assertEqual(self.refusal("http://127.0.0.1/up?token=s3cret"), "GET /up: 400")
+        self.assertRegex(self.refusal("http://127.0.0.1/up?token=s3cret"), "^GET /up: 400; (?!.*s3cret)")
         for path, probe, reason in (
             ("/up", {"body": 'a "b"'}, None), ("/up", {"body": "ok"}, "200, but the body is not ok"),
             ("/chunks", {"body": "in shop.example pieces"}, None), ("/closed", {"body": "until the end"}, None),
@@ -151,11 +151,14 @@ class PlainHTTP(NodeCase):
         headers = {"Host": "shop.example", "User-Agent": "probe", "X-Empty": "", "X-Text": 'a "b" \\c'}
         for scheme, server in (("http", self.plain((400, ""))), ("https", self.serve((400, "")))):
             with self.subTest(scheme=scheme):
-                self.assertEqual(self.refusal(f"{scheme}://127.0.0.1:{server.port}/up", headers=headers), "GET /up: 400")
+                self.assertRegex(self.refusal(f"{scheme}://127.0.0.1:{server.port}/up", headers=headers), "^GET /up: 400; .*`headers: {Host")
                 self.assertEqual(server.requests, [("GET", "/up", "")])
                 self.assertEqual({name: server.headers[0].get_all(name) for name in headers},
                                  {name: [value] for name, value in headers.items()})
                 self.assertEqual(self.refusal(f"{scheme}://127.0.0.1:{self.closed_port()}/up"), "GET /up: connection refused")
+
+    def test_a_refused_connection_names_a_server_that_listens_only_on_loopback(self):
+        self.assertIn("only on a loopback address", self.refusal(f"http://127.0.0.2:{self.plain((200, '')).port}/up"))
 
     def test_a_node_joins_and_reports(self):
         leader, hook = self.plain("cut", (503, "no leader"), (201, "{}")), self.plain((500, ""))

@@ -25,6 +25,10 @@ enum BuiltImage {
           help: "run `\(imagegen: .build, "--rebuild")`"))
     }
     container.image = Container.Image(id: SHA256.digest(of: layout.configuration), user: layout.user)
+    var command: String? = layout.command
+    if case .text(let word)? = service.command.first?.content.value { command = word }
+    let program: String? = container.entryPoint.first ?? layout.entryPoint ?? command
+    container.image?.program = program
     service.kind = .container(container)
     let lasting: [TargetPath] =
       service.state.compactMap { TargetPath($0.seenPath) } + service.writablePaths.map(\.value)

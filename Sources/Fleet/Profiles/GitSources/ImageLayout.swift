@@ -32,6 +32,9 @@ public struct ImageLayout {
   public let configuration: [UInt8]
   public let layers: [Layer]
   let user: String
+  /// The first words of its ENTRYPOINT and its CMD.
+  let entryPoint: String?
+  let command: String?
   /// Directories whose data the image expects to last.
   let volumes: [String]
 
@@ -64,6 +67,8 @@ public struct ImageLayout {
     }
     (configuration, self.layers) = (image.configuration, layers)
     user = settings["config"]?["User"]?.text ?? ""
+    entryPoint = settings["config"]?["Entrypoint"]?.elements?.first?.text
+    command = settings["config"]?["Cmd"]?.elements?.first?.text
     volumes = (settings["config"]?["Volumes"]?.members ?? []).map(\.key).sorted()
   }
 

@@ -52,6 +52,7 @@ struct ServiceResolution {
     evaluation.service.health = health()
     checkProbesOfSockets()
     evaluation.service.start.attempts = attempts()
+    evaluation.service.start.failsFast = failsFast()
     evaluation.service.join = join()
     evaluation.service.setup = setup()
     evaluation.service.tasks = tasks()

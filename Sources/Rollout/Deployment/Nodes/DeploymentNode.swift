@@ -185,7 +185,9 @@ public struct DeploymentNode: Sendable {
     guard let service = profile.services.first(where: { $0.startedUnits.contains(unit) }) else { return nil }
     return switch service.kind {
     case .generated: ServiceSandbox(service)
-    case .existing, .files, .container: nil
+    case .container(let container):
+      ServiceSandbox(service.name.value, directives: [], program: container.image?.program)
+    case .existing, .files: nil
     }
   }
 

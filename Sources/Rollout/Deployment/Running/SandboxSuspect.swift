@@ -7,9 +7,11 @@ internal import SystemdUnits
 struct ServiceSandbox {
   let service: Name
   let directives: [UnitFile.Directive]
+  /// What it starts in its image, if a container takes the place of directives.
+  let program: String?
 
-  init(_ service: Name, directives: [UnitFile.Directive]) {
-    (self.service, self.directives) = (service, directives)
+  init(_ service: Name, directives: [UnitFile.Directive], program: String? = nil) {
+    (self.service, self.directives, self.program) = (service, directives, program)
   }
 
   init(_ service: Service) {
@@ -81,8 +83,17 @@ struct SandboxSuspect {
       words: [["operation not permitted", "eperm"]]),
   ]
 
-  /// `nil` if no line points to a directive that is in force.
+  /// `nil` if no line points to a directive that is in force, or to a container's program.
   init?(_ sandbox: ServiceSandbox, journal: [String]) {
+    // catatonit does not say what it has tried to start.
+    if let program = sandbox.program, let found = journal.last(where: { $0.contains("failed to exec pid1") })
+    {
+      line = found
+      cause =
+        "the image cannot start \(program.debugDescription), as that file or its interpreter is missing or not executable"
+      remedy = "correct the image's CMD or ENTRYPOINT, or what replaces them in service \(sandbox.service)"
+      return
+    }
     let lines = journal.reversed().map { (text: $0, lower: $0.lowercased()[...]) }
     for sign in Self.signs {
       let values = Self.values(of: sign.directive, in: sandbox.directives)

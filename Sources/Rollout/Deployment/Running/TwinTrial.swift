@@ -31,7 +31,8 @@ struct TwinTrial: Sendable {
 
   func run(_ context: RunContext) async throws(ConnectionFailure) -> Report {
     let name: Name = service.name.value
-    context.tell(node, "tries \(name) with a twin")
+    context.tell(
+      node, "tries \(name) with a twin" + (service.dataDirectories.isEmpty ? "" : ", on its live data"))
     let wait: HealthWait = HealthWait(
       seconds: context.choices.confirmation(of: node), steady: max(1, node.steadySeconds(of: [name]))
     ) { context.talk.update(step.node.name, reason: "the twin of \(name): \($0.text)") }
@@ -82,13 +83,7 @@ struct TwinTrial: Sendable {
       $0.map(BundleManifest.Probe.init)
     }
     // A profile that states how long the start may take gets all of that time.
-    if service.start.timeout.span == nil, let last = order.probes.last, case .http(let url, _, _) = last.kind,
-      !last.statuses.contains(500)
-    {
-      order.broken = last
-      order.broken?.kind = .http(url: url, fields: [], body: nil)
-      order.broken?.statuses = [500]
-    }
+    if service.start.timeout.span == nil { order.broken = order.probes.last?.broken }
     return order
   }
 }

@@ -51,7 +51,12 @@ struct BundleUpdater: NodeUpdater {
     options += order.moving.starting.flatMap { ["--start-first", $0] }
     options += order.moving.reloading.flatMap { ["--reload-first", $0] }
     switch step.action {
-    case .install: return .begin(installing: step.target, options: options, on: host)
+    case .install:
+      // One that does not run now has no requests to lose, and may have to wait for what starts with it.
+      for service in step.node.services where service.profile.start.failsFast && step.runs(service) {
+        options += service.units.flatMap { ["--fail-fast", $0] }
+      }
+      return .begin(installing: step.target, options: options, on: host)
     case .restart(let units): return restart(units)
     case .upgrade:
       return restart(try await shell.upkeep(step.node.upkeepQuestion, on: host).outdated)

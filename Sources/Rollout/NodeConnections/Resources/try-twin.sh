@@ -109,7 +109,8 @@ while :; do
       [ $(($(now) - start)) -lt "$seconds" ] || fail "it is not ready after $seconds s: $reason"
       # A program that is still starting does not answer, or says 503.
       if [ -n "$broken" ] && [ $(($(now) - start)) -ge 10 ] && in_view imagegen-install probe "$broken" >/dev/null; then
-        fail "it runs, but is not ready: $reason"
+        # The last reason may be from before its first answer.
+        reason=$(ask) || fail "it runs, but is not ready: $reason"
       fi
       ;;
     *) exit 1 ;;

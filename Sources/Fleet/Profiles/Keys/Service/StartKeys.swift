@@ -55,17 +55,20 @@ extension ServiceDecoder {
 }
 
 extension ServiceResolution {
-  private static let firstImpatientVersion: DottedVersion = DottedVersion("0.3.0")
-
-  /// A member of a cluster may exit until the others are there.
   func attempts() -> Int? {
-    if let stated = template.tree["start"]?.sourced("attempts", Grammar.decimal) { return stated.value }
+    template.tree["start"]?.sourced("attempts", Grammar.decimal)?.value
+      ?? (isImpatient(since: "0.3.0") ? 2 : nil)
+  }
+
+  /// A profile that states how long the start may take gets all of that time.
+  func failsFast() -> Bool { evaluation.service.start.timeout.span == nil && isImpatient(since: "0.4.0") }
+
+  /// A member of a cluster may fail until the others are there.
+  private func isImpatient(since first: String) -> Bool {
     let fleet: Fleet = evaluation.context.fleet
-    guard let version = fleet.toolVersion, version >= Self.firstImpatientVersion,
-      template.tree["join"] == nil,
-      evaluation.service.health.live?.quorum == nil, evaluation.service.health.ready?.quorum == nil,
-      !fleet.groups.values.contains(where: { $0.service.value == template.fixed.name.value })
-    else { return nil }
-    return 2
+    guard let version = fleet.toolVersion, version >= DottedVersion(first), template.tree["join"] == nil,
+      evaluation.service.health.live?.quorum == nil, evaluation.service.health.ready?.quorum == nil
+    else { return false }
+    return !fleet.groups.values.contains { $0.service.value == template.fixed.name.value }
   }
 }
