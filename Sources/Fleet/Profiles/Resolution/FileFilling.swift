@@ -40,6 +40,7 @@ struct FileFilling {
     guard let entries = file["fill"]?.entries, !entries.isEmpty else { return content }
     var filling: FileFilling = FileFilling()
     for entry in entries.sorted(by: { $0.key.utf8.count > $1.key.utf8.count }) {
+      evaluation.checkSecretPath(filling: entry, into: text.value)
       filling.add(entry, evaluation.content(entry.value))
     }
     let filled: String = filling.filled(Array(text.value.utf8))

@@ -8,7 +8,7 @@ extension Evaluation {
 
   /// Where a name stands, which decides what a program may offer in its place.
   enum NameKind {
-    case variable, fileVariable, key, option, header
+    case variable, fileVariable, key, option, header, text
   }
 
   /// Reports a value that is the path of a secret, where its name means the secret itself.
@@ -27,16 +27,20 @@ extension Evaluation {
         "move it to `environment` as {secret-value: \(credential)}, or use \(name)_FILE if the program reads it"
       case .variable, .fileVariable:
         "use \(name)_FILE if the program reads it, or start the program from a script that reads the file"
-      case .key: "use the program's key for a file that contains the secret, if it has one"
+      case .text where hasValue: "write {secret-value: \(credential)}"
+      case .key, .text: "use the program's key for a file that contains the secret, if it has one"
       case .option: "use the program's option for a file that contains the secret, if it has one"
       case .header: "remove the header, or use a `command` probe that reads the file"
       }
+    let version: DottedVersion? = context.fleet.toolVersion
+    // Earlier versions did not look into texts.
+    let isNew: Bool = kind == .text && (version.map { $0 < DottedVersion("0.4.0") } ?? true)
     add(
       Diagnostic(
         IntentRules.pathAsSecret, "\(name) would get the path of the secret's file, not the secret",
         at: node.span,
         help: "\(first); if \(name) does take a path, write {\(key): \(credential), as-path: true}",
-        severity: IntentRules.pathAsSecret.severity(inFleetOf: context.fleet.toolVersion)))
+        severity: isNew ? .warning : IntentRules.pathAsSecret.severity(inFleetOf: version)))
   }
 
   /// The same for the words of a command line: `--password`, then the path.
@@ -49,6 +53,25 @@ extension Evaluation {
       else { continue }
       checkSecretPath(word, named: option, .option)
     }
+  }
+
+  /// The same for an entry of `fill`. Its name is the word before its marker, as in `password = "@DB@"`.
+  mutating func checkSecretPath(filling entry: YAMLEntry, into text: String) {
+    guard secretReference(entry.value) != nil else { return }
+    var names: Set<String> = []
+    for line in text.split(whereSeparator: \.isNewline) where line.first(where: { !$0.isWhitespace }) != "#" {
+      for place in line.ranges(of: entry.key) {
+        let before: Substring = line[..<place.lowerBound]
+        let isInURL: Bool =
+          before.contains("://") && before.last == ":" && line[place.upperBound...].first == "@"
+        let backwards: [Character] = Array(before.reversed().drop { " \t=:,>\"'".contains($0) })
+        let word: ArraySlice<Character> = backwards.prefix {
+          $0.isLetter || $0.isNumber || "_-.".contains($0)
+        }
+        names.insert(isInURL ? "the URL's password" : String(word.reversed()))
+      }
+    }
+    for name in names.sorted() { checkSecretPath(entry.value, named: name, .text) }
   }
 
   /// `secret: NAME` or `key: NAME`, if the value is the path of one: by a reference, or typed out.

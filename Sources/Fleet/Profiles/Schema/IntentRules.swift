@@ -5,7 +5,7 @@ enum IntentRules {
   /// All of them, in order of code.
   static let all: [Rule] = [
     idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning, taskAsRoot,
-    stateOfInstances, unkeptDatabase,
+    stateOfInstances, unkeptDatabase, lenientProbe,
   ]
 
   static let idleKey = Rule(
@@ -31,10 +31,21 @@ enum IntentRules {
     finds: "The path of a secret's file in a variable, key or option that is named like the secret itself.",
     why: """
       The program takes the path for its password, and anyone can guess that. If the program does expect a path \
-      there, write {secret: NAME, as-path: true}. It is a warning unless fleet.yaml says `imagegen: 0.2.0` or later.
+      there, write {secret: NAME, as-path: true}. It is a warning unless fleet.yaml says `imagegen: 0.2.0` or later, \
+      or 0.4.0 for a marker of `fill`.
       """,
     example: "environment: {POSTGRES_PASSWORD: {secret: password}}",
     instead: "environment: {POSTGRES_PASSWORD: {secret-value: password}}")
+  static let lenientProbe: Rule = Rule(
+    "PR146", "probe-accepts-400", .warning,
+    finds: "An HTTP probe that accepts the status 400 beside 200.",
+    why: """
+      Frameworks such as Django answer 400 to a name that they do not allow, before any of the app's code runs. The node \
+      then keeps a release whose pages all fail.
+      """,
+    example: "health: {ready: {http: web, status: [200, 400]}}",
+    instead: "health: {ready: {http: web, headers: {Host: shop.my.example}}}",
+    ignoreWhen: "400 is the app's own answer to this request. Write `status: [400]` to say so.")
   static let referenceInText = Rule(
     "PR103", "reference-in-text", .warning,
     finds: "A reference to something that the service has, typed inside a text.",

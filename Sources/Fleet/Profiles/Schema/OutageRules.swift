@@ -1,7 +1,7 @@
-internal import Diagnostics
+public import Diagnostics
 
 /// Where a key that spares clients an outage does not fit the service.
-enum OutageRules {
+public enum OutageRules {
   /// All of them, in order of code.
   static let all: [Rule] = [unfitTwin, sharedData, unfitSocket]
 
@@ -14,7 +14,7 @@ enum OutageRules {
       """,
     example: "try-first: true\ncommand: [{program: server}, --port, \"8000\"]",
     instead: "try-first: true\ncommand: [{program: server}, --port, {port: web}]")
-  static let sharedData: Rule = Rule(
+  public static let sharedData: Rule = Rule(
     "PR110", "twin-shares-data", .warning,
     finds: "`try-first` in a service with `state` or `writes`.",
     why: """

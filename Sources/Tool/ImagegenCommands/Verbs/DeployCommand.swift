@@ -46,11 +46,7 @@ struct DeployCommand {
     var command = DeployCommand(
       session: session, options: options, registry: selection.registry, report: selection.report.errors)
     if job.usesProfiles, installation == nil {
-      // The build is about to run those steps.
-      for warning in try session.warnings(of: selection).diagnostics
-      where warning.code != ShippingRules.notBuilt.code {
-        command.report.add(warning)
-      }
+      command.report.merge(warnings(in: try session.warnings(of: selection)))
     }
     // Before the first of several fleets changes.
     for part in selection.parts where job.isRollout {
@@ -113,7 +109,18 @@ struct DeployCommand {
     guard !report.hasErrors else { return report }
     let built = try await FleetBuild(part, registry: registry, settings: BuildSettings(session)).run()
     report.merge(built.report.errors)
-    report.merge(built.report.only(.warning))
+    report.merge(Self.warnings(in: built.report))
+    return report
+  }
+
+  /// Without those that are left to `check`. A job runs the build steps that it needs, and no edit ends the warning of an
+  /// app that can share its data with its twin.
+  private static func warnings(in found: Report) -> Report {
+    let silent: [Code] = [ShippingRules.notBuilt.code, OutageRules.sharedData.code]
+    var report: Report = Report()
+    for warning in found.only(.warning).diagnostics where !silent.contains(warning.code) {
+      report.add(warning)
+    }
     return report
   }
 

@@ -103,6 +103,16 @@ extension ServiceResolution {
     // 200 alone is what holds without the key.
     let statuses = node.list("status", Grammar.decimal)
     if statuses.map(\.value) != [200] { probe.statuses = statuses }
+    if let refusal = statuses.first(where: { $0.value == 400 }), statuses.contains(where: { $0.value == 200 })
+    {
+      evaluation.add(
+        Diagnostic(
+          IntentRules.lenientProbe, "the probe accepts 400, so it can pass a release whose pages all fail",
+          at: refusal.span,
+          help:
+            "remove 400; if the app allows only certain names, add `headers: {Host: NAME, X-Forwarded-Proto: https}`"
+        ))
+    }
     probe.headers = headers(ofProbe: node)
     if let port = node.text("tcp") ?? node.text("dns") {
       probe.address =
