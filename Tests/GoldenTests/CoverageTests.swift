@@ -60,6 +60,8 @@ import YAMLSources
     "NB058": "only the build of a root file system asks mirrors: see scripts/proofs/machines-virtual",
     "CE045": "build reads its previous results, and check does not: see BuiltSecretTests",
     "FL088": "check runs no build step: see Tests/Output/Shipping",
+    "FL089": "check runs no build step: see Tests/Output/Shipping",
+    "FL099": "check runs no build step: see Tests/Output/Shipping",
     "FL110": "check gets no image: see Tests/Output/Shipping",
     "FL111": "check gets no image: see Tests/Output/Shipping",
     "BU001": "checking builds with a key of its own: whether a release key is there is no matter of profiles",

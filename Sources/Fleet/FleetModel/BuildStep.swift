@@ -3,6 +3,20 @@ public import Digests
 
 /// A command on the operator's machine that makes a program or a directory of a service from its source.
 public struct BuildStep: Sendable {
+  /// The tracked files that it depends on.
+  public struct Scope: Hashable, Sendable {
+    /// Absolute, without links.
+    public let source: String
+    /// Names in the source.
+    public let excluded: [String]
+    /// Whether the rest of the repository counts too.
+    public let isRepository: Bool
+
+    public init(source: String, excluded: [String] = [], isRepository: Bool = false) {
+      (self.source, self.excluded, self.isRepository) = (source, excluded, isRepository)
+    }
+  }
+
   public let command: [String]
   /// Relative to `directory`.
   public let output: Sourced<String>
@@ -11,10 +25,14 @@ public struct BuildStep: Sendable {
   public let usesAgent: Bool
   /// Where it runs: absolute, without links.
   public let directory: String
-  /// Of the tracked files of the source.
+  /// `nil` for an image that is not built here.
+  public var scope: Scope?
+  /// Of the files in its scope.
   public var inputs: SHA256Digest
   /// What it gets, in place of running a command. `output` is then that source as the profile has it.
   public var image: ContainerSource?
+  /// Whether the files of an image that podman builds have the date of the build, and not that of 1970.
+  public var datesFiles: Bool = false
 
   public init(
     command: [String], output: Sourced<String>, excluded: [String], usesAgent: Bool, directory: String,
@@ -43,11 +61,16 @@ public struct BuildStep: Sendable {
 
   /// Changes whenever the step has to run again.
   public var version: SHA256Digest {
-    SHA256.digest(
-      of: Array(
-        ([inputs.description, output.value, "\(usesAgent)"] + (image?.words ?? command)).joined(
-          separator: "\0"
-        ).utf8))
+    let words: [String] = [inputs.description, output.value, "\(usesAgent)"] + (image?.words ?? command)
+    return SHA256.digest(of: Array((words + (datesFiles ? ["dated"] : [])).joined(separator: "\0").utf8))
+  }
+}
+
+extension Node {
+  /// A step whose output it lacks.
+  public var unbuiltStep: BuildStep? {
+    services.flatMap(\.programs).filter { $0.payload == nil }.compactMap(\.build).first
+      ?? services.flatMap(\.directories).filter { $0.content == nil }.compactMap(\.build).first
   }
 }
 

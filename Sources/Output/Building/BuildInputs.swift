@@ -23,7 +23,14 @@ struct BuildInputs: Sendable {
   init(_ settings: BuildSettings, _ context: FleetContext, against out: String) {
     let fleet = context.fleet.name.value
     self.settings = settings
-    self.context = context
+    var varied: FleetContext = context
+    if settings.steps == .kept {
+      varied.variation = { node in
+        context.variation?(&node)
+        if node.unbuiltStep != nil { node.outputs.remove(.bundle) }
+      }
+    }
+    self.context = varied
     store = settings.secrets.folder(of: fleet)
     keys = ReleaseKeys(store, otherBuild: settings.signatures.map { "\($0)/\(fleet)" })
     former = "\(out)/\(fleet)"

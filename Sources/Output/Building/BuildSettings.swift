@@ -19,6 +19,8 @@ public struct BuildSettings: Sendable {
 
   public enum Steps: Sendable {
     case outdated, all
+    /// None. A node gets no bundle unless all its outputs are up to date.
+    case kept
   }
 
   public init(secrets: SecretStores, out: String, signatures: String?, jobs: Int) {

@@ -46,7 +46,7 @@ public struct FleetBuild {
   public nonisolated(nonsending) func run(progress: () -> Void = {}) async throws(CommandFailure) -> Outcome {
     let found = inputs.store.findings(of: part.context.fleet)
     guard !found.hasErrors else { return Outcome(report: found) }
-    let steps: Report = try BuildSteps(part: part, settings: settings).run()
+    let steps: Report = try BuildSteps(part: part, settings: settings).runAndSearch { needsKeys }
     guard !steps.hasErrors else { return Outcome(report: steps) }
     do throws(SecretError) {
       if settings.decrypts || inputs.store.keyring.isExplicit { try inputs.store.unlock() }
@@ -56,6 +56,7 @@ public struct FleetBuild {
     do throws(PublishingError) {
       var outcome = try await build(progress)
       outcome.report.merge(found)
+      outcome.report.merge(steps)
       return outcome
     } catch {
       throw error.failure

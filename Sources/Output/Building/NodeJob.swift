@@ -38,6 +38,16 @@ struct NodeJob: Sendable {
     guard let products = built.value, !built.report.hasErrors else {
       return .success(Outcome(report: built.report, node: nil, flake: []))
     }
+    // Its bundle has only a placeholder for that output.
+    if inputs.settings.steps != nil, products.node.outputs.contains(.bundle),
+      let step = products.node.unbuiltStep
+    {
+      let finding: Diagnostic = Diagnostic(
+        ShippingRules.failedBuild, "the kept copy of \(step.subject) was removed during this build",
+        at: step.output.span, help: "wait for other builds in this checkout to end, and run the command again"
+      )
+      return .success(Outcome(report: Report(finding), node: nil, flake: []))
+    }
     do throws(PublishingError) {
       let texts = origins.adding(products.source)
       let secrets = try BuiltSecrets(products.node, inputs)

@@ -88,8 +88,8 @@ import Testing
     var count = 0
     for key in ProfileManual.keys {
       guard case .value(let standard) = key.field.standard else { continue }
-      // A build step needs a git repository. Tests/Output/Shipping/test_build_steps.py tries its default.
-      guard key.path.suffix(2) != ["build", "ssh-agent"] else { continue }
+      // A build step needs a git repository. Tests/Output/Shipping/test_build_steps.py tries its defaults.
+      guard key.path.dropLast().last != "build" else { continue }
       // The base has a program. Tests/Output/Shipping/test_containers.py tries this one.
       guard key.description != "container.init" else { continue }
       count += 1

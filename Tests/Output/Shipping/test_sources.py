@@ -78,6 +78,14 @@ class Files(ShopCase):
 
 
 class Refusals(ShopCase):
+    def test_only_fleets_are_left_out_of_profiles(self) -> None:
+        own = ["profiles/models.py", "profiles/migrations/first.py"]
+        for name in [*own, "out/main.js"]:
+            self.write(name, "")
+        other = "cp -r profiles/shop profiles/test; sed -i s/shop/test/ profiles/test/fleet.yaml; git add ."
+        self.assertEqual(set(self.shipped(other)), {*PROGRAM, *own})
+        self.assertRegex(self.said, "FL083.*which no node gets: out/main.js\n")
+
     def test_secrets_are_refused_and_their_examples_are_not(self) -> None:
         self.user.run("""echo API_TOKEN=abcdefgh | tee .env .env.production static/prod.env .env.example .env.local.sample
             echo COLOUR=green >theme.env; cp ~/.ssh/id_ed25519 deploy; cp ~/.ssh/id_ed25519.pub .; age-keygen -o identity.txt

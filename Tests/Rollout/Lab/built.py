@@ -6,6 +6,7 @@ SERVICE = """service: app
 program: {main: {source: ../../app, build: {command: [sh, make], output: main}}}
 command: [{program: main}, {file: pages}]
 files: {pages: {source: ../../pages}}
+credentials: {token: {secret: token}}
 health: {steady: 0s}
 """
 # Like many a compiler, it does not give the same bytes twice.
@@ -28,7 +29,7 @@ class Built(LabCase):
         lab.edit("fleet.yaml", r"\[web, queue\]", "[app]")
         (lab.profiles / "services/app.yaml").write_text(SERVICE)
         (lab.profiles.parents[1] / "app/make").write_text(MAKE)
-        lab.run(COMMIT)
+        lab.run("echo 'secrets: {token: {kind: password}}' >>profiles/shop/fleet.yaml; " + COMMIT)
         lab.pin()
         lab.run(COMMIT)
         lab.deploy()
@@ -46,3 +47,5 @@ class Built(LabCase):
         lab.run("touch app/broken; " + COMMIT)
         self.assertIn("FL088", lab.deploy(status=1))
         self.assertEqual((lab.state("web1")["active"], self.seen()), (release, "two second"))
+        lab.run("imagegen secrets replace token")
+        self.assertIn("with new secrets", lab.deploy("--secrets-only"))

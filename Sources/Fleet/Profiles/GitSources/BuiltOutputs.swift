@@ -19,11 +19,20 @@ public struct PlacedStep: Sendable {
 
   /// The copy of the output.
   public var place: String { directory + "/" + step.version.description }
+  /// Where a run works.
+  public var scratch: String { directory + "/.new" }
+  /// What a run leaves there. It moves to `place` once it is known to be of that version.
+  public var candidate: String { scratch + "/output" }
 }
 
 /// What the build steps of a fleet have left. Nothing runs here.
 public final class BuiltOutputs: Sendable {
-  private typealias Scan = Result<(files: [ScannedFile], directory: ShippedDirectory?), ShippingFlaw>
+  private struct Content {
+    let files: [ScannedFile]
+    let directory: ShippedDirectory?
+    var flaws: [ShippingFlaw] = []
+  }
+  private typealias Scan = Result<Content, ShippingFlaw>
 
   /// Not in `out/FLEET`, which every build replaces.
   public let root: String
@@ -31,9 +40,11 @@ public final class BuiltOutputs: Sendable {
   private let scans: Mutex<[String: Scan]> = Mutex([:])
 
   private let profiles: ProfileSet
+  /// The fleet's `imagegen`.
+  private let toolVersion: DottedVersion?
 
-  init(_ profiles: ProfileSet) {
-    self.profiles = profiles
+  init(_ profiles: ProfileSet, toolVersion: DottedVersion?) {
+    (self.profiles, self.toolVersion) = (profiles, toolVersion)
     root = WorkingFolder().absolute((profiles.places?.out ?? "out") + "/.built/" + (profiles.name ?? ""))
   }
 
@@ -48,6 +59,13 @@ public final class BuiltOutputs: Sendable {
         step.map { place($0, "\(service.name.value).\(name)", node.target, pins) }
       }
     }
+  }
+
+  /// What nodes get of a step's output; `nil` if there is none to read, which `fill` reports.
+  public func files(of placed: PlacedStep) -> (files: OutgoingFiles, isRefused: Bool)? {
+    var report: Report = Report()
+    guard let content = try? output(of: placed, &report) else { return nil }
+    return (outgoing(content, of: placed.step), report.hasErrors)
   }
 
   /// Read anew each time, as a build adds those that are missing.
@@ -70,7 +88,7 @@ public final class BuiltOutputs: Sendable {
         do throws(Diagnostic) {
           node.services[index].programs[place] = try filled(
             program, by: self.place(step, "\(name).\(program.name.value)", node.target),
-            of: node.services[index], node.target)
+            of: node.services[index], node.target, &report)
         } catch {
           report.add(error)
         }
@@ -80,7 +98,7 @@ public final class BuiltOutputs: Sendable {
         let placed: PlacedStep = self.place(step, "\(name).\(directory.name.value)", node.target, pins)
         node.services[index].directories[place].build = placed.step
         do throws(Diagnostic) {
-          guard let content = try output(of: placed).directory else {
+          guard let content = try output(of: placed, &report).directory else {
             throw finding(
               step, "is not a directory", help: "let the command leave a directory with the file in it")
           }
@@ -111,8 +129,12 @@ public final class BuiltOutputs: Sendable {
       }
     let architecture: String = target.architecture.value.rawValue
     // Services that share a step share its output.
-    let words: [String] =
+    var words: [String] =
       [step.directory, step.output.value, "\(step.usesAgent)"] + (step.image?.words ?? step.command)
+    // With another scope it has another version, and a directory keeps only one.
+    if let scope = step.scope, scope != BuildStep.Scope(source: step.directory) {
+      words += [scope.source, "\(scope.isRepository)"] + scope.excluded
+    }
     let identity: Substring = SHA256.digest(of: Array(words.joined(separator: "\0").utf8)).description.prefix(
       16)
     return PlacedStep(
@@ -127,10 +149,12 @@ public final class BuiltOutputs: Sendable {
     )
   }
 
-  private func filled(_ program: Program, by placed: PlacedStep, of service: Service, _ target: Target)
+  private func filled(
+    _ program: Program, by placed: PlacedStep, of service: Service, _ target: Target, _ report: inout Report
+  )
     throws(Diagnostic) -> Program
   {
-    let (step, found) = (placed.step, try output(of: placed))
+    let (step, found) = (placed.step, try output(of: placed, &report))
     let name: String = program.executable.value
     guard
       let main = found.directory == nil
@@ -165,9 +189,8 @@ public final class BuiltOutputs: Sendable {
     return program
   }
 
-  private func output(of placed: PlacedStep) throws(Diagnostic) -> (
-    files: [ScannedFile], directory: ShippedDirectory?
-  ) {
+  /// - Parameter report: Gets what the guards find.
+  private func output(of placed: PlacedStep, _ report: inout Report) throws(Diagnostic) -> Content {
     let step: BuildStep = placed.step
     let status: FileStatus?
     do throws(HostError) { status = try HostFile.status(placed.place) } catch {
@@ -200,41 +223,44 @@ public final class BuiltOutputs: Sendable {
     let scan: Scan = scans.withLock { known in
       let scan: Scan =
         known[key]
-        ?? Result { () throws(ShippingFlaw) in try Self.scan(placed, isDirectory: status.kind == .directory) }
+        ?? Result { () throws(ShippingFlaw) in try self.scan(placed, isDirectory: status.kind == .directory) }
       known[key] = scan
       return scan
     }
-    do throws(ShippingFlaw) { return try scan.get() } catch {
+    do throws(ShippingFlaw) {
+      let content: Content = try scan.get()
+      for flaw in content.flaws { report.add(flaw.finding(of: step.subject, at: step.output.span)) }
+      return content
+    } catch {
       throw error.finding(of: step.subject, at: step.output.span)
     }
   }
 
-  private static func scan(_ placed: PlacedStep, isDirectory: Bool) throws(ShippingFlaw) -> (
-    files: [ScannedFile], directory: ShippedDirectory?
-  ) {
+  private func scan(_ placed: PlacedStep, isDirectory: Bool) throws(ShippingFlaw) -> Content {
     let (rule, root): (Rule, String) = (ShippingRules.failedBuild, HostFile.real(placed.place))
-    let found: (files: [ScannedFile], directory: ShippedDirectory?)
+    var found: Content
     if isDirectory {
       let (files, directory) = try PayloadDirectory.scan(
         root: root, excluded: placed.step.excluded, rule: rule
       ) { root + "/" + $0 }
-      found = (files, directory)
+      found = Content(files: files, directory: directory)
+      found.flaws = try CompiledFiles.flaws(among: files, for: placed.architecture)
     } else {
       let member: FileTree.Member = FileTree.Member(
         name: FileTree.name(of: placed.step.output.value), path: root, isExecutable: true, link: nil)
-      found = (try ScannedFile.scan([member], rule: rule) { $0.path }, nil)
+      found = Content(files: try ScannedFile.scan([member], rule: rule) { $0.path }, directory: nil)
     }
     guard !found.files.isEmpty else {
       throw ShippingFlaw(rule, "has no files", help: "correct the build step")
     }
-    let secrets: [ScannedFile] = found.files.filter { $0.secret != nil }
-    guard let first = secrets.first else { return found }
-    throw ShippingFlaw(
-      ShippingRules.secret,
-      isDirectory ? "has \(first.file.name), \(first.secret ?? "")" : "is \(first.secret ?? "")",
-      help: "keep secrets in the store, with `\(imagegen: .secretsSet, "NAME")`"
-        + (isDirectory ? "; add what is not needed to `exclude`: \(secrets.map(\.file.name).abridged())" : "")
-    )
+    found.flaws += outgoing(found, of: placed.step).flaws(inFleetOf: toolVersion)
+    return found
+  }
+
+  private func outgoing(_ content: Content, of step: BuildStep) -> OutgoingFiles {
+    OutgoingFiles(
+      kind: .output(isDirectory: content.directory != nil, places: ProjectPlaces.Resolved(of: profiles)),
+      files: content.files, subject: step.subject, span: step.output.span)
   }
 
   private func finding(_ step: BuildStep, _ message: String, help: String) -> Diagnostic {

@@ -7,6 +7,8 @@ internal import YAMLSources
 /// Finds the step that gets a container's image. Nothing is built or fetched here.
 struct ImageInspection {
   let reader: SourceReader
+  /// The fleet's `imagegen`.
+  let toolVersion: DottedVersion?
 
   func step(of node: YAMLNode) throws(Diagnostic) -> BuildStep? {
     reader.noteBuildStep()
@@ -69,9 +71,22 @@ struct ImageInspection {
           "the build of the image does not see what git does not track in \(directory.value): \(context.untracked.abridged())",
           at: written.span, help: "run `git add` for what the image needs, and name the rest in .gitignore"))
     }
-    return BuildStep(
+    var step: BuildStep = BuildStep(
       getting: .dockerfile(name, context: context.shipped), written, directory: context.path,
       inputs: context.shipped.digest)
+    step.scope = BuildStep.Scope(source: context.path, excluded: excluded.map(\.value))
+    step.datesFiles = !ShippingRules.isLenient(toolVersion)
+    let subject: String = "the context of \(name)"
+    let filter: ContextFilter
+    do throws(ShippingFlaw) { filter = try ContextFilter(of: context, dockerfile: name) } catch {
+      throw error.finding(of: subject, at: written.span)
+    }
+    if let flaw = context.displacement { reader.add(flaw.finding(of: subject, at: written.span)) }
+    let seen: [ScannedFile] = context.files.filter { filter.admits($0.file.name) }
+    reader.admit(
+      OutgoingFiles(kind: .context(context), files: seen, subject: subject, span: written.span),
+      as: [name, context.path] + excluded.map(\.value), inFleetOf: toolVersion)
+    return step
   }
 
   /// Not of its bytes, which every command would have to read. One that is missing is not built yet.

@@ -17,12 +17,15 @@ public struct ProjectPlaces: Sendable {
   struct Resolved {
     /// The fleet's directory, then that of the fleet which it uses.
     let fleets: [String]
-    /// Where profiles are; a source may be inside.
+    /// The directories of all fleets, and the parts of these two; a source may be inside.
     let profiles: [String]
+    /// Of all fleets.
+    private let names: Set<String>
+    /// The directories that may have stores, with those of labs.
+    let stores: [String]
     /// Stores and results, with their names for findings.
     let closed: [(path: String, title: String)]
-    /// The results, and the name of the fleet in them.
-    private let results: (paths: [String], name: String)
+    private let results: [String]
 
     init(of set: ProfileSet) {
       let fleets = set.folders.map { HostFile.real($0.path) }
@@ -41,14 +44,55 @@ public struct ProjectPlaces: Sendable {
       let own = { (path: String) in FileTree.relative(fleets[0], to: path) == nil ? path : path + "/" + name }
       let parts = ["fleet.yaml"] + DocumentKind.allCases.compactMap(\.folder)
       self.fleets = fleets
-      profiles =
-        both(set.places?.profiles, "profiles", FileTree.name(of: fleets[0])) + fleets
-        + fleets.flatMap { fleet in parts.map { fleet + "/" + $0 } }
-      results = (both(set.places?.out, "out", name).map(own), name)
+      // An app may have files of its own beside the fleets.
+      let shelves: [String] = both(set.places?.profiles, "profiles", FileTree.name(of: fleets[0]))
+      let all: [String] = fleets + shelves.flatMap(Self.fleets(in:))
+      names = Set(all.map(FileTree.name) + [name])
+      profiles = Set(all).sorted() + fleets.flatMap { fleet in parts.map { fleet + "/" + $0 } }
+      let project: String = set.places?.project ?? ""
+      let labs: [String] = [set.places?.out ?? "out", project + "out"].map { $0 + "/.lab/secrets" }
+      stores = ([set.places?.secrets ?? "secrets", project + "secrets"] + labs).map(HostFile.real)
+      results = both(set.places?.out, "out", name).map(own)
       closed =
         both(set.places?.secrets, "secrets", name).map { (own($0), "the secret store") }
-        + results.paths.map { ($0, "the output directory") }
+        + results.map { ($0, "the output directory") }
         + fleets.map { ($0 + "/" + Fleet.storeIdentityFile, "the secret store") }
+    }
+
+    /// A directory that cannot be listed counts as a whole.
+    private static func fleets(in shelf: String) -> [String] {
+      guard let entries = try? HostFile.list(shelf) else { return [shelf] }
+      return entries.map { shelf + "/" + $0.name }.filter {
+        (try? HostFile.status($0 + "/fleet.yaml")) != nil
+      }
+    }
+
+    /// Whether imagegen writes an entry of this name among the stores or the results.
+    private func isOwn(_ entry: Substring) -> Bool { names.contains(String(entry)) || entry.hasPrefix(".") }
+
+    /// Whether a path is among the stores or the results, but belongs to no fleet.
+    func isStranger(_ path: String) -> Bool {
+      closed.contains { place in
+        !names.contains(FileTree.name(of: place.path))
+          && FileTree.relative(path, to: place.path)?.split(separator: "/").first.map(isOwn) == false
+      }
+    }
+
+    /// The directory above a name that is a copy of the stores or the results: `a/secrets` for `a/secrets/shop/keys/token`.
+    func copiedPlace(above name: String) -> String? {
+      let parts: [Substring] = name.split(separator: "/")
+      let places: [String] = (closed.map(\.path) + stores).map(FileTree.name)
+      return parts.indices.dropLast().first { places.contains(String(parts[$0])) && isOwn(parts[$0 + 1]) }
+        .map { parts[...$0].joined(separator: "/") }
+    }
+
+    /// The directory of a name that marks it as a copy of a fleet's profiles, of its results, or of `.git`.
+    func copiedDirectory(markedBy name: String) -> String? {
+      let parts: [Substring] = name.split(separator: "/")
+      guard let file = parts.last, let parent = parts.dropLast().last else { return nil }
+      let isOfFleet: Bool = names.contains(String(parent)) && (file == "fleet.yaml" || file == "fleet.json")
+      guard isOfFleet || (parent == ".git" && file == "HEAD") else { return nil }
+      return copiedPlace(above: name) ?? parts.dropLast().joined(separator: "/")
     }
 
     /// The store or the results that a path is in.
@@ -73,7 +117,7 @@ public struct ProjectPlaces: Sendable {
         guard let entry = FileTree.relative(output, to: place.path)?.split(separator: "/").first else {
           return true
         }
-        if results.paths.contains(place.path) { return entry == results.name || entry.hasPrefix(".") }
+        if results.contains(place.path) { return isOwn(entry) }
         return !fleets.contains { contains(place.path, $0) }
       }
       return (harmed ?? met.first).map { ($0.title, harmed == nil) }

@@ -16,6 +16,8 @@ struct ScannedFile {
   let isOwnersOnly: Bool
   /// What secret it is, such as `a private key`.
   let secret: String?
+  /// What it was compiled for.
+  let architecture: Architecture?
 
   /// Reads its first bytes, which would take much room for all files.
   func start(_ rule: Rule) throws(ShippingFlaw) -> [UInt8] {
@@ -53,7 +55,8 @@ struct ScannedFile {
           ScannedFile(
             file: file, path: member.path, link: member.link, isPointer: PayloadContent.isPointer(start),
             isOwnersOnly: reader.status.mode & 0o044 == 0,
-            secret: SecretContent.kind(of: start, names: [member.name, member.path].map(FileTree.name))))
+            secret: SecretContent.kind(of: start, names: [member.name, member.path].map(FileTree.name)),
+            architecture: PayloadContent.architecture(of: start)))
       } catch {
         throw flaw(rule, error, in: source(member))
       }

@@ -5,7 +5,7 @@ public enum ShippingRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     missing, outside, secret, untracked, noCommit, futureCommit, privateFile, notBuilt, failedBuild,
-    unfitImage, lostVolume,
+    foreignOutput, narrowInputs, keptFiles, unfitImage, lostVolume,
   ]
 
   static let missing = Rule(
@@ -16,20 +16,23 @@ public enum ShippingRules {
     instead: "git add server.py  # then the same profile")
   static let outside = Rule(
     "FL081", "source-outside",
-    finds: "A source, or a link in it, that leads out of the repository, or into the secret store or out/.",
+    finds:
+      "A source, or a link in it, that leads out of the repository, or into the secret store or out/; or an output with a copy of the profiles, out/ or .git.",
     why: "Another checkout would build another release, or every node would get the fleet's secrets.",
     example: "files: {token: {source: ../../secrets/shop/keys/api-token}}",
     instead: "credentials: {token: {secret: api-token}}")
   static let secret = Rule(
     "FL082", "secret-in-source",
-    finds: "A .env file or a private key among the files of a source.",
+    finds:
+      "A .env file, a private key or a secret of the store in a source, in the output of a build step or in an image's context.",
     why: "Bundles are not encrypted, and every user on the node can read a program's files.",
     example: "program: {server: {source: ../.., executable: server.py}}  # git tracks tests/key.pem",
     instead: "program: {server: {source: ../.., executable: server.py, exclude: [tests]}}")
   static let untracked = Rule(
     "FL083", "untracked-file", .warning,
-    finds: "A file in a source that git neither tracks nor ignores.",
-    why: "The release does not have it, so a program that works here may fail on the node.",
+    finds:
+      "A file in a source that git neither tracks nor ignores, or another difference between the commit and what is shipped.",
+    why: "A program that works here may fail on the node, or when another checkout deploys it.",
     example: "program: {server: {source: ../.., executable: server.py}}  # cart.py is new",
     instead: "git add cart.py  # or name it in .gitignore",
     ignoreWhen: "The program does not need the file.")
@@ -62,10 +65,32 @@ public enum ShippingRules {
     ignoreWhen: "You only want to check the profiles, as in a fresh clone.")
   public static let failedBuild: Rule = Rule(
     "FL088", "build-step-failed",
-    finds: "A build step that fails, or that does not leave its output.",
+    finds: "A build step that fails, that does not leave its output, or whose inputs change while it runs.",
     why: "The nodes would get an incomplete program, or the one of an earlier commit.",
     example: "program: {server: {source: ../.., build: {command: [make], output: sever}}}",
     instead: "program: {server: {source: ../.., build: {command: [make], output: server}}}")
+  static let foreignOutput: Rule = Rule(
+    "FL089", "output-for-another-machine", .warning,
+    finds:
+      "An output whose compiled files are all for another architecture, or with a Python library that was compiled on this machine.",
+    why: "The program fails on the node when it loads such a file.",
+    example: "build: {command: [npm, ci], output: node_modules}  # for a node with aarch64",
+    instead: "build: {command: [npm, ci, --cpu=arm64], output: node_modules}",
+    ignoreWhen: "The node does not run these files, or has the same system as this machine.")
+  static let narrowInputs: Rule = Rule(
+    "FL098", "step-with-narrow-inputs", .warning,
+    finds: "A build step without `inputs` that is likely to read more of the repository than its source.",
+    why: "The step does not run again when another file changes, so a new commit ships old code.",
+    example: "files: {libraries: {source: ../../requirements.txt, build: {command: [make], output: vendor}}}",
+    instead: "build: {command: [make], output: vendor, inputs: repository}",
+    ignoreWhen: "The command reads nothing else. Say so with `inputs: source`.")
+  public static let keptFiles: Rule = Rule(
+    "FL099", "files-moved-from-output", .warning,
+    finds: "Files in the place of a build step's output that no step is known to have made.",
+    why: "The step writes its whole output, so imagegen moves them to .imagegen-kept, and no node gets them.",
+    example: "build: {command: [hugo], output: public}  # with a photo that you have put into public/",
+    instead: "git add static/photo.jpg  # then the same profile",
+    ignoreWhen: "A tool has made them, as when you run the command by hand.")
   public static let unfitImage: Rule = Rule(
     "FL110", "unfit-image",
     finds:
@@ -89,12 +114,21 @@ struct ShippingFlaw: Error {
   /// Follows the name of the source or the payload.
   let message: String
   let help: String?
+  /// In place of the rule's.
+  let severity: Severity?
 
-  init(_ rule: Rule, _ message: String, help: String?) {
-    (self.rule, self.message, self.help) = (rule, message, help)
+  init(_ rule: Rule, _ message: String, help: String?, severity: Severity? = nil) {
+    (self.rule, self.message, self.help, self.severity) = (rule, message, help, severity)
   }
 
   func finding(of subject: String, at span: Span?) -> Diagnostic {
-    Diagnostic(rule, "\(subject) \(message)", at: span, help: help)
+    Diagnostic(rule, "\(subject) \(message)", at: span, help: help, severity: severity)
+  }
+}
+
+extension ShippingRules {
+  /// Whether a fleet's `imagegen` is from before 0.4.0, which brought further guards and the dates of images.
+  static func isLenient(_ version: DottedVersion?) -> Bool {
+    version.map { $0 < DottedVersion("0.4.0") } ?? true
   }
 }

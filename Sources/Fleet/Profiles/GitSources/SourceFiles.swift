@@ -14,6 +14,8 @@ struct SourceFiles {
   let shipped: ShippedDirectory
   /// Names of the files that git neither tracks nor ignores.
   let untracked: [String]
+  /// Names of tracked files that are left out only because they share a directory with the stores or the results.
+  private let displaced: [String]
   /// Exclusions that match nothing.
   let idle: [String]
   /// Whether the files differ from those of the commit.
@@ -55,6 +57,11 @@ struct SourceFiles {
     idle = excluded.filter { name in
       !tracked.contains { FileTree.relative($0, to: name) != nil || FileTree.relative(name, to: $0) != nil }
     }
+    displaced = tree.tracked.entries.filter {
+      places.closedPlace(of: $0.path) != nil && places.isStranger($0.path)
+    }
+    .compactMap { FileTree.relative($0.path, to: path) }
+    .filter { name in !excluded.contains { FileTree.relative(name, to: $0) != nil } }
     // Whoever follows the help should not commit a secret.
     untracked = names(tree.untracked).filter { !SecretContent.isEnvironment(FileTree.name(of: $0)) }
     // A submodule above the source may be at another commit.
@@ -68,21 +75,12 @@ struct SourceFiles {
       }
   }
 
-  /// What no node should get.
-  var flaws: [ShippingFlaw] {
-    files.compactMap { found in
-      let subject = isDirectory ? "has \(found.file.name)," : "is"
-      if let secret = found.secret {
-        let file = Self.word(isDirectory ? path + "/" + found.file.name : path, in: top)
-        return ShippingFlaw(
-          ShippingRules.secret, "\(subject) \(secret)",
-          help:
-            "store the secret with `\(imagegen: .secretsSet, "NAME")`, run `git rm --cached \(file)` and add the file to .gitignore"
-            + (isDirectory ? "; or add \(found.file.name) to the program's `exclude`" : ""))
-      }
-      guard found.isPointer else { return nil }
-      return ShippingFlaw(ShippingRules.missing, "\(subject) a Git LFS pointer", help: "run `git lfs pull`")
-    }
+  var displacement: ShippingFlaw? {
+    guard !displaced.isEmpty else { return nil }
+    return ShippingFlaw(
+      ShippingRules.untracked,
+      "has files in the directory of the secret store or of the results, which no node gets: \(displaced.abridged())",
+      help: "move them if the program needs them; otherwise add their directory to `exclude`")
   }
 
   /// A path for git in the working directory; at the top of the checkout if that is elsewhere.

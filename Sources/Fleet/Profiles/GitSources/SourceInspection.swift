@@ -9,6 +9,8 @@ struct SourceInspection {
   /// The fleet's `imagegen`.
   let toolVersion: DottedVersion?
 
+  private var steps: StepInspection { StepInspection(reader: reader, toolVersion: toolVersion) }
+
   func inspect(_ template: ServiceTemplate) -> ServiceTemplate {
     var template = template
     let started = template.tree["command"]?.elements.first?["program"]?.scalarText
@@ -36,7 +38,9 @@ struct SourceInspection {
       }
     }
     if var container = template.fixed.container, let node = template.tree["container"] {
-      do throws(Diagnostic) { container.step = try ImageInspection(reader: reader).step(of: node) } catch {
+      do throws(Diagnostic) {
+        container.step = try ImageInspection(reader: reader, toolVersion: toolVersion).step(of: node)
+      } catch {
         reader.add(error)
       }
       template.fixed.kind = .container(container)
@@ -75,13 +79,11 @@ struct SourceInspection {
             "remove it; a file that needs it can be another entry of `files`, with a `path` in this directory"
         ))
     }
-    if let found {
-      warn(of: found, source, excluded: isBuilt ? [] : excluded, output: node["build"]?["output"]?.scalarText)
-    }
+    if let found, !isBuilt { warn(of: found, source, excluded: excluded) }
     let standard: TargetPath = TargetPath("/etc/\(template.fixed.name.value)/\(name.value)") ?? .root
     var directory: ServiceDirectory = ServiceDirectory(
       name: name, path: node.sourced("path", TargetPath.init, default: standard, named: "file.path"),
-      content: isBuilt ? nil : found?.shipped, build: found.flatMap { step(of: node, source: $0) })
+      content: isBuilt ? nil : found?.shipped, build: found.flatMap { steps.step(of: node, source, $0) })
     directory.restarts = node.sourced("restart", Grammar.truth)?.value ?? false
     return directory
   }
@@ -90,10 +92,9 @@ struct SourceInspection {
     _ program: inout Program, from source: Sourced<String>, _ node: YAMLNode, isStarted: Bool
   ) throws(Diagnostic) {
     let excluded = node.list("exclude") { WorkingFolder.trimmed($0) }
-    if let output = node["build"]?["output"]?.scalarText {
+    if node["build"]?["output"]?.scalarText != nil {
       guard let inputs = reader.read(source, isShipped: false) else { return }
-      (program.build, program.isFromSource) = (step(of: node, source: inputs), true)
-      warn(of: inputs, source, excluded: [], output: output)
+      (program.build, program.isFromSource) = (steps.step(of: node, source, inputs), true)
       if let name = node.text("executable"), let finding = PayloadDirectory.misplacement(of: name, node) {
         throw finding
       }
@@ -125,31 +126,10 @@ struct SourceInspection {
     program.payload = main.payload(startingWith: start, origin: source.origin, digest: source.origin)
     program.isFromSource = true
     program.directory = found.isDirectory ? found.shipped : nil
-    warn(of: found, source, excluded: excluded, output: nil)
+    warn(of: found, source, excluded: excluded)
   }
 
-  private func step(of node: YAMLNode, source: SourceFiles) -> BuildStep? {
-    guard let step = BuildStep(of: node, source: source) else { return nil }
-    let output: String = HostFile.real(step.directory + "/" + step.output.value)
-    if let (tree, places) = reader.checkout(for: step.subject, ShippingRules.missing, at: step.output.span),
-      let place = places.place(replacedBy: output, of: step.directory, checkout: tree.top)
-    {
-      let isOldFleet: Bool = toolVersion.map { $0 < DottedVersion("0.4.0") } ?? true
-      reader.add(
-        Diagnostic(
-          ShippingRules.failedBuild,
-          "\(step.subject) overlaps \(place.title), and a build step replaces its output",
-          at: step.output.span,
-          help: "let the command write to a place of its own, such as dist, and set `output` to that",
-          severity: place.isHarmless && isOldFleet ? .warning : nil))
-    }
-    return step
-  }
-
-  /// - Parameter output: That of a build step, which git need not know.
-  private func warn(
-    of found: SourceFiles, _ source: Sourced<String>, excluded: [Sourced<String>], output: String?
-  ) {
+  private func warn(of found: SourceFiles, _ source: Sourced<String>, excluded: [Sourced<String>]) {
     let subject: String = "source \(source.value)"
     for name in excluded where found.idle.contains(name.value) {
       reader.add(
@@ -157,14 +137,12 @@ struct SourceInspection {
           IntentRules.idleKey, "\(subject) has no tracked \(name.value)", at: name.span,
           help: "write the path relative to the source, or remove it"))
     }
-    let untracked: [String] = found.untracked.filter { name in
-      output.flatMap { FileTree.relative(name, to: WorkingFolder.trimmed($0)) } == nil
-    }
-    guard !untracked.isEmpty else { return }
-    let effect: String = output == nil ? "the release lacks" : "the build step does not run again for"
+    if let flaw = found.displacement { reader.add(flaw.finding(of: subject, at: source.span)) }
+    guard !found.untracked.isEmpty else { return }
     reader.add(
       Diagnostic(
-        ShippingRules.untracked, "\(effect) what git does not track in \(subject): \(untracked.abridged())",
+        ShippingRules.untracked,
+        "the release lacks what git does not track in \(subject): \(found.untracked.abridged())",
         at: source.span, help: "run `git add` for what the program needs, and name the rest in .gitignore"))
   }
 

@@ -14,6 +14,8 @@ final class SourceReader: Sendable {
   private struct State {
     var checkout: Result<Checkout, Git.Failure>?
     var sources: [[String]: Result<SourceFiles, ShippingFlaw>] = [:]
+    var inputs: [BuildStep.Scope: StepInputs] = [:]
+    var outgoing: [[String]: OutgoingFiles] = [:]
     var findings: Set<Diagnostic> = []
     var report = Report()
     var hasBuildSteps: Bool = false
@@ -30,8 +32,15 @@ final class SourceReader: Sendable {
 
   var hasBuildSteps: Bool { state.withLock { $0.hasBuildSteps } }
 
-  /// Whether a source that was read differs from the commit.
-  var hasChanges: Bool { state.withLock { $0.files.contains(where: \.hasChanges) } }
+  /// Whether a source that was read, or another input of a build step, differs from the commit.
+  var hasChanges: Bool {
+    state.withLock {
+      $0.files.contains(where: \.hasChanges) || $0.inputs.values.contains(where: \.hasChanges)
+    }
+  }
+
+  /// The sources that are shipped, and the contexts of images.
+  var outgoing: [OutgoingFiles] { state.withLock { Array($0.outgoing.values) } }
 
   /// Of all files that were read; `nil` without any.
   var digest: SHA256Digest? {
@@ -96,12 +105,34 @@ final class SourceReader: Sendable {
       state.sources[[path] + excluded] = result
       state.hasBuildSteps = state.hasBuildSteps || !isShipped
     }
-    let flaws: [ShippingFlaw] =
-      switch result {
-      case .success(let files): isShipped ? files.flaws : []
-      case .failure(let flaw): [flaw]
-      }
-    for flaw in flaws { add(flaw.finding(of: subject, at: source.span)) }
-    return flaws.isEmpty ? try? result.get() : nil
+    switch result {
+    case .failure(let flaw):
+      add(flaw.finding(of: subject, at: source.span))
+      return nil
+    case .success(let found):
+      let files: OutgoingFiles = OutgoingFiles(
+        kind: .source(found), files: found.files, subject: subject, span: source.span)
+      return !isShipped || admit(files, as: [path] + excluded, inFleetOf: nil) ? found : nil
+    }
+  }
+
+  /// Reports what the guards find, and returns whether that is nothing.
+  ///
+  /// - Parameter key: The same for the same files.
+  @discardableResult
+  func admit(_ files: OutgoingFiles, as key: [String], inFleetOf version: DottedVersion?) -> Bool {
+    state.withLock { $0.outgoing[key] = $0.outgoing[key] ?? files }
+    let flaws: [ShippingFlaw] = files.flaws(inFleetOf: version)
+    for flaw in flaws { add(flaw.finding(of: files.subject, at: files.span)) }
+    return flaws.isEmpty
+  }
+
+  func inputs(in scope: BuildStep.Scope, _ source: SourceFiles, _ checkout: Checkout) throws(ShippingFlaw)
+    -> StepInputs
+  {
+    if let known = state.withLock({ $0.inputs[scope] }) { return known }
+    let inputs: StepInputs = try StepInputs(source, isRepository: scope.isRepository, in: checkout)
+    state.withLock { $0.inputs[scope] = inputs }
+    return inputs
   }
 }

@@ -10,12 +10,38 @@ struct WorkTree {
   private(set) var changed: [String] = []
   /// Files that git neither tracks nor ignores.
   private(set) var untracked: [String] = []
+  /// The object of each tracked path in git's index.
+  private var objects: [String: String] = [:]
 
   /// Reads the checkout that a directory is in.
   init(around directory: String) throws(Git.Failure) {
     let lines = try Git(directory: directory).records(["rev-parse", "--show-toplevel"], separator: 10)
     top = HostFile.real(lines.joined(separator: "\n"))
     try read(top)
+  }
+
+  /// For some tracked paths, a text that changes with the content and the mode. Only changed files are read.
+  func versions(where isWanted: (String) -> Bool) throws(Git.Failure) -> [String: String] {
+    let changed: Set<String> = Set(self.changed)
+    var (versions, unknown): ([String: String], [String]) = ([:], [])
+    for entry in tracked.entries where isWanted(entry.path) {
+      switch entry.kind {
+      case .obstacle(let what, _): versions[entry.path] = what
+      case .link:
+        // With core.symlinks=false, the checkout has a plain file.
+        versions[entry.path] = "l" + ((try? HostFile.target(of: entry.path)) ?? objects[entry.path] ?? "")
+      case .file(let isExecutable):
+        let object: String? = changed.contains(entry.path) ? nil : objects[entry.path]
+        versions[entry.path] = (isExecutable ? "x" : "f") + (object ?? "")
+        if object == nil { unknown.append(entry.path) }
+      }
+    }
+    for start in stride(from: 0, to: unknown.count, by: 256) {
+      let paths: [String] = Array(unknown[start...].prefix(256))
+      let found: [String] = try Git(directory: top).records(["hash-object", "--"] + paths, separator: 10)
+      for (path, object) in zip(paths, found) { versions[path]?.append(object) }
+    }
+    return versions
   }
 
   private mutating func read(_ root: String) throws(Git.Failure) {
@@ -29,6 +55,7 @@ struct WorkTree {
       guard words.count == 4, !name.utf8.elementsEqual(last.utf8) else { continue }
       last = name
       let (path, mode) = (root + "/" + name, modes[name] ?? words[1])
+      objects[path] = words[2]
       // `git status` does not look at files with skip-worktree or assume-unchanged.
       let isUnwatched = words[0] != "H"
       if words[3] != "0" {

@@ -38,6 +38,8 @@ public struct FleetContext: Sendable {
   public private(set) var abridgesFiles: Bool = false
   let sources: SourceReader
   private let outputs: BuiltOutputs
+  /// For each node that overrides no service, the first one with the same build steps.
+  public let stepTwins: [Name: Name]
   /// The errors in spite of which salvaged profiles are used.
   public var flaws: Report = Report()
 
@@ -45,6 +47,10 @@ public struct FleetContext: Sendable {
   public var shipping: Report { sources.report }
   /// `nil` for a fleet without build steps.
   public var builtOutputs: BuiltOutputs? { sources.hasBuildSteps ? outputs : nil }
+  /// The sources that are shipped, and the contexts of images.
+  public var outgoingSources: [OutgoingFiles] { sources.outgoing }
+  /// The directories of the project that may have secret stores: absolute, without links.
+  public var storeDirectories: [String] { ProjectPlaces.Resolved(of: profiles).stores }
   /// Of all files that come from sources; `nil` without any.
   public var sourceDigest: SHA256Digest? { sources.digest }
 
@@ -52,12 +58,12 @@ public struct FleetContext: Sendable {
     fleet: Fleet, profiles: ProfileSet, sources: SourceReader, templates: [Name: ServiceTemplate],
     ports: [Name: [Name: Port]] = [:],
     places: [Name: Int32] = [:], runners: [Name: [Int32]] = [:], broken: Set<Name> = [],
-    incomplete: Set<Name> = [], bases: ComposedNode.Bases = [:]
+    incomplete: Set<Name> = [], bases: ComposedNode.Bases = [:], stepTwins: [Name: Name] = [:]
   ) {
     self.fleet = fleet
     self.profiles = profiles
     self.sources = sources
-    outputs = BuiltOutputs(profiles)
+    outputs = BuiltOutputs(profiles, toolVersion: fleet.toolVersion)
     self.templates = templates
     unitNames = templates.mapValues(\.fixed.unit)
     secureOnLoopback = Set(templates.filter(\.value.isSecureOnLoopback).keys)
@@ -67,6 +73,7 @@ public struct FleetContext: Sendable {
     self.incomplete = incomplete
     self.broken = broken
     self.bases = bases
+    self.stepTwins = stepTwins
     groups = Dictionary(fleet.groups.values.map { ($0.service.value, $0) }) {
       $0.name.value < $1.name.value ? $0 : $1
     }

@@ -14,6 +14,7 @@ public struct FleetResolution {
   /// Services of which something was found already.
   private var broken: Set<Name> = []
   private var disks: [TargetPath: Sourced<Name>] = [:]
+  private var stepTwins: StepTwins = StepTwins()
   private var bases: ComposedNode.Bases = [:]
   private var effects: EffectCheck
   private let sources: SourceReader
@@ -90,7 +91,7 @@ public struct FleetResolution {
     return FleetContext(
       fleet: fleet, profiles: profiles, sources: sources, templates: templates, ports: ports, places: places,
       runners: runners,
-      broken: broken, incomplete: incomplete, bases: bases)
+      broken: broken, incomplete: incomplete, bases: bases, stepTwins: stepTwins.firsts)
   }
 
   // MARK: Services
@@ -193,6 +194,7 @@ public struct FleetResolution {
     }
     entry.roles = shared(node.roles.map(\.value))
     entry.services = shared(node.services.map(\.value))
+    if sources.hasBuildSteps { stepTwins.add(node) }
     for (_, link) in node.linkNodes {
       if let mac = link.sourced("mac", MACAddress.init) { entry.macs.append(mac) }
       entry.macs += link.list("bond", MACAddress.init)

@@ -22,12 +22,14 @@ struct ImageEngine {
   /// Where `get` leaves the image.
   var result: String { work + "/raw" }
 
-  func get(_ source: ContainerSource, in directory: String) throws(CommandFailure) -> Refusal? {
+  func get(_ source: ContainerSource, for step: BuildStep) throws(CommandFailure) -> Refusal? {
+    let directory: String = step.directory
     switch source {
     case .dockerfile(let name, let context):
       let names: [UInt8] = context.copies.flatMap { Array($0.name.utf8) + [0] }
       let ended = try run(
-        ["build", directory, name, architecture.imageName], input: names, needs: "podman or docker")
+        ["build", directory, name, architecture.imageName, "\(step.datesFiles)"], input: names,
+        needs: "podman or docker")
       return refusal(
         ended,
         help:
@@ -88,8 +90,7 @@ struct ImageEngine {
     tell = self.tell
     do throws(HostError) {
       ended = try HostProgram.run(
-        BuildSteps.shielded + ["timeout", "1d", "sh", "-c", Resource.getImage, "sh", "\(Self.missing)"]
-          + words,
+        CommandStep.words(running: Resource.getImage) + ["\(Self.missing)"] + words,
         input: input, directory: work, limit: 1 << 30, seconds: 86_400,
         listener: { bytes in
           let line: String = String(decoding: bytes, as: UTF8.self)

@@ -5,7 +5,7 @@ internal import FleetModel
 internal import Host
 internal import Profiles
 
-/// Gets the image of a container, and keeps it as an OCI directory that has nothing but that image, with each layer compressed.
+/// Gets the image of a container, and leaves it as an OCI directory that has nothing but that image, with each layer compressed.
 struct ImageStep {
   let placed: PlacedStep
   let source: ContainerSource
@@ -21,33 +21,17 @@ struct ImageStep {
   }
 
   func run() throws(CommandFailure) -> Report {
-    let folder: HostFolder
+    let work: String = placed.scratch + "/work"
     do throws(HostError) {
-      try HostFile.makeDirectories(placed.directory, mode: 0o755)
-      folder = try HostFolder(placed.directory)
+      try HostFile.removeTree(placed.scratch)
+      try HostFile.makeDirectories(work + "/image/blobs/sha256", mode: 0o755)
+      try HostFile.makeDirectories(work + "/" + Self.compressed, mode: 0o755)
     } catch {
       throw .environment(error)
     }
-    let refused = { (refusal: HostLock.Refusal) -> CommandFailure in
-      if case .host(let error) = refusal { return .environment(error) }
-      return CommandFailure(
-        status: .environment, message: "another run is getting \(placed.step.subject)",
-        help: "wait for it to end")
-    }
-    return try HostLock.hold(".lock", in: folder, seconds: 3600, refused: refused) {
-      () throws(CommandFailure) in
-      let work: String = placed.directory + "/.new"
-      do throws(HostError) {
-        try HostFile.removeTree(work)
-        try HostFile.makeDirectories(work + "/image/blobs/sha256", mode: 0o755)
-        try HostFile.makeDirectories(work + "/" + Self.compressed, mode: 0o755)
-      } catch {
-        throw .environment(error)
-      }
-      // The next run removes it if this fails.
-      defer { try? HostFile.removeTree(work) }
-      return try get(in: work)
-    }
+    // The next run removes it if this fails.
+    defer { try? HostFile.removeTree(work) }
+    return try get(in: work)
   }
 
   private func get(in work: String) throws(CommandFailure) -> Report {
@@ -59,7 +43,7 @@ struct ImageStep {
       case .archive: ("reading", "read")
       }
     tell("\(verb.doing) \(step.subject) for \(placed.architecture.rawValue)")
-    if let refusal = try engine.get(source, in: step.directory) {
+    if let refusal = try engine.get(source, for: step) {
       return Report(
         Diagnostic(
           ShippingRules.failedBuild, "cannot \(verb.plain) \(step.subject): \(refusal.cause)",
@@ -75,10 +59,7 @@ struct ImageStep {
       }
       try write(layout, in: work)
       try host { () throws(HostError) in
-        for former in try HostFile.list(placed.directory) where !former.name.hasPrefix(".") {
-          try HostFile.rename(placed.directory + "/" + former.name, to: work + "/" + former.name)
-        }
-        try HostFile.rename(work + "/image", to: placed.place)
+        try HostFile.rename(work + "/image", to: placed.candidate)
         try HostFile.removeTree(placed.directory + "/" + Self.compressed)
         try HostFile.rename(work + "/" + Self.compressed, to: placed.directory + "/" + Self.compressed)
       }
@@ -128,11 +109,11 @@ struct ImageStep {
       throw .image(.mismatch(promised.description))
     }
     let copy: String = blobs + "new"
-    let ready: String? = given.compression == nil ? formerBlob(with: given.digest) : layer.path
+    let ready: Measure? = given.compression == nil ? formerBlob(with: given.digest) : given
     let ended: HostProgram.Result = try host { () throws(HostError) in
       try HostProgram.run(
         [
-          "sh", "-c", (ready == nil ? "gzip -n" : "cat") + #" <"$1" >"$2""#, "sh", ready ?? layer.path,
+          "sh", "-c", (ready == nil ? "gzip -n" : "cat") + #" <"$1" >"$2""#, "sh", (ready ?? given).path,
           copy,
         ],
         seconds: 3600)
@@ -142,7 +123,7 @@ struct ImageStep {
       throw .image(ImageLayout.Flaw("cannot be copied: \(cause)", help: "make room in \(placed.directory)"))
     }
     return try host { () throws(HostError) in
-      let kept: Measure = given.compression == nil ? try Measure(copy) : given
+      let kept: Measure = if let ready { ready } else { try Measure(copy) }
       try HostFile.rename(copy, to: blobs + kept.digest.description)
       if given.compression == nil {
         let link: String = "\(work)/\(Self.compressed)/\(given.digest)"
@@ -155,9 +136,9 @@ struct ImageStep {
   }
 
   /// One that is gone or damaged is made again.
-  private func formerBlob(with content: SHA256Digest) -> String? {
+  private func formerBlob(with content: SHA256Digest) -> Measure? {
     let path: String = HostFile.real("\(placed.directory)/\(Self.compressed)/\(content)")
-    return (try? Measure(path)).flatMap { path.hasSuffix("/\($0.digest)") ? path : nil }
+    return (try? Measure(path)).flatMap { path.hasSuffix("/\($0.digest)") ? $0 : nil }
   }
 
   private static func descriptor(_ type: String, _ digest: SHA256Digest, _ size: Int) -> JSONValue {
@@ -172,11 +153,13 @@ struct ImageStep {
   }
 
   private struct Measure {
+    let path: String
     let digest: SHA256Digest
     let size: Int
     let compression: String?
 
     init(_ path: String) throws(HostError) {
+      self.path = path
       let reader: HostReader = try HostReader(path)
       var hash: SHA256 = SHA256()
       var piece: [UInt8] = try reader.read(1 << 18)

@@ -107,7 +107,7 @@ struct PlanCheck {
         help: "add \(node.system.output.rawValue) to its outputs")
     }
     let unbuilt = node.system.buildFindings(of: node, next)
-    guard !unbuilt.hasErrors else { return unbuilt }
+    guard !unbuilt.hasErrors || step.action == .secrets else { return unbuilt }
     guard node.release?.isSigned == false, node.secrets.missing(on: step.answer).isEmpty else {
       return Report()
     }

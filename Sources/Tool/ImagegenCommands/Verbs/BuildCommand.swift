@@ -107,7 +107,8 @@ extension BuildSettings {
     self.init(
       secrets: session.secrets, out: session.out, signatures: session.arguments.value("signatures"),
       jobs: session.jobs)
-    steps = session.arguments.flag("rebuild") ? .all : .outdated
+    let keepsRelease: Bool = [.sendSecrets, .restoreSecrets].contains(RolloutJob(session.arguments))
+    steps = keepsRelease ? .kept : session.arguments.flag("rebuild") ? .all : .outdated
     let isShown: Bool = !session.isQuiet
     tell = { if isShown { Console.say($0 + "\n") } }
   }

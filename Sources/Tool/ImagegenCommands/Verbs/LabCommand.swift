@@ -81,7 +81,11 @@ enum LabCommand {
       let part = selection.parts.first
     else { return }
     let report: Report = try BuildSteps(part: part, settings: BuildSettings(session)).run()
-    guard report.hasErrors else { return }
+    guard report.hasErrors else {
+      // The report belongs to the command in the lab.
+      for warning in report.diagnostics { Console.say("warning: \(warning.message)\n") }
+      return
+    }
     try session.show(report, sources: selection.registry)
     throw CommandFailure(
       status: .findings, message: "a build step has failed, so the lab is unchanged", help: nil)

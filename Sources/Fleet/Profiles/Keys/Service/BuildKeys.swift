@@ -20,11 +20,15 @@ extension ServiceSchema {
             "File or directory that the command leaves, relative to where it runs.",
             example: "target/release/store"),
           Field(
+            "inputs", .scalar(Grammar.choice(["source", "repository"])),
+            "Tracked files whose change makes the command run again: those of `source`, or all.",
+            default: .value("source"), example: "repository"),
+          Field(
             "ssh-agent", .scalar(Grammar.boolean),
             "Whether the command may use your ssh agent, as for private dependencies.",
             default: .value("false"), example: "true"),
         ])),
-    "Step that makes what nodes get in place of the source. It runs again when a tracked file of the source changes.",
+    "Step that makes what nodes get in place of the source. It runs again when one of its `inputs` changes.",
     effect: .outputs([.bundle]), example: "{command: [make], output: dist}")
 }
 
@@ -39,5 +43,6 @@ extension BuildStep {
       directory: source.isDirectory
         ? source.path : String(source.path.dropLast(FileTree.name(of: source.path).count + 1)),
       inputs: source.shipped.digest)
+    scope = Scope(source: source.path, isRepository: build["inputs"]?.scalarText == "repository")
   }
 }

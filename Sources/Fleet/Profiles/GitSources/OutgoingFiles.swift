@@ -1,0 +1,127 @@
+public import Diagnostics
+public import Digests
+internal import FleetModel
+
+/// Files on their way to the nodes, and the guards that all of them pass.
+public struct OutgoingFiles: Sendable {
+  enum Kind {
+    case source(SourceFiles)
+    /// What a Dockerfile can copy.
+    case context(SourceFiles)
+    case output(isDirectory: Bool, places: ProjectPlaces.Resolved)
+  }
+
+  /// A secret of a store in one of the files.
+  public struct Leak: Sendable {
+    let path: String
+    /// Its own file, for messages.
+    let secret: String
+    /// Whether the file has nothing else.
+    let isWhole: Bool
+
+    public init(in path: String, of secret: String, isWhole: Bool) {
+      (self.path, self.secret, self.isWhole) = (path, secret, isWhole)
+    }
+  }
+
+  let kind: Kind
+  let files: [ScannedFile]
+  public let subject: String
+  let span: Span?
+
+  /// Where they are read.
+  public var contents: [(path: String, digest: SHA256Digest)] { files.map { ($0.path, $0.file.digest) } }
+
+  /// What the names and the first bytes show.
+  ///
+  /// - Parameter version: The fleet's `imagegen`.
+  func flaws(inFleetOf version: DottedVersion?) -> [ShippingFlaw] {
+    let late: Severity? = ShippingRules.isLenient(version) ? .warning : nil
+    let secrets: [ScannedFile] = files.filter { $0.secret != nil }
+    // Each tracked file has its own command in the help.
+    let (groups, ofSecret, ofPointer): ([[ScannedFile]], Severity?, Severity?) =
+      switch kind {
+      case .source: (secrets.map { [$0] }, nil, nil)
+      case .context: (secrets.map { [$0] }, late, late)
+      case .output: (secrets.isEmpty ? [] : [secrets], nil, late)
+      }
+    // A warning is part of the results, which must not depend on the options of a run.
+    let storing: String = ofSecret == nil ? "store the secret with `\(imagegen: .secretsSet, "NAME")`, " : ""
+    return groups.map {
+      ShippingFlaw(
+        ShippingRules.secret, "\(verb($0[0])) \($0[0].secret ?? "")",
+        help: storing + removal(of: $0), severity: ofSecret)
+    } + pointers(severity: ofPointer) + copiedPlaces
+  }
+
+  /// What a source leaves out, but a command can copy.
+  private var copiedPlaces: [ShippingFlaw] {
+    guard case .output(_, let places) = kind else { return [] }
+    let names: Set<String> = Set(files.compactMap { places.copiedDirectory(markedBy: $0.file.name) })
+    return names.sorted().map {
+      ShippingFlaw(
+        ShippingRules.outside,
+        "has \($0), a copy of files of imagegen or git, whose changes do not make the step run again",
+        help: "keep the command from copying it, or add \($0) to `exclude`", severity: .warning)
+    }
+  }
+
+  func pointers(severity: Severity?) -> [ShippingFlaw] {
+    let found: [ScannedFile] = files.filter(\.isPointer)
+    return found.prefix(1).map {
+      ShippingFlaw(
+        ShippingRules.missing,
+        "\(verb($0)) a Git LFS pointer" + (found.count > 1 ? ", and \(found.count - 1) more" : ""),
+        help: "run `git lfs pull`", severity: severity)
+    }
+  }
+
+  public func report(on leaks: [Leak], inFleetOf version: DottedVersion?) -> Report {
+    let paths: Set<String> = Set(leaks.map(\.path))
+    let found: [ScannedFile] = files.filter { paths.contains($0.path) }
+    guard let leak = leaks.first(where: \.isWhole) ?? leaks.first,
+      let file = found.first(where: { $0.path == leak.path })
+    else { return Report() }
+    // A value in tracked code may be a default that the operator has also stored.
+    let isRefused: Bool =
+      if case .output = kind { true } else { leak.isWhole && !ShippingRules.isLenient(version) }
+    return Report(
+      Diagnostic(
+        ShippingRules.secret,
+        "\(subject) \(verb(file)) \(leak.isWhole ? "a copy of" : "a file with") the secret \(leak.secret)",
+        at: span,
+        help: leak.isWhole
+          ? removal(of: [file] + found)
+          : "keep the value out of \(isDirectory ? found.map(\.file.name).abridged() : "it"), and let the service get it through `credentials`; "
+            + "a value that everyone may know belongs into `environment`, and not into the store",
+        severity: isRefused ? nil : .warning))
+  }
+
+  private var isDirectory: Bool {
+    switch kind {
+    case .source(let source), .context(let source): source.isDirectory
+    case .output(let isDirectory, _): isDirectory
+    }
+  }
+
+  private func verb(_ found: ScannedFile) -> String { isDirectory ? "has \(found.file.name)," : "is" }
+
+  private func removal(of found: [ScannedFile]) -> String {
+    let untracking = { (source: SourceFiles, owner: String) -> String in
+      let name: String = found[0].file.name
+      let file: String = SourceFiles.word(
+        source.isDirectory ? source.path + "/" + name : source.path, in: source.top)
+      return "run `git rm --cached \(file)` and add the file to .gitignore"
+        + (source.isDirectory ? "; or add \(name) to the \(owner)'s `exclude`" : "")
+    }
+    switch kind {
+    case .source(let source): return untracking(source, "program")
+    case .context(let source): return untracking(source, "container")
+    case .output(let isDirectory, let places):
+      let names: [String] = Set(found.map { places.copiedPlace(above: $0.file.name) ?? $0.file.name })
+        .sorted()
+      return "keep the command from copying it"
+        + (isDirectory ? ", or add what is not needed to `exclude`: \(names.abridged(to: 10))" : "")
+    }
+  }
+}

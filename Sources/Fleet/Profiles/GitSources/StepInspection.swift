@@ -1,0 +1,72 @@
+internal import Diagnostics
+internal import FleetModel
+internal import Host
+internal import YAMLSources
+
+/// Finds the build step of a program or a directory. Nothing runs here.
+struct StepInspection {
+  let reader: SourceReader
+  /// The fleet's `imagegen`.
+  let toolVersion: DottedVersion?
+
+  /// `nil` without `build`.
+  func step(of node: YAMLNode, _ written: Sourced<String>, _ source: SourceFiles) -> BuildStep? {
+    guard var step = BuildStep(of: node, source: source), let scope = step.scope,
+      let checkout = reader.checkout(for: step.subject, ShippingRules.missing, at: step.output.span)
+    else { return nil }
+    checkOutput(of: step, in: checkout)
+    let subject: String = "source \(written.value)"
+    // The step may not need the file. If it does, its output may not show that.
+    var flaws: [ShippingFlaw] = OutgoingFiles(
+      kind: .source(source), files: source.files, subject: subject, span: written.span
+    )
+    .pointers(severity: .warning)
+    do throws(ShippingFlaw) {
+      let inputs: StepInputs = try reader.inputs(in: scope, source, checkout)
+      step.inputs = inputs.digest
+      warn(
+        ofUntracked: source.untracked
+          + inputs.untracked.map { WorkingFolder.way(from: step.directory, to: $0) }, step, written)
+    } catch {
+      flaws.append(error)
+    }
+    // imagegen 0.3.0 wrote each step of `init` as such a script, and had no `inputs`.
+    let isDoubtful: Bool = !source.isDirectory || step.command.starts(with: ["sh", "-ec"])
+    if isDoubtful, node["build"]?["inputs"] == nil, source.path != source.top {
+      reader.add(
+        Diagnostic(
+          ShippingRules.narrowInputs,
+          "the build step runs again only when \(subject) changes, so a commit that changes another file can ship old code",
+          at: step.output.span,
+          help:
+            "add `inputs: repository` beside `output`; or `inputs: source`, if the command reads nothing else"
+        ))
+    }
+    for flaw in flaws { reader.add(flaw.finding(of: subject, at: written.span)) }
+    return step
+  }
+
+  private func checkOutput(of step: BuildStep, in checkout: SourceReader.Checkout) {
+    let output: String = HostFile.real(step.outputPath)
+    guard
+      let place = checkout.places.place(replacedBy: output, of: step.directory, checkout: checkout.tree.top)
+    else { return }
+    reader.add(
+      Diagnostic(
+        ShippingRules.failedBuild,
+        "\(step.subject) overlaps \(place.title), and a build step replaces its output",
+        at: step.output.span,
+        help: "let the command write to a place of its own, such as dist, and set `output` to that",
+        severity: place.isHarmless && ShippingRules.isLenient(toolVersion) ? .warning : nil))
+  }
+
+  private func warn(ofUntracked names: [String], _ step: BuildStep, _ source: Sourced<String>) {
+    let names: [String] = names.filter { FileTree.relative($0, to: step.output.value) == nil }
+    guard !names.isEmpty else { return }
+    reader.add(
+      Diagnostic(
+        ShippingRules.untracked,
+        "the build step of source \(source.value) can read what git does not track: \(names.abridged())",
+        at: source.span, help: "run `git add` for what the step needs, and name the rest in .gitignore"))
+  }
+}
