@@ -22,7 +22,7 @@ struct StepInputs {
     hasChanges = tree.changed.contains(where: isOther)
     let lines: [String] = others.map { "\(FileTree.relative($0.key, to: tree.top) ?? "")\0\($0.value)\0" }
     let own: SHA256Digest = source.shipped.digest
-    digest = lines.isEmpty ? own : SHA256.digest(of: Array((own.description + lines.sorted().joined()).utf8))
+    digest = isRepository ? SHA256.digest(of: Array((own.description + lines.sorted().joined()).utf8)) : own
   }
 }
 
