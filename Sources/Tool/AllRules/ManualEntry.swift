@@ -1,5 +1,6 @@
 public import Diagnostics
 public import Profiles
+internal import UnitLint
 
 /// What `imagegen explain` and editors show of a rule or a key: a title, then sections.
 public struct ManualEntry: Sendable {
@@ -21,6 +22,9 @@ public struct ManualEntry: Sendable {
     ]
     if !rule.ignoreWhen.isEmpty { add("When to ignore it", rule.ignoreWhen) }
     if rule.needs == .root { add("Needs a root", "It runs only with --root, --node or --closed.") }
+    if UnitLintRules.tastes.contains(rule.code) {
+      add("On request", "Outside a fleet, lint shows it only if you select it or give it a severity.")
+    }
     if let former = rule.splitFrom {
       add("Split from", "\(former), which in settings, comments and baselines also means this rule.")
     }

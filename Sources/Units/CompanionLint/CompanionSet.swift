@@ -15,6 +15,8 @@ public final class CompanionSet: Sendable {
   let paths: [String: Span]
   /// The interfaces that .netdev files create, with their Kind=; `nil` if a build fills in a name.
   let netdevs: [String: [(kind: String, file: CompanionFile)]]?
+  /// The words of VLAN=, Bridge= and their like.
+  let attached: Set<String>
 
   public init(_ files: [CompanionFile], isOneHost: Bool = false) {
     self.isOneHost = isOneHost
@@ -30,6 +32,11 @@ public final class CompanionSet: Sendable {
         ColumnLine.all(of: $0).flatMap { TmpfilesLine($0).created }
       }
     ) { first, _ in first }
+    let lines: [Setting] = files.filter { $0.kind == .networkd(.network) }.flatMap(\.settings)
+    attached = Set(
+      lines.filter { $0.section == "Network" && NetworkFile.attachments[$0.key] != nil }.flatMap {
+        UnitWords.plain($0.value)
+      })
     let devices: [CompanionFile] = files.filter { $0.kind == .networkd(.netdev) }
     let named: [(name: String, kind: String, file: CompanionFile)] = devices.compactMap { file in
       let own: [Setting] = file.settings.filter { $0.section == "NetDev" }

@@ -48,9 +48,12 @@ struct ScheduledUnits {
     lines.add("Type", "oneshot", origin)
     let launcher: ContainerLauncher? = ContainerLauncher(service)
     let script: String = DataLinks.resolution(for: task, of: service) + task.script
-    let words: [String] = ["/bin/sh", "-euc", script, "\(service.name.value).\(task.name)"]
+    let words: [String] = [
+      UnitQuoting.execLine((launcher?.words(before: task) ?? []) + ["/bin/sh", "-euc"]),
+      UnitQuoting.execScript(script), UnitQuoting.execWord("\(service.name.value).\(task.name)"),
+    ]
     lines.add(
-      "ExecStart", UnitQuoting.execLine((launcher?.words(before: task) ?? []) + words),
+      "ExecStart", words.joined(separator: " "),
       task.span.map(Origin.profile) ?? origin)
     if launcher == nil { addSurroundings(&lines) }
     if let path = task.secretEnvironment {

@@ -18,6 +18,11 @@ public enum UnitQuoting {
     word(path, doublesDollar: false)
   }
 
+  /// The script of `sh -c`, in quotes even if it is one word, so that no reader takes what follows for a part of it.
+  public static func execScript(_ text: String) -> String {
+    text.utf8.allSatisfy(isPlain) ? "\"\(text)\"" : execWord(text)
+  }
+
   /// A whole command line: the program and its arguments; empty when there is no program.
   public static func execLine(_ argv: [String]) -> String {
     guard let program = argv.first else { return "" }

@@ -102,6 +102,17 @@ struct RootPaths {
     return (found, name)
   }
 
+  /// Whether a link leads to /dev/null, also by way of others. A tree at rest need not have that device.
+  mutating func isMask(_ link: String, in directory: String) -> Bool {
+    var end: (directory: String, name: String) = target(of: link, in: directory)
+    for _ in 0..<Self.maximumLinks {
+      if end == ("/dev", "null") { return true }
+      guard case .link(let next) = step(end.directory + "/" + end.name) else { break }
+      end = target(of: next, in: end.directory)
+    }
+    return false
+  }
+
   /// What is known of a place that `place` returned.
   mutating func status(of place: String) -> FileStatus? {
     if case .there(let status) = step(place) { status } else { nil }

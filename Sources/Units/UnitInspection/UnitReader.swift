@@ -18,6 +18,8 @@ struct UnitReader {
   private(set) var scripts: Set<SourceID> = []
   /// Further sources of units that there is a source of already.
   private(set) var alternatives: [Alternative] = []
+  /// Drop-ins that get another name when they are installed.
+  private(set) var leftOut: [LeftOut] = []
   /// The names under which files are installed, by their place.
   private let installedAs: [String: String]
   /// The entries of the directory that another reader has taken.
@@ -199,6 +201,9 @@ struct UnitReader {
             UnitFolderEntry(
               path: directory.part + name, content: .file(text), source: source, isTemplate: true,
               isBuilt: true))
+        } else if root == nil, directory.part.hasSuffix(".d/"), UnitSourceNames.isVariantOfDropIn(entry.name)
+        {
+          leftOut.append(LeftOut(directory.shown(entry.name), .unnamed))
         } else if isTop
           ? UnitName(entry.name) != nil : UnitSearch.isPartOfUnit(String(directory.part.dropLast()))
         {
@@ -323,7 +328,9 @@ struct UnitReader {
       if end.name != name { return takeName(name, target, end, in: directory) }
     }
     guard isUnit || isDropIn else { return takeName(name, target, end, in: directory) }
-    if end == ("/dev", "null") { return take(.link(target: "/dev/null"), name, in: directory) }
+    if paths.isMask(target, in: directory.place) {
+      return take(.link(target: "/dev/null"), name, in: directory)
+    }
     switch paths.place(of: path) {
     case .success(let place) where place.kind == .file:
       let file = paths.host(place.path)

@@ -6,6 +6,8 @@ extension Diagnostic {
   /// or that exclude each other, are more likely meant for different hosts.
   public var holdsAcrossDirectories: Bool {
     if isPath { return true }
+    // It takes the place of a warning, which a baseline may list.
+    if code == NetworkOnline.leftToOthers.code { return true }
     guard severity > .note, let entry = UnitLintRules.byCode[code]?.entry else { return false }
     if case .host = entry.check { return false }
     return code != ConflictRules.enabled.code && code != MaskedUnits.rule.code

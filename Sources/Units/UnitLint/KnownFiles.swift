@@ -22,6 +22,15 @@ public struct KnownFiles: Sendable {
   /// The accounts; `nil` when nobody looked.
   public var accounts: KnownAccounts?
 
+  /// Where the host's systemd looks for a bare name (systemd.exec(5), ExecSearchPath=); none if that is not known.
+  public var programDirectories: [String] = [
+    "/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin",
+  ]
+  /// The names in DefaultEnvironment= of the manager.
+  public var managerVariables: Set<String> = []
+  /// Environment files that may be there, and that could not be read.
+  public var unreadFiles: Set<String> = []
+
   /// Knows nothing.
   public init() {}
 
@@ -35,8 +44,11 @@ public struct KnownFiles: Sendable {
   /// tmpfiles.d nor a unit's directories make it. What lives in memory is never certain.
   func isMissing(_ path: String) -> Bool {
     guard case .missing? = paths[path] else { return false }
-    if Self.volatile.contains(where: path.isBelow) { return false }
-    return !created.contains(path)
+    return !mayComeAtBoot(path)
+  }
+
+  public func mayComeAtBoot(_ path: String) -> Bool {
+    Self.volatile.contains(where: path.isBelow) || created.contains(path)
   }
 
   /// Folders whose contents no tree at rest shows.
@@ -167,7 +179,7 @@ extension KnownFiles {
 
   /// The absolute paths that units name where a rule asks what is there, in order, each once; a bare name
   /// of a program stands for its places in the search path.
-  public static func paths(namedBy set: UnitSet) -> [String] {
+  public func paths(namedBy set: UnitSet) -> [String] {
     var found = Set<String>()
     for unit in set.units where !unit.isMasked {
       for (index, setting) in unit.settings.enumerated() {
@@ -175,11 +187,11 @@ extension KnownFiles {
         switch kind {
         case .exec:
           for command in unit.commands(at: index) {
-            found.formUnion(ProgramPlaces.candidates(command.program, of: unit))
+            found.formUnion(candidates(command.program, of: unit))
           }
-        case .file, .path, .paths, .bindPaths: found.formUnion(words(setting.value))
+        case .file, .path, .paths, .bindPaths: found.formUnion(Self.words(setting.value))
         case .other where setting.key == .workingDirectory || setting.key == .loadCredential:
-          found.formUnion(words(setting.value))
+          found.formUnion(Self.words(setting.value))
         default: break
         }
       }
@@ -196,15 +208,9 @@ extension KnownFiles {
       }
     }
   }
-}
-
-/// Where systemd looks for a program.
-enum ProgramPlaces {
-  /// The folders that bare names are looked up in (systemd.exec(5), ExecSearchPath=).
-  static let folders = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"]
 
   /// The places of a command's program, in order of search; none when that cannot be told.
-  static func candidates(_ program: String, of unit: LoadedUnit) -> [String] {
+  func candidates(_ program: String, of unit: LoadedUnit) -> [String] {
     guard !program.isEmpty, !program.utf8.contains(UInt8(ascii: "%")), program.utf8.count < 4096,
       !unit.has(.rootImage)
     else { return [] }
@@ -213,6 +219,6 @@ enum ProgramPlaces {
     let prefix = root == "/" ? "" : root
     if program.utf8.first == UInt8(ascii: "/") { return [prefix + program] }
     guard !program.utf8.contains(UInt8(ascii: "/")), !unit.has(.execSearchPath) else { return [] }
-    return folders.map { prefix + $0 + "/" + program }
+    return programDirectories.map { prefix + $0 + "/" + program }
   }
 }

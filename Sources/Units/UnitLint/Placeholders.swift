@@ -25,7 +25,7 @@ struct Placeholders: Sendable {
     if TemplateText.hasPlace(name) || TemplateText.hasPlace(value) || TemplateText.hasMarker(value) {
       return true
     }
-    if own.contains(where: value.contains) { return true }
+    if own.contains(where: value.contains) || Self.hasBracedWord(name, value) { return true }
     let isBuilt: Bool = built.contains(source.source)
     return (isBuilt || source.isPartial) && TemplateText.hasPlainPlace(value)
       || isBuilt && !tagged.contains(source.source) && Self.hasBareWord(name, value)
@@ -42,6 +42,14 @@ struct Placeholders: Sendable {
       let text: String = String(decoding: source.bytes[offset..<Int(span.end)], as: UTF8.self)
       return !own.contains(where: text.contains)
     }
+    // The `%D` of `%DIR%` is gone with it.
+    let value: ArraySlice<UInt8> = source.bytes[line.valueRange]
+    for range in own.flatMap({ value.ranges(of: $0.utf8) })
+    where range.contains(offset) && Int(span.end) <= range.upperBound
+      && !rule.traits.contains(.restsOnSecretName)
+    {
+      return false
+    }
     // An option is a part of a command whose backslash is lost.
     if line.key.hasPrefix("-"), source.isTemplate, rule.traits.contains(.restsOnName) {
       return source.followsEndedSetting(offset)
@@ -51,6 +59,15 @@ struct Placeholders: Sendable {
       line.key.allSatisfy { $0.isLetter || $0.isNumber } && line.key.contains(where: \.isLowercase)
     if source.isPartial && !mayBeDirective || own.contains(where: line.key.contains) { return false }
     return !areIn(line.key, line.value, of: source) || mayBeDirective && Self.holds(rule, forAny: line.value)
+  }
+
+  /// `{name}` as a word of its own, which only a command or a variable may mean as it is.
+  private static func hasBracedWord(_ name: String, _ value: String) -> Bool {
+    guard value.utf8.contains(UInt8(ascii: "{")),
+      let kind = DirectiveCatalogue.standard.directives(named: name).first?.kind, kind != .exec,
+      kind != .environ
+    else { return false }
+    return value.split { " \t:-+\"".contains($0) }.contains { TemplateText.hasPlace(String($0)) }
   }
 
   /// `$NAME` or a word in capitals, where neither systemd nor a program gives them a meaning.

@@ -15,7 +15,7 @@ extension UnitRule {
     case misses(SettingKey)
     /// The same for an entry of a list, to which a drop-in only adds.
     case missesEntry
-    /// The rule misses a dependency, which may be among those that a template fills in.
+    /// The rule misses a dependency, which may also be among those that a template fills in.
     case missesDependency
 
     /// The mistake makes the rest of its value wrong, which is then no finding of its own.

@@ -12,7 +12,9 @@ struct Verdicts {
     // Suppressions come before consequences, because a mistake that is ignored explains nothing.
     let held: [Diagnostic] = Suppressions.apply(to: found.diagnostics.filter(verdicts.holds), context)
     var report: Report = Report()
-    for finding in verdicts.withoutConsequences(held) { report.add(verdicts.weighed(finding)) }
+    for finding in verdicts.withoutConsequences(held.filter(verdicts.isCertain)) {
+      report.add(verdicts.weighed(finding))
+    }
     return report
   }
 
@@ -25,15 +27,33 @@ struct Verdicts {
 
   private func holds(_ finding: Diagnostic) -> Bool {
     guard let (rule, entry) = UnitLintRules.byCode[finding.code], context.runs(rule) else { return false }
-    guard let span = finding.span, let (source, unit) = files[span.source] else { return true }
-    if context.isOpen, !unit.hasFile, Self.mayBeInUnitFile(entry, unit) { return false }
+    guard let span = finding.span, let source = files[span.source]?.source else { return true }
     return context.placeholders.leave(span, of: entry, in: source)
   }
 
-  private static func mayBeInUnitFile(_ entry: UnitRule, _ unit: LoadedUnit) -> Bool {
-    entry.traits.contains { trait in
-      guard case .misses(let key) = trait else { return trait == .missesEntry }
-      return !unit.settings.contains { $0.key == key }
+  /// It comes after the suppressions, which a run that reads more may need.
+  private func isCertain(_ finding: Diagnostic) -> Bool {
+    guard context.isOpen, let entry = UnitLintRules.byCode[finding.code]?.entry, let span = finding.span
+    else { return true }
+    return !([span] + finding.related.map(\.span)).contains { mayBeUnread(entry, at: $0) }
+  }
+
+  /// Whether what a rule misses may be in the file of a drop-in's unit, or in lines that a build adds.
+  private func mayBeUnread(_ entry: UnitRule, at span: Span) -> Bool {
+    guard let (source, unit) = files[span.source],
+      !unit.hasFile || unit.fragments.contains(where: { $0.source?.isPartial == true })
+    else { return false }
+    return entry.traits.contains { trait in
+      switch trait {
+      case .misses(let key): return !unit.has(key)
+      case .missesEntry: return true
+      case .missesDependency:
+        // The dependencies of systemd's units are known, and another package does not name the project's.
+        let named: [String] = UnitWords.plain(source.assignment(at: span)?.value ?? "")
+        return !unit.hasFile && !context.stock.has(unit.name)
+          && !named.compactMap(context.set.index(of:)).contains { context.set.units[$0].hasFile }
+      default: return false
+      }
     }
   }
 

@@ -66,6 +66,7 @@ class UnitsOfUsers(LintCase):
 class Output(LintCase):
     def test_a_note_that_repeats_is_printed_once_and_programs_get_each(self):
         self.write({f"{n}.service": SERVICE.format("Restart=always\nRestrat=no\n") for n in range(6)})
+        self.write({".imagegen.yaml": "lint: {severity: {LC010: note}}\n"}, fresh=False)
         text = self.imagegen("lint", ".").stdout
         self.assertEqual((text.count("note[LC010]"), text.count("error[SY001]")), (1, 6))
         self.assertIn("5 more like this, at 1.service:5:1, 2.service:5:1, 3.service:5:1 and elsewhere", text)

@@ -51,8 +51,10 @@ private enum RuleListPage {
         "", "## \(family): \(title)", "", "| code | name | severity | finds | fix |", "|---|---|---|---|---|",
       ]
       for rule in members {
+        let severity =
+          rule.severity.rawValue + (UnitLintRules.tastes.contains(rule.code) ? ", on request" : "")
         lines.append(
-          "| \(rule.code) | \(rule.name) | \(rule.severity.rawValue) | \(cell(rule.finds)) | \(fix(of: rule)) |"
+          "| \(rule.code) | \(rule.name) | \(severity) | \(cell(rule.finds)) | \(fix(of: rule)) |"
         )
       }
     }

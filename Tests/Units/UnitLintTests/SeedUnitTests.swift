@@ -36,8 +36,8 @@ import UnitGraphs
         SeedUnits.flaredb.replacing(" chainfire.service\nRequires", with: "\nRequires"),
         "GR020 flaredb.service"
       ),
-      // The network is waited for, and nobody brings it about; and the other way round.
-      (SeedUnits.flaredb.replacing("Wants=network-online.target\n", with: ""), "GR024 flaredb.service"),
+      // The network is waited for, and only the store pulls it in; and the other way round.
+      (SeedUnits.flaredb.replacing("Wants=network-online.target\n", with: ""), "GR057 flaredb.service"),
       // A loop of two minutes under a limit of ninety seconds.
       (
         SeedUnits.flaredb.replacing(

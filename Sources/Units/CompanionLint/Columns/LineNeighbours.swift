@@ -117,7 +117,7 @@ extension Findings {
       let isOwn: Bool = unit.name.prefix.contains(top) || top.contains(unit.name.prefix)
       let waits: Bool = unit.values(.after).flatMap(UnitWords.plain).contains { !$0.hasSuffix(".target") }
       guard !top.isEmpty, !path.contains("%"), !top.contains("."), !Self.runtimeNames.contains(top),
-        !made.contains(top),
+        !made.contains(top), !settings.isInOtherText("d /run/\(top)"),
         isOwn || !waits, set.paths["/run/" + top] == nil, !settings.files.created.contains("/run/" + top),
         !set.paths.keys.contains(where: {
           NameLikeness.isMisspelt(String(top), for: String($0.trimmingPrefix("/run/")))

@@ -72,7 +72,8 @@ extension Findings {
         NetworkRules.unknownKey, "unknown key \(setting.key)= in [\(section)]", at: setting.keySpan,
         help: homes.isEmpty
           ? "remove the line" : "move it to " + homes.prefix(3).map { "[\($0)]" }.joined(separator: " or "),
-        meant: homes.isEmpty ? Suggestion.nearest(to: setting.key, in: known) : nil)
+        meant: homes.isEmpty
+          ? Suggestion.nearest(to: setting.key, in: known) : known.first { $0 == "Original" + setting.key })
     }
     let value: String = setting.value
     if section.hasPrefix("WireGuard"), setting.key.hasSuffix("Key") { return checkKey(setting) }

@@ -37,6 +37,26 @@ extension Findings {
       }
     }
     compareSubnets(of: named.filter { $0.format == .network && !hidden.contains($0.file.source) })
+    // Without any .network file, the project leaves them to another.
+    guard named.contains(where: { $0.format == .network }) else { return }
+    for device in named where device.format == .netdev && !hidden.contains(device.file.source) {
+      checkParent(of: device)
+    }
+  }
+
+  /// A VLAN and its like exist only on the interface whose file names them.
+  private mutating func checkParent(of device: NetworkFile) {
+    let section: NetworkFile.Section = device.merged("NetDev")
+    guard let name = section.last("Name"), let key = section.last("Kind")?.value.uppercased(),
+      ["VLAN", "MACVLAN", "MACVTAP", "IPVLAN", "IPVTAP"].contains(key), !isOpen(name.value, in: name.file),
+      // NW016 reports a name that no .netdev file has, and it may be meant for this one.
+      !set.attached.contains(where: { $0 == name.value || set.netdevs?[$0] == nil }),
+      !settings.isInOtherText("\(key)=\(name.value)")
+    else { return }
+    add(
+      NetworkRules.hiddenFile,
+      "this file never applies: no .network file attaches \(name.value) to an interface",
+      at: name.valueSpan, help: "add \(key)=\(name.value) to [Network] in the file of that interface")
   }
 
   private mutating func compareSubnets(of networks: [NetworkFile]) {

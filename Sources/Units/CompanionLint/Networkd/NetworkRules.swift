@@ -96,8 +96,9 @@ enum NetworkRules {
   static let hiddenFile: Rule = Rule(
     "NW013", "network-file-never-matches", .warning,
     finds:
-      "A .network or .link file whose interfaces all match a file before it, or a second .netdev of one name.",
-    why: "Only the first file that matches applies, in the order of their names. Digits come before letters.",
+      "A .network or .link file whose interfaces all match a file before it, a second .netdev of one name, or a VLAN that nothing attaches.",
+    why:
+      "Only the first file that matches applies, in the order of their names. Digits come before letters. A VLAN is only created on an interface whose file names it.",
     example: "# 99-dhcp.network\n[Match]\nName=e*\n[Network]\nDHCP=yes\n" + lan
       + "[Network]\nAddress=192.0.2.1/24",
     instead: "# 99-dhcp.network\n[Match]\nName=e*\n[Network]\nDHCP=yes\n"

@@ -189,6 +189,7 @@ extension Findings {
       && devices[name]?.contains(where: { isOfKind($0.kind) }) != true
     {
       guard let other = devices[name]?.first else {
+        if settings.isInOtherText("Name=" + name) { continue }
         let others: [String] = devices.filter { $0.value.contains { isOfKind($0.kind) } }.keys.sorted()
         let meant: String? =
           name == setting.value ? Suggestion.nearest(to: name, in: others.prefix(4096)) : nil

@@ -47,7 +47,8 @@ extension Findings {
       let home: UnitSection? = [UnitSection.unit, .service, .install].first { section in
         DirectiveCatalogue.standard.directives(named: setting.key).contains { $0.sections.contains(section) }
       }
-      let meant: String? = home == nil ? Suggestion.nearest(to: setting.key, in: keys.keys.sorted()) : nil
+      let meant: String? =
+        home == nil ? Self.key(meantBy: setting.key, in: section, among: keys.keys.sorted()) : nil
       if let meant { misspelt.insert(meant) }
       add(
         QuadletRules.unknownKey, "unknown key \(setting.key)= in [\(section)]", at: setting.keySpan,
@@ -57,10 +58,19 @@ extension Findings {
     return misspelt
   }
 
+  /// Besides slips, people write the words of Compose: `Name` for `ContainerName`, and `Ports` for `PublishPort`.
+  private static func key(meantBy word: String, in section: String, among keys: [String]) -> String? {
+    let singular: Substring = word.dropLast(word.hasSuffix("s") ? 1 : 0)
+    let longer: [String] = keys.filter { singular.count > 2 && $0.hasSuffix(singular) }
+    return keys.first { $0 == section + word } ?? Suggestion.nearest(to: word, in: keys)
+      ?? longer.min { $0.count < $1.count }
+  }
+
   private mutating func checkReferences(of quadlet: Quadlet) {
     for reference in quadlet.references
     where set.quadlet(reference.name, near: quadlet.file) == nil
       && !isOpen(reference.setting.value, in: reference.setting.file)
+      && !settings.isInOtherText("/" + reference.name)
     {
       add(
         QuadletRules.missingQuadlet, "the Quadlet \(reference.name) does not exist", at: reference.span,

@@ -33,7 +33,9 @@ struct HostTemplates {
     // Comments with these codes are applied to the findings about tags.
     settings.ignored += TagRules.all.map(\.code.description)
     settings.tagged = Set(templates.filter(\.value.hasTags).keys)
-    let plain: [Diagnostic] = lint(host, settings).diagnostics
+    let plain: [Diagnostic] = lint(host, settings).diagnostics.filter { finding in
+      finding.span.flatMap { templates[$0.source] }?.maySupply(finding) != true
+    }
     let rendered: [Place: Found] = findingsOfRenderings { lint($0, settings) }
     var report: Report = Report()
     for finding in plain where !isUsedComment(finding, rendered) { report.add(finding) }

@@ -126,6 +126,8 @@ public struct Template {
         }
         if isEnough { needed = fewer }
       }
+      // What a whole file lacks may come from a list, whose items are in a file that was not read.
+      if offset < 0, needed.contains(where: { $0.isLoop && path.answers[$0] == false }) { return nil }
       // Two questions about one variable may not have these answers together.
       var names: Set<Substring> = Set(own.flatMap(\.names))
       for question in needed {

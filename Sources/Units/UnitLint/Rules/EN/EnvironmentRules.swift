@@ -36,7 +36,8 @@ enum EnvironmentRules {
         let path = item.unit.settings[index].value
         guard path.utf8.first == UInt8(ascii: "/"),
           !path.utf8.contains(where: { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "%") }),
-          item.context.settings.files.environmentFiles[path] == nil
+          item.context.settings.files.environmentFiles[path] == nil,
+          !item.context.settings.files.unreadFiles.contains(path)
         else { continue }
         report.add(
           item.finding(
@@ -99,6 +100,8 @@ enum EnvironmentRules {
       // `$OPTIONS` is the way to optional arguments, and an administrator completes a package's file.
       let isOptional: Bool =
         !reference.isBraced || item.unit.has(.environmentFile) && item.context.settings.files.isOfPackage
+        // A user's manager passes on the variables of the session.
+        || item.runner == .user
       return item.finding(
         isOptional && meant == nil ? optional : undefined,
         "\(name) is not defined; it becomes \(reference.isBraced ? "an empty argument" : "no argument")",
@@ -124,6 +127,7 @@ struct UnitEnvironment {
   var rest = Rest.none
 
   init(_ unit: LoadedUnit, _ files: KnownFiles) {
+    names = files.managerVariables
     for value in unit.values(.environment) {
       for word in UnitWords.split(value, .command).words {
         names.insert(String(word.text.prefix { $0 != "=" }))

@@ -52,7 +52,7 @@ enum RootDirectories {
     })
 
   static let bareRule = UnitRule(
-    bare,
+    bare, traits: [.misses(.mountAPIVFS)],
     nearMisses: [
       "[Service]\nRootDirectory=/srv/jail\nBindReadOnlyPaths=/dev/log\nExecStart=/a",
       "[Service]\nRootDirectory=/\nExecStart=/a",

@@ -106,7 +106,7 @@ enum ServiceTypes {
     })
 
   static let noPIDFileRule = UnitRule(
-    noPIDFile,
+    noPIDFile, traits: [.misses(.pidFile)],
     nearMisses: [
       "[Service]\nType=forking\nPIDFile=/run/a.pid\nExecStart=/a",
       "[Service]\nType=forking\nGuessMainPID=no\nExecStart=/a",

@@ -36,6 +36,7 @@ enum ShellSyntax {
       "[Service]\nExecStart=/bin/serverd --home '~/x' ~ a~b $$(x",
       "[Service]\nExecStart=/usr/bin/ssh host dmesg | logger",
     ],
+    fires: ["[Service]\nExecStart=/bin/tar -cf /srv/etc-$(hostname).tar /etc"],
     .command { item, report in
       // `_ssh` is in a masked tag of a template, such as {{ ssh_path }}.
       guard !item.command.runsInShell, !passesToShell.contains(item.program), !item.program.contains("_ssh"),
@@ -48,7 +49,7 @@ enum ShellSyntax {
       report.add(
         item.at(
           word, rule,
-          word.text.hasPrefix("$(")
+          substitutes(word.text)
             ? "systemd does not run the command in $(…): no shell runs this line"
             : "'\(item.written(word))' is passed to the program as is: no shell runs this line",
           help: onlyForgives
@@ -113,8 +114,12 @@ enum ShellSyntax {
     "test", "find", "stat", "du", "install", "shred", "truncate", "setfacl", "restorecon",
   ]
 
+  /// `$$(` says that the characters are meant.
+  private static func substitutes(_ word: String) -> Bool { word.contains("$(") && !word.contains("$$(") }
+
   private static func isSyntax(_ word: String) -> Bool {
     guard let first = word.utf8.first else { return false }
+    if substitutes(word) { return true }
     switch first {
     case UInt8(ascii: "|"), UInt8(ascii: "&"), UInt8(ascii: ">"), UInt8(ascii: "<"): return isOperator(word)
     case UInt8(ascii: "1"), UInt8(ascii: "2"):
@@ -122,7 +127,7 @@ enum ShellSyntax {
     case UInt8(ascii: "~"): return word.hasPrefix("~/")
     case UInt8(ascii: "`"): return true
     default:
-      return word.hasPrefix("$(") || word.contains("=$(") || word.contains("=`")
+      return word.contains("=`")
     }
   }
 

@@ -7,7 +7,7 @@ enum IdleOrders {
   static let rules = [passiveRule, simpleRule]
 
   static let passive = Rule(
-    "GR050", "network-pre-not-pulled-in", .note,
+    "GR050", "network-pre-not-pulled-in", .warning,
     finds: "Before=network-pre.target in a unit that does not pull the target in.",
     why: """
       The network only waits for network-pre.target if a unit pulls it in. Otherwise the interfaces may be up \
@@ -18,8 +18,9 @@ enum IdleOrders {
     ignoreWhen: "Another unit always pulls the target in.")
 
   static let simple = Rule(
-    "GR051", "setup-is-not-waited-for", .note,
-    finds: "A set-up job with Before= that is not Type=oneshot.",
+    "GR051", "setup-is-not-waited-for", .warning,
+    finds:
+      "A set-up job with Before= that is not Type=oneshot. RemainAfterExit=yes or its name shows it to be one.",
     why:
       "systemd counts the job as started once it is forked, so the later unit does not wait until it is done.",
     example: "# app-setup.service\n[Unit]\nBefore=app.service\n" + job("Type=simple"),
@@ -31,7 +32,7 @@ enum IdleOrders {
   }
 
   static let passiveRule = UnitRule(
-    passive,
+    passive, traits: [.missesDependency],
     nearMisses: ["[Unit]\nBefore=network.target\n" + job("Type=oneshot")],
     .settings(of: [.before]) { item, report in
       let target = "network-pre.target"
@@ -61,11 +62,12 @@ enum IdleOrders {
       "# app-setup.service\n[Unit]\nBefore=multi-user.target\n" + job("Type=simple"),
       "# app-setup.service\n[Unit]\nBefore=app.service\n" + job("Restart=always"),
     ],
+    fires: ["[Unit]\nBefore=app.service\n" + job("RemainAfterExit=yes")],
     .units(having: [.before]) { item, report in
       let unit = item.unit
       guard unit.name.type == .service, item.isKnown,
         ["simple", "exec"].contains(unit.value(.type) ?? "simple"),
-        !item.restarts, !unit.has(.busName), !unit.has(.execStartPre), !unit.has(.execReload), isSetup(unit),
+        !item.restarts, !unit.has(.busName), unit.has(.execStart), !unit.has(.execStartPost), isSetup(unit),
         let (setting, later) = item.words(.before).first(where: { waits($0.word) })
       else { return }
       report.add(
@@ -74,11 +76,14 @@ enum IdleOrders {
     })
 
   private static func waits(_ name: String) -> Bool {
-    name.hasSuffix(".service") || ["basic.target", "sysinit.target"].contains(name)
+    name.hasSuffix(".service") || name.hasSuffix(".mount") || name.hasSuffix("-pre.target")
+      || ["basic.target", "sysinit.target", "local-fs.target", "network-online.target"].contains(name)
   }
 
-  /// Only its name tells a job that ends from a daemon.
+  /// Without RemainAfterExit=, only its name tells a job that ends from a daemon.
   private static func isSetup(_ unit: LoadedUnit) -> Bool {
+    if unit.flag(.remainAfterExit, false) { return true }
+    if unit.has(.execStartPre) || unit.has(.execReload) { return false }
     let name = unit.name.prefix.lowercased()
     return ["first-boot", "firstboot", "firstrun", "hwinit", "prepare", "setup"].contains(
       where: name.contains)

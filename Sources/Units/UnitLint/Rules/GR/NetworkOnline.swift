@@ -2,7 +2,7 @@ import Diagnostics
 import SystemdUnits
 import UnitGraphs
 
-/// GR024 and GR025
+/// GR024, GR025, GR057
 enum NetworkOnline {
   static let rules = [notPulledInRule, notOrderedRule]
 
@@ -15,6 +15,15 @@ enum NetworkOnline {
     instead:
       "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/true")
 
+  static let leftToOthers = Rule(
+    "GR057", "network-online-left-to-others", .note, splitFrom: "GR024",
+    finds: "After=network-online.target in a unit that relies on another one to pull the target in.",
+    why: "If the other unit is disabled or changed, this one no longer waits for the network.",
+    example: enabled + notPulledIn.example, instead: enabled + notPulledIn.instead)
+
+  private static let enabled: String =
+    "# b.service\n\(notPulledIn.instead)\n[Install]\nWantedBy=multi-user.target\n# a.service\n"
+
   static let notOrdered = Rule(
     "GR025", "network-online-not-ordered", .warning,
     finds: "A unit that pulls in network-online.target but is not ordered after it.",
@@ -24,7 +33,7 @@ enum NetworkOnline {
       "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/true")
 
   static let notPulledInRule = UnitRule(
-    notPulledIn, traits: [.missesDependency],
+    notPulledIn, splits: [leftToOthers], traits: [.missesDependency],
     nearMisses: ["[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true"],
     .unit { item, report in
       guard !item.context.isUser,
@@ -32,9 +41,12 @@ enum NetworkOnline {
         let own = item.node, let online = item.context.graph.node(named: target),
         !item.context.index.pullsIn(own, online), !item.onlyTriggers, !item.lists(target, in: .wantedBy)
       else { return }
+      let isLeft: Bool =
+        !item.unit.isGenerated && (item.context.bootPullsIn(online) || item.mayPullIn(target))
       report.add(
         item.finding(
-          notPulledIn, "this unit is ordered after \(target) but does not pull it in", at: after,
+          isLeft ? leftToOthers : notPulledIn, "this unit is ordered after \(target) but does not pull it in",
+          at: after,
           help: "add Wants=\(target)",
           fix: item.insertion("Wants=\(target)", after: after)))
     })
@@ -69,7 +81,38 @@ enum NetworkOnline {
   private static let target = "network-online.target"
 }
 
+extension LintContext {
+  /// Whether an enabled unit of the set pulls another in.
+  fileprivate func bootPullsIn(_ node: Int) -> Bool {
+    index.incoming[node].contains { edge in
+      edge.kind.pullsIn && index.isStartedAtBoot(Int(edge.from)) && graph.nodes[Int(edge.from)].unit != nil
+    }
+  }
+}
+
 extension UnitCase {
+  /// Whether the unit pulls another in by way of others, or requires a service that was not read. It follows names,
+  /// because the graph lacks what a template asks of instances.
+  fileprivate func mayPullIn(_ wanted: String) -> Bool {
+    var open: [LoadedUnit] = [unit]
+    var seen: Set<Int> = []
+    while let next = open.popLast(), seen.count < LintChecks.maximum {
+      let instance: UnitName = next.name.instantiated("any") ?? next.name
+      for key in [SettingKey.wants, .requires, .bindsTo, .upholds] {
+        for word in next.indices(of: key).flatMap(next.names(at:)) {
+          if word == wanted { return true }
+          guard let name = UnitName(Specifiers.expandNames(word, for: instance) ?? word) else { continue }
+          if let index = context.set.index(providing: name) {
+            if seen.insert(index).inserted { open.append(context.set.units[index]) }
+          } else if key != .wants, name.type == .service, context.isOpen, !context.stock.has(name) {
+            return true
+          }
+        }
+      }
+    }
+    return false
+  }
+
   /// Whether a dependency of the unit names another.
   fileprivate func names(_ setting: Int, _ other: String) -> Bool {
     unit.names(at: setting).contains(other)

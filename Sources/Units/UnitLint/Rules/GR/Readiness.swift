@@ -34,7 +34,7 @@ enum Readiness {
     ignoreWhen: "No unit in the chain can work without it.")
 
   static let unbounded = Rule(
-    "GR040", "boot-waits-without-end", .warning,
+    "GR040", "boot-waits-without-end", .note,
     finds: "A unit with Before=multi-user.target, or a similar target, whose start has no timeout.",
     why: "The boot, and everything that waits for it, can hang forever. A oneshot has no timeout by default.",
     example: "[Unit]\nBefore=multi-user.target\n[Service]\nType=oneshot\nExecStart=/bin/fetch\n[Install]\n"
@@ -54,7 +54,7 @@ enum Readiness {
 
   static let rules = [
     UnitRule(
-      simple,
+      simple, traits: [.misses(.type)],
       nearMisses: [
         dependant + "# db.service\n[Service]\nExecStart=/bin/worker",
         dependant

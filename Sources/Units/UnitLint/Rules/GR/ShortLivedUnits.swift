@@ -28,7 +28,7 @@ enum ShortLivedUnits {
 
   static let rules = [
     UnitRule(
-      bound,
+      bound, traits: [.misses(.remainAfterExit)],
       nearMisses: [
         "# a.service\n[Unit]\nBindsTo=b.service\nAfter=b.service\n[Service]\nExecStart=/bin/true\n"
           + "# b.service\n[Service]\nType=notify\nExecStart=/bin/true",
@@ -52,7 +52,7 @@ enum ShortLivedUnits {
         }
       }),
     UnitRule(
-      shared,
+      shared, traits: [.misses(.remainAfterExit)],
       nearMisses: [
         "# a.service\n[Unit]\nRequires=setup.service\nAfter=setup.service\n[Service]\nExecStart=/bin/true\n"
           + "# setup.service\n[Service]\nType=oneshot\nExecStart=/bin/true",

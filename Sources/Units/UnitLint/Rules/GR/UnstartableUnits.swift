@@ -62,7 +62,7 @@ enum UnstartableUnits {
             help: "add Wants=\(item.unit.name) to another unit, or remove RefuseManualStart="))
       }),
     UnitRule(
-      namespace,
+      namespace, traits: [.missesEntry],
       nearMisses: [
         "# a.service\n[Unit]\nJoinsNamespaceOf=b.service\n[Service]\nExecStart=/bin/true\nPrivateNetwork=yes\n"
           + other

@@ -117,7 +117,7 @@ enum ExitRules {
         }
       }),
     UnitRule(
-      runtime,
+      runtime, traits: [.misses(.restart)],
       nearMisses: [
         "[Service]\nExecStart=/bin/serverd\nRuntimeMaxSec=1d\nRestart=on-failure\n[Install]\nWantedBy=multi-user.target",
         "[Service]\nExecStart=/bin/serverd\nRuntimeMaxSec=infinity\n[Install]\nWantedBy=multi-user.target",

@@ -58,7 +58,7 @@ enum StartLimits {
 
   static let rules = [
     UnitRule(
-      reached,
+      reached, traits: [.misses(.restartSec)],
       nearMisses: [
         "[Service]\nExecStart=/bin/serverd\nRestart=on-failure",
         "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/serverd\nRestart=always\nRestartSec=2s",
@@ -92,7 +92,7 @@ enum StartLimits {
         )
       }),
     UnitRule(
-      endlessStep,
+      endlessStep, traits: [.misses(.startLimitBurst)],
       nearMisses: [
         "[Service]\nType=oneshot\nExecStart=/bin/join\nRestart=on-failure",
         "[Service]\nType=oneshot\nExecStart=/bin/join",

@@ -52,10 +52,11 @@ enum StopRules {
 
   static let rules = [
     UnitRule(
-      killMode, splits: [children],
+      killMode, splits: [children], traits: [.misses(.execStop)],
       nearMisses: [
         "[Service]\nExecStart=/bin/serverd\nKillMode=mixed",
         "[Service]\nExecStart=/bin/serverd\nKillMode=control-group",
+        "[Service]\nExecStart=/bin/serverd\nKillMode=none\nExecStopPost=/bin/serverd --stop",
       ],
       .settings(of: [.killMode]) { item, report in
         guard ["none", "process"].contains(item.setting.value),
@@ -64,7 +65,9 @@ enum StopRules {
         else { return }
         let isNone = item.setting.value == "none"
         // A stop command may end the processes itself, and a oneshot's are over by then.
-        let staysAlive: Bool = isNone && !item.unit.has(.execStop) && item.unit.value(.type) != "oneshot"
+        let staysAlive: Bool =
+          isNone && !item.unit.has(.execStop) && !item.unit.has(.execStopPost)
+          && item.unit.value(.type) != "oneshot"
         report.add(
           item.atValue(
             staysAlive ? killMode : children,

@@ -113,7 +113,7 @@ enum Capabilities {
     })
 
   static let notGivenRule = UnitRule(
-    notGiven,
+    notGiven, traits: [.misses(.ambientCapabilities)],
     nearMisses: [
       "[Service]\nCapabilityBoundingSet=CAP_CHOWN\nExecStart=/a",
       "[Service]\nUser=a\nCapabilityBoundingSet=\nExecStart=/a",

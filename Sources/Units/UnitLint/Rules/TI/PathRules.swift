@@ -19,7 +19,7 @@ enum PathRules {
     ignoreWhen: "The program deletes the files itself.")
 
   static let unitRule = UnitRule(
-    rule,
+    rule, traits: [.missesEntry],
     nearMisses: [
       "# a.path\n[Path]\nDirectoryNotEmpty=/var/spool/in\n[Install]\nWantedBy=paths.target\n"
         + "# a.service\n[Service]\nType=oneshot\nExecStart=/bin/take --all /var/spool/in",

@@ -114,7 +114,7 @@ enum TimerRules {
           + "ExecStart=/bin/b",
       ], .unit(checkEnabled)),
     UnitRule(
-      accuracy,
+      accuracy, traits: [.misses(.accuracySec)],
       nearMisses: [
         unit("OnBootSec=10s\nOnUnitActiveSec=5min") + job, unit("OnCalendar=*:0/5") + job,
         unit("OnCalendar=*:*:0/10\nAccuracySec=1s") + job,
