@@ -253,6 +253,13 @@ class Builds(LintCase):
             found = {(one["code"], one["severity"]) for one in json.loads(done.stdout)["diagnostics"]}
             self.assertEqual((done.returncode, {("TF010", severity), ("SY013", severity)} - found), (status, set()), found)
 
+    def test_a_task_whose_script_is_one_word_is_quiet(self):
+        tasks = "\ntasks:\n  report: {schedule: daily, script: report.py}\n"
+        self.fleet("d /a\\n")
+        self.write({self.SERVICE: (self.top / self.SERVICE).read_text().replace("\ntasks:\n", tasks)},
+                   fresh=False)
+        self.assertEqual(self.codes("--node", "homer"), [])
+
     def test_what_is_generated_is_read_and_quiet(self):
         self.fleet("d /a - www-data\\n")
         done = self.imagegen("build", "homer")
