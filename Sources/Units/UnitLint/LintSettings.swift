@@ -59,7 +59,7 @@ public struct LintSettings: Sendable {
 
   /// Whether a rule is switched on.
   public func isReported(_ code: Code) -> Bool {
-    let former: Code? = UnitLintRules.byCode[code]?.rule.splitFrom
+    let former: Code? = UnitLintRules.formerCodes[code]
     let isNamed: (String) -> Bool = { Code.isNamed(code, former, by: $0) }
     return (selected.isEmpty || selected.contains(where: isNamed)) && !ignored.contains(where: isNamed)
   }

@@ -15,6 +15,9 @@ public enum UnitLintRules {
       + rules.flatMap { entry in entry.splits.map { ($0.code, ($0, entry)) } }
   ) { first, _ in first }
 
+  /// For a rule that was split from another, the code of that one. A look into `byCode` would copy two manuals.
+  static let formerCodes: [Code: Code] = byCode.compactMapValues { $0.rule.splitFrom }
+
   static let rules: [UnitRule] =
     syntax + graph + install + commands + lifeCycle + variables + security + templates + dropIns
     + triggers + mounts
