@@ -25,6 +25,7 @@ public struct ContainerLauncher: Sendable {
   public var text: String {
     let values: [(String, String)] = [
       ("name", service.unitName.value), ("image", (container.image?.id ?? .zero).description),
+      ("program", container.image?.program ?? ""),
       ("is_root", isRoot ? "yes" : "no"), ("has_secrets", service.allSecretVariables.isEmpty ? "no" : "yes"),
       ("stop_seconds", "\(min(max(1, service.start.stopTimeout.value.milliseconds / 1000), 86_400))"),
     ]

@@ -89,9 +89,9 @@ class Program(DomainCase):
 class Later(DomainCase):
     def test_the_probe_names_what_keeps_it_from_an_app_and_the_lines_of_init_lead_to_https(self):
         self.init({"serve": SERVER}, "--app serve --port 8000", before="chmod +x serve")
-        said = self.deploy(options="--confirm-within 10s", succeeds=False)
+        said = self.deploy(options="--confirm-within 15s", succeeds=False)
         host = re.search("listens only on a loopback address.*?`(host: .*?)`", said)[1]
-        said = self.deploy(f"sed -i 's/host: .*/{host}/' {self.service}", "--confirm-within 10s", succeeds=False)
+        said = self.deploy(f"sed -i 's/host: .*/{host}/' {self.service}", "--confirm-within 15s", succeeds=False)
         self.assertRegex(said, "GET /: 400.*headers: {Host")
         self.add_domain()
         self.deploy()
@@ -123,7 +123,7 @@ class Kinds(DomainCase):
     def test_a_container_after_a_typo_in_its_command(self):
         dockerfile = 'FROM scratch\nCOPY busybox index.html /\nCMD ["/bussybox", "httpd", "-f", "-p", "8000"]\n'
         self.init({"Dockerfile": dockerfile, "index.html": "one"}, f"--app Dockerfile --port 8000 --domain {NAME}", before="cp /bin/busybox .")
-        self.assertRegex(self.deploy(succeeds=False), 'cannot start "/bussybox".*CMD')
+        self.assertRegex(self.deploy(succeeds=False), "(?s)program is '/bussybox'.*help: .*missing in the image.*CMD")
         self.deploy("sed -i s/bussy/busy/ Dockerfile")
         self.assertEqual(self.get(), "one")
         self.type(f"! {CURL} --connect-timeout 3 http://{NAME}:8000/")

@@ -88,15 +88,16 @@ class EarlierProfiles(ProjectCase):
         self.assert_warns_until_the_fleet_names_the_version("PR102")
 
     def test_a_path_that_is_filled_into_a_text_in_place_of_a_password(self):
-        wrong = ["requirepass @X@", "define('DB_PASSWORD', '@X@');", "url = postgres://app:@X@@db/app"]
-        right = ["password_file = @X@", "password = <@X@", "TOKEN=$(cat @X@)", "# the secret @X@"]
+        wrong = ["requirepass $X", "define('DB_PASSWORD', '$X');", "url = postgres://app:$X@db/app"]
+        right = ["password_file = $X", "password = <$X", "TOKEN=$(cat $X)", "# the secret $X"]
         text = "\\n".join(wrong + right)
-        self.edit("services/app.yaml", "config: {toml", f'other: {{text: "{text}", fill: {{"@X@": {{secret: token}}}}}}\n  config: {{toml')
+        self.edit("services/app.yaml", "config: {toml", f'other: {{text: "{text}", fill: {{"$X": {{secret: token}}}}}}\n  config: {{toml')
         self.edit("fleet.yaml", "name: shop", "name: shop, imagegen: 0.3.0")
         self.assertEqual(self.type("imagegen check").count("warning[PR102]"), len(wrong))
         self.edit("fleet.yaml", "imagegen: 0.3.0", "imagegen: 0.4.0")
         self.assertIn("write {secret-value: token}", self.type("imagegen check", 1))
-        self.edit("services/app.yaml", '"@X@": {secret:', '"@X@": {secret-value:')
+        self.edit("services/app.yaml", '"$X": {secret:', '"$X": {secret-value:')
+        self.add("user: app")
         self.assertNotIn("PR102", self.type("imagegen check"))
 
     def test_a_file_in_a_directory_that_the_service_writes_to(self):

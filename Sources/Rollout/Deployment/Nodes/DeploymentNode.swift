@@ -185,8 +185,7 @@ public struct DeploymentNode: Sendable {
     guard let service = profile.services.first(where: { $0.startedUnits.contains(unit) }) else { return nil }
     return switch service.kind {
     case .generated: ServiceSandbox(service)
-    case .container(let container):
-      ServiceSandbox(service.name.value, directives: [], program: container.image?.program)
+    case .container: ServiceSandbox(service.name.value, directives: [], isContainer: true)
     case .existing, .files: nil
     }
   }

@@ -7,11 +7,11 @@ internal import SystemdUnits
 struct ServiceSandbox {
   let service: Name
   let directives: [UnitFile.Directive]
-  /// What it starts in its image, if a container takes the place of directives.
-  let program: String?
+  /// Whether a container takes the place of directives.
+  let isContainer: Bool
 
-  init(_ service: Name, directives: [UnitFile.Directive], program: String? = nil) {
-    (self.service, self.directives, self.program) = (service, directives, program)
+  init(_ service: Name, directives: [UnitFile.Directive], isContainer: Bool = false) {
+    (self.service, self.directives, self.isContainer) = (service, directives, isContainer)
   }
 
   init(_ service: Service) {
@@ -85,12 +85,10 @@ struct SandboxSuspect {
 
   /// `nil` if no line points to a directive that is in force, or to a container's program.
   init?(_ sandbox: ServiceSandbox, journal: [String]) {
-    // catatonit does not say what it has tried to start.
-    if let program = sandbox.program, let found = journal.last(where: { $0.contains("failed to exec pid1") })
-    {
+    // These are catatonit's words.
+    if sandbox.isContainer, let found = journal.last(where: { $0.contains("failed to exec pid1") }) {
       line = found
-      cause =
-        "the image cannot start \(program.debugDescription), as that file or its interpreter is missing or not executable"
+      cause = "the container's program, or its interpreter, is missing in the image or is not executable"
       remedy = "correct the image's CMD or ENTRYPOINT, or what replaces them in service \(sandbox.service)"
       return
     }

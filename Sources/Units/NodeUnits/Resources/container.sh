@@ -7,7 +7,7 @@
 #                             for root's rights, --console for a terminal if there is one, and --env=… for a variable.
 #   podman ARGUMENT…          Podman, with the store that has this container
 # Secrets arrive as variables of any name, so those of this script begin with an underscore.
-: "${_name:?}" "${_image:?}" "${_is_root:?}" "${_has_secrets:?}" "${_stop_seconds:?}"
+: "${_name:?}" "${_image:?}" "${_program?}" "${_is_root:?}" "${_has_secrets:?}" "${_stop_seconds:?}"
 declare -a _options _start _rights _root_rights _files _directories _data
 set -o pipefail
 _copies=/run/imagegen-containers/$_name
@@ -196,7 +196,11 @@ case $1 in
       "$_image" "${@:2}"
     ;;
   stop) exec "${_podman[@]}" stop --ignore "--time=$_stop_seconds" "$_name" >/dev/null ;;
-  clean) "${_podman[@]}" rm --force --ignore --time=0 "$_name" >/dev/null && rm -rf "$_copies" ;;
+  clean)
+    # catatonit does not name a program that it cannot start.
+    [[ ${SERVICE_RESULT-} != exit-code ]] || echo "the container's program is ${_program@Q}" >&2
+    "${_podman[@]}" rm --force --ignore --time=0 "$_name" >/dev/null && rm -rf "$_copies"
+    ;;
   probe) exec "${_podman[@]}" exec "$_name" "${@:2}" ;;
   podman) exec "${_podman[@]}" "${@:2}" ;;
   task) task "${@:2}" ;;
