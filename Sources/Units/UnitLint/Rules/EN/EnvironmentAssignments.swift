@@ -32,13 +32,14 @@ enum EnvironmentAssignments {
         }
           ?? false
       }
-      let isOne = first == 1 && assignments == 1 && !words.contains(where: \.isQuoted)
+      let isOne = first == 1 && assignments == 1 && !words.contains { $0.isQuoted || $0.text.hasPrefix("#") }
       let quoted = "\"" + item.setting.value.replacing("\"", with: "\\\"") + "\""
       report.add(
         item.atValue(
           unquoted, "systemd ignores '\(words[first].text)': it is not an assignment", words[first].range,
           help: first == 0 && words[0].text.hasPrefix("/")
-            ? "use EnvironmentFile= for a file" : "quote the whole assignment",
+            ? "use EnvironmentFile= for a file"
+            : words[first].text == "export" ? "remove this word" : "quote the whole assignment",
           fix: isOne ? item.replacing(0..<item.setting.value.utf8.count, by: quoted, .unsafe) : nil))
     })
 

@@ -41,7 +41,8 @@ enum CommandQuoting {
         case .brokenEscape(let at):
           report.add(
             item.atValue(
-              rule, "invalid escape sequence; systemd ignores the setting", at..<at + 1, help: "write \\\\"))
+              rule, "invalid escape sequence; systemd ignores the setting", at..<at + 1,
+              help: "write \\\\ for a backslash; to continue the line, remove what follows it"))
         case .unknownEscape(let at):
           // A semicolon that separates no commands (systemd.service(5)).
           let bytes = item.setting.value.utf8.dropFirst(at + 1).prefix(2)

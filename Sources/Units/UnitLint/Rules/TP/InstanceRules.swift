@@ -70,7 +70,7 @@ enum InstanceRules {
       dashes,
       nearMisses: [
         template("%I") + user("web1"), template("%i") + user("web-1"), template("%I") + user("-"),
-        template("%I") + user("-etc-a.conf"),
+        template("%I") + user("-etc-a.conf"), template("/%I/keys") + user("usr-share-oem"),
       ],
       .unit { item, report in
         guard item.unit.name.isTemplate, let (index, offset) = item.specifier("I") else { return }
@@ -80,6 +80,13 @@ enum InstanceRules {
           return
         }
         let setting = SettingCase(owner: item, index: index, setting: item.unit.settings[index])
+        // A path that begins with the instance is what the instance is named after.
+        let before: Substring.UTF8View = setting.setting.value.utf8.prefix(offset)
+        if before.last == UInt8(ascii: "/"),
+          before.dropLast().last.map({ " =|!-\"'".utf8.contains($0) }) ?? true
+        {
+          return
+        }
         report.add(
           setting.atValue(
             dashes, "%I of \(instance) is \(instance.replacing("-", with: "/"))", offset..<(offset + 2),
