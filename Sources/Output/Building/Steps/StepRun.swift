@@ -6,13 +6,15 @@ internal import Host
 internal import Profiles
 internal import SecretStore
 
-/// Brings the kept output of one step up to date. It keeps nothing that was made while the inputs changed.
+/// Brings the kept output of one step up to date. It reuses nothing that was made while the inputs changed.
 struct StepRun {
   let placed: PlacedStep
   let profiles: ProfileSet
   /// Those of all steps.
   let outputs: [String]
   let settings: BuildSettings
+  /// Whether a change of the inputs is only a warning: before 0.4.0, a step could write a tracked file.
+  let isLenient: Bool
 
   private static let attempts: Int = 3
 
@@ -64,14 +66,18 @@ struct StepRun {
 
   private func make(watching scope: BuildStep.Scope) throws(CommandFailure) -> Report {
     var (report, written): (Report, [String]) = (Report(), [])
-    guard var before = state(of: scope, since: nil, &report) else { return report }
+    guard var before = state(of: scope, &report) else { return report }
     guard !before.tracksOutput else { return Report(trackedOutput) }
+    guard isLenient || before.inputs == placed.step.inputs else { return Report(change(of: [])) }
     for attempt in 1...Self.attempts {
       if attempt > 1 {
         settings.tell("\(Self.names(written)) changed and changed back while the step ran, so it runs again")
       }
       report.merge(try make())
-      guard !report.hasErrors, let after = state(of: scope, since: before, &report) else { return report }
+      guard !report.hasErrors, let after = state(of: scope, &report) else { return report }
+      guard after.inputs == placed.step.inputs, after.changed(since: before).isEmpty else {
+        return try unsteady(after.changed(since: before), report)
+      }
       // A file that is written in two runs in a row is written by the step itself, as npm does with its lock file.
       if Set(after.written(since: before)).isSubset(of: written), !after.hasMovedHead(since: before) {
         try keep(extras: after.extras(since: before))
@@ -79,26 +85,27 @@ struct StepRun {
       }
       (written, before) = (after.written(since: before), after)
     }
-    report.add(change(of: written))
+    return try unsteady(written, report)
+  }
+
+  private func unsteady(_ paths: [String], _ report: Report) throws(CommandFailure) -> Report {
+    if isLenient { try keep(extras: nil) }
+    var report: Report = report
+    report.add(change(of: paths))
     return report
   }
 
-  /// `nil` if the checkout is no longer the one that the build began with.
-  private func state(of scope: BuildStep.Scope, since former: CheckoutState?, _ report: inout Report)
-    -> CheckoutState?
-  {
+  private func state(of scope: BuildStep.Scope, _ report: inout Report) -> CheckoutState? {
     do throws(Diagnostic) {
-      let state: CheckoutState = try CheckoutState(for: placed.step, scope, of: profiles, outputs: outputs)
-      let changed: [String] = former.map(state.changed) ?? []
-      guard changed.isEmpty, state.inputs == placed.step.inputs else { throw change(of: changed) }
-      return state
+      return try CheckoutState(for: placed.step, scope, of: profiles, outputs: outputs)
     } catch {
       report.add(error)
       return nil
     }
   }
 
-  private func keep(extras: [String]) throws(CommandFailure) {
+  /// - Parameter extras: `nil` to keep the output for this build alone.
+  private func keep(extras: [String]?) throws(CommandFailure) {
     do throws(HostError) {
       let record: StepRecord = StepRecord(of: placed)
       try record.remove()
@@ -106,7 +113,7 @@ struct StepRun {
         try HostFile.rename(placed.directory + "/" + former.name, to: placed.scratch + "/" + former.name)
       }
       try HostFile.rename(placed.candidate, to: placed.place)
-      try record.write(extras: extras)
+      if let extras { try record.write(extras: extras) }
       try HostFile.removeTree(placed.scratch)
     } catch {
       throw .environment(error)
@@ -120,11 +127,11 @@ struct StepRun {
   private func change(of paths: [String]) -> Diagnostic {
     Diagnostic(
       ShippingRules.failedBuild,
-      "\(Self.names(paths)) changed during the build, so \(placed.step.subject) would not match the release",
+      "\(Self.names(paths)) changed during the build, so \(placed.step.subject) may not match the release",
       at: placed.step.output.span,
       help:
-        "run the command again; if a build step itself writes a tracked file, commit the result or take the file out of git"
-    )
+        "run the command again; if a build step itself writes a tracked file, commit the result or take the file out of git",
+      severity: isLenient ? .warning : .error)
   }
 
   private var trackedOutput: Diagnostic {
