@@ -52,7 +52,7 @@ struct KeptMeaning {
 
   private func isMended(_ old: Line, as new: Line) -> Bool {
     guard !old.setting.decidesStart, old.block == new.block, !new.setting.value.isEmpty,
-      !TemplateLines.hasStatement(old.setting.value)
+      !TemplateLines.hasStatement(old.setting.value), !DeprecatedDirectives.isOutdated(new.setting)
     else { return false }
     guard let row = old.setting.directive else { return old.setting.value == new.setting.value }
     guard hasError(in: old.setting.span) else { return false }

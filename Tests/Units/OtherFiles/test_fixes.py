@@ -25,6 +25,7 @@ class Fixes(LintCase):
             "ExecStop=/bin/date +%F-%H", "Environment=A=1 # B=2", "Environment=O=-a -b", "Environment=U=a%20%C3",
             "RuntimeDirectory=a # b", "After=b.service", "Nice=1\nnice=5", "TimeoutSec=9\nTimeoutStopSec=5 # short",
             "[Unit]\nWants=network-online.target", "[Unit]\nAfter=b.service # c.service", "[Unit]\nRequires=dbus",
+            "MemoryLimit=1G # old", "standardOutput=syslog", "PidFile=/var/run/a.pid",
         ]:
             with self.subTest(lines):
                 files = {"a.service": SERVICE.format(lines + "\n")}

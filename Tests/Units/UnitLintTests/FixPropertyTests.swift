@@ -67,8 +67,10 @@ import UnitGraphs
   /// Whatever `systemd-analyze verify` says of a mended unit it said before.
   @Test func `systemd complains of nothing new`() throws {
     var fixed = 0
-    for rule in UnitLintRules.all {
-      let before = LintHarness.entries(rule.example)
+    let examples: [(Rule, String)] = UnitLintRules.all.map { ($0, $0.example) }
+    let others: [(Rule, String)] = UnitLintRules.rules.flatMap { one in one.fires.map { (one.rule, $0) } }
+    for (rule, text) in examples + others.filter({ $0.1.utf8.count < 200 }) {
+      let before = LintHarness.entries(text)
       let settled = settle(before)
       guard !settled.changed.isEmpty else { continue }
       fixed += 1

@@ -58,6 +58,12 @@ enum DeprecatedDirectives {
   /// The current name of a directive that systemd reads in the same way under both.
   static func synonym(of name: String) -> String? { told.contains(name) ? nil : replacements[name]?.name }
 
+  /// Whether systemd may log a request to update the line.
+  static func isOutdated(_ setting: UnitSetting) -> Bool {
+    told.contains(setting.name) || setting.value.hasPrefix("/var/run/")
+      || setting.kind == .output && outputs[setting.value] != nil
+  }
+
   /// What to write instead; the name alone where nothing but the name has changed.
   private struct Replacement: Sendable {
     let name: String?

@@ -88,7 +88,8 @@ extension UnitSource {
       case .section(let index):
         current = index
         if sections[index].name == section.rawValue { end = element.range.upperBound }
-      case .assignment:
+      // A stray line may be the rest of the setting above it.
+      case .assignment, .stray:
         if let current, sections[current].name == section.rawValue { end = element.range.upperBound }
       default: break
       }
