@@ -24,6 +24,8 @@ struct KeptMeaning {
     let after: [UnitSource] = new.fragments.compactMap(\.source)
     if before.map(\.bytes) == after.map(\.bytes) { return true }
     guard before.map(Self.comments) == after.map(Self.comments) else { return false }
+    // systemd skips the rest of a drop-in from a malformed header on, and still starts the unit.
+    if before.dropFirst(old.hasFile ? 1 : 0).contains(where: \.isRefused) { return false }
     if old.hasFile, before.first?.isRefused == true {
       // Until the headers are mended, nobody knows the section of a line.
       return old.settings.elementsEqual(new.settings) { $0.name == $1.name && $0.value == $1.value }

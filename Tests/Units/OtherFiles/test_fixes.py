@@ -36,6 +36,7 @@ class Fixes(LintCase):
         files = {
             "a.service": SERVICE.format("Nice=1\n"), "a.service.d/b.conf": "[Service]\nnice=5\n",
             "b.service.j2": SERVICE.format("{% if on %}\nDocumentation=man:b\n{% endif %}\n"),
+            "d.service": SERVICE.format("Nice=1\n"), "d.service.d/b.conf": "[Service] # more\nNice=5\n",
             "c.container": CONTAINER + "[Service]\nnice=5\n",
         }
         self.assertEqual(self.fixed(files), files)
