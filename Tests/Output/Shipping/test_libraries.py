@@ -76,6 +76,7 @@ class Python(AppCase):
         self.assertRegex(said, r"(?s)python_version.*pipx install uv.*no build step reads uv.lock")
         self.assertEqual(self.libraries(), {"cart 1.0", "gunicorn 1.0"})
         self.assertIn("cannot read Pipfile.lock", self.init(APP | {"Pipfile": "", "Pipfile.lock": "{}"}, status=1))
+        self.assertIn("warning: nodes get no libraries", self.init(APP | {"Pipfile": ""}, "--app . --command 'python3 app.py'"))
 
     def test_a_pin_without_a_wheel_gets_its_ways_out(self) -> None:
         self.wheel("fast", "1.0", tag="cp311-cp311-manylinux_2_28_x86_64")

@@ -5,6 +5,8 @@ struct AppNotes: Sendable {
   var passedOver: [String] = []
   /// What only the operator knows, each with the key to set.
   var unknown: [String] = []
+  /// Those that the app reads without a default.
+  var variables: [String] = []
   /// What will probably go wrong. These are shown with `--quiet` too.
   var warnings: [String] = []
 }

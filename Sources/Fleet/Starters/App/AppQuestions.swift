@@ -18,6 +18,14 @@ enum AppQuestions {
         "which host names it allows; unless localhost is one, set `Host` in `health.ready.headers`")
     }
     lines.append("whether it has a debug mode, which `environment` or its settings have to turn off")
+    let given: [String] =
+      [AppSettings.portVariable] + settings.secrets.map(\.variable) + (settings.hasBackup ? ["DATA"] : [])
+    let missing: [String] = recipe.notes.variables.filter { !given.contains($0) }
+    if !missing.isEmpty {
+      lines.append(
+        "the values for `environment` that its settings read without a default: "
+          + missing.joined(separator: ", "))
+    }
     return ["imagegen cannot know this of the app; the keys are those of \(service):"]
       + (lines + recipe.notes.unknown).map { "- " + $0 }
   }

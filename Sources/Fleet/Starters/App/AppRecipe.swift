@@ -54,6 +54,8 @@ struct AppRecipe: Sendable {
   var lock: String?
   /// The directories in which Python looks for modules.
   var modules: [String] = []
+  /// Further variables that its server needs.
+  var variables: [(String, String)] = []
   var staticFiles: StaticFiles?
   /// Whether a compiled program runs in a copy of the tracked files.
   var hasWorkingFiles: Bool = false
@@ -80,7 +82,7 @@ struct AppRecipe: Sendable {
     AppRecipe(
       start: .pages(step), scratch: step.map { [$0.output] } ?? [],
       notes: AppNotes(assumed: [
-        "a web server serves the files of \(directory), with its index.html, in place of its default site"
+        "a web server serves \(directory)/index.html and the files beside it, in place of its default site"
       ]))
   }
 }

@@ -100,7 +100,7 @@ struct AppService {
   private func rest(advice: String) -> String {
     let credentials: String = ProfileText.mapping(
       "credentials", settings.secrets.map { ($0.name, "{secret: \(ProfileText.scalar($0.name))}") })
-    var path: [(String, String)] = files.searchPaths
+    var path: [(String, String)] = files.searchPaths + program.recipe.variables
     if settings.hasBackup { path.append(("DATA", "{state: data}")) }
     let environment: String = ProfileText.mapping(
       "environment",

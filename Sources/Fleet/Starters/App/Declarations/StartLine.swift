@@ -13,7 +13,7 @@ struct StartLine {
   init(_ written: String, of origin: String, in project: AppProject) throws(CommandFailure) {
     var text: String = written.replacing("\\\n", with: " ").replacing("\t", with: " ").stripped
     // Nodes have no npm, which would only hand the script to sh.
-    if project.has("package.json") {
+    if project.has("package.json"), text.contains("npm") || text.contains("yarn") {
       let scripts: JSONValue? = try project.json("package.json")["scripts"]
       text = text.replacing(#/(^|\s)(?:npm|pnpm|yarn)\s+(?:run\s+)?([\w:-]+)(?=\s*(?:$|&&|;))/#) {
         match -> String in

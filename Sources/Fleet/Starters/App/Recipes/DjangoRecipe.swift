@@ -14,12 +14,7 @@ struct DjangoRecipe {
     recipe.migration = "python3 manage.py migrate"
     recipe.notes.assumed.append(
       "Django's database and uploads cannot be in the app's directory; the comments in the service say where")
-    let variables: [String] = settings.variables.keys.sorted()
-    if !variables.isEmpty {
-      recipe.notes.unknown.append(
-        "the values for `environment` that its settings read without a default: "
-          + variables.joined(separator: ", "))
-    }
+    recipe.notes.variables = settings.variables.keys.sorted()
     if let hosts = settings.setting("ALLOWED_HOSTS") {
       recipe.notes.unknown.append(
         "whether `ALLOWED_HOSTS = \(hosts.value)` in \(hosts.file) has the name of your site")

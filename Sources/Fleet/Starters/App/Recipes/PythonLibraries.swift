@@ -14,7 +14,7 @@ struct PythonLibraries {
   private static let work: String = "work=$(mktemp -d) && trap 'rm -rf \"$work\"' EXIT"
   private static let installUV: String = "install uv from PyPI, with `pipx install uv` or `pip install uv`"
 
-  /// `nil` if the project lists none.
+  /// `nil` if the project has no list that the installer reads.
   init?(_ project: AppProject, programs: [String]) throws(CommandFailure) {
     hasUV = HostProgram.find("uv") != nil
     servers = ["daphne", "gunicorn", "hypercorn", "uvicorn"].filter { programs.contains($0) }
@@ -22,16 +22,18 @@ struct PythonLibraries {
       hasUV
       ? try PythonRequirements.forUV(of: project, programs: programs)
       : try PythonRequirements.forPip(of: project)
-    if let found {
-      requirements = found
-      return
-    }
+    guard let found else { return nil }
+    requirements = found
+  }
+
+  /// Why a project that declares libraries gets none.
+  static func obstacle(in project: AppProject) throws(CommandFailure) -> CommandFailure? {
     if let lock = ["poetry.lock", "Pipfile.lock"].first(where: project.has) {
-      throw .refusal("pip cannot read \(lock), and uv is not installed", Self.installUV)
+      return .refusal("pip cannot read \(lock), and uv is not installed", Self.installUV)
     }
     let isPoetry: Bool = try TOMLOutline("pyproject.toml", in: project).has("tool.poetry")
     guard isPoetry || project.has("Pipfile") else { return nil }
-    throw .refusal(
+    return .refusal(
       "\(project.shown) has no lock file for its \(isPoetry ? "pyproject.toml" : "Pipfile")",
       "run `\(isPoetry ? "poetry" : "pipenv") lock` there, and commit the result")
   }
@@ -63,9 +65,10 @@ struct PythonLibraries {
 
   /// Leaves an interpreter of this machine in `$python`, and the libraries for it in `$work`.
   var localInstallation: [String] {
+    // pyenv hides all versions but the chosen one.
     let withUV: [String] = [
-      "python=$(uv --directory / python find --system \(Self.version) 2>/dev/null) || {",
-      "  python=$(uv --directory / python find --system 3)",
+      "python=$(PYENV_VERSION=$IMAGEGEN_PYTHON_VERSION uv python find --no-project --system \(Self.version) 2>/dev/null) || {",
+      "  python=$(uv python find --no-project --system 3)",
       "  echo \"using $python, as this machine lacks the Python of the nodes; if that fails, run: uv python install $IMAGEGEN_PYTHON_VERSION\"",
       "}", "\(uvInstall) --reinstall --python \"$python\" --target \"$work\" -r \(list)",
     ]
@@ -86,7 +89,7 @@ struct PythonLibraries {
   /// The end of an installer's line.
   private var wanted: String {
     (["-r", list] + servers).joined(separator: " ") + " || {\n"
-      + "  echo \"if a library has no wheel for Python $IMAGEGEN_PYTHON_VERSION: pin a newer version or its -binary package, take an older Debian, or use a Dockerfile\"\n"
+      + "  echo \"if a library has no wheel for Python $IMAGEGEN_PYTHON_VERSION: pin a newer version or its -binary package, take an older Debian as the target of the nodes, or use a Dockerfile\"\n"
       + "  exit 1\n}"
   }
 

@@ -67,6 +67,8 @@ struct PythonRecipe {
       return
     }
     try libraries.add(to: &recipe, of: project)
+    // Without a place for its control socket it logs an error, for which each failed release would blame the sandbox.
+    if programs.contains("gunicorn") { recipe.variables.append(("XDG_RUNTIME_DIR", "/tmp")) }
     if project.has("manage.py") {
       try DjangoRecipe(project).complete(&recipe, libraries: libraries)
     } else if let other = project.files.first(where: { $0.hasSuffix("/manage.py") }) {

@@ -29,8 +29,9 @@ struct RecipeChoice {
     } else {
       recipe = try choice.other()
     }
+    try checkLibraries(of: &recipe, in: project, isNamed: command != nil)
     try choice.addRelease(to: &recipe)
-    choice.nameUnused(in: &recipe)
+    try choice.nameUnused(in: &recipe)
     try ProjectRemainder(project: project).excludeSecrets(from: &recipe)
     try ProjectRemainder(project: project).note(in: &recipe)
     return recipe
@@ -46,8 +47,21 @@ struct RecipeChoice {
     case .node where project.has("package.json"): try NodeRecipe(project).complete(&recipe, running: script)
     default: break
     }
+    try checkLibraries(of: &recipe, in: project, isNamed: true)
     try ProjectRemainder(project: project).note(in: &recipe)
     return recipe
+  }
+
+  /// - Parameter isNamed: Whether the operator has said what starts the app, and so may take its libraries from Debian.
+  private static func checkLibraries(of recipe: inout AppRecipe, in project: AppProject, isNamed: Bool)
+    throws(CommandFailure)
+  {
+    guard recipe.interpreter?.language == .python, recipe.libraries == nil,
+      let obstacle = try PythonLibraries.obstacle(in: project)
+    else { return }
+    guard isNamed else { throw obstacle }
+    recipe.notes.warnings.append(
+      "nodes get no libraries: \(obstacle.message); \(obstacle.help ?? ""), then run init again")
   }
 
   private var lines: LineRecipe { LineRecipe(project: project, release: declared.release) }
@@ -118,7 +132,7 @@ struct RecipeChoice {
     if project.has("package.json"), !isPython, python.applications.isEmpty {
       return try NodeRecipe(project).guess()
     }
-    guard isPython || project.has("pyproject.toml") || project.has("Pipfile") else {
+    guard isPython || ["pyproject.toml", "Pipfile", "manage.py"].contains(where: project.has) else {
       throw .refusal(
         "\(project.shown) is a directory without Cargo.toml, go.mod, requirements.txt, pyproject.toml, package.json or index.html, and no Dockerfile or Procfile starts it",
         "name the file that starts the app, such as ./server.py, or a directory of pages; for a compiled program, write --app PROGRAM --build make"
@@ -126,9 +140,11 @@ struct RecipeChoice {
     }
     let recipe: AppRecipe = try python.guess(release: declared.release)
     guard recipe.libraries != nil else {
-      throw .refusal(
-        "pyproject.toml in \(project.shown) has no [project]",
-        "list the libraries there, or in a requirements.txt")
+      let obstacle: CommandFailure? = try PythonLibraries.obstacle(in: project)
+      throw obstacle
+        ?? CommandFailure.refusal(
+          "\(project.shown) lists no libraries",
+          "list them in a requirements.txt, or in the [project] of pyproject.toml")
     }
     return recipe
   }
@@ -154,19 +170,28 @@ struct RecipeChoice {
     )
   }
 
-  private func nameUnused(in recipe: inout AppRecipe) {
+  private func nameUnused(in recipe: inout AppRecipe) throws(CommandFailure) {
     if let dockerfile {
       let path: String = project.shown == "." ? dockerfile : project.shown + "/" + dockerfile
       recipe.notes.passedOver.append("\(dockerfile); for a container, run init with --app \(shellWord(path))")
     }
-    if let web {
-      var hint: String = ""
-      switch recipe.start {
-      case .pages, .container:
-        if web.flaw == nil { hint = "; to start the app so, run init with --command " + shellWord(web.text) }
-      case .built, .installed, .file: hint = "; compare it with the service's `command`"
-      }
-      recipe.notes.passedOver.append(web.shown + hint)
+    let isListed: Bool = try python.hasRequirements() || project.has("Pipfile") || project.has("package.json")
+    switch (recipe.start, web) {
+    case (.pages, let line?), (.container, let line?):
+      let canRun: Bool = line.flaw == nil && (isListed || !line.interpreters.isEmpty)
+      recipe.notes.passedOver.append(
+        line.shown + (canRun ? "; to start the app so, run init with --command " + shellWord(line.text) : ""))
+    case (_, let line?):
+      recipe.notes.passedOver.append(line.shown + "; compare it with the service's `command`")
+    case (.container, nil) where isListed:
+      recipe.notes.passedOver.append(
+        "the project's list of libraries; to run the app without a container, run init with --command and the line that starts it"
+      )
+    default: break
+    }
+    if recipe.interpreter?.language == .python, project.has("package.json") {
+      recipe.notes.passedOver.append(
+        "package.json; if it builds files that the app needs, add a build step for them")
     }
     recipe.notes.passedOver += notes.passedOver
     recipe.notes.warnings += notes.warnings
