@@ -36,7 +36,7 @@ public struct NewFleet: Sendable {
     guard isFree else {
       throw CommandFailure(
         status: .findings, message: "\(folder) already exists and is not empty",
-        help: "choose another directory")
+        help: "choose another directory; or, to replace a fleet that init has just written, delete it first")
     }
   }
 

@@ -22,6 +22,12 @@ public struct NextCommands: Sendable {
   /// The command that runs now.
   public var again: String { again(words) }
 
+  /// The same for profiles that have been edited. `--resume` would send the former release, and perhaps to fewer nodes, so
+  /// its agreement does not carry over.
+  var afterEdit: String {
+    again(words.contains("--resume") ? words.filter { $0 != "--resume" && $0 != "--yes" } : words)
+  }
+
   /// The same with this choice in place of any other.
   func choosing(_ choice: DataChoice) -> String {
     let options: [String] = DataChoice.allCases.map { "--" + $0.rawValue }

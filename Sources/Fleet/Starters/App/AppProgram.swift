@@ -183,7 +183,10 @@ public struct AppProgram: Sendable {
         example + "; for a compiled program, compile it once and add its command, such as --build make")
     }
     guard mode & 0o100 != 0 else {
-      throw .refusal("\(path) is not executable", "run `chmod +x \(shellWord(path))`")
+      throw .refusal(
+        "\(path) is not executable",
+        "run `chmod +x \(shellWord(path))`; if a server such as gunicorn loads it, name its directory instead"
+      )
     }
     guard !start.starts(with: [0x7F] + Array("ELF".utf8)) else { return nil }
     let line = start.prefix { $0 != 10 }

@@ -64,7 +64,7 @@ extension NodeSwitch {
     }
     await watch.tidyUp()
     // The next attempt is another release, which deserves its twin.
-    let again = "then run `\(context.next.dropping("--skip", [DeploymentChoices.twins]).again)`"
+    let again = "then run `\(context.next.dropping("--skip", [DeploymentChoices.twins]).afterEdit)`"
     let help =
       suspect.map { "\($0.cause); \($0.remedy), \(again)" }
       ?? problem.outcome?.refusals.first?.help(context.next) ?? "\(remedy(for: units)), \(again)"

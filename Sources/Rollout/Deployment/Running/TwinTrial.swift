@@ -55,7 +55,7 @@ struct TwinTrial: Sendable {
     }
     return node.finding(
       StackRules.failedTwin, RolloutTalk.printable(message),
-      help: "\(remedy), then run `\(context.next.again)`; "
+      help: "\(remedy), then run `\(context.next.afterEdit)`; "
         + "or switch without twins with `\(context.next.again) --skip \(DeploymentChoices.twins)`")
   }
 

@@ -104,7 +104,7 @@ enum InitCommand {
     try arguments.refuse(["nixos", "flake", "vm"], in: "--app")
     let path: String = arguments.value("app") ?? ""
     let lack: CommandFailure = .usage(
-      "--app needs a program, and --port the port that it listens on",
+      path.isEmpty ? "--app needs a program" : "--app needs --port, the port that the app listens on",
       help: path.isEmpty ? example : "add --port and the number, such as --port 8000")
     // Pages with a domain have Caddy's port.
     guard !path.isEmpty, let port = arguments.value("port") ?? (arguments.flag("domain") ? "443" : nil) else {
