@@ -15,7 +15,8 @@ NEED_A_ROOT = {"GR035", "TF004"}
 class KnownBugs(ReviewCase):
     def become(self, name, state):
         shutil.rmtree(self.user.path / "project", ignore_errors=True)
-        shutil.copytree(KNOWN / name / state, self.user.path / "project")
+        # Without the old times, by which git would take a file of the same size for unchanged.
+        shutil.copytree(KNOWN / name / state, self.user.path / "project", copy_function=shutil.copy)
 
     def found(self, words):
         report = json.loads(self.user.shell(f"imagegen lint --format json {words}").stdout)
