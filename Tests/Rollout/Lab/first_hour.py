@@ -155,6 +155,15 @@ class Hosts(SiteCase):
         self.assertIn(f'target: {{distribution: debian, version: "{self.debian}"}}', self.node("web1"))
         self.assertIn('target: {distribution: ubuntu, version: "24.04"}', self.node("web2"))
 
+    def test_the_steps_get_the_python_of_a_system_that_is_not_known(self) -> None:
+        self.lab.on("node02", r"mv /etc/os-release{,.old}; printf 'ID=debian\nVERSION_ID=99\n' >/etc/os-release")
+        self.addCleanup(self.lab.on, "node02", "mv /etc/os-release{.old,}")
+        self.lab.run(f"touch requirements.txt; {INIT} root@{SECOND}")
+        version = self.lab.on("node02", "python3 -V | grep -o '3[.][0-9]*' | head -1").strip()
+        service = (self.lab.project / "profiles/shop/services/shop.yaml").read_text()
+        self.assertIn(f"!= 'debian 99' ] || IMAGEGEN_PYTHON_VERSION={version} ", service)
+        self.assertIn("packages: [python3]\n", service)
+
     def test_an_unknown_key_is_pinned_only_by_the_operator(self) -> None:
         lab = self.lab
         know(lab, {"node01": FIRST})

@@ -116,13 +116,16 @@ class ProjectCase(unittest.TestCase):
 
 
 class Django(ProjectCase):
-    def test_the_database_and_an_upload_outlast_a_release_that_fetches_no_library(self) -> None:
+    def test_the_database_and_an_upload_outlast_a_release_with_the_same_libraries(self) -> None:
         self.begin(DJANGO, "--app . --secret SECRET_KEY")
         self.type(r"""cd profiles/shop/services; 
                       sed -Ei 's/^# (user|state|tasks|try-first):/\1:/; s/^environment:/&\n  DATA: {state: data}/' shop.yaml""")
         self.start()
         self.get("upload")
-        self.assertNotIn("building ", self.update("gallery/urls.py", "two picture.png"))
+        digests = "find .libraries -type f -exec sha256sum {} + | sort | sha256sum"
+        libraries = self.type(digests)
+        self.update("gallery/urls.py", "two picture.png")
+        self.assertEqual(self.type(digests), libraries)
         drills = json.loads(self.type("imagegen lab drill update bad-release --format json 2>/dev/null"))["drills"]
         self.assertEqual([(drill["result"], drill["clients"]["failed"]) for drill in drills], [("passed", 0)] * 2)
         self.assertEqual((drills[1]["detail"], drills[0]["clients"]["requests"] > 10), ("stopped by its twin: shop", True))
@@ -139,6 +142,22 @@ class Others(ProjectCase):
         self.begin(GO, "--app .")
         self.start()
         self.update("words/words.go")
+
+    def test_a_compiled_program_gets_the_arguments_of_its_procfile_and_its_templates(self) -> None:
+        reader = 'stream.write_all(&[b"HTTP/1.0 200 OK\\r\\n\\r\\n", &std::fs::read(std::env::args().nth(1).unwrap()).unwrap()[..]].concat());'
+        files = {"src/main.rs": re.sub(r"stream.write_all.*", lambda _: reader, CARGO["src/main.rs"]), "templates/home": "one",
+                 "Procfile": "web: RUST_LOG=info ./target/release/api templates/home\n", "tests/.env": "TOKEN=test"}
+        self.begin(CARGO | files, "--app .", before="cargo generate-lockfile --offline")
+        self.start()
+        self.update("templates/home")
+
+    def test_a_procfile_with_a_release_task_and_a_project_in_src(self) -> None:
+        files = {"pyproject.toml": '[project]\nname = "shop"\nversion = "1"\ndependencies = ["starlette", "uvicorn"]\n',
+                 "src/shop/main.py": 'from starlette.responses import Response\napp = Response("one")\n',
+                 "Procfile": "release: python -m shop.main\r\nweb: python -V && uvicorn shop.main:app --host 0.0.0.0 --port $PORT\r\n"}
+        self.begin(files, "--app .", before="uv lock")
+        self.start()
+        self.update("src/shop/main.py")
 
     def test_node_with_a_local_package(self) -> None:
         self.begin(NODE, "--app .")
