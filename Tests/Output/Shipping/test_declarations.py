@@ -40,6 +40,10 @@ class Declarations(AppCase):
                 self.assertIn(written, self.service)
                 self.assertEqual([name for name in named if f"passed over: {name}" not in said], [], said)
 
+    def test_a_gunicorn_that_cannot_start_without_setuptools_is_named(self) -> None:
+        for version, is_named in ("20.1.0", True), ("21.2.0", False):
+            self.assertEqual("pkg_resources" in self.init(FLASK | {"requirements.txt": f"gunicorn=={version}\n"}), is_named)
+
     def test_release_becomes_a_task_and_a_tracked_env_stays_here(self) -> None:
         said = self.init(FLASK | {"Procfile": "release: ./migrate 'a, b'\nweb: ./warm && gunicorn app:app\nworker: celery\n", "sub/.env": "A=planted"})
         self.assertRegex(said, r"(?s)passed over: worker of Procfile.*cannot know.*\$PORT.*debug mode")

@@ -53,6 +53,11 @@ struct PythonLibraries {
       recipe.notes.assumed.append(
         "nodes get \(server) too, which \(source) does not name; pin its version there")
     }
+    if listed.contains(#/gunicorn(?:\[\w+\])?(?:\s*[=~]=\s*|"\nversion = ")(?:19|20)\./#) {
+      recipe.notes.warnings.append(
+        "\(source) pins a gunicorn that imports pkg_resources, which setuptools no longer has; pin version 21 or later, or add python3-pkg-resources to the service's `packages`"
+      )
+    }
     if project.has("requirements.txt"), source != "requirements.txt" {
       recipe.notes.passedOver.append("requirements.txt, as \(source) decides")
     }
