@@ -61,7 +61,7 @@ import Testing
         ("modules/6.1.0/modules.dep", "kernel/virtio_pci.ko:\n"),
         ("modules/6.1.0/modules.builtin", "kernel/virtio_blk.ko\nkernel/virtio_net.ko\n"),
         ("units/multi-user.target", "[Unit]\nWants=a.service\n"),
-        ("units/a.service", "[Unit]\nAfter=network-online.target\n[Service]\nExecStart=/bin/true\n"),
+        ("units/a.service", "[Service]\nExecStart=/bin/true\nNice=5 # low\n"),
       ] {
         try HostFile.write(Array(text.utf8), to: place.folder + "/" + path, mode: 0o644)
       }

@@ -48,7 +48,7 @@ import Testing
       let fine = try shell("pre-commit run --all-files", place, in: repository)
       #expect(fine.status == 0 && fine.output.contains("Passed"), "\(fine.output)\(fine.errors)")
       try write("[Service]\nType=simple\n", place, "repo/units/b.service")
-      try write("[Service]\nRestart=no # for now\n", place, "repo/units/a.service.d/x.conf")
+      try write("[Service]\nNice=5 # for now\n", place, "repo/units/a.service.d/x.conf")
       let wrong = try shell("git add -A && pre-commit run --all-files", place, in: repository)
       #expect(
         wrong.status == 1 && wrong.output.contains("units/b.service:1:1: error[EX008]"), "\(wrong.output)")
@@ -56,7 +56,7 @@ import Testing
       let fixed = try shell("pre-commit run -c fix.yaml --all-files", place, in: repository)
       #expect(
         fixed.status == 1 && fixed.output.contains("files were modified by this hook"), "\(fixed.output)")
-      #expect(try place.text("repo/units/a.service.d/x.conf") == "[Service]\n# for now\nRestart=no\n")
+      #expect(try place.text("repo/units/a.service.d/x.conf") == "[Service]\n# for now\nNice=5\n")
     }
   }
 

@@ -62,6 +62,8 @@ class Units(ModuleCase):
     def test_a_unit_that_fails_stops_the_rollout_and_shows_its_journal(self):
         self.write(service("web", 'script = "echo cannot bind; exit 1";'))
         self.assertIn(f"{FIRST}: | cannot bind", self.goes_back("web.service has failed"))
+        # What is offered next has to build the mended profile.
+        self.assertRegex(self.lab.deploy("--resume", 1), r"RO020.*\n.*then run `imagegen deploy bare(?![^`]*--resume)")
 
     def test_a_unit_that_is_running_between_its_crashes_stops_it_too(self):
         self.write(service("web", 'script = "sleep 3; exit 1"; serviceConfig.Restart = "always";'))

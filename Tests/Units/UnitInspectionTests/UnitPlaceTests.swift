@@ -168,7 +168,7 @@ import UnitGraphs
   }
 
   @Test func `a fix of a template leaves what the build fills in`() throws {
-    let text = "{% if a %}\n[Service]\nExecStart=@bindir@/a\nStandardOutput=syslog\n{% endif %}\n"
+    let text = "{% if a %}\n[Service]\nExecStart=@bindir@/a\nNice=5 # low\n{% endif %}\n"
     try UnitTree.with(["u/a.service.in": text]) { tree in
       var places = UnitPlaces(profiles: "")
       places.paths = [tree.folder + "/u"]
@@ -177,7 +177,7 @@ import UnitGraphs
       let answer = try request.answer()
       #expect(!answer.report.diagnostics.contains { $0.severity > .note }, "\(answer.report.sorted)")
       let fixed = try HostFile.read(tree.folder + "/u/a.service.in", limit: 1 << 20)
-      #expect(String(decoding: fixed, as: UTF8.self) == text.replacing("syslog", with: "journal"))
+      #expect(String(decoding: fixed, as: UTF8.self) == text.replacing("Nice=5 # low", with: "# low\nNice=5"))
     }
   }
 

@@ -92,7 +92,7 @@ import UnitGraphs
   ])
   func `an order against that of the boot is a cycle`(after: String, before: String) {
     let text = "[Unit]\nWants=\(after)\nAfter=\(after)\nBefore=\(before)\n" + Self.service
-    #expect(codes(text) == ["GR002 error"])
+    #expect(codes(text) == ["GR002 error"] + (before == "network-pre.target" ? ["GR050 warning"] : []))
     #expect(codes(text.replacing("Before=\(before)\n", with: "")) == [])
   }
 
@@ -294,7 +294,7 @@ import UnitGraphs
 
   @Test(arguments: [
     ("multi-usr", true), ("timer", true), ("Multi-user", true), ("graphic", true), ("multiuser", true),
-    ("multi-user", false), ("docker", false), ("multi-node", false), ("app", false),
+    ("multi-user", false), ("locker", false), ("multi-node", false), ("app", false),
   ])
   func `a slip in a target of the boot is an error`(name: String, isSlip: Bool) {
     #expect(codes(Self.service.replacing("multi-user", with: name)) == (isSlip ? ["IN006 error"] : []))

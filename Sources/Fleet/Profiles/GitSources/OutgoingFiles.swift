@@ -45,7 +45,6 @@ public struct OutgoingFiles: Sendable {
       case .context: (secrets.map { [$0] }, late, late)
       case .output: (secrets.isEmpty ? [] : [secrets], nil, late)
       }
-    // A warning is part of the results, which must not depend on the options of a run.
     let storing: String = ofSecret == nil ? "store the secret with `\(imagegen: .secretsSet, "NAME")`, " : ""
     return groups.map {
       ShippingFlaw(

@@ -74,21 +74,23 @@ public enum ShippingRules {
     finds:
       "An output whose compiled files are all for another architecture, or with a Python library that was compiled on this machine.",
     why: "The program fails on the node when it loads such a file.",
-    example: "build: {command: [npm, ci], output: node_modules}  # for a node with aarch64",
-    instead: "build: {command: [npm, ci, --cpu=arm64], output: node_modules}",
+    example:
+      "files: {app: {source: ../.., build: {command: [npm, ci], output: node_modules}}}  # for a node with aarch64",
+    instead: "files: {app: {source: ../.., build: {command: [npm, ci, --cpu=arm64], output: node_modules}}}",
     ignoreWhen: "The node does not run these files, or has the same system as this machine.")
   static let narrowInputs: Rule = Rule(
     "FL098", "step-with-narrow-inputs", .warning,
     finds: "A build step without `inputs` that is likely to read more of the repository than its source.",
     why: "The step does not run again when another file changes, so a new commit ships old code.",
     example: "files: {libraries: {source: ../../requirements.txt, build: {command: [make], output: vendor}}}",
-    instead: "build: {command: [make], output: vendor, inputs: repository}",
+    instead: "files: {app: {source: ../.., build: {command: [make], output: vendor, inputs: repository}}}",
     ignoreWhen: "The command reads nothing else. Say so with `inputs: source`.")
   public static let keptFiles: Rule = Rule(
     "FL099", "files-moved-from-output", .warning,
     finds: "Files in the place of a build step's output that no step is known to have made.",
     why: "The step writes its whole output, so imagegen moves them to .imagegen-kept, and no node gets them.",
-    example: "build: {command: [hugo], output: public}  # with a photo that you have put into public/",
+    example:
+      "files: {app: {source: ../.., build: {command: [hugo], output: public}}}  # with a photo that you have put into public/",
     instead: "git add static/photo.jpg  # then the same profile",
     ignoreWhen: "A tool has made them, as when you run the command by hand.")
   public static let unfitImage: Rule = Rule(
