@@ -1,6 +1,7 @@
 internal import CommandLineKit
 internal import Deployment
 internal import DiagnosticRendering
+internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import Host
@@ -144,7 +145,9 @@ enum InitCommand {
     for warning in starter.warnings + starter.siteWarnings { Console.say("warning: \(warning)\n") }
     let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
     let places = (isAtHome ? [] : ["--profiles", new.folder]) + arguments.words(of: "out", "secrets")
-    starter.questions.forEach(session.tell)
+    for question in starter.questions {
+      session.tell(HostTerminal.isTerminal(.standardError) ? FittedText.of(question) : question)
+    }
     if outcome == .flawed { session.tell("correct the errors above first") }
     starter.nextSteps(places: places).forEach(session.tell)
     return outcome == .ready ? .done : .findings
