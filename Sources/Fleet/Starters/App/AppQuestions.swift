@@ -26,7 +26,7 @@ enum AppQuestions {
         "the values for `environment` that its settings read without a default: "
           + missing.joined(separator: ", "))
     }
-    return ["imagegen cannot know this of the app; the keys are those of \(service):"]
+    return ["init cannot know this of the app; the keys are those of \(service):"]
       + (lines + recipe.notes.unknown).map { "- " + $0 }
   }
 }

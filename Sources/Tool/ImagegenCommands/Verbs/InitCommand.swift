@@ -1,7 +1,6 @@
 internal import CommandLineKit
 internal import Deployment
 internal import DiagnosticRendering
-internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import Host
