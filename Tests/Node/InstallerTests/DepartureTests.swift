@@ -86,7 +86,8 @@ import Testing
       try between(root, label)
       if try HostFile.status(root + "/" + DeparturePlan.marker) != nil {
         #expect(
-          demo.run("recover", "--no-start", root: root).errors.contains("imagegen \(verb) NODE"), "\(label)")
+          demo.run("recover", "--no-start", root: root).errors.contains("imagegen-install \(verb)"),
+          "\(label)")
       }
       let again = demo.run(words, root: root)
       #expect(again.status == 0, "\(label): \(again.errors)")
