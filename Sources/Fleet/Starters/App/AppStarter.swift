@@ -129,9 +129,6 @@ public struct AppStarter {
       service: "\(profiles.fleet.folder)/services/\(profiles.fleet.name).yaml")
   }
 
-  /// What `--domain` leaves without effect.
-  public var siteWarnings: [String] { profiles.siteWarnings }
-
   /// The commands that lead to a running app.
   ///
   /// - Parameter places: Options that name directories.

@@ -4,13 +4,21 @@ internal import NodeConnections
 struct AppWarnings {
   let profiles: AppProfiles
 
-  var lines: [String] { recipe.notes.warnings + ports + staticFiles + versions + interpreters }
+  var lines: [String] { recipe.notes.warnings + ports + staticFiles + versions + interpreters + idlePort }
 
   private var recipe: AppRecipe { profiles.program.recipe }
 
   private var ports: [String] {
     guard case .container(let name) = recipe.start else { return [] }
     return AppContainer.warnings(about: name, in: profiles.program.directory, port: profiles.settings.port)
+  }
+
+  private var idlePort: [String] {
+    let port: Int = profiles.settings.port
+    guard profiles.settings.domain != nil, profiles.program.isPages, ![80, 443].contains(port) else {
+      return []
+    }
+    return ["Caddy serves the pages on the ports 80 and 443, so --port \(port) has no effect"]
   }
 
   private var staticFiles: [String] {

@@ -31,11 +31,6 @@ extension AppProfiles {
       "firewall: true",
     ]
   }
-
-  var siteWarnings: [String] {
-    guard caddy != nil, program.isPages, ![80, 443].contains(settings.port) else { return [] }
-    return ["Caddy serves the pages on the ports 80 and 443, so --port \(settings.port) has no effect"]
-  }
 }
 
 extension AppProgram {

@@ -141,7 +141,7 @@ enum InitCommand {
       session.tell("assumed: the app keeps its data in $DATA; nothing else is saved")
     }
     for declaration in program.passedOver { session.tell("passed over: " + declaration) }
-    for warning in starter.warnings + starter.siteWarnings { Console.say("warning: \(warning)\n") }
+    for warning in starter.warnings { Console.say("warning: \(warning)\n") }
     let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
     let places = (isAtHome ? [] : ["--profiles", new.folder]) + arguments.words(of: "out", "secrets")
     for question in starter.questions {
