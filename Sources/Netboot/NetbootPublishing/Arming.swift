@@ -112,5 +112,5 @@ struct Arming {
 
 extension Fleet {
   /// Whether its orders need an answer, end by themselves, and spare its groups even before they have formed.
-  var armsStrictly: Bool { toolVersion.map { $0 >= DottedVersion("0.4.0") } ?? false }
+  var armsStrictly: Bool { toolVersion.adopts("0.4.0") }
 }

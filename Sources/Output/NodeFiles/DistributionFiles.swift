@@ -40,7 +40,7 @@ extension SystemFiles {
 
   /// What needrestart must not restart. A job would start its work again.
   private func sparedUnits(beside packaged: [Service]) -> [String] {
-    let sparesAll: Bool = toolVersion.map { $0 >= DottedVersion("0.4.0") } ?? false
+    let sparesAll: Bool = toolVersion.adopts("0.4.0")
     let names: Set<Name> = votingServices.union(packaged.map(\.name.value))
     return node.services.flatMap { service -> [String] in
       let isSpared: Bool = names.contains(service.name.value) || (sparesAll && service.existingUnit == nil)

@@ -131,6 +131,6 @@ struct ShippingFlaw: Error {
 extension ShippingRules {
   /// Whether a fleet's `imagegen` is from before 0.4.0, which brought further guards and the dates of images.
   public static func isLenient(_ version: DottedVersion?) -> Bool {
-    version.map { $0 < DottedVersion("0.4.0") } ?? true
+    !version.adopts("0.4.0")
   }
 }

@@ -34,7 +34,7 @@ extension Evaluation {
       }
     let version: DottedVersion? = context.fleet.toolVersion
     // Earlier versions did not look into texts.
-    let isNew: Bool = kind == .text && (version.map { $0 < DottedVersion("0.4.0") } ?? true)
+    let isNew: Bool = kind == .text && !version.adopts("0.4.0")
     add(
       Diagnostic(
         IntentRules.pathAsSecret, "\(name) would get the path of the secret's file, not the secret",
