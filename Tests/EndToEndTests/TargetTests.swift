@@ -78,6 +78,9 @@ import Testing
     // --app creates only files that are missing.
     "init": "backup domain USER@HOST app port secret nixos flake out secrets vm command build",
     "list": "NODE out secrets", "pin": "FLEET input missing out secrets",
+    // They only add to a fleet; Tests/Fleet/Importing lets their writes fail.
+    "import": "out secrets", "import csv": "FILE FLEET-DIR column dry-run out role secrets",
+    "import discovered": "FLEET-DIR addresses disk dry-run from name out role secrets",
     "check": "NODE explain out secrets",
     "build": "NODE all extra-files secrets signatures rebuild",
     "diff": "NODE against fail-on out secrets signatures",
@@ -120,10 +123,15 @@ import Testing
     dry-run install kexec mirror variation wipe upgrade restart overwrite-kept allow-key rebuild restore start-empty \
     signatures
     """,
-    "install": "NODE allow-key kexec mirror wipe " + consent, "remove": "NODE discard-secret " + consent,
+    "install": "NODE again allow-key at-once expires from interrupt kexec mirror pin-reported wipe without "
+      + consent,
+    "remove": "NODE discard-secret " + consent,
     "eject": "NODE interrupt " + consent,
     "rollback": "NODE all fleet last replace-key " + steps,
     "upgrade": "NODE all fleet offline " + steps, "restart": "SERVICE NODE all fleet offline " + steps,
+    "power": "out secrets", "power status": "NODE out pin secrets",
+    "power on": "NODE boot from timeout " + consent, "power off": "NODE hard interrupt timeout " + consent,
+    "power reset": "NODE boot from hard interrupt timeout " + consent,
     "history": "NODE all fleet out secrets",
     "status": "FLEET|NODE fail-on out secrets", "run": "NODE TASK all command fleet out secrets",
     "logs": "SERVICE NODE all fleet follow lines out secrets show-secrets since",
@@ -164,7 +172,7 @@ import Testing
 
   private static func words(of command: String) -> [String] {
     (others[command] ?? "").split(whereSeparator: \.isWhitespace).map { word in
-      word.allSatisfy { $0.isUppercase || "|@:".contains($0) } ? String(word) : "--" + word
+      word.allSatisfy { $0.isUppercase || "|@:-".contains($0) } ? String(word) : "--" + word
     }
   }
 

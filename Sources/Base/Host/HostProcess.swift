@@ -123,6 +123,19 @@ public enum HostInterruption {
   /// Ends all programs that this one has started, so that nothing waits for them.
   public static func endChildren() { linux_end_children() }
 
+  /// Does work that waits for programs, and ends them when the work should end.
+  public nonisolated(nonsending) static func endingChildren<Value>(_ work: nonisolated(nonsending) () async -> Value)
+    async -> Value
+  {
+    let watcher: Task<Void, Never> = Task {
+      while (try? await Task.sleep(for: .milliseconds(100))) != nil { if isWanted { endChildren() } }
+    }
+    let value: Value = await work()
+    watcher.cancel()
+    await watcher.value
+    return value
+  }
+
   /// Has such a signal remove a directory, and end this program with status 3; `nil` takes that back.
   public static func remove(_ directory: String?) {
     unsafe linux_remove_when_interrupted(directory)

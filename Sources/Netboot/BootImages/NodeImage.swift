@@ -66,7 +66,7 @@ enum ImageChoice: Hashable {
 /// A node with the folder of its fleet.
 public struct PlacedNode: Sendable {
   @Indirect public private(set) var node: Node
-  let folder: String
+  public let folder: String
 
   public init(node: Node, folder: String) {
     self.node = node

@@ -21,6 +21,7 @@ public struct NodeImageSet: Sendable {
   let options: ImageOptions
   private var subnets: [BootSubnet] = []
   private var loaders: [String: StoredFile] = [:]
+  private var discoveryImage: DiscoveryImage?
   /// Images that were made now, and the files of this host that they were made of.
   private var made: [(image: ImageMemo.Image, of: [String])] = []
 
@@ -46,7 +47,24 @@ public struct NodeImageSet: Sendable {
   public var edition: Edition {
     var edition: Edition = Edition()
     (edition.machines, edition.subnets, edition.loaders) = (machines, subnets, loaders)
+    edition.discoveryImage = discoveryImage
     return edition
+  }
+
+  /// Adds what the machines of these nodes boot until they are discovered: the built-in image that the first one asks for.
+  public mutating func addDiscoveryImage(for awaited: [PlacedNode]) throws(CommandFailure) {
+    var choice: ImageChoice = .builtIn(
+      kernel: options.kernel, modules: options.modules,
+      ImageChoice.Hardware(drivers: .server, firmwarePackages: [], firmwareDirectories: [], takesCloud: false)
+    )
+    if let first = awaited.first, case .builtIn(let kernel, let modules, _) = first.choice(options) {
+      report.merge(first.imageReport(options))
+      let isVirtual: Bool = first.node.machine.isVirtual?.value == true
+      choice = .builtIn(kernel: kernel, modules: modules, first.hardware(takesCloud: isVirtual))
+    }
+    guard !report.hasErrors, let image = try image(choice, for: awaited.map(\.node)) else { return }
+    discoveryImage = DiscoveryImage(kernel: image.kernel, base: image.initrds[0].file)
+    try addLoaders(options.ipxe)
   }
 
   /// How a node boots from the network, as `prove` calls it.

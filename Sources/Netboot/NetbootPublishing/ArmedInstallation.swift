@@ -5,7 +5,7 @@ public import DiskGuard
 internal import FleetModel
 internal import Host
 internal import MachineInstallation
-internal import Pipeline
+package import Pipeline
 internal import Profiles
 
 /// What follows arming, for machines that need secrets to be installed: build the nodes, check the machines, ask, install.
@@ -32,7 +32,26 @@ public struct ArmedInstallation {
     public var isSilent = false
   }
 
+  package static let noNixosAnywhere: CommandFailure = CommandFailure(
+    status: .environment, message: "nixos-anywhere is not installed",
+    help: "run this in `nix shell nixpkgs#nixos-anywhere`")
+
   public init() {}
+
+  /// Builds the nodes of the only fleet, with all of their secrets, and returns the errors.
+  package nonisolated(nonsending) static func build(
+    _ part: FleetSelection.Part, of selection: FleetSelection, _ settings: BuildSettings
+  ) async throws(CommandFailure) -> Report {
+    guard selection.parts.count == 1 else {
+      throw .usage("install takes the nodes of one fleet", help: "run it once for each fleet")
+    }
+    let built = try await FleetBuild(part, registry: selection.registry, settings: settings).run()
+    guard built.report.hasErrors || built.secrets.missing == 0 else {
+      throw CommandFailure(
+        status: .findings, message: "secrets of these nodes are missing", help: built.secrets.help)
+    }
+    return built.report.errors
+  }
 
   /// - Parameters:
   ///   - compare: Is shown the outcome's `comparison`, unless that is empty.
@@ -46,17 +65,8 @@ public struct ArmedInstallation {
       .installation)
     var outcome = Outcome(report: selection.report.errors, registry: selection.registry)
     guard let part = selection.parts.first, !outcome.report.hasErrors else { return outcome }
-    guard selection.parts.count == 1 else {
-      throw .usage("install takes the nodes of one fleet", help: "run it once for each fleet")
-    }
-    let built = try await FleetBuild(part, registry: selection.registry, settings: settings).run()
-    outcome.report = built.report.errors
+    outcome.report = try await Self.build(part, of: selection, settings)
     guard !outcome.report.hasErrors else { return outcome }
-    guard built.secrets.missing == 0 else {
-      throw CommandFailure(
-        status: .findings, message: "secrets of these nodes are missing",
-        help: built.secrets.help)
-    }
     var request = InstallRequest(
       out: settings.out, secrets: settings.secrets, pins: pins, wiped: wiped, kexec: kexec)
     (request.root, request.jobs) = (root, settings.jobs)
@@ -72,9 +82,7 @@ public struct ArmedInstallation {
     if !installation.report.hasErrors {
       if !installation.nixSystems.isEmpty, HostProgram.find("nixos-anywhere") == nil {
         await installation.close()
-        throw CommandFailure(
-          status: .environment, message: "nixos-anywhere is not installed",
-          help: "run this in `nix shell nixpkgs#nixos-anywhere`")
+        throw Self.noNixosAnywhere
       }
       await installation.evaluate(part.context.fleet)
     }

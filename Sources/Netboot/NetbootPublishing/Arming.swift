@@ -3,7 +3,6 @@ internal import Diagnostics
 internal import DiskGuard
 internal import Encodings
 internal import FleetModel
-internal import Host
 internal import NetbootEmission
 
 /// Decides which of the published nodes get an order, and on which terms.
@@ -12,7 +11,7 @@ struct Arming {
     let node: Node
     /// With what the root knows of it.
     let machine: BootMachine
-    let nonce: String
+    let ticket: OrderTicket
     let isStrict: Bool
   }
 
@@ -60,9 +59,12 @@ struct Arming {
       if machine.history.isInstalled, selected.wholeFleets.contains(node.fleet), !request.armsInstalled {
         spared.append(node.identity)
       } else {
+        let given: OrderTicket? = request.tickets[node.identity]
+        let ticket: OrderTicket = if let given { given } else { try OrderTicket(for: machine) }
         choices.append(
-          Choice(node: node, machine: machine, nonce: try Self.nonce(), isStrict: strict.contains(node.fleet))
-        )
+          Choice(
+            node: node, machine: machine, ticket: ticket,
+            isStrict: given != nil || strict.contains(node.fleet)))
       }
     }
   }
@@ -70,10 +72,10 @@ struct Arming {
   /// The orders if they are given now, by `FLEET/NODE`.
   func orders(at now: Int, installing systems: [String: [StoredFile]]) -> [String: Edition.Arming] {
     choices.reduce(into: [:]) { orders, choice in
-      var order: BootOrder = choice.machine.nextOrder(nonce: choice.nonce, at: now)
+      var order: BootOrder = choice.machine.nextOrder(nonce: choice.ticket.nonce, at: now)
       (order.terms, order.lapses) = (terms(of: choice, at: now), choice.isStrict)
       order.system = systems[choice.node.identity] ?? []
-      orders[choice.node.identity] = Edition.Arming(order: order, shown: choice.machine.standing)
+      orders[choice.node.identity] = Edition.Arming(order: order, shown: choice.ticket.standing)
     }
   }
 
@@ -98,15 +100,6 @@ struct Arming {
 
   private func terms(of choice: Choice, at now: Int) -> WipeTerms {
     request.wipe.terms(for: choice.node, now: now, standard: choice.isStrict ? 86400 : nil)
-  }
-
-  /// One that no machine ever had: what a disk holds of former ones is different.
-  private static func nonce() throws(CommandFailure) -> String {
-    do throws(HostError) {
-      return try HostRandom.bytes(16).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
-    } catch {
-      throw .environment(error)
-    }
   }
 }
 

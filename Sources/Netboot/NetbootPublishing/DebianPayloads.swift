@@ -33,7 +33,7 @@ struct DebianPayloads {
       planned.append((node, system))
     }
     for (node, _) in planned { systems[node.identity] = [] }
-    let releases = FirstReleases(of: planned.map(\.node), secrets: request.secrets)
+    let releases = try FirstReleases(of: planned.map(\.node), secrets: request.secrets)
     report.merge(releases.report)
     guard !request.isTrial else { return }
     let bundles = try await releases.bundles(

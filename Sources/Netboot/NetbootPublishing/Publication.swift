@@ -31,24 +31,33 @@ public struct Publication: Sendable {
   {
     self.request = request
     let root: any RootAccess = try await location.open(secrets: request.secrets, jobs: request.jobs)
-    let view: RootView = try await root.look(request.isArming || request.isUnified ? .plan : .orders)
+    let keepsImages: Bool = request.isArming || request.loaded != nil
+    let view: RootView = try await root.look(keepsImages || request.isUnified ? .plan : .orders)
     let lead: Int = location.host == nil ? 0 : view.now - HostClock.secondsSince1970
     // What signing lacks is said before anything is looked for.
     let maker: UnifiedImageMaker? =
       request.isUnified
       ? try UnifiedImageMaker(key: request.signingKey, certificate: request.signingCertificate) : nil
-    selected = try await PublishedNodes(request.nodes, profiles: request.profiles, jobs: request.jobs)
+    // `--discover none` has to work while some machines are still missing.
+    let discovers: Bool = !request.isArming && !((request.discovery ?? []) + view.plan.discovery).isEmpty
+    selected =
+      if let loaded = request.loaded { loaded } else {
+        try await PublishedNodes(
+          request.nodes, profiles: request.profiles, jobs: request.jobs, discovers: discovers)
+      }
     (report, registry) = (selected.report, selected.registry)
-    guard !report.hasErrors, !selected.nodes.isEmpty else { return }
-    try request.wipe.check(against: selected.nodes.map(\.node))
+    let awaits: Bool = !selected.awaited.isEmpty || selected.fleets.contains { $0.roster.isEmpty }
+    guard !report.hasErrors, awaits || !selected.nodes.isEmpty else { return }
+    if request.loaded == nil { try request.wipe.check(against: selected.nodes.map(\.node)) }
     if request.isArming { try Arming.check(request, selected, view) }
     if !request.isTrial, location.host == nil { try unlock(request.secrets) }
     var options: ImageOptions = request.images
-    if request.isArming { options.armedOver = view.plan }
+    if keepsImages { options.armedOver = view.plan }
     if location.host != nil {
       (options.root, options.fetched) = (nil, try await keptImages(of: root, view.plan))
     }
     var images: NodeImageSet = try await NodeImageSet(of: selected.nodes, options)
+    if awaits { try images.addDiscoveryImage(for: selected.awaited) }
     report.merge(images.report)
     notes += images.notes
     guard !report.hasErrors, var edition = try await edition(of: &images, over: view, lead: lead) else {
@@ -62,11 +71,16 @@ public struct Publication: Sendable {
     }
     count = edition.machines.count
     isRefused = !request.isTrial && !armed.isEmpty && !request.confirm(armed)
-    guard !isRefused, count > 0 else { return }
+    guard !isRefused, awaits || count > 0 else { return }
     let answer: RootOutcome = try await root.publish(edition, files: images.files)
     if answer.report.hasErrors { (report, registry) = (answer.report, answer.registry) }
     if answer.generation != nil { images.remember() }
     outcome = answer
+  }
+
+  /// The nodes that are left out until their machines are discovered, by the directories of their fleets.
+  public var awaited: [String: [String]] {
+    Dictionary(grouping: selected.awaited, by: \.folder).mapValues { $0.map(\.node.name.value.description) }
   }
 
   /// Release keys sign the generation. A passphrase is asked for before the long work, and before the root is locked.

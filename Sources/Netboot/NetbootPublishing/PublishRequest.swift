@@ -52,6 +52,10 @@ public struct PublishRequest: Sendable {
   public var rootOptions = RootOptions()
   /// Is told of work that takes minutes.
   public var tell: @Sendable (String) -> Void = { _ in }
+  /// In place of `nodes`, for a command that publishes several times: nodes as it has shown them. They keep their images.
+  package var loaded: PublishedNodes?
+  /// By `FLEET/NODE`.
+  package var tickets: [String: OrderTicket] = [:]
   /// `nil` keeps what was.
   var discovery: [DiscoveryRange]?
 

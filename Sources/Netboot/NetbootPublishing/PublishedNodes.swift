@@ -1,14 +1,16 @@
 package import BootImages
 public import Diagnostics
 internal import DiskPlanning
-internal import FleetModel
+package import FleetModel
 internal import NetbootEmission
 internal import Pipeline
-internal import Profiles
+package import Profiles
 
 /// The nodes that a command publishes, and what is to be said of them.
 public struct PublishedNodes: Sendable {
   package let nodes: [PlacedNode]
+  /// Those that are left out until their machines are discovered.
+  let awaited: [PlacedNode]
   let fleets: [Fleet]
   /// Fleets that were asked for as a whole.
   let wholeFleets: Set<Name>
@@ -22,31 +24,46 @@ extension PublishedNodes {
   ///
   /// The nodes asked for are read without the rest of their fleet. Where there is anything to say of them, the whole fleet is
   /// read: it may be found only because others were left out.
+  ///
+  /// - Parameter discovers: Whether a node may lack its MAC address and its disk, and a fleet its nodes.
   public nonisolated(nonsending) init(
-    _ operands: [String], profiles: String, jobs: Int
+    _ operands: [String], profiles: String, jobs: Int, discovers: Bool = false
   ) async throws(CommandFailure) {
-    var selected = try await Self.select(operands, profiles, jobs, isNarrow: !operands.isEmpty)
+    var selected = try await Self.select(operands, profiles, jobs, discovers, isNarrow: !operands.isEmpty)
     if !operands.isEmpty, !selected.report.diagnostics.isEmpty {
-      selected = try await Self.select(operands, profiles, jobs, isNarrow: false)
+      selected = try await Self.select(operands, profiles, jobs, discovers, isNarrow: false)
     }
     self = selected
   }
 
+  /// Nodes that have been built, as if each had been named.
+  package init(_ built: [Node], of context: FleetContext) {
+    self.init(
+      nodes: built.map { PlacedNode(node: $0, folder: context.profiles.folder) }, awaited: [],
+      fleets: [context.fleet],
+      wholeFleets: [], report: Report(), registry: SourceRegistry())
+  }
+
   private nonisolated(nonsending) static func select(
-    _ operands: [String], _ profiles: String, _ jobs: Int, isNarrow: Bool
+    _ operands: [String], _ profiles: String, _ jobs: Int, _ discovers: Bool, isNarrow: Bool
   ) async throws(CommandFailure) -> Self {
     let selection = try FleetSelection(
       profiles: profiles, operands: operands, isNarrow: isNarrow, takesFleets: true
     ).having(.bootFiles)
-    var report = selection.report
-    var nodes: [PlacedNode] = []
-    for part in selection.parts where !selection.report.hasErrors {
-      let context = part.context
+    var report: Report = Report()
+    for finding in selection.report.diagnostics
+    where !discovers || !selection.parts.contains(where: { $0.context.profiles.isLackOfNodes(finding) }) {
+      report.add(finding)
+    }
+    var (nodes, awaited): ([PlacedNode], [PlacedNode]) = ([], [])
+    for part in report.hasErrors ? [] : selection.parts {
+      let context = discovers ? part.context.awaitingHardware : part.context
       let resolved = await part.nodes.mapped(jobs: jobs) { Self.checked($0, in: context) }
       for (name, checked) in zip(part.nodes, resolved) {
         report.merge(checked.report)
-        if let node = checked.value, node.outputs.contains(.netboot) {
-          nodes.append(PlacedNode(node: node, folder: part.context.profiles.folder))
+        if let found = checked.value, found.node.outputs.contains(.netboot) {
+          let placed: PlacedNode = PlacedNode(node: found.node, folder: part.context.profiles.folder)
+          if found.lacksHardware { awaited.append(placed) } else { nodes.append(placed) }
         } else if part.isByName, !report.hasErrors {
           throw .usage(
             "netboot is not among the outputs of \(name)",
@@ -56,20 +73,22 @@ extension PublishedNodes {
     }
     let whole = selection.parts.filter { !$0.isByName }.map(\.context.fleet.name.value)
     return Self(
-      nodes: nodes, fleets: selection.parts.map(\.context.fleet), wholeFleets: Set(whole), report: report,
-      registry: selection.registry)
+      nodes: nodes, awaited: awaited, fleets: selection.parts.map(\.context.fleet), wholeFleets: Set(whole),
+      report: report, registry: selection.registry)
   }
 
-  private static func checked(_ name: Name, in context: FleetContext) -> Checked<Node> {
+  private static func checked(_ name: Name, in context: FleetContext) -> Checked<ResolvedNode> {
     let resolved = FleetLoading.node(name, in: context)
-    guard var node = resolved.value?.node, !resolved.report.hasErrors else {
+    guard var found = resolved.value, !resolved.report.hasErrors else {
       return Checked(nil, resolved.report)
     }
+    if context.awaitsHardware, found.lacksHardware { return resolved }
+    let node: Node = found.node
     var report = resolved.report
     if let request = node.disk { report.merge(DiskPlanner.plan(request).report) }
     if node.outputs.contains(.netboot) { report.merge(NetbootEmission.artifacts(for: node).report) }
     // Nothing boots by them. Let go here, where several nodes are worked on at a time.
-    node.services = []
-    return Checked(node, report)
+    found.node.services = []
+    return Checked(found, report)
   }
 }

@@ -39,14 +39,7 @@ public struct FleetSelection {
     self.places = places
     var registry = registry
     defer { self.registry = registry }
-    var wanted: [(fleet: String?, node: Name, word: String)] = []
-    for word in operands {
-      let words = word.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-      guard (1...2).contains(words.count), let last = words.last, let name = Name(last) else {
-        throw .usage("`\(word)` is not a valid node name", help: "write NODE, or FLEET/NODE")
-      }
-      wanted.append((words.count == 2 ? words[0] : nil, name, word))
-    }
+    let wanted: [Operand] = try operands.map(Self.operand)
     let candidates = try Self.candidates(in: profiles, reading, &registry, named: operands)
     var chosen: [Int: Set<Name>] = [:]
     var whole = Set<Int>()
@@ -91,13 +84,14 @@ public struct FleetSelection {
   )
     throws(CommandFailure)
   {
-    var registry = SourceRegistry()
+    self.places = places
     let candidates: [Candidate] = try Self.candidates(in: profiles, reading, &registry, named: [word])
-    let node: Name? = word.split(separator: "/").last.flatMap { Name(String($0)) }
-    if candidates.contains(where: { $0.isCalled(word) }) {
-      try self.init(profiles: profiles, fleet: word, places: places, reading: reading)
-    } else if let node, candidates.contains(where: { $0.profiles.value?.has(node) == true }) {
-      try self.init(profiles: profiles, operands: [word], places: places, reading: reading)
+    if let candidate = candidates.first(where: { $0.isCalled(word) }) {
+      load(candidate, nodes: nil)
+    } else if candidates.contains(where: { $0.has(String(word.split(separator: "/").last ?? "")) }) {
+      let (fleet, node, _) = try Self.operand(word)
+      let owner: Int = try Self.owner(of: node, fleet: fleet, word: word, takesFleets: false, candidates)
+      load(candidates[owner], nodes: [node])
     } else {
       let fleets: [String] = candidates.map(\.name)
       let nodes: [String] = candidates.flatMap {
@@ -137,6 +131,18 @@ public struct FleetSelection {
     }
   }
 
+  /// From here on, it lacks the nodes of these names.
+  public mutating func leaveOut(_ names: Set<Name>) {
+    parts = parts.compactMap { part in
+      let nodes: [Name] = part.nodes.filter { !names.contains($0) }
+      return nodes.isEmpty
+        ? nil
+        : Part(
+          context: part.context, nodes: nodes, isWhole: part.isWhole && nodes == part.nodes,
+          isByName: part.isByName)
+    }
+  }
+
   /// From here on, each node is what the function makes of it.
   public mutating func vary(_ variation: @escaping @Sendable (inout Node) -> Void) {
     for index in parts.indices { parts[index].context.variation = variation }
@@ -156,6 +162,16 @@ public struct FleetSelection {
       Part(
         context: context, nodes: nodes, isWhole: nodes.count == profiles.nodes.count, isByName: chosen != nil)
     )
+  }
+
+  private typealias Operand = (fleet: String?, node: Name, word: String)
+
+  private static func operand(_ word: String) throws(CommandFailure) -> Operand {
+    let words = word.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+    guard (1...2).contains(words.count), let last = words.last, let name = Name(last) else {
+      throw .usage("`\(word)` is not a valid node name", help: "write NODE, or FLEET/NODE")
+    }
+    return (words.count == 2 ? words[0] : nil, name, word)
   }
 
   private struct Candidate {

@@ -1,19 +1,19 @@
 internal import Deployment
 internal import Diagnostics
-internal import FleetModel
-internal import Host
+package import FleetModel
+package import Host
 internal import Pipeline
-internal import Profiles
+package import Profiles
 
 /// Keeps an installation from harming a cluster that runs.
-struct ClusterGuard {
+package struct ClusterGuard {
   let isFormed: Bool
   let groups: [QuorumGroup]
   let chosen: Set<Name>
   /// The voters that are not chosen.
   let others: RunningVoters
 
-  func objection(to node: Name, wasInstalled: Bool) -> Objection? {
+  package func objection(to node: Name, wasInstalled: Bool) -> Objection? {
     if isFormed, chosen.count > 1 {
       return Objection("belongs to a fleet that has formed", "install one node at a time")
     }
@@ -36,14 +36,20 @@ struct ClusterGuard {
 
 extension ClusterGuard {
   /// Asks the voters that are not among the chosen nodes.
-  init(asking part: FleetSelection.Part, _ request: InstallRequest) async throws(HostError) {
-    let fleet = part.context.fleet
-    let groups = fleet.groups.values.sorted { $0.name.value < $1.name.value }
-    let peers = Set(groups.flatMap { $0.voters.map(\.value) }).subtracting(part.nodes)
-      .compactMap { FleetLoading.node($0, in: part.context).value?.node }
+  ///
+  /// - Parameter interrupted: Groups that the operator has given up.
+  package init(
+    beside chosen: [Name], in context: FleetContext, _ request: InstallRequest, interrupted: Set<Name> = []
+  ) async throws(HostError) {
+    let fleet = context.fleet
+    let groups = fleet.groups.filter { !interrupted.contains($0.key) }.values.sorted {
+      $0.name.value < $1.name.value
+    }
+    let peers = Set(groups.flatMap { $0.voters.map(\.value) }).subtracting(chosen)
+      .compactMap { FleetLoading.node($0, in: context.awaitingHardware).value?.node }
     let others = try await RunningVoters(
       asking: peers, results: "\(request.out)/\(fleet.name.value)",
       knownHosts: request.pins(of: fleet.name.value))
-    self.init(isFormed: fleet.formed.value, groups: groups, chosen: Set(part.nodes), others: others)
+    self.init(isFormed: fleet.formed.value, groups: groups, chosen: Set(chosen), others: others)
   }
 }

@@ -49,7 +49,7 @@ public struct FleetInstallation: Sendable {
     (self.part, self.request, wiped) = (part, request, WipedDisks(request.wiped))
     nodes = part.nodes.compactMap { FleetLoading.node($0, in: part.context).value?.node }
     do throws(HostError) {
-      let cluster = try await ClusterGuard(asking: part, request)
+      let cluster = try await ClusterGuard(beside: part.nodes, in: part.context, request)
       directory = try HostFile.makeTemporaryDirectory(prefix: "imagegen-install")
       let (pins, copy) = (request.pins(of: part.context.fleet.name.value), "\(directory)/\(HostKeyPins.name)")
       if try HostFile.status(pins) != nil {
@@ -166,7 +166,9 @@ public struct FleetInstallation: Sendable {
     }
     guard !takeovers.isEmpty, !report.hasErrors else { return [:] }
     let cluster: ClusterGuard
-    do throws(HostError) { cluster = try await ClusterGuard(asking: part, request) } catch {
+    do throws(HostError) {
+      cluster = try await ClusterGuard(beside: part.nodes, in: part.context, request)
+    } catch {
       throw .environment(error)
     }
     for node in takenOver {
@@ -221,9 +223,6 @@ public struct FleetInstallation: Sendable {
   }
 
   private mutating func add(_ rule: Rule, _ objection: Objection, _ node: Node) {
-    report.add(
-      Diagnostic(
-        rule, "\(node.name.value) \(objection.text)", at: nil, help: objection.help,
-        node: "\(node.name.value)"))
+    report.add(objection.finding(rule, about: node.name.value))
   }
 }

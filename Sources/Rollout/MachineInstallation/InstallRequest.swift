@@ -1,6 +1,8 @@
 public import DebianInstallation
 internal import DiskGuard
-internal import FleetModel
+package import FleetModel
+internal import Host
+internal import NodeConnections
 public import SecretStore
 
 /// The choices of `imagegen install`.
@@ -31,6 +33,22 @@ public struct InstallRequest: Sendable {
     return node.machineDisks.filter { named.contains($0.name.value) }.map { "\($0.device.value)\n" }.joined()
   }
 
+  /// Pins the key that the installed system has: NixOS the store's, Debian its installer's.
+  func pin(_ node: Node, installedWith key: HostKey) throws(SecretError) {
+    let (store, host) = (secrets.folder(of: node.fleet), HostKeyPins.Host(node))
+    try store.locked(patience: 60) { () throws(SecretError) in
+      do throws(HostError) {
+        if node.installMethod == .ownInstaller {
+          try HostKeyPins.write(key.text, of: host, in: store)
+        } else if node.deliveries.contains(where: { $0.reference == .hostKey }) {
+          try HostKeyPins.write(installed: host, in: store)
+        }
+      } catch {
+        throw .host(error)
+      }
+    }
+  }
+
   /// The file with a fleet's pinned host keys.
-  func pins(of fleet: Name) -> String { "\(secrets.folder(of: fleet).path)/\(HostKeyPins.name)" }
+  package func pins(of fleet: Name) -> String { "\(secrets.folder(of: fleet).path)/\(HostKeyPins.name)" }
 }

@@ -43,21 +43,9 @@ struct NodeInstallation: Sendable {
     }
   }
 
-  /// Pins the key that the installed system has: NixOS the store's, Debian its installer's.
   func pin() {
-    let (store, host) = (request.secrets.folder(of: node.fleet), HostKeyPins.Host(node))
     do throws(SecretError) {
-      try store.locked(patience: 60) { () throws(SecretError) in
-        do throws(HostError) {
-          if node.installMethod == .ownInstaller {
-            try HostKeyPins.write(hostKey.text, of: host, in: store)
-          } else if node.deliveries.contains(where: { $0.reference == .hostKey }) {
-            try HostKeyPins.write(installed: host, in: store)
-          }
-        } catch {
-          throw .host(error)
-        }
-      }
+      try request.pin(node, installedWith: hostKey)
     } catch {
       tell(
         "its host key is not pinned: \(error.message); `\(imagegen: .deploy, node.fleet)` shows how to pin it"

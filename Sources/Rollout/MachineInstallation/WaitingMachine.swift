@@ -1,6 +1,6 @@
 internal import Deployment
 internal import Diagnostics
-internal import FleetModel
+package import FleetModel
 internal import Host
 internal import NodeConnections
 internal import PortableInstaller
@@ -86,21 +86,11 @@ struct WaitingMachine: Sendable {
         return Objection("was not armed for the system in its profile", arm)
       }
       guard hasKexec || node.installMethod != .nixosAnywhere else {
-        return Objection(
-          "cannot download NixOS's installer: the boot image checks no TLS certificates",
-          "download the kexec tarball of nix-community/nixos-images, and add --kexec FILE")
+        return .noKexec
       }
     }
     return node.objection(toFirmware: facts["firmware"])
   }
-}
-
-/// Why a node is not installed: the end of a sentence that begins with its name, and what to do.
-struct Objection: Error {
-  let text: String
-  let help: String
-
-  init(_ text: String, _ help: String) { (self.text, self.help) = (text, help) }
 }
 
 extension HostProgram.Result {
@@ -113,7 +103,7 @@ extension HostProgram.Result {
 
 extension Node {
   /// - Parameter booted: What a machine says that it has booted with.
-  func objection(toFirmware booted: [String]) -> Objection? {
+  package func objection(toFirmware booted: [String]) -> Objection? {
     guard let firmware, [.uefi, .bios].contains(firmware), booted != [firmware.rawValue] else { return nil }
     return Objection(
       "did not boot with \(firmware.rawValue), which its layout is for",

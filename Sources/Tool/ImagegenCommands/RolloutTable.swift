@@ -43,20 +43,25 @@ extension ToolTable {
     ])
 
   static let install: CommandSpec = CommandSpec(
-    RolloutJob.install.verb, summary: "wipe the disks of machines, and install their nodes over SSH",
+    RolloutJob.install.verb, summary: "wipe the disks of machines, and install their nodes",
     discussion: """
       Installs NixOS with nixos-anywhere on a machine that waits in an installer, and Debian over any running Linux. A \
       Debian node that waits in its installer gets its disk passphrases. Compares each machine with its profile and \
       lists the disks. At a terminal it then asks, and --yes answers. A machine that is not armed is wiped only if --wipe \
       names its disks.
+
+      With --from, it boots the machines from that boot server through their BMCs, checks that they fit, arms and follows \
+      them, and deploys. It skips installed machines, so the same command goes on after a failure.
       """,
     operands: [OperandSpec("NODE", .oneOrMore, help: runningNodes.help)],
-    options: RolloutOptions.of(.install),
+    options: RolloutOptions.of(.install) + RackCommand.options,
     examples: [
       .init(
         "imagegen install web1",
         "compare the machine with the profile, and print the command that replaces its system"),
       .init("imagegen install node01 --kexec kexec.tar.gz", "install NixOS on an armed machine"),
+      .init(
+        "imagegen install rack --from pxe1:/srv/pxe", "take all new machines of a fleet from off to serving"),
     ])
 
   static let upgrade: CommandSpec = CommandSpec(

@@ -7,10 +7,11 @@ public struct Edition: Sendable {
   public var machines: [BootMachine] = []
   public var subnets: [BootSubnet] = []
   public var loaders: [String: StoredFile] = [:]
-  /// Each of these three stays as it is if it is `nil`.
+  /// Each of these four stays as it is if it is `nil`.
   public var server: String?
   public var dhcp: DHCPMode?
   public var discovery: [DiscoveryRange]?
+  public var discoveryImage: DiscoveryImage?
   /// Nodes' addresses inside the ranges for discovery, also of nodes that are not published.
   public var taken: [IPAddress] = []
   /// Fleets that have no other machines than these.
@@ -49,7 +50,7 @@ public struct Edition: Sendable {
   /// Every file of the store that it names.
   public var files: Set<StoredFile> {
     Set(loaders.values).union(machines.flatMap(\.files)).union(installers.values.joined())
-      .union(orders.values.flatMap(\.order.system))
+      .union(orders.values.flatMap(\.order.system)).union(discoveryImage?.files ?? [])
   }
 
   /// Says that the checkout has seen the orders that its machines have in a plan.

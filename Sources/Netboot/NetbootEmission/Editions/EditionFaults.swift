@@ -4,6 +4,7 @@ internal import FleetModel
 extension Edition {
   /// Why no profile could have led to it.
   public var fault: String? {
+    if machines.isEmpty, discoveryImage == nil { return "a machine is missing" }
     if Set(machines.map(\.identity)).count != machines.count { return "it has a machine twice" }
     if !proofs.isEmpty, proofs.count != machines.count {
       return "it does not name a firmware for each machine"

@@ -11,6 +11,7 @@ extension Edition {
       "loaders": .array(loaders.sorted { $0.key < $1.key }.map(\.value.json)),
       "server": server.map(JSONValue.string), "dhcp": dhcp.map { .string($0.rawValue) },
       "discovery": discovery.map { .strings($0.map(\.description)) },
+      "discoveryImage": discoveryImage?.json,
       "taken": .strings(taken.map { "\($0)" }),
       "wholeFleets": names(wholeFleets), "everything": .flag(isEverything),
       "orders": .object(
@@ -36,6 +37,7 @@ extension Edition {
     for file in json.list("loaders", StoredFile.init(json:)) ?? [] { loaders[file.name] = file }
     (server, dhcp) = (json["server"]?.text, json["dhcp"]?.text.flatMap(DHCPMode.init))
     if json["discovery"] != nil { discovery = json.words("discovery", DiscoveryRange.init) }
+    discoveryImage = json["discoveryImage"].flatMap(DiscoveryImage.init(json:))
     taken = json.words("taken", IPAddress.init) ?? []
     wholeFleets = json.words("wholeFleets", Name.init) ?? []
     interrupted = json.words("interrupted", Name.init) ?? []

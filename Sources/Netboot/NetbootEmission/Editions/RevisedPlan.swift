@@ -28,6 +28,7 @@ public struct RevisedPlan: Sendable {
     }
     putMachines(of: edition)
     putSettings(of: edition)
+    plan.discoveryImage = plan.discovery.isEmpty ? nil : edition.discoveryImage ?? former.discoveryImage
     plan.put(subnets: edition.subnets)
     try putOrders(of: edition)
     warnings = try VoterGuard(edition, from: former, to: plan).warnings()
@@ -165,12 +166,12 @@ public struct RevisedPlan: Sendable {
         status: .findings, message: "cannot discover machines: " + faults.joined(separator: "; "),
         help: "use --discover FIRST-LAST with free addresses, `any` beside another DHCP server, or `none`")
     }
-    if !former.machines.isEmpty, BootTree.needsRestart(from: former, to: plan) {
+    if !former.loaders.isEmpty, BootTree.needsRestart(from: former, to: plan) {
       notes.append(
         "dnsmasq.conf changes: restart dnsmasq, as SIGHUP does not read it again; imagegen's units do so themselves"
       )
     }
-    if !former.machines.isEmpty, former.isIPv6 != plan.isIPv6 {
+    if !former.loaders.isEmpty, former.isIPv6 != plan.isIPv6 {
       notes.append("nginx.conf changes: reload nginx; imagegen's units do so themselves")
     }
   }

@@ -187,7 +187,7 @@ extension BootMachine {
     disks == Self.disks(of: node) && cards.map(\.mac) == node.macAddresses.map(\.value).sorted()
   }
 
-  private static func disks(of node: Node) -> [Disk] {
+  public static func disks(of node: Node) -> [Disk] {
     node.machineDisks.map { disk in
       Disk(
         device: disk.device.value.description, serial: disk.expectedSerial,

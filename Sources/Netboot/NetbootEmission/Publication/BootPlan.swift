@@ -29,6 +29,8 @@ public struct BootPlan: Sendable {
 
   /// Where machines without a profile get addresses; none get an answer if it is empty.
   public var discovery: [DiscoveryRange] = []
+  /// That of nodes which wait to be discovered. A new rack has no machine whose image would do.
+  var discoveryImage: DiscoveryImage?
 
   /// Whether UEFI HTTP boot has programs for single machines.
   var hasUnified: Bool { dhcp == .own && server != nil && machines.contains { !$0.unified.isEmpty } }
@@ -72,14 +74,16 @@ public struct BootPlan: Sendable {
   public func servesSame(as other: BootPlan) -> Bool {
     machines.map(\.withoutHistory) == other.machines.map(\.withoutHistory) && loaders == other.loaders
       && subnets == other.subnets && server == other.server && discovery == other.discovery
-      && dhcp == other.dhcp
+      && dhcp == other.dhcp && discoveryImage == other.discoveryImage
   }
 
   /// Says who gives addresses. Where that is another server, machines are told by their command line where to report.
   public mutating func set(dhcp: DHCPMode) {
     self.dhcp = dhcp
-    for index in machines.indices { machines[index].reportsTo = dhcp == .own ? nil : serverInURL }
+    for index in machines.indices { machines[index].reportsTo = reportsTo }
   }
+
+  var reportsTo: String? { dhcp == .own ? nil : serverInURL }
 
   /// Whether machines reach the server over IPv6, which needs another DHCP server.
   public var isIPv6: Bool { server.flatMap(IPAddress.init)?.width == 128 }
@@ -106,7 +110,7 @@ public struct BootPlan: Sendable {
 
   /// Every file of the store that the plan needs, each once, in order of path.
   public var files: [StoredFile] {
-    let files = Set(loaders.values).union(machines.flatMap(\.files))
+    let files = Set(loaders.values).union(machines.flatMap(\.files)).union(discoveryImage?.files ?? [])
     // In order of path: it starts with the digest.
     return files.sorted { ($0.digest, $0.name) < ($1.digest, $1.name) }
   }

@@ -30,6 +30,7 @@ extension BootPlan {
       "server": server.map { .string($0) }, "dhcp": dhcp == .own ? nil : .string(dhcp.rawValue),
       "departed": departed.isEmpty ? nil : .array(departed.map(\.json)),
       "discovery": discovery.isEmpty ? nil : .strings(discovery.map(\.description)),
+      "discoveryImage": discoveryImage?.json,
     ]).members ?? []
   }
 
@@ -57,6 +58,7 @@ extension BootPlan {
     }
     server = json["server"]?.text
     discovery = (json["discovery"]?.elements ?? []).compactMap { $0.text.flatMap(DiscoveryRange.init) }
+    discoveryImage = json["discoveryImage"].flatMap(DiscoveryImage.init(json:))
     self.departed = departed
     set(dhcp: dhcp)
   }

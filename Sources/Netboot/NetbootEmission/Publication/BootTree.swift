@@ -28,7 +28,7 @@ public enum BootTree {
   private static func files(
     of plan: BootPlan, number: Int, root: String, unchanged: Set<Int>, else resort: LastResort
   ) -> BootFiles {
-    let others: String = plan.discoverer.map(discovery) ?? unknown + "sleep 60\n"
+    let others: String = discovery(in: plan) ?? unknown + "sleep 60\n"
     var kept: [(path: String, text: @Sendable () -> String)] = []
     var texts: [(path: String, text: String)] = [
       ("http/boot.ipxe", dispatcher(of: plan, folder: folder(of: number)) + LastResort.ipxeToDisk),
@@ -156,12 +156,14 @@ public enum BootTree {
     DHCPFiles.configuration(of: plan, root: root)
   }
 
-  /// A machine's image without its identity and keys: it can only report.
-  private static func discovery(with model: BootMachine) -> String {
-    var machine = model.withoutHistory
-    machine.initrds = Array(machine.initrds.prefix(1))
-    machine.words = ["console=ttyS0,115200", "console=tty0", "panic=30"]
-    return MachineScript(machine).image(as: "unknown", root: "../../..")
+  private static func discovery(in plan: BootPlan) -> String? {
+    guard let image = plan.imageOfUnknown else { return nil }
+    let server: String = plan.reportsTo.map { " imagegen.server=\($0)" } ?? ""
+    return BootScript.tried(
+      node: "unknown", state: BootState.discover.rawValue, setup: ["set s ../../../store/sha256"],
+      kernel: ("kernel", image.kernel.uri),
+      words: "initrd=base console=ttyS0,115200 console=tty0 panic=30" + server,
+      initrds: [("base", image.base.uri)])
   }
 
   /// For machines that no profile knows: says what a profile needs.
@@ -202,19 +204,17 @@ struct MachineScript {
 
   func text(else resort: LastResort) -> String {
     if case .installed = machine.state { return Self.local("node=\(machine.node)") }
-    return image(as: "\(machine.node)", root: "../../../..") + resort.ipxe
-  }
-
-  func image(as name: String, root: String) -> String {
-    BootScript.tried(
-      node: name, state: machine.state.rawValue, setup: ["set s \(root)/store/sha256"],
-      kernel: ("kernel", uri(of: machine.kernel)), words: machine.commandLine,
-      initrds: machine.initrds.map { ($0.name, uri(of: $0.file)) })
+    return BootScript.tried(
+      node: "\(machine.node)", state: machine.state.rawValue, setup: ["set s ../../../../store/sha256"],
+      kernel: ("kernel", machine.kernel.uri), words: machine.commandLine,
+      initrds: machine.initrds.map { ($0.name, $0.file.uri) }) + resort.ipxe
   }
 
   static func local(_ who: String) -> String {
     "#!ipxe\necho IMAGEGEN-LOCAL \(who)\n" + LastResort.ipxeToDisk
   }
+}
 
-  private func uri(of file: StoredFile) -> String { "${s}" + file.path.dropFirst("store/sha256".count) }
+extension StoredFile {
+  fileprivate var uri: String { "${s}" + path.dropFirst("store/sha256".count) }
 }

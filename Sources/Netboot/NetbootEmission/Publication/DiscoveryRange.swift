@@ -1,4 +1,4 @@
-internal import FleetModel
+public import FleetModel
 
 /// Addresses that DHCP lends to machines without a profile.
 public enum DiscoveryRange: Hashable, Sendable, CustomStringConvertible {
@@ -26,16 +26,17 @@ public enum DiscoveryRange: Hashable, Sendable, CustomStringConvertible {
 
   func isInside(_ subnet: BootSubnet) -> Bool { self != .any && ends.allSatisfy(subnet.block.contains) }
 
-  func contains(_ address: IPAddress) -> Bool { self != .any && (ends[0]...ends[1]).contains(address) }
+  public func contains(_ address: IPAddress) -> Bool { self != .any && (ends[0]...ends[1]).contains(address) }
 }
 
 extension BootPlan {
-  /// The machine whose kernel and base image unknown machines boot: the one with the most drivers.
-  var discoverer: BootMachine? {
+  /// What unknown machines boot: of all built-in images, the one with the most drivers.
+  var imageOfUnknown: DiscoveryImage? {
     guard !discovery.isEmpty else { return nil }
-    return machines.filter { $0.kernelVersion != nil }.max {
-      $0.initrds.first?.file.size ?? 0 < $1.initrds.first?.file.size ?? 0
+    let images: [DiscoveryImage?] = machines.filter { $0.kernelVersion != nil }.map { machine in
+      machine.initrds.first.map { DiscoveryImage(kernel: machine.kernel, base: $0.file) }
     }
+    return (images + [discoveryImage]).compactMap { $0 }.max { $0.base.size < $1.base.size }
   }
 
   /// Why the ranges for unknown machines cannot be served.

@@ -11,7 +11,7 @@ public struct DiskHistory: Hashable, Sendable {
 
   public internal(set) var content: Content = .unknown
   /// The number of that installation, or the first 16 digits of its nonce.
-  var installation: String?
+  public internal(set) var installation: String?
   /// Whether `boot disarm` has sent it to the boot image although it is installed.
   var bootsImage: Bool = false
   /// Orders that the disk may have been wiped for before, the newest last: the first 16 digits of a nonce or of an
@@ -23,6 +23,8 @@ public struct DiskHistory: Hashable, Sendable {
   var formerCards: [MACAddress] = []
 
   public var isInstalled: Bool { content == .installed }
+  /// Whether the disk itself has said so, which it may to a root that did not install it.
+  public var isMarkedInstalled: Bool { reported?.isInstalled == true }
 
   /// The command line has room for six.
   mutating func remember(_ order: String, isInstalled: Bool) {

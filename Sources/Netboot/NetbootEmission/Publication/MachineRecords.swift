@@ -1,5 +1,5 @@
 internal import DiskGuard
-internal import FleetModel
+public import FleetModel
 
 /// Finds what a root knows of a machine: by any of its cards, and by its name.
 struct MachineRecords {
@@ -65,6 +65,15 @@ extension BootPlan {
     (plan.machines, plan.departed) = (present.machines, present.departed)
     plan.put(machines) { _ in true }
     return plan
+  }
+
+  /// Whether an installed machine has this node's name or one of its cards.
+  public func hasInstalled(_ node: Node) -> Bool {
+    let macs: Set<MACAddress> = Set(node.macAddresses.map(\.value))
+    return (machines + departed).contains {
+      !macs.isDisjoint(with: $0.installedCards)
+        || $0.history.isInstalled && ($0.fleet, $0.node) == (node.fleet, node.name.value)
+    }
   }
 
   /// The cards of installed machines that are not published now, each with its node.

@@ -30,7 +30,7 @@ public struct MachineReports {
         stages[line.node] = nil
       case ("claimed", let nonce?, _): claims.insert(nonce)
       case ("fit", _, let mac?): marks[mac] = line["mark"].flatMap(DiskMark.init) ?? marks[mac]
-      case ("stage", _, let mac?) where ["claimed", "partitioned", "copied"].contains(line["stage"]):
+      case ("stage", _, let mac?) where line["stage"].flatMap(InstallStage.init)?.isWriting == true:
         stages[line.node, default: [:]][mac] = line.time ?? now
       default: break
       }

@@ -1,15 +1,15 @@
 public import Encodings
 public import FleetModel
 
-/// What a machine last said of itself. Any machine on the boot network can say anything, so this is a hint for operators
-/// and decides nothing.
+/// What a machine last said of itself. Any machine on the boot network can say anything, so this never allows a wipe
+/// that an operator has not asked for.
 public struct Sighting: Hashable, Sendable {
   public let mac: MACAddress
   private var facts: [String: String] = [:]
 
   private static let keys = [
     "time", "fit", "reason", "stage", "product", "uuid", "serial", "memory", "firmware", "disks", "links",
-    "undriven", "key", "removable", "left",
+    "undriven", "key", "removable", "left", "waiting",
   ]
   /// Those that may have commands for the operator.
   private static let sentences: Set<String> = ["reason", "stage"]
@@ -22,6 +22,11 @@ public struct Sighting: Hashable, Sendable {
   public var reason: String? { text("reason") }
   /// How far its installation is.
   public var stage: String? { text("stage") }
+  public var installStage: InstallStage? {
+    stage.flatMap { InstallStage(rawValue: String($0.prefix { $0 != ":" })) }
+  }
+  /// When the boot image last gave a sign of life, which it does twice a minute while it waits.
+  public var lastHeard: Int { max(time, facts["waiting"].flatMap { Int($0) } ?? 0) }
   public var product: String? { text("product") }
   /// When it restarted for an order, if it has not reported since.
   public var leftAt: Int? { facts["left"].flatMap { Int($0) } }
@@ -35,6 +40,14 @@ public struct Sighting: Hashable, Sendable {
   public var undriven: [String] { list("undriven").map(String.init) }
 
   public var disks: [BootMachine.Disk] { disks(except: []) }
+  /// Those that may hold a system: no memory card, no USB disk, and none below 1 GiB.
+  public var fixedDisks: [BootMachine.Disk] {
+    disks(except: list("removable")).filter { $0.bytes >= 1 << 30 }
+  }
+  /// `bios` or `uefi`.
+  public var firmware: String? { facts["firmware"].map { $0 == "bios" ? $0 : "uefi" } }
+  /// The value for `machine.memory`, if it has less than a node is taken to have.
+  public var smallMemory: String? { memory.flatMap { $0 < 4 << 30 ? "\($0 >> 20)MiB" : nil } }
 
   /// Those of `undriven` that a node may miss. A machine that fits has its disks, and has reported through one card.
   public func undriven(missedBy machine: BootMachine?) -> [String] {
@@ -67,9 +80,9 @@ public struct Sighting: Hashable, Sendable {
     if let uuid, !shared.contains(uuid), !Netboot.stockIdentities.contains(uuid.description) {
       lines.append("netboot: {uuid: \(uuid)}")
     }
-    if let memory, memory < 4 << 30 { lines.append("machine: {memory: \(memory >> 20)MiB}") }
+    if let smallMemory { lines.append("machine: {memory: \(smallMemory)}") }
     let large: [BootMachine.Disk] = disks.filter { $0.bytes >= 1 << 30 }
-    let fixed: [BootMachine.Disk] = disks(except: list("removable")).filter(large.contains)
+    let fixed: [BootMachine.Disk] = fixedDisks
     if fixed.count != 1, !large.isEmpty { lines.append("# choose the system disk:") }
     for disk in large {
       let serial = disk.serial.map { "serial: \"\($0)\", " } ?? ""
@@ -77,7 +90,7 @@ public struct Sighting: Hashable, Sendable {
       lines.append(
         """
         \(fixed == [disk] ? "" : "# ")disk: {layout: single-ext4, device: "\(disk.device)", \(serial)size: \(disk.bytes >> 30)GiB, \
-        firmware: \(facts["firmware"] == "bios" ? "bios" : "uefi"), volumes: {root: rest}}\(note)
+        firmware: \(firmware ?? "uefi"), volumes: {root: rest}}\(note)
         """)
     }
     return lines
@@ -90,12 +103,12 @@ public struct Sighting: Hashable, Sendable {
   ///
   /// - Parameter now: The time of lines that have none.
   public static func update(_ known: inout [MACAddress: Sighting], from log: String, now: Int) {
-    for line in ReportLine.all(in: log) where ["fit", "stage", "left"].contains(line.what) {
+    for line in ReportLine.all(in: log) where ["fit", "stage", "left", "waiting"].contains(line.what) {
       guard let mac = line["mac"].flatMap(MACAddress.init) else { continue }
       let time = line.time ?? now
       guard time >= known[mac]?.time ?? 0 else { continue }
-      if line.what == "left" {
-        if known[mac]?.isRetired == false { known[mac]?.facts["left"] = "\(time)" }
+      if ["left", "waiting"].contains(line.what) {
+        if known[mac]?.isRetired == false { known[mac]?.facts[line.what] = "\(time)" }
         continue
       }
       var sighting = Sighting(mac: mac) { line[$0] }

@@ -48,6 +48,8 @@ while :; do
     waiting=yes
   fi
   rounds=$((rounds + 1))
+  # Only this tells a machine that still waits here from one that has started a system since.
+  if [ $((rounds % 3)) = 0 ] && [ -d "$run/untold" ]; then printf %s "mac=$(cat "$run/mac")" > "$run/untold/waiting"; fi
   imagegen-tell
   order=$(imagegen-order) || order=same
   if [ "$order" = same ] && is_to_install && [ "$rounds" -gt 30 ]; then order=again; fi

@@ -25,7 +25,7 @@ send() {
 }
 send_all() {
   # In the order in which they happen.
-  for what in fit claimed installed stage left; do
+  for what in fit claimed installed stage left waiting; do
     [ -e "$run/untold/$what" ] || continue
     if send $what; then rm -f "$run/untold/$what"; elif [ -z "$status" ]; then break; fi
   done

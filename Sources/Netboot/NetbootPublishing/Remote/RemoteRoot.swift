@@ -51,6 +51,12 @@ struct RemoteRoot: RootAccess {
     return try await ask(request.asLine, changes: true, RootOutcome.init(json:))
   }
 
+  nonisolated(nonsending) func withdraw(_ nonces: [String]) async throws(CommandFailure) {
+    _ = try await ask(JSONValue.object(["withdraw": .strings(nonces)]).asLine, changes: true) {
+      $0["withdrawn"]
+    }
+  }
+
   /// Names its machines, sends those that the root lacks, and then the files that it lacks.
   nonisolated(nonsending) func publish(_ edition: Edition, files: [String: DigestedBytes])
     async throws(CommandFailure) -> RootOutcome

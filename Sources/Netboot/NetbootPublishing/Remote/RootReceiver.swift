@@ -61,6 +61,9 @@ public struct RootReceiver {
       action != .retire || !nodes.isEmpty
     {
       try send(await root.perform(action, on: nodes).json.asLine)
+    } else if request["withdraw"] != nil, let nonces = request.list("withdraw", \.text) {
+      try await root.withdraw(nonces)
+      try send(JSONValue.object(["withdrawn": .bool(true)]).asLine)
     } else if var edition = request["publish"].flatMap(Edition.init(json:)),
       let prints = request.list("machines", \.text)
     {
@@ -91,9 +94,7 @@ public struct RootReceiver {
       known[machine.fingerprint] = machine
     }
     let machines: [BootMachine] = prints.compactMap { known[$0] }
-    guard machines.count == prints.count, !prints.isEmpty else {
-      throw Self.malformed("a machine is missing")
-    }
+    guard machines.count == prints.count else { throw Self.malformed("a machine is missing") }
     return machines
   }
 

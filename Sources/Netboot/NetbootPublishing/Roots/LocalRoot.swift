@@ -38,7 +38,7 @@ public struct LocalRoot: RootAccess {
     CommandFailure(
       status: .findings, message: "\(name) is not a boot server root",
       help:
-        "correct --to (HOST:DIR for another host), or run `\(imagegen: .publish, "--all", "--to", name)` to create one"
+        "correct the directory (HOST:DIR for another host), or run `\(imagegen: .publish, "--all", "--to", name)` to create one"
     )
   }
 
@@ -56,14 +56,14 @@ public struct LocalRoot: RootAccess {
   }
 
   public nonisolated(nonsending) func look(_ scope: RootView.Scope) async throws(CommandFailure) -> RootView {
-    guard scope == .list else { return view(of: try served(), scope) }
+    guard [.reports, .list].contains(scope) else { return view(of: try served(), scope) }
     return try await with { root async throws(BootRootError) in
       let served: PublishedRoot.Served = try root.served()
       var view: RootView = view(of: served, scope)
       let others: Set<MACAddress> = Set(
         served.plan.machines.filter { !rights.covers($0.fleet) }.flatMap(\.cards).map(\.mac))
       view.sightings = root.root.sightings.filter { !others.contains($0.key) }
-      for number in try root.root.numbers() {
+      for number in try root.root.numbers() where scope == .list {
         let machines: [BootMachine] =
           try root.plan(of: number)?.machines.filter { rights.covers($0.fleet) } ?? []
         view.generations.append(

@@ -1,6 +1,6 @@
 public import Diagnostics
 public import Digests
-internal import FleetModel
+package import FleetModel
 public import NetbootEmission
 
 /// The requests that a root takes, on this host or on another.
@@ -13,6 +13,8 @@ public protocol RootAccess: Sendable {
   /// - Parameter nodes: `NODE`, `FLEET/NODE` or `FLEET`; none means all.
   nonisolated(nonsending) func perform(_ action: RootAction, on nodes: [String])
     async throws(CommandFailure) -> RootOutcome
+  /// Ends the orders with these nonces, but for those that are claimed.
+  nonisolated(nonsending) func withdraw(_ nonces: [String]) async throws(CommandFailure)
 }
 
 /// What is done to a root without the profiles.
@@ -26,7 +28,9 @@ public struct RootView: Sendable {
     /// The settings, and the armed machines whose installers a publication renews.
     case orders
     case plan
-    /// The plan, the generations and what machines have reported.
+    /// The plan, and what machines have reported.
+    case reports
+    /// Those, and the generations.
     case list
   }
 
@@ -39,12 +43,12 @@ public struct RootView: Sendable {
     public let machines: [String]
   }
 
-  var plan: BootPlan
-  var exists: Bool
-  var rights: RootRights
+  package internal(set) var plan: BootPlan
+  package internal(set) var exists: Bool
+  package internal(set) var rights: RootRights
   /// By the root's clock, which ends the orders.
-  var now: Int
-  var sightings: [MACAddress: Sighting] = [:]
+  package internal(set) var now: Int
+  package internal(set) var sightings: [MACAddress: Sighting] = [:]
   public internal(set) var generations: [Generation] = []
 
   /// The machines that are published or were seen.

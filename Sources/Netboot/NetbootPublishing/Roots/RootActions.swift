@@ -59,6 +59,21 @@ extension LocalRoot {
     }
   }
 
+  public nonisolated(nonsending) func withdraw(_ nonces: [String]) async throws(CommandFailure) {
+    if rights.onlyPublishes { throw rights.refusal(to: "end orders") }
+    try await with { root async throws(BootRootError) in
+      let served: PublishedRoot.Served = try root.served()
+      var plan: BootPlan = served.plan
+      for (index, machine) in plan.machines.enumerated() where rights.covers(machine.fleet) {
+        guard let order = machine.order, !order.isClaimed, nonces.contains(order.nonce) else { continue }
+        plan.machines[index].endOrder()
+      }
+      if plan.machines != served.plan.machines {
+        _ = try await root.publish(plan, over: served, why: "withdraw")
+      }
+    }
+  }
+
   /// Ends orders. An installed machine without one goes to the boot image, but only by its own name.
   private func disarm(_ nodes: [String], in plan: inout BootPlan, notes: inout [String]) throws(BootRootError)
     -> Int

@@ -16,9 +16,7 @@ extension RunningVoters {
   /// - Parameter results: `out/FLEET`.
   public init(asking voters: [Node], results: String, knownHosts: String) async throws(HostError) {
     let nodes = voters.map { DeploymentNode($0, results: results) }
-    let shell = try NodeShell(hosts: nodes.map(\.host), knownHosts: knownHosts)
-    let survey = await FleetSurvey(nodes, shell)
-    await shell.close()
+    let survey = try await FleetSurvey(nodes, knownHosts: knownHosts)
     answering = Set(nodes.map(\.name).filter { survey[$0] != nil || survey.fault(of: $0) != nil })
     ready = nodes.reduce(into: [:]) { ready, node in
       for group in node.groups where survey.counts(node, in: group) {

@@ -81,19 +81,12 @@ struct PlanCheck {
     case nil: return Report()
     case .failure(let failure):
       // A voter that is left out only counts as down.
-      return !plan.choices.nodes.contains(node.name) && (failure.isSilence || failure.fault != nil)
+      let isUnpinned: Bool = failure == .noHostKey && plan.choices.without.contains(node.name)
+      return !plan.choices.nodes.contains(node.name)
+        && (failure.isSilence || failure.fault != nil || isUnpinned)
         ? Report() : node.finding(failure, next)
     case .success(let answer):
-      if let lease = answer.status?.lease, lease.run != run {
-        return node.finding(
-          RolloutRules.held, "is held by the rollout \(lease.run) since \(lease.since)",
-          help: "wait for it, then run `\(next.again)`; if it has died, its lease ends in \(lease.seconds) s")
-      }
-      guard !answer.isBusy else {
-        return node.finding(
-          RolloutRules.held, "is installing a release", help: "wait for it, then run `\(next.again)`")
-      }
-      return node.identityFindings(answer)
+      return node.leaseFindings(answer, run: run, next) ?? node.identityFindings(answer)
     }
   }
 
@@ -232,7 +225,7 @@ struct PlanCheck {
         if refusal.kind == .start {
           (
             "\(need) to start, and \(down) \(verb) missing",
-            "run `\(next.dropping("--without").command(.deploy))` to start them together"
+            "run `\(next.dropping("without").command(.deploy))` to start them together"
           )
         } else if refusal.kind == .grow, !down.isEmpty {
           (

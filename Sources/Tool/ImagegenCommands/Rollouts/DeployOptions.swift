@@ -44,9 +44,9 @@ struct DeployOptions {
   }
 
   /// Options that hold for the next rollout as well.
-  var decisions: [String] {
+  var decisions: [NextCommands.Decision] {
     read(["without", "interrupt", "together", "at-once", "skip", "allow-failed", "reboot", "confirm-within"])
-      .flatMap { arguments.words(of: $0) }
+      .flatMap { option in arguments.values(option).map { (option: option, value: $0) } }
   }
 
   /// Those of these options that were given, and that the job reads.
@@ -91,12 +91,7 @@ struct DeployOptions {
       }
       pins.append((parts[0], parts[1]))
     }
-    if let word = arguments.value("at-once") {
-      atOnce = AtOnce(word)
-      guard atOnce != nil else {
-        throw .usage("--at-once needs \(AtOnce.expected), not \(word)", help: "use, for example: 25%")
-      }
-    }
+    atOnce = try arguments.atOnce()
     if let word = arguments.value("confirm-within") {
       guard let seconds = Int(word) ?? TimeSpan(word).map({ $0.milliseconds / 1000 }),
         (15...86_400).contains(seconds)
@@ -159,12 +154,7 @@ struct DeployOptions {
     choices.nodes = Set(nodes).subtracting(choices.without)
     if let word = arguments.value("canary") { choices.canary = try deployment.node(word).name }
     for word in arguments.values("interrupt") + arguments.values("together") {
-      guard let name = Name(word), deployment.fleet.groups[name] != nil else {
-        let known = deployment.fleet.groups.keys.map(\.description).sorted()
-        throw CommandFailure(
-          status: .findings, message: "\(deployment.fleet.name.value) has no quorum group \(word)",
-          help: known.isEmpty ? "remove the option" : "use one of: \(known.joined(separator: ", "))")
-      }
+      let name: Name = try deployment.fleet.group(word)
       choices.interrupted.insert(name)
       if arguments.values("together").contains(word) { choices.together.insert(name) }
     }
@@ -194,5 +184,26 @@ struct DeployOptions {
       names.insert(name)
     }
     return names
+  }
+}
+
+extension ParsedArguments {
+  func atOnce() throws(CommandFailure) -> AtOnce? {
+    guard let word = value("at-once") else { return nil }
+    guard let limit = AtOnce(word) else {
+      throw .usage("--at-once needs \(AtOnce.expected), not \(word)", help: "use, for example: 25%")
+    }
+    return limit
+  }
+}
+
+extension Fleet {
+  /// The quorum group that an option names.
+  func group(_ word: String) throws(CommandFailure) -> Name {
+    if let group = Name(word), groups[group] != nil { return group }
+    let known: [String] = groups.keys.map(\.description).sorted()
+    throw CommandFailure(
+      status: .findings, message: "\(name.value) has no quorum group \(word)",
+      help: known.isEmpty ? "remove the option" : "use one of: \(known.joined(separator: ", "))")
   }
 }

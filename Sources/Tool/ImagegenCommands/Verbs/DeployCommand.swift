@@ -18,8 +18,8 @@ struct DeployCommand {
   private let options: DeployOptions
   private let registry: SourceRegistry
   /// What was found, and is not shown yet.
-  private var report: Report
-  private var plans: [JSONValue] = []
+  private(set) var report: Report
+  private(set) var plans: [JSONValue] = []
 
   private var asks: Bool { options.mayAsk && session.format == .text && HostQuestion.isPossible }
 
@@ -36,7 +36,21 @@ struct DeployCommand {
   nonisolated(nonsending) static func run(
     _ options: DeployOptions, _ session: Session, after installation: [JSONValue.Member]? = nil
   ) async throws(CommandFailure) -> ExitStatus {
-    let (job, members) = (options.job, installation ?? [])
+    let command: DeployCommand = try await done(options, session, isWarned: installation != nil)
+    try session.show(
+      command.report, sources: command.registry,
+      members: (installation ?? []) + [.init("plans", .array(command.plans))],
+      isFitted: true)
+    return command.report.rolloutStatus
+  }
+
+  /// Does the job, and leaves its last findings to the caller.
+  ///
+  /// - Parameter isWarned: Whether the operator has seen the profiles' warnings.
+  nonisolated(nonsending) static func done(_ options: DeployOptions, _ session: Session, isWarned: Bool)
+    async throws(CommandFailure) -> DeployCommand
+  {
+    let job: RolloutJob = options.job
     var selection = try options.operands.select(for: session)
     if job == .leaveClusters { selection = try selection.having(.members) }
     if options.isAboutSecrets { selection = try selection.having(.secrets) }
@@ -45,7 +59,7 @@ struct DeployCommand {
     for part in selection.parts { try LabCommand.requireHosts(of: part) }
     var command = DeployCommand(
       session: session, options: options, registry: selection.registry, report: selection.report.errors)
-    if job.usesProfiles, installation == nil {
+    if job.usesProfiles, !isWarned {
       command.report.merge(warnings(in: try session.warnings(of: selection)))
     }
     // Before the first of several fleets changes.
@@ -63,10 +77,7 @@ struct DeployCommand {
       }
       command.report.merge(found)
     }
-    try session.show(
-      command.report, sources: selection.registry, members: members + [.init("plans", .array(command.plans))],
-      isFitted: true)
-    return command.report.rolloutStatus
+    return command
   }
 
   private nonisolated(nonsending) mutating func carryOut(

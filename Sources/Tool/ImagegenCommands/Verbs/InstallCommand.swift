@@ -43,12 +43,12 @@ enum InstallCommand {
     return outcome.isSilent ? .environment : outcome.report.hasErrors ? .findings : .done
   }
 
-  private static func objects(_ rows: [[String]], _ keys: [String]) -> JSONValue {
+  static func objects(_ rows: [[String]], _ keys: [String]) -> JSONValue {
     .array(rows.map { row in .object(zip(keys, row).map { JSONValue.Member($0, .string($1)) }) })
   }
 
   /// `deploy NODE… --yes`, with the common options of this command: who has agreed to the wipe wants the release too.
-  private static func rollout(to nodes: [String], _ session: Session) throws(CommandFailure) -> Session {
+  static func rollout(to nodes: [String], _ session: Session) throws(CommandFailure) -> Session {
     let words: [String] =
       ["deploy", "--yes"] + nodes + (session.isQuiet ? ["--quiet"] : [])
       + session.arguments.words(of: "profiles", "out", "secrets", "identity", "format", "jobs", "color")
@@ -59,11 +59,11 @@ enum InstallCommand {
     return try Session(arguments)
   }
 
-  private static func confirm(_ disks: [OrderedDisk], _ session: Session) -> Bool {
-    Console.say("The installation wipes these disks:\n" + disks.table)
+  static func confirm(_ disks: [OrderedDisk], _ session: Session) -> Bool {
+    if !disks.isEmpty { Console.say("The installation wipes these disks:\n" + disks.table) }
     if !session.arguments.flag("dry-run") {
       if session.arguments.flag("yes") { return true }
-      if Console.agrees("Wipe them?") { return true }
+      if Console.agrees(disks.isEmpty ? "Go on?" : "Wipe them?") { return true }
     }
     session.tell("nothing was changed; use --yes to install")
     return false
@@ -74,15 +74,18 @@ enum InstallCommand {
   {
     let arguments = session.arguments
     var request = ArmedInstallation()
-    (request.kexec, request.wiped) = (arguments.value("kexec"), arguments.values("wipe"))
+    (request.kexec, request.wiped) = (try kexec(arguments), arguments.values("wipe"))
     request.root = try arguments.rootOptions()
     for pin in options.pins {
       request.pins[String(pin.node.split(separator: "/").last ?? "")] = pin.fingerprint
     }
-    // nixos-anywhere would take anything else for a URL.
-    do throws(HostError) { if let file = request.kexec { _ = try HostReader(file) } } catch {
-      throw .environment(error)
-    }
     return request
+  }
+
+  /// nixos-anywhere would take anything but a file for a URL.
+  static func kexec(_ arguments: ParsedArguments) throws(CommandFailure) -> String? {
+    guard let file = arguments.value("kexec") else { return nil }
+    do throws(HostError) { _ = try HostReader(file) } catch { throw .environment(error) }
+    return file
   }
 }

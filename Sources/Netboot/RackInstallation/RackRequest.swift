@@ -1,0 +1,36 @@
+public import Building
+public import DebianInstallation
+public import DiskGuard
+public import FleetModel
+public import NetbootPublishing
+public import Power
+
+/// The choices of `imagegen install --from`.
+public struct RackRequest: Sendable {
+  let root: RootLocation
+  let profiles: String
+  let settings: BuildSettings
+  let pinning: BMCPinning
+  /// Whether machines that count as installed are wiped too.
+  public var isAgain: Bool = false
+  /// Whether no system is built, as none will be installed.
+  public var isTrial: Bool = false
+  public var wipe: WipeRequest = WipeRequest()
+  public var atOnce: AtOnce = .nodes(8)
+  public var without: Set<Name> = []
+  /// The groups that may lose their quorum and their data.
+  public var interrupted: Set<Name> = []
+  /// The tarball with NixOS's installer.
+  public var kexec: String?
+  public var rootOptions: RootOptions = RootOptions()
+  public var tell: @Sendable (String) -> Void = { _ in }
+
+  public init(root: RootLocation, profiles: String, settings: BuildSettings, pinning: BMCPinning) {
+    (self.root, self.profiles, self.settings, self.pinning) = (root, profiles, settings, pinning)
+  }
+
+  /// The seconds for which an order lasts, and for which a machine may be silent.
+  var patience: Int { wipe.lifetime ?? 0 }
+  /// The same for a boot that no person has to start. Large servers test their memory for minutes.
+  var bootPatience: Int { min(patience, 1200) }
+}
