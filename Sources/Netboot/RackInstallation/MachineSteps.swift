@@ -55,7 +55,7 @@ struct MachineSteps: Sendable {
     try requireFit(view)
     guard !view.isMarked || machine.losesSystem || request.isAgain && rack.groups(of: name).isEmpty else {
       throw Objection(
-        "\(RackMachine.Occupation.marked.rawValue), which this root has not made", rack.choice(for: node))
+        "\(RackMachine.Occupation.marked.text), which this root has not made", rack.choice(for: node))
     }
     board[name].stage = "fits"
   }

@@ -20,8 +20,9 @@ struct MachineView: Sendable {
   var order: BootOrder? { machine?.order }
   /// The number of the finished installation on its disk.
   var installation: String? { machine?.history.installation }
+  var isHalfWritten: Bool { machine?.history.content == .unfinished }
   /// Whether the disk says that it has a finished installation, which no order has begun to wipe since.
-  var isMarked: Bool { machine?.history.isMarkedInstalled == true && machine?.history.content != .unfinished }
+  var isMarked: Bool { machine?.history.isMarkedInstalled == true && !isHalfWritten }
   /// The earliest time that a report has which is not known yet.
   var horizon: Int { max(now, (seen?.time ?? 0) + 1) }
 

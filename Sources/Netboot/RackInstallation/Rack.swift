@@ -51,13 +51,13 @@ struct Rack: Sendable {
     let conditions: [Name: NodeCondition] = try await conditions(
       of: nodes.filter { keys[$0.name.value] != nil })
     // With --again, only a run that was cut off spares what it has installed.
-    let isResumed: Bool =
-      !request.isAgain || nodes.compactMap { record[$0] }.contains { $0.isAgain && !$0.isDeployed }
+    let isResumed: Bool = nodes.compactMap { record[$0] }.contains { $0.isAgain && !$0.isDeployed }
     let machines: [RackMachine] = nodes.map { node in
       RackMachine(
         node: node, bmc: bmcs[node], found: MachineView(of: node, in: view),
         isInstalled: view.plan.hasInstalled(node), shownKey: keys[node.name.value],
-        condition: conditions[node.name.value], entry: isResumed ? record[node] : nil,
+        condition: conditions[node.name.value],
+        entry: record[node].flatMap { !request.isAgain || isResumed && $0.isAgain ? $0 : nil },
         isAgain: request.isAgain)
     }
     return (machines, report)

@@ -81,6 +81,7 @@ public struct RackInstallation {
     var run: RackRun = RackRun(machines, of: rack)
     try await run.carryOut(deploy: deploy)
     try await conclude(run, machines, rack)
+    if !report.hasErrors { try rack.record.change { for node in rack.nodes { $0[node.name.value] = nil } } }
   }
 
   /// Asks every node that should serve by now whether it does.
@@ -130,7 +131,7 @@ public struct RackInstallation {
   private func objection(to condition: NodeCondition, of machine: RackMachine, _ rack: Rack) -> Objection? {
     guard let fault = condition.fault else { return nil }
     if case .skip(let reason) = machine.work, reason != .installed {
-      return Objection("counts as installed, as it \(reason.rawValue)", rack.choice(for: machine.node))
+      return Objection("counts as installed, as it \(reason.text)", rack.choice(for: machine.node))
     }
     return Objection(
       "is installed, but \(fault)",

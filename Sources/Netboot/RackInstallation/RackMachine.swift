@@ -7,12 +7,19 @@ internal import Power
 
 /// A machine as it was found, and what follows from that. This alone decides which machines may be reset and wiped.
 struct RackMachine: Sendable {
-  /// Why a machine counts as installed. Each is the end of a sentence that begins with its name.
+  /// Why a machine counts as installed.
   enum Occupation: String {
-    case installed = "is installed"
-    case marked = "has an installation on its disk"
-    case answering = "answers ssh outside the boot image"
-    case powered = "is on, and does not wait in the boot image"
+    case installed, marked, answering, powered
+
+    /// The end of a sentence that begins with its name.
+    var text: String {
+      switch self {
+      case .installed: "is installed"
+      case .marked: "has an installation on its disk"
+      case .answering: "has answered ssh outside the boot image"
+      case .powered: "was found on, and not in the boot image"
+      }
+    }
   }
 
   enum Work: Hashable {
@@ -58,12 +65,17 @@ struct RackMachine: Sendable {
   }
 
   private var occupation: Occupation? {
+    // That an earlier run has sent it to the boot image does not make it new.
+    if let entry, let earlier = entry.occupation, !entry.isDeployed, found.installation == entry.former,
+      !found.isHalfWritten
+    {
+      return earlier
+    }
     if isInstalled { return .installed }
     if !isOff, found.waitsInImage(showing: shownKey) { return found.isMarked ? .marked : nil }
     if shownKey != nil { return .answering }
     if found.isMarked, isAgain { return .marked }
-    let belongs: Bool = entry?.isStarting == true && entry?.isAgain == false
-    return bmc == nil || isOff || belongs ? nil : .powered
+    return bmc == nil || isOff || entry?.isStarting == true ? nil : .powered
   }
 
   var isReplaced: Bool { if case .replace = work { true } else { false } }
@@ -71,9 +83,9 @@ struct RackMachine: Sendable {
   var isUnderWay: Bool { work == .follow || work == .finish }
   /// Whether a system is known to be lost with it.
   var losesSystem: Bool { isReplaced && work != .replace(.powered) }
-  /// Whether the root has sent it to its disk before this installation. An operator may hold one in the image for a repair.
-  var wasBootingItsDisk: Bool {
-    work == .replace(.installed) && (found.machine?.state != .discover || entry != nil)
+  /// Whether it ran its own system before this installation. An operator may hold one in the image for a repair.
+  var ranItsDisk: Bool {
+    isReplaced && occupation != .marked && (!isInstalled || found.machine?.state != .discover || entry != nil)
   }
   var hasServed: Bool { entry?.hasServed == true || isReplaced && condition?.isServing == true }
 
@@ -82,7 +94,7 @@ struct RackMachine: Sendable {
     if let entry, isUnderWay { return entry }
     return RackRecord.Entry(
       cards: node.recordedCards, begunAt: HostClock.secondsSince1970,
-      isAgain: isAgain, hasServed: hasServed,
+      isAgain: isAgain, occupation: isReplaced ? occupation : nil, hasServed: hasServed,
       former: work == .finish ? nil : found.installation, switchedAt: entry?.switchedAt)
   }
 
@@ -90,10 +102,10 @@ struct RackMachine: Sendable {
   var intention: String {
     switch work {
     case .install: bmc == nil ? "install; somebody has to boot it, as it has no `power`" : "install"
-    case .replace(let reason): "wipe it, although it \(reason.rawValue)"
+    case .replace(let reason): "wipe it, although it \(reason.text)"
     case .follow: "follow the installation that has begun"
     case .finish: "deploy, as it is installed already"
-    case .skip(let reason): "skip it, as it \(reason.rawValue)"
+    case .skip(let reason): "skip it, as it \(reason.text)"
     }
   }
 }

@@ -15,6 +15,7 @@ final class RackRecord: Sendable {
     let begunAt: Int
     /// Whether the command had `--again`.
     let isAgain: Bool
+    let occupation: RackMachine.Occupation?
     /// Whether it ran a release.
     let hasServed: Bool
     /// The number of the installation that is to be replaced.
@@ -89,13 +90,15 @@ final class RackRecord: Sendable {
 
   private static func row(_ json: JSONValue) -> (Name, Entry)? {
     let times: Range<Int> = 0..<1 << 37
-    guard let node = json["node"]?.text.flatMap(Name.init), let cards = json.list("cards", \.text),
+    let occupation: RackMachine.Occupation? = json["occupation"]?.text.flatMap(RackMachine.Occupation.init)
+    guard occupation != nil || json["occupation"] == nil, let node = json["node"]?.text.flatMap(Name.init),
+      let cards = json.list("cards", \.text),
       let begunAt = json["begunAt"]?.number, times.contains(begunAt),
       times.contains(json["switchedAt"]?.number ?? 0)
     else { return nil }
     let entry: Entry = Entry(
       cards: cards, begunAt: begunAt, isAgain: json["again"] == .bool(true),
-      hasServed: json["served"] == .bool(true), former: json["former"]?.text,
+      occupation: occupation, hasServed: json["served"] == .bool(true), former: json["former"]?.text,
       switchedAt: json["switchedAt"]?.number, key: json["key"]?.text,
       isDeployed: json["deployed"] == .bool(true), hasFailed: json["failed"] == .bool(true))
     return (node, entry)
@@ -104,7 +107,8 @@ final class RackRecord: Sendable {
   private static func json(_ node: Name, _ entry: Entry) -> JSONValue {
     .object([
       "node": .string("\(node)"), "cards": .strings(entry.cards), "begunAt": .integer(entry.begunAt),
-      "again": .flag(entry.isAgain), "failed": .flag(entry.hasFailed), "served": .flag(entry.hasServed),
+      "again": .flag(entry.isAgain), "failed": .flag(entry.hasFailed),
+      "occupation": entry.occupation.map { .string($0.rawValue) }, "served": .flag(entry.hasServed),
       "former": entry.former.map(JSONValue.string), "switchedAt": entry.switchedAt.map(JSONValue.integer),
       "key": entry.key.map(JSONValue.string), "deployed": .flag(entry.isDeployed),
     ])

@@ -187,11 +187,7 @@ struct RackRun {
     for machine in left {
       let now: MachineView = MachineView(of: machine.node, in: view)
       board[machine.name].isClaimed = now.isWriting
-      let ranItsDisk: Bool =
-        machine.work == .replace(.answering) && board[machine.name].stage != nil || machine.wasBootingItsDisk
-      if ranItsDisk, now.machine?.state == .discover, now.machine?.history.content != .unfinished,
-        !now.isWriting
-      {
+      if machine.ranItsDisk, now.machine?.state == .discover, !now.isHalfWritten, !now.isWriting {
         whole.append(machine.node.identity)
       }
     }

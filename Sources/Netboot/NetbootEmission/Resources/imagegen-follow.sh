@@ -48,8 +48,11 @@ while :; do
     waiting=yes
   fi
   rounds=$((rounds + 1))
-  # Only this tells a machine that still waits here from one that has started a system since.
-  if [ $((rounds % 3)) = 0 ] && [ -d "$run/untold" ]; then printf %s "mac=$(cat "$run/mac")" > "$run/untold/waiting"; fi
+  # Only this tells a machine that still waits here from one that has started a system since. The server keeps all
+  # reports, so it ends after four days.
+  if [ $((rounds % 3)) = 0 ] && [ $rounds -le 34560 ] && [ -d "$run/untold" ]; then
+    printf %s "mac=$(cat "$run/mac")" > "$run/untold/waiting"
+  fi
   imagegen-tell
   order=$(imagegen-order) || order=same
   if [ "$order" = same ] && is_to_install && [ "$rounds" -gt 30 ]; then order=again; fi

@@ -87,11 +87,11 @@ public struct BootLog: Sendable {
       let bytes = json["bytes"]?.text.flatMap(Int.init)
     else { return nil }
     let path = request.hasPrefix("/") ? String(request.dropFirst()) : request
+    // A waiting machine asks for its orders every ten seconds, and says that it is still there.
+    if path.hasSuffix("?order") || path.contains("/waiting?") { return nil }
     if path.hasPrefix("report/") {
       return event(.report, at: address, path: String(path.dropFirst(7)), bytes: bytes)
     }
-    // A waiting machine asks for its orders every ten seconds.
-    if path.hasSuffix("?order") { return nil }
     var problem: String?
     if status != 200 {
       problem = status == 404 ? "not found" : "status \(status)"
