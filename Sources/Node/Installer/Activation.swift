@@ -64,6 +64,16 @@ struct Activation {
 
   // MARK: Backwards
 
+  /// Stops what only the new release runs, while that still has the programs and files to stop with.
+  func stopAdded(by new: InstalledRelease, to old: InstalledRelease?) {
+    let staying: [String] = hostUnits + (old.map { $0.units.names + $0.packageUnits } ?? [])
+    let added: [ReleaseUnit] = new.units.filter { $0.keepsRunning && !staying.contains($0.name) }
+    guard !added.isEmpty else { return }
+    manager.look(at: added.names)
+    let running: [ReleaseUnit] = added.filter { manager.state($0.name) != "inactive" }
+    if !running.isEmpty { manager.stopRemoved(running.names, seconds: running.stopSeconds) }
+  }
+
   /// Has the release from before run again. It is back once its services run: they were ready before, and to be ready again
   /// they may need nodes that are down.
   /// `changed`: what differs between the two, found while both were on the disk.

@@ -216,7 +216,10 @@ extension Session {
     guard let new = try current() else { throw Refusal(.layout, "no release is installed") }
     let old = try asRefusal { () throws(NodeFailure) in try Recovery.former(tree) }
     let changed = activation.changed(back: new, to: old)
-    if !options.noStart { activation.announce(from: new, to: old, edited: returningEdits(of: old)) }
+    if !options.noStart {
+      activation.announce(from: new, to: old, edited: returningEdits(of: old))
+      activation.stopAdded(by: new, to: old)
+    }
     try asRefusal { () throws(NodeFailure) in
       do throws(NodeFailure) { try Switching(tree).goBack(to: old?.id) } catch {
         // Once the pointer has moved, the services have to follow it.

@@ -449,6 +449,7 @@ extension Session {
     _ switching: Switching, from new: InstalledRelease, to old: InstalledRelease?, _ code: ExitCode
   ) throws(Refusal) -> ExitCode {
     let changed = activation.changed(back: new, to: old)
+    if code != .manager { activation.stopAdded(by: new, to: old) }
     do throws(NodeFailure) {
       try switching.goBack(to: old?.id)
       _ = try Recovery.run(tree)

@@ -12,6 +12,8 @@ final class ReleaseUnit {
   }
 
   var role: BundleManifest.Unit.Role { conduct.role }
+  /// Whether it works, or starts others, until it is stopped.
+  var keepsRunning: Bool { [.daemon, .timer, .socket].contains(role) }
 
   /// The units that a boot would start, in order of name.
   ///
