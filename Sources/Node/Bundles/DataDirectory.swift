@@ -23,10 +23,10 @@ public struct DataDirectory {
   public static func all(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [DataDirectory] {
     var found: [DataDirectory] = []
     for row in manifest.units where !row.isExisting {
-      let lines: [(key: String, value: String)] = UnitText.assignments(
-        text(ReleaseChange.unitFolder + row.name) ?? [])
+      let bytes: [UInt8] = text(ReleaseChange.unitFolder + row.name) ?? []
+      let lines: [(key: String, value: String)] = UnitText.assignments(bytes)
       let last = { (key: String) -> String? in lines.last { $0.key == key }?.value }
-      let isDynamic: Bool = ["yes", "true", "on", "1"].contains(last("DynamicUser") ?? "")
+      let isDynamic: Bool = UnitText.hasDynamicUser(bytes)
       for word in lines.filter({ $0.key == "StateDirectory" }).flatMap({ words(of: $0.value) }) {
         for (index, unit) in row.startedNames.enumerated() {
           let isOfInstance: Bool = word.hasSuffix("/%i") && index < row.instances.count

@@ -46,6 +46,10 @@ public enum UnitText {
     }
   }
 
+  public static func hasDynamicUser(_ text: [UInt8]) -> Bool {
+    ["yes", "true", "on", "1"].contains(assignments(text).last { $0.key == "DynamicUser" }?.value ?? "")
+  }
+
   /// The words of an assignment, wherever it is.
   public static func values(of key: String, in text: [UInt8]) -> [String] {
     var found: [String] = []

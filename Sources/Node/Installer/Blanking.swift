@@ -89,11 +89,14 @@ struct Blanking {
     for release in try contents(of: Places.releases) { places += paths.map { release + "/files/" + $0 } }
     for folder in Places.keptSecrets { places += try contents(of: folder) }
     for place in places {
-      guard let path = try tree.resolved(place), let status = try tree.status(path), status.kind == .file,
-        known.insert("\(status.inode) \(status.size) \(path)").inserted,
-        let value = try tree.read(path, limit: SecretFolder.fileLimit), !Self.isCertificate(value)
+      guard let path = try tree.resolved(place), let status = try tree.status(path), status.kind == .file
       else { continue }
-      filter.add(value)
+      let key: String = "\(status.inode) \(status.size) \(path)"
+      guard !known.contains(key), let value = try tree.read(path, limit: SecretFolder.fileLimit) else {
+        continue
+      }
+      known.insert(key)
+      if !Self.isCertificate(value) { filter.add(value) }
     }
   }
 

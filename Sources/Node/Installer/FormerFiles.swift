@@ -22,7 +22,7 @@ struct FormerFiles {
 
   /// Where a file waits until the transaction ends.
   static func parked(_ path: String) -> String {
-    guard path.hasPrefix("etc/apparmor.d/") else { return Places.hidden(path, "former") }
+    guard path.hasPrefix(Confinement.profiles + "/") else { return Places.hidden(path, "former") }
     // AppArmor's parser fails at a link that leads nowhere, whatever its name.
     return Places.hidden(
       "etc/" + String(decoding: path.utf8.dropFirst(4).map { $0 == 47 ? 45 : $0 }, as: UTF8.self), "former")

@@ -28,6 +28,13 @@ public enum InstallerProgram {
     }
   }
 
+  private static let filter: Verb = Verb(
+    "blank", "PATH...", 0, 4096, "copy standard input without the secrets that the node keeps, or has at PATH"
+  )
+
+  /// Whether a command goes on when its connection is lost. A filter ends with its reader, and so ends what it reads.
+  public static func outlivesClient(_ words: [String]) -> Bool { words.first != filter.name }
+
   static let verbs: [Verb] = [
     Verb("verify", "BUNDLE", 1, 1, "check signature, manifest and all digests; writes nothing"),
     Verb("check", "BUNDLE", 0, 1, "check whether this node can run the bundle; writes nothing"),
@@ -51,9 +58,7 @@ public enum InstallerProgram {
     Verb("hold", "RUN", 0, 1, "take or renew the lease of this node for --for TIME; --end RUN ends it"),
     Verb("status", "", 0, 0, "show the active release"),
     Verb("attest", "", 0, 0, "show what differs from the signed release"),
-    Verb(
-      "blank", "PATH...", 0, 4096,
-      "copy standard input without the secrets that the node keeps, or has at PATH"),
+    filter,
     Verb("recover", "", 0, 0, "finish or undo an interrupted run, and start services that should run"),
     Verb("gc", "", 0, 0, "delete releases other than the active and the previous one"),
     Verb("remove", "", 0, 0, "stop the services, and take releases, secrets and this program off the host"),

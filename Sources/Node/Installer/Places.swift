@@ -69,6 +69,8 @@ enum Places {
   static let anchor = "run/systemd/system/imagegen-release.target"
   /// Where units are.
   static let units = ReleaseChange.unitFolder
+  /// Has the drop-ins that belong to no release, and outlast a reboot.
+  static let unitControl: String = "etc/systemd/system.control"
 
   static func set(_ id: String) -> String { sets + "/" + id }
   static func release(_ id: String) -> String { releases + "/" + id }
@@ -89,6 +91,12 @@ enum Places {
   static func target(of path: String) -> String {
     path.hasPrefix(units)
       ? "/\(current)/units/" + path.dropFirst(units.utf8.count) : "/\(BundleManifest.activeFiles)/" + path
+  }
+
+  /// Where systemd has a directory of /var/lib if its user is a dynamic one; `nil` for other paths.
+  static func privateState(_ path: String) -> String? {
+    let base: String = "var/lib/"
+    return path.hasPrefix(base) ? base + "private/" + path.dropFirst(base.utf8.count) : nil
   }
 
   /// The folder that a path lies in.

@@ -23,9 +23,8 @@ struct ReleaseHealth {
 
   /// Every unit that should run, each asked once. Steps that are done say nothing, and the last one of a boot only repeats
   /// what is asked here.
-  func services(of release: InstalledRelease, _ states: [UnitState], isLive: Bool = false) -> [Service] {
-    let probes = ReleaseProbes(tree, manifest: release.manifest)
-    return states.compactMap { unit, state, _ in
+  func services(in states: [UnitState], _ probes: ReleaseProbes, isLive: Bool = false) -> [Service] {
+    states.compactMap { unit, state, _ in
       if unit.role != .daemon,
         state == "active" || state == "inactive" && (unit.role == .job || unit.role == .step)
       {
@@ -47,13 +46,16 @@ struct ReleaseHealth {
 
   /// Waits until all of them are ready, and stay so for a while: the exit status of `health`.
   func wait(_ options: InstallOptions) -> Int32 {
-    guard
-      let release = lenient({ () throws(NodeFailure) in try InstalledRelease.at(tree, Places.current) })
-        ?? nil
-    else {
+    let active: InstalledRelease?
+    do throws(NodeFailure) { active = try InstalledRelease.at(tree, Places.current) } catch {
+      console.say("ERROR", error.message)
+      return 3
+    }
+    guard let release = active else {
       console.say("ERROR", "no release is installed")
       return 3
     }
+    let probes: ReleaseProbes = ReleaseProbes(tree, manifest: release.manifest)
     var dropped: DroppedPorts?
     do throws(NodeFailure) {
       if options.isNew { dropped = DroppedPorts(from: try Recovery.former(tree), to: release, in: tree) }
@@ -79,7 +81,7 @@ struct ReleaseHealth {
         (states, asked) = (self.states(of: release), calls.milliseconds())
       }
       let crash: Activation.Failure? = isDue && steady > 0 ? crash(in: release, since: &earlier) : nil
-      var services = services(of: release, states, isLive: options.isLive)
+      var services = services(in: states, probes, isLive: options.isLive)
       for (old, new) in zip(former, states)
       where since != nil && new.unit.role == .daemon && old.entered != new.entered {
         guard let index = services.firstIndex(where: { $0.unit == new.unit.name && $0.isReady }) else {

@@ -2,13 +2,14 @@ internal import Bundles
 internal import InstallerCalls
 
 /// Asks the services of a release, which the manifest describes.
-struct ReleaseProbes {
+final class ReleaseProbes {
   private let manifest: BundleManifest
   private let prober: Prober
-  private let tree: NodeTree
+  private var blanking: Blanking
 
   init(_ tree: NodeTree, manifest: BundleManifest) {
-    (self.tree, self.manifest) = (tree, manifest)
+    self.manifest = manifest
+    blanking = Blanking(tree, paths: manifest.secrets.filter { $0.isPrivate }.map { $0.path })
     prober = Prober(calls: tree.calls, clients: Self.clients(tree.calls, manifest))
   }
 
@@ -23,7 +24,6 @@ struct ReleaseProbes {
     guard let reason = prober.refusal(probe) else { return nil }
     // Only the value of a field is the service's own text.
     guard case .http(_, let fields, _) = probe.kind, !fields.isEmpty else { return reason }
-    var blanking: Blanking = Blanking(tree, paths: manifest.secrets.filter { $0.isPrivate }.map { $0.path })
     return lenient { () throws(NodeFailure) in try blanking.blanked(reason) }
       ?? "its answer is not the expected one"
   }

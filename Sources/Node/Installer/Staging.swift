@@ -215,20 +215,16 @@ struct Staging {
     _ file: BundleManifest.File, to path: String, owner: (user: UInt32, group: UInt32), _ walk: FolderWalk
   ) throws(Refusal) {
     let date: Int? = LoadedUnits.date(of: file, after: kept.releases.first, kept)
-    var problem: Refusal?
     try asRefusal { () throws(NodeFailure) in
       try walk.inFolder(of: path) { folder, name throws(NodeFailure) in
-        do throws(Refusal) {
+        Result<Void, Refusal> { () throws(Refusal) in
           try folder.create(name, mode: UInt32(file.mode), owner: owner, modified: date) {
             put throws(Refusal) in
             try copy(file, put)
           }
-        } catch {
-          problem = error
         }
       }
-    }
-    if let problem { throw problem }
+    }.get()
   }
 
   /// Gives a file's content to `body`, piece by piece.

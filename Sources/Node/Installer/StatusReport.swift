@@ -118,11 +118,11 @@ extension Session {
   private func services(of release: InstalledRelease) -> [InstallerStatus.Service] {
     let health: ReleaseHealth = ReleaseHealth(tree: tree, manager: manager, console: console)
     let states: [ReleaseHealth.UnitState] = health.states(of: release)
-    return health.services(of: release, states).map { service in
+    let probes: ReleaseProbes = ReleaseProbes(tree, manifest: release.manifest)
+    return health.services(in: states, probes).map { service in
       var service = service
       if let probe = release.units.first(where: { $0.name == service.unit })?.row.leader {
-        service.leads =
-          service.isLive && ReleaseProbes(tree, manifest: release.manifest).refusal(probe) == nil
+        service.leads = service.isLive && probes.refusal(probe) == nil
       }
       service.since = manager.date(of: states.first { $0.unit.name == service.unit }?.entered).map {
         Timestamp(secondsSince1970: $0).text

@@ -7,7 +7,6 @@ internal import InstallerCalls
 struct UnitHolds {
   let tree: NodeTree
 
-  private static let lasting: String = "etc/systemd/system.control"
   private static let volatile: String = "run/systemd/system.control"
   private static let name: String = "imagegen-hold.conf"
 
@@ -16,14 +15,16 @@ struct UnitHolds {
   /// - Parameter isLasting: Whether they stay held after a reboot.
   @discardableResult
   func set(_ units: [String], isLasting: Bool = false) throws(NodeFailure) -> Bool {
-    let wanted: [String] = units.map { "\(isLasting ? Self.lasting : Self.volatile)/\($0).d/\(Self.name)" }
+    let wanted: [String] = units.map {
+      "\(isLasting ? Places.unitControl : Self.volatile)/\($0).d/\(Self.name)"
+    }
     for path in wanted {
       try tree.makeFolders(Places.parent(path))
       try tree.record(["# Written by imagegen-install.", "[Unit]", "ConditionPathExists=!/"], in: path)
     }
     if isLasting { try tree.syncAll("etc") }
     var isChanged: Bool = !wanted.isEmpty
-    for folder in [Self.lasting, Self.volatile] where try tree.find(folder)?.kind == .directory {
+    for folder in [Places.unitControl, Self.volatile] where try tree.find(folder)?.kind == .directory {
       for path in try tree.list(folder).map({ "\(folder)/\($0)/\(Self.name)" })
       where try tree.find(path) != nil && !wanted.contains(path) {
         try tree.remove(path)

@@ -56,6 +56,7 @@ struct UnitWatch {
 
   private let activation: Activation
   private let release: InstalledRelease
+  private let probes: ReleaseProbes
   /// Nothing waits for nodes that are down: a service that is starting counts as one that lives.
   private let isAlone: Bool
   /// The operator's limit. It is for the release on trial, and not for the way back.
@@ -73,6 +74,7 @@ struct UnitWatch {
   ) {
     self.activation = activation
     self.release = release
+    self.probes = ReleaseProbes(activation.tree, manifest: release.manifest)
     let forms = release.manifest.formsQuorum
     isAlone = isWayBack || forms
     timeout = isWayBack ? nil : activation.timeout
@@ -230,7 +232,6 @@ struct UnitWatch {
   }
 
   private func refusal(of watched: Watched) -> String? {
-    let probes = ReleaseProbes(activation.tree, manifest: release.manifest)
     for probe in watched.probes { if let answer = probes.refusal(probe) { return answer } }
     return nil
   }
@@ -239,7 +240,6 @@ struct UnitWatch {
     guard case .unready = watched.phase, activation.failingFast.contains(watched.unit.name) else {
       return false
     }
-    let probes: ReleaseProbes = ReleaseProbes(activation.tree, manifest: release.manifest)
     return watched.probes.compactMap { $0.broken }.contains { probes.refusal($0) == nil }
   }
 

@@ -6,8 +6,7 @@ internal import Installer
 @main struct Main {
   static func main() {
     let words = NodeProcess.arguments
-    // A filter ends with its reader, and so ends what it reads.
-    if words.first != "blank" { NodeProcess.outliveClient() }
+    if InstallerProgram.outlivesClient(words) { NodeProcess.outliveClient() }
     let status = InstallerProgram.run(
       words, calls: LinuxCalls(), isJournal: NodeProcess.isJournal,
       credentials: NodeProcess.environment("CREDENTIALS_DIRECTORY")

@@ -50,7 +50,7 @@ struct DataDirectories {
     guard directory.isTaken else { return status }
     // Only a dynamic user's data is there, and the profile's own volumes may outlive an installation.
     let isOwn: Bool =
-      place == "var/lib/private/" + directory.path.dropFirst("var/lib/".utf8.count)
+      place == Places.privateState(directory.path)
       || manifest.mounts.contains { $0.path != "/" && ("/" + place + "/").hasPrefix($0.path + "/") }
     if isOwn { return nil }
     if try isOnlyLinks(directory.path) { return nil }

@@ -89,7 +89,8 @@ extension NodeTree {
   /// Where a data directory really is. That of a dynamic user may be there before its link is.
   func dataPlace(_ path: String) throws(NodeFailure) -> String? {
     if let place = try resolved(path) { return place }
-    return path.hasPrefix("var/lib/") ? try resolved("var/lib/private/" + path.dropFirst(8)) : nil
+    guard let hidden = Places.privateState(path) else { return nil }
+    return try resolved(hidden)
   }
 
   /// Directories and links are no data: a release makes both by itself.

@@ -107,7 +107,7 @@ struct Removal {
       }
     }
     // While they still have their programs and files, to stop with.
-    if isLive { try stop(release.units.filter { [.daemon, .timer, .socket].contains($0.role) }.names) }
+    if isLive { try stop(release.units.filter { $0.keepsRunning }.names) }
     try asRefusal { () throws(NodeFailure) in
       if !departure.hasClearedMade {
         let own: [String] = manifest.host.madeFiles + looseSecrets.filter { $0.hasPrefix(Places.state + "/") }
@@ -153,8 +153,9 @@ struct Removal {
   private func removeUnusedData() throws(NodeFailure) {
     let shared: [String] = manifest.host.states.map { $0.path }
     for path in try DataDirectories(tree, active: release).paths.reversed() where !shared.contains(path) {
-      let hidden: String = "var/lib/private/" + path.dropFirst("var/lib/".utf8.count)
-      guard let place = try tree.resolved(path), place == path || place == hidden else { continue }
+      guard let place = try tree.resolved(path), place == path || place == Places.privateState(path) else {
+        continue
+      }
       // A mount point stays.
       let isGone: Bool? = lenient { () throws(NodeFailure) in try tree.removeEmptyFolder(place) }
       if isGone == true, try tree.find(path)?.kind == .link { try tree.remove(path) }
@@ -176,7 +177,7 @@ struct Removal {
   /// Removes the conditions that keep a former member's units from starting. Those of the host's own units stay, and
   /// these are returned.
   private func endRetirement() throws(NodeFailure) -> [String] {
-    let folder: String = "etc/systemd/system.control"
+    let folder: String = Places.unitControl
     var retired: [String] = []
     for unit in units where try tree.find("\(folder)/\(unit).d/imagegen-removed.conf") != nil {
       guard !activation.hostUnits.contains(unit) else {

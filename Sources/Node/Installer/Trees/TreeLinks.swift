@@ -78,7 +78,8 @@ struct TreeLinks {
     manifest.units.filter { $0.isEnabled }.compactMap { unit -> String? in
       let bytes: [UInt8] = text(Places.units + unit.name) ?? []
       let last = { (key: String) -> String? in UnitText.values(of: key, in: bytes).last }
-      guard last("User") ?? "root" == "root", last("DynamicUser") != "yes", last("ProtectSystem") != "strict"
+      guard last("User") ?? "root" == "root", !UnitText.hasDynamicUser(bytes),
+        last("ProtectSystem") != "strict"
       else { return nil }
       return last("WorkingDirectory").map { String($0.dropFirst()) }
     }

@@ -96,16 +96,13 @@ struct TreeStaging {
   private func work(
     on entry: TreeList.Entry, in folders: OpenFolders, _ body: (NodeTree) throws(Refusal) -> Void
   ) throws(Refusal) {
-    var problem: Refusal?
-    let isDone: Void? = try asRefusal { () throws(NodeFailure) in
+    let result: Result<Void, Refusal>? = try asRefusal { () throws(NodeFailure) in
       try folders.inFolder(entry.folder) { folder throws(NodeFailure) in
-        do throws(Refusal) { try body(folder) } catch { problem = error }
+        Result<Void, Refusal> { () throws(Refusal) in try body(folder) }
       }
     }
-    if let problem { throw problem }
-    if isDone == nil {
-      throw Refusal(
-        .io, "cannot open a directory that was just created", subject: row.path + "/" + entry.folder)
-    }
+    if let result { return try result.get() }
+    throw Refusal(
+      .io, "cannot open a directory that was just created", subject: row.path + "/" + entry.folder)
   }
 }
