@@ -9,6 +9,7 @@ internal import FleetModel
 internal import Host
 internal import NodeConnections
 internal import Pipeline
+internal import Power
 internal import Profiles
 
 /// `imagegen lab`, with all verbs but `up`.
@@ -49,15 +50,15 @@ enum LabCommand {
   /// Returns only in the lab's network, and only for a command whose effects stay in the lab.
   static func admit(_ session: Session) throws(CommandFailure) {
     let verb: String = session.arguments.verb
+    if session.command.reach == .hardware { throw BMCSurvey.inLab }
     if session.command.reach == .outside {
       throw .usage(
         "`\(verb)` works on a boot server, which must not get the lab's keys, and a lab's hosts do not boot from the network",
         help: "to try a boot, see docs/machines/network-boot.md")
     }
     guard Session.lab == nil else { return }
-    if ["deploy", "upgrade"].contains(verb) { try offerPackages(session) }
     guard ["build", "deploy", "upgrade"].contains(verb) else { throw try enter(session.ownLab) }
-    try runBuildSteps(session)
+    try fetchAndBuild(session, offersPackages: verb != "build")
     throw try enter(session.ownLab, words: GivenWords.all.filter { $0 != "--rebuild" })
   }
 
@@ -73,13 +74,14 @@ enum LabCommand {
     )
   }
 
-  /// They may fetch libraries, so they run before the command enters the lab.
-  private static func runBuildSteps(_ session: Session) throws(CommandFailure) {
+  /// Nothing can be fetched from inside the lab, not even by a build step. What is wrong in the profiles, the command says there.
+  private static func fetchAndBuild(_ session: Session, offersPackages: Bool) throws(CommandFailure) {
     let fleet: String = try session.ownLab.requireUp()
     guard
       let selection = try? FleetSelection(profiles: session.profiles, fleet: fleet, places: session.places),
       let part = selection.parts.first
     else { return }
+    if offersPackages { try offerPackages(of: part, session) }
     let report: Report = try BuildSteps(part: part, settings: BuildSettings(session)).run()
     guard report.hasErrors else {
       // The report belongs to the command in the lab.
@@ -91,11 +93,8 @@ enum LabCommand {
       status: .findings, message: "a build step has failed, so the lab is unchanged", help: nil)
   }
 
-  /// Nothing can be fetched from inside. What is wrong in the profiles, the command says there.
-  private static func offerPackages(_ session: Session) throws(CommandFailure) {
+  private static func offerPackages(of part: FleetSelection.Part, _ session: Session) throws(CommandFailure) {
     let lab: Lab = session.ownLab
-    guard let part = try? FleetSelection(profiles: session.profiles, fleet: lab.requireUp()).parts.first
-    else { return }
     let nodes: [Node] = lab.hosts.compactMap { FleetLoading.node($0, in: part.context).value?.node }
     try LabStart(
       lab, fleet: part.context.fleet, nodes: nodes, chosen: lab.hosts, profiles: part.context.profiles.folder,
@@ -151,8 +150,7 @@ enum LabCommand {
   {
     let lab: Lab = session.ownLab
     guard Session.lab != nil else {
-      try offerPackages(session)
-      try runBuildSteps(session)
+      try fetchAndBuild(session, offersPackages: true)
       throw try enter(lab)
     }
     let selection: FleetSelection = try FleetSelection(profiles: session.profiles, fleet: lab.requireUp())
