@@ -4,10 +4,13 @@ internal import Encodings
 
 /// The commands that messages about a fleet offer. They keep the operator's decisions, so they work when pasted.
 public struct NextCommands: Sendable {
+  /// An option, without its hyphens, and one of its values.
+  public typealias Decision = (option: String, value: String)
+
   private let fleet: String
   private let verb: String
   private let words: [String]
-  private var decisions: [String]
+  private var decisions: [Decision]
   /// Whether a commit gives the sequence, and not fleet.yaml.
   var isReleaseFromGit = false
 
@@ -15,7 +18,7 @@ public struct NextCommands: Sendable {
   ///   - verb: The one that runs now.
   ///   - words: What it was asked for.
   ///   - decisions: Options that every rollout of this fleet needs again, such as waived rules.
-  public init(fleet: String, verb: String, words: [String], decisions: [String] = []) {
+  public init(fleet: String, verb: String, words: [String], decisions: [Decision] = []) {
     (self.fleet, self.verb, self.words, self.decisions) = (fleet, verb, words, decisions)
   }
 
@@ -34,22 +37,18 @@ public struct NextCommands: Sendable {
     return again(words.filter { !options.contains($0) } + ["--" + choice.rawValue])
   }
 
-  /// The same without a decision, such as `--without`.
+  /// The same without a decision, such as `without`.
   ///
   /// - Parameter values: Those of its values that go; `nil` for all.
   func dropping(_ option: String, _ values: [String]? = nil) -> NextCommands {
-    let starts = decisions.indices.dropLast().filter {
-      decisions[$0] == option && values?.contains(decisions[$0 + 1]) != false
-    }
-    let dropped = Set(starts.flatMap { [$0, $0 + 1] })
     var next = self
-    next.decisions = decisions.indices.filter { !dropped.contains($0) }.map { decisions[$0] }
+    next.decisions.removeAll { $0.option == option && values?.contains($0.value) != false }
     return next
   }
 
   /// The same without the `--without` of these nodes.
   func including(_ nodes: [String]) -> NextCommands {
-    dropping("--without", nodes.flatMap { [$0, "\(fleet)/\($0)"] })
+    dropping("without", nodes.flatMap { [$0, "\(fleet)/\($0)"] })
   }
 
   /// How an operator makes a new release of edited profiles.
@@ -77,7 +76,9 @@ public struct NextCommands: Sendable {
 
   func eject(_ node: String) -> String { line(.eject, ["\(fleet)/\(node)"]) }
 
-  func restart(_ service: String) -> String { line(.restart, [service, fleet], decisions) }
+  func restart(_ service: String, on node: String? = nil) -> String {
+    line(.restart, [service, node.map { "\(fleet)/\($0)" } ?? fleet], decisions)
+  }
 
   func restore(_ secret: String) -> String { line(.secretsRestore, ["\(fleet)/\(secret)"], decisions) }
 
@@ -94,9 +95,7 @@ public struct NextCommands: Sendable {
   public var adoptNodes: String { line(.secretsAdopt, [fleet], absences) }
 
   /// The only decisions that a command without steps reads.
-  private var absences: [String] {
-    zip(decisions, decisions.dropFirst()).filter { $0.0 == "--without" }.flatMap { [$0, $1] }
-  }
+  private var absences: [Decision] { decisions.filter { $0.option == "without" } }
 
   /// Runs a shell command on a node.
   func run(_ command: String, on node: String) -> String { line(.run, ["\(fleet)/\(node)", "-c", command]) }
@@ -109,11 +108,15 @@ public struct NextCommands: Sendable {
 
   private func again(_ words: [String]) -> String {
     var words: [String] = words
-    words.insert(contentsOf: decisions, at: words.firstIndex(of: "--") ?? words.endIndex)
+    words.insert(contentsOf: typed(decisions), at: words.firstIndex(of: "--") ?? words.endIndex)
     return OfferedCommand(typed: verb, words.map(shellWord)).description
   }
 
-  private func line(_ verb: OfferedCommand.Verb, _ words: [String], _ decisions: [String] = []) -> String {
-    OfferedCommand(verb, (words + decisions).map(shellWord)).description
+  private func line(_ verb: OfferedCommand.Verb, _ words: [String], _ decisions: [Decision] = []) -> String {
+    OfferedCommand(verb, (words + typed(decisions)).map(shellWord)).description
+  }
+
+  private func typed(_ decisions: [Decision]) -> [String] {
+    decisions.flatMap { ["--" + $0.option, $0.value] }
   }
 }

@@ -17,7 +17,7 @@ extension Session {
   ///   - words: What follows the verb of this command.
   ///   - decisions: Options that every `deploy` of this fleet needs again.
   func nextCommands(
-    _ part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [String] = []
+    _ part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [NextCommands.Decision] = []
   ) -> NextCommands {
     NextCommands(
       fleet: part.context.fleet.name.value.description, verb: verb ?? arguments.verb, words: words,
@@ -42,7 +42,8 @@ extension Session {
 
   /// Works with the running nodes of a fleet.
   nonisolated(nonsending) func withNodes(
-    of part: FleetSelection.Part, verb: String? = nil, words: [String], decisions: [String] = [],
+    of part: FleetSelection.Part, verb: String? = nil, words: [String],
+    decisions: [NextCommands.Decision] = [],
     _ work: nonisolated(nonsending) (FleetDeployment) async throws(CommandFailure) -> Report
   ) async throws(CommandFailure) -> Report {
     try LabCommand.requireHosts(of: part)

@@ -92,6 +92,44 @@ class Units(OneHost):
         self.assertEqual(self.on("systemctl is-enabled nginx"), "enabled")
 
 
+class WayBack(OneHost):
+    """`keeper` takes some seconds to become ready, and `saver` needs a file of its release to stop."""
+
+    services = ("keeper", "saver")
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.write("services/keeper.yaml", KEEPER + """health:
+  ready: {command: [/bin/sh, -c, 'find /run/systemd/units/invocation:keeper.service ! -newermt -8sec | grep -q .']}
+  steady: 0s
+""")
+        cls.write("services/saver.yaml", KEEPER.replace("keeper", "saver") + """files: {note: {path: /etc/saver.conf, text: saved}}
+unit: {Service: {ExecStop: +/bin/cp /etc/saver.conf /run/saved}}
+""")
+        cls.stack.up()
+
+    def test_1_a_first_release_that_fails_stops_with_its_files(self):
+        self.stack.release(("services/keeper.yaml", "exec sleep infinity", "exit 1"))
+        self.assertSays(self.stack.deploy(status=1), "no release is active")
+        self.assertEqual(self.on("cat /run/saved; rm /run/saved"), "saved")
+
+    def test_2_deploy_ends_when_the_former_release_is_ready(self):
+        good = self.stack.release(("services/keeper.yaml", "exit 1", "exec sleep infinity"), ("nodes/web1.yaml", "keeper, saver", "keeper"))
+        self.stack.deploy()
+        self.stack.release(("services/keeper.yaml", "exec sleep infinity", "exit 1"), ("nodes/web1.yaml", "keeper", "keeper, saver"))
+        self.assertSays(self.stack.deploy(status=1), f"release {good} is active")
+        self.stack.type("imagegen lab status")
+        self.assertEqual(self.on("cat /run/saved"), "saved")
+
+    def test_3_status_does_not_offer_the_release_that_has_failed(self):
+        self.on("systemctl stop keeper")
+        said = self.stack.type("imagegen lab status", 1)
+        self.assertNotIn("lab deploy", said)
+        self.stack.follow(self.stack.follow(said, "restart"), "--yes")
+        self.stack.type("imagegen lab status")
+
+
 class Repository(OneHost):
     """The package `greeter` comes from a signed repository in a directory of the host."""
 

@@ -35,7 +35,7 @@ struct ActivationCheck {
     guard system.inhibitors.isEmpty else {
       return node.finding(
         ActivationRules.inhibited, "cannot switch while it runs: \(system.inhibitors.abridged())",
-        help: "run `\(next.dropping("--reboot").again) --reboot needed`")
+        help: "run `\(next.dropping("reboot").again) --reboot needed`")
     }
     guard system.activation == nil else { return Report() }
     var finding = Diagnostic(

@@ -49,7 +49,7 @@ public struct ServiceConsole: Sendable {
     else {
       throw CommandFailure(
         status: .findings, message: "the profile of \(service) has errors",
-        help: "run `imagegen check \(node.identity)`, or use `\(imagegen: .ssh, node.identity)`")
+        help: "run `\(imagegen: .check, node.identity)`, or use `\(imagegen: .ssh, node.identity)`")
     }
     return task
   }

@@ -2,6 +2,7 @@ internal import Bundles
 internal import Diagnostics
 internal import Encodings
 internal import FleetModel
+internal import Host
 internal import NodeConnections
 internal import RolloutPlanning
 
@@ -62,9 +63,11 @@ extension NodeSwitch {
         RolloutRules.lost, "could not go back: \(reason); \(active)",
         help: node.system.stuckHelp(context.next))
     }
+    let late: [String] = await awaitFormerServices(after: answer)
+    let state: String = active + (late.isEmpty ? "" : ", but not ready: \(late.abridged())")
     await watch.tidyUp()
     // The next attempt is another release, which deserves its twin.
-    let again = "then run `\(context.next.dropping("--skip", [DeploymentChoices.twins]).afterEdit)`"
+    let again = "then run `\(context.next.dropping("skip", [DeploymentChoices.twins]).afterEdit)`"
     let help =
       suspect.map { "\($0.cause); \($0.remedy), \(again)" }
       ?? problem.outcome?.refusals.first?.help(context.next) ?? "\(remedy(for: units)), \(again)"
@@ -72,8 +75,26 @@ extension NodeSwitch {
       step.isFirst || context.choices.goal != .release || context.opener == node.name
       ? "" : "; or take back the other nodes with `\(context.next.command(.rollback, "--last", "--yes"))`"
     return node.finding(
-      RolloutRules.failed, "failed: \(reason); \(active)",
+      RolloutRules.failed, "failed: \(reason); \(state)",
       help: help + waiver(for: problem.outcome) + back + SecretDelivery(step).suspicion(context.next))
+  }
+
+  /// The node itself only starts them on its way back. Returns the units that were ready before the step, and are not now.
+  private func awaitFormerServices(after answer: NodeAnswer) async -> [String] {
+    guard step.sendsSecrets || step.rollback != nil, var status = answer.status,
+      status.release?.id == step.former?.id
+    else { return [] }
+    let ready: [String] = (step.answer?.status?.services ?? []).filter(\.isReady).map(\.unit)
+    let starting = { (status: NodeStatus) -> String? in
+      status.broken.first { ready.contains($0) && !status.idle.contains($0) }
+    }
+    _ = await Deadline(seconds: context.choices.confirmation(of: node)).poll(isEager: true) { () -> Bool? in
+      guard let unit = starting(status), !HostInterruption.isWanted else { return true }
+      context.talk.update(node.name, reason: "\(unit) to be ready again")
+      status = (try? await shell.ask(node.host, node.question).status) ?? status
+      return starting(status) == nil ? true : nil
+    }
+    return status.broken.filter(ready.contains)
   }
 
   /// Says if a node that is done is no longer well. Whether the rollout can do without a silent one is for its groups to say.

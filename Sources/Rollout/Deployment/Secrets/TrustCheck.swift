@@ -38,7 +38,7 @@ struct TrustCheck {
         else { continue }
         built[name] = nil
         let atOnce =
-          "`\(next.dropping("--without").command(.deploy))"
+          "`\(next.dropping("without").command(.deploy))"
           + groups.filter { !plan.choices.together.contains($0) }.map { " --together \($0)" }.joined() + "`"
         let help =
           rotation(of: name, from: old, to: new, node.secrets.store?.folder).map {
@@ -64,10 +64,10 @@ struct TrustCheck {
   private func rotation(of authority: Name, from running: Keys, to built: Keys, _ store: SecretFolder?)
     -> String?
   {
-    let keys = { (generation: String) in
+    let keys = { (generation: SecretFile.Generation) in
       (try? store?.read(SecretFile.authority(authority, generation: generation).certificate)).map(Self.keys)
     }
-    guard let old = keys("old"), let new = keys("new") else { return nil }
+    guard let old = keys(.old), let new = keys(.new) else { return nil }
     let command = { (step: RotationStep) in
       "`\(next.command(.secrets, "--rotate", authority.description, "--step", step.rawValue))`"
     }

@@ -131,7 +131,7 @@ struct NodeOverview {
         node.finding(
           RolloutRules.edited, "has files that differ from the signed release, such as \(first)",
           help:
-            "run `imagegen-install attest` on the node to see them; `\(next.command(.deploy, "--skip", "ND041"))` restores them"
+            "run `imagegen-install attest` on the node to see them; `\(next.command(.deploy, "--skip", NodeRule.edit.rawValue))` restores them"
         ))
     }
   }
@@ -200,11 +200,18 @@ struct NodeOverview {
     }
     for unit in status.broken {
       let reason = status.services.first { $0.unit == unit }?.reason.map { " (\($0))" } ?? ""
+      // Another release of the checkout may be the one that the node has just given up.
+      let start: String? =
+        node.release?.isActive(in: status) == true
+        ? next.command(.deploy)
+        : node.services(withUnits: [unit]).min().map {
+          next.restart($0.description, on: node.name.description)
+        }
       report.merge(
         node.finding(
           RolloutRules.unhealthy, "is not ready: \(unit)\(reason)",
-          help: "run `\(next.logs(of: unit, on: node.name.description))`; "
-            + "`\(next.command(.deploy))` starts it again"))
+          help: "run `\(next.logs(of: unit, on: node.name.description))`"
+            + (start.map { "; `\($0)` starts it again" } ?? "")))
     }
   }
 }
