@@ -107,8 +107,7 @@ struct JSONWriter {
       case 0x0d: bytes += "\\r".utf8
       case 0..<0x20:
         bytes += "\\u00".utf8
-        bytes += (byte < 16 ? "0" : "").utf8
-        bytes += String(byte, radix: 16).utf8
+        bytes += Hexadecimal.digits([byte])
       default: bytes.append(byte)
       }
     }

@@ -1,3 +1,5 @@
+internal import Encodings
+
 /// An Ethernet address, 48 bits.
 public struct MACAddress: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The six bytes, first byte most significant.
@@ -28,7 +30,7 @@ public struct MACAddress: Hashable, Comparable, Sendable, CustomStringConvertibl
   public var isUnicast: Bool { bits >> 40 & 1 == 0 }
 
   private func text(separator: String) -> String {
-    (0..<6).map { String(hexByte: UInt8(truncatingIfNeeded: bits >> (40 - 8 * UInt64($0)))) }
+    (0..<6).map { Hexadecimal.text([UInt8(truncatingIfNeeded: bits >> (40 - 8 * UInt64($0)))]) }
       .joined(separator: separator)
   }
 
@@ -78,6 +80,9 @@ public struct AddressBlock: Hashable, Sendable, CustomStringConvertible {
     self.base = base
     self.prefix = prefix
   }
+
+  /// The block of one address.
+  public init(only address: IPAddress) { (base, prefix) = (address, address.width) }
 
   /// Whether an address lies in the block.
   public func contains(_ address: IPAddress) -> Bool {
@@ -165,12 +170,5 @@ public enum NodeAddress: Hashable, Sendable {
 extension UInt8 {
   fileprivate var isHexDigit: Bool {
     (48...57).contains(self) || (65...70).contains(self) || (97...102).contains(self)
-  }
-}
-
-extension String {
-  fileprivate init(hexByte byte: UInt8) {
-    let digits = String(byte, radix: 16)
-    self = byte < 16 ? "0" + digits : digits
   }
 }

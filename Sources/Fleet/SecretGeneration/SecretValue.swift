@@ -9,11 +9,10 @@ enum SecretValue {
   static func generate(_ kind: SecretDeclaration.Kind) throws(HostError) -> [UInt8]? {
     var random = try HostRandom.bytes(kind == .password ? 24 : 32)
     defer { wipe(&random) }
-    let digits = Array("0123456789abcdef".utf8)
     return switch kind {
     case .key32: random
     case .password: Base64.urlSafe(random) + [10]
-    case .hex32: random.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] } + [10]
+    case .hex32: Hexadecimal.digits(random) + [10]
     case .given, .givenCertificate: nil
     }
   }

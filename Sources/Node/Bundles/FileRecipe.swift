@@ -139,7 +139,7 @@ public struct FileRecipe: Hashable, Sendable {
     var bytes: [UInt8] = []
     for byte in value {
       if quoting == .string, byte < 32 || byte == 127 {
-        bytes += Array("\\u00".utf8) + [byte >> 4, byte & 15].map { $0 < 10 ? 48 + $0 : 55 + $0 }
+        bytes += Array("\\u00".utf8) + Hexadecimal.digits([byte], isUppercase: true)
       } else if byte == 0 || quoting == .text && (byte == 10 || byte == 13) {
         throw Flaw(secret: secret.path, reason: byte == 0 ? "contains a NUL byte" : "contains a line break")
       } else if quoting != .text && (byte == 34 || byte == 92)

@@ -36,9 +36,7 @@ public struct SecretFilter {
     // The first bytes of a binary key may look like white space.
     for bytes in [value, secret] {
       forms += [Base64.standard(bytes), Base64.urlSafe(bytes)]
-      for digits in [Array("0123456789abcdef".utf8), Array("0123456789ABCDEF".utf8)] {
-        forms.append(bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] })
-      }
+      forms += [Hexadecimal.digits(bytes), Hexadecimal.digits(bytes, isUppercase: true)]
     }
     forms += Self.withinBase64(value)
     // As SQL, CSV and shells quote.

@@ -1,4 +1,5 @@
 public import Artifacts
+internal import Encodings
 internal import Host
 
 /// A fleet's results on their way: a folder beside `out/FLEET` that takes its place in one step.
@@ -43,8 +44,7 @@ public struct FleetStage: ~Copyable {
       defer { try? out.remove(lock) }
       let name = try PublishingError.host { () throws(HostError) in
         try sweep(fleet, in: out)
-        let random = try HostRandom.bytes(6).map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }
-        return stagePrefix(fleet) + random.joined()
+        return stagePrefix(fleet) + Hexadecimal.text(try HostRandom.bytes(6))
       }
       // What cannot be removed now is swept by the next run.
       defer { try? out.removeTree(name) }

@@ -125,7 +125,7 @@ struct SARIFRenderer {
         UInt8(ascii: "0")...UInt8(ascii: "9"):
         uri.unicodeScalars.append(Unicode.Scalar(byte))
       case _ where "-._~!$&'()*+,;=:@/".utf8.contains(byte): uri.unicodeScalars.append(Unicode.Scalar(byte))
-      default: uri += (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+      default: uri += "%" + Hexadecimal.text([byte], isUppercase: true)
       }
     }
   }

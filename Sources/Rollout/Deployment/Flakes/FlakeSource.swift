@@ -51,7 +51,7 @@ struct FlakeSource: Sendable {
     text.utf8.map { byte in
       let character = Character(Unicode.Scalar(byte))
       let isPlain = byte < 128 && (character.isLetter || character.isNumber || "-._/".contains(character))
-      return isPlain ? String(character) : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+      return isPlain ? String(character) : "%" + Hexadecimal.text([byte], isUppercase: true)
     }.joined()
   }
 
