@@ -20,8 +20,8 @@ public struct AuthorityRotation {
   public init(_ authority: Authority, fleet: Name, in folder: SecretFolder, now: Int) {
     (self.authority, self.fleet, self.folder, self.now) = (authority, fleet, folder, now)
     active = (.authorityKey(authority.name.value), .authorityCertificate(authority.name.value))
-    old = SecretFile.authority(authority.name.value, generation: "old")
-    new = SecretFile.authority(authority.name.value, generation: "new")
+    old = SecretFile.authority(authority.name.value, generation: .old)
+    new = SecretFile.authority(authority.name.value, generation: .new)
   }
 
   /// Writes the CA's files as a step has them. The certificates that it signs are due for renewal afterwards.
@@ -94,7 +94,7 @@ public struct AuthorityRotation {
   /// Clears away a finished rotation. The key of the retired CA is kept under another name.
   private func archive() throws(MintingFailure) {
     if try exists(old.certificate) {
-      let kept = SecretFile.authority(authority.name.value, generation: "retired-\(now)")
+      let kept = SecretFile.authority(authority.name.value, generation: .retired(at: now))
       try copy(old.key, to: kept.key)
       try copy(old.certificate, to: kept.certificate)
     }

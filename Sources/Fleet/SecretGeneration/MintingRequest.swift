@@ -45,14 +45,17 @@ public struct MintingRequest: Sendable {
     self.hasReleaseKey = hasReleaseKey
   }
 
+  public typealias Issued = (name: String, authority: Name, files: SecretFile.Pair)
+
   /// The certificates of nodes, and of the clients that a store has.
-  public func certificates(in store: SecretFolder) throws(HostError) -> [(
-    authority: Name, files: SecretFile.Pair
-  )] {
+  public func certificates(in store: SecretFolder) throws(HostError) -> [Issued] {
     let clients = try ClientCertificate.all([], in: store)
     return (nodes + [clients].compactMap(\.self)).flatMap { owner in
       owner.certificates.map(\.value).map {
-        ($0.authority, (.certificateKey($0, of: owner.node.value), .certificate($0, of: owner.node.value)))
+        (
+          $0.name, $0.authority,
+          (.certificateKey($0, of: owner.node.value), .certificate($0, of: owner.node.value))
+        )
       }
     }
   }

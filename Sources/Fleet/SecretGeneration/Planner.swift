@@ -250,7 +250,7 @@ struct Planner {
     }
     defer { wipe(&keyText) }
     let isStrict = !lenientAuthorities.contains(authority.name.value)
-    let successor = SecretFile.authority(authority.name.value, generation: "new").certificate
+    let successor = SecretFile.authority(authority.name.value, generation: .new).certificate
     let isRotated = try store.folder.state(of: successor) != .missing
     var culprit = file
     do throws(OpenSSLError) {

@@ -167,18 +167,22 @@ public struct Exposures {
     return found
       + clients.map { client in
         entry(
-          String(client.files.key.name.dropLast(".key".count)), "the key of a client", [client.files.key],
+          client.name, "the key of a client", [client.files.key],
           help: isRekeyed ? remedies[client.authority] ?? renewal : renewal)
       }
   }
 
-  /// In a rotation, nodes trust two keys.
+  /// In a rotation, nodes trust two keys. One whose certificate is damaged may be among them.
   func trustedKeys(of authority: Name) -> [SecretFile] {
     let trusted: [String] = store.identifiers(ofAuthority: authority)
+    let pairs: [SecretFile.Pair] = [SecretFile.Generation.old, .new].map {
+      SecretFile.authority(authority, generation: $0)
+    }
     return [.authorityKey(authority)]
-      + ["old", "new"].map { SecretFile.authority(authority, generation: $0) }.filter { pair in
-        (try? CertificateFacts(pem: store.read(pair.certificate))).map { trusted.contains($0.identifier) }
-          ?? false
+      + pairs.filter { pair in
+        let facts: CertificateFacts? = try? CertificateFacts(pem: store.read(pair.certificate))
+        guard let facts else { return (try? store.state(of: pair.certificate)) != .missing }
+        return trusted.contains(facts.identifier)
       }.map(\.key)
   }
 

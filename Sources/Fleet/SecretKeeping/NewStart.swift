@@ -69,7 +69,7 @@ public struct NewStart {
   }
 
   private mutating func count(
-    kept: Set<SecretFile>, _ certificates: [(authority: Name, files: SecretFile.Pair)], isOther: Bool
+    kept: Set<SecretFile>, _ certificates: [MintingRequest.Issued], isOther: Bool
   ) {
     if isOther || !kept.contains(.releaseKey) {
       costs.append(
@@ -84,7 +84,7 @@ public struct NewStart {
         "CA \(name): a new one, which no node or client trusts yet; its clusters have to stop to change")
       orphans +=
         [.authorityCertificate(name)]
-        + ["old", "new"].map { SecretFile.authority(name, generation: $0).certificate }
+        + [SecretFile.Generation.old, .new].map { SecretFile.authority(name, generation: $0).certificate }
     }
     let reissued = certificates.filter { lost.contains($0.authority) || !kept.contains($0.files.key) }
     if !reissued.isEmpty { costs.append("certificates: \(reissued.count) are issued again") }

@@ -105,10 +105,10 @@ public struct Rekeying {
     let advance = { (step: RotationStep) throws(SecretError) -> Report in
       try SecretError.onHost { () throws(HostError) in try rotation.advance(to: step) }
     }
-    let successor: SecretFile.Pair = SecretFile.authority(name, generation: "new")
+    let successor: SecretFile.Pair = SecretFile.authority(name, generation: .new)
     // The step `trust` only begins the next rotation after one that is finished.
     if exposures.files[successor.key] != nil, (try? draft.read(successor.certificate)) != nil, !waits,
-      (try? draft.read(SecretFile.authority(name, generation: "old").certificate)) != nil
+      (try? draft.read(SecretFile.authority(name, generation: .old).certificate)) != nil
     {
       outcome.report.merge(try advance(.retire))
     }

@@ -153,12 +153,11 @@ struct StoreIdentity {
   /// are added that git lacks: `git commit -a` takes this file, and misses theirs.
   func files(in store: SecretFolder) throws(SecretError) -> Set<SecretFile> {
     guard !isExempt else { return [] }
-    let (isSealed, atRisk): (Bool, Set<SecretFile>) = (
-      store.isSealed, files.union(UncommittedFiles(of: store).new)
-    )
+    let (isSealed, new): (Bool, Set<SecretFile>?) = (store.isSealed, UncommittedFiles(of: store).new)
     return Set(
       try tracked(in: store, thatExist: true).filter { file, secret in
-        !isSealed || atRisk.contains(file) || secret.map { secrets.risk(ofReplacing: $0) != nil } ?? true
+        let isAtRisk: Bool = !isSealed || files.contains(file) || new?.contains(file) != false
+        return isAtRisk || secret.map { secrets.risk(ofReplacing: $0) != nil } ?? true
       }.map(\.file))
   }
 
@@ -175,7 +174,7 @@ struct StoreIdentity {
     else { return false }
     let lines =
       [
-        "# The public identity of this fleet's secret store. `\(imagegen: .secrets)` writes it; commit it.",
+        "# The public identity of this fleet's secret store. `\(OfferedCommand(.secrets).anywhere)` writes it; commit it.",
         "fleet \(secrets.name)",
       ]
       + keys.sorted().map { "release-key \($0)" }

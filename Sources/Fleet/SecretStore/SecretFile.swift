@@ -83,11 +83,23 @@ extension SecretFile {
   /// A private key and its certificate.
   public typealias Pair = (key: SecretFile, certificate: SecretFile)
 
-  /// The files of one of the CAs of a rotation: `authorities/CA.old.key`.
-  public static func authority(_ authority: Name, generation: String) -> Pair {
-    (
-      SecretFile(folder: authorities, name: "\(authority).\(generation).key"),
-      SecretFile(folder: authorities, name: "\(authority).\(generation).crt")
+  /// One of the CAs of a rotation.
+  public enum Generation: Sendable {
+    case old, new
+    case retired(at: Int)
+  }
+
+  /// Its files: `authorities/CA.old.key`.
+  public static func authority(_ authority: Name, generation: Generation) -> Pair {
+    let stem: String =
+      switch generation {
+      case .old: "\(authority).old"
+      case .new: "\(authority).new"
+      case .retired(let time): "\(authority).retired-\(time)"
+      }
+    return (
+      SecretFile(folder: authorities, name: stem + ".key"),
+      SecretFile(folder: authorities, name: stem + ".crt")
     )
   }
 

@@ -40,8 +40,8 @@ public struct UncommittedFiles: Sendable {
     }
   }
 
-  /// Files that the commit lacks.
-  public var new: Set<SecretFile> { Set(added.compactMap(SecretFile.init(stored:))) }
+  /// Files that the commit lacks; `nil` if git cannot tell.
+  public var new: Set<SecretFile>? { failure == nil ? Set(added.compactMap(SecretFile.init(stored:))) : nil }
 
   /// Files that only the commit has.
   var gone: Set<SecretFile> { Set(deleted.compactMap(SecretFile.init(stored:))) }

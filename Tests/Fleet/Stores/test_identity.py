@@ -27,6 +27,9 @@ class OneStore(StoreCase):
         self.one.run("rm profiles/shop/secret-store.id; imagegen secrets shop")
         self.assertEqual(self.one.files(), before)
 
+    def test_the_identity_has_no_path_of_the_command_line(self):
+        self.one.run("rm profiles/shop/secret-store.id; imagegen secrets shop --secrets $PWD/secrets; git diff --exit-code")
+
     def test_a_second_signer_gets_a_key_and_nothing_else(self):
         self.clone(self.two).run("cp -a $KEYS/one/project/secrets .; find secrets/shop -type f ! -name '*.crt' -delete")
         self.two.run("imagegen secrets shop --release-key second; imagegen build shop; git diff --exit-code")

@@ -49,6 +49,10 @@ class Names(StoreCase):
         self.assertRegex(self.one.run("imagegen secrets --check"), "CE061.*git cannot tell")
         self.assertRegex(self.one.run("rm -rf .git; git init -q; git add -A; imagegen secrets --check"), "CE061.*git lacks")
 
+    def test_the_identity_lists_a_file_that_git_may_lack(self):
+        self.one.declare("cache: {kind: password}")
+        self.one.run("echo damaged >.git/index; imagegen secrets; grep keys/cache profiles/shop/secret-store.id")
+
     def test_a_file_that_git_lacks_is_named_and_not_generated_again(self):
         self.one.declare("cache: {kind: password}")
         advice = re.search("`(git add .*)`", self.one.run("imagegen secrets; git commit -qam cache"))[1]

@@ -49,6 +49,11 @@ class Rekeying(StoreCase):
         self.one.refuses("imagegen secrets rekey", "can still log in")
         self.assertIn("may be CI's", self.one.run("sed -i 15d profiles/shop/fleet.yaml; imagegen secrets rekey"))
 
+    def test_a_damaged_certificate_does_not_hide_a_key_that_nodes_trust(self):
+        self.one.run("imagegen operators remove two; for s in trust sign; do imagegen secrets --rotate cluster --step $s; done")
+        self.one.run("echo damaged >secrets/shop/authorities/cluster.old.crt")
+        self.assertIn("ca.cluster", self.remaining())
+
     def test_a_ca_with_clients_is_replaced_only_by_name(self):
         self.one.run("imagegen secrets --client app; imagegen operators remove two; imagegen secrets rekey")
         self.assertEqual(self.one.show("shop/authorities/cluster.key"), self.values["authorities/cluster.key"])

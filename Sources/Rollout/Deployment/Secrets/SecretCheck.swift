@@ -136,6 +136,6 @@ struct SecretCheck {
 extension SecretFolder {
   /// Whether `secrets --rotate` can take a CA to any of its steps.
   fileprivate func isRotating(_ authority: Name) -> Bool {
-    (try? read(SecretFile.authority(authority, generation: "new").certificate)) != nil
+    (try? read(SecretFile.authority(authority, generation: .new).certificate)) != nil
   }
 }
