@@ -16,6 +16,8 @@ enum ContentScan {
     var inVariables = false
     /// Whether it is among the inputs of the fleet's flake.
     var inInputs = false
+    /// The entries of `fill`, if it is the text of a file.
+    var markers: [YAMLEntry] = []
 
     /// - Parameter inContent: whether it is what a program reads, where a key is just a text.
     mutating func visit(
@@ -38,7 +40,7 @@ enum ContentScan {
               help:
                 "remove them; use git+ssh, git's credential helper, or `access-tokens` or `netrc-file` in nix.conf"
             ))
-        } else if ContentScan.isPrivateKey(text) || ContentScan.hasCredentials(text)
+        } else if ContentScan.isPrivateKey(text) || hasOwnCredentials(text)
           || (ContentScan.looksLikeValue(text) && SecretName(key).isSecret)
         {
           report.add(
@@ -61,8 +63,22 @@ enum ContentScan {
           let isContent = inContent || ["toml", "json", "env", "environment", "entries"].contains(entry.key)
           if key.isEmpty { inInputs = entry.key == "inputs" }
           if !inContent { inVariables = ["environment", "entries"].contains(entry.key) }
+          markers = entry.key == "text" && !inContent ? node["fill"]?.entries ?? [] : []
           visit(entry.value, key: entry.key, isCommand: isCommand, inContent: isContent, isName: isName)
         }
+        markers = []
+      }
+    }
+
+    /// The marker of a reference is not a password, and an `@` in it does not end one.
+    private func hasOwnCredentials(_ text: String) -> Bool {
+      guard ContentScan.hasCredentials(text) else { return false }
+      var filled: String = text
+      for marker in markers.sorted(by: { $0.key.count > $1.key.count }) where !marker.key.isEmpty {
+        filled = filled.replacing(marker.key, with: marker.value.scalarText ?? "$")
+      }
+      return filled.ranges(of: "://").contains {
+        ContentScan.hasCredentials(String(filled[$0.lowerBound...].prefix { !$0.isNewline }))
       }
     }
 
