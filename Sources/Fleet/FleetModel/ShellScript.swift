@@ -7,6 +7,7 @@ public struct ShellScript: Sendable {
     /// Without quotes.
     var words: [String]
     var end: End
+    var hasSemicolon: Bool = false
 
     /// What takes the shell's place; `nil` unless it is `exec` with more than redirections.
     var successor: [String]? {
@@ -44,7 +45,9 @@ public struct ShellScript: Sendable {
           continue
         }
         rest.removeFirst(mark.utf8.count)
-        if !words.isEmpty || end != .sequence { commands.append(Command(words: words, end: end)) }
+        if !words.isEmpty || end != .sequence {
+          commands.append(Command(words: words, end: end, hasSemicolon: mark == ";"))
+        }
         words = []
       }
     }
@@ -61,6 +64,16 @@ public struct ShellScript: Sendable {
   /// Whether it is one program with its arguments, so that it means the same after `exec`.
   public var isOneProgram: Bool {
     commands.count == 1 && commands[0].end == .sequence && Self.isProgram(commands[0].words[0])
+  }
+
+  /// The first command before a `;` whose failure the shell would pass over.
+  public var uncheckedCommand: [String]? {
+    // After one of these, a `;` is syntax, or the writer has thought of failures.
+    let deciding: Set<String> = ["{", "case", "for", "if", "set", "until", "while"]
+    let harmless: Set<String> = [":", "echo", "exit", "export", "sleep", "trap", "true"]
+    return commands.dropLast().prefix { !deciding.contains($0.words.first ?? "") }.first { command in
+      command.hasSemicolon && !harmless.contains(command.words.drop(while: Self.isAssignment).first ?? ":")
+    }?.words
   }
 
   /// Whether it begins with an `exec` that drops the rest of the text, or that cannot run what follows it.

@@ -63,6 +63,11 @@ class Declarations(AppCase):
                 self.assertIn(files["Procfile"].removeprefix("web: "), said)
                 self.assertEqual(self.follow(files, said), line)
 
+    def test_a_command_whose_failure_would_pass_unnoticed_is_named(self):
+        self.assertRegex(self.init({"Procfile": "web: flask compile; python3 a.py"}), "warning: web of Procfile .* `flask compile` fails")
+        for line in "flask compile && python3 a.py;", "set -e; flask compile; python3 a.py", "A=b; python3 -c 'a; b'":
+            self.assertNotIn("`;`", self.init({"Procfile": f"web: {line}"}))
+
     def test_a_version_that_the_node_lacks_is_said(self) -> None:
         def python(wanted: str) -> dict[str, str]:
             return FLASK | {"pyproject.toml": f"[project]\nrequires-python = '{wanted}' # at least\n"}

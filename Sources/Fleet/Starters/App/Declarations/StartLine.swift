@@ -65,6 +65,15 @@ struct StartLine {
     return programs.first(where: tools.contains).map { "runs \($0), which nodes do not have" }
   }
 
+  /// What may go wrong on a node without anyone noticing.
+  var warnings: [String] {
+    guard let words = ShellScript(text.utf8).uncheckedCommand, !hasControls else { return [] }
+    return [
+      "\(origin) goes on after a `;` even if `\(words.joined(separator: " "))` fails, and a release is read-only; "
+        + "write `&&` for each `;` in the service, and move what writes files into a build step"
+    ]
+  }
+
   /// The line without its flaw, where leaving words out is enough.
   func mended(in project: AppProject) throws(CommandFailure) -> String? {
     // Of a script, its last command starts the server.

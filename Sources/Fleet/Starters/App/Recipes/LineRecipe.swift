@@ -15,7 +15,7 @@ struct LineRecipe {
     let both: Interpreter? = listed.first { $0.language == named.last?.language }
     var recipe: AppRecipe = AppRecipe(
       start: line.start, interpreter: both ?? listed.first ?? named.last ?? line.interpreters.last,
-      notes: AppNotes(assumed: ["\(line.shown), starts the app"]))
+      notes: AppNotes(assumed: ["\(line.shown), starts the app"], warnings: line.warnings))
     recipe.otherInterpreters = line.interpreters
     switch recipe.interpreter?.language {
     case .python:
