@@ -43,7 +43,8 @@ begin() {
 each_cluster() {
   command -v pg_lsclusters >/dev/null || return 0
   clusters=$(pg_lsclusters --json)
-  for name in $(jq -r 'map(.cluster) | unique[]' <<<"$clusters"); do
+  names=$(jq -r 'map(.cluster) | unique[]' <<<"$clusters")
+  for name in $names; do
     dump=/postgresql/$name.sql
     ! is_skipped "$dump" || continue
     jq -r --arg name "$name" 'map(select(.cluster == $name and .running == 1)) | select(length == 1)[] |
