@@ -82,11 +82,7 @@ public struct BuildSteps {
     var (report, seen): (Report, Set<String>) = (Report(), [])
     for placed in steps where !report.hasErrors && seen.insert(placed.place).inserted {
       report.merge(
-        try StepRun(
-          placed: placed, profiles: part.context.profiles, outputs: outputs, settings: settings,
-          isLenient: ShippingRules.isLenient(part.context.fleet.toolVersion)
-        )
-        .run())
+        try StepRun(placed: placed, context: part.context, outputs: outputs, settings: settings).run())
     }
     return report
   }

@@ -23,6 +23,17 @@ class Guards(SiteCase):
         self.user.edit("path:", "exclude: [secrets], path:", SERVICE)
         self.assertNotIn(TOKEN.encode(), self.bundle().read_bytes())
 
+    def test_the_test_key_of_a_library_only_has_to_be_excluded(self):
+        self.step("touch public/test.p12")
+        self.refused("true", "FL082.*a library's test key, or not needed, add it to `exclude`: test.p12")
+        self.user.edit("path:", "exclude: [test.p12], path:", SERVICE)
+        self.bundle()
+
+    def test_a_fleet_that_appears_during_a_step_does_not_change_its_inputs(self):
+        self.write("profiles/next/notes", "a")
+        self.step("touch ../profiles/next/fleet.yaml")
+        self.bundle("git add .")
+
     def test_a_copy_of_the_profiles_or_the_history_is_named(self):
         self.step("cp -R ../profiles ../.git public")
         self.assertRegex(self.user.run("imagegen build"), "(?s)add .git to `exclude`.*add profiles/shop to `exclude`")

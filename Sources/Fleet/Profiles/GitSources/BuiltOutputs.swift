@@ -39,12 +39,13 @@ public final class BuiltOutputs: Sendable {
   /// By place and inode, as a step may run again.
   private let scans: Mutex<[String: Scan]> = Mutex([:])
 
-  private let profiles: ProfileSet
+  private let sources: SourceReader
   /// The fleet's `imagegen`.
   private let toolVersion: DottedVersion?
 
-  init(_ profiles: ProfileSet, toolVersion: DottedVersion?) {
-    (self.profiles, self.toolVersion) = (profiles, toolVersion)
+  init(_ sources: SourceReader, toolVersion: DottedVersion?) {
+    (self.sources, self.toolVersion) = (sources, toolVersion)
+    let profiles: ProfileSet = sources.profiles
     root = WorkingFolder().absolute((profiles.places?.out ?? "out") + "/.built/" + (profiles.name ?? ""))
   }
 
@@ -70,7 +71,7 @@ public final class BuiltOutputs: Sendable {
 
   /// Read anew each time, as a build adds those that are missing.
   private func pins(for node: Node) throws(CommandFailure) -> [String: SHA256Digest] {
-    node.services.contains { $0.container != nil } ? try ImageLock(of: profiles).digests : [:]
+    node.services.contains { $0.container != nil } ? try ImageLock(of: sources.profiles).digests : [:]
   }
 
   /// Gives a node's programs and directories what their steps have left.
@@ -259,7 +260,7 @@ public final class BuiltOutputs: Sendable {
 
   private func outgoing(_ content: Content, of step: BuildStep) -> OutgoingFiles {
     OutgoingFiles(
-      kind: .output(isDirectory: content.directory != nil, places: ProjectPlaces.Resolved(of: profiles)),
+      kind: .output(isDirectory: content.directory != nil, places: sources.places),
       files: content.files, subject: step.subject, span: step.output.span)
   }
 

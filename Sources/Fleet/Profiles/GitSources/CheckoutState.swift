@@ -23,10 +23,10 @@ public struct CheckoutState {
   private var untracked: [String] = []
 
   /// - Parameter outputs: Those of all steps, as absolute paths without links.
-  public init(for step: BuildStep, _ scope: BuildStep.Scope, of profiles: ProfileSet, outputs: [String])
+  public init(for step: BuildStep, _ scope: BuildStep.Scope, in context: FleetContext, outputs: [String])
     throws(Diagnostic)
   {
-    do throws(ShippingFlaw) { try read(step, scope, profiles, outputs) } catch {
+    do throws(ShippingFlaw) { try read(step, scope, context.sources, outputs) } catch {
       throw error.finding(of: "the source of \(step.subject)", at: step.output.span)
     }
   }
@@ -43,13 +43,13 @@ public struct CheckoutState {
   }
 
   private mutating func read(
-    _ step: BuildStep, _ scope: BuildStep.Scope, _ profiles: ProfileSet, _ outputs: [String]
+    _ step: BuildStep, _ scope: BuildStep.Scope, _ sources: SourceReader, _ outputs: [String]
   )
     throws(ShippingFlaw)
   {
-    let places: ProjectPlaces.Resolved = ProjectPlaces.Resolved(of: profiles)
+    let places: ProjectPlaces.Resolved = sources.places
     let tree: WorkTree = try ShippingFlaw.askingGit { () throws(Git.Failure) in
-      try WorkTree(around: profiles.folder)
+      try WorkTree(around: sources.profiles.folder)
     }
     let source: SourceFiles = try SourceFiles(
       scope.source, excluded: scope.excluded, in: tree, places: places)

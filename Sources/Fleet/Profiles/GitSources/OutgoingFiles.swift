@@ -45,11 +45,10 @@ public struct OutgoingFiles: Sendable {
       case .context: (secrets.map { [$0] }, late, late)
       case .output: (secrets.isEmpty ? [] : [secrets], nil, late)
       }
-    let storing: String = ofSecret == nil ? "store the secret with `\(imagegen: .secretsSet, "NAME")`, " : ""
     return groups.map {
       ShippingFlaw(
         ShippingRules.secret, "\(verb($0[0])) \($0[0].secret ?? "")",
-        help: storing + removal(of: $0), severity: ofSecret)
+        help: ofSecret == nil ? help(forRefused: $0) : removal(of: $0), severity: ofSecret)
     } + pointers(severity: ofPointer) + copiedPlaces
   }
 
@@ -105,6 +104,18 @@ public struct OutgoingFiles: Sendable {
 
   private func verb(_ found: ScannedFile) -> String { isDirectory ? "has \(found.file.name)," : "is" }
 
+  private func help(forRefused found: [ScannedFile]) -> String {
+    let storing: String = "store the secret with `\(imagegen: .secretsSet, "NAME")`, "
+    guard case .output(true, let places) = kind else { return storing + removal(of: found) }
+    return "if it is your own, \(storing)and keep the command from copying it; "
+      + "if it is a library's test key, or not needed, add it to \(exclusion(of: found, places))"
+  }
+
+  private func exclusion(of found: [ScannedFile], _ places: ProjectPlaces.Resolved) -> String {
+    let names: Set<String> = Set(found.map { places.copiedPlace(above: $0.file.name) ?? $0.file.name })
+    return "`exclude`: " + names.sorted().abridged(to: 10)
+  }
+
   private func removal(of found: [ScannedFile]) -> String {
     let untracking = { (source: SourceFiles, owner: String) -> String in
       let name: String = found[0].file.name
@@ -117,10 +128,8 @@ public struct OutgoingFiles: Sendable {
     case .source(let source): return untracking(source, "program")
     case .context(let source): return untracking(source, "container")
     case .output(let isDirectory, let places):
-      let names: [String] = Set(found.map { places.copiedPlace(above: $0.file.name) ?? $0.file.name })
-        .sorted()
       return "keep the command from copying it"
-        + (isDirectory ? ", or add what is not needed to `exclude`: \(names.abridged(to: 10))" : "")
+        + (isDirectory ? ", or add what is not needed to \(exclusion(of: found, places))" : "")
     }
   }
 }

@@ -12,6 +12,7 @@ final class SourceReader: Sendable {
   typealias Checkout = (tree: WorkTree, places: ProjectPlaces.Resolved)
 
   private struct State {
+    var places: ProjectPlaces.Resolved?
     var checkout: Result<Checkout, Git.Failure>?
     var sources: [[String]: Result<SourceFiles, ShippingFlaw>] = [:]
     var inputs: [BuildStep.Scope: StepInputs] = [:]
@@ -23,12 +24,21 @@ final class SourceReader: Sendable {
     var files: [SourceFiles] { sources.values.compactMap { try? $0.get() } }
   }
 
-  private let profiles: ProfileSet
+  let profiles: ProfileSet
   private let state = Mutex(State())
 
   init(_ profiles: ProfileSet) { self.profiles = profiles }
 
   var report: Report { state.withLock { $0.report } }
+
+  /// Found once, so that every look at the checkout leaves out the same files.
+  var places: ProjectPlaces.Resolved {
+    state.withLock { state in
+      let places: ProjectPlaces.Resolved = state.places ?? ProjectPlaces.Resolved(of: profiles)
+      state.places = places
+      return places
+    }
+  }
 
   var hasBuildSteps: Bool { state.withLock { $0.hasBuildSteps } }
 
@@ -60,7 +70,7 @@ final class SourceReader: Sendable {
     let result =
       known
       ?? Result { () throws(Git.Failure) in
-        (try WorkTree(around: profiles.folder), ProjectPlaces.Resolved(of: profiles))
+        (try WorkTree(around: profiles.folder), places)
       }
     state.withLock { $0.checkout = result }
     if case .failure(let failure) = result {

@@ -9,12 +9,12 @@ internal import SecretStore
 /// Brings the kept output of one step up to date. It reuses nothing that was made while the inputs changed.
 struct StepRun {
   let placed: PlacedStep
-  let profiles: ProfileSet
+  @Indirect var context: FleetContext
   /// Those of all steps.
   let outputs: [String]
   let settings: BuildSettings
   /// Whether a change of the inputs is only a warning: before 0.4.0, a step could write a tracked file.
-  let isLenient: Bool
+  private var isLenient: Bool { ShippingRules.isLenient(context.fleet.toolVersion) }
 
   private static let attempts: Int = 3
 
@@ -97,7 +97,7 @@ struct StepRun {
 
   private func state(of scope: BuildStep.Scope, _ report: inout Report) -> CheckoutState? {
     do throws(Diagnostic) {
-      return try CheckoutState(for: placed.step, scope, of: profiles, outputs: outputs)
+      return try CheckoutState(for: placed.step, scope, in: context, outputs: outputs)
     } catch {
       report.add(error)
       return nil
