@@ -72,12 +72,15 @@ public indirect enum SecretReference: Hashable, Sendable {
 }
 
 extension Fleet {
+  /// `nil` for material that imagegen generates.
+  public func givenSecret(behind reference: SecretReference) -> SecretDeclaration? {
+    reference.declared.flatMap { secrets[$0] }.flatMap { $0.kind.value.isGiven ? $0 : nil }
+  }
+
   /// The command that puts a node's missing secret material into the store.
   public func command(supplying reference: SecretReference, on node: Name) -> OfferedCommand {
-    guard let secret = reference.declared.flatMap({ secrets[$0] }), secret.kind.value.isGiven else {
-      return OfferedCommand(.secrets, [name.value.description])
-    }
-    return secret.command(in: name.value, on: node)
+    givenSecret(behind: reference)?.command(in: name.value, on: node)
+      ?? OfferedCommand(.secrets, [name.value.description])
   }
 }
 

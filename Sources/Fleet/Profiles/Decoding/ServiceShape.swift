@@ -76,9 +76,8 @@ enum ServiceShape {
       service.existingUnit == nil
       ? Report() : refusals(ofModule, in: tree, help: "and configure the unit in its NixOS module")
     let differences: [NixOSDifference] = service.container == nil ? NixOSDifference.checked : [.container]
-    for difference in differences {
-      for finding in difference.findings(in: template, of: node, choice: choice) { report.add(finding) }
-    }
+    let whole: NixOSDifference.Use = NixOSDifference.Use(value: tree, name: "", service: service, node: node)
+    for difference in differences { difference.check(whole, choice: choice, &report) }
     return report
   }
 

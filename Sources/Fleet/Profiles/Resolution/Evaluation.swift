@@ -363,7 +363,7 @@ struct Evaluation {
     }
     var words = names(of: entry)
     words.port = port?.number.value.description
-    if let port, form.value.contains("{port}") { namedPorts.insert(port.name.value) }
+    if let port, Reference.form(form.value, has: "port") { namedPorts.insert(port.name.value) }
     if port?.isLoopback ?? false {
       words.address = "127.0.0.1"
     } else if let own = entry.addresses.first(where: { network == nil || $0.network == network }) {

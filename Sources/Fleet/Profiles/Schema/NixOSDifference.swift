@@ -15,31 +15,47 @@ struct NixOSDifference: Sendable {
 
   /// A value of the key in a service of a node.
   struct Use {
-    let value: YAMLNode
+    var value: YAMLNode
     /// The last key on the way to the value.
-    let name: String
-    let service: Service
-    let node: Node
+    var name: String
+    @Indirect var service: Service
+    @Indirect var node: Node
   }
 
   /// As the manual has it: `tasks.NAME.when`.
   let key: String
+  private let steps: [String]
   /// What a finding calls the use, if not by the key.
-  var subject: String?
+  let subject: String?
   /// A clause that says what NixOS does.
   let reason: String
-  var outcome: Outcome = .translated
-  var applies: @Sendable (Use) -> Bool = { _ in true }
+  let outcome: Outcome
+  private let applies: @Sendable (Use) -> Bool
 
+  init(
+    key: String, subject: String? = nil, reason: String, outcome: Outcome = .translated,
+    applies: @escaping @Sendable (Use) -> Bool = { _ in true }
+  ) {
+    (self.key, self.subject, self.reason, self.outcome) = (key, subject, reason, outcome)
+    self.applies = applies
+    steps = key.split(separator: ".").map(String.init)
+  }
+
+  /// Runs for each service of each node, so it copies only what is on the way to the key.
+  ///
   /// - Parameter choice: Comes first in the help of an error.
-  func findings(in template: ServiceTemplate, of node: Node, choice: String) -> [Diagnostic] {
-    var found: [(name: String, value: YAMLNode)] = [("", template.tree)]
-    for step in key.split(separator: ".") {
-      found = found.flatMap { $0.value.entries }.filter { step == "NAME" || step == $0.key }
-        .map { (name: $0.key, value: $0.value) }
+  func check(_ use: Use, depth: Int = 0, choice: String, _ report: inout Report) {
+    guard depth < steps.count else {
+      if applies(use), let found = finding(at: use.value.span, choice: choice) { report.add(found) }
+      return
     }
-    return found.filter { applies(Use(value: $0.value, name: $0.name, service: template.fixed, node: node)) }
-      .compactMap { finding(at: $0.value.span, choice: choice) }
+    let (entries, step): ([YAMLEntry], String) = (use.value.entries, steps[depth])
+    let isAny: Bool = step == "NAME"
+    for index in entries.indices where isAny || entries[index].key == step {
+      var inner: Use = use
+      (inner.name, inner.value) = (entries[index].key, entries[index].value)
+      check(inner, depth: depth + 1, choice: choice, &report)
+    }
   }
 
   private func finding(at span: Span, choice: String) -> Diagnostic? {

@@ -109,7 +109,7 @@ public struct SecretOmissions: Sendable {
   /// The commands that ask for given secrets.
   private var commands: Set<String> = []
   /// The command that generates the others, which refuses while a given one is missing.
-  private var generation: String?
+  private var generation: OfferedCommand?
 
   init() {}
 
@@ -122,9 +122,9 @@ public struct SecretOmissions: Sendable {
       if case .variables = file.reference { continue }
       // A secret that has existed is to be found again, not replaced.
       guard file.record == nil else { continue }
-      let command: String = fleet.command(supplying: file.reference, on: secrets.node).description
-      if file.reference.declared.flatMap({ fleet.secrets[$0] })?.kind.value.isGiven == true {
-        commands.insert(command)
+      let command: OfferedCommand = fleet.command(supplying: file.reference, on: secrets.node)
+      if fleet.givenSecret(behind: file.reference) != nil {
+        commands.insert(command.description)
       } else {
         generation = command
       }
