@@ -6,12 +6,6 @@ struct MemoryCheck {
   let node: Node
   let disk: DiskRequest
 
-  /// No system promises to keep what is written there.
-  private static let scratch: [TargetPath] = [
-    "/dev", "/proc", "/run", "/sys", "/tmp", "/var/cache", "/var/run", "/var/tmp",
-  ]
-  .compactMap(TargetPath.init)
-
   private var name: String { node.name.value.description }
 
   var report: Report {
@@ -34,10 +28,10 @@ struct MemoryCheck {
 
   private func data(of service: Service) -> [Diagnostic] {
     let states: [(path: Sourced<String>, volume: String)] = service.state.map { state in
-      (state.path.map { "/var/lib/" + $0 }, "/var/lib")
+      (state.hostPath, "/var/lib")
     }
     let written: [(path: Sourced<String>, volume: String)] = service.writablePaths.filter { path in
-      !Self.scratch.contains { path.value.isAtOrBelow($0) }
+      TargetPath.isForData(path.value.description)
     }.map { ($0.map(\.description), $0.value.description) }
     return (states + written).filter { isLost($0.path.value) }.map { path, volume in
       finding(

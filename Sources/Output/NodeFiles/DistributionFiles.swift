@@ -40,7 +40,7 @@ extension SystemFiles {
 
   /// What needrestart must not restart. A job would start its work again.
   private func sparedUnits(beside packaged: [Service]) -> [String] {
-    let sparesAll: Bool = toolVersion.adopts("0.4.0")
+    let sparesAll: Bool = node.toolVersion.adopts("0.4.0")
     let names: Set<Name> = votingServices.union(packaged.map(\.name.value))
     return node.services.flatMap { service -> [String] in
       let isSpared: Bool = names.contains(service.name.value) || (sparesAll && service.existingUnit == nil)
@@ -51,14 +51,8 @@ extension SystemFiles {
 
   /// With all that they require, because systemd passes a restart on.
   private var votingServices: Set<Name> {
-    var names: Set<Name> = []
-    var pending: [Name] = node.memberships.filter(\.votes).map(\.group.service.value)
-    while let name = pending.popLast() {
-      guard names.insert(name).inserted else { continue }
-      let dependencies: [Dependency] = node.services.first { $0.name.value == name }?.dependencies ?? []
-      pending += dependencies.filter { $0.strength == .requires }.map(\.service.value)
-    }
-    return names
+    let names: [Name] = node.memberships.filter(\.votes).map(\.group.service.value)
+    return Set(names + names.flatMap(node.requirements(of:)))
   }
 
   /// The keys are root's files, so a rollback takes them back and no user can keep one.

@@ -11,13 +11,11 @@ public import SystemdUnits
 public enum NodeFiles {
   /// `units/`, `files/`, `extra-files/` and `disk-keys/`, as far as the node asks for them, in order of path.
   ///
-  /// `units` is what `NodeUnits` made of the node, and `version` is the fleet's `imagegen`.
-  public static func artifacts(
-    for node: Node, units: [UnitFile], inFleetOf version: DottedVersion? = nil
-  ) -> Checked<[Artifact]> {
+  /// - Parameter units: What `NodeUnits` made of the node, for callers that have it already.
+  public static func artifacts(for node: Node, units: [UnitFile]) -> Checked<[Artifact]> {
     var collector = Collector(node: node)
     if node.outputs.contains(.units) { collector.add(units) }
-    if node.outputs.contains(.files) { collector.addConfiguration(inFleetOf: version) }
+    if node.outputs.contains(.files) { collector.addConfiguration() }
     collector.addSecrets()
     if node.outputs.contains(.extraFiles) { collector.addPrivateSettings() }
     return Checked(collector.artifacts.sorted { $0.path < $1.path }, collector.report)
@@ -119,7 +117,7 @@ private struct Collector {
     }
   }
 
-  mutating func addConfiguration(inFleetOf version: DottedVersion?) {
+  mutating func addConfiguration() {
     for service in node.services { addFiles(of: service) }
     if node.firstBoot.isEnabled.value {
       var steps = FirstBootText(node: node)
@@ -129,7 +127,7 @@ private struct Collector {
         "files", NodeUnits.firstBootFile, kind: .configuration, .bytes(bytes),
         node.firstBoot.isEnabled.origin)
     }
-    for file in SystemFiles(node: node, toolVersion: version).files(&report) {
+    for file in SystemFiles(node: node).files(&report) {
       let text = file.interpreter + ConfigurationContent.comment + file.lines.joined(separator: "\n") + "\n"
       add("files", file.path, mode: file.mode, kind: .configuration, .bytes(Array(text.utf8)), file.origin)
     }

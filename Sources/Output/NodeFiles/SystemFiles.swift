@@ -20,8 +20,6 @@ struct SystemFiles {
   }
 
   let node: Node
-  /// The fleet's `imagegen`.
-  var toolVersion: DottedVersion?
 
   /// The files that have lines, in order of path.
   func files(_ report: inout Report) -> [File] {

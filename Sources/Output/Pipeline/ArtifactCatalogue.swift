@@ -22,8 +22,7 @@ enum ArtifactCatalogue {
 
   static let all: [Entry] = [
     Entry(
-      output: nil,
-      emit: { NodeFiles.artifacts(for: $0.node, units: $0.units, inFleetOf: $0.fleet.toolVersion) },
+      output: nil, emit: { NodeFiles.artifacts(for: $0.node, units: $0.units) },
       meaning: NodeFiles.meaning(of:on:)),
     Entry(output: .nixos, emit: nixFiles, meaning: NixEmission.meaning(of:on:)),
     Entry(output: nil, emit: { NixEmission.diskPlan(for: $0.node) }, meaning: NixEmission.meaning(of:on:)),

@@ -21,14 +21,24 @@ extension Session {
   ) async throws(CommandFailure) -> Report {
     guard index < parts.count else { return try await work(chosen) }
     let part = parts[index]
-    return try await withNodes(of: part, words: words) { deployment throws(CommandFailure) in
-      let reachable: [Name] = deployment.flaws.reachable(among: part.nodes)
-      guard !reachable.isEmpty else { return deployment.flaws.findings(about: part.nodes) }
+    return try await withReachableNodes(of: part, words: words) {
+      deployment, reachable throws(CommandFailure) in
       let nodes = try reachable.map { name throws(CommandFailure) in
         try ChosenNode(name, of: deployment, isNamed: part.isByName, isAmongFleets: parts.count > 1)
       }
-      let found: Report = try await adding(parts, from: index + 1, to: chosen + nodes, words: words, work)
-      return deployment.completing(found, about: part.nodes)
+      return try await adding(parts, from: index + 1, to: chosen + nodes, words: words, work)
+    }
+  }
+
+  /// Works with those chosen nodes of one fleet that errors in the profiles leave within reach, if there are any.
+  nonisolated(nonsending) func withReachableNodes(
+    of part: FleetSelection.Part, words: [String],
+    _ work: nonisolated(nonsending) (FleetDeployment, [Name]) async throws(CommandFailure) -> Report
+  ) async throws(CommandFailure) -> Report {
+    try await withNodes(of: part, words: words) { deployment throws(CommandFailure) in
+      let reachable: [Name] = deployment.flaws.reachable(among: part.nodes)
+      guard !reachable.isEmpty else { return deployment.flaws.findings(about: part.nodes) }
+      return deployment.completing(try await work(deployment, reachable), about: part.nodes)
     }
   }
 }

@@ -47,7 +47,7 @@ struct StoreSession {
     secrets = FleetSecrets(part.context.fleet, profiles: part.context.profiles.folder)
     store = session.secrets.folder(of: part.context.fleet.name.value)
     (next, profiles) = (session.nextCommands(part, words: []), part.context.profiles)
-    let outline: FleetContext = part.context.withoutFileContents
+    let outline: FleetContext = part.context.withoutFileContents.awaitingHardware
     for name in part.nodes {
       let resolved = FleetLoading.node(name, in: outline)
       report.merge(resolved.report)
@@ -57,6 +57,13 @@ struct StoreSession {
       try session.show(report, sources: registry)
       return nil
     }
+  }
+
+  /// For a command whose operands are `NAME` or `FLEET/NAME`.
+  init?(_ session: Session, refusingSeveralFleets failure: CommandFailure) throws(CommandFailure) {
+    let fleets: Set<String> = Set(session.arguments.operands.compactMap { Self.parts(of: $0).fleet })
+    guard fleets.count < 2 else { throw failure }
+    try self.init(session, fleet: fleets.first, naming: "FLEET/NAME")
   }
 
   /// Splits `NAME` or `FLEET/NAME`.

@@ -14,15 +14,12 @@ enum HistoryCommand {
     var report = selection.report.errors
     var nodes: [JSONValue] = []
     for part in selection.parts where !selection.report.hasErrors {
-      let found = try await session.withNodes(of: part, words: operands.words) {
-        deployment throws(CommandFailure) in
-        guard !deployment.flaws.reachable(among: part.nodes).isEmpty else {
-          return deployment.flaws.findings(about: part.nodes)
-        }
+      let found = try await session.withReachableNodes(of: part, words: operands.words) {
+        deployment, _ throws(CommandFailure) in
         let history = await FleetHistory(of: part.nodes, in: deployment)
         if session.format == .text { try Console.print(rows: history.text + TextTable.text(history.rows)) }
         nodes += history.values
-        return deployment.completing(history.report, about: part.nodes)
+        return history.report
       }
       report.merge(found)
     }

@@ -48,6 +48,11 @@ enum InitCommand {
     return .done
   }
 
+  /// What a command needs to find the fleet in a directory.
+  private static func profilesOption(for folder: String) -> [String] {
+    WorkingFolder.parent(of: WorkingFolder().shown(folder)) == "profiles" ? [] : ["--profiles", folder]
+  }
+
   private static func domain(_ arguments: ParsedArguments) throws(CommandFailure) -> SiteName? {
     guard let text = arguments.value("domain") else { return nil }
     return try SiteName(text)
@@ -73,9 +78,8 @@ enum InitCommand {
     let starter: FleetAdditions = try FleetAdditions(
       context, domain: site, port: arguments.value("port"), hasBackup: arguments.flag("backup"))
     for path in try starter.write() { session.tell("wrote " + path) }
-    let folder: String = context.profiles.folder
-    let isAtHome: Bool = WorkingFolder.parent(of: WorkingFolder().shown(folder)) == "profiles"
-    let places: [String] = (isAtHome ? [] : ["--profiles", folder]) + arguments.words(of: "out", "secrets")
+    let places: [String] =
+      profilesOption(for: context.profiles.folder) + arguments.words(of: "out", "secrets")
     starter.nextSteps(places: places).forEach(session.tell)
     return .done
   }
@@ -88,8 +92,7 @@ enum InitCommand {
     tell(starter.files, of: new, session)
     ignore(session)
     starter.assumptions.forEach(session.tell)
-    let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
-    let place: [String] = isAtHome ? [] : ["--profiles", shellWord(new.folder)]
+    let place: [String] = profilesOption(for: new.folder).map(shellWord)
     session.tell(
       "next, create the key that signs its releases: `\(OfferedCommand(.secrets, ["\(new.name)"] + place))`")
     session.tell(
@@ -141,9 +144,8 @@ enum InitCommand {
       session.tell("assumed: the app keeps its data in $DATA; nothing else is saved")
     }
     for declaration in program.passedOver { session.tell("passed over: " + declaration) }
-    for warning in starter.warnings { Console.say("warning: \(warning)\n") }
-    let isAtHome = WorkingFolder().shown(new.folder) == "profiles/" + new.name
-    let places = (isAtHome ? [] : ["--profiles", new.folder]) + arguments.words(of: "out", "secrets")
+    starter.warnings.forEach(Console.warn)
+    let places = profilesOption(for: new.folder) + arguments.words(of: "out", "secrets")
     for question in starter.questions {
       session.tell(HostTerminal.isTerminal(.standardError) ? FittedText.of(question) : question)
     }
@@ -180,7 +182,7 @@ enum InitCommand {
       Console.say("left out \(other.debugDescription): give it a plainer name in the flake\n")
     }
     let named: [String] = ["--profiles", shellWord(folder)]
-    let place: [String] = WorkingFolder().shown(folder) == "profiles/" + name ? [] : named
+    let place: [String] = profilesOption(for: folder).map(shellWord)
     // The name of a node wins over that of its fleet.
     let fleet: [String] = starter.nodes.contains { $0.name == name } ? ["--all"] + named : [name] + place
     session.tell(
@@ -219,7 +221,7 @@ enum InitCommand {
         session.tell("wrote .gitignore, so that git ignores " + added.joined(separator: " and "))
       }
     } catch {
-      Console.say("warning: \(error.message)\n")
+      Console.warn(error.message)
     }
   }
 }

@@ -50,16 +50,12 @@ enum RekeyCommand {
   }
 
   static func runAccept(_ session: Session) throws(CommandFailure) -> ExitStatus {
-    let words: [(fleet: String?, name: String)] = session.arguments.operands.map(StoreSession.parts)
-    guard Set(words.compactMap(\.fleet)).count < 2 else {
-      throw .usage("secrets accept cannot be used with several fleets", help: "name one fleet at a time")
-    }
-    guard let fleet = try StoreSession(session, fleet: words.compactMap(\.fleet).first, naming: "FLEET/NAME")
-    else {
-      return .findings
-    }
+    let names: [String] = session.arguments.operands.map { StoreSession.parts(of: $0).name }
+    let several: CommandFailure = .usage(
+      "secrets accept cannot be used with several fleets", help: "name one fleet at a time")
+    guard let fleet = try StoreSession(session, refusingSeveralFleets: several) else { return .findings }
     return try fleet.finish(next: nil) { () throws(SecretError) in
-      try StoreChange(fleet.store, for: fleet.secrets).accept(words.map(\.name))
+      try StoreChange(fleet.store, for: fleet.secrets).accept(names)
     }
   }
 

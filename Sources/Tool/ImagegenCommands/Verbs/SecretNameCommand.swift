@@ -47,15 +47,10 @@ struct SecretNameCommand {
     guard let name = Name(words[0].name), let last = Name(words[words.count - 1].name) else {
       throw .usage("the name of a secret has lower-case letters, digits and hyphens")
     }
-    guard Set(words.compactMap(\.fleet)).count < 2 else {
-      throw .usage(
-        "a secret cannot move to another fleet",
-        help: "pipe `\(imagegen: .secretsShow)` into `\(imagegen: .secretsSet)`")
-    }
-    guard let fleet = try StoreSession(session, fleet: words.compactMap(\.fleet).first, naming: "FLEET/NAME")
-    else {
-      return .findings
-    }
+    let several: CommandFailure = .usage(
+      "a secret cannot move to another fleet",
+      help: "pipe `\(imagegen: .secretsShow)` into `\(imagegen: .secretsSet)`")
+    guard let fleet = try StoreSession(session, refusingSeveralFleets: several) else { return .findings }
     let command: SecretNameCommand = SecretNameCommand(session: session, fleet: fleet, name: name)
     try command.checkName()
     return try words.count == 2 ? command.rename(to: last) : command.remove()

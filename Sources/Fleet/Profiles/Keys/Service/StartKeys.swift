@@ -66,7 +66,7 @@ extension ServiceResolution {
   /// A member of a cluster may fail until the others are there.
   private func isImpatient(since first: String) -> Bool {
     let fleet: Fleet = evaluation.context.fleet
-    guard let version = fleet.toolVersion, version >= DottedVersion(first), template.tree["join"] == nil,
+    guard fleet.toolVersion.adopts(first), template.tree["join"] == nil,
       evaluation.service.health.live?.quorum == nil, evaluation.service.health.ready?.quorum == nil
     else { return false }
     return !fleet.groups.values.contains { $0.service.value == template.fixed.name.value }
