@@ -10,7 +10,7 @@ extension ToolSpec {
   ///   - words: The words behind the program's name.
   ///   - color: Whether help may hold escape sequences for bold text; the caller knows the terminal.
   public func parse(_ words: [String], color: Bool = false) -> ParseOutcome {
-    let help = HelpText(tool: shown, isColored: color)
+    var help: HelpText { HelpText(tool: shown, isColored: color) }
     let options = options(of: nil)
     for item in GetoptScanner.scan(words, options: options) {
       switch item {

@@ -21,45 +21,41 @@ struct CommonOptions: OptionSet {
 
   /// - Parameter formats: The words of `--format` besides text and json.
   func specs(formats: [String]) -> [OptionSpec] {
-    let rows: [(Self, OptionSpec)] = [
-      (
-        .profiles,
-        OptionSpec(
-          "profiles", .one("DIR"), standard: "profiles",
-          help: """
-            directory that contains the fleets, or a single fleet's directory; if the working directory has none, the \
-            nearest directory above it that has profiles is used for --out and --secrets, too
-            """)
-      ),
-      (.out, OptionSpec("out", .one("DIR"), standard: "out", help: "where the results are")),
-      (.secrets, OptionSpec("secrets", .one("DIR"), standard: "secrets", help: "where secrets are stored")),
-      (
-        .identity,
-        OptionSpec(
-          "identity", .one("FILE"),
-          help: """
-            private ssh or age key that opens an encrypted store; default: $IMAGEGEN_STORE_KEY (the fleet's key itself), \
-            $IMAGEGEN_IDENTITY, ~/.config/age/keys.txt, ~/.ssh/id_ed25519, ~/.ssh/id_rsa
-            """)
-      ),
-      (
-        .format,
-        OptionSpec("format", .choice(["text", "json"] + formats), standard: "text", help: "output format")
-      ),
-      (
-        .jobs,
-        OptionSpec(
-          "jobs", short: "j", .one("N"),
-          help: "number of nodes to work on in parallel; default: number of processors")
-      ),
-      (.quiet, OptionSpec("quiet", short: "q", help: "print only findings and results")),
-      (
-        .color,
-        OptionSpec(
-          "color", .choice(["auto", "always", "never"]), standard: "auto",
-          help: "when to colour findings; NO_COLOR is honoured")
-      ),
-    ]
-    return rows.filter { contains($0.0) }.map(\.1)
+    // Every start asks this for every command, and a table takes several times as long to filter.
+    var specs: [OptionSpec] = []
+    func add(_ option: Self, _ spec: OptionSpec) { if rawValue & option.rawValue != 0 { specs.append(spec) } }
+    add(
+      .profiles,
+      OptionSpec(
+        "profiles", .one("DIR"), standard: "profiles",
+        help: """
+          directory that contains the fleets, or a single fleet's directory; if the working directory has none, the \
+          nearest directory above it that has profiles is used for --out and --secrets, too
+          """))
+    add(.out, OptionSpec("out", .one("DIR"), standard: "out", help: "where the results are"))
+    add(.secrets, OptionSpec("secrets", .one("DIR"), standard: "secrets", help: "where secrets are stored"))
+    add(
+      .identity,
+      OptionSpec(
+        "identity", .one("FILE"),
+        help: """
+          private ssh or age key that opens an encrypted store; default: $IMAGEGEN_STORE_KEY (the fleet's key itself), \
+          $IMAGEGEN_IDENTITY, ~/.config/age/keys.txt, ~/.ssh/id_ed25519, ~/.ssh/id_rsa
+          """))
+    add(
+      .format,
+      OptionSpec("format", .choice(["text", "json"] + formats), standard: "text", help: "output format"))
+    add(
+      .jobs,
+      OptionSpec(
+        "jobs", short: "j", .one("N"),
+        help: "number of nodes to work on in parallel; default: number of processors"))
+    add(.quiet, OptionSpec("quiet", short: "q", help: "print only findings and results"))
+    add(
+      .color,
+      OptionSpec(
+        "color", .choice(["auto", "always", "never"]), standard: "auto",
+        help: "when to colour findings; NO_COLOR is honoured"))
+    return specs
   }
 }

@@ -6,15 +6,18 @@ enum RolloutOptions {
   static let fleet: OptionSpec = OptionSpec("fleet", .one("FLEET"), help: "all nodes of this fleet")
 
   /// Those that a job reads.
-  static func of(_ job: RolloutJob) -> [OptionSpec] { read.filter { job.options.contains($0.long) } }
+  static func of(_ job: RolloutJob) -> [OptionSpec] {
+    let names: Set<String> = Set(job.options)
+    return read.filter { names.contains($0.long) }
+  }
 
   /// Those of every job, as `deploy` has them. It hides what belongs to another command.
   static var ofDeploy: [OptionSpec] {
     let own: [String] = RolloutJob.allCases.filter { $0.verb == RolloutJob.release.verb }
       .flatMap { $0.options + [$0.selector].compactMap(\.self) }
-    let former: [String] = RolloutJob.allCases.filter { $0.selector != nil }.flatMap(\.options)
+    let taken: Set<String> = Set(own + RolloutJob.allCases.filter { $0.selector != nil }.flatMap(\.options))
     return [all]
-      + (read.filter { (own + former).contains($0.long) } + selectors).map { option in
+      + (read.filter { taken.contains($0.long) } + selectors).map { option in
         var option: OptionSpec = option
         option.isHidden = option.isHidden || !own.contains(option.long)
         return option
