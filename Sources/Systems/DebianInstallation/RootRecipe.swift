@@ -35,7 +35,7 @@ public struct RootRecipe: Hashable, Sendable {
     allowedKeys = options.allowedKeys
     let sources = PackageSources(node.mirrors, options.mirror)
     hasOwnMirror = sources.build != .url(Mirrors.debian)
-    var files: [String: String] = ["finish": Resource.finishRoot]
+    var files: [String: String] = ["add-yielding": Resource.addYielding, "finish": Resource.finishRoot]
     var main: String = ""
     switch sources.build {
     case .url(let url): main = url

@@ -50,7 +50,7 @@ public struct DiskImage {
     let maker = try ImageMaker(format: request.format)
     let files: ImageFiles = try request.files(
       of: node, others: image.plan.disks.dropFirst().map(\.name.value))
-    let releases = FirstReleases(of: [node], secrets: request.secrets)
+    let releases = try FirstReleases(of: [node], secrets: request.secrets)
     let bundle: [UInt8]? = try await releases.bundles(
       profiles: request.profiles, jobs: request.jobs, tell: request.tell)[node.identity]
     let settings = ImageSettings(node: node, image: image)

@@ -62,7 +62,7 @@ public struct ISOImage {
   public nonisolated(nonsending) func write() async throws(CommandFailure) -> Written {
     try InstallerMedium.checkHost()
     let files: ImageFiles = try request.files(of: node)
-    let releases = FirstReleases(of: [node], secrets: request.secrets)
+    let releases = try FirstReleases(of: [node], secrets: request.secrets)
     let bundle: [UInt8]? = try await releases.bundles(
       profiles: request.profiles, jobs: request.jobs, tell: request.tell)[node.identity]
     if bundle != nil { _ = try request.staticInstaller() }

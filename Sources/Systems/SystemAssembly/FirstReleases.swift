@@ -14,14 +14,18 @@ public struct FirstReleases: Sendable {
   public private(set) var report: Report = Report()
   /// As `FLEET/NODE`.
   private var names: [String] = []
+  private var publicKeys: [Name: [(name: String, bytes: [UInt8])]] = [:]
   private let secrets: SecretStores
 
   /// Finds out which nodes have one, and builds nothing.
-  public init(of nodes: [Node], secrets: SecretStores) {
+  public init(of nodes: [Node], secrets: SecretStores) throws(CommandFailure) {
     self.secrets = secrets
     for node in nodes
     where node.outputs.contains(.bundle) && !node.needsSecrets {
-      if (try? secrets.folder(of: node.fleet).missing(among: [.releaseKey]))?.isEmpty == true {
+      if publicKeys[node.fleet] == nil {
+        publicKeys[node.fleet] = try Self.keys(in: secrets.folder(of: node.fleet))
+      }
+      if publicKeys[node.fleet] != nil {
         names.append(node.identity)
       } else {
         report.add(
@@ -37,11 +41,22 @@ public struct FirstReleases: Sendable {
   }
 
   /// The public keys that sign a fleet's releases.
-  public func keys(of fleet: Name) -> [(name: String, bytes: [UInt8])] {
-    let folder = secrets.folder(of: fleet)
-    return ((try? folder.releaseFiles()) ?? []).filter { !$0.isPrivate }.compactMap { file in
-      (try? folder.read(file)).map { (file.name, $0) }
+  public func keys(of fleet: Name) -> [(name: String, bytes: [UInt8])] { publicKeys[fleet] ?? [] }
+
+  /// `nil` if the store has no release key.
+  private static func keys(in folder: SecretFolder) throws(CommandFailure) -> [(
+    name: String, bytes: [UInt8]
+  )]? {
+    let files: [SecretFile]
+    do throws(HostError) {
+      guard try folder.missing(among: [.releaseKey]).isEmpty else { return nil }
+      files = try folder.releaseFiles()
+    } catch { throw .environment(error) }
+    var keys: [(name: String, bytes: [UInt8])] = []
+    for file in files where !file.isPrivate {
+      do throws(SecretError) { keys.append((file.name, try folder.read(file))) } catch { throw error.failure }
     }
+    return keys
   }
 
   /// Builds them, apart from `out/`; by `FLEET/NODE`.

@@ -76,13 +76,7 @@ if [[ -n $microcode ]] && grep -q -r -E "^[^#]*( $suite .*|Components:.*)non-fre
 elif [[ -n $microcode ]]; then
   echo "microcode" >> left-out
 fi
-hooks=()
-# Only apt knows whether these conflict with the node's own packages. So they come last, unless another would have to go for them.
-for name in $yielding; do
-  hooks+=(--customize-hook="export APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG; steps=\$(apt-get -s install $name) || exit
-    echo \"\$steps\" | grep -q '^Remv ' || apt-get -y -o DPkg::Chroot-Directory=\"\$1\" install $name")
-done
-hooks+=(--customize-hook="$(< recipe/finish)")
+hooks=(--customize-hook="$(< recipe/add-yielding)" --customize-hook="$(< recipe/finish)")
 for file in recipe/node/*; do
   place=/etc/apt/sources.list.d/${file##*/}
   [[ $file != */debian.list ]] || place=/etc/apt/sources.list
@@ -91,7 +85,7 @@ done
 # Debian's own hosts trust these keys anyway.
 keyring=(/usr/share/keyrings/debian-archive-keyring.gp[g])
 # The initrd is made once, after everything that names this host or this moment is gone.
-SOURCE_DATE_EPOCH=$epoch INITRD=No BEGAN=$(date +%s) \
+SOURCE_DATE_EPOCH=$epoch INITRD=No BEGAN=$(date +%s) YIELDING=$yielding \
   mmdebstrap --variant=minbase --architectures=amd64 --include="$packages" "${keyring[@]/#/--keyring=}" \
   --dpkgopt=force-unsafe-io --dpkgopt='path-exclude=/usr/share/man/*/*.gz' --dpkgopt='path-exclude=/usr/share/locale/*' \
   --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-include=/usr/share/doc/*/copyright' \
