@@ -25,9 +25,11 @@ public struct Report: Sendable {
   public var errors: Report { only(.error) }
 
   /// Its findings of one severity.
-  public func only(_ severity: Severity) -> Report {
+  public func only(_ severity: Severity) -> Report { filter { $0.severity == severity } }
+
+  public func filter(_ isKept: (Diagnostic) -> Bool) -> Report {
     var found = Report()
-    found.diagnostics = diagnostics.filter { $0.severity == severity }
+    found.diagnostics = diagnostics.filter(isKept)
     return found
   }
 

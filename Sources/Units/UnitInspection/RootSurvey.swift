@@ -182,30 +182,13 @@ struct RootSurvey {
 
   /// The files of a folder of configuration.
   private mutating func contents(of folder: String, suffix: String = ".conf") -> [[UInt8]] {
-    guard case .success(let place) = paths.place(of: folder), place.kind == .directory else { return [] }
-    do throws(HostError) {
-      var found: [[UInt8]] = []
-      for entry in try HostFile.list(paths.host(place.path)).prefix(Self.maximumFiles)
-      where entry.name.hasSuffix(suffix) {
-        if let bytes = bytes(place.path + "/" + entry.name) { found.append(bytes) }
-      }
-      return found
-    } catch {
-      return []
-    }
+    let files: [String] = names(in: folder).prefix(Self.maximumFiles).filter { $0.hasSuffix(suffix) }
+    return files.compactMap { bytes(folder + "/" + $0) }
   }
 
   private mutating func bytes(_ path: String, limit: Int = Self.maximumBytes) -> [UInt8]? {
     guard case .success(let place) = paths.place(of: path), place.kind == .file else { return nil }
-    return read(place.path, limit: limit)
-  }
-
-  private func read(_ place: String, limit: Int) -> [UInt8]? {
-    do throws(HostError) {
-      return try HostFile.read(paths.host(place), limit: limit)
-    } catch {
-      return nil
-    }
+    return try? HostFile.read(paths.host(place.path), limit: limit)
   }
 
   private mutating func look(_ path: String) -> KnownPath {

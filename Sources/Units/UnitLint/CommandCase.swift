@@ -27,19 +27,7 @@ struct CommandCase: Sendable {
   /// Whether this is the command that the service is.
   var isMain: Bool { key == .execStart && unit.name.type == .service }
 
-  /// The script of `sh -c SCRIPT`, with its place among the arguments.
-  var script: (index: Int, word: UnitWords.Word)? {
-    guard Self.shells.contains(program) else { return nil }
-    for (index, word) in arguments.enumerated() {
-      guard let first = word.text.utf8.first, first == UInt8(ascii: "-") || first == UInt8(ascii: "+") else {
-        return nil
-      }
-      if word.text.utf8.dropFirst().first != UInt8(ascii: "-"), word.text.utf8.contains(UInt8(ascii: "c")) {
-        return index + 1 < arguments.count ? (index + 1, arguments[index + 1]) : nil
-      }
-    }
-    return nil
-  }
+  var script: (index: Int, word: UnitWords.Word)? { command.script }
 
   /// Whether the program gets one of these as a whole argument.
   func hasArgument(_ words: String...) -> Bool { arguments.contains { words.contains($0.text) } }
@@ -72,6 +60,22 @@ struct CommandCase: Sendable {
   }
 
   static let shells: Set<Substring> = ["sh", "bash", "dash", "zsh", "ash", "ksh"]
+}
+
+extension ExecCommand {
+  /// The script of `sh -c SCRIPT`, with its place among the arguments.
+  var script: (index: Int, word: UnitWords.Word)? {
+    guard CommandCase.shells.contains(program.lastPathPart) else { return nil }
+    for (index, word) in arguments.enumerated() {
+      guard let first = word.text.utf8.first, first == UInt8(ascii: "-") || first == UInt8(ascii: "+") else {
+        return nil
+      }
+      if word.text.utf8.dropFirst().first != UInt8(ascii: "-"), word.text.utf8.contains(UInt8(ascii: "c")) {
+        return index + 1 < arguments.count ? (index + 1, arguments[index + 1]) : nil
+      }
+    }
+    return nil
+  }
 }
 
 extension UnitWords.Word {

@@ -188,13 +188,13 @@ final class UnitCase: Sendable {
   }
 
   /// Adds a line behind a setting, in the same file.
-  func insertion(_ line: String, after setting: Int, _ applicability: Fix.Applicability = .unsafe) -> Fix? {
+  func insertion(_ line: String, after setting: Int) -> Fix? {
     let fragment = unit.fragment(of: setting)
     guard let source = fragment.source, let assignment = unit.settings[setting].assignment else { return nil }
     let end = source.endOfElement(withAssignment: assignment)
     let isEnded = end > 0 && (source.bytes[end - 1] == 0x0a || source.bytes[end - 1] == 0x0d)
     let text = isEnded ? line + "\n" : "\n" + line
-    return Fix(applicability, [.init(source.span(end..<end), text.replacing("\n", with: source.lineBreak))])
+    return Fix(.unsafe, [.init(source.span(end..<end), text.replacing("\n", with: source.lineBreak))])
   }
 }
 

@@ -38,3 +38,14 @@ class Lookalikes(LintCase):
             "ProtectKernelTunables=yes /proc/sys/net", "ProtectKernelTunables=no /sys", "ProtectSystem=strict /etc",
             "ProtectSystem=yes /etc", "ProtectHome=read-only /home/a", "ProtectKernelTunables=yes /sys/fs/cgroup"]
         self.check("SE011", *([line.replace(" ", "\nReadWritePaths=") for line in lines] for lines in (wrong, right)))
+
+    def test_a_variable_of_the_script_is_one_finding(self):
+        line = "ExecStartPre=/bin/sh -c 'for i in a b; do touch /srv/${i}%s; done'\n"
+        self.assertEqual(self.found({"web.service": SERVICE.format(line % "")}), ["EX017"])
+        self.assertEqual(self.codes(".", "--select", "EN"), ["EN002"])
+        self.assertEqual(self.found({"web.service": SERVICE.format(line % "${OTHER}")}), ["EN002", "EX017"])
+
+    def test_no_unread_file_is_to_replace_its_unit(self):
+        for name, advice in [("web.service.conf", "install it in web.service.d"), ("web.service.bak", "remove it")]:
+            self.write({"web.service": SERVICE.format(""), name: "[Service]\nNice=5\n"})
+            self.assertEqual([advice in one["help"] for one in self.lint(".", "--select", "SY038")], [True])

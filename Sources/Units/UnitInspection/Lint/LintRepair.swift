@@ -46,7 +46,7 @@ struct LintRepair {
 
   private func settle(_ hosts: [HostUnits]) -> LintFixes.Settled {
     LintFixes.settle(
-      hosts.map(\.files), wanted: { wanted(run.findings(in: hosts.with($0))) },
+      hosts.map(\.files), wanted: { wanted(run.findings(in: hosts.with($0)).found) },
       lint: { everything(in: hosts.with($0)) })
   }
 
@@ -58,7 +58,7 @@ struct LintRepair {
   private func everything(in hosts: [HostUnits]) -> Report {
     var hosts: [HostUnits] = hosts
     for index in hosts.indices where !hosts[index].isAlternative { hosts[index].files.asked = nil }
-    return LintRun(setup: run.setup.unfiltered, registry: run.registry).findings(in: hosts)
+    return LintRun(setup: run.setup.unfiltered, registry: run.registry).findings(in: hosts).found
   }
 
   /// The difference that `write` would make, as `patch -p1` and `git apply` take it.

@@ -64,7 +64,8 @@ public struct LintRequest: Sendable {
     case .showFixes: answer.difference = repair.difference(of: answer.hosts)
     case .fix: answer.fixed = try repair.write(&answer.hosts)
     }
-    var found: Report = run.findings(in: answer.hosts)
+    let all: (found: Report, unusedExceptions: Report) = run.findings(in: answer.hosts)
+    var found: Report = all.found
     if task == .tryFixes { found = repair.tried(found, in: answer.hosts) }
     if task == .writeBaseline {
       answer.baseline = try writeBaseline(run.withoutTastes(found, in: answer.hosts), setup, registry)
@@ -79,7 +80,7 @@ public struct LintRequest: Sendable {
     answer.report.merge(setup.findings)
     answer.report.merge(baseline.report)
     answer.report.merge(run.withoutTastes(found, in: answer.hosts))
-    answer.report.merge(run.unusedExceptions(in: answer.hosts))
+    answer.report.merge(all.unusedExceptions)
     answer.isFailed = answer.report.diagnostics.contains { $0.severity >= setup.failOn }
     if showsSecurity { answer.security = SecurityTable(answer.hosts) }
     return answer

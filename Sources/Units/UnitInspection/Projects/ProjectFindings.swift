@@ -11,8 +11,8 @@ enum ProjectFindings {
     case edges(Set<String>, in: Set<SourceID>)
   }
 
-  static func of(_ hosts: [HostUnits], lint: (HostUnits) -> Report) -> [Diagnostic] {
-    let alone: [Diagnostic] = hosts.flatMap { lint($0).diagnostics }
+  static func of(_ hosts: [HostUnits], lint: (HostUnits) -> Report) -> Report {
+    let alone: Report = hosts.reduce(into: Report()) { $0.merge(lint($1)) }
     let graphs: [HostUnits] = UnitProject.graphs(of: hosts)
     guard !graphs.isEmpty else { return alone }
     let together: [Diagnostic] = graphs.flatMap { lint($0).diagnostics }
@@ -20,10 +20,10 @@ enum ProjectFindings {
     func record(_ finding: Diagnostic) {
       for key in keys(of: finding) { worst[key] = max(worst[key] ?? .note, finding.severity) }
     }
-    for finding in alone { record(finding) }
-    let told: [Span?: [Diagnostic]] = Dictionary(grouping: alone, by: \.span)
+    for finding in alone.diagnostics { record(finding) }
+    let told: [Span?: [Diagnostic]] = Dictionary(grouping: alone.diagnostics, by: \.span)
     let again: [Span?: [Diagnostic]] = Dictionary(grouping: together, by: \.span)
-    var gained: [Diagnostic] = []
+    var gained: Report = Report()
     for finding in together.filter(\.holdsAcrossDirectories).map(lowered) {
       if finding.isPath {
         if keys(of: finding).compactMap({ worst[$0] }).contains(where: { $0 >= finding.severity }) {
@@ -33,17 +33,18 @@ enum ProjectFindings {
       } else if isAmong(finding, told, own: again) {
         continue
       }
-      gained.append(finding)
+      gained.add(finding)
     }
     let judged: Set<SourceID> = Set(graphs.flatMap { $0.files.asked ?? [] })
-    let kept: [Diagnostic] = alone.filter { finding in
+    var kept: Report = alone.filter { finding in
       guard finding.severity < .error, let span = finding.span, judged.contains(span.source) else {
         return true
       }
       if finding.isPath { return keys(of: finding).allSatisfy { worst[$0] == finding.severity } }
       return !finding.mayBeRefutedElsewhere || isAmong(finding, again, own: told)
     }
-    return kept + gained
+    kept.merge(gained)
+    return kept
   }
 
   private static func keys(of finding: Diagnostic) -> [Key] {

@@ -40,12 +40,7 @@ final class Installation {
     }
     guard !trial.doubted.isEmpty else { return found }
     let again: Set<Claim> = Set(lint(trial.host, trial.settings).diagnostics.map(Claim.init))
-    var kept: Report = Report()
-    for finding in found.diagnostics where !trial.doubted.contains(finding) || again.contains(Claim(finding))
-    {
-      kept.add(finding)
-    }
-    return kept
+    return found.filter { !trial.doubted.contains($0) || again.contains(Claim($0)) }
   }
 
   /// Outside a repository, the project is the directory that was named, or else the files beside the unit.

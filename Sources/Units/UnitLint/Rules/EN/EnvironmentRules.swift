@@ -43,7 +43,7 @@ enum EnvironmentRules {
           item.finding(
             missingFile, "\(path) does not exist", at: index,
             help: "create the file, or write -\(path) if it is optional",
-            fix: item.replacingValue(of: index, by: "-" + path, .unsafe)))
+            fix: item.replacingValue(of: index, by: "-" + path)))
       }
     })
 
@@ -71,8 +71,11 @@ enum EnvironmentRules {
       for index in used {
         for command in item.unit.commands(at: index)
         where !command.expandsNoVariables {
-          for word in command.arguments {
-            for reference in VariableReference.all(in: word.text) {
+          // EX017 gives the cause where the script sets the variable.
+          let script: Int? = item.context.runs(Scripts.variable) ? command.script?.index : nil
+          for (position, word) in command.arguments.enumerated() {
+            for reference in VariableReference.all(in: word.text)
+            where position != script || !Scripts.isLost(reference, in: word.text) {
               guard let finding = judge(reference, environment, known, item, index) else { continue }
               report.add(finding)
             }

@@ -66,6 +66,6 @@ enum RootDirectories {
         item.finding(
           bare, "older versions of systemd mount no /proc, /sys or /dev in the new root", at: index,
           help: "set MountAPIVFS=yes",
-          fix: item.insertion("MountAPIVFS=yes", after: index, .unsafe)))
+          fix: item.insertion("MountAPIVFS=yes", after: index)))
     })
 }

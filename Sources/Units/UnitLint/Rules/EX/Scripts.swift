@@ -57,9 +57,8 @@ enum Scripts {
     ],
     .command { item, report in
       guard !item.command.expandsNoVariables, let (_, script) = item.script else { return }
-      for reference in VariableReference.all(in: script.text) where reference.isBraced {
+      for reference in VariableReference.all(in: script.text) where isLost(reference, in: script.text) {
         let name = reference.name
-        guard sets(name, script.text), !onlyExtends(name, script.text) else { continue }
         let raw = Array(item.setting.setting.value.utf8)[script.range]
         let edits = raw.ranges(of: "${\(name)}".utf8).compactMap { range -> Fix.Edit? in
           guard raw.startIndex == range.lowerBound || raw[range.lowerBound - 1] != UInt8(ascii: "$") else {
@@ -78,6 +77,11 @@ enum Scripts {
         return
       }
     })
+
+  /// Whether systemd replaces a variable that the script means to set itself.
+  static func isLost(_ reference: VariableReference, in script: String) -> Bool {
+    reference.isBraced && sets(reference.name, script) && !onlyExtends(reference.name, script)
+  }
 
   static let wordsRule = UnitRule(
     words,

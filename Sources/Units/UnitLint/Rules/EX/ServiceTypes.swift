@@ -146,7 +146,7 @@ enum ServiceTypes {
             : "systemd ignores the program's notifications: the shell is the main process",
           help: notifies
             ? "set NotifyAccess=all" : "put exec before the program, or set NotifyAccess=all",
-          fix: item.owner.insertion("NotifyAccess=all", after: index, .unsafe)))
+          fix: item.owner.insertion("NotifyAccess=all", after: index)))
     })
 
   /// Whether systemd takes the process it starts for the service.

@@ -131,7 +131,7 @@ enum ConflictRules {
             item.finding(
               unordered, "\(node.name) may still be running while this unit starts", at: setting,
               help: "add After=\(node.name)",
-              fix: setting.flatMap { item.insertion("After=\(node.name)", after: $0, .unsafe) }))
+              fix: setting.flatMap { item.insertion("After=\(node.name)", after: $0) }))
         }
       }),
   ]

@@ -84,7 +84,7 @@ enum EarlyShutdown {
             : "the shutdown does not wait until this service has stopped", at: index,
           help: "add \(lines.joined(separator: " and "))",
           // Some must run until the very end, as what keeps a RAID array in order.
-          fix: item.insertion(lines.joined(separator: "\n"), after: index, .unsafe)))
+          fix: item.insertion(lines.joined(separator: "\n"), after: index)))
     })
 }
 

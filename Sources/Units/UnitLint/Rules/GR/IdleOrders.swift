@@ -52,7 +52,7 @@ enum IdleOrders {
         item.atWord(
           target, passive, "this unit is ordered before \(target) but does not pull it in",
           help: "add Wants=\(target)",
-          fix: item.owner.insertion("Wants=\(target)", after: item.index, .unsafe)))
+          fix: item.owner.insertion("Wants=\(target)", after: item.index)))
     })
 
   static let simpleRule = UnitRule(

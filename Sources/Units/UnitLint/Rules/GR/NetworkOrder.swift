@@ -95,7 +95,7 @@ enum NetworkOrder {
         dialsOut, "the service connects to \(host), but network.target does not wait until the network is up",
         at: after,
         help: "use Wants=network-online.target and After=network-online.target",
-        fix: item.insertion("Wants=network-online.target\nAfter=network-online.target", after: after, .unsafe)
+        fix: item.insertion("Wants=network-online.target\nAfter=network-online.target", after: after)
       ))
   }
 

@@ -108,7 +108,7 @@ enum RequirementOrder {
         report.add(
           item.finding(
             rule, "\(key.rawValue)=\(name) does not define an order", at: index, help: "add After=\(name)",
-            fix: item.insertion("After=\(name)", after: index, .unsafe)))
+            fix: item.insertion("After=\(name)", after: index)))
       }
     }
   }

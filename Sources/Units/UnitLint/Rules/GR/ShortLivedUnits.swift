@@ -74,7 +74,7 @@ enum ShortLivedUnits {
             related: edges.prefix(4).compactMap { edge in
               item.context.graph.span(of: edge).map { Label(item.context.graph.describe(edge), at: $0) }
             }, help: "set RemainAfterExit=yes",
-            fix: item.insertion("RemainAfterExit=yes", after: type, .unsafe)))
+            fix: item.insertion("RemainAfterExit=yes", after: type)))
       }),
   ]
 }

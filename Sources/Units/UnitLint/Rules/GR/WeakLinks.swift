@@ -57,7 +57,7 @@ enum WeakLinks {
             item.finding(
               unordered, "this unit is ordered after the other services it wants, but not after \(name)",
               at: setting,
-              help: "add After=\(name)", fix: item.insertion("After=\(name)", after: setting, .unsafe)))
+              help: "add After=\(name)", fix: item.insertion("After=\(name)", after: setting)))
         }
       }),
     UnitRule(
@@ -94,7 +94,7 @@ enum WeakLinks {
               unpulled, "this unit wants the other services it is ordered after, but not \(name)",
               at: setting,
               help: "add Wants=\(name) if the unit needs it",
-              fix: item.insertion("Wants=\(name)", after: setting, .unsafe)))
+              fix: item.insertion("Wants=\(name)", after: setting)))
         }
       }),
   ]

@@ -146,7 +146,7 @@ enum ExitRules {
           item.finding(
             failure, "systemd does not restart the daemon after it exits with an error", at: index,
             help: "use Restart=always",
-            fix: item.replacingValue(of: index, by: "always", .unsafe)))
+            fix: item.replacingValue(of: index, by: "always")))
       }),
   ]
 }

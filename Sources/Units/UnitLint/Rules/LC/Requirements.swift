@@ -42,12 +42,15 @@ enum FailedRequirements {
         dependant + "# db.service\n[Service]\nType=notify\nExecStart=/bin/db",
         dependant.replacing("Requires=", with: "Wants=")
           + "# db.service\n[Service]\nType=notify\nExecStart=/bin/db\nRestart=always",
+        dependant + "# db.service\n[Service]\nExecStartPre=-/bin/check\nExecStart=/bin/db\nRestart=always",
+      ],
+      fires: [
+        dependant + "# db.service\n[Service]\nExecStartPre=/bin/check\nExecStart=/bin/db\nRestart=always"
       ],
       .unit { item, report in
         guard item.restarts, let own = item.node else { return }
         item.eachRequirement { other, setting in
-          // A plain daemon counts as started once it is forked, so its start hardly fails.
-          guard other.restarts, !["simple", "exec", "idle"].contains(other.unit.value(.type) ?? "simple"),
+          guard other.restarts, other.waitsAtStart,
             let node = other.node, !item.context.index.pullsIn(node, own), !isRelayed(item, by: node),
             other.unit.value(.restartMode) != "direct"
           else { return }

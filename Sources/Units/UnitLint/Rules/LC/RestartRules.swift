@@ -72,7 +72,7 @@ enum RestartRules {
         item.finding(
           oneshot, "Type=oneshot cannot be combined with Restart=\(restart)", at: index,
           help: "use Restart=on-failure; to repeat the command, add a timer",
-          fix: item.replacingValue(of: index, by: "on-failure", .unsafe)))
+          fix: item.replacingValue(of: index, by: "on-failure")))
     })
 }
 
@@ -85,11 +85,17 @@ extension UnitCase {
     return unit.value(.type) != "oneshot"
   }
 
+  /// Whether the service's start waits for something that may fail. A plain daemon counts as started once it runs.
+  var waitsAtStart: Bool {
+    let steps: [Int] = unit.indices(of: .execStartPre) + unit.indices(of: .execStartPost)
+    return !["simple", "exec", "idle"].contains(unit.value(.type) ?? "simple")
+      || steps.flatMap(unit.commands(at:)).contains { !$0.ignoresFailure }
+  }
+
   /// Replaces a setting's value.
-  func replacingValue(of setting: Int, by value: String, _ applicability: Fix.Applicability = .unsafe) -> Fix?
-  {
+  func replacingValue(of setting: Int, by value: String) -> Fix? {
     let fragment = unit.fragment(of: setting)
     guard fragment.source != nil, let span = fragment.valueSpan(unit.settings[setting]) else { return nil }
-    return Fix(applicability, [.init(span, value)])
+    return Fix(.unsafe, [.init(span, value)])
   }
 }

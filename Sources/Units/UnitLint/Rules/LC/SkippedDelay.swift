@@ -53,10 +53,8 @@ enum SkippedDelay {
 
   /// The units that require a service, and do not run while it waits for its restart.
   private static func downAlong(with item: UnitCase, _ own: Int) -> Set<Int32> {
-    // A plain daemon counts as started once it is forked.
     let canFailToStart: Bool =
-      !["simple", "idle"].contains(item.unit.value(.type) ?? "simple")
-      || [SettingKey.execStartPre, .execStartPost, .environmentFile].contains(where: item.unit.has)
+      item.waitsAtStart || item.unit.value(.type) == "exec" || item.unit.has(.environmentFile)
     var (found, open): (Set<Int32>, [Int]) = ([], [own])
     while found.count < LintChecks.maximum, let next = open.popLast() {
       for edge in item.context.index.dependants(on: next)

@@ -72,7 +72,7 @@ enum StartLimits {
             reached, "after \(limit.burst) failures within \(Int(limit.interval)) s the unit stays down",
             at: index,
             help: "set RestartSec=5s, or StartLimitIntervalSec=0 in [Unit]",
-            fix: item.unit.has(.restartSec) ? nil : item.insertion("RestartSec=5s", after: index, .unsafe)))
+            fix: item.unit.has(.restartSec) ? nil : item.insertion("RestartSec=5s", after: index)))
       }),
     UnitRule(
       unreachable,
@@ -121,8 +121,8 @@ enum StartLimits {
         else { return }
         let fix =
           item.unit.has(.restartSec)
-          ? item.replacingValue(of: index, by: "5s", .unsafe)
-          : item.insertion("RestartSec=5s", after: index, .unsafe)
+          ? item.replacingValue(of: index, by: "5s")
+          : item.insertion("RestartSec=5s", after: index)
         report.add(
           item.finding(
             storm, "nothing slows down the restarts", at: index, help: "set RestartSec= to a few seconds",

@@ -72,7 +72,7 @@ enum StayingActive {
               at: event,
               related: other.label("stays active", at: remain),
               help: "remove RemainAfterExit=yes from \(other.unit.name)",
-              fix: other.replacingValue(of: remain, by: "no", .unsafe)))
+              fix: other.replacingValue(of: remain, by: "no")))
         }
       }),
     UnitRule(
@@ -97,7 +97,7 @@ enum StayingActive {
             mayEnd ? ending : daemon,
             "the unit stays active after the \(mayEnd ? "program" : "daemon") exits", at: index,
             help: isJob ? "use Type=oneshot" : "remove RemainAfterExit=yes",
-            fix: isJob ? nil : item.replacingValue(of: index, by: "no", .unsafe)))
+            fix: isJob ? nil : item.replacingValue(of: index, by: "no")))
       }),
     UnitRule(
       endless, traits: [.misses(.timeoutStartSec)],
@@ -119,7 +119,7 @@ enum StayingActive {
               item.finding(
                 endless, "the loop never gives up, and the unit has no start timeout", at: index,
                 help: "set TimeoutStartSec=",
-                fix: item.insertion("TimeoutStartSec=5min", after: index, .unsafe)))
+                fix: item.insertion("TimeoutStartSec=5min", after: index)))
           }
         }
       }),

@@ -153,7 +153,7 @@ enum MountSettings {
           network, "\(device) needs the network, but the mount does not have the option _netdev", at: index,
           help: "add _netdev to Options=",
           fix: settings.map {
-            item.replacingValue(of: $0, by: item.unit.settings[$0].value + ",_netdev", .unsafe)
+            item.replacingValue(of: $0, by: item.unit.settings[$0].value + ",_netdev")
           } ?? item.insertion("Options=_netdev", after: index)))
     }
     let path = item.unit.value(.wherePath) ?? "/"

@@ -88,7 +88,7 @@ enum Capabilities {
           word, lowPort, "only root, or a service with CAP_NET_BIND_SERVICE, can listen on a port below 1024",
           help: "set AmbientCapabilities=CAP_NET_BIND_SERVICE, or use a socket unit",
           fix: item.owner.insertion(
-            "AmbientCapabilities=CAP_NET_BIND_SERVICE", after: item.setting.index, .unsafe)))
+            "AmbientCapabilities=CAP_NET_BIND_SERVICE", after: item.setting.index)))
     })
 
   static let outsideRule = UnitRule(

@@ -95,7 +95,7 @@ enum IneffectiveSandbox {
           item.finding(
             allowed, "the line has no effect without \(deny.rawValue)=", at: index,
             help: "add \(deny.rawValue)=any",
-            fix: item.insertion("\(deny.rawValue)=any", after: index, .unsafe)))
+            fix: item.insertion("\(deny.rawValue)=any", after: index)))
       }
     })
 
@@ -114,7 +114,7 @@ enum IneffectiveSandbox {
         item.finding(
           architectures, "programs may bypass the filter through another ABI", at: index,
           help: "add SystemCallArchitectures=native",
-          fix: item.insertion("SystemCallArchitectures=native", after: index, .unsafe)))
+          fix: item.insertion("SystemCallArchitectures=native", after: index)))
     })
 
   static let orderRule = UnitRule(

@@ -172,7 +172,7 @@ enum Sandboxes {
         item.finding(
           noUnixSockets, "Type=\(type) needs AF_UNIX", at: index,
           help: isDenying ? "remove AF_UNIX" : "add AF_UNIX",
-          fix: isDenying ? nil : item.insertion("RestrictAddressFamilies=AF_UNIX", after: index, .unsafe)))
+          fix: isDenying ? nil : item.insertion("RestrictAddressFamilies=AF_UNIX", after: index)))
     })
 
   /// The folders that a command is told to keep its data in.

@@ -211,7 +211,7 @@ enum TimerRules {
     report.add(
       item.finding(
         neverFirst, "the timer waits for a first run that nothing triggers", at: index,
-        help: "add OnBootSec=5min", fix: item.insertion("OnBootSec=5min", after: index, .unsafe)))
+        help: "add OnBootSec=5min", fix: item.insertion("OnBootSec=5min", after: index)))
   }
 
   @Sendable private static func checkEnabled(_ item: UnitCase, _ report: inout Report) {
