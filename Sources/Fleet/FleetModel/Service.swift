@@ -57,6 +57,8 @@ public struct Service: Sendable {
   public var environment: [EnvironmentEntry]
   /// Variables kept in a file, in order; `nil` when the service has no such file.
   @Indirect public var environmentFile: EnvironmentFile?
+  /// Those of the unit, and then those of the file.
+  public var plainVariables: [EnvironmentEntry] { environment + (environmentFile?.entries ?? []) }
   /// Variables that contain secrets; `nil` when it has none.
   @Indirect public var secretEnvironment: SecretEnvironment?
   /// Its sandbox.
@@ -449,8 +451,10 @@ public struct StateDirectory: Sendable {
   /// Where a container has it, if not where the host does.
   public var mountPoint: Sourced<TargetPath>?
 
+  public var hostPath: Sourced<String> { path.map { "/var/lib/" + $0 } }
+
   /// Where the service finds it.
-  public var seenPath: String { mountPoint?.value.description ?? "/var/lib/" + path.value }
+  public var seenPath: String { mountPoint?.value.description ?? hostPath.value }
 
   /// Makes a directory.
   public init(name: Sourced<Name>, path: Sourced<String>, size: Sourced<ByteCount>?) {

@@ -77,7 +77,7 @@ public enum NodeCheck {
     var report = Report()
     var owners: [String: (service: Name, span: Span?)] = [:]
     for service in node.services {
-      var paths = service.state.map { ("/var/lib/" + $0.path.value, $0.path.span ?? $0.name.span) }
+      var paths = service.state.map { ($0.hostPath.value, $0.path.span ?? $0.name.span) }
       if let directory = service.runtimeDirectory {
         paths.append(("/run/" + directory.value, directory.span))
       }

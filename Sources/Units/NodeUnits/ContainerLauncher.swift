@@ -107,7 +107,7 @@ public struct ContainerLauncher: Sendable {
   private var data: [String] {
     // A directory comes before those inside it, which would create it empty.
     service.state.sorted { $0.path.value < $1.path.value }.flatMap {
-      ["/var/lib/" + $0.path.value, $0.seenPath]
+      [$0.hostPath.value, $0.seenPath]
     }
       + service.writablePaths.flatMap { [$0.value.description, $0.value.description] }
   }

@@ -11,10 +11,9 @@ public enum DataLinks {
   /// Commands that put the real directories into the task's variables. They are builtins, and add no line to the script.
   public static func resolution(for task: ServiceTask, of service: Service) -> String {
     guard service.container == nil else { return "" }
-    let inherited: [EnvironmentEntry] = service.environment + (service.environmentFile?.entries ?? [])
     let paths: Set<String> = Set(service.dataPaths.map(\.value) + service.statePaths.map { "/var/lib/" + $0 })
     var commands: String = ""
-    for entry in inherited + task.environment {
+    for entry in service.plainVariables + task.environment {
       let (name, value): (String, String) = (entry.name.value.description, entry.value.value)
       var (word, rest, isNamed): (String, Substring, Bool) = ("", value[...], false)
       while !rest.isEmpty {

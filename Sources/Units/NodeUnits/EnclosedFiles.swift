@@ -27,7 +27,7 @@ public enum EnclosedFiles {
     let states: [State] = node.services.filter { !$0.identity.isRoot }.flatMap { service in
       service.state.map {
         State(
-          path: "/var/lib/" + $0.path.value, place: $0.name.span, service: service.name.value,
+          path: $0.hostPath.value, place: $0.name.span, service: service.name.value,
           hasAccount: service.user != nil)
       }
     }

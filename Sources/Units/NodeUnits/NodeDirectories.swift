@@ -107,7 +107,7 @@ extension NodeUnits {
   /// Whether systemd makes the directory itself: state and run-time directories.
   private static func isManaged(_ path: TargetPath, by service: Service) -> Bool {
     let made =
-      service.state.map { "/var/lib/" + $0.path.value }
+      service.state.map { $0.hostPath.value }
       + (service.runtimeDirectory.map { ["/run/" + $0.value] } ?? [])
     return made.contains { path.description == $0 || path.description.hasPrefix($0 + "/") }
   }

@@ -11,9 +11,6 @@ extension NodeUnits {
     UnitTable(UnitRows(node, units ?? Self.units(for: node).value ?? []).rows)
   }
 
-  /// Whether a unit file is that of a first-boot step.
-  public static func isStep(_ file: String, on node: Node) -> Bool { steps(on: node).contains(file) }
-
   /// The unit files of the first-boot steps.
   public static func steps(on node: Node) -> [String] {
     var files: [String] = node.firstBoot.isEnabled.value ? [BundleManifest.Unit.clusterHealth] : []

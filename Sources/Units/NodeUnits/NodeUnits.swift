@@ -84,7 +84,7 @@ extension Service {
   var ownedDirectories: [Sourced<TargetPath>] {
     guard !isGenerated else { return [] }
     let paths: [Sourced<String>] =
-      state.map { $0.path.map { "/var/lib/" + $0 } }
+      state.map(\.hostPath)
       + [runtimeDirectory?.map { "/run/" + $0 }].compactMap(\.self)
     return paths.compactMap { path in TargetPath(path.value).map { Sourced($0, path.origin) } }
   }

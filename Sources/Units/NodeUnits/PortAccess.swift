@@ -83,13 +83,13 @@ public struct PortAccess {
     for item in automatic(of: port) {
       let block = item.network.block?.value
       if block == nil { report.add(openToAll(port, in: item.network)) }
-      rules.add(port, from: block?.description, width: item.method.value.width(in: item.network))
+      rules.add(port, from: block.map(Source.block), width: item.method.value.width(in: item.network))
     }
     for address in addresses(of: port) {
       let destination = port.network == nil ? nil : address
       if let block = address.network.block?.value {
         for block in [block] + address.network.routed {
-          rules.add(port, from: "\(block)", of: address.address.value, to: destination)
+          rules.add(port, from: .block(block), of: address.address.value, to: destination)
         }
         continue
       }
@@ -102,7 +102,7 @@ public struct PortAccess {
         rules.add(port, of: address.address.value, to: destination)
       }
       for peer in peers {
-        rules.add(port, from: "\(peer)", of: address.address.value, to: destination)
+        rules.add(port, from: .address(peer), of: address.address.value, to: destination)
       }
     }
   }
@@ -127,10 +127,22 @@ public struct PortAccess {
     return node.addresses.filter { $0.network.name.value == network }
   }
 
+  private enum Source: Hashable {
+    case address(IPAddress)
+    case block(AddressBlock)
+
+    var callers: AddressBlock {
+      switch self {
+      case .address(let address): AddressBlock(only: address)
+      case .block(let block): block
+      }
+    }
+  }
+
   /// Lines of nft(8): ports of the same sources and destination together.
   private struct Rules {
     private struct Line: Hashable {
-      let source: String?
+      let source: Source?
       let destination: IPAddress?
       let isIPv6: Bool
       let transport: Port.TransportProtocol
@@ -138,7 +150,11 @@ public struct PortAccess {
       var text: String {
         let family = isIPv6 ? "ip6" : "ip"
         var words: [String] = []
-        if let source { words.append("\(family) saddr \(source)") }
+        switch source {
+        case .address(let address)?: words.append("\(family) saddr \(address)")
+        case .block(let block)?: words.append("\(family) saddr \(block)")
+        case nil: break
+        }
         if let destination { words.append("\(family) daddr \(destination)") }
         if words.isEmpty { words.append("meta nfproto \(isIPv6 ? "ipv6" : "ipv4")") }
         return (words + [transport.rawValue, "dport"]).joined(separator: " ")
@@ -158,7 +174,7 @@ public struct PortAccess {
     ///   - address: one of the family that is meant.
     ///   - destination: the node's address, where it has to be that one.
     mutating func add(
-      _ port: Port, from source: String? = nil, of address: IPAddress, to destination: LinkAddress?
+      _ port: Port, from source: Source? = nil, of address: IPAddress, to destination: LinkAddress?
     ) {
       add(port, from: source, to: destination?.address.value, width: address.width)
     }
@@ -168,7 +184,7 @@ public struct PortAccess {
     ///   - destination: the node's address, where it has to be that one.
     ///   - width: how many bits the family's addresses have.
     mutating func add(
-      _ port: Port, from source: String? = nil, to destination: IPAddress? = nil, width: Int
+      _ port: Port, from source: Source? = nil, to destination: IPAddress? = nil, width: Int
     ) {
       let line = Line(
         source: source, destination: destination, isIPv6: width == 128, transport: port.transport)
@@ -179,11 +195,8 @@ public struct PortAccess {
 
     var openings: [Opening] {
       order.flatMap { line -> [Opening] in
-        let callers: AddressBlock? = line.source.flatMap {
-          AddressBlock($0) ?? AddressBlock("\($0)/\(line.isIPv6 ? 128 : 32)")
-        }
-        return (lines[line] ?? []).sorted().map {
-          Opening(transport: line.transport, number: $0, callers: callers, isIPv6: line.isIPv6)
+        (lines[line] ?? []).sorted().map {
+          Opening(transport: line.transport, number: $0, callers: line.source?.callers, isIPv6: line.isIPv6)
         }
       }
     }

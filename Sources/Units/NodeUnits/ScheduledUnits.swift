@@ -67,8 +67,7 @@ struct ScheduledUnits {
   }
 
   private func addStamp(_ lines: inout UnitLines, on node: Node) {
-    let entries: [EnvironmentEntry] =
-      service.environment + (service.environmentFile?.entries ?? []) + task.environment
+    let entries: [EnvironmentEntry] = service.plainVariables + task.environment
     // The command gets the job's variables, and root must not load a library that the service may have written.
     guard !entries.contains(where: { $0.name.value.description.hasPrefix("LD_") }) else { return }
     let words: [String] = ["/bin/sh", "-c", service.stampingScript(of: task, on: node)]
@@ -86,8 +85,7 @@ struct ScheduledUnits {
       lines.add("Environment", "PATH=" + directories.joined(separator: ":"), origin)
     }
     let own: Set<VariableName> = Set(task.environment.map(\.name.value))
-    let inherited: [EnvironmentEntry] = service.environment + (service.environmentFile?.entries ?? [])
-    for var entry in inherited.filter({ !own.contains($0.name.value) }) + task.environment {
+    for var entry in service.plainVariables.filter({ !own.contains($0.name.value) }) + task.environment {
       // The job gets copies of its own: the service's are gone while it is down.
       entry.value.value.replace(
         Credential.directory(of: service.unit), with: Credential.directory(of: name + ".service"))

@@ -34,7 +34,7 @@ public struct ServiceInputs: Sendable {
   }
 
   static func commandsAndVariables(of service: Service) -> [String] {
-    var variables = service.environment + (service.environmentFile?.entries ?? [])
+    var variables = service.plainVariables
     for case .environment(let entries) in service.files.map(\.content) { variables += entries }
     let words = service.command.compactMap {
       if case .text(let text) = $0.content.value { text } else { nil }

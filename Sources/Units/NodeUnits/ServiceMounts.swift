@@ -5,7 +5,7 @@ public import FleetModel
 extension Service {
   /// The directories that it and its tasks write to.
   public var dataPaths: [Sourced<String>] {
-    state.map { $0.path.map { "/var/lib/" + $0 } } + writablePaths.map { $0.map(\.description) }
+    state.map(\.hostPath) + writablePaths.map { $0.map(\.description) }
   }
 
   /// The mount points of the data disks that it is known to use.

@@ -280,7 +280,7 @@ struct ServiceUnit {
 
   private func checkMountPoint(_ directory: StateDirectory, _ report: inout Report) {
     guard case .dynamic = service.identity, let disk = plan.node.disk else { return }
-    let path = "/var/lib/" + directory.path.value
+    let path = directory.hostPath.value
     for volume in disk.mountedVolumes where volume.mountPoint.value == path {
       report.add(
         Diagnostic(

@@ -28,7 +28,7 @@ extension NodeUnits {
     let meaning: ChangeMeaning? =
       switch kind {
       case .changed where name == BundleManifest.Unit.firewall: .units(reloads: units)
-      case .changed where node.target.isNixOS && isStep(name, on: node):
+      case .changed where node.target.isNixOS && steps(on: node).contains(name):
         ChangeMeaning(.content, "changes first-boot steps, which a switch does not restart")
       case _ where isDropIn: restarting(units, on: node)
       case .changed, .mode: restarting(units, on: node)

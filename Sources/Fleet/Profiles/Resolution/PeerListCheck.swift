@@ -6,7 +6,7 @@ internal import YAMLSources
 enum PeerListCheck {
   static func report(on service: Service, declared: ServiceTemplate, evaluation: Evaluation) -> Report {
     var report = Report()
-    let actual = service.environment + (service.environmentFile?.entries ?? [])
+    let actual = service.plainVariables
     let trees = [declared.tree["environment"], declared.tree["environment-file"]?["entries"]]
     for entry in trees.compactMap({ $0 }).flatMap(\.entries) where entry.value["each"] != nil {
       var evaluation = evaluation

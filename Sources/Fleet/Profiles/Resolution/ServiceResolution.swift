@@ -107,7 +107,7 @@ struct ServiceResolution {
 
   private mutating func checkVariable(_ variable: Sourced<VariableName>) {
     let service = evaluation.service
-    let own = (service.environment + (service.environmentFile?.entries ?? [])).map(\.name.value.description)
+    let own = service.plainVariables.map(\.name.value.description)
     let word = variable.value.description
     guard !own.contains(word), !Self.systemVariables.contains(word) else { return }
     let nearest = Suggestion.nearest(to: word, in: own.sorted())

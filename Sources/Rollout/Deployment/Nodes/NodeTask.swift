@@ -52,7 +52,7 @@ struct NodeTask: Sendable {
         ["--credential", "\($0.path)", Credential.directory(of: service.unit) + $0.id.value]
       }
     let own = Set(task.environment.map(\.name.value) + task.secretVariables.map(\.name))
-    let inherited = service.environment + (service.environmentFile?.entries ?? [])
+    let inherited = service.plainVariables
     let plain = inherited.filter { !own.contains($0.name.value) } + task.environment
     // Secrets first: reading them takes programs that a PATH of the task's own may lack.
     variables =

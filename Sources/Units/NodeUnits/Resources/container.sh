@@ -103,7 +103,9 @@ fill() (
 
 # Whether a task may take a directory: it is empty, or is root's after a restore or a task of root, and nothing runs on it.
 is_free() {
-  [[ -z $(find "$1/" -mindepth 1 -print -quit) || (-O $1 && $(systemctl is-active "$_name.service") == inactive) ]]
+  local _first
+  _first=$(find "$1/" -mindepth 1 -print -quit) || return
+  [[ -z $_first || (-O $1 && $(systemctl is-active "$_name.service") == inactive) ]]
 }
 
 # prepare COPIES start|task: adds the profile and the mounts. Any user of the image can read the copies, and on the host only root.

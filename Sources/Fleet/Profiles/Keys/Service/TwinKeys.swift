@@ -75,7 +75,7 @@ extension ServiceResolution {
   private func sharedData(key: Span?) -> [Diagnostic] {
     let service: Service = evaluation.service
     let paths: [Sourced<String>] =
-      service.state.map { $0.path.map { "/var/lib/" + $0 } }
+      service.state.map(\.hostPath)
       + service.writablePaths.map { $0.map(\.description) }
     guard !paths.isEmpty else { return [] }
     return [
