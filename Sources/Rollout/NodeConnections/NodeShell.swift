@@ -41,6 +41,9 @@ public struct NodeShell: Sendable {
   /// Gives up the shared connection of a node, which would only notice after a while that the node has gone.
   public func disconnect(_ host: RemoteHost) async { await connections.forget(host) }
 
+  /// Also ends that connection, which would otherwise stay open for a minute.
+  public func hangUp(_ host: RemoteHost) async { await connections.hangUp(host) }
+
   /// Proves that a node accepts a new login.
   public func reconnect(_ host: RemoteHost) async throws(ConnectionFailure) {
     _ = try await connections.connection(to: host, .fresh)

@@ -58,13 +58,20 @@ actor Connections {
     await withTaskGroup(of: Void.self) { group in
       for (index, socket) in sockets.enumerated() {
         if index >= 16 { await group.next() }
-        group.addTask {
-          _ = try? await LocalProgram.run(
-            ["ssh", "-F", "none", "-S", "\(directory)/\(socket)", "-O", "exit", "node"], seconds: 5)
-        }
+        group.addTask { await Self.end("\(directory)/\(socket)") }
       }
     }
     try? HostFile.removeTree(directory)
+  }
+
+  func hangUp(_ host: RemoteHost) async {
+    guard let open = current[host] else { return }
+    forget(host)
+    await Self.end(open.socket)
+  }
+
+  private static func end(_ socket: String) async {
+    _ = try? await LocalProgram.run(["ssh", "-F", "none", "-S", socket, "-O", "exit", "node"], seconds: 5)
   }
 
   private func existing(_ host: RemoteHost) -> Connection? {
