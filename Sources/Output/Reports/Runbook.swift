@@ -11,6 +11,7 @@ public enum Runbook {
       wanted.formUnion(group.voters.prefix(RunbookFacts.listLimit).map(\.value))
       wanted.insert(group.leader.value)
     }
+    if let entry = fleet.roster.first(where: { $0.bmc != nil }) { wanted.insert(entry.name.value) }
     var kinds = Set<[String]>()
     var services: Set<Name> = []
     for entry in fleet.roster
@@ -41,6 +42,7 @@ public enum Runbook {
     RunbookOverview(facts: facts).write(to: &page)
     RunbookBringUp(facts: facts).write(to: &page)
     RunbookOperations(facts: facts, notes: notes).write(to: &page)
+    RunbookPower(facts: facts)?.write(to: &page)
     RunbookChaos(facts: facts).write(to: &page)
     RunbookTroubleshooting(facts: facts).write(to: &page)
     return Array(page.text.utf8) + [UInt8(ascii: "\n")]

@@ -27,11 +27,17 @@ struct RunbookBringUp {
     let rehearsal: RunbookRehearsal? = RunbookRehearsal(facts: facts)
     if rehearsal != nil { page.heading(3, "On real machines") }
     startBootServer(&page)
-    if facts.nodes.contains(where: \.getsNixOS) { install(&page) }
+    let power: RunbookPower? = facts.bootsFromNetwork ? RunbookPower(facts: facts) : nil
+    if let power {
+      power.writeInstallation(to: &page)
+    } else {
+      bootByHand(&page)
+      if facts.nodes.contains(where: \.getsNixOS) { install(&page) }
+      installDebian(&page)
+    }
     rehearsal?.write(to: &page)
-    installDebian(&page)
     startWithoutBootServer(&page)
-    if facts.nodes.contains(where: { !$0.getsNixOS }) {
+    if facts.nodes.contains(where: { !$0.getsNixOS && (power == nil || !$0.installsFromNetwork) }) {
       page.paragraph(
         """
         For new hosts, `deploy` first prints their SSH host keys and the command that pins them. Compare the keys \
@@ -59,11 +65,12 @@ struct RunbookBringUp {
   }
 
   private func givenSecrets(_ page: inout Markdown) {
-    let commands = facts.nodes.prefix(RunbookFacts.listLimit).flatMap { node in
+    var commands: [String] = facts.nodes.prefix(RunbookFacts.listLimit).flatMap { node in
       node.deliveries.map(\.reference)
-        .filter { $0.declared.flatMap { facts.fleet.secrets[$0] }?.kind.value.isGiven == true }
+        .filter { facts.fleet.givenSecret(behind: $0) != nil }
         .map { facts.fleet.command(supplying: $0, on: node.name.value).anywhere }
     }
+    commands += RunbookPower(facts: facts)?.passwordCommands ?? []
     guard !commands.isEmpty else { return }
     page.paragraph("Supply the secrets that imagegen does not generate:")
     page.list(Set(commands).sorted().map { "`\($0)`" })
@@ -95,6 +102,10 @@ struct RunbookBringUp {
       If machines use UEFI HTTP boot, add `--server ADDRESS` with the boot server's address to `publish`. At any time, \
       `imagegen boot list --to /srv/pxe` shows which machines are armed or installed.
       """)
+  }
+
+  private func bootByHand(_ page: inout Markdown) {
+    guard facts.bootsFromNetwork else { return }
     page.paragraph(
       """
       To boot a machine from the network once, use its BMC, with IPMI or with Redfish. Both ask for its password. \

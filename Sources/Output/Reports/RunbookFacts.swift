@@ -40,7 +40,7 @@ struct RunbookFacts {
   /// Whether nodes form anything together. Those of a web app only run side by side.
   var hasCluster: Bool { !groups.isEmpty || nodes.contains(where: \.isInCluster) }
 
-  var bootsFromNetwork: Bool { nodes.contains { $0.hasDiskLayout && $0.outputs.contains(.netboot) } }
+  var bootsFromNetwork: Bool { nodes.contains(where: \.installsFromNetwork) }
 
   func node(_ name: Name) -> Node? { places[name].map { nodes[$0] } }
 
@@ -70,6 +70,8 @@ struct RunbookFacts {
 
 extension Node {
   var getsNixOS: Bool { target.isNixOS && hasDiskLayout }
+
+  var installsFromNetwork: Bool { hasDiskLayout && outputs.contains(.netboot) }
 
   var isInGeneratedFlake: Bool { target.isNixOS && outputs.contains(.nixos) && ownConfiguration == nil }
 

@@ -39,6 +39,9 @@ struct RunbookPreparation {
         dnsmasq-base nginx iproute2` brings on Debian. The manual's page "Network boot" describes it.
         """)
     }
+    if let power = RunbookPower(facts: facts) {
+      needs.append("For the BMCs: \(power.clients.joined(separator: " and ")).")
+    }
     if RunbookRehearsal(facts: facts) != nil {
       needs.append("For virtual machines: QEMU for x86-64, `qemu-img`, and the UEFI firmware OVMF.")
     }
