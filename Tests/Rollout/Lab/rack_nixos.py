@@ -1,0 +1,60 @@
+"""`install --from` for NixOS, with a stand-in for nixos-anywhere and the systems of nixos_hosts.py."""
+
+import signal
+
+import nixos_hosts
+from hosts import EQUIPPED
+from rack_case import INSTALL, RackCase
+from rack_machine import Machine
+
+NIXOS_ANYWHERE = """set -e
+for word; do
+  case $option in --phases) phases=$word ;; --extra-files) files=$word ;; esac
+  option=$word
+done
+case $phases in
+  kexec) ssh $word 'echo ID=nixos VARIANT_ID=installer >/etc/os-release; rm /run/imagegen/claimed' ;;
+  disko,install) tar -C $files -c . | ssh $word 'set -e; test -e /run/imagegen/claimed; mkdir -p /install/files; tar -C /install/files -x
+    for step in partition copy configure; do chroot - - - $step; done' ;;
+  reboot) ssh $word '(sleep 1; reboot -f) >/dev/null 2>&1 &' ;;
+esac"""
+
+
+class NixOSMachine(Machine):
+    """Its host has the system beforehand, and gets only the extra files from the installer."""
+
+    def lay_out_system(self):
+        pass
+
+    def add_stand_ins(self):
+        pass
+
+
+class Installation(RackCase):
+    packages, machine_type = EQUIPPED, NixOSMachine
+    command = f"{INSTALL} --kexec kexec.tar.gz"
+
+    def test_machines_get_nixos_and_one_that_is_claimed_goes_on_without_a_reset(self):
+        lab, second = self.lab, self.machines["n02"]
+        defaults = self.settings["defaults"]
+        del defaults["packages"], defaults["outputs+"]
+        defaults["target"] = {"nixos": "25.11"}
+        for profile in self.profiles.values():
+            profile["disk"]["device"] = f"/dev/disk/by-id/virtio-{profile['disk']['serial']}"
+        self.prepare()
+        lab.program("nixos-anywhere", NIXOS_ANYWHERE)
+        lab.run("imagegen build rack; tar -czf kexec.tar.gz access.log")
+        nixos_hosts.install(lab, "out/rack/flake")
+        lab.hosts("off", *self.nodes)
+
+        self.assertIn("--kexec", self.changes_nothing(INSTALL, 1))
+        self.assertIn("a claimed order stays", self.reach(second, "partition").signal(signal.SIGTERM).end(1))
+        self.assertEqual(self.armed(), ["n02"])
+        signals = list(second.signals)
+        command = self.reach(second, "partition")
+        second.waits_at = None
+        command.end()
+        self.assertEqual((second.signals, self.those("partition").count("n01")), (signals, 1))
+        self.assertTrue(all(self.answers(address, 8000) for address in self.nodes.values()))
+        self.assert_tidy()
+        self.changes_nothing(self.command, 0)

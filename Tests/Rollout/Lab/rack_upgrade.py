@@ -1,0 +1,64 @@
+"""`import discovered` and `install --from` on a boot root that 0bc554ba has written."""
+
+import copy
+
+from lab import eventually
+from rack_case import INSTALL, PASSWORD, SERVER, RackCase, addresses
+from rack_machine import Machine
+from upgrade import programs
+
+# isort: split
+from booting import run_script
+from office import contents
+
+
+class Discoverable(Machine):
+    def run_image(self, boot):
+        super().run_image(boot if boot.node else run_script(self.rack.root / "current/http/unknown.ipxe"))
+
+
+class EarlierRoot(RackCase):
+    """For that version, n01 is installed, n02 has an order, and n03 is unknown and waits in its boot image."""
+
+    nodes, machine_type = addresses(3), Discoverable
+
+    def write_earlier_root(self):
+        lab, earlier = self.lab, programs("0bc554ba", "imagegen", "imagegen-install") / "imagegen"
+        self.settings["fleet"]["imagegen"] = "0.3.0"
+        for profile in self.profiles.values():
+            profile["disk"]["device"] = "/dev/vda"
+        today = copy.deepcopy((self.settings, self.profiles))
+        del self.profiles["n03"], self.settings["secrets"]
+        for profile in self.settings["defaults"], *self.profiles.values():
+            del profile["power"]
+        self.save()
+        lab.run(f"""{earlier} secrets rack; {earlier} publish rack --to pxe --server {SERVER} --discover 10.77.0.200-10.77.0.210
+            {earlier} boot installed n01 --to pxe; {earlier} boot arm n02 --to pxe --yes --expires 2h""")
+        self.machines["n03"].signal("on")
+        eventually(lambda: "CZ0003" in (lab.project / "access.log").read_text())
+        lab.run(f"{earlier} boot reports access.log --to pxe")
+        self.settings, self.profiles = today
+
+    def test_it_is_read_as_it_is_and_only_its_new_machines_are_installed(self):
+        lab = self.lab
+        self.write_earlier_root()
+        before = contents(self.root)
+        del self.profiles["n03"]
+        self.save()
+        node = lab.profiles / "nodes/n03.yaml"
+        node.write_text(f"node: n03\naddresses: {{lan: {self.nodes['n03']}}}\nnetboot: {{serial: CZ0003}}\n"
+                        f"power: {{address: '{self.machines['n03'].bmc.address}'}}\n")
+        lab.run("imagegen import discovered profiles/rack --from pxe")
+        self.assertRegex(node.read_text(), f"(?s){self.machines['n03'].mac}.*D0003")
+
+        (lab.directory / "password").write_text(PASSWORD)
+        lab.run("imagegen secrets set bmc --from $LAB/password")
+        pins = " ".join(f"--pin {name}={machine.bmc.pin}" for name, machine in self.machines.items())
+        plan = self.changes_nothing(f"imagegen install rack --from pxe --pin-reported --dry-run {pins}", 0)
+        self.assertEqual([machine.disk_serial in plan for machine in self.machines.values()], [False, True, True], plan)
+        self.assertTrue(contents(self.root) == before)
+
+        lab.start("exec imagegen boot reports access.log --follow --to pxe")
+        lab.run(f"{INSTALL} {pins} --without n01")
+        self.assert_installed("n02", "n03")
+        self.assertEqual(self.machines["n01"].events, [])
