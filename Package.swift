@@ -143,6 +143,12 @@ let package = Package(
         "Profiles", "SecretStore", "YAMLSources",
       ],
       resources: true),
+    module(
+      "Fleet/NodeImport",
+      [
+        "Diagnostics", "Encodings", "FleetModel", "FleetRules", "Host", "NetbootEmission", "NetbootPublishing",
+        "Pipeline", "Profiles", "SecretKeeping", "SecretStore",
+      ]),
     .target(
       name: "COpenSSL", path: "Sources/Fleet/COpenSSL", linkerSettings: [.linkedLibrary("crypto")]),
 
@@ -229,6 +235,12 @@ let package = Package(
         "DiskGuard", "DiskPlanning", "Encodings", "FleetModel", "Host", "MachineInstallation", "NetbootCheck",
         "NetbootEmission", "Pipeline", "Profiles", "SecretStore", "SystemAssembly", "SystemdUnits",
       ], resources: true),
+    module(
+      "Netboot/RackInstallation",
+      [
+        "Building", "DebianInstallation", "Deployment", "Diagnostics", "DiskGuard", "Encodings", "FleetModel",
+        "Host", "MachineInstallation", "NetbootEmission", "NetbootPublishing", "Pipeline", "Power", "Profiles",
+      ]),
 
     // Output: what `build` writes
     module("Output/Artifacts", ["Diagnostics", "Digests"]),
@@ -302,6 +314,8 @@ let package = Package(
     module("Rollout/ScriptProbes", ["Encodings", "FleetModel"], resources: true),
     module("Rollout/RolloutPlanning", ["Diagnostics", "FleetModel"]),
     module(
+      "Rollout/Power", ["Diagnostics", "Encodings", "FleetModel", "Host", "RolloutPlanning", "SecretStore"]),
+    module(
       "Rollout/NodeConnections", ["Bundles", "Diagnostics", "Digests", "Encodings", "Host", "ScriptProbes"],
       resources: true),
     module(
@@ -355,14 +369,17 @@ let package = Package(
       [
         "AllRules", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation", "Deployment",
         "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "Encodings", "FleetModel", "Host",
-        "Labs", "LanguageServer", "NetbootEmission", "NetbootPublishing", "NodeConnections", "Pipeline",
-        "Profiles",
-        "SecretGeneration", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
+        "Labs", "LanguageServer", "NetbootEmission", "NetbootPublishing", "NodeConnections", "NodeImport",
+        "Pipeline", "Power", "Profiles",
+        "RackInstallation", "SecretGeneration", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),
     .executableTarget(
       name: "imagegen", dependencies: ["ImagegenCommands"], path: "Sources/Tool/imagegen",
       swiftSettings: strict + [.define("UNOPTIMISED", .when(configuration: .debug))],
-      linkerSettings: [.unsafeFlags(["-static-stdlib", "-L" + staticLibraries], release)],
+      // Swift's runtime looks through all exported symbols at every start, and nothing needs them.
+      linkerSettings: [
+        .unsafeFlags(["-static-stdlib", "-L" + staticLibraries, "-Xlinker", "--no-export-dynamic"], release)
+      ],
       plugins: ["BuiltCommit"]),
     .plugin(name: "BuiltCommit", capability: .buildTool()),
     .plugin(name: "Resources", capability: .buildTool(), exclude: ["embed"]),
@@ -500,8 +517,8 @@ let package = Package(
       name: "FuzzTests",
       dependencies: [
         "BundleReading", "Bundles", "Compression", "DiagnosticRendering", "Diagnostics", "Digests",
-        "Encodings", "FleetModel", "Host", "Installer", "InstallerCalls", "Pipeline", "Profiles",
-        "Repository",
+        "Encodings", "FleetModel", "Host", "Installer", "InstallerCalls", "NetbootEmission",
+        "NetbootPublishing", "NodeImport", "Pipeline", "Profiles", "Repository",
         "SecretGeneration", "SecretStore", "SeededRandom", "SystemdUnits", "UnitGraphs", "UnitLint",
         "YAMLSources",
       ],
@@ -540,7 +557,7 @@ let variant: Variant? = Context.environment["IMAGEGEN_BUILD"].flatMap(Variant.in
 let unoptimised: Set<String> = [
   "CommandLineKit", "Deployment", "DiskImages", "ImagegenCommands", "Installer", "Labs",
   "MachineInstallation",
-  "NodeConnections", "PortableInstaller", "Starters", "SystemAssembly",
+  "NodeConnections", "PortableInstaller", "RackInstallation", "Power", "Starters", "SystemAssembly",
 ]
 if variant != nil {
   // The installer is always optimised, in a directory of its own.

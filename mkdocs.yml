@@ -60,6 +60,7 @@ nav:
       - machines/disks.md
       - machines/network-boot.md
       - machines/remote-boot-server.md
+      - machines/delivery.md
       - machines/install-debian.md
       - machines/nixos.md
       - machines/nixos-own-flake.md
@@ -95,12 +96,14 @@ nav:
       - Commands: reference/commands.md
       - reference/profile-keys.md
       - reference/profile-language.md
+      - reference/import.md
       - reference/units.md
       - reference/sandboxes.md
       - reference/output.md
       - reference/promises.md
       - reference/secret-store.md
       - reference/installer.md
+      - reference/power.md
       - reference/lint-rules.md
       - Other rules: reference/rules.md
       - Rules on the node: reference/node-rules.md
@@ -108,6 +111,7 @@ nav:
       - reference/measurements.md
       - Machines in detail:
           - reference/machines/network-boot.md
+          - reference/machines/rack.md
           - reference/machines/wiping.md
           - reference/machines/debian.md
           - reference/machines/disks.md

@@ -6,10 +6,10 @@ import Testing
 /// What the program says, to people and to programs.
 @Suite struct WordTests {
   private static let verbs = [
-    "init", "check", "build", "diff", "review", "list", "pin", "image", "install", "publish", "boot", "prove",
-    "serve",
-    "deploy", "rollback", "restart", "upgrade", "remove", "eject", "disk", "lab", "status", "history", "logs",
-    "ssh", "exec",
+    "init", "import", "check", "build", "diff", "review", "list", "pin", "image", "install", "publish",
+    "boot", "prove", "serve",
+    "deploy", "rollback", "restart", "upgrade", "remove", "eject", "disk", "power", "lab", "status",
+    "history", "logs", "ssh", "exec",
     "run", "secrets",
     "operators", "lint", "graph", "simulate", "bringup", "explain", "schema", "lsp", "completions", "man",
   ]

@@ -14,7 +14,7 @@ extension HostProgram {
   }
 
   /// Does work that waits for a program on a thread of its own.
-  static func aside<Value: Sendable>(
+  public static func aside<Value: Sendable>(
     _ name: String, _ work: @escaping @Sendable () throws(HostError) -> Value
   )
     async throws(HostError) -> Value

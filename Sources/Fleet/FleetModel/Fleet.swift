@@ -247,6 +247,8 @@ public struct SecretDeclaration: Sendable {
   public var scope: Sourced<Scope>
   /// DNS names, wildcards and addresses that a given certificate must cover.
   public var names: [Sourced<String>] = []
+  /// A line that makes it the password of a BMC. No node gets such a secret.
+  public var powerUse: Origin?
 
   /// Makes a declaration.
   public init(name: Sourced<Name>, kind: Sourced<Kind>, scope: Sourced<Scope>) {
@@ -331,6 +333,8 @@ public struct NodeEntry: Sendable {
   public var macs: [Sourced<MACAddress>]
   /// What else a boot server knows it by: `uuid …`, `serial …`.
   public var machineNumbers: [Sourced<String>]
+  /// Its BMC with its system there, as a message names them.
+  public var bmc: Sourced<String>?
   /// Those that the profile gives, in the order written.
   public var addresses: [Address]
   /// Networks in which it has an address that no profile knows.

@@ -79,6 +79,8 @@ public struct Node: Sendable {
   @Indirect public var firewall: Sourced<Bool>?
   /// What it is known by and boots where it boots from the network.
   @Indirect public var netboot = Netboot()
+  /// Its BMC; `nil` where the profile gives no address of one.
+  @Indirect public var power: PowerControl?
 
   /// Makes a node with nothing but names.
   public init(

@@ -52,6 +52,13 @@ public enum FleetCheck {
         FleetRules.duplicateHostID, in: fleet, but: copies, values: { $0.hostID.map { [$0] } ?? [] },
         what: { "host-id \($0)" }, help: { _, _ in "remove host-id: it is derived from the name" }
       ).report)
+    report.merge(
+      duplicates(
+        FleetRules.duplicateBMC, in: fleet, but: copies, values: { $0.bmc.map { [$0] } ?? [] }, what: { $0 },
+        help: { owner, _ in
+          "use the address of \(owner)'s own BMC; if one Redfish BMC has both machines, give each its `system`"
+        }
+      ).report)
     let addresses = duplicates(
       FleetRules.duplicateAddress, in: fleet, but: copies,
       values: { entry in

@@ -6,7 +6,7 @@ public enum FleetRules {
   public static let all: [Rule] = [
     duplicateNode, duplicateHostName, duplicateMAC, duplicateHostID, duplicateMachine, portOwnedTwice,
     unknownMember, unfitForDistribution, idleRestore,
-    requirementMissing,
+    requirementMissing, duplicateBMC,
     serviceCycle, evenGroup, smallGroup, memberWithoutService, peersDisagree, joiningPeer, unknownLeader,
     postureDiffers, duplicateAddress, addressOutside, addressReserved, documentationAddress,
     overlappingNetworks, groupTwice,
@@ -40,6 +40,11 @@ public enum FleetRules {
     why: "The boot server would boot both machines as the same node, and could wipe the wrong disk.",
     example: "netboot: {serial: CZ1234567A}  # in two nodes",
     instead: "the values that `dmidecode -t system` prints on each machine")
+  static let duplicateBMC: Rule = Rule(
+    "FL006", "duplicate-bmc", finds: "Two nodes with the same BMC address and `system`.",
+    why: "The BMC switches the same machine for both.",
+    example: "power: {address: 10.0.9.11}  # in two nodes",
+    instead: "power: {address: 10.0.9.11, system: Blade2}  # or another address")
   static let portOwnedTwice = Rule(
     "FL010", "port-owned-twice",
     finds: """
@@ -236,7 +241,7 @@ public enum FleetRules {
     why:
       "Routers announce IPv6 prefixes alone, and nodes only use those of 64 bits: they would get no address.",
     example: "addresses: {lan: slaac}  # in 192.168.100.0/24", instead: "addresses: {lan: dhcp}")
-  static let unmatchedLink = Rule(
+  public static let unmatchedLink = Rule(
     "FL064", "unmatched-link",
     finds: "A link without a MAC address on a host that gets systemd-networkd files.",
     why: "networkd finds an interface by its MAC address, so this one would stay down.",

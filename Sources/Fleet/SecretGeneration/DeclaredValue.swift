@@ -40,7 +40,9 @@ extension DeclaredSecret {
         guard kind.isGiven else { return .missing }
         store.add(
           StoreRules.missingValue, "secret \(name) has no value\(node.map { " for \($0)" } ?? "")", subject,
-          help: "run `\(command)`")
+          help: "run `\(command)`",
+          // No release waits for the password of a BMC.
+          severity: declaration.powerUse == nil ? nil : .warning)
         return .unusable
       }
       if let fault = fault(ofSize: size) {

@@ -31,6 +31,9 @@ public struct NodeSecrets: Sendable {
       names.insert(passphrase.secret.value)
       secrets.append(passphrase.secret)
     }
+    if let power = node.power, power.secret.scope.value == .node {
+      secrets.append(Sourced(power.secret.name.value, power.address.origin))
+    }
     for delivery in node.deliveries {
       let origin = delivery.path.origin
       switch delivery.reference {

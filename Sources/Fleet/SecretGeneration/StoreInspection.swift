@@ -21,9 +21,12 @@ struct StoreInspection {
   init(_ folder: SecretFolder) { self.folder = folder }
 
   /// Adds a finding.
-  mutating func add(_ rule: Rule, _ message: String, _ subject: Subject, help: String?) {
+  mutating func add(
+    _ rule: Rule, _ message: String, _ subject: Subject, help: String?, severity: Severity? = nil
+  ) {
     report.add(
-      Diagnostic(rule, message, at: subject.span, help: help, node: subject.node?.description))
+      Diagnostic(
+        rule, message, at: subject.span, help: help, severity: severity, node: subject.node?.description))
   }
 
   /// Adds what is wrong with a certificate or key.

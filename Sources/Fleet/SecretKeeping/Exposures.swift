@@ -215,9 +215,11 @@ public struct Exposures {
     Dictionary(grouping: secrets.declared, by: \.name).sorted { $0.key < $1.key }.map { name, values in
       let command: OfferedCommand = values[0].declaration.command(in: secrets.name, on: nil)
       let help: String =
-        values[0].kind.isGiven
-        ? "get a new one from its issuer, run `\(command)`, deploy, and revoke the old one"
-        : "run `\(command)`, and deploy"
+        values[0].declaration.powerUse != nil
+        ? "run `\(command)`, and give each BMC its new password"
+        : values[0].kind.isGiven
+          ? "get a new one from its issuer, run `\(command)`, deploy, and revoke the old one"
+          : "run `\(command)`, and deploy"
       let risk: String = secrets.risk(ofReplacing: values[0]).map { ", but \($0)" } ?? ""
       return entry("\(name)", "secret \(name)", values.map(\.file), help: help + risk)
     }

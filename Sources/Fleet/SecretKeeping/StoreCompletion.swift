@@ -58,7 +58,7 @@ public struct StoreCompletion {
       guard !outcome.report.hasErrors else { return outcome }
       let plan = try plan(draft, &outcome)
       outcome.report.merge(plan?.lacks ?? Report())
-      outcome.isIncomplete = plan?.mintable.isEmpty == false
+      outcome.isIncomplete = plan?.mintable.isEmpty == false || outcome.lacksValue
       outcome.report.merge(try SharingAdvice(store: store, secrets: secrets).report())
       outcome.report.merge(UncommittedFiles(of: store).report)
       outcome.report.merge(try undeclared(in: draft))
@@ -82,7 +82,7 @@ public struct StoreCompletion {
     try apply { draft, identity throws(SecretError) in
       // `secrets set` needs a second store to exist already.
       var outcome = try complete(draft, identity, waitsForValues: change.ownership == .second)
-      if outcome.notes.isEmpty, rotation == nil { outcome.notes.append(nothingMissing) }
+      if outcome.notes.isEmpty, rotation == nil, !outcome.lacksValue { outcome.notes.append(nothingMissing) }
       if change.ownership != .optional { outcome.report.merge(try undeclared(in: draft)) }
       return outcome
     }
@@ -174,4 +174,8 @@ public struct StoreCompletion {
     }
     throw .wrongClock(year: year(now))
   }
+}
+
+extension StoreOutcome {
+  fileprivate var lacksValue: Bool { report.diagnostics.contains { $0.code == StoreRules.missingValue.code } }
 }

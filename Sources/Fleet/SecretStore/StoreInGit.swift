@@ -37,9 +37,11 @@ struct StoreInGit {
 
   /// For an encrypted store, before `admit`.
   func restrict() throws(HostError) {
-    let mark: String = SecretFolder.secondStoreFile
-    let isSecond: Bool = try directory.read(mark) != nil
-    try directory.write(Array((Self.allowed + (isSecond ? "!/\(mark)\n" : "")).utf8), as: Self.ignoreFile)
+    var text: String = Self.allowed
+    for name in [SecretFolder.secondStoreFile, BMCKeys.name] where try directory.read(name) != nil {
+      text += "!/\(name)\n"
+    }
+    try directory.write(Array(text.utf8), as: Self.ignoreFile)
     try directory.write(Array(Self.attributes.utf8), as: ".gitattributes")
   }
 

@@ -28,14 +28,14 @@ public enum RuleCatalogue {
   /// Those that `imagegen` checks itself: nodes check the others.
   public static let ofTool: [Rule] =
     YAMLRules.all + ProfileRules.all + ContentRules.all + MeaningRules.all + ShippingRules.all
-    + FleetRules.all
+    + FleetRules.all + ImportRules.all
     + HardeningRules.all
     + NodeUnitRules.all + DiskRules.all + NetbootRules.all + BundleRules.all + CertificateRules.all
     + NixRules.all + NodeFileRules.all + PipelineRules.all + UnitLintRules.all
     + LintRunRules.all + TagRules.all + BaselineRules.all + ChainRules.all + BringUpRules.all
     + RolloutRules.all
     + StoreRules.all + SecretRules.all + HistoryRules.all + ActivationRules.all + OwnFlakeRules.all
-    + CheckoutRules.all
+    + CheckoutRules.all + PowerRules.all
     + DataRules.all + HookRules.all + ProfileFlawRules.all + MoveRules.all + StackRules.all + ArrayRules.all
     + CompanionRules.all
     + SystemRules.all + HostRules.all + DepartureRules.all + SecurityRules.all

@@ -13,6 +13,7 @@ extension Command {
   private static var building: [Command] {
     [
       Command(ToolTable.initialize, .profiles, reads: [.project, .quiet], waiting: InitCommand.run),
+      Command(ImportCommand.spec, .outside, reads: [.secrets, .identity, .talk], waiting: ImportCommand.run),
       Command(ToolTable.check, .profiles, reads: [.project, .talk], CheckCommand.run),
       Command(ToolTable.build, .fleet, reads: .all, waiting: BuildCommand.run),
       Command(ToolTable.diff, .fleet, reads: [.project, .identity, .findings], DiffCommand.run),
@@ -28,7 +29,7 @@ extension Command {
     [
       Command(
         ImageCommand.spec, .outside, reads: .all, formats: ImageCommand.formats, waiting: ImageCommand.run),
-      Command(ToolTable.install, .fleet, reads: .all, waiting: DeployCommand.run),
+      Command(ToolTable.install, .fleet, reads: .all, waiting: RackCommand.run),
       Command(ToolTable.publish, .outside, reads: [.store, .jobs, .talk], waiting: PublishCommand.run),
       Command(ToolTable.boot, .outside, reads: [.store, .jobs, .talk], waiting: PublishCommand.run),
       Command(ToolTable.prove, .outside, reads: [.store, .jobs, .talk], waiting: ProveCommand.run),
@@ -43,6 +44,7 @@ extension Command {
     ].map(
       rollout) + [
         Command(DiskCommand.spec, .outside, reads: .all, waiting: DiskCommand.run),
+        Command(PowerTable.spec, .hardware, reads: .all, waiting: PowerCommand.run),
         Command(ToolTable.lab, .lab, reads: [.profiles, .out, .talk], waiting: LabCommand.run),
       ]
   }

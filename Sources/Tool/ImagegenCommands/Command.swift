@@ -13,6 +13,8 @@ struct Command: Sendable {
     case lab
     /// What a lab has no copy of, such as a boot server.
     case outside
+    /// The BMCs of the real machines.
+    case hardware
   }
 
   typealias Work<Status> = nonisolated(nonsending) @Sendable (Session) async throws(CommandFailure) -> Status

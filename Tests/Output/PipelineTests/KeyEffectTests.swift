@@ -81,7 +81,7 @@ import Testing
     // Whether a command other than `build` reads it from the model.
     let isReadLater =
       switch key.reach {
-      case .command, .fact: true
+      case .command, .fact, .netboot: true
       case .outputs(let outputs): outputs.contains(.netboot)
       case .installedDebian, .partitioning: true
       default: isDeferred
@@ -95,8 +95,8 @@ import Testing
     let isTold = with.findings.contains {
       $0.severity == .error || $0.code == IntentRules.idleKey.code && with.isIn("key.yaml", $0)
     }
-    // Disks and the boot server are planned before there is a system.
-    guard key.place != .fleet, !isTold, !["disk", "netboot"].contains(key.path[0]) else { return nil }
+    // Disks, the boot server and the BMC are used before there is a system.
+    guard key.place != .fleet, !isTold, !["disk", "netboot", "power"].contains(key.path[0]) else { return nil }
     let applied = { (fleet: TextFleet) in
       fleet.outputs.filter { path, _ in
         ["flake/", "extra-files/", "netboot/", "vm/"].contains(where: path.hasPrefix)

@@ -70,7 +70,7 @@ struct KeyFleet {
     networks: {lan: {cidr: 192.168.100.0/23, gateway: 192.168.99.1, on-link: true}}
     authorities: {cluster: {key: ecdsa-p384}, second: {}}
     secrets: {admin: {kind: hex32}, other: {kind: hex32}, disk-passphrase: {kind: password},
-      site: {kind: given-certificate}, console: {kind: given}}
+      site: {kind: given-certificate}, console: {kind: given}, bmc: {kind: given}, ipmi: {kind: given}}
     groups: {store: {service: store, voters: [node01, node02, node03]}}
     inputs:
       nixpkgs: {github: NixOS/own, ref: nixos-25.11-small, \(pin)}
@@ -312,6 +312,8 @@ struct KeyFleet {
       other: {mac: '52:54:00:00:03:02'}
       lan: {bridge: [up], addresses: {lan: 192.168.100.21}}
     """,
+    "power": "power: {protocol: ipmi, address: 10.0.9.12, user: root, secret: ipmi}",
+    "power.system": "power: {protocol: redfish, address: 10.0.9.12, user: root, secret: ipmi}",
     "firewall": "firewall: false", "machine.virtual": "machine: {virtual: false}",
     "start.notifies": "override: {store: {start: {type: notify}}}",
     "ports.NAME.socket": "override: {store: {ports: {api: {socket: false}}}}",

@@ -47,13 +47,13 @@ public struct SecretMentions {
   private func references(in node: YAMLNode, below path: [String]) -> [Span] {
     let isPlace: Bool =
       path.dropLast().last == "credentials" || path.last == "password-hash"
-      || path.prefix(2).contains("disk")
+      || path.prefix(2).contains("disk") || path == ["power"] || path == ["defaults", "power"]
     let own: [Span] = isPlace ? keys.compactMap { node[$0] }.filter { $0.scalarText == name }.map(\.span) : []
     return own + node.elements.flatMap { references(in: $0, below: path) }
       + node.entries.flatMap { references(in: $0.value, below: path + [ListOperator.split($0.key).0]) }
   }
 
-  /// Where services, disks and `access` use it, each as `PATH:LINE`.
+  /// Where services, disks, `power` and `access` use it, each as `PATH:LINE`.
   public var uses: [String] { files.flatMap { file in file.references.sorted().map { place($0, in: file) } } }
 
   /// Where a fleet that this one uses names it.

@@ -19,14 +19,7 @@ extension NodeSettings {
       }
       return Report()
     }
-    guard let secret = fleet.secrets[name.value] else {
-      let nearest = Suggestion.nearest(
-        to: "\(name.value)", in: fleet.secrets.keys.map(\.description).sorted())
-      return Report(
-        Diagnostic(
-          MeaningRules.unknownSecret, "no secret named \(name.value)", at: name.span,
-          help: nearest.map { "did you mean \($0)?" } ?? "declare it in fleet.yaml"))
-    }
+    guard let secret = fleet.secrets[name.value] else { return Report(undeclaredSecret(name)) }
     let kind = secret.kind.value
     guard kind == .given || kind == .password && !node.target.isNixOS else {
       return Report(
@@ -46,5 +39,12 @@ extension NodeSettings {
         mode: FileMode(0o600),
         owner: .root))
     return Report()
+  }
+
+  func undeclaredSecret(_ name: Sourced<Name>) -> Diagnostic {
+    let nearest = Suggestion.nearest(to: "\(name.value)", in: fleet.secrets.keys.map(\.description).sorted())
+    return Diagnostic(
+      MeaningRules.unknownSecret, "no secret named \(name.value)", at: name.span,
+      help: nearest.map { "did you mean \($0)?" } ?? "declare it in fleet.yaml")
   }
 }

@@ -14,6 +14,7 @@ public struct FleetResolution {
   /// Services of which something was found already.
   private var broken: Set<Name> = []
   private var disks: [TargetPath: Sourced<Name>] = [:]
+  private var powerUses: [Name: Origin] = [:]
   private var stepTwins: StepTwins = StepTwins()
   private var bases: ComposedNode.Bases = [:]
   private var effects: EffectCheck
@@ -69,6 +70,7 @@ public struct FleetResolution {
     for file in profiles.nodes {
       if let entry = entry(file, context) { fleet.roster.append(entry) }
     }
+    for (name, use) in powerUses { fleet.secrets[name]?.powerUse = use }
     report.merge(ClusterConfigCheck.report(on: profiles.fleet["cluster-config"], in: context))
     // Who is a member of what cannot be said then.
     if fleet.groups.values.contains(where: { profiles.services[$0.service.value] == nil }) {
@@ -237,6 +239,11 @@ public struct FleetResolution {
     } else {
       effects.add(node, settings: settings, declared: context.templates, overridden: overridden)
     }
+    if let secret = settings.powerSecret { powerUses[secret.value] = secret.origin }
+    if let power = settings.power {
+      let system: String = power.system.map { "system \($0.value) of " } ?? ""
+      entry.bmc = Sourced("\(system)BMC \(power.endpoint)", power.address.origin)
+    }
     checkDisk(of: node)
     checkBinding(of: entry, context)
     return entry
@@ -273,7 +280,9 @@ public struct FleetResolution {
     for disk in [tree] + (tree["disks"]?.entries ?? []).map(\.value) {
       guard let device = DiskIdentity.device(of: disk) else { continue }
       let lone: Sourced<String>? = disk["device"] == nil ? disk.text("serial") : nil
-      if let lone, node.isNixOS { report.add(DiskIdentity.missingDevice(beside: lone)) }
+      if let lone, node.isNixOS, !node.openDisk.hasErrors || disk != tree {
+        report.add(DiskIdentity.missingDevice(beside: lone))
+      }
       let found = DiskIdentity.report(on: device, serial: disk.text("serial"))
       report.merge(found)
       guard !found.hasErrors else { continue }

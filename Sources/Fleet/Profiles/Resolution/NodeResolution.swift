@@ -13,6 +13,12 @@ public struct ResolvedNode: Sendable {
   /// Its file's place in the registry.
   public let source: SourceID
   public internal(set) var doubts: NodeDoubts = NodeDoubts()
+  fileprivate let hasOpenDisk: Bool
+
+  /// Whether it boots from the network, and its MAC address or its system disk is not known yet.
+  public var lacksHardware: Bool {
+    hasOpenDisk || node.outputs.contains(.netboot) && node.macAddresses.isEmpty
+  }
 }
 
 /// Makes one node in full: the second pass.
@@ -47,6 +53,9 @@ public struct NodeResolution {
     let composition = document.tree.map { ComposedNode.compose($0, in: context.profiles, &bases) }
     guard let digest = document.digest, let composition, let composed = composition.value
     else { return Checked(nil, document.report) }
+    guard isSalvaged || context.awaitsHardware || !composed.openDisk.hasErrors else {
+      return Checked(nil, composed.openDisk)
+    }
     var resolution = NodeResolution(
       context: context, composed: composed, entry: entry, folder: file.folder)
     if isSalvaged {
@@ -65,7 +74,9 @@ public struct NodeResolution {
     let inputs = digests.count == 1 ? digest : SHA256.digest(of: Array(digests.joined(separator: " ").utf8))
     return Checked(
       node.map {
-        ResolvedNode(node: $0, inputDigest: inputs, source: file.source, doubts: resolution.doubts)
+        ResolvedNode(
+          node: $0, inputDigest: inputs, source: file.source, doubts: resolution.doubts,
+          hasOpenDisk: composed.openDisk.hasErrors)
       }, resolution.report)
   }
 
@@ -101,7 +112,7 @@ public struct NodeResolution {
       node.firstBoot.isEnabled = Sourced(false, .standard("flake"))
     }
     node.links = links()
-    node.disk = settings.disk
+    node.disk = settings.disk(isOpen: context.awaitsHardware)
     node.ownDisks = settings.ownDisks
     if let file = node.ownDisks?.file, let text = include(file, as: "disko file") {
       let module = ownModule(file)
@@ -109,6 +120,7 @@ public struct NodeResolution {
       node.ownDisks?.module = module.files.count > 1 ? module : nil
     }
     node.netboot = settings.netboot
+    node.power = settings.power
     node.sysctl = settings.sysctl
     node.kernelModules = tree["kernel"]?.list("modules") { $0 } ?? []
     node.bootModules = tree["kernel"]?.list("boot-modules") { $0 } ?? []
@@ -143,6 +155,7 @@ public struct NodeResolution {
     node.clusterConfig = clusterConfig(for: node, secretsDirectory)
     addHostKey(to: &node)
     joinDeliveries(of: &node)
+    report.merge(settings.powerReport(on: node))
     return node
   }
 
@@ -280,7 +293,7 @@ public struct NodeResolution {
   private func promises(of node: Node) -> [DiskRequest.State] {
     node.services.flatMap { service in
       service.state.compactMap { state in
-        guard let size = state.size, let path = TargetPath("/var/lib/" + state.path.value) else { return nil }
+        guard let size = state.size, let path = TargetPath(state.hostPath.value) else { return nil }
         return DiskRequest.State(path: path, size: size)
       }
     }.sorted { $0.path < $1.path }

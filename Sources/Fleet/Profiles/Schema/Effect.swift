@@ -6,6 +6,8 @@ internal import YAMLSources
 enum Effect: Sendable {
   /// In any of these outputs.
   case outputs([Output])
+  /// In the output netboot; what identifies the machine, also beside `power`.
+  case netboot
   /// In the system that Nix builds.
   case nixos(instead: String)
   /// The same, for a key beside which a profile may have another one for other systems.
@@ -76,6 +78,7 @@ enum Effect: Sendable {
   var manual: String {
     switch self {
     case .outputs(let outputs): "Only with the output \(Self.words(outputs, quote: "`"))."
+    case .netboot: "Only with the output `netboot`; `uuid` and `serial` also with `power`."
     case .nixos, .nixosAlternative: "Only on NixOS."
     case .withoutNixOS: "Not on NixOS."
     case .apt: "On Debian and Ubuntu."
@@ -109,6 +112,10 @@ enum Effect: Sendable {
   func lack(on node: Circumstances, siblings: YAMLNode) -> Lack? {
     switch self {
     case .outputs(let outputs): return Self.lack(of: outputs, on: node)
+    case .netboot:
+      let keys: Set<String> = Set((siblings["netboot"]?.entries ?? []).map(\.key))
+      return siblings["power"] != nil && keys.isSubset(of: ["uuid", "serial"])
+        ? nil : Self.lack(of: [.netboot], on: node)
     case .nixos(let instead):
       return node.isNixOS
         ? Self.lack(of: [.nixos], on: node) : Lack(reason: "it only works on NixOS", help: instead)

@@ -43,7 +43,7 @@ extension SecretFolder {
     try SecretError.onHost { () throws(HostError) in
       let fresh = draft.directory
       try StoreInGit(fresh).ignoreContent()
-      for name in try files().filter({ !$0.isShared }).map(\.path) + [HostKeyPins.name] {
+      for name in try files().filter({ !$0.isShared }).map(\.path) + [HostKeyPins.name, BMCKeys.name] {
         if let content = try directory.read(name) {
           try fresh.write(content.bytes, as: name, mode: content.mode & 0o644)
         }

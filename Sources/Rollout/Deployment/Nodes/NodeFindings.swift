@@ -13,6 +13,20 @@ extension DeploymentNode {
       Diagnostic(rule, "\(name) \(message)", at: nil, help: help, severity: severity, node: name.description))
   }
 
+  /// `nil` unless another rollout than this run works on the node.
+  func leaseFindings(_ answer: NodeAnswer, run: String?, _ next: NextCommands) -> Report? {
+    if let lease = answer.status?.lease, lease.run != run {
+      return finding(
+        RolloutRules.held, "is held by the rollout \(lease.run) since \(lease.since)",
+        help: "wait for it, then run `\(next.again)`; if it has died, its lease ends in \(lease.seconds) s")
+    }
+    guard !answer.isBusy else {
+      return finding(
+        RolloutRules.held, "is installing a release", help: "wait for it, then run `\(next.again)`")
+    }
+    return nil
+  }
+
   /// Why this node cannot be asked.
   func finding(_ failure: ConnectionFailure, _ next: NextCommands, severity: Severity? = nil) -> Report {
     let (rule, help): (Rule, String) =
@@ -148,7 +162,8 @@ extension Report {
 
   /// The exit status of a command for running nodes: 3 if the state of a node is unknown, or another rollout has it.
   public var rolloutStatus: ExitStatus {
-    let unknown = [RolloutRules.silentNode, RolloutRules.held, RolloutRules.lost].map(\.code)
+    let unknown = [RolloutRules.silentNode, RolloutRules.held, RolloutRules.lost, PowerRules.silent].map(
+      \.code)
     if errors.diagnostics.contains(where: { unknown.contains($0.code) }) { return .environment }
     return hasErrors ? .findings : .done
   }

@@ -46,7 +46,8 @@ struct SecretValueCommand {
     let isNew = (try? fleet.store.state(of: secret.file)) == .missing
     if !isNew { try confirm(secret) }
     let value = try value(for: secret)
-    return try fleet.finish(next: nil, delivery: isNew ? nil : delivery) { () throws(SecretError) in
+    return try fleet.finish(next: nil, delivery: isNew ? nil : delivery(of: secret)) {
+      () throws(SecretError) in
       try completion.set(secret, to: value)
     }
   }
@@ -54,7 +55,7 @@ struct SecretValueCommand {
   private func replace() throws(CommandFailure) -> ExitStatus {
     let (values, completion) = (try values(), try fleet.completion())
     try confirm(values[0])
-    return try fleet.finish(next: nil, delivery: delivery) { () throws(SecretError) in
+    return try fleet.finish(next: nil, delivery: delivery(of: values[0])) { () throws(SecretError) in
       try completion.replace(values)
     }
   }
@@ -76,8 +77,10 @@ struct SecretValueCommand {
     return try fleet.answer(bytes.last == 10 ? bytes : bytes + [10], json: member)
   }
 
-  private var delivery: String {
-    "run `\(fleet.next.command(.deploy, "--secrets-only"))`"
+  private func delivery(of secret: DeclaredSecret) -> String {
+    secret.declaration.powerUse == nil
+      ? "run `\(fleet.next.command(.deploy, "--secrets-only"))`"
+      : "run `\(fleet.next.command(.powerStatus))` once the BMC has this password too"
   }
 
   private func confirm(_ secret: DeclaredSecret) throws(CommandFailure) {

@@ -95,8 +95,12 @@ enum NodeSchema {
       example: "{memory: 8GiB, processors: 4}"),
     Field(
       "netboot", .object(netboot),
-      "How the boot server identifies the node, and what it boots.", effect: .outputs([.netboot]),
+      "How the boot server identifies the node, and what it boots.", effect: .netboot,
       example: "{serial: CZ1234567A}"),
+    Field(
+      "power", .object(power),
+      "The BMC that switches the machine. With an `address`, it needs `protocol`, `user` and `secret`.",
+      effect: .command("power"), example: "{protocol: redfish, address: 10.0.9.11, user: admin, secret: bmc}"),
     Field(
       "sysctl", .map(key: sysctlKey, value: .scalar(sysctlValue)),
       "sysctl settings. On Debian and Ubuntu, one that is removed gets the value back that it had before.",

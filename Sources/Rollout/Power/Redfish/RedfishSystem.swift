@@ -1,0 +1,146 @@
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
+
+/// A ComputerSystem of Redfish.
+struct RedfishSystem: ManagedSystem {
+  private static let target: String = "BootSourceOverrideTarget"
+  private static let enabled: String = "BootSourceOverrideEnabled"
+
+  let service: RedfishService
+  let link: String
+
+  func state() throws(BMCFailure) -> PowerState {
+    let states: [String: PowerState] = [
+      "On": .on, "Off": .off, "PoweringOn": .poweringOn, "PoweringOff": .poweringOff,
+    ]
+    let text: String = try service.get(link)["PowerState"]?.text ?? "none"
+    guard let state = states[text] else {
+      throw BMCFailure(.other, "reports an unknown power state: \(service.curl.login.quoted(text))")
+    }
+    return state
+  }
+
+  func send(_ signal: PowerSignal) throws(BMCFailure) {
+    let types: [String] =
+      switch signal {
+      case .on: ["On", "ForceOn", "PushPowerButton"]
+      case .shutDown: ["GracefulShutdown", "PushPowerButton"]
+      case .cut: ["ForceOff"]
+      case .reset: ["ForceRestart"]
+      }
+    guard let action = try service.get(link)["Actions"]?["#ComputerSystem.Reset"],
+      let target = action["target"]?.text
+    else { throw BMCFailure(.other, "has no action that switches the machine") }
+    let allowed: [String] = try resetTypes(of: action)
+    guard let type = types.first(where: { allowed.isEmpty || allowed.contains($0) }) else {
+      var failure: BMCFailure = BMCFailure(.unsupported, "does not offer the reset type \(types[0])")
+      if signal == .shutDown { failure.help = "shut the system down over ssh, or cut its power with --hard" }
+      throw failure
+    }
+    try service.post(.object(["ResetType": .string(type)]), to: target)
+  }
+
+  /// Empty if the BMC does not say.
+  private func resetTypes(of action: JSONValue) throws(BMCFailure) -> [String] {
+    var values: JSONValue? = action["ResetType@Redfish.AllowableValues"]
+    if values == nil, let info = action["@Redfish.ActionInfo"]?.text {
+      let parameters: [JSONValue] = try service.get(info)["Parameters"]?.elements ?? []
+      values = parameters.first { $0["Name"]?.text == "ResetType" }?["AllowableValues"]
+    }
+    return (values?.elements ?? []).compactMap(\.text)
+  }
+
+  func bootOverride() throws(BMCFailure) -> BootOverride? {
+    guard let boot = try bootResources().first?.answer["Boot"] else {
+      throw BMCFailure(.other, "does not report the machine's boot device")
+    }
+    let mode: String? = boot[Self.enabled]?.text
+    guard mode != "Disabled" else { return nil }
+    return BootDevice.allCases.first { $0.target == boot[Self.target]?.text }.map {
+      BootOverride(device: $0, isLasting: mode != "Once")
+    }
+  }
+
+  func overrideBoot(_ device: BootDevice?) throws(BMCFailure) {
+    // iLO refuses any further field.
+    let boot: JSONValue = .object([
+      Self.target: device.map { JSONValue.string($0.target) },
+      Self.enabled: JSONValue.string(device == nil ? "Disabled" : "Once"),
+    ])
+    let resources: [(link: String, answer: RedfishAnswer)] = try bootResources()
+    for (link, answer) in resources {
+      do throws(BMCFailure) {
+        return try service.patch(.object(["Boot": boot]), of: link, entityTag: answer.entityTag)
+      } catch {
+        guard error.cause == .unsupported, link != resources.last?.link else { throw error }
+      }
+    }
+  }
+
+  /// The system and its pending settings. These come first if they have the boot device: some have only other settings,
+  /// and some are empty until they are written.
+  private func bootResources() throws(BMCFailure) -> [(link: String, answer: RedfishAnswer)] {
+    let system: RedfishAnswer = try service.get(link)
+    guard let pending = system["@Redfish.Settings"]?["SettingsObject"]?.link else { return [(link, system)] }
+    let settings: RedfishAnswer = try service.get(pending)
+    return settings["Boot"]?[Self.target] == nil
+      ? [(link, system), (pending, settings)] : [(pending, settings), (link, system)]
+  }
+}
+
+extension RedfishSystem {
+  /// The only system of the BMC that is the node's machine.
+  init(proving service: RedfishService) throws(BMCFailure) {
+    let login: BMCLogin = service.curl.login
+    let all: [String] = try service.members(of: service.systems())
+    let names: String = all.map { login.quoted(Self.name(of: $0)) }.abridged(to: 8)
+    let wanted: String? = login.power.system?.value
+    let candidates: [String] = all.filter { wanted == nil || Self.name(of: $0) == wanted }
+    guard !all.isEmpty else { throw BMCFailure(.other, "has no systems") }
+    if let wanted, candidates.isEmpty {
+      throw BMCFailure(.identity, "has no system \(wanted)", help: "set `power.system` to one of: \(names)")
+    }
+    var own: [String] = []
+    for link in candidates {
+      let identity: MachineIdentity = try RedfishSystem(service: service, link: link).identity()
+      if identity.verdict(on: login.node) == .same {
+        own.append(link)
+      } else if candidates.count == 1 {
+        throw identity.objection(for: login)
+      }
+    }
+    guard own.count == 1 else {
+      throw BMCFailure(
+        .identity, "has \(all.count) systems, and \(own.count) of them match the node",
+        help: "check `power.address`, and set `power.system` to one of: \(names)")
+    }
+    self.init(service: service, link: own[0])
+  }
+
+  private static func name(of link: String) -> String { String(link.split(separator: "/").last ?? "") }
+
+  private func identity() throws(BMCFailure) -> MachineIdentity {
+    let system: RedfishAnswer = try service.get(link)
+    // Dell has the service tag, which is the serial number of SMBIOS, in SKU.
+    let keys: [String] = system["Manufacturer"]?.text?.hasPrefix("Dell") == true ? ["SKU"] : []
+    var identity: MachineIdentity = MachineIdentity(
+      uuid: system["UUID"]?.text.flatMap { SystemUUID($0) },
+      serials: (keys + ["SerialNumber"]).compactMap { system[$0]?.text })
+    guard identity.verdict(on: service.curl.login.node) == .open,
+      let cards = system["EthernetInterfaces"]?.link
+    else { return identity }
+    for member in try service.members(of: cards) {
+      let card: RedfishAnswer = try service.get(member)
+      for key in ["PermanentMACAddress", "MACAddress"] {
+        guard let address = card[key]?.text.flatMap({ MACAddress($0) }), address.bits != 0 else { continue }
+        if !identity.cards.contains(address) { identity.cards.append(address) }
+      }
+    }
+    return identity
+  }
+}
+
+extension BootDevice {
+  fileprivate var target: String { self == .network ? "Pxe" : "Hdd" }
+}
