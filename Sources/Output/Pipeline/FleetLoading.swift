@@ -22,7 +22,11 @@ public enum FleetLoading {
   public static func node(_ name: Name, in context: FleetContext) -> Checked<ResolvedNode> {
     var checked = NodeResolution.resolve(name, in: context)
     if let node = checked.value, !checked.report.hasErrors {
-      checked.report.merge(NodeCheck.report(on: node.node))
+      let isAwaited: Bool = context.awaitsHardware && node.lacksHardware
+      for finding in NodeCheck.report(on: node.node).diagnostics
+      where !isAwaited || finding.code != FleetRules.unmatchedLink.code {
+        checked.report.add(finding)
+      }
     }
     if let outputs = context.builtOutputs, !context.abridgesFiles, var resolved = checked.value,
       !checked.report.hasErrors

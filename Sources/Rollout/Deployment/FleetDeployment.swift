@@ -48,7 +48,7 @@ public struct FleetDeployment: Sendable {
     let results = "\(out)/\(fleet.name.value)"
     let folder = secrets.folder(of: fleet.name.value)
     let names: [Name] = context.profiles.nodes.map(\.name)
-    let outline: FleetContext = context.withoutFileContents
+    let outline: FleetContext = context.withoutFileContents.awaitingHardware
     let loaded = await names.mapped(jobs: jobs) { name in
       let checked = FleetLoading.node(name, in: outline)
       let node = checked.value?.node

@@ -36,6 +36,8 @@ public struct FleetContext: Sendable {
   public var variation: (@Sendable (inout Node) -> Void)?
   /// Whether a list of nodes in a file is cut short. Such lists make a fleet's work quadratic.
   public private(set) var abridgesFiles: Bool = false
+  /// Whether a node may lack its MAC address and its system disk.
+  public private(set) var awaitsHardware: Bool = false
   let sources: SourceReader
   private let outputs: BuiltOutputs
   /// For each node that overrides no service, the first one with the same build steps.
@@ -50,7 +52,7 @@ public struct FleetContext: Sendable {
   /// The sources that are shipped, and the contexts of images.
   public var outgoingSources: [OutgoingFiles] { sources.outgoing }
   /// The directories of the project that may have secret stores: absolute, without links.
-  public var storeDirectories: [String] { ProjectPlaces.Resolved(of: profiles).stores }
+  public var storeDirectories: [String] { sources.places.stores }
   /// Of all files that come from sources; `nil` without any.
   public var sourceDigest: SHA256Digest? { sources.digest }
 
@@ -63,7 +65,7 @@ public struct FleetContext: Sendable {
     self.fleet = fleet
     self.profiles = profiles
     self.sources = sources
-    outputs = BuiltOutputs(profiles, toolVersion: fleet.toolVersion)
+    outputs = BuiltOutputs(sources, toolVersion: fleet.toolVersion)
     self.templates = templates
     unitNames = templates.mapValues(\.fixed.unit)
     secureOnLoopback = Set(templates.filter(\.value.isSecureOnLoopback).keys)
@@ -83,6 +85,13 @@ public struct FleetContext: Sendable {
   public var withoutFileContents: FleetContext {
     var context: FleetContext = self
     context.abridgesFiles = true
+    return context
+  }
+
+  /// For commands that also work on nodes whose machines have not been discovered yet.
+  public var awaitingHardware: FleetContext {
+    var context: FleetContext = self
+    context.awaitsHardware = true
     return context
   }
 

@@ -14,6 +14,8 @@ struct ComposedNode: Sendable {
   let services: [Sourced<Name>]
   /// Whether every file it is made of is whole.
   let isWhole: Bool
+  /// What its system disk lacks, and its machine can report. That stops only the commands that need this node's disk.
+  let openDisk: Report
 
   /// What stands before a node's own file, put together.
   struct Base: Sendable {
@@ -74,14 +76,32 @@ struct ComposedNode: Sendable {
     for (service, _) in settled where profiles.services[service.value] == nil {
       unknown(MeaningRules.unknownService, "service", service, profiles.services.keys, &report)
     }
+    var openDisk: Report = Report()
     if isWhole, !report.hasErrors {
-      report.merge(Completeness.report(on: tree, as: NodeSchema.composed))
+      let missing: Report = Completeness.report(on: tree, as: NodeSchema.composed)
+      openDisk = discoverable(of: missing, in: tree)
+      for finding in missing.diagnostics where !openDisk.diagnostics.contains(finding) { report.add(finding) }
+      if report.hasErrors { report.merge(openDisk) }
       report.merge(unused(in: file, name: name.value, services: services))
     }
     let composed = ComposedNode(
       name: name, tree: tree, overrides: overrides(in: layers), roles: roles,
-      services: services.sorted { $0.value < $1.value }, isWhole: isWhole)
+      services: services.sorted { $0.value < $1.value }, isWhole: isWhole, openDisk: openDisk)
     return Checked(composed, report)
+  }
+
+  /// The missing keys of the system disk, if the node boots from the network.
+  private static func discoverable(of missing: Report, in tree: YAMLNode) -> Report {
+    var found: Report = Report()
+    let isNixOS: Bool = tree["target"]?["distribution"] == nil
+    guard let disk = tree["disk"], NodeSettings.outputs(in: tree, isNixOS: isNixOS).contains(.netboot) else {
+      return found
+    }
+    for finding in missing.diagnostics where finding.span == disk.span { found.add(finding) }
+    if isNixOS, disk["device"] == nil, let serial = disk.text("serial") {
+      found.add(DiskIdentity.missingDevice(beside: serial))
+    }
+    return found
   }
 
   private static func overrides(in layers: [YAMLNode]) -> [Name: [YAMLNode]] {

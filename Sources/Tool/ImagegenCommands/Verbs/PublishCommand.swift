@@ -80,6 +80,11 @@ enum PublishCommand {
     var steps: [String] = [outcome.enabling].compactMap(\.self).map {
       "unless a boot server runs for this root, start one: `\(location.there($0))`"
     }
+    for (folder, names) in published.awaited.sorted(by: { $0.key < $1.key }) {
+      steps.append(
+        "boot the machines of \(names.abridged()), which are not published without a MAC address and a disk, "
+          + "and take their reports: `\(imagegen: .importDiscovered, shellWord(folder), "--from", root)`")
+    }
     let operands = { (names: [String]) in names.count > 5 ? "NODE..." : names.joined(separator: " ") }
     guard !published.armed.isEmpty else {
       guard !outcome.waiting.isEmpty else { return steps }

@@ -4,9 +4,12 @@ internal import YAMLSources
 
 /// The disks that a node's settings ask for.
 extension NodeSettings {
-  var disk: DiskRequest? {
+  /// - Parameter isOpen: Whether device and size may be unknown. The layout still says which secrets the node needs.
+  func disk(isOpen: Bool) -> DiskRequest? {
+    let unknown: Origin? = isOpen ? .standard("disk") : nil
     guard let node = tree["disk"], let layout = node.sourced("layout", DiskRequest.Layout.init(rawValue:)),
-      let device = DiskIdentity.device(of: node), let size = node.sourced("size", ByteCount.init)
+      let device = DiskIdentity.device(of: node) ?? unknown.map({ Sourced(TargetPath.root, $0) }),
+      let size = node.sourced("size", ByteCount.init) ?? unknown.map({ Sourced(ByteCount(bytes: 0), $0) })
     else { return nil }
     let isCustom = layout.value == .custom
     let group = Name("pool").map { Sourced($0, .standard("disk.group")) } ?? entry.name

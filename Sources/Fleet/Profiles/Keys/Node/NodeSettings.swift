@@ -97,7 +97,9 @@ struct NodeSettings {
       ?? "all-in-one"
   }
 
-  func outputs(isNixOS: Bool) -> Set<Output> {
+  func outputs(isNixOS: Bool) -> Set<Output> { Self.outputs(in: tree, isNixOS: isNixOS) }
+
+  static func outputs(in tree: YAMLNode, isNixOS: Bool) -> Set<Output> {
     guard tree["outputs"] == nil else {
       return Set(tree.list("outputs", Output.init(rawValue:)).map(\.value))
     }
