@@ -40,6 +40,8 @@ public struct Span: Hashable, Comparable, Sendable {
 public struct SourceRegistry: Sendable {
   /// Display paths: as the user gave them, relative where they did.
   public private(set) var paths: [String] = []
+  /// Texts whose lines no finding shows.
+  public var withheld: Set<SourceID> = []
 
   /// Makes an empty registry.
   public init() {}

@@ -85,10 +85,15 @@ public enum HostFile {
   /// what is no regular file, or has other bytes than `former` by now.
   ///
   /// All new files are on the disk before the first takes its place: a full disk changes none.
+  ///
+  /// - Parameter created: Files that are made with them; EEXIST if one is there by now.
   public static func rewrite(
-    _ changes: [(path: String, former: [UInt8], bytes: [UInt8])]
+    _ changes: [(path: String, former: [UInt8], bytes: [UInt8])],
+    creating created: [(path: String, bytes: [UInt8])] = []
   ) throws(HostError) {
     var written: [(folder: String, temporary: String, name: String)] = []
+    // Syncing the file system also waits for the writes of other programs, which only pays for many files.
+    let isLarge: Bool = changes.count + created.count > 64
     do throws(HostError) {
       for change in changes {
         let (parent, name) = try split(resolved(change.path))
@@ -96,18 +101,27 @@ public enum HostFile {
         guard let status = try folder.status(name), status.kind == .file,
           try folder.read(name, limit: max(change.former.count, 1)) == change.former
         else { throw HostError(operation: "rewrite", path: change.path, errno: linux_EINVAL) }
-        let temporary = try folder.prepare(name, with: change.bytes, mode: status.mode, keepsOwner: true)
+        let temporary = try folder.prepare(
+          name, with: change.bytes, mode: status.mode, keepsOwner: true, syncs: !isLarge)
         written.append((parent, temporary, name))
       }
+      for file in created {
+        let (parent, name) = try split(file.path)
+        let folder = try HostFolder(parent)
+        guard try folder.status(name) == nil else {
+          throw HostError(operation: "create", path: file.path, errno: linux_EEXIST)
+        }
+        let temporary: String = try folder.prepare(
+          name, with: file.bytes, mode: 0o644, keepsOwner: false, syncs: !isLarge)
+        written.append((parent, temporary, name))
+      }
+      for folder in Set(written.map(\.folder)) where isLarge { try HostFolder(folder).syncFileSystem() }
     } catch {
       for file in written { try? removeTree(file.folder + "/" + file.temporary) }
       throw error
     }
-    for file in written {
-      let folder = try HostFolder(file.folder)
-      try folder.rename(file.temporary, to: file.name)
-      try folder.sync()
-    }
+    for file in written { try HostFolder(file.folder).rename(file.temporary, to: file.name) }
+    for folder in Set(written.map(\.folder)) { try HostFolder(folder).sync() }
   }
 
   /// The path that a link leads to in the end; the path itself where it is no link, or leads nowhere.

@@ -155,7 +155,7 @@ public struct HostFolder: ~Copyable, Sendable {
 
   /// Writes a file that is to take the place of another, beside it; its name.
   func prepare(
-    _ name: String, with bytes: [UInt8], mode: UInt16, keepsOwner: Bool
+    _ name: String, with bytes: [UInt8], mode: UInt16, keepsOwner: Bool, syncs: Bool = true
   ) throws(HostError) -> String {
     let random = try HostRandom.bytes(8).map { String($0, radix: 16) }.joined()
     let temporary = ".\(name.utf8.count > 200 ? "new" : name).\(random)"
@@ -169,7 +169,7 @@ public struct HostFolder: ~Copyable, Sendable {
         _ = try HostError.check(
           "change the mode of", file.path, linux_change_mode(number, UInt32(mode)))
       }
-      try file.sync()
+      if syncs { try file.sync() }
       if mode & 0o111 != 0 { close(program: file, named: temporary) }
       return temporary
     } catch {

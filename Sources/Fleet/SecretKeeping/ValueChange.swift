@@ -26,7 +26,7 @@ public enum SuppliedValue {
   }
 
   /// As the store keeps it: a password or hex32 ends with a line feed, as a generated one does.
-  fileprivate func bytes(for secret: DeclaredSecret) throws(SecretError) -> [UInt8] {
+  func bytes(for secret: DeclaredSecret) throws(SecretError) -> [UInt8] {
     var bytes = parts.flatMap(\.bytes)
     if case .line = self, secret.kind != .key32 {
       if bytes.last == 10 { bytes.removeLast(bytes.suffix(2) == [13, 10] ? 2 : 1) }

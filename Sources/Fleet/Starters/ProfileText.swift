@@ -1,17 +1,11 @@
 internal import FleetModel
+internal import Profiles
 
 /// Users' words as parts of a profile.
 enum ProfileText {
-  /// What YAML 1.1 or 1.2 would not read as a string.
-  private static let keywords: Set = ["null", "true", "false", "yes", "no", "on", "off"]
-
   /// Text that YAML reads as itself.
   static func scalar(_ text: String) -> String {
-    let isPlain =
-      (text.first?.isLetter == true || text.hasPrefix("..")) && !keywords.contains(text.lowercased())
-      && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "_-./".contains($0)) }
-    return isPlain || IPAddress(text) != nil && !text.contains(":")
-      ? text : "'" + text.replacing("'", with: "''") + "'"
+    YAMLScalar.isPlain(text) ? text : "'" + text.replacing("'", with: "''") + "'"
   }
 
   /// A name that resembles a text.

@@ -71,6 +71,8 @@ struct SourceReader {
     return text
   }
 
+  func isWithheld(_ source: SourceID) -> Bool { map.registry.withheld.contains(source) }
+
   mutating func place(of span: Span) -> Place? {
     guard let file = map.registry.path(of: span.source) else { return nil }
     guard let text = text(of: span.source) else { return Place(file: file, range: nil) }

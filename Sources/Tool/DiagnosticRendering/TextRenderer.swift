@@ -73,7 +73,8 @@ struct TextRenderer {
   }
 
   private func excerpt(of finding: Diagnostic, _ sources: inout SourceReader) -> [String] {
-    guard let span = finding.span, let text = sources.text(of: span.source) else { return [] }
+    guard let span = finding.span, !sources.isWithheld(span.source), let text = sources.text(of: span.source)
+    else { return [] }
     let excerpt = Excerpt(span, in: text)
     let number = String(excerpt.number)
     let gutter = String(repeating: " ", count: number.utf8.count)

@@ -11,6 +11,7 @@ import Testing
     ("PR", "profiles"), ("FL", "fleets"), ("DK", "disks"), ("NB", "network boot and installation"),
     ("NX", "NixOS"),
     ("BU", "bundles"), ("CE", "secrets and certificates"), ("BR", "the start of a fleet"), ("RO", "rollouts"),
+    ("IM", "imports"),
     ("SY", "the linter's settings and baselines"),
   ]
 

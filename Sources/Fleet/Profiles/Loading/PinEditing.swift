@@ -4,11 +4,6 @@ internal import YAMLSources
 
 /// Changes the pins of flake inputs in the text of a fleet.yaml. Everything else in it stays as it is.
 public struct PinEditing {
-  private struct Edit {
-    let range: Range<Int>
-    let text: String
-  }
-
   private let bytes: [UInt8]
   private let tree: YAMLNode
 
@@ -26,7 +21,7 @@ public struct PinEditing {
   /// The text with these pins, in place of those that it has; `nil` where an input is written in a form that has no room
   /// for them.
   public func setting(_ pins: [FlakeInput]) -> [UInt8]? {
-    var edits: [Edit] = []
+    var edits: [TextEdit] = []
     var missing: [FlakeInput] = []
     for input in pins {
       guard let pin = input.pin?.value else { continue }
@@ -37,23 +32,21 @@ public struct PinEditing {
       var added: [(String, String)] = []
       for (key, value) in Self.entries(of: pin) {
         if let former = node[key] {
-          // Nothing stands after the colon of a key without a value.
-          let range = Self.range(of: former.span)
-          edits.append(Edit(range: range, text: range.isEmpty ? " " + value : value))
+          edits.append(TextEdit(replacing: former, with: value))
         } else {
           added.append((key, value))
         }
       }
       guard added.isEmpty || !node.entries.isEmpty else { return nil }
-      if !added.isEmpty { edits.append(insertion(of: added, in: node)) }
+      if !added.isEmpty { edits.append(TextEdit(adding: added, to: node, in: bytes)) }
     }
     if !missing.isEmpty {
       let entries = missing.map { ($0.name.value.description, Self.flow($0)) }
       if let inputs = tree["inputs"], !inputs.entries.isEmpty {
-        edits.append(insertion(of: entries, in: inputs))
+        edits.append(TextEdit(adding: entries, to: inputs, in: bytes))
       } else if tree["inputs"] == nil {
         let value = "{" + entries.map { "\($0.0): \($0.1)" }.joined(separator: ", ") + "}"
-        edits.append(insertion(of: [("inputs", value)], in: tree))
+        edits.append(TextEdit(adding: [("inputs", value)], to: tree, in: bytes))
       } else {
         return nil
       }
@@ -75,25 +68,7 @@ public struct PinEditing {
     return "{" + entries.map { "\($0.0): \($0.1)" }.joined(separator: ", ") + "}"
   }
 
-  /// New entries after the last one of a mapping that has some: on lines of their own, or in its braces.
-  private func insertion(of entries: [(String, String)], in node: YAMLNode) -> Edit {
-    let place = Self.range(of: node.span)
-    if bytes[place.lowerBound] == UInt8(ascii: "{") {
-      let last = node.entries.last.map { Self.range(of: $0.value.span).upperBound } ?? place.upperBound
-      return Edit(range: last..<last, text: entries.map { ", \($0.0): \($0.1)" }.joined())
-    }
-    let first = Self.range(of: node.entries[0].keySpan).lowerBound
-    let line = bytes[..<first].lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
-    let indent = String(repeating: " ", count: first - line)
-    var end = place.upperBound
-    while end < bytes.count, !"\r\n".utf8.contains(bytes[end]) { end += 1 }
-    let newline = bytes.contains(UInt8(ascii: "\r")) ? "\r\n" : "\n"
-    return Edit(range: end..<end, text: entries.map { "\(newline)\(indent)\($0.0): \($0.1)" }.joined())
-  }
-
-  private static func range(of span: Span) -> Range<Int> { Int(span.start)..<Int(span.end) }
-
-  private func applied(_ edits: [Edit]) -> [UInt8] {
+  private func applied(_ edits: [TextEdit]) -> [UInt8] {
     var text = bytes
     // From the end on, so that places stay right; of two at one place the later one comes after the other.
     let order = edits.enumerated().sorted {

@@ -31,11 +31,12 @@ struct ProfileDocument {
     return document
   }
 
-  private static func read(_ path: String, kind: DocumentKind, name: Name?, source: SourceID)
-    -> ProfileDocument
-  {
+  private static func read(
+    _ path: String, unsaved: [UInt8]? = nil, kind: DocumentKind, name: Name?, source: SourceID
+  ) -> ProfileDocument {
     do throws(HostError) {
-      let bytes = try HostFile.read(path, limit: ProfileLimits.fileBytes)
+      let bytes: [UInt8] =
+        if let unsaved { unsaved } else { try HostFile.read(path, limit: ProfileLimits.fileBytes) }
       var document = parse(bytes, kind: kind, source: source)
       document.digest = SHA256.digest(of: bytes)
       if let tree = document.tree, let name { document.take(nameReport(tree, kind: kind, file: name)) }
@@ -126,6 +127,8 @@ struct ProfileDocument {
 extension ProfileDocument {
   /// Reads a node's file.
   static func read(_ file: ProfileSet.NodeFile) -> ProfileDocument {
-    read(file.path, kind: .node, name: file.name, source: file.source, reading: file.reading)
+    file.unsaved == nil
+      ? read(file.path, kind: .node, name: file.name, source: file.source, reading: file.reading)
+      : read(file.path, unsaved: file.unsaved, kind: .node, name: file.name, source: file.source)
   }
 }

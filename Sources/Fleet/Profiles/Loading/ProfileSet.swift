@@ -15,6 +15,8 @@ public struct ProfileSet: Sendable {
     /// Its place in the registry.
     public let source: SourceID
     var reading: ProfileReading = .strict
+    /// A text that takes the place of the file.
+    var unsaved: [UInt8]?
 
     /// As it is opened.
     var path: String { "\(folder.path)/\(DocumentKind.node.folder ?? "")/\(name).yaml" }

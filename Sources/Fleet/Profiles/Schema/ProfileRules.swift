@@ -30,7 +30,7 @@ public enum ProfileRules {
     finds: "A value that has the wrong format or is out of range.",
     why: "It would fail on the node, or mean something else there.",
     example: "disk: {size: 100}", instead: "disk: {size: 100GiB}")
-  static let missingKey = Rule(
+  public static let missingKey = Rule(
     "PR023", "missing-key",
     finds: "A required key that is missing after fleet, roles and node have been merged.",
     why: "It has no sensible default.",
