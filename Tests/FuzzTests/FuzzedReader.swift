@@ -10,7 +10,7 @@ import Encodings
 /// Everything that reads bytes from elsewhere, what must hold for any bytes, and texts to start from.
 enum FuzzedReader: String, CaseIterable {
   // What the tool reads.
-  case profiles, units
+  case messages, profiles, table, units
   // What the installer reads on a node.
   case accounts, archive, certificate, cluster, dns, elf, json, keys, log, manifest, node, plan, recipe,
     response, tree, unitText, zstd
@@ -18,6 +18,8 @@ enum FuzzedReader: String, CaseIterable {
   func check(_ bytes: [UInt8]) {
     switch self {
     case .profiles: FuzzedProfiles.check(bytes)
+    case .messages: FuzzedMessages.check(bytes)
+    case .table: FuzzedTable.check(bytes)
     case .units: FuzzedUnits.check(bytes)
     case .accounts: _ = Accounts(passwd: bytes, group: bytes).owner("demo")
     case .archive: Self.archive(bytes)

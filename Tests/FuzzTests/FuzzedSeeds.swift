@@ -20,6 +20,8 @@ extension FuzzedReader {
     let bundle = FuzzedBundle.signed
     switch self {
     case .profiles: return []
+    case .messages: return FuzzedMessages.seeds
+    case .table: return FuzzedTable.seeds
     case .units:
       // A rule's example has a line `# NAME.service` before each file.
       return UnitLintRules.all.flatMap { [$0.example, $0.instead] }.filter { $0.contains("[") }.map { text in
