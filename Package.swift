@@ -146,7 +146,8 @@ let package = Package(
     module(
       "Fleet/NodeImport",
       [
-        "Diagnostics", "Encodings", "FleetModel", "FleetRules", "Host", "NetbootEmission", "NetbootPublishing",
+        "Diagnostics", "Encodings", "FleetModel", "FleetRules", "Host", "NetbootEmission",
+        "NetbootPublishing",
         "Pipeline", "Profiles", "SecretKeeping", "SecretStore",
       ]),
     .target(
@@ -239,7 +240,8 @@ let package = Package(
       "Netboot/RackInstallation",
       [
         "Building", "DebianInstallation", "Deployment", "Diagnostics", "DiskGuard", "Encodings", "FleetModel",
-        "Host", "MachineInstallation", "NetbootEmission", "NetbootPublishing", "Pipeline", "Power", "Profiles",
+        "Host", "MachineInstallation", "NetbootEmission", "NetbootPublishing", "Pipeline", "Power",
+        "Profiles",
       ]),
 
     // Output: what `build` writes

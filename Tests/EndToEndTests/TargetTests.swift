@@ -123,7 +123,8 @@ import Testing
     dry-run install kexec mirror variation wipe upgrade restart overwrite-kept allow-key rebuild restore start-empty \
     signatures
     """,
-    "install": "NODE again allow-key at-once expires from interrupt kexec mirror pin-reported wipe without "
+    "install": "NODE again allow-key at-once expires from installer interrupt ipxe kernel kexec mirror "
+      + "modules pin-reported wipe without "
       + consent,
     "remove": "NODE discard-secret " + consent,
     "eject": "NODE interrupt " + consent,

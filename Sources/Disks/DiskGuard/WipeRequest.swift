@@ -5,7 +5,7 @@ public import FleetModel
 public struct WipeRequest: Sendable {
   private let words: [String]
   /// Seconds; `nil` for never.
-  private let lifetime: Int?
+  public let lifetime: Int?
   private let hasLifetime: Bool
 
   /// An order that names no disk, and has no `--expires`.

@@ -32,7 +32,7 @@ public struct ListedMachine: Sendable {
   private var mac: String { (seen?.mac ?? machine?.cards.first?.mac).map { "\($0)" } ?? "-" }
   private var state: String { machine?.state.rawValue ?? "unknown" }
   private var fits: Bool? { machine == nil ? nil : seen?.fits }
-  private var lastSeen: String? { seen.map { Timestamp(secondsSince1970: $0.time).text } }
+  private var lastSeen: String? { seen.map { Timestamp(secondsSince1970: $0.lastHeard).text } }
   private var armedSince: String? { machine?.order?.time.map { Timestamp(secondsSince1970: $0).text } }
   /// Of its order, in seconds.
   private var age: Int? { machine?.order?.time.map { max(now - $0, 0) } }

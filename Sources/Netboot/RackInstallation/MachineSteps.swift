@@ -42,12 +42,18 @@ struct MachineSteps: Sendable {
       && machine.found.machine == view.machine && view.seen?.fits == true
     let since: Int = view.horizon
     if !waits { try await start(saying: machine.isOff ? "on" : "reset") }
+    var isTold: Bool = false
     while !waits, view.seen?.time ?? 0 < since || view.seen?.stage != nil {
       guard view.now - since <= bootPatience else {
         throw Objection(
           "has not reported from the boot image in \(bootPatience) s",
           "look at its console, check its cable and `mac`, and that `imagegen boot reports` runs on the boot server; then "
             + Self.again)
+      }
+      if view.now - since > 300, !isTold {
+        isTold = true
+        request.tell(
+          "note: \(name) has not reported yet; check that `imagegen boot reports` runs on the boot server")
       }
       view = try await look()
     }

@@ -39,6 +39,6 @@ struct MachineView: Sendable {
   func waitsInImage(showing key: String?) -> Bool {
     guard let seen, seen.leftAt == nil, key == nil || key == seen.hostKey else { return false }
     // Each boot has a key of its own, and only an installation keeps it.
-    return key != nil && seen.stage == nil || now - seen.lastHeard <= 50 && seen.installStage != .installed
+    return key != nil && seen.stage == nil || now - seen.lastHeard <= 90 && seen.installStage != .installed
   }
 }

@@ -79,12 +79,10 @@ struct Rack: Sendable {
   )
     async throws(CommandFailure) -> Publication
   {
-    var publishing: PublishRequest = PublishRequest()
+    var publishing: PublishRequest = request.publishing
     (publishing.nodes, publishing.loaded) = (
       machines.map(\.node.identity), PublishedNodes(machines.map(\.node), of: context)
     )
-    (publishing.profiles, publishing.root) = (request.profiles, request.root.text)
-    (publishing.secrets, publishing.jobs) = (request.settings.secrets, request.settings.jobs)
     (publishing.wipe, publishing.rootOptions) = (request.wipe, request.rootOptions)
     (publishing.tell, publishing.interrupted) = (request.tell, request.interrupted.map(\.description))
     publishing.warn = { request.tell("warning: " + $0) }

@@ -23,6 +23,7 @@ extension Rack {
     guard !report.hasErrors else { return report }
     report.merge(try await checkNixOS(machines.filter { $0.isWiped || $0.work == .follow }))
     guard !report.hasErrors, !wiped.isEmpty else { return report }
+    request.tell("preparing the boot images and the systems")
     let rehearsal: Publication = try await publish(wiped) {
       ($0.isArming, $0.isTrial, $0.interrupted) = (
         true, request.isTrial, fleet.groups.keys.map(\.description)
@@ -30,6 +31,7 @@ extension Rack {
       $0.confirm = { _ in false }
     }
     report.merge(rehearsal.report)
+    for note in rehearsal.notes { request.tell("note: " + note) }
     let manual: [String] = rehearsal.armed.filter { !$0.installsItself && !$0.isNixOS }.map(\.name)
     for name in wiped.filter({ manual.contains($0.node.identity) }).map(\.name) {
       let objection: Objection = Objection(

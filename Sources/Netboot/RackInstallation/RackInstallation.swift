@@ -103,7 +103,7 @@ public struct RackInstallation {
       var failure: Objection? = row.failure ?? condition.flatMap { objection(to: $0, of: machine, rack) }
       if row.isClaimed {
         failure = Objection(
-          (failure?.text ?? "goes on without this command")
+          (failure?.text ?? "is not finished")
             + "; its former system is gone, and a claimed order stays",
           failure?.help ?? MachineSteps.again)
       }

@@ -8,7 +8,8 @@ public import Power
 /// The choices of `imagegen install --from`.
 public struct RackRequest: Sendable {
   let root: RootLocation
-  let profiles: String
+  /// The places, and what the boot image is made of.
+  let publishing: PublishRequest
   let settings: BuildSettings
   let pinning: BMCPinning
   /// Whether machines that count as installed are wiped too.
@@ -25,8 +26,8 @@ public struct RackRequest: Sendable {
   public var rootOptions: RootOptions = RootOptions()
   public var tell: @Sendable (String) -> Void = { _ in }
 
-  public init(root: RootLocation, profiles: String, settings: BuildSettings, pinning: BMCPinning) {
-    (self.root, self.profiles, self.settings, self.pinning) = (root, profiles, settings, pinning)
+  public init(root: RootLocation, publishing: PublishRequest, settings: BuildSettings, pinning: BMCPinning) {
+    (self.root, self.publishing, self.settings, self.pinning) = (root, publishing, settings, pinning)
   }
 
   /// The seconds for which an order lasts, and for which a machine may be silent.

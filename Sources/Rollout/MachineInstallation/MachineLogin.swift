@@ -52,7 +52,8 @@ struct MachineLogin: Sendable {
     do throws(ConnectionFailure) { key = try await shell.hostKey(of: node.installer, preferring: pin) } catch
     {
       let start: String =
-        "let the machine boot from the network"
+        (node.power == nil ? "" : "add --from with the boot server's root, or ")
+        + "let the machine boot from the network"
         + (node.installMethod.takesOverRunningSystems
           ? "; if it runs a Linux, check that `\(node.installer.login)` works" : "")
       throw Failure(

@@ -93,16 +93,16 @@ package struct MachineShell: Sendable {
       let result: HostProgram.Result = try await shell.run(
         ". /etc/os-release && [ \"$ID\" != imagegen ]", on: host, route: .fresh, seconds: 60)
       // The boot image does not restart under a connection that stays open.
-      await shell.disconnect(host)
+      await shell.hangUp(host)
       return result.status == 0 ? nil : "has not left the boot image"
     } catch {
-      await shell.disconnect(host)
+      await shell.hangUp(host)
       return error.message
     }
   }
 
   /// Waits until a release can trust the node's clock. The rollout says what is still wrong afterwards.
   package func awaitBoot(of node: Node) async {
-    _ = try? await shell.run(Resource.awaitBoot, on: RemoteHost(node), route: .fresh, seconds: 600)
+    _ = try? await shell.run(Resource.awaitBoot, on: RemoteHost(node), route: .fresh, seconds: 1800)
   }
 }

@@ -52,7 +52,7 @@ public indirect enum ConnectionFailure: Error, Hashable, Sendable {
   /// The operator has interrupted the command.
   case interrupted
 
-  var silence: Silence? { if case .silent(_, let cause) = self { cause } else { nil } }
+  package var silence: Silence? { if case .silent(_, let cause) = self { cause } else { nil } }
 
   /// Whether nothing is known of the node, because it could not be asked.
   public var isSilence: Bool { silence != nil }

@@ -9,7 +9,11 @@ internal import Profiles
 extension FleetImport {
   public mutating func read(machinesOf view: RootView, _ choices: DiscoveryChoices) throws(CommandFailure) {
     let found: Discoveries = Discoveries(in: view, for: context.fleet.name.value)
-    if found.sightings.isEmpty { notes.append("the root has no report of a machine that is not installed") }
+    if found.sightings.isEmpty {
+      notes.append(
+        "the root has no report of a machine that is not installed; check that `imagegen boot reports` reads its server's log"
+      )
+    }
     var (choices, nodes): (DiscoveryChoices, [NodeValues]) = (choices, [])
     let (taken, addressed): (Set<IPAddress>, Set<Name>) = (
       takenAddresses,

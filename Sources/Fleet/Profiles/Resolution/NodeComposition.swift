@@ -17,6 +17,17 @@ struct ComposedNode: Sendable {
   /// What its system disk lacks, and its machine can report. That stops only the commands that need this node's disk.
   let openDisk: Report
 
+  /// The same, with the way to let the machine report it.
+  var openDiskFindings: Report {
+    openDisk.diagnostics.reduce(into: Report()) { report, found in
+      var finding: Diagnostic = found
+      finding.help = found.help.map {
+        $0 + "; or let the machine report it, for `\(imagegen: .importDiscovered)`"
+      }
+      report.add(finding)
+    }
+  }
+
   /// What stands before a node's own file, put together.
   struct Base: Sendable {
     fileprivate var tree: YAMLNode?

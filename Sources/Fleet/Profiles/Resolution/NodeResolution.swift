@@ -54,7 +54,7 @@ public struct NodeResolution {
     guard let digest = document.digest, let composition, let composed = composition.value
     else { return Checked(nil, document.report) }
     guard isSalvaged || context.awaitsHardware || !composed.openDisk.hasErrors else {
-      return Checked(nil, composed.openDisk)
+      return Checked(nil, composed.openDiskFindings)
     }
     var resolution = NodeResolution(
       context: context, composed: composed, entry: entry, folder: file.folder)

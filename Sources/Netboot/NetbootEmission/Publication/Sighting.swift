@@ -25,7 +25,7 @@ public struct Sighting: Hashable, Sendable {
   public var installStage: InstallStage? {
     stage.flatMap { InstallStage(rawValue: String($0.prefix { $0 != ":" })) }
   }
-  /// When the boot image last gave a sign of life, which it does twice a minute while it waits.
+  /// When the boot image last gave a sign of life, which it does every 20 seconds while it waits.
   public var lastHeard: Int { max(time, facts["waiting"].flatMap { Int($0) } ?? 0) }
   public var product: String? { text("product") }
   /// When it restarted for an order, if it has not reported since.

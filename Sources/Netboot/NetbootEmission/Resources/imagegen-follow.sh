@@ -50,7 +50,7 @@ while :; do
   rounds=$((rounds + 1))
   # Only this tells a machine that still waits here from one that has started a system since. The server keeps all
   # reports, so it ends after four days.
-  if [ $((rounds % 3)) = 0 ] && [ $rounds -le 34560 ] && [ -d "$run/untold" ]; then
+  if [ $((rounds % 2)) = 0 ] && [ $rounds -le 34560 ] && [ -d "$run/untold" ]; then
     printf %s "mac=$(cat "$run/mac")" > "$run/untold/waiting"
   fi
   imagegen-tell

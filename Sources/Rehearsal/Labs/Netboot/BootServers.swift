@@ -15,7 +15,7 @@ public struct BootServers: Sendable {
 
   var root: ServedRoot
   private let card: String
-  private let logs: String
+  let logs: String
   private let advertises: Bool
   private var isNaming = false
   private var isWebbing = false

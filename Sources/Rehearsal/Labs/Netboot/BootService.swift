@@ -62,6 +62,7 @@ public struct BootService: ~Copyable {
   public var generation: Int { root.generation }
   /// The root's directory, as a whole path.
   public var path: String { root.path }
+  public var requestLog: String { servers.logs + "/http.log" }
   /// The boot server's address that machines were published with.
   public var publishedServer: String? { root.plan.server }
 

@@ -102,14 +102,7 @@ struct DeploymentRun: Sendable {
 
   /// For work that changes nothing that runs: Ctrl-C cuts the connections, which a node survives at any moment.
   private func interruptibly(before first: DeploymentNode?, _ work: () async -> Report) async -> Report {
-    let watcher: Task<Void, Never> = Task {
-      while (try? await Task.sleep(for: .milliseconds(100))) != nil {
-        if HostInterruption.isWanted { HostInterruption.endChildren() }
-      }
-    }
-    let report: Report = await work()
-    watcher.cancel()
-    await watcher.value
+    let report: Report = await HostInterruption.endingChildren { await work() }
     guard HostInterruption.isWanted, let first else { return report }
     for node in plan.nodes { await context.shell.disconnect(node.host) }
     return interruption(before: first)

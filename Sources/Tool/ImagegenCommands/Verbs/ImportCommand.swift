@@ -117,7 +117,9 @@ enum ImportCommand {
       ("created", created), ("changed", changes.count - created), ("unchanged", work.unchanged),
     ]
     session.note(
-      work.ignored.map { "ignored columns of \($0.file): \($0.columns.abridged(to: 60))" } + work.notes)
+      work.ignored.map {
+        "ignored columns of \($0.file): \($0.columns.abridged(to: 60)); --column HEADER=KEY reads one"
+      } + work.notes)
     try session.show(
       findings.report, sources: findings.registry, known: findings.texts,
       summary: counts + [("passwords", work.newPasswords)],

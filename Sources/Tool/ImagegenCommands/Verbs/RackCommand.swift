@@ -15,22 +15,23 @@ internal import RackInstallation
 
 /// `imagegen install --from`: the whole installation from a boot server.
 enum RackCommand {
-  static let options: [OptionSpec] = [
-    OptionSpec(
-      "from", .one("ROOT"), help: "boot and install the machines from this root: DIR or [USER@]HOST:DIR"),
-    OptionSpec("again", help: "with --from: also wipe machines that are installed, or on and unknown"),
-    OptionSpec(
-      "pin-reported", help: "with --from: trust the SSH host keys that machines report on the boot network"),
-    OptionSpec(
-      "at-once", .one("N|P%"), help: "with --from: most machines that are installed together; default: 8"),
-    OptionSpec(
-      "expires", .one("TIME"),
-      help: "with --from: how long an order lasts, and a machine may be silent; default: 1h"),
-    OptionSpec("without", .many("NODE"), help: "with --from: leave out this node"),
-    OptionSpec(
-      "interrupt", .many("GROUP"),
-      help: "with --from: allow this quorum group to lose its majority and its data"),
-  ]
+  static let options: [OptionSpec] =
+    [
+      OptionSpec(
+        "from", .one("ROOT"), help: "boot and install the machines from this root: DIR or [USER@]HOST:DIR"),
+      OptionSpec("again", help: "with --from: also wipe machines that are installed, or on and unknown"),
+      OptionSpec(
+        "pin-reported", help: "with --from: trust the SSH host keys that machines report on the boot network"),
+      OptionSpec(
+        "at-once", .one("N|P%"), help: "with --from: most machines that are installed together; default: 8"),
+      OptionSpec(
+        "expires", .one("TIME"),
+        help: "with --from: how long an order lasts, and a machine may be silent; default: 1h"),
+      OptionSpec("without", .many("NODE"), help: "with --from: leave out this node"),
+      OptionSpec(
+        "interrupt", .many("GROUP"),
+        help: "with --from: allow this quorum group to lose its majority and its data"),
+    ] + ToolTable.image.filter { ["kernel", "modules", "installer", "ipxe"].contains($0.long) }
 
   /// Without `--from`, the machines run an installer or a Linux already.
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
@@ -131,10 +132,11 @@ enum RackCommand {
     let words: [String] =
       arguments.operands
       + arguments.words(
-        of: "from", "without", "interrupt", "wipe", "at-once", "expires", "kexec", "mirror", "allow-key")
+        of: "from", "without", "interrupt", "wipe", "at-once", "expires", "kexec", "mirror", "allow-key",
+        "kernel", "modules", "installer", "ipxe")
       + ["again", "pin-reported", "yes", "dry-run"].filter(arguments.flag).map { "--" + $0 }
     var request: RackRequest = RackRequest(
-      root: location, profiles: session.profiles, settings: BuildSettings(session),
+      root: location, publishing: PublishRequest(session, root: root), settings: BuildSettings(session),
       pinning: session.bmcPinning(again: OfferedCommand(.install, words.map(shellWord)).description))
     (request.isAgain, request.kexec) = (arguments.flag("again"), try InstallCommand.kexec(arguments))
     let isAnswered: Bool = arguments.flag("yes") && arguments.flag("pin-reported")

@@ -38,6 +38,9 @@ enum ServeCommand {
     var isOver = false
     do throws(CommandFailure) {
       try announce(session, service)
+      let words: [String] = [service.requestLog, "--follow", "--to", path].map(shellWord)
+      session.tell(
+        "to record what machines report, also run `\(OfferedCommand(typed: "boot reports", words))`")
       while !isOver { isOver = try serve(session, &service) }
     } catch {
       try? service.stop()
