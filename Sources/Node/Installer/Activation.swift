@@ -64,16 +64,6 @@ struct Activation {
 
   // MARK: Backwards
 
-  /// Stops what only the new release runs, while that still has the programs and files to stop with.
-  func stopAdded(by new: InstalledRelease, to old: InstalledRelease?) {
-    let staying: [String] = hostUnits + (old.map { $0.units.names + $0.packageUnits } ?? [])
-    let added: [ReleaseUnit] = new.units.filter { $0.keepsRunning && !staying.contains($0.name) }
-    guard !added.isEmpty else { return }
-    manager.look(at: added.names)
-    let running: [ReleaseUnit] = added.filter { manager.state($0.name) != "inactive" }
-    if !running.isEmpty { manager.stopRemoved(running.names, seconds: running.stopSeconds) }
-  }
-
   /// Has the release from before run again. It is back once its services run: they were ready before, and to be ready again
   /// they may need nodes that are down.
   /// `changed`: what differs between the two, found while both were on the disk.
@@ -97,10 +87,10 @@ struct Activation {
 
   /// Has the units of the active release started that do not run, and waits for none: whatever else is wrong, services that
   /// an interrupted run has stopped are not to wait for it.
-  func startIdle() {
+  func startIdle(among chosen: [String]? = nil) {
     do throws(NodeFailure) {
       let release = try InstalledRelease.at(tree, Places.current)
-      let names = idle(release).map { $0.name }
+      let names = idle(release).map { $0.name }.filter { chosen?.contains($0) != false }
       guard !names.isEmpty, manager.attempt(["daemon-reload"]) == 0 else { return }
       manager.attempt(["start", "--no-block"] + names)
     } catch {
@@ -116,6 +106,17 @@ struct Activation {
 
   // MARK: Both ways
 
+  /// Before a switch, stops what only the active release runs, while that still has the programs and files to stop with.
+  /// Not if callers have to turn away first, for which they need the files of the next release.
+  func stopUnits(of active: InstalledRelease, notOf next: InstalledRelease?) {
+    let staying: [String] = hostUnits + (next?.stayingUnits ?? [])
+    let ending: [ReleaseUnit] = active.units.filter { $0.keepsRunning && !staying.contains($0.name) }
+    guard !ending.isEmpty, moving.reloading.isEmpty else { return }
+    manager.look(at: ending.names)
+    let running: [ReleaseUnit] = ending.filter { manager.state($0.name) != "inactive" }
+    if !running.isEmpty { manager.stopRemoved(running.names, seconds: running.stopSeconds) }
+  }
+
   private func replace(
     _ old: InstalledRelease?, by new: InstalledRelease, changed: ReleaseChange?, idle: [String],
     isWayBack: Bool
@@ -128,7 +129,7 @@ struct Activation {
       unsettled.add(restarts)
     }
     let interrupted = unsettled.names
-    let staying = Set(new.manifest.units.flatMap { $0.startedNames } + new.packageUnits)
+    let staying = Set(new.stayingUnits)
     let former = (old?.manifest.units ?? []).flatMap { $0.startedNames } + (old?.otherUnits ?? [])
     let removed = tree.words(in: Places.removedUnits).flatMap { $0 }
     let gone = Set(former + interrupted + new.manifest.host.masks + removed).subtracting(staying)
@@ -384,8 +385,12 @@ struct Activation {
     throw Failure(code: .rolledBack, message: "the kernel refuses a setting: \(cause)")
   }
 
-  /// Units that the host ran before any release had them.
-  var hostUnits: [String] { tree.words(in: Places.hostUnits).flatMap { $0 } }
+  /// Units that the host ran before any release had them. Without the record, sshd counts as one, so that a way back does
+  /// not lock the operator out.
+  var hostUnits: [String] {
+    lenient { () throws(NodeFailure) in try tree.lines(in: Places.hostUnits) ?? [] }
+      ?? [BundleManifest.HostChanges.sshUnit]
+  }
 
   /// Has systemd read its units again. Those whose files are gone stop first: afterwards it would not know their `ExecStop=`,
   /// and a firewall would stay closed. That one stops last, when nothing listens behind it.
@@ -459,6 +464,12 @@ struct Activation {
 
   /// The same for a restart under the active release.
   func announce(restarts: [String]) { unsettled.add(restarts) }
+
+  /// After a switch that has failed: what was stopped for it runs again.
+  func callOff() {
+    if !isSettled { startIdle(among: unsettled.names) }
+    settle()
+  }
 
   /// The units are as the active release has them.
   func settle() { unsettled.clear() }

@@ -218,7 +218,7 @@ extension Session {
     let changed = activation.changed(back: new, to: old)
     if !options.noStart {
       activation.announce(from: new, to: old, edited: returningEdits(of: old))
-      activation.stopAdded(by: new, to: old)
+      activation.stopUnits(of: new, notOf: old)
     }
     try asRefusal { () throws(NodeFailure) in
       do throws(NodeFailure) { try Switching(tree).goBack(to: old?.id) } catch {

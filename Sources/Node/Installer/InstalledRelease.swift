@@ -45,7 +45,7 @@ final class InstalledRelease {
     secrets = try Self.lines(tree, folder + "/secrets")
     waived = try Self.lines(tree, folder + "/waived")
     earlier = try Self.earlier(tree, than: id)
-    treeLinks = manifest.trees.isEmpty ? [] : try Self.lines(tree, folder + "/trees")
+    treeLinks = manifest.trees.isEmpty ? [] : try Self.lines(tree, Places.treeLinks(of: id))
     var texts: [String: [UInt8]] = [:]
     for file in manifest.files where UnitText.isUnit(file.path) {
       texts[file.path] = try tree.read(Places.stored(file.path, in: id), limit: UnitText.limit) ?? []
@@ -158,6 +158,9 @@ final class InstalledRelease {
 
   /// Units that its packages had enabled, and no service names. They start and stop with it, and nothing watches them.
   var packageUnits: [String] { Set(wants.keys.map { Places.name($0) }).subtracting(units.names).sorted() }
+
+  /// The units that do not end when it becomes active.
+  var stayingUnits: [String] { manifest.units.flatMap { $0.startedNames } + packageUnits }
 
   /// Whether a target wants this unit of a package. One that only another service wants starts with that service.
   func startsAtBoot(_ unit: String) -> Bool { wants.keys.contains { $0.hasSuffix(".target.wants/" + unit) } }

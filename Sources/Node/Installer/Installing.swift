@@ -22,6 +22,7 @@ extension Session {
     _ bundle: OpenBundle, _ old: InstalledRelease?
   ) throws(Refusal) -> (status: ExitCode, prepared: Prepared?) {
     try guardConfirmation()
+    try guardUnitRecords(mayReset: options.skipped.contains(.edit))
     let staged = try staged(bundle)
     let brought = try brought(bundle, staged)
     if let status = try providePackages(for: bundle, brought, isStaged: staged != nil) {
@@ -86,6 +87,11 @@ extension Session {
       try asRefusal { () throws(NodeFailure) in try switching.keepStaged(found.release.id) }
     } catch {
       throw undone(switching, old, error, activation.isSettled)
+    }
+    // A rollout shows the warnings of this step, and not those of a switch that succeeds.
+    if options.skipped.contains(.edit) {
+      try asRefusal { () throws(NodeFailure) in try saveUnlistedTrees(beside: found.release, onlyWarns: true)
+      }
     }
     return staged(found.release.id, isChanged: true, found.checked)
   }
@@ -340,7 +346,7 @@ extension Session {
       _ = try Recovery.run(tree)
       try tree.removeTree(Places.overwritten)
       if options.data == .restore { activation.releaseHolds() }
-      if wasSettled { activation.settle() }
+      if wasSettled { activation.callOff() }
       return reason
     } catch {
       var reason = reason
@@ -366,6 +372,14 @@ extension Session {
     _ switching: Switching, from old: InstalledRelease?, to new: InstalledRelease, edited: [String] = [],
     isWayBack: Bool = false
   ) throws(Refusal) {
+    do throws(NodeFailure) {
+      if old == nil || !edited.isEmpty { try saveUnlistedTrees(beside: new) }
+    } catch {
+      guard isWayBack else { throw error.refusal }
+      console.say(
+        "WARN", "files that were added to a damaged tree will go with its release: " + error.message,
+        about: "/" + error.path)
+    }
     let restarts: [String] = try asRefusal { () throws(NodeFailure) in
       try OverwrittenLines(tree: tree).order(options.overwritten, for: new)
     }
@@ -374,6 +388,7 @@ extension Session {
     }
     if !options.noStart { activation.announce(from: old, to: new, edited: edited) }
     if !options.noStart, !restarts.isEmpty { activation.announce(restarts: restarts) }
+    if !options.noStart, let old { activation.stopUnits(of: old, notOf: new) }
     if let failure = try asRefusal({ () throws(NodeFailure) in try switching.run(from: old, to: new) }) {
       let message: String = "a file that was written beside a program cannot follow it: " + failure.message
       guard isWayBack else {
@@ -449,7 +464,7 @@ extension Session {
     _ switching: Switching, from new: InstalledRelease, to old: InstalledRelease?, _ code: ExitCode
   ) throws(Refusal) -> ExitCode {
     let changed = activation.changed(back: new, to: old)
-    if code != .manager { activation.stopAdded(by: new, to: old) }
+    if code != .manager { activation.stopUnits(of: new, notOf: old) }
     do throws(NodeFailure) {
       try switching.goBack(to: old?.id)
       _ = try Recovery.run(tree)

@@ -75,6 +75,9 @@ enum Places {
   static func set(_ id: String) -> String { sets + "/" + id }
   static func release(_ id: String) -> String { releases + "/" + id }
 
+  /// Where a set records its `TreeLinks`.
+  static func treeLinks(of id: String) -> String { set(id) + "/trees" }
+
   /// Where a release holds the lists of its trees.
   static func lists(of id: String) -> String { release(id) + "/lists" }
   static func list(_ digest: SHA256Digest, in id: String) -> String {
@@ -134,11 +137,12 @@ extension NodeTree {
     return made
   }
 
-  /// The words of each line of one of the installer's records; none if it cannot be read.
+  /// The words of each line of one of the installer's records; none if it cannot be read. Where that would stop a
+  /// service, `guardUnitRecords` has refused before.
   func words(in path: String) -> [[String]] {
-    let text: [UInt8]? = lenient { () throws(NodeFailure) in try read(path, limit: 1 << 20) } ?? nil
-    return (text ?? []).split(separator: 10).map {
-      $0.split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
+    let text: [String]? = lenient { () throws(NodeFailure) in try lines(in: path) } ?? nil
+    return (text ?? []).map {
+      Array($0.utf8).split(separator: 32).map { String(decoding: $0, as: UTF8.self) }
     }
   }
 

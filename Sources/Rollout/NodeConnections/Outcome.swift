@@ -50,9 +50,11 @@ extension NodeShell {
       for unit in errors.filter({ $0.code == nil }).compactMap(\.subject) where !units.contains(unit) {
         units.append(unit)
       }
+      // The last line of an installer that was killed is not the cause.
+      let last: [UInt8]? = log.last.flatMap { LogLine(bytes: $0) == nil ? $0 : nil }
       message =
         errors.isEmpty
-        ? log.last.map { String(decoding: $0, as: UTF8.self) } ?? "exit status \(status)"
+        ? last.map { String(decoding: $0, as: UTF8.self) } ?? "exit status \(status)"
         : errors.prefix(5).map { $0.code == nil ? $0.message : NodeRefusal($0).text }.joined(separator: "; ")
     }
 

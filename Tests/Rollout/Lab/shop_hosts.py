@@ -129,6 +129,27 @@ unit: {Service: {ExecStop: +/bin/cp /etc/saver.conf /run/saved}}
         self.stack.follow(self.stack.follow(said, "restart"), "--yes")
         self.stack.type("imagegen lab status")
 
+    def test_4_a_dropped_service_stops_with_its_files(self):
+        self.stack.release(("services/keeper.yaml", "exit 1", "exec sleep infinity"))
+        self.stack.deploy()
+        self.on("rm /run/saved")
+        self.stack.deploy("--rollback")
+        self.assertEqual(self.on("cat /run/saved"), "saved")
+
+    def test_5_it_runs_again_if_the_switch_fails_or_is_killed_after_its_stop(self):
+        self.stack.release(("services/saver.yaml", "ExecStop:", "ExecStopPost: -+/bin/sh /run/fault, ExecStop:"))
+        self.stack.deploy()
+        before = self.release_of("web1")
+        self.stack.release(("nodes/web1.yaml", "keeper, saver", "keeper"),
+                           ("services/keeper.yaml", "health:", "files: {note: {path: /etc/keeper.conf, text: new}}\nhealth:"))
+        for fault in "touch /etc/keeper.conf", "systemctl kill --signal KILL imagegen-deploy":
+            self.on(f"rm /run/saved; echo 'rm /run/fault; {fault}' >/run/fault")
+            self.assertNotIn('"timestamp"', self.stack.deploy(status=1))
+            eventually(lambda: self.on("systemctl is-active saver", None) == "active")
+            self.assertEqual((self.on("rm -f /etc/keeper.conf; cat /run/saved"), self.release_of("web1")), ("saved", before))
+        self.stack.deploy()
+        self.assertEqual(self.on("systemctl is-active saver", None), "inactive")
+
 
 class Repository(OneHost):
     """The package `greeter` comes from a signed repository in a directory of the host."""

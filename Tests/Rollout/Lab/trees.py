@@ -3,7 +3,7 @@
 import re
 import shutil
 
-from lab import LabCase, eventually, guide_section
+from lab import LabCase, eventually, guide_section, offered_command
 
 SERVICE = """service: site
 program: {server: {source: ../../site, executable: serve}}
@@ -108,6 +108,47 @@ class Data(SiteCase):
         self.lab.run("imagegen remove web1 --yes")
         self.assertEqual(self.there("find . ! -type d | sort"), ["./lib/cache/page", "./lib/ledger", "./own/note", "./uploads/photo"])
         self.assertEqual(self.there(leftovers), [])
+
+
+class Damage(SiteCase):
+    """The tests follow each other."""
+
+    def damage(self, command: str) -> None:
+        self.there(f"""rm -rf /var/backups/imagegen-edits; echo entry >lib/ledger
+            cd /var/lib/imagegen/releases/$(basename $(readlink /etc/imagegen/current)); {command}""")
+
+    def assert_saved(self, said: str) -> None:
+        self.assertIn("kept only in /var/backups/imagegen-edits", said)
+        self.assertEqual(self.lab.on("web1", "cat /var/backups/imagegen-edits/opt/site/lib/ledger"), "entry")
+
+    def test_1_the_same_release_brings_the_lists_again(self):
+        self.release()
+        self.damage("rm -r lists")
+        self.lab.deploy("--skip ND041")
+        self.assertEqual(self.there("cat lib/ledger; test ! -e /var/backups/imagegen-edits"), ["entry"])
+
+    def test_2_another_release_saves_the_tree(self):
+        for command in "rm lists/*", "rm /etc/imagegen/current/manifest.json":
+            self.damage(command)
+            version = self.write()
+            self.assert_saved(self.lab.deploy("--skip ND041"))
+            self.assert_runs(version)
+
+    def test_3_an_unreadable_record_of_units_is_refused_until_a_deploy_resets_it(self):
+        self.there("truncate -s 65M /etc/imagegen/host-units")
+        self.write()
+        self.assertIn("host-units", self.lab.deploy(status=1))
+        said = self.lab.run("imagegen remove web1 --yes", 1)
+        self.assertIn("host-units", said)
+        self.lab.run(offered_command(said, "ND041") + " --yes")
+        self.assertEqual(self.there("cat /etc/imagegen/host-units"), ["ssh.service"])
+
+    def test_4_rollback_and_remove_save_the_tree(self):
+        self.damage("rm lists/*")
+        self.lab.run("imagegen rollback shop --yes")
+        self.assert_saved(self.lab.on("web1", "journalctl _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID imagegen-deploy)"))
+        self.damage("rm lists/*")
+        self.assert_saved(self.lab.run("imagegen remove web1 --yes"))
 
 
 class FullDisk(SiteCase):

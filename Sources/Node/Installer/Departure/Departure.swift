@@ -65,6 +65,7 @@ extension Session {
   private func leaving(_ kind: DeparturePlan.Kind) throws(Refusal) -> InstalledRelease? {
     try guardConfirmation()
     guard let release = try current() else { return nil }
+    if kind == .remove { try guardUnitRecords(mayReset: false) }
     guard kind == .eject, options.root == "/", !options.noStart else { return release }
     for unit in release.units where unit.role == .step && unit.name != BundleManifest.Unit.clusterHealth {
       guard ["activating", "failed"].contains(activation.manager.state(unit.name)) else { continue }

@@ -86,13 +86,9 @@ struct Removal {
     }
     try asRefusal { () throws(NodeFailure) in
       if try Departure(tree) == nil {
+        try session.saveUnlistedTrees(beside: nil)
         for path in try Attestation(tree: tree, release: release, digests: session.digests).editedFiles() {
-          let copy: String = DeparturePlan.editFolder + "/" + path
-          try tree.makeFolders(Places.parent(DeparturePlan.editFolder))
-          // The directories above a file may have been all that hid it.
-          _ = try tree.makeMissingFolder(DeparturePlan.editFolder, mode: 0o700)
-          try tree.makeFolders(Places.parent(copy))
-          try PlainFiles(tree: tree, release: release).copy(path, to: copy)
+          try PlainFiles(tree: tree, release: release).copy(path, to: try tree.makeWayForEdit(of: path))
         }
         let returning: [String] = try former.returning().map { $0.path }
         departure.loginFiles = manifest.files.map { $0.path }.filter { path in

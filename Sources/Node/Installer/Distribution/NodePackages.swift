@@ -8,6 +8,7 @@ struct NodePackages {
 
   /// The script's own records, and where it works.
   static let state: String = "var/lib/imagegen/packages"
+  static var enabledUnits: String { state + "/units" }
   private static let work: String = "run/imagegen/apt"
 
   /// `nil` for a root that does not run, or has no apt.
@@ -66,7 +67,7 @@ struct NodePackages {
   /// The links with which these packages had enabled units, by path.
   func enabling(of names: [String]) -> [String: String] {
     var links: [String: String] = [:]
-    for words in records("units") where words.count == 3 && names.contains(words[2]) {
+    for words in tree.words(in: Self.enabledUnits) where words.count == 3 && names.contains(words[2]) {
       links[words[0]] = words[1]
     }
     return links

@@ -99,6 +99,22 @@ extension Session {
     }
   }
 
+  /// Refuses a node that cannot read which units have to go on running: the host's own, and those of packages.
+  func guardUnitRecords(mayReset: Bool) throws(Refusal) {
+    guard options.root == "/" else { return }
+    for path in [Places.hostUnits, NodePackages.enabledUnits] {
+      do throws(NodeFailure) { _ = try tree.lines(in: path) } catch {
+        guard mayReset else {
+          throw Refusal(
+            rule: .edit, "cannot read which units have to go on running: " + error.reason.text,
+            subject: "/" + path, help: "restore that file, or install a new release with --skip ND041")
+        }
+        let known: [String] = path == Places.hostUnits ? activation.hostUnits : []
+        try asRefusal { () throws(NodeFailure) in try tree.record(known, in: path) }
+      }
+    }
+  }
+
   /// Remembers which of the units that a release takes over or masks the host runs by itself.
   func noteHostUnits(of manifest: BundleManifest) throws(Refusal) {
     guard options.root == "/" else { return }

@@ -38,7 +38,7 @@ struct TreeLinks {
     let links: TreeLinks = TreeLinks(
       tree: tree, replaced: ReplacedFolders(tree, of: active),
       needed: Set(kept.treeLinks.flatMap(Places.parents)))
-    let record: String = Places.set(kept.id) + "/trees"
+    let record: String = Places.treeLinks(of: kept.id)
     var found: [String] = []
     do throws(Refusal) {
       for row in kept.manifest.trees { found += try links.paths(of: row, in: kept.trees(in: tree)) }

@@ -12,6 +12,8 @@ struct WrittenFiles {
   private(set) var paths: [String] = []
   /// Where a link only stands in for such a file; see `WrittenFileMove`.
   private(set) var signposts: [String] = []
+  /// The trees of which nothing is known, because their lists are damaged.
+  private(set) var unlistedTrees: [String] = []
 
   /// Python compiles these from the release's files. In another release, they would keep a removed package importable.
   private static let derived: String = "__pycache__"
@@ -24,6 +26,7 @@ struct WrittenFiles {
     for row in release.manifest.trees {
       var found: [String]? = try unlisted(in: row, by: release)
       if found == nil, let other { found = try unlisted(in: row, by: other) }
+      if found == nil { unlistedTrees.append(row.path) }
       for path in (found ?? []).sorted() {
         if try tree.isSignpost(Places.stored(path, in: release.id), to: path) {
           signposts.append(path)
@@ -39,7 +42,8 @@ struct WrittenFiles {
     guard try tree.status(Places.sets) != nil else { return [] }
     var found: [String] = []
     for id in try tree.list(Places.sets) where Switching.isRelease(id) && !id.hasSuffix(".stage") {
-      if try tree.status(Places.lists(of: id)) != nil { found.append(id) }
+      let hasLists: Bool = try tree.status(Places.lists(of: id)) != nil
+      if try hasLists ? true : tree.status(Places.treeLinks(of: id)) != nil { found.append(id) }
     }
     return found
   }

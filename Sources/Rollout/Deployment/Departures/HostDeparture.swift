@@ -55,9 +55,15 @@ struct HostDeparture: Sendable {
     }
     plan = said.plan
     guard plan == nil else { return }
+    let refusal: NodeRefusal? = said.outcome.refusals.first
+    // A departure has no --skip.
+    let repair: String =
+      "restore the file on the node, or roll out a new release with "
+      + "`\(next.command(.deploy, "--skip", NodeRule.edit.rawValue))`; then run `\(next.again)`"
     report = node.finding(
       RolloutRules.refused, "refuses to \(kind.rawValue) its release: \(said.outcome.message)",
-      help: said.outcome.refusals.first?.help(next) ?? "fix the cause, then run `\(next.again)`")
+      help: refusal?.rule == .edit ? repair : refusal?.help(next) ?? "fix the cause, then run `\(next.again)`"
+    )
   }
 
   /// The lines below its step in a plan.
@@ -72,6 +78,7 @@ struct HostDeparture: Sendable {
         try await context.shell.depart(
           kind, run: context.name.text, seconds: node.activationSeconds, on: node.host)
       }
+      for warning in outcome.warnings { context.tell(node, warning) }
       return context.refusal(outcome, node, "has failed in `\(kind.rawValue)`")
     }
   }
