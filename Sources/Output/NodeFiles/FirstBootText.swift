@@ -23,11 +23,19 @@ struct FirstBootText {
     plan.groups = groups
     plan.services = node.services.map { service in
       FirstBootPlan.Service(
-        name: service.name.value.description, live: service.health.live.map { BundleManifest.Probe($0) },
-        ready: service.health.ready.map { BundleManifest.Probe($0) }, join: service.join.map { join($0) },
+        name: service.name.value.description, live: probe(service.health.live, of: service),
+        ready: probe(service.health.ready, of: service), join: service.join.map { join($0) },
         setup: service.setup.map { setup($0) })
     }
     return plan.encoded
+  }
+
+  /// Steps have no capability, so they would wait in vain for a command in a container. The release's manifest keeps it.
+  private func probe(_ stated: Health.Probe?, of service: Service) -> BundleManifest.Probe? {
+    let probe: BundleManifest.Probe? = stated.map { BundleManifest.Probe($0) }
+    let hasStep: Bool = node.firstBoot.clusterHealth.value || service.join != nil || service.setup != nil
+    if case .command? = probe?.kind, service.container != nil, hasStep { return nil }
+    return probe
   }
 
   /// Whose certificates the node's services have, where no cluster-config.json says it.
