@@ -3,7 +3,7 @@
 import copy
 
 from lab import eventually
-from rack_case import INSTALL, PASSWORD, SERVER, RackCase, addresses
+from rack_case import PASSWORD, SERVER, RackCase, addresses
 from rack_machine import Machine
 from upgrade import programs
 
@@ -53,12 +53,12 @@ class EarlierRoot(RackCase):
 
         (lab.directory / "password").write_text(PASSWORD)
         lab.run("imagegen secrets set bmc --from $LAB/password")
-        pins = " ".join(f"--pin {name}={machine.bmc.pin}" for name, machine in self.machines.items())
-        plan = self.changes_nothing(f"imagegen install rack --from pxe --pin-reported --dry-run {pins}", 0)
+        pins = [f"--pin {name}={machine.bmc.pin}" for name, machine in self.machines.items()]
+        plan = self.changes_nothing(f"imagegen install rack --from pxe --pin-reported --dry-run {' '.join(pins)}", 0)
         self.assertEqual([machine.disk_serial in plan for machine in self.machines.values()], [False, True, True], plan)
         self.assertTrue(contents(self.root) == before)
 
         lab.start("exec imagegen boot reports access.log --follow --to pxe")
-        lab.run(f"{INSTALL} {pins} --without n01")
+        self.install(f"--without n01 {' '.join(pins[1:])}")
         self.assert_installed("n02", "n03")
         self.assertEqual(self.machines["n01"].events, [])

@@ -3,9 +3,11 @@
 import json
 import subprocess
 
+import containers
 import etcd
+import oci
 import trees
-from lab import NODES, ROOT
+from lab import NODES, ROOT, LabCase
 
 # The earlier versions do not know these keys of the example.
 WITHOUT_NEW_KEYS = "sed -i -E '/^ *(run-as|also-before):/d; s/ run-as: root,//' profiles/etcd/services/etcd.yaml"
@@ -96,6 +98,12 @@ class DeployedWithHistory(Deployed):
     commit, version = "aad38e4a", "0.2.0"
 
 
+class DeployedByThirdVersion(Deployed):
+    """The same with 0bc554ba."""
+
+    commit, version = "0bc554ba", "0.3.0"
+
+
 class Trees(trees.SiteCase):
     """0bc554ba left what was written into a tree in the release of that time."""
 
@@ -113,3 +121,77 @@ class Trees(trees.SiteCase):
         for step in (lambda: None, lambda: self.go_back(first), self.release):
             step()
             self.assertEqual(self.there("cat lib/{lost,ledger,ledger.before-imagegen} uploads/photo"), ["lost", "newer", "older", "photo"])
+
+
+class Containers(LabCase):
+    """Two containers and an encrypted store of 0bc554ba. The tests follow each other."""
+
+    example, nodes, offered = trees.SiteCase.example, trees.SiteCase.nodes, ("podman", "catatonit", "nftables")
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        lab = cls.lab
+        cls.former = str(programs("0bc554ba", "imagegen", "imagegen-install") / "imagegen")
+        lab.run(r"""cd profiles/shop; rm nodes/web[234].yaml services/*; echo 'first-boot: {enable: false}' >>nodes/web1.yaml
+            sed -i 's/web, queue/app, store/; $a secrets: {token: {kind: hex32}}' fleet.yaml""")
+        for name, text in ("app", containers.APP), ("store", containers.STORE):
+            (lab.profiles / f"services/{name}.yaml").write_text(text)
+        oci.Image({"start": containers.STORE_START}, Cmd=["/start"], Volumes={"/var/lib/store": {}}).save(lab.project / "store.tar")
+        lab.environment["IMAGEGEN_IDENTITY"] = f"{lab.directory}/operator"
+        cls.first = cls.write()
+        lab.run(f"""export IMAGEGEN={cls.former}; imagegen secrets shop; imagegen operators add first $LAB/operator.pub
+            imagegen deploy shop --yes --pin web1={lab.fingerprint('web1')}""")
+
+    @classmethod
+    def write(cls, word=None):
+        version = cls.lab.next_version()
+        files = {"start": containers.START, "www/": "", "www/word": f"{word or version}\n", "data/": ""}
+        oci.Image(files, Entrypoint=["/start"], User="app").save(cls.lab.project / "app.tar")
+        return version
+
+    def assert_serves(self, version):
+        lab = self.lab
+        lab.wait_until_well()
+        self.assertEqual(lab.run(f"curl -fsS --noproxy '*' http://{self.nodes['web1']}/word").strip(), version)
+        self.assertEqual(lab.on("web1", "head -n 1 /var/lib/app/starts; cat /etc/app/config").split(),
+                         [self.first, lab.run("imagegen secrets show token").strip()])
+        self.assertIn("1234", lab.run("imagegen run web1 app.show"))
+        self.assertEqual(lab.run("imagegen exec app -- cat /www/word").strip(), version)
+
+    def test_1_they_are_tended_before_any_deploy(self):
+        self.assert_serves(self.first)
+
+    def test_2_a_release_that_fails_goes_back_to_them(self):
+        self.write("broken")
+        self.assertIn(f"release {self.first} is active", self.lab.deploy(status=1))
+        self.assert_serves(self.first)
+
+    def test_3_they_are_updated_and_go_back_with_a_replaced_secret(self):
+        version = self.write()
+        self.lab.run("imagegen secrets replace shop/token --yes")
+        self.lab.deploy()
+        self.assert_serves(version)
+        self.lab.run(f"imagegen rollback shop {self.first} --yes")
+        self.assert_serves(self.first)
+        self.lab.power_cycle("web1")
+        self.assert_serves(self.first)
+
+    def test_4_a_colleague_with_the_earlier_program_takes_turns(self):
+        for program in "$IMAGEGEN", self.former, "$IMAGEGEN":
+            version = self.write()
+            self.lab.run(f"IMAGEGEN={program} imagegen deploy shop --yes")
+            self.assert_serves(version)
+
+    def test_5_they_get_first_boot_steps_which_that_version_could_not_run_beside_a_command_check(self):
+        self.lab.edit("nodes/web1.yaml", "enable: false", "enable: true")
+        version = self.write()
+        self.lab.deploy()
+        self.assert_serves(version)
+        self.lab.on("web1", "systemctl start cluster-health-check; mv /var/lib/app/starts /root")
+        self.addCleanup(self.lab.on, "web1", "mv /root/starts /var/lib/app")
+        self.assertIn("app.service", self.lab.run("imagegen status shop", 1))
+
+    def test_6_remove_takes_the_images_of_both_versions_and_leaves_the_data(self):
+        self.lab.run("imagegen remove web1 --yes")
+        self.assertEqual(self.lab.on("web1", "podman images --quiet; head -n 1 /var/lib/app/starts"), self.first)
