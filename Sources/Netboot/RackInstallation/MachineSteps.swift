@@ -73,7 +73,7 @@ struct MachineSteps: Sendable {
     if machine.work != .finish {
       let view: MachineView = try await look()
       if machine.isWiped {
-        try await restart(since: since, view)
+        await restart(since: since, view)
       } else if machine.isOff {
         try await start(saying: "on")
       }
@@ -98,7 +98,7 @@ struct MachineSteps: Sendable {
   }
 
   /// The boot image restarts by itself when it is armed, and may be faster than the BMC. It is then left alone.
-  private func restart(since: Int, _ view: MachineView) async throws(Objection) {
+  private func restart(since: Int, _ view: MachineView) async {
     guard machine.bmc != nil, view.awaitsArmedBoot(since: since) else { return }
     let isAhead: Flag = Flag()
     let watcher: Task<Void, Never> = Task {
@@ -106,7 +106,12 @@ struct MachineSteps: Sendable {
       isAhead.value.store(true, ordering: .relaxed)
     }
     defer { watcher.cancel() }
-    try await start(saying: "reset") { !isAhead.value.load(ordering: .relaxed) }
+    do throws(Objection) {
+      try await start(saying: "reset") { !isAhead.value.load(ordering: .relaxed) }
+    } catch {
+      // Its own restart may have spent the override before that was read back. Its next report tells.
+      request.tell("warning: \(name) \(error.text); waiting for the boot image to restart by itself")
+    }
   }
 
   private func start(saying stage: String, mayReset: @escaping @Sendable () -> Bool = { true })
@@ -179,6 +184,7 @@ struct MachineSteps: Sendable {
     }
     let end: Int = HostClock.milliseconds + 1000 * (isLocked ? request.patience : request.bootPatience)
     let key: String? = rack.record[node]?.key ?? machine.found.seen?.hostKey
+    var pause: Int = 3
     while let obstacle = await rack.shell.obstacle(toLoginOn: node, key: key) {
       guard !HostInterruption.isWanted else { throw Self.interruption }
       guard HostClock.milliseconds < end else {
@@ -187,7 +193,9 @@ struct MachineSteps: Sendable {
           "is installed, but \(obstacle)",
           "look at its console, and restart it if it is still in an installer; then " + Self.again)
       }
-      try? await Task.sleep(for: .seconds(3))
+      // The boot image restarts only if nobody is logged in at one of its rounds, which are ten seconds apart.
+      for _ in 0..<pause where !HostInterruption.isWanted { try? await Task.sleep(for: .seconds(1)) }
+      pause = min(pause + 2, 15)
     }
   }
 
