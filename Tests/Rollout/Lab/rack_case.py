@@ -111,6 +111,11 @@ class RackCase(LabCase):
         for name, profile in self.profiles.items():
             (self.lab.profiles / f"nodes/{name}.yaml").write_text(json.dumps(profile, indent=1))
 
+    def need_a_secret(self):
+        """The nodes then wait for the rollout, and do not install their first release by themselves."""
+        self.settings["secrets"]["token"] = {"kind": "password"}
+        self.lab.edit("services/web.yaml", "ports:", "credentials: {token: {secret: token}}\nports:")
+
     def prepare(self):
         """All that comes before `install`. The root has only one node, so that `install` has to publish."""
         self.save()

@@ -82,7 +82,8 @@ class Machine(bmc_machine.Machine):
             if self.has_cable and boot.kind in (IMAGE, ARMED) and not boots_disk:
                 if self.passes("installer" if boot.nonce else "image"):
                     self.run_image(boot)
-                if self.unplugged.is_set():
+                # A server that restarts for its order is still testing its memory when the BMC resets it.
+                if self.unplugged.wait(20 if Served(self.rack.root)[self.mac].nonce else 0):
                     return
                 override = self.take_override()
                 continue
@@ -119,9 +120,6 @@ class Machine(bmc_machine.Machine):
         """Does a step of the installer, and returns whether that has worked."""
         if not self.passes(step):
             return False
-        if step == "check":
-            # The download of a real system.
-            return not self.unplugged.wait(3)
         if step == "partition":
             self.has_system = self.has_vendors_system = False
         elif step == "copy":

@@ -44,12 +44,15 @@ class Forty(RackCase):
     nodes = addresses(40)
 
     def test_a_dead_bmc_a_wrong_disk_and_a_silent_machine(self):
+        self.need_a_secret()
         self.prepare()
         self.machines["n01"].disk_serial = "OTHER"
         self.machines["n02"].has_cable = False
         self.machines["n23"].bmc.close()
         self.assertRegex(self.changes_nothing(INSTALL, 3), "error.*n23")
-        said = self.install("--without n23 --expires 100s", 1)
+        command = self.lab.start(f"{INSTALL} --without n23 --expires 2m")
+        command.process.wait(2400)
+        said = command.end(1)
         for cause in "does not fit its profile: .*D0001.*OTHER", "has not reported from the boot image":
             self.assertRegex(said.partition(": armed")[0], f"n0[12]: {cause}")
             self.assertRegex(said, f"error.* n0[12] {cause}")
@@ -68,8 +71,7 @@ class Refusals(RackCase):
         self.pins.unlink()
         said = self.changes_nothing("imagegen install rack --from pxe", 1)
         self.assertEqual([machine.bmc.logins for machine in self.machines.values()], [0, 0])
-        pinning = re.search(r"imagegen install rack[^`]*--pin n02=[\w/+=]+", said)[0]
-        self.assertIn("D0002", self.changes_nothing(pinning, 0))
+        self.assertIn("D0002", self.changes_nothing(offered_command(said, "--pin"), 0))
         self.assertIn("add --pin-reported", self.changes_nothing("imagegen install rack --from pxe --yes", 1))
         self.changes_nothing("imagegen install rack --from pxe --pin-reported", 0)
         self.changes_nothing("imagegen install rack --from pxe --pin-reported --dry-run", 0)
@@ -96,8 +98,8 @@ class Refusals(RackCase):
         dark.signal("on")
         eventually(lambda: "firmware" in dark.events)
         said = self.changes_nothing(INSTALL, 1)
-        self.assertIn("n01 counts as installed, as it answers ssh", said)
-        self.assertIn("n02 counts as installed, as it is on", said)
+        self.assertIn("n01 counts as installed, as it has answered ssh", said)
+        self.assertIn("n02 counts as installed, as it was found on", said)
         self.lab.run(f"{AT_A_TERMINAL} {offered_command(said, 'n01')}")
         self.lab.run(f"{AT_A_TERMINAL} {offered_command(said, 'n02')}")
         self.assert_installed("n01", "n02")
@@ -129,6 +131,15 @@ class Failures(RackCase):
         first.fails_at = None
         self.install()
         self.assert_installed("n01", "n02")
+
+    def test_a_machine_may_spend_its_override_before_that_is_read_back(self):
+        self.prepare()
+        machine = self.machines["n01"]
+        command = self.reach(machine, "image", "--without n02")
+        machine.set_boot, machine.waits_at = lambda *_: None, None
+        self.assertIn("to restart by itself", command.end())
+        self.assertEqual(machine.signals, ["on"])
+        self.assert_installed("n01")
 
     def test_a_corrected_profile_and_a_cable_let_the_same_command_finish(self):
         unfit, silent = self.machines.values()
@@ -199,6 +210,7 @@ class Failures(RackCase):
 class Again(RackCase):
     def setUp(self):
         super().setUp()
+        self.need_a_secret()
         self.machines["n02"].is_disk_first = True
         self.prepare()
         self.install()
@@ -234,18 +246,18 @@ class Interruptions(RackCase):
     """One command after the other is ended, each one step later. The second machine would start an old system."""
 
     def interrupt_each_step(self, number):
+        self.need_a_secret()
         first, second = self.machines.values()
         second.is_disk_first = second.has_vendors_system = True
         self.prepare()
-        steps = [(first, "firmware"), (first, "image"), (first, "installer"), (first, "inspect"), (first, "partition"),
-                 (first, "configure"), (first, "system"), (second, "installer"), (second, "copy")]
-        for machine, event in steps:
-            first.waits_at = first.waits_at if machine is first else None
-            is_claimed = event in ("partition", "copy", "configure")
-            command = self.reach(machine, event, "--expires 40s")
-            if is_claimed or event == "system":
-                command.until(f"{machine.name}: " + {"partition": "claimed", "copy": "partitioned", "configure": "copied",
-                                                    "system": "installed"}[event])
+        steps = [(first, "firmware", "on"), (first, "image", "reset"), (first, "installer", "armed"),
+                 (first, "inspect", "downloading"), (first, "partition", "claimed"), (first, "configure", "copied"),
+                 (first, "system", "installed"), (second, "installer", "armed"), (second, "copy", "partitioned")]
+        for machine, event, stage in steps:
+            first.waits_at = event if machine is first else None
+            machine.waits_at, is_claimed = event, event in ("partition", "copy", "configure")
+            command = self.lab.start(f"exec {INSTALL} --expires 60s").until(f"{machine.name}: {stage}")
+            eventually(lambda machine=machine, event=event: machine.events[-1] == event)
             said = command.signal(number).end(-number if number == signal.SIGKILL else 1)
             if is_claimed:
                 self.assertEqual(self.armed(), [machine.name], said)
@@ -322,6 +334,7 @@ class Clusters(RackCase):
     voters = "n01", "n02", "n03"
 
     def test_a_cluster_forms_grows_and_has_its_voters_replaced_singly(self):
+        self.need_a_secret()
         (self.lab.profiles / "services/kv.yaml").write_text(KV)
         self.settings["groups"] = {"kv": {"service": "kv", "voters": self.voters}}
         for name in self.voters:
