@@ -93,7 +93,7 @@ struct MachineSteps: Sendable {
     if case .failure(let failure) = await machine.bmc?.aside({ bmc throws(BMCFailure) in
       try bmc.withdrawNetworkBoot()
     }) {
-      request.tell("warning: \(name) may boot from the network once more, as its BMC \(failure.message)")
+      request.warn("\(name) may boot from the network once more, as its BMC \(failure.message)")
     }
   }
 
@@ -110,7 +110,7 @@ struct MachineSteps: Sendable {
       try await start(saying: "reset") { !isAhead.value.load(ordering: .relaxed) }
     } catch {
       // Its own restart may have spent the override before that was read back. Its next report tells.
-      request.tell("warning: \(name) \(error.text); waiting for the boot image to restart by itself")
+      request.warn("\(name) \(error.text); waiting for the boot image to restart by itself")
     }
   }
 
@@ -118,7 +118,7 @@ struct MachineSteps: Sendable {
     async throws(Objection)
   {
     guard let bmc = machine.bmc else {
-      return board[name].stage = "has no `power`; boot it from the network now"
+      return request.warn("\(name): has no `power`; boot it from the network now")
     }
     try remember { $0.switchedAt = HostClock.secondsSince1970 }
     board[name].isOverridden = true

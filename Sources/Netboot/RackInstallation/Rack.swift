@@ -85,7 +85,7 @@ struct Rack: Sendable {
     )
     (publishing.wipe, publishing.rootOptions) = (request.wipe, request.rootOptions)
     (publishing.tell, publishing.interrupted) = (request.tell, request.interrupted.map(\.description))
-    publishing.warn = { request.tell("warning: " + $0) }
+    publishing.warn = request.warn
     adjust(&publishing)
     return try await Publication(publishing, to: request.root)
   }

@@ -2,6 +2,7 @@ internal import Building
 internal import Deployment
 public import Diagnostics
 public import DiskGuard
+internal import Encodings
 public import FleetModel
 internal import Host
 internal import MachineInstallation
@@ -29,6 +30,7 @@ public struct RackInstallation {
     _ part: FleetSelection.Part, of selection: FleetSelection, _ request: RackRequest,
     confirm: (RackInstallation) throws(CommandFailure) -> Bool, deploy: Rollout
   ) async throws(CommandFailure) -> RackInstallation {
+    try requireHardware(of: part, request)
     var installation: RackInstallation = RackInstallation()
     installation.report = try await ArmedInstallation.build(part, of: selection, request.settings)
     guard !installation.report.hasErrors else { return installation }
@@ -51,6 +53,24 @@ public struct RackInstallation {
     }
     await shell.close()
     return installation
+  }
+
+  /// The build would only point at the defaults that these nodes share with the others.
+  private static func requireHardware(of part: FleetSelection.Part, _ request: RackRequest)
+    throws(CommandFailure)
+  {
+    let context: FleetContext = part.context.withoutFileContents.awaitingHardware
+    let awaited: [String] = part.nodes.filter {
+      FleetLoading.node($0, in: context).value?.lacksHardware == true
+    }.map(\.description)
+    guard let first = awaited.first else { return }
+    let words: [String] = [context.profiles.folder, "--from", request.root.text].map(shellWord)
+    throw CommandFailure(
+      status: .findings,
+      message: "these nodes lack a MAC address or a system disk: \(awaited.abridged(to: 10))",
+      help:
+        "let the boot server discover their machines, and run `\(OfferedCommand(.importDiscovered, words))`; "
+        + "or leave them out, as with --without \(first)")
   }
 
   private nonisolated(nonsending) mutating func install(

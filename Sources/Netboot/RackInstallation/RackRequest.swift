@@ -25,6 +25,8 @@ public struct RackRequest: Sendable {
   public var kexec: String?
   public var rootOptions: RootOptions = RootOptions()
   public var tell: @Sendable (String) -> Void = { _ in }
+  /// For what a person has to see even beside JSON.
+  public var warn: @Sendable (String) -> Void = { _ in }
 
   public init(root: RootLocation, publishing: PublishRequest, settings: BuildSettings, pinning: BMCPinning) {
     (self.root, self.publishing, self.settings, self.pinning) = (root, publishing, settings, pinning)

@@ -130,7 +130,7 @@ struct RackRun {
     guard goesOn, !some.isEmpty else { return }
     let publication: Publication = try await rack.publish(some, adjust)
     for note in publication.outcome?.notes ?? [] { rack.request.tell("note: " + note) }
-    for warning in publication.outcome?.warnings ?? [] { rack.request.tell("warning: " + warning) }
+    publication.outcome?.warnings.forEach(rack.request.warn)
     guard publication.outcome?.generation == nil else { return }
     throw CommandFailure(
       status: .findings,
@@ -172,8 +172,8 @@ struct RackRun {
       await steps.withdrawOverride()
     }
     guard let failure else { return }
-    rack.request.tell(
-      "warning: orders of this run may stay until they expire; see `\(imagegen: .bootList, "--to", rack.root)`"
+    rack.request.warn(
+      "orders of this run may stay until they expire; see `\(imagegen: .bootList, "--to", rack.root)`"
     )
     throw failure
   }

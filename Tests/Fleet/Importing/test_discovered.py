@@ -39,6 +39,7 @@ class Discovered(RackCase):
         self.changes_nothing(f"imagegen boot arm rack --yes --to {root}", "a disk needs size")
         self.report(1, firmware="bios", disks=f"sda:card:{16 << 30},vda:001:{SSD}", removable="sda")
         self.assertIn("still missing for n2", self.shell(command))
+        self.changes_nothing(f"unshare -rn imagegen install rack --from {root}", "a system disk: n2\n", f"`{command}`")
         self.assertEqual(self.node("n1").splitlines()[-2:], [
             'mac: "52:54:00:00:01:01"',
             'disk: {device: "/dev/disk/by-id/virtio-001", serial: "001", size: 447GiB, firmware: bios}'])

@@ -149,6 +149,7 @@ enum RackCommand {
     }
     request.atOnce = try arguments.atOnce() ?? request.atOnce
     request.tell = { session.tell($0) }
+    request.warn = { Console.warn($0) }
     return request
   }
 
