@@ -106,9 +106,17 @@ struct MachineSteps: Sendable {
       isAhead.value.store(true, ordering: .relaxed)
     }
     defer { watcher.cancel() }
+    let mayReset: @Sendable () -> Bool = { !isAhead.value.load(ordering: .relaxed) }
     do throws(Objection) {
-      try await start(saying: "reset") { !isAhead.value.load(ordering: .relaxed) }
+      try await start(saying: "reset", mayReset: mayReset)
+      // If it has left just before the reset, a fast firmware has spent the override. The root knows that a second later.
+      _ = try await look()
+      let later: MachineView = try await look()
+      if later.awaitsArmedBoot(since: since), later.seen?.leftAt != nil {
+        try await start(saying: "reset", mayReset: mayReset)
+      }
     } catch {
+      guard !HostInterruption.isWanted else { return }
       // Its own restart may have spent the override before that was read back. Its next report tells.
       request.warn("\(name) \(error.text); waiting for the boot image to restart by itself")
     }

@@ -124,14 +124,20 @@ public struct ProvenBMC: Sendable {
   }
 
   private func bring(to goal: PowerState, by signal: PowerSignal) throws(BMCFailure) {
+    var loss: BMCFailure?
     try patience.whileBusy { () throws(BMCFailure) in
       guard try system.state() != goal else { return }
       // If the answer is lost, the state tells.
-      do throws(BMCFailure) { try system.send(signal) } catch { if error.cause != .silent { throw error } }
+      do throws(BMCFailure) { try system.send(signal) } catch {
+        guard error.cause == .silent else { throw error }
+        loss = error
+      }
     }
     let cutting: String =
       "wait longer, or cut its power with `\(imagegen: .powerOff, node.identity, "--hard")`"
-    try wait(for: [goal], help: signal == .shutDown ? cutting : nil)
+    do throws(BMCFailure) { try wait(for: [goal], help: signal == .shutDown ? cutting : nil) } catch {
+      throw loss ?? error
+    }
   }
 
   /// A BMC that shares the machine's network port is silent for a moment when the power changes.

@@ -28,7 +28,7 @@ class Forms(RackCase):
         }
         for name, table in forms.items():
             with self.subTest(name):
-                self.assertIn("input: Remark\n", self.shell(f"rm -rf profiles/rack/nodes secrets; {IMPORT}", text=table))
+                self.assertIn("input: Remark; --column", self.shell(f"rm -rf profiles/rack/nodes secrets; {IMPORT}", text=table))
                 self.assertEqual(self.shell("cat profiles/rack/nodes/*"), (
                     'node: n1\nmac: "52:54:00:00:01:0a"\naddresses: {lan: 10.1.0.11}\nnetboot: {serial: "0012"}\n'
                     "power: {address: 10.9.0.11}\n"

@@ -62,7 +62,7 @@ import Testing
     case .nixos, .nixosAlternative, .ownFlake: return [name, "it works only there", "", ""]
     case .installation, .boot: return [name, "`deploy` applies it, which it does not on Debian", "", ""]
     case .outputs, .withApt, .cloudInit, .interfaces, .partitioning, .firstBoot, .clusterHealth, .clusterRole,
-      .restart,
+      .restart, .netboot,
       .fileSystem, .btrfs, .fact, .command:
       return nil
     }

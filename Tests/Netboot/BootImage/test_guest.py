@@ -18,7 +18,7 @@ class Reports(GuestCase):
         self.boot(ARMED)
         self.assertEqual(self.sh("echo 503 > status; imagegen-claim"), f"{self.path}/dev/vda")
         self.assertIn("UNTOLD claimed", self.follow("echo 204 > status", ":"))
-        self.assertEqual(self.told(), ["fit", "claimed"])
+        self.assertEqual(self.told(), ["fit", "claimed", "waiting"])
 
     def test_a_lost_claim_goes_with_the_next_stage(self):
         self.boot(DEBIAN)
@@ -75,7 +75,7 @@ class Installations(GuestCase):
         self.sh("mv sys/block/vda late")
         self.boot(DEBIAN)
         self.assertRegex(self.follow(":", "mv late sys/block/vda", ":"), "(?s)failed.*is not there.*FIT yes.*WAITING installed")
-        self.assertEqual(self.told(), ["fit", "stage", "fit", "claimed", "installed"])
+        self.assertEqual(self.told(), ["fit", "stage", "waiting", "fit", "claimed", "installed", "waiting"])
 
     def test_a_medium_installs_a_late_disk_too(self):
         script = (SOURCES / "Systems/PortableInstaller/Resources/follow.sh").read_text()
@@ -95,7 +95,7 @@ class Installations(GuestCase):
         self.write("prepare", "imagegen-claim --repeatable; false")
         self.boot(DEBIAN)
         self.follow("cp -r sys/block/vda sys/block/vdb", ":")
-        self.assertEqual(self.told(), ["fit", "claimed", "stage"])
+        self.assertEqual(self.told(), ["fit", "claimed", "stage", "waiting"])
 
     def test_an_installation_that_has_not_ended_begins_again_after_a_while(self):
         self.write("prepare", "exit 0")

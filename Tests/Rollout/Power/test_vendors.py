@@ -121,6 +121,11 @@ class Vendors(PowerCase):
         self.assertIn("may or may not have reset", self.power("reset n1 --yes", 3))
         self.assertEqual(self.machine.signals, ["reset"])
 
+    def test_a_request_that_is_lost_is_named_as_the_cause(self):
+        self.start()
+        self.bmc.switch = lambda *_: None
+        self.assertIn("does not answer", self.power("off n1 --yes --timeout 1", 3))
+
     def test_a_boot_device_that_is_not_read_back_stops_the_reset(self):
         self.start()
         self.machine.set_boot = lambda *_: None
