@@ -57,8 +57,12 @@ import Testing
     #expect(found.isSuperset(of: known) && known.isSuperset(of: ["ND001", "FL031", "RO001"]))
   }
 
-  /// Codes that stand for a rule that does not exist.
-  private static let examples = ["Sources/Units/UnitLint/Rules/SY/LintRunRules.swift": ["SY999"]]
+  /// Codes that stand for a rule that does not exist, and serial numbers that look like codes.
+  private static let examples = [
+    "Sources/Fleet/FleetRules/ImportRules.swift": ["CZ001", "CZ002"],
+    "scripts/proofs/machines-delivery": ["CZ240"],
+    "Sources/Units/UnitLint/Rules/SY/LintRunRules.swift": ["SY999"],
+  ]
 
   // MARK: Options
 

@@ -6,7 +6,7 @@ import Testing
 /// What the program says, to people and to programs.
 @Suite struct WordTests {
   private static let verbs = [
-    "init", "import", "check", "build", "diff", "review", "list", "pin", "image", "install", "publish",
+    "init", "check", "build", "diff", "review", "list", "pin", "import", "image", "install", "publish",
     "boot", "prove", "serve",
     "deploy", "rollback", "restart", "upgrade", "remove", "eject", "disk", "power", "lab", "status",
     "history", "logs", "ssh", "exec",

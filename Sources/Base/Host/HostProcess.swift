@@ -124,7 +124,9 @@ public enum HostInterruption {
   public static func endChildren() { linux_end_children() }
 
   /// Does work that waits for programs, and ends them when the work should end.
-  public nonisolated(nonsending) static func endingChildren<Value>(_ work: nonisolated(nonsending) () async -> Value)
+  public nonisolated(nonsending) static func endingChildren<Value>(
+    _ work: nonisolated(nonsending) () async -> Value
+  )
     async -> Value
   {
     let watcher: Task<Void, Never> = Task {

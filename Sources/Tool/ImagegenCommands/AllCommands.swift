@@ -13,7 +13,6 @@ extension Command {
   private static var building: [Command] {
     [
       Command(ToolTable.initialize, .profiles, reads: [.project, .quiet], waiting: InitCommand.run),
-      Command(ImportCommand.spec, .outside, reads: [.secrets, .identity, .talk], waiting: ImportCommand.run),
       Command(ToolTable.check, .profiles, reads: [.project, .talk], CheckCommand.run),
       Command(ToolTable.build, .fleet, reads: .all, waiting: BuildCommand.run),
       Command(ToolTable.diff, .fleet, reads: [.project, .identity, .findings], DiffCommand.run),
@@ -22,6 +21,7 @@ extension Command {
         waiting: ReviewCommand.run),
       Command(ToolTable.list, .profiles, reads: [.profiles, .findings], ListCommand.run),
       Command(ToolTable.pin, .profiles, reads: [.project, .talk], PinCommand.run),
+      Command(ImportCommand.spec, .outside, reads: [.secrets, .identity, .talk], waiting: ImportCommand.run),
     ]
   }
 

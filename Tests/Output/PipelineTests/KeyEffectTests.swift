@@ -96,7 +96,9 @@ import Testing
       $0.severity == .error || $0.code == IntentRules.idleKey.code && with.isIn("key.yaml", $0)
     }
     // Disks, the boot server and the BMC are used before there is a system.
-    guard key.place != .fleet, !isTold, !["disk", "netboot", "power"].contains(key.path[0]) else { return nil }
+    guard key.place != .fleet, !isTold, !["disk", "netboot", "power"].contains(key.path[0]) else {
+      return nil
+    }
     let applied = { (fleet: TextFleet) in
       fleet.outputs.filter { path, _ in
         ["flake/", "extra-files/", "netboot/", "vm/"].contains(where: path.hasPrefix)

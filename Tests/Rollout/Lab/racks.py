@@ -141,6 +141,22 @@ class Failures(RackCase):
         self.assertEqual(machine.signals, ["on"])
         self.assert_installed("n01")
 
+    def test_a_machine_may_spend_its_override_just_before_the_reset(self):
+        def restart_first(name):
+            del machine.signal
+            eventually(lambda: "/left" in (self.lab.project / "access.log").read_text())
+            machine.take_override()
+            machine.signal(name)
+
+        self.prepare()
+        machine = self.machines["n01"]
+        machine.is_disk_first = machine.has_vendors_system = True
+        command = self.reach(machine, "image", "--without n02 --expires 60s")
+        machine.signal, machine.waits_at = restart_first, None
+        command.end()
+        self.assertEqual(machine.starts, ["network", None, "network"])
+        self.assert_installed("n01")
+
     def test_a_corrected_profile_and_a_cable_let_the_same_command_finish(self):
         unfit, silent = self.machines.values()
         self.prepare()
