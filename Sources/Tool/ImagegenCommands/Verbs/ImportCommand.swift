@@ -83,7 +83,7 @@ enum ImportCommand {
     let location: RootLocation = try RootLocation(root)
     if let warning = location.warning { Console.warn(warning) }
     guard var work = try open(session) else { return .findings }
-    let view: RootView = try await location.open(secrets: session.secrets, jobs: session.jobs).look(.list)
+    let view: RootView = try await location.open(secrets: session.secrets, jobs: session.jobs).look(.reports)
     try work.read(machinesOf: view, choices)
     return try finish(&work, root: root, session)
   }

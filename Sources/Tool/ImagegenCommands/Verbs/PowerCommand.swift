@@ -142,7 +142,7 @@ struct PowerCommand {
   /// For each row; empty without a root.
   private nonisolated(nonsending) func starts() async throws(CommandFailure) -> [NetworkStart?] {
     guard let root = options.root else { return [] }
-    let view: RootView = try await root.open(secrets: session.secrets, jobs: session.jobs).look(.list)
+    let view: RootView = try await root.open(secrets: session.secrets, jobs: session.jobs).look(.reports)
     return try rows.map { row throws(CommandFailure) -> NetworkStart? in
       try view.start(of: row.node, in: root)
     }
