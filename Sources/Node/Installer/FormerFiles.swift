@@ -21,12 +21,7 @@ struct FormerFiles {
   private let move: WrittenFileMove
 
   /// Where a file waits until the transaction ends.
-  static func parked(_ path: String) -> String {
-    guard path.hasPrefix(Confinement.profiles + "/") else { return Places.hidden(path, "former") }
-    // AppArmor's parser fails at a link that leads nowhere, whatever its name.
-    return Places.hidden(
-      "etc/" + String(decoding: path.utf8.dropFirst(4).map { $0 == 47 ? 45 : $0 }, as: UTF8.self), "former")
-  }
+  static func parked(_ path: String) -> String { Places.hidden(Confinement.unread(path), "former") }
 
   /// Where the file of a package waits while a release has its path.
   static func original(_ path: String) -> String { Places.hidden(path, "package") }

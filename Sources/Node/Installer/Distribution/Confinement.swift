@@ -14,6 +14,12 @@ struct Confinement {
   /// Every profile includes this directory. The file is no release's: it has to name a release before that is active.
   static let tunable: String = profiles + "/tunables/etc.d/imagegen"
 
+  /// The path itself, or one for it outside the profiles: their parser fails at a link that leads nowhere, whatever its name.
+  static func unread(_ path: String) -> String {
+    guard path.hasPrefix(profiles + "/") else { return path }
+    return "etc/" + String(decoding: path.utf8.dropFirst(4).map { $0 == 47 ? 45 : $0 }, as: UTF8.self)
+  }
+
   /// The releases are named one by one. With a wildcard, an exact rule for a program would no longer win over a pattern, and
   /// the parser would refuse such profiles as libvirt's.
   static func text(for releases: [String]) -> String {
