@@ -41,7 +41,7 @@ struct Rack: Sendable {
       of: needed, secrets: request.settings.secrets, pinning: request.pinning)
     var (report, keys): (Report, [Name: String]) = (bmcs.report, [:])
     guard !report.hasErrors else { return ([], report) }
-    for (node, answer) in zip(nodes, await nodes.sideBySide(shell.shownKey)) {
+    for (node, answer) in zip(nodes, await nodes.tryingEach(shell.shownKey)) {
       do throws(Objection) { keys[node.name.value] = try answer.get() } catch {
         report.add(error.finding(NetbootRules.installRefused, about: node.name.value))
       }
@@ -128,22 +128,5 @@ extension RackRequest {
   /// Orders name the disks, and machines report their keys.
   var overSSH: InstallRequest {
     InstallRequest(out: settings.out, secrets: settings.secrets, pins: [:], wiped: [], kexec: kexec)
-  }
-}
-
-extension Array where Element: Sendable {
-  /// Does the work for all elements at the same time; the results have their order.
-  func sideBySide<Value: Sendable>(_ work: @escaping @Sendable (Element) async throws(Objection) -> Value)
-    async
-    -> [Result<Value, Objection>]
-  {
-    let tasks: [Task<Result<Value, Objection>, Never>] = map { element in
-      Task {
-        do throws(Objection) { return .success(try await work(element)) } catch { return .failure(error) }
-      }
-    }
-    var results: [Result<Value, Objection>] = []
-    for task in tasks { results.append(await task.value) }
-    return results
   }
 }

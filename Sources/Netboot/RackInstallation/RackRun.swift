@@ -198,7 +198,7 @@ struct RackRun {
     _ some: [RackMachine], _ step: @escaping @Sendable (MachineSteps) async throws(Objection) -> Void
   ) async {
     _ = await some.map { MachineSteps(machine: $0, rack: rack, watch: watch, board: board) }.sideBySide {
-      steps throws(Objection) in
+      steps in
       do throws(Objection) { try await step(steps) } catch {
         if !HostInterruption.isWanted { steps.board[steps.machine.name].failure = error }
       }

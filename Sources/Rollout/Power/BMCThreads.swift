@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Host
 
 extension ProvenBMC {
@@ -15,16 +16,7 @@ extension Array where Element: Sendable {
   public func askingEach<Value: Sendable>(_ work: @escaping @Sendable (Element) throws(BMCFailure) -> Value)
     async -> [Result<Value, BMCFailure>]
   {
-    let width: Int = 64
-    return await withTaskGroup(of: (Int, Result<Value, BMCFailure>).self) { group in
-      var results: [(Int, Result<Value, BMCFailure>)] = []
-      for (index, element) in enumerated() {
-        if index >= width, let result = await group.next() { results.append(result) }
-        group.addTask { (index, await onThread(element, work)) }
-      }
-      for await result in group { results.append(result) }
-      return results.sorted { $0.0 < $1.0 }.map { $0.1 }
-    }
+    await sideBySide(width: 64) { await onThread($0, work) }
   }
 }
 

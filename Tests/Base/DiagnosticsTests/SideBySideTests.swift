@@ -16,4 +16,13 @@ struct SideBySideTests {
     #expect(squares == (0..<count).map { $0 * $0 })
     #expect(working.withLock { $0.most } <= jobs)
   }
+
+  @Test func `a failure stops none of the others`() async {
+    struct Odd: Error, Equatable { let number: Int }
+    let halves = await [1, 2, 3, 4].tryingEach { number throws(Odd) in
+      guard number.isMultiple(of: 2) else { throw Odd(number: number) }
+      return number / 2
+    }
+    #expect(halves == [.failure(Odd(number: 1)), .success(1), .failure(Odd(number: 3)), .success(2)])
+  }
 }

@@ -74,14 +74,7 @@ struct HostSurvey: Sendable {
   private static func each<Item: Sendable, Value: Sendable>(
     _ items: [Item], _ work: @escaping @Sendable (Item) async throws(CommandFailure) -> Value
   ) async throws(CommandFailure) -> [Value] {
-    let tasks = items.map { item in
-      Task { () async -> Result<Value, CommandFailure> in
-        do throws(CommandFailure) { return .success(try await work(item)) } catch { return .failure(error) }
-      }
-    }
-    var results: [Result<Value, CommandFailure>] = []
-    for task in tasks { results.append(await task.value) }
-    return try results.map { result throws(CommandFailure) in try result.get() }
+    try await items.tryingEach(work).map { result throws(CommandFailure) in try result.get() }
   }
 
   private func key(of host: RemoteHost) async throws(CommandFailure) -> OfferedKey {

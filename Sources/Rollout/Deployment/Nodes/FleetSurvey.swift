@@ -1,4 +1,5 @@
 internal import Bundles
+internal import Diagnostics
 public import FleetModel
 public import NodeConnections
 internal import RolloutPlanning
@@ -133,16 +134,6 @@ public struct FleetSurvey: Sendable {
   static func each<Value: Sendable>(
     _ nodes: [DeploymentNode], width: Int = 64, _ body: @escaping @Sendable (DeploymentNode) async -> Value
   ) async -> [Name: Value] {
-    await withTaskGroup(of: (Name, Value).self) { group in
-      var rest = nodes[...]
-      for node in rest.prefix(width) { group.addTask { (node.name, await body(node)) } }
-      rest = rest.dropFirst(width)
-      var found: [Name: Value] = [:]
-      for await (name, value) in group {
-        found[name] = value
-        if let node = rest.popFirst() { group.addTask { (node.name, await body(node)) } }
-      }
-      return found
-    }
+    Dictionary(zip(nodes.map(\.name), await nodes.sideBySide(width: width, body))) { $1 }
   }
 }

@@ -42,11 +42,6 @@ extension [ChosenNode] {
   /// Does something on all of them at once: none waits for another one's end, which a command need not have.
   func each<Value: Sendable>(_ body: @escaping @Sendable (Int, ChosenNode) async -> Value) async -> [Value] {
     HostMachine.allowManyFiles()
-    return await withTaskGroup(of: (Int, Value).self) { group in
-      for (index, node) in enumerated() { group.addTask { (index, await body(index, node)) } }
-      var found: [(Int, Value)] = []
-      for await pair in group { found.append(pair) }
-      return found.sorted { $0.0 < $1.0 }.map(\.1)
-    }
+    return await [Int](indices).sideBySide { await body($0, self[$0]) }
   }
 }

@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import Host
 
 /// The open connection of each node, which all its commands share.
@@ -55,12 +56,7 @@ actor Connections {
     servers.dropAll()
     let directory = dialler.files.directory
     let sockets = ((try? HostFile.list(directory)) ?? []).filter { $0.kind == .other }.map(\.name)
-    await withTaskGroup(of: Void.self) { group in
-      for (index, socket) in sockets.enumerated() {
-        if index >= 16 { await group.next() }
-        group.addTask { await Self.end("\(directory)/\(socket)") }
-      }
-    }
+    _ = await sockets.sideBySide(width: 16) { await Self.end("\(directory)/\($0)") }
     try? HostFile.removeTree(directory)
   }
 
