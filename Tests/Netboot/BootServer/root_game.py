@@ -180,7 +180,7 @@ class Game:
                 old, new = before[card], self.served[card]
                 if machine.order:
                     demand(new == old, ONLY_PUBLISH, f"the armed {name} has another script")
-                elif old.kind == DISK or old.kind == IMAGE and old.node and new.node:
+                elif old.kind == DISK and (card in before.scripts or machine.is_installed) or old.kind == IMAGE and old.node and new.node:
                     demand(new.kind == old.kind, ONLY_PUBLISH, f"{name} ({card}) gets {new.kind}")
         self.model.publish(self.served.cards())
 
