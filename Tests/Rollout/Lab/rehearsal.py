@@ -97,7 +97,8 @@ class App(UserCase):
             echo 'access: {{ssh: far.example, port: 2200, user: deployer, jump: bastion}}' >>profiles/shop/nodes/web2.yaml
             sed -i 's/^health:.*/&\\n  steady: 1s/' profiles/shop/services/shop.yaml
             git add -A; git commit -qm one; sed -i 's/"one /"two /' server.py; git commit -qam two
-            flock ~/lock imagegen lab up --from HEAD~1""")
+            echo 'APT::Default-Release "only-on-this-machine";' >~/apt.conf
+            APT_CONFIG=~/apt.conf flock ~/lock imagegen lab up --from HEAD~1""")
 
     def answer(self, node):
         return self.type(f"imagegen lab exec -- curl -sS http://{node}:8000/")

@@ -10,12 +10,14 @@ shift 2
 # Its keys may be links with absolute paths, which would lead to this machine's.
 rm -rf apt/etc/apt/trusted.gpg.d
 find apt/etc/apt/sources.list* -type f -exec sed -i "s|\(signed-by=\"\?\)/|\1$PWD/apt/|" {} +
+# Of this machine's settings, only the way to the archive holds for that system. A proxy's address may have a password.
+install -m 600 /dev/null apt/own.conf
+apt-config dump Acquire | sed '/^Acquire::IndexTargets/Id' >apt/own.conf
+echo 'Dir::Etc { main "/dev/null"; parts "/dev/null"; };' >>apt/own.conf
+export APT_CONFIG=$PWD/apt/own.conf
 apt=(apt-get -qq -o "Dir=$PWD/apt" -o "Dir::State::status=$PWD/apt/var/lib/dpkg/status"
   -o "Dir::Etc::TrustedParts=$PWD/apt/usr/share/keyrings" -o "Dir::Cache::archives=$PWD/apt/var/cache/apt/archives"
   -o Acquire::Languages=none -o "APT::Sandbox::User=$(id -un)")
-# This machine's settings say how to reach the archive, but its hooks are not about this system.
-printf '#clear APT::Update;\n#clear DPkg;\n' >apt/no-hooks.conf
-apt+=(-c apt/no-hooks.conf)
 "${apt[@]}" update --error-on=any
 if [[ -n $sources ]]; then
   mkdir -p apt/etc/apt/sources.list.d && echo "$sources" >apt/etc/apt/sources.list.d/imagegen.sources
