@@ -205,7 +205,8 @@ public struct FleetSelection {
     } catch {
       throw CommandFailure(
         status: error.isAbsence ? .findings : .environment, message: error.message,
-        help: "run `imagegen init \(folder)/mycluster` to create a starter fleet")
+        help: "go to the directory that has \(folder), "
+          + "or run `imagegen init \(folder)/mycluster` to create a starter fleet")
     }
     guard !folders.isEmpty else {
       throw CommandFailure(

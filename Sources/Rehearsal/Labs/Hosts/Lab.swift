@@ -34,7 +34,9 @@ public struct Lab: Sendable {
   @discardableResult
   public func requireUp() throws(CommandFailure) -> String {
     if let fleet { return fleet }
-    throw CommandFailure(status: .findings, message: "the lab is not up", help: "run `\(imagegen: .labUp)`")
+    throw CommandFailure(
+      status: .findings, message: "the lab is not up in \(directory)",
+      help: "run `\(imagegen: .labUp)`, or go to the directory in which you have started it")
   }
 
   /// The hosts that words such as `NODE` or `FLEET/NODE` name.
