@@ -175,7 +175,7 @@ class Operator(FaultCase):
 class Access(FaultCase):
     def test_07_the_host_key_has_changed(self):
         pinned = self.lab.fingerprint("node02")
-        self.lab.on("node02", "cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f ssh_host_ed25519_key")
+        self.lab.on("node02", "cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f ssh_host_ed25519_key; systemctl restart ssh")
         said = self.refused("RO003", pinned, self.lab.fingerprint("node02"))
         self.assertNotIn("does not answer", said)
         self.assertIn("3 nodes in 3 steps", self.lab.follow(said, "--pin"))

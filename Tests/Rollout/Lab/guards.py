@@ -321,7 +321,7 @@ class NixOS(Checkouts):
         self.assert_other_changes_nothing("are not those of", ["", "--secrets-only", "--reboot always", "--remove node02"])
 
     def test_2_a_host_key_stays_and_a_replaced_password_is_kept(self):
-        self.lab.on("node02", "cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f ssh_host_ed25519_key")
+        self.lab.on("node02", "cd /etc/ssh; rm ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f ssh_host_ed25519_key; systemctl restart ssh")
         self.lab.run("cp -a secrets ../other")
         before, old = self.host_keys(), self.replace("token")
         self.lab.release()
