@@ -12,18 +12,27 @@ public final class ServiceNames: Sendable {
     public let list: Artifact
     /// Whether that differs from what was added or kept.
     public let isRenamed: Bool
-    public let files: [Artifact]
+    fileprivate let references: [Reference]
+    fileprivate let named: [Key: Artifact]
+
+    public var files: [Artifact] { references.compactMap { named[$0.key] } }
   }
 
-  private struct Key: Hashable {
+  fileprivate struct Key: Hashable {
     /// Without a suffix.
     let path: String
     let digest: SHA256Digest
   }
 
+  fileprivate struct Reference: Hashable {
+    let place: Range<Int>
+    let path: String
+    let key: Key
+  }
+
   private struct Member {
     let list: Artifact
-    let references: [(place: Range<Int>, path: String, key: Key)]
+    let references: [Reference]
   }
 
   /// The nodes that have one text at a path, in order.
@@ -31,6 +40,8 @@ public final class ServiceNames: Sendable {
 
   private let members: Mutex<[String: Member]> = Mutex([:])
   private let files: Mutex<[Key: Artifact]> = Mutex([:])
+  /// Nodes with equal references share one array, which saves kilobytes for each.
+  private let interned: Mutex<Set<[Reference]>> = Mutex([])
   /// The last text at each path. Most nodes have the same, and comparing is quicker than hashing.
   private let latest: Mutex<[ArtifactPath: (bytes: [UInt8], key: Key)]> = Mutex([:])
   /// Of the former results, by their paths there.
@@ -78,9 +89,10 @@ public final class ServiceNames: Sendable {
   }
 
   private func add(_ list: Artifact, of node: String, key: (String) -> Key?) {
-    let references = SharedServices.references(in: list.inlineBytes).compactMap { place, path in
-      key(path).map { (place: place, path: path, key: $0) }
+    let own: [Reference] = SharedServices.references(in: list.inlineBytes).compactMap { place, path in
+      key(path).map { Reference(place: place, path: path, key: $0) }
     }
+    let references: [Reference] = interned.withLock { $0.insert(own).memberAfterInsert }
     members.withLock { $0[node] = Member(list: list, references: references) }
   }
 
@@ -163,14 +175,14 @@ public final class ServiceNames: Sendable {
   private static func share(of member: Member, _ named: [Key: Artifact]) -> Share {
     var text: [UInt8] = member.list.inlineBytes
     var isRenamed: Bool = false
-    for (place, path, key) in member.references.reversed() {
-      guard let name = named[key]?.path.description, name != path else { continue }
-      text.replaceSubrange(place, with: name.utf8.dropFirst(SharedServices.directory.utf8.count))
+    for reference in member.references.reversed() {
+      guard let name = named[reference.key]?.path.description, name != reference.path else { continue }
+      text.replaceSubrange(reference.place, with: name.utf8.dropFirst(SharedServices.directory.utf8.count))
       isRenamed = true
     }
     var list: Artifact = member.list
     list.content = .bytes(text)
-    return Share(list: list, isRenamed: isRenamed, files: member.references.compactMap { named[$0.key] })
+    return Share(list: list, isRenamed: isRenamed, references: member.references, named: named)
   }
 
   /// The suffix stands before the extension. A node's name has no dot.
