@@ -1,3 +1,5 @@
+import Host
+import Repository
 import SeededRandom
 import Testing
 
@@ -13,6 +15,13 @@ import Testing
     for _ in 0..<([.profiles, .units, .node].contains(reader) ? 40 : 1000) {
       reader.check(Self.damaged(seeds[random.below(seeds.count)], &random))
     }
+  }
+
+  @Test func `every reader is in a slow proof`() throws {
+    let table = try HostFile.read(Repository.root + "/scripts/parts.toml", limit: 1 << 20)
+    let words = String(decoding: table, as: UTF8.self).split(separator: "\n")
+      .filter { $0.hasPrefix("run = \"scripts/checks/fuzz ") }.flatMap { $0.split { !$0.isLetter } }
+    #expect(FuzzedReader.allCases.filter { !words.contains($0.rawValue[...]) } == [])
   }
 
   private static func damaged(_ seed: [UInt8], _ random: inout SeededGenerator) -> [UInt8] {
