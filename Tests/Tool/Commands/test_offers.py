@@ -20,3 +20,9 @@ class Offers(ProjectCase):
         self.type("imagegen build shop")
         self.assertIn(TRIAL, self.offered(self.type(f"imagegen build shop --out other {TRIAL}"), "secrets"))
         self.type("diff -r out/shop other/shop")
+
+    def test_both_ways_out_of_a_directory_without_profiles_work(self):
+        said = self.type("mkdir project; mv profiles project; imagegen check", 1)
+        self.assertIn("go to the directory that has profiles", said)
+        self.type("cd project; imagegen check")
+        self.type(f"{self.offered(said, 'init')}; imagegen check")
