@@ -117,6 +117,7 @@ class Reading:
     def swap(self, words, device):
         if not words.get("randomEncryption"):
             self.make.append(["mkswap", *words.get("extraArgs", []), device])
+            self.mounts[device] = ["swapon", "--options=" + ",".join(words.get("mountOptions", ["defaults"])), device]
 
     def mdraid(self, words, device):
         self.members.setdefault(words["name"], []).append(device)
