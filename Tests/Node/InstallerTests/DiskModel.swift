@@ -15,6 +15,9 @@ struct DiskModel {
   private struct Entry {
     var changes: [(folder: Int, name: String, node: Int?)]
     var isDurable = false
+
+    /// Its first change is then that of the old name.
+    var isRename: Bool { changes.count == 2 }
   }
 
   /// What a file holds: one more state with each write or change of mode.
@@ -176,12 +179,25 @@ struct DiskModel {
     contents[node] = content
   }
 
+  /// A disk on which the old name of a rename stands for something new has one half of that rename, and so has both.
+  private func keptEntries(_ choice: Choice) -> [Entry] {
+    let pending = pendingEntries
+    var later: [Entry] = []
+    for (index, entry) in entries.enumerated().reversed() {
+      let old = entry.changes[0]
+      let isImplied =
+        entry.isRename
+        && later.flatMap(\.changes).contains { ($0.folder, $0.name) == (old.folder, old.name) }
+      if isImplied || pending.firstIndex(of: index).map(choice.keeps) ?? true { later.append(entry) }
+    }
+    return later.reversed()
+  }
+
   /// Writes what the disk has after the crash.
   func write(to root: String, _ choice: Choice) throws {
     var kept: [Int: [String: Int]] = [:]
     let pending = pendingEntries
-    for (index, entry) in entries.enumerated() {
-      guard entry.isDurable || pending.firstIndex(of: index).map(choice.keeps) ?? true else { continue }
+    for entry in keptEntries(choice) {
       for change in entry.changes { kept[change.folder, default: [:]][change.name] = change.node }
     }
     let files = pendingContents
