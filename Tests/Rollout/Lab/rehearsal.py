@@ -107,7 +107,7 @@ class App(UserCase):
         self.type("flock --nonblock ~/lock true")
 
     def test_0_the_lab_belongs_to_the_directory_in_which_it_was_started(self):
-        self.assertIn("go to the directory in which you have started it", self.type("cd profiles; ! imagegen lab exec -- true 2>&1"))
+        self.assertIn("go to the directory in which you have started it", self.type("cd ~; ! imagegen lab exec -- true 2>&1"))
         self.type("imagegen lab exec -- true")
 
     def test_1_an_update_is_rehearsed_with_dummy_secrets_and_leaves_the_project_alone(self):
