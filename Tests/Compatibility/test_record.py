@@ -51,5 +51,9 @@ class FourthRecord(Record):
     version = "0bc554ba"
 
 
+class FifthRecord(Record):
+    version = "ba596261"
+
+
 if __name__ == "__main__":
     unittest.main()

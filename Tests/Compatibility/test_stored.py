@@ -9,6 +9,7 @@ import re
 import unittest
 
 from places import HERE, Places
+from shapes import shape
 
 
 class StoredFiles(unittest.TestCase):
@@ -16,6 +17,7 @@ class StoredFiles(unittest.TestCase):
 
     version = "f6bdaba"
     needs_consent = True
+    needs_migration = True
 
     @classmethod
     def setUpClass(cls):
@@ -101,7 +103,8 @@ class StoredFiles(unittest.TestCase):
         self.run_line("imagegen lint pxe && imagegen publish --all --to pxe --ipxe loaders --dry-run")
         self.assertEqual(self.files("pxe"), before)
 
-        self.assertRegex(self.run_line("imagegen boot disarm node01 --to pxe 2>&1"), "restart.*reports")
+        output = self.run_line("imagegen boot disarm node01 --to pxe 2>&1")
+        self.assertEqual(bool(re.search("restart.*reports", output)), self.needs_migration, output)
         for path, (_, script) in self.files("pxe/current/http/mac").items():
             self.assertEqual(*(re.findall(rb"(?m)^(?:kernel|initrd) .*", text) for text in (script, scripts[path][1])))
         self.assert_states_are_kept(nonce)
@@ -328,6 +331,7 @@ class ShippedFiles(SharedFiles):
 
     version = "0bc554ba"
     image_formats = ("raw",)
+    disk_guard = "probesDisks"
     # This record is made without make-proved.
     test_a_boot_test_stays_with_its_files = None
 
@@ -436,7 +440,7 @@ class ShippedFiles(SharedFiles):
         before = self.machine("probing")
         self.depot("boot installed store1 --to probing")
         self.assertNotEqual(self.machine("probing"), before)
-        self.assertTrue(self.machine("probing")["probesDisks"])
+        self.assertTrue(self.machine("probing")[self.disk_guard])
 
     def test_an_order_keeps_its_terms_and_the_boot_server_its_units(self):
         def order():
@@ -461,6 +465,84 @@ class ShippedFiles(SharedFiles):
 
         self.assertEqual(decide("web1"), (0, ""))
         self.assertRegex(decide("web2")[1], "web1.raw belongs to shop/web1.*\nweb1.srv.raw was laid out for another node")
+
+
+class RackAndBackupFiles(ShippedFiles):
+    """The same from ba596261, and what make-rack and make-backups made. Tests/Rollout/Lab/backups.py restores its snapshot."""
+
+    version = "ba596261"
+    disk_guard = "readsDisks"
+    # Its boot roots have the second format already.
+    needs_migration = False
+
+    def test_the_record_of_a_build_step_vouches_for_its_output(self):
+        # The name of a step's directory depends on where the checkout is, so a build has to show the present name.
+        self.run_line("""cd depot && mv out/.built/depot/debian-* ../step && imagegen build web1 &&
+            step=$(echo out/.built/depot/debian-*) && rm -r $step && mv ../step $step""")
+        self.run_line("cd depot && rm -rf server/made && imagegen build web1 && test ! -e server/made")
+        self.run_line("cd depot && rm out/.built/depot/debian-*/.record && imagegen build web1 && test -e server/made")
+
+    # Machines
+
+    def test_a_bmc_is_trusted_by_its_stored_key(self):
+        line = f"'{HERE}/with-bmc' on imagegen power status 2>&1"
+        self.assertRegex(self.run_line(line), r"n1 .* on\n")
+        self.assertIn("--pin", self.run_line(f"rm rack/secrets/rack/bmc_keys; {line}", 1))
+
+    def test_an_installation_continues_with_the_machine_that_it_switched_on(self):
+        record = self.directory / "rack/out/.deploy/rack/installation.json"
+        (machine,) = json.loads(record.read_text())["machines"]
+        # The record expires, so the commands run a minute after it was written.
+        imagegen = f"'{HERE}/with-bmc' on faketime -m --exclude-monotonic @{machine['switchedAt'] + 60} imagegen"
+        self.run_line(f"{imagegen} publish n1 --to pxe --ipxe ../loaders --server 192.0.2.1")
+        line = f"{imagegen} install rack --from pxe --ipxe ../loaders --dry-run 2>&1"
+        self.assertRegex(self.run_line(line), r"n1 +install\n")
+        record.unlink()
+        self.assertIn("was found on", self.places.programs.run(line, self.directory)[1])
+
+    def test_a_boot_server_answers_an_earlier_client(self):
+        for name, state in ("1-publish", "discover"), ("2-arm", "armed"), ("3-list", "armed"), ("4-installed", "installed"):
+            answers = self.depot(f"boot receive --to received <../conversations/{name}.requests")
+            recorded = self.text(f"conversations/{name}.answers")
+            for old, new in zip(recorded.splitlines(), answers.splitlines(), strict=True):
+                self.assertLessEqual(shape(old)[1], shape(new)[1], name)
+            (machine,) = json.loads(self.depot("boot list --to received --format json"))["machines"]
+            self.assertEqual(machine["state"], state)
+        self.depot("lint received")
+
+    def test_a_client_understands_an_earlier_boot_server(self):
+        ssh = self.directory / "conversations/ssh"
+        ssh.write_text("""#!/bin/sh
+            while read -r request && read -r answer <&3; do
+              printf '%s\\n' "$request" >>"$CONVERSATION.sent"
+              printf '%s\\n' "$answer"
+            done 3<"$CONVERSATION.answers"
+            """)
+        ssh.chmod(0o755)
+        for name, words, expected in ("3-list", "list", "store1 .*armed"), ("4-installed", "installed store1", "generation"):
+            environment = f"CONVERSATION=conversations/{name} PATH={ssh.parent}:$PATH"
+            self.assertRegex(self.run_line(f"{environment} imagegen boot {words} --to pxe1:received 2>&1"), expected)
+            self.assertEqual(self.text(f"conversations/{name}.sent"), self.text(f"conversations/{name}.requests"))
+
+    # Backups
+
+    def test_the_profiles_of_init_build_a_release_with_https_and_a_backup(self):
+        self.run_line("cd site && echo /srv/restic | imagegen secrets set shop/backup-repository && imagegen build shop")
+        content = self.run_line("tar -xOf site/out/shop/web1/bundle/*.tar")
+        for text in "imagegen.bundle/3", "shop.example.org", "DIRECTORIES=/var/lib/shop\n", "restic restore":
+            self.assertTrue(text in content, text)
+
+    def test_a_node_does_not_take_the_files_of_a_failed_restore_for_its_data(self):
+        def lacking_data(root):
+            return json.loads(self.install("plan backups/bundle.tar --json", root)).get("lackingData", [])
+
+        self.install("verify backups/bundle.tar", "backups/saved")
+        self.assertEqual(lacking_data("backups/saved"), [])
+        self.assertIn("/var/lib/shop", lacking_data("backups/restoring"))
+        self.run_line("install -D /dev/null backups/restoring/var/lib/shop/upload")
+        self.assertIn("/var/lib/shop", lacking_data("backups/restoring"))
+        (self.directory / "backups/restoring/var/lib/imagegen/restores").unlink()
+        self.assertNotIn("/var/lib/shop", lacking_data("backups/restoring"))
 
 
 if __name__ == "__main__":

@@ -239,3 +239,24 @@ class PostgreSQL(BackupCase):
         self.type(SCRIPT_ALONE + "; imagegen lab run web1 save; imagegen lab status")
         self.assertIn("has roles or tables", self.type("! " + SCRIPT_ALONE))
         self.assertEqual(self.client(), "4")
+
+
+class RecordedBackup(BackupCase):
+    """The profiles and the repository that ba596261 has written. Tests/Compatibility/make-backups made them."""
+
+    def test_the_current_script_restores_an_old_snapshot_and_the_old_script_continues(self):
+        self.make({".gitignore": ""})
+        self.type(f"""tar -xf '{ROOT}/Tests/Compatibility/recorded/ba596261/stored.tar.xz' -C .. ./backups
+            cp -a ../backups/project/. .; mv profiles/shop/services/backup.yaml ..
+            sed -i 's/, backup//' profiles/shop/fleet.yaml; imagegen init profiles/shop --backup
+            git checkout profiles/shop/fleet.yaml; sed -i 's/kind: password/kind: given/' profiles/shop/fleet.yaml; {COMMIT}""")
+        self.addCleanup(self.type, "imagegen lab down")
+        self.type("""imagegen lab up; imagegen lab secrets set backup-password <../backups/password
+            tar -cC ../backups restic | imagegen lab exec --on web1 -- tar -xC /var/backups
+            imagegen lab deploy shop --yes --restore""")
+        restored = self.on("""cd /; cat /var/lib/shop/upload; sqlite3 /var/lib/shop/orders.db 'select * from orders'
+            runuser -u postgres -- psql -Atc 'select * from orders'""")
+        self.assertEqual(restored.split(), ["first", "1", "2"])
+
+        self.type(f"mv ../backup.yaml profiles/shop/services; {COMMIT} --allow-empty; imagegen lab deploy shop --yes")
+        self.assertIn("saved snapshot", self.type("imagegen lab run web1 save"))
