@@ -48,12 +48,15 @@ let smaller = [
   "-enable-machine-outliner=always", "-machine-outliner-reruns=5",
 ]
 
+let moduleAliases: [String] = installerModules.flatMap { ["-module-alias", "\($0)=Own\($0)"] }
+let optimiserFlags: [String] = smaller.flatMap { ["-Xllvm", $0] }
+let installerFlags: [SwiftSetting] = [
+  .unsafeFlags(["-suppress-warnings"] + moduleAliases),
+  .unsafeFlags(embedded + optimiserFlags, release),
+]
+
 /// As strict as the modules themselves, whose warnings are errors already. Importing an empty module would be one.
-let strictInstaller: [SwiftSetting] =
-  strict.prefix(2) + strict.dropFirst(3) + [
-    .unsafeFlags(["-suppress-warnings"] + installerModules.flatMap { ["-module-alias", "\($0)=Own\($0)"] }),
-    .unsafeFlags(embedded + smaller.flatMap { ["-Xllvm", $0] }, release),
-  ]
+let strictInstaller: [SwiftSetting] = Array(strict.prefix(2)) + Array(strict.dropFirst(3)) + installerFlags
 
 /// The folder with the Unicode tables that strings of Embedded Swift need: beside the compiler on PATH, but not
 /// where the linker looks.

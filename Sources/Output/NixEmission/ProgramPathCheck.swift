@@ -54,7 +54,8 @@ struct ProgramPathCheck {
     let lines = Array(task.script.utf8).split(separator: 10).filter {
       $0.first { $0 != 32 && $0 != 9 } != 35 && $0.contains(47)
     }
-    let words = lines.flatMap { $0.split(whereSeparator: Self.separators.contains) }.filter {
+    let parts: [ArraySlice<UInt8>] = lines.flatMap { $0.split(whereSeparator: Self.separators.contains) }
+    let words: [String] = parts.filter {
       $0.first == 47 || $0.first == 46
     }
     .map { String(decoding: $0, as: UTF8.self) }
