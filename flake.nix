@@ -1,5 +1,5 @@
 # imagegen for NixOS. Nixpkgs has no compiler that is new enough, so the program comes from the tarball of scripts/package:
-#   nix run --override-input package file://$PWD/dist/imagegen-0.4.0-linux-x86_64.tar.gz . -- lint units
+#   nix run --override-input package file://$PWD/dist/imagegen-0.5.0-linux-x86_64.tar.gz . -- lint units
 {
   description = "imagegen turns a short YAML profile into everything a Linux server needs to boot and run.";
 

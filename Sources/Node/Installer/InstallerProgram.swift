@@ -6,7 +6,7 @@ public import InstallerCalls
 /// The program `imagegen-install`: one verb, its words, an exit status.
 public enum InstallerProgram {
   /// The program's version: that of the tool it comes with.
-  public static let version = "0.4.0"
+  public static let version = "0.5.0"
 
   /// A verb of the command line.
   struct Verb {
