@@ -2,15 +2,34 @@
 import Glibc
 import PackageDescription
 
-/// Settings of every Swift target: language mode 6, no unsafe code unmarked, no warning left.
-let strict: [SwiftSetting] = [
+/// What the scripts build instead of the whole package.
+enum Variant: String {
+  /// For `scripts/build`: the tool as it is packaged, and the tests of those same modules.
+  case optimised
+  /// For `scripts/compile`: the tool and the tests, as fast as they compile.
+  case unoptimised
+  /// The installer of the unoptimised build. It is static too, and compiles in a third of the time.
+  case unoptimisedInstaller = "unoptimised-installer"
+  /// For `scripts/checks/fuzz`.
+  case fuzzer
+}
+let variant: Variant? = Context.environment["IMAGEGEN_BUILD"].flatMap(Variant.init)
+
+/// Settings of every Swift target: language mode 6, and no unsafe code unmarked.
+let language: [SwiftSetting] = [
   .swiftLanguageMode(.v6),
   .strictMemorySafety(),
-  .treatAllWarnings(as: .error),
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("InternalImportsByDefault"),
   .enableUpcomingFeature("MemberImportVisibility"),
 ]
+
+/// The optimised build warns about slow expressions. That depends on the machine, so its warnings are not errors, and
+/// scripts/checks/compiler-warnings judges them in CI.
+let warnings: SwiftSetting =
+  variant == .optimised
+  ? .unsafeFlags(["-Xfrontend", "-warn-long-expression-type-checking=1000"]) : .treatAllWarnings(as: .error)
+let strict: [SwiftSetting] = language + [warnings]
 
 /// The last part of `SUBJECT/MODULE`.
 func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
@@ -38,7 +57,8 @@ let installerModules = [
 /// same sources is ordinary Swift.
 let release: BuildSettingCondition = .when(configuration: .release)
 let embedded = [
-  "-enable-experimental-feature", "Embedded", "-wmo", "-Osize", "-enforce-exclusivity=unchecked",
+  "-enable-experimental-feature", "Embedded", "-wmo", "-no-emit-module-separately-wmo",
+  "-enforce-exclusivity=unchecked",
 ]
 
 /// What copies code for speed, most of the work being libcrypto's and the disk's. Inlining stays: a manifest of a
@@ -49,14 +69,15 @@ let smaller = [
 ]
 
 let moduleAliases: [String] = installerModules.flatMap { ["-module-alias", "\($0)=Own\($0)"] }
-let optimiserFlags: [String] = smaller.flatMap { ["-Xllvm", $0] }
+let sizeFlags: [String] = ["-Osize"] + smaller.flatMap { ["-Xllvm", $0] }
+let optimiserFlags: [String] = variant == .unoptimisedInstaller ? ["-Onone"] : sizeFlags
 let installerFlags: [SwiftSetting] = [
   .unsafeFlags(["-suppress-warnings"] + moduleAliases),
   .unsafeFlags(embedded + optimiserFlags, release),
 ]
 
 /// As strict as the modules themselves, whose warnings are errors already. Importing an empty module would be one.
-let strictInstaller: [SwiftSetting] = Array(strict.prefix(2)) + Array(strict.dropFirst(3)) + installerFlags
+let strictInstaller: [SwiftSetting] = language + installerFlags
 
 /// The folder with the Unicode tables that strings of Embedded Swift need: beside the compiler on PATH, but not
 /// where the linker looks.
@@ -546,26 +567,15 @@ if Context.environment["IMAGEGEN_DEBIAN_ROOT"] != nil {
       path: "Tests/Units/DebianPackages", exclude: ["download", "packages", "unpack"], swiftSettings: strict))
 }
 
-/// What the scripts build instead of the whole package.
-enum Variant: String {
-  /// For `scripts/build`: the tool as it is packaged, and the tests of those same modules.
-  case optimised
-  /// For `scripts/compile`: the tool and the tests, as fast as they compile.
-  case unoptimised
-  /// For `scripts/checks/fuzz`.
-  case fuzzer
-}
-let variant: Variant? = Context.environment["IMAGEGEN_BUILD"].flatMap(Variant.init)
-
 /// Optimising makes a module four times as slow to compile. These gain nothing from it: they run once for each command or
 /// wait for other programs. Only tests import Installer; the on-node installer is compiled from its sources.
 let unoptimised: Set<String> = [
-  "CommandLineKit", "Deployment", "DiskImages", "ImagegenCommands", "Installer", "Labs",
-  "MachineInstallation",
-  "NodeConnections", "PortableInstaller", "RackInstallation", "Power", "Starters", "SystemAssembly",
+  "ChangeReview", "CommandLineKit", "Deployment", "DiskImages", "ImagegenCommands", "Installer", "Labs",
+  "MachineInstallation", "NodeConnections", "NodeImport", "PortableInstaller", "Power", "RackInstallation",
+  "SecretKeeping", "Starters", "SystemAssembly",
 ]
-if variant != nil {
-  // The installer is always optimised, in a directory of its own.
+if let variant, variant != .unoptimisedInstaller {
+  // The installer is compiled in a directory of its own.
   package.products.removeAll { $0.name == "imagegen-install" }
   package.targets.removeAll { ["imagegen-install", "CInstallerStart"].contains($0.name) }
 }
@@ -581,6 +591,7 @@ case .unoptimised:
       .unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"]), .define("UNOPTIMISED"),
     ]
   }
+case .unoptimisedInstaller: break
 case .fuzzer:
   // The tests of the seeds, with libFuzzer's `main` in place of the tests.
   let seeds: [Target.Dependency] = package.targets.filter { $0.name == "FuzzTests" }.flatMap(\.dependencies)

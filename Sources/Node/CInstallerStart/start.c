@@ -129,6 +129,12 @@ char *getenv(const char *name) {
   return NULL;
 }
 
+// Unoptimised Swift prints a fatal error with this. The C library's version would link its own allocator.
+int putchar(int character) {
+  unsigned char byte = (unsigned char)character;
+  return write(STDERR_FILENO, &byte, 1) == 1 ? byte : -1;
+}
+
 // Only for the seeds of hash tables, whose order nothing shows.
 void arc4random_buf(void *buffer, size_t count) {
   for (size_t done = 0; done < count;) {
