@@ -1,34 +1,15 @@
 internal import Hardening
-internal import Synchronization
 internal import SystemdUnits
 
 /// Exposure scores by what they depend on. Nodes of a fleet run the same services: what is said of their
 /// units is worked out once, whichever node comes first.
 final class ExposureMemo: Sendable {
-  /// What the report says of a service's sandbox.
-  struct Verdict: Sendable {
-    /// Ten times what systemd-analyze security says.
-    let tenths: Int
-    /// The directives that would gain most, as they are written, each with its gain.
-    let nextSteps: [String]
-  }
+  private let scores: Memo<String, Int> = .init()
 
-  /// More would be read as a list to work through; what a service can live with is for people to say.
-  private static let mostSteps = 3
-
-  private let known = Mutex<[String: Verdict]>([:])
-
-  /// `nil` for units that are no services.
-  func verdict(on unit: UnitFile) -> Verdict? {
+  /// Returns ten times the score of `systemd-analyze security`, or `nil` if the unit is not a service.
+  func score(of unit: UnitFile) -> Int? {
     guard unit.name.hasSuffix(".service") else { return nil }
-    let key = key(of: unit)
-    if let verdict = known.withLock({ $0[key] }) { return verdict }
-    let steps = Exposure.nextSteps(for: unit).prefix(Self.mostSteps)
-    let verdict = Verdict(
-      tenths: Exposure.score(of: unit).tenths,
-      nextSteps: steps.map { "\($0.directive)=\($0.value) (\($0.gainText))" })
-    known.withLock { $0[key] = verdict }
-    return verdict
+    return scores.value(for: key(of: unit)) { Exposure.score(of: unit).tenths }
   }
 
   /// What differs from service to service and says nothing of the sandbox.

@@ -42,9 +42,7 @@ enum NodeReport {
     }
     let units = draft.environment.unitRows.value(for: draft.shape) {
       draft.units.map { unit in
-        let verdict = draft.environment.exposures.verdict(on: unit)
-        return NodePage.Unit(
-          name: unit.name, exposure: verdict?.tenths, nextSteps: verdict?.nextSteps ?? [])
+        NodePage.Unit(name: unit.name, exposure: draft.environment.exposures.score(of: unit))
       }
     }
     let page = NodePage.html(

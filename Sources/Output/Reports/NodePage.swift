@@ -10,14 +10,11 @@ public enum NodePage {
     public var name: String
     /// How exposed it is, in tenths of what `systemd-analyze security` says; `nil` for what is no service.
     public var exposure: Int?
-    /// What would lessen its exposure most, the best first: `ProtectHome= 0.3`.
-    public var nextSteps: [String]
 
     /// Makes a row.
-    public init(name: String, exposure: Int?, nextSteps: [String] = []) {
+    public init(name: String, exposure: Int?) {
       self.name = name
       self.exposure = exposure
-      self.nextSteps = nextSteps
     }
   }
 
@@ -112,8 +109,7 @@ public enum NodePage {
     case .hardening:
       page.table(
         "Exposure of units, 0 to 10, as rated by systemd-analyze security",
-        rows.hasNextSteps ? ["Unit", "Exposure", "Most effective next steps"] : ["Unit", "Exposure"],
-        rows.exposures)
+        ["Unit", "Exposure"], rows.exposures)
       page.table("Sandbox exceptions", ["Service", "Directive", "Value", "Reason"], rows.exceptions)
     case .network:
       page.table("Ports and who can reach them", ["Port", "Service", "Bound to", "Open to"], rows.ports)

@@ -37,8 +37,6 @@ struct NodePageRows {
     return facts.filter { !$0.1.isEmpty }.map { [.head($0.0), .words($0.1)] }
   }
 
-  var hasNextSteps: Bool { units.contains { !$0.nextSteps.isEmpty } }
-
   /// The most exposed first.
   var exposures: [[HTML.Cell]] {
     let services = units.filter { $0.exposure != nil }
@@ -46,12 +44,11 @@ struct NodePageRows {
       let tenths = unit.exposure ?? 0
       guard !runsPodman(unit.name) else {
         let text: String = "\(Self.score(tenths)) for Podman, which does not describe the container"
-        return [.code(unit.name), .words(text)] + (hasNextSteps ? [.words("")] : [])
+        return [.code(unit.name), .words(text)]
       }
       let text = "\(Self.score(tenths)) \(Self.word(tenths))"
       let score: HTML.Cell = tenths >= 50 ? .mark(text) : .words(text)
-      let steps = HTML.Cell.words(unit.nextSteps.joined(separator: ", "))
-      return [.code(unit.name), score] + (hasNextSteps ? [steps] : [])
+      return [.code(unit.name), score]
     }
   }
 

@@ -11,11 +11,7 @@ import Testing
     let memo = ExposureMemo()
     for node in fleet.nodes {
       for unit in try ProjectFleet.units(of: node) where unit.name.hasSuffix(".service") {
-        let verdict = try #require(memo.verdict(on: unit))
-        let steps = Exposure.nextSteps(for: unit).prefix(verdict.nextSteps.count)
-        #expect(verdict.tenths == Exposure.score(of: unit).tenths, "\(unit.name)")
-        #expect(
-          verdict.nextSteps == steps.map { "\($0.directive)=\($0.value) (\($0.gainText))" }, "\(unit.name)")
+        #expect(memo.score(of: unit) == Exposure.score(of: unit).tenths, "\(unit.name)")
       }
     }
   }

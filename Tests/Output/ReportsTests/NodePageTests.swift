@@ -47,7 +47,7 @@ import Testing
     let page = NodePage.html(
       for: node,
       units: [
-        NodePage.Unit(name: "stored-cluster.service", exposure: 13, nextSteps: ["ProtectHome= 0.3"]),
+        NodePage.Unit(name: "stored-cluster.service", exposure: 13),
         NodePage.Unit(name: "open.service", exposure: 96), NodePage.Unit(name: "a.target", exposure: nil),
       ],
       artifacts: [
@@ -61,7 +61,7 @@ import Testing
       pictures: NodePage.Pictures(graph: Array("<svg viewBox=\"0 0 1 1\"></svg>".utf8)))
     let cells = try cells(page)
     for piece in [
-      "stored-cluster.service", "tcp/8443", "peers", "1.3 OK", "ProtectHome= 0.3", "2 of 3",
+      "stored-cluster.service", "tcp/8443", "peers", "1.3 OK", "2 of 3",
       "9.6 UNSAFE", "open.service, 9.6", "/etc/demo/tls.crt", "0644",
       "certificate of CA clients", "extra-files/etc/demo/tls.key",
     ] {
