@@ -3,32 +3,40 @@ internal import FleetModel
 internal import NodeUnits
 internal import SystemdUnits
 
-/// Sets of generated units in which the linter finds nothing. What has findings is linted for each node, since each has its
-/// own lines in the profiles.
+/// The linter's findings for each set of generated units, so that nodes with equal units are linted once.
 struct LintMemo: Sendable {
   private struct Key: Hashable {
     let shape: UnitShape
     /// The values that the shape leaves out.
     let rest: String
+    /// One memo may serve several fleets, whose versions decide some severities.
+    let fleetVersion: DottedVersion?
+    let foreignUnits: [String]
   }
 
-  private let clean = Memo<Key, Report>()
+  private let results: Memo<Key, LintResult> = .init()
 
   func report(on shape: UnitShape, of node: Node, lint: () -> Report) -> Report {
-    let key = Key(shape: shape, rest: Self.rest(of: shape, node))
-    if let report = clean[key] { return report }
+    let key = Key(
+      shape: shape, rest: Self.rest(of: shape, node), fleetVersion: node.toolVersion,
+      foreignUnits: node.foreignUnits)
+    if let report = results[key]?.report(for: shape) { return report }
     let report = lint()
-    if report.diagnostics.isEmpty { clean.keep(report, for: key) }
+    if let result = LintResult(report, on: shape, nodeWords: Self.words(of: node)) {
+      results.keep(result, for: key)
+    }
     return report
+  }
+
+  private static func words(of node: Node) -> [String] {
+    [node.name.value.description] + node.addresses.map(\.address.value.description)
   }
 
   /// Values with paths and arguments that may contain a node's name and addresses. No rule looks at those.
   private static let named = ["Environment", "ExecStart", "LoadCredential"]
 
   private static func rest(of shape: UnitShape, _ node: Node) -> String {
-    let words = ([node.name.value.description] + node.addresses.map(\.address.value.description)).map {
-      Array($0.utf8)
-    }
+    let words = words(of: node).map { Array($0.utf8) }
     var text: [UInt8] = []
     for section in shape.units.lazy.flatMap(\.sections) {
       for directive in section.directives where directive.namesNode {
