@@ -213,11 +213,7 @@ public struct FleetBuild {
           if inputs.withholdsSecrets { try withdrawSecrets(of: name, in: stage) }
         }
       }
-      let isNeeded: Bool = gathering.needs(name, hasFlakeFolder: hasFlakeFolder)
-      guard isNeeded || gathering.lists(name) else { continue }
-      let resolved = FleetLoading.node(name, in: part.context)
-      if let node = resolved.value?.node { gathering.add(node, isBuilt: hasFlakeFolder) }
-      if isNeeded { report.merge(resolved.report) }
+      report.merge(gathering.addUnbuiltNode(name, isInFlake: hasFlakeFolder, in: part.context))
     }
     return report
   }

@@ -153,10 +153,8 @@ public struct FleetDifference {
   ) throws(PublishingError) -> [(change: FileChange, meaning: ((FlakeUse) -> ChangeMeaning)?)] {
     let chosen = Set(part.nodes)
     for name in part.context.fleet.roster.map(\.name.value) where !chosen.contains(name) {
-      guard (try? HostFile.status("\(former)/flake/nodes/\(name)")?.kind) == .directory,
-        let other = FleetLoading.node(name, in: part.context).value?.node
-      else { continue }
-      gathering.add(other)
+      guard (try? HostFile.status("\(former)/flake/nodes/\(name)")?.kind) == .directory else { continue }
+      _ = gathering.addUnbuiltNode(name, isInFlake: true, in: part.context)
     }
     let programs = try gathering.installedPrograms()
     let files = gathering.flake(for: part.context.fleet, programs: programs).value ?? []

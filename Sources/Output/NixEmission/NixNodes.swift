@@ -45,6 +45,9 @@ public struct NixNodes: Sendable {
     }
   }
 
+  /// Adds a node that has the same system, keys and programs as one that was added before.
+  public mutating func add(_ name: Name, like other: Name) { architectures[name] = architectures[other] }
+
   /// Whether there is no node.
   public var isEmpty: Bool { architectures.isEmpty }
 

@@ -2,6 +2,7 @@ public import Artifacts
 public import Diagnostics
 public import FleetModel
 public import NixEmission
+public import Profiles
 internal import Reports
 
 /// What the fleet's own files need of its nodes, gathered while they are built. Small: a fleet of ten
@@ -14,6 +15,8 @@ public struct FleetGathering: Sendable {
   private var listed: [Node] = []
   /// The other nodes of the runbook's table.
   private let rows: Set<Name>
+  /// A node that was resolved, for each of `FleetContext.flakeGroups`.
+  private var flakeRepresentatives: [Int: Name] = [:]
 
   /// Makes an empty gathering for a fleet.
   public init(_ fleet: Fleet) {
@@ -25,7 +28,7 @@ public struct FleetGathering: Sendable {
   public mutating func add(_ node: Node, isBuilt: Bool = true) {
     if isBuilt { nix.add(node) }
     if wanted.contains(node.name.value) { exemplars.append(node) }
-    if lists(node.name.value) { listed.append(node) }
+    if rows.contains(node.name.value) { listed.append(node) }
   }
 
   /// Notes that the results have a node.
@@ -35,11 +38,26 @@ public struct FleetGathering: Sendable {
     entries[node] = findings.flatMap(FindingList.entry) ?? FleetPage.Entry(hasPage: false)
   }
 
-  /// Whether a node that is not built must be resolved all the same: the flake and the runbook name it.
-  public func needs(_ name: Name, hasFlakeFolder: Bool) -> Bool { hasFlakeFolder || wanted.contains(name) }
+  /// Adds a node that is not being built, and resolves it only if the flake or the runbook needs that.
+  ///
+  /// - Parameter isInFlake: Whether the flake keeps the node's directory of an earlier build.
+  /// - Returns: The node's findings, unless the fleet's files can do without the node.
+  public mutating func addUnbuiltNode(_ name: Name, isInFlake: Bool, in context: FleetContext) -> Report {
+    let group = isInFlake ? context.flakeGroups[name] : nil
+    let representative = group.flatMap { flakeRepresentatives[$0] }
+    if let representative { nix.add(name, like: representative) }
+    let isNeeded = wanted.contains(name) || (isInFlake && representative == nil)
+    guard isNeeded || rows.contains(name) else { return Report() }
+    let resolved = FleetLoading.node(name, in: context)
+    if let node = resolved.value?.node {
+      add(node, isBuilt: isInFlake)
+      if let group { flakeRepresentatives[group] = name }
+    }
+    return isNeeded ? resolved.report : Report()
+  }
 
-  /// Whether the runbook has only a row for a node, and can do without it if its profile has errors.
-  public func lists(_ name: Name) -> Bool { rows.contains(name) }
+  /// Returns whether the runbook describes the node, or has a row for it.
+  public func isInRunbook(_ name: Name) -> Bool { wanted.contains(name) || rows.contains(name) }
 
   /// Whether a node is in the generated flake.
   public var hasFlake: Bool { !nix.isEmpty }

@@ -42,6 +42,8 @@ public struct FleetContext: Sendable {
   private let outputs: BuiltOutputs
   /// For each node that overrides no service, the first one with the same build steps.
   public let stepTwins: [Name: Name]
+  /// NixOS nodes with the same number add the same systems, keys and programs to the flake.
+  public let flakeGroups: [Name: Int]
   /// The errors in spite of which salvaged profiles are used.
   public var flaws: Report = Report()
 
@@ -60,7 +62,8 @@ public struct FleetContext: Sendable {
     fleet: Fleet, profiles: ProfileSet, sources: SourceReader, templates: [Name: ServiceTemplate],
     ports: [Name: [Name: Port]] = [:],
     places: [Name: Int32] = [:], runners: [Name: [Int32]] = [:], broken: Set<Name> = [],
-    incomplete: Set<Name> = [], bases: ComposedNode.Bases = [:], stepTwins: [Name: Name] = [:]
+    incomplete: Set<Name> = [], bases: ComposedNode.Bases = [:], stepTwins: [Name: Name] = [:],
+    flakeGroups: [Name: Int] = [:]
   ) {
     self.fleet = fleet
     self.profiles = profiles
@@ -76,6 +79,7 @@ public struct FleetContext: Sendable {
     self.broken = broken
     self.bases = bases
     self.stepTwins = stepTwins
+    self.flakeGroups = flakeGroups
     groups = Dictionary(fleet.groups.values.map { ($0.service.value, $0) }) {
       $0.name.value < $1.name.value ? $0 : $1
     }

@@ -16,6 +16,8 @@ public struct FleetResolution {
   private var disks: [TargetPath: Sourced<Name>] = [:]
   private var powerUses: [Name: Origin] = [:]
   private var stepTwins: StepTwins = StepTwins()
+  private var flakeGroupNumbers: [FlakeSettings: Int] = [:]
+  private var flakeGroups: [Name: Int] = [:]
   private var bases: ComposedNode.Bases = [:]
   private var effects: EffectCheck
   private let sources: SourceReader
@@ -93,7 +95,8 @@ public struct FleetResolution {
     return FleetContext(
       fleet: fleet, profiles: profiles, sources: sources, templates: templates, ports: ports, places: places,
       runners: runners,
-      broken: broken, incomplete: incomplete, bases: bases, stepTwins: stepTwins.firsts)
+      broken: broken, incomplete: incomplete, bases: bases, stepTwins: stepTwins.firsts,
+      flakeGroups: flakeGroups)
   }
 
   // MARK: Services
@@ -238,6 +241,7 @@ public struct FleetResolution {
       }
     } else {
       effects.add(node, settings: settings, declared: context.templates, overridden: overridden)
+      if node.isNixOS { assignFlakeGroup(to: node, access: settings.access) }
     }
     if let secret = settings.powerSecret { powerUses[secret.value] = secret.origin }
     if let power = settings.power {
@@ -247,6 +251,13 @@ public struct FleetResolution {
     checkDisk(of: node)
     checkBinding(of: entry, context)
     return entry
+  }
+
+  private mutating func assignFlakeGroup(to node: ComposedNode, access: Access) {
+    let settings = FlakeSettings(of: node, access: access)
+    let group = flakeGroupNumbers[settings] ?? flakeGroupNumbers.count
+    flakeGroupNumbers[settings] = group
+    flakeGroups[node.name.value] = group
   }
 
   private func lacksDependency(_ service: Name, _ context: FleetContext) -> Bool {

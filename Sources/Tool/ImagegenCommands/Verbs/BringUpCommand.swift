@@ -25,7 +25,7 @@ enum BringUpCommand {
       let node = checked.value?.node
       return (
         node: node.map { StartOrder.Member($0, in: fleet) },
-        whole: gathering.needs(name, hasFlakeFolder: false) || gathering.lists(name) ? node : nil,
+        whole: gathering.isInRunbook(name) ? node : nil,
         report: checked.report
       )
     }
