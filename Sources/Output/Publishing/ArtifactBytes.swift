@@ -162,3 +162,17 @@ struct PieceStream {
     return isEqual && size == file.status.size ? hash.finish() : nil
   }
 }
+
+extension PieceStream {
+  /// Fails for content that is not read from files.
+  init?(_ content: Artifact.Content, sources: ArtifactSources) {
+    switch content {
+    case .file(let path, let digest, let size):
+      self.init(pieces: [.padded(path: path, digest: digest, size: size)], isPadded: false, sources: sources)
+    case .concatenation(let pieces):
+      self.init(pieces: pieces, isPadded: true, sources: sources)
+    case .bytes, .secret, .link:
+      return nil
+    }
+  }
+}

@@ -108,8 +108,11 @@ public struct FleetStage: ~Copyable {
     try writer.writeSums(digests)
   }
 
-  /// Sends the stage to the disk and puts it in the place of the former results, in one step.
+  /// Sends the stage to the disk and puts it in the place of the former results, in one step. If nothing differs, those
+  /// stay in place.
   public func commit() throws(PublishingError) {
+    guard try writer.hasChanges() else { return }
+    try writer.linkKeptPaths()
     do throws(HostError) { try writer.stage.syncFileSystem() } catch { throw .host(error) }
     // Looked at again: files may have come while the build was at work.
     try Self.checkFormer(out.path + "/" + fleet)

@@ -1,12 +1,17 @@
 internal import Digests
 internal import Host
+internal import Synchronization
 
 // The list of digests of the fleet's own files: its flake, its pages and its facts.
 extension StageWriter {
   func writeSums(_ digests: [String: SHA256Digest]) throws(PublishingError) {
     let files = digests.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
     let list = DigestList.bytes(of: files.map { (path: $0.key, digest: $0.value) })
-    _ = try put(list, as: NodeManifest.sumsName, mode: 0o644, in: stage, former: former)
+    if let former, try hasFile(NodeManifest.sumsName, with: list, in: former) {
+      keptPaths.withLock { $0.insert(NodeManifest.sumsName) }
+    } else {
+      try put(list, as: NodeManifest.sumsName, mode: 0o644, in: stage)
+    }
   }
 
   /// Digests of files in folders that were taken over, as far as a build wrote them.

@@ -1,16 +1,58 @@
 internal import Digests
 internal import Encodings
 internal import Host
+internal import Synchronization
 
 // Taking over former results as they are.
 extension StageWriter {
   /// Takes over what is at the path of the former results; says whether there was anything.
   func keep(_ parts: ArraySlice<String>) throws(PublishingError) -> Bool {
-    try keep(parts, from: former, in: stage)
+    var parent = former
+    for name in parts.dropLast() { parent = try parent?.open(name) }
+    guard let parent, let name = parts.last else { return false }
+    let status = try PublishingError.host { () throws(HostError) in try parent.folder.status(name) }
+    guard status != nil else { return false }
+    keptPaths.withLock { $0.insert(parts.joined(separator: "/")) }
+    return true
+  }
+
+  /// Returns whether the build has written anything, or has left out a part of the previous output.
+  func hasChanges() throws(PublishingError) -> Bool {
+    guard let former else { return true }
+    let kept = keptPaths.withLock { $0 }
+    return try PublishingError.host { () throws(HostError) in
+      guard try stage.list().isEmpty else { return true }
+      return try !kept.covers(former.folder)
+    }
+  }
+
+  /// Completes the stage with the parts of the previous output that stay.
+  func linkKeptPaths() throws(PublishingError) {
+    guard let former else { return }
+    try link(keptPaths.withLock { $0 }, prefix: "", from: former.folder, to: stage)
+  }
+
+  /// Gives a file a second name, or copies it where the file system refuses that.
+  func linkOrCopy(
+    _ name: String, from source: borrowing HostFolder, to destination: borrowing HostFolder,
+    as newName: String
+  ) throws(PublishingError) {
+    if (try? source.link(name, in: destination, as: newName)) != nil { return }
+    try PublishingError.host { () throws(HostError) in
+      guard try source.status(name)?.kind != .link else {
+        return try destination.symlink(newName, to: source.target(of: name))
+      }
+      let reader = try source.openBelow(name)
+      let copy = try destination.create(newName, mode: reader.status.mode)
+      while case let bytes = try reader.read(PieceStream.chunk), !bytes.isEmpty { try copy.write(bytes) }
+    }
   }
 
   /// Takes files out of a node's folder that was taken over, and out of its manifest and its list of digests.
   public func withdraw(_ paths: Set<String>, of node: String) throws(PublishingError) {
+    guard let former, !paths.isEmpty else { return }
+    keptPaths.withLock { $0.remove(node) }
+    try keep(DirectoryEntry(name: node, kind: .directory), from: former.folder, in: stage, depth: 0)
     try PublishingError.host { () throws(HostError) in
       let folder = try stage.open(node)
       let text = try folder.read(NodeManifest.name, limit: 64 << 20)
@@ -34,20 +76,21 @@ extension StageWriter {
     }
   }
 
-  private func keep(
-    _ parts: ArraySlice<String>, from former: FormerFolder?, in folder: borrowing HostFolder
-  ) throws(PublishingError) -> Bool {
-    guard let name = parts.first, let former else { return false }
-    let status = try PublishingError.host { () throws(HostError) in try former.folder.status(name) }
-    guard let status else { return false }
-    if parts.count == 1 {
-      let entry = DirectoryEntry(name: name, kind: status.kind)
-      try keep(entry, from: former.folder, in: folder, depth: parts.startIndex)
-      return true
+  private func link(
+    _ selection: PathSelection, prefix: String, from source: borrowing HostFolder,
+    to destination: borrowing HostFolder
+  ) throws(PublishingError) {
+    for entry in try PublishingError.host({ () throws(HostError) in try source.list() }) {
+      let path = prefix + entry.name
+      if selection.contains(path) {
+        try keep(entry, from: source, in: destination, depth: 0)
+      } else if selection.hasPaths(below: path) {
+        let subdirectory = try PublishingError.host { () throws(HostError) in try source.open(entry.name) }
+        try link(
+          selection, prefix: path + "/", from: subdirectory,
+          to: makeFolder(entry.name, in: destination, isShared: true))
+      }
     }
-    guard status.kind == .directory else { return false }
-    let below = try makeFolder(name, in: folder, isShared: true)
-    return try keep(parts.dropFirst(), from: try former.open(name), in: below)
   }
 
   private func keep(
@@ -55,9 +98,7 @@ extension StageWriter {
   ) throws(PublishingError) {
     switch entry.kind {
     case .file, .link:
-      do throws(HostError) { try old.link(entry.name, in: folder, as: entry.name) } catch {
-        throw .host(error)
-      }
+      try linkOrCopy(entry.name, from: old, to: folder, as: entry.name)
     case .directory:
       guard depth < Self.maximumDepth else { throw .tooDeep(path: old.path + "/" + entry.name) }
       let source = try PublishingError.host { () throws(HostError) in try old.open(entry.name) }

@@ -3,9 +3,12 @@ public import Diagnostics
 internal import Digests
 internal import Host
 public import Encodings
+internal import Synchronization
 
-/// Writes artifacts into a stage. Any number of threads may write different folders at once: nothing
-/// here changes.
+/// Writes artifacts into a stage. Any number of threads may write different folders at once.
+///
+/// A tree without any change is only noted in `keptPaths`. It is linked into the stage at the commit, if something else
+/// has changed.
 ///
 /// A file that is in the former results with the same bytes, mode and owner gets a second name there
 /// in place of a copy: a build that changes little writes little, and a removal frees little. The
@@ -15,9 +18,12 @@ public import Encodings
 public final class StageWriter: Sendable {
   /// Folders below each other that an artifact may have.
   static let maximumDepth = 64
+  static let directoryMode: UInt16 = 0o755
 
   let stage: HostFolder
   let former: FormerFolder?
+  /// The parts of the previous output that stay as they are, and that are not in the stage yet.
+  let keptPaths: Mutex<PathSelection> = .init(PathSelection())
   private let sources: ArtifactSources
   /// The bits that new files get as they are asked for.
   private let keeps: UInt16
@@ -49,15 +55,26 @@ public final class StageWriter: Sendable {
     _ tree: ArtifactTree, node name: String, header: [JSONValue.Member], footer: [JSONValue.Member] = [],
     origin: (Origin) -> String
   ) throws(PublishingError) -> StagedFolder {
-    let folder = try PublishingError.host { () throws(HostError) in
-      try stage.make(name, mode: 0o755, keeps: keepsOfFolders)
-    }
     let old = try former?.open(name)
+    let unchanged = try UnchangedFiles(of: tree, in: old, owner: owner, sources: sources)
     var result = StagedFolder(name: name)
-    try write(tree.artifacts[...], below: 0, in: folder, former: old, into: &result)
+    if let old, let files = unchanged.records(ofWhole: tree) {
+      result.files = files
+      let manifest = NodeManifest(result, header: header, footer: footer, origin: origin)
+      if try hasFile(NodeManifest.name, with: manifest.bytes, in: old),
+        try hasFile(NodeManifest.sumsName, with: manifest.sums(of: result), in: old),
+        try !hasOtherEntries(than: tree, in: old)
+      {
+        keptPaths.withLock { $0.insert(name) }
+        return result
+      }
+      result.files = []
+    }
+    let folder = try makeFolder(name, in: stage, isShared: false)
+    try write(ArtifactDirectory(tree), in: folder, former: old, unchanged: unchanged, into: &result)
     let manifest = NodeManifest(result, header: header, footer: footer, origin: origin)
-    _ = try put(manifest.bytes, as: NodeManifest.name, mode: 0o644, in: folder, former: old)
-    _ = try put(manifest.sums(of: result), as: NodeManifest.sumsName, mode: 0o644, in: folder, former: old)
+    try put(manifest.bytes, as: NodeManifest.name, mode: 0o644, in: folder)
+    try put(manifest.sums(of: result), as: NodeManifest.sumsName, mode: 0o644, in: folder)
     return result
   }
 
@@ -65,33 +82,59 @@ public final class StageWriter: Sendable {
   /// each path once.
   public func write(_ tree: ArtifactTree) throws(PublishingError) -> StagedFolder {
     var result = StagedFolder(name: "")
-    try write(tree.artifacts[...], below: 0, in: stage, former: former, into: &result)
+    guard !tree.artifacts.isEmpty else { return result }
+    let unchanged = try UnchangedFiles(of: tree, in: former, owner: owner, sources: sources)
+    if let files = unchanged.records(ofWhole: tree) {
+      result.files = files
+      keptPaths.withLock { paths in
+        for file in files { paths.insert(file.path.description) }
+      }
+    } else {
+      try write(ArtifactDirectory(tree), in: stage, former: former, unchanged: unchanged, into: &result)
+    }
     return result
   }
 
-  /// Writes artifacts whose paths share their first `prefix` bytes, which lead to `folder`. They are
-  /// in order of path, so what goes into one folder stands together and each folder is opened once.
-  private func write(
-    _ artifacts: ArraySlice<Artifact>, below prefix: Int, in folder: borrowing HostFolder,
-    former: FormerFolder?, depth: Int = 0, into result: inout StagedFolder
-  ) throws(PublishingError) {
-    var rest = artifacts
-    while let first = rest.first {
-      let path = first.path.description
-      let start = path.utf8.index(path.startIndex, offsetBy: prefix)
-      guard let slash = path.utf8[start...].firstIndex(of: UInt8(ascii: "/")) else {
-        try write(first, as: String(path[start...]), in: folder, former: former, into: &result)
-        rest = rest.dropFirst()
-        continue
+  /// Returns whether a directory of the previous output has this list or manifest as a build would write it.
+  func hasFile(_ name: String, with bytes: [UInt8], in former: FormerFolder) throws(PublishingError) -> Bool {
+    try PublishingError.host { () throws(HostError) in
+      try former.folder.holds(name, bytes, mode: 0o644, owner: owner)
+    }
+  }
+
+  private func hasOtherEntries(than tree: ArtifactTree, in node: FormerFolder) throws(PublishingError) -> Bool
+  {
+    var expected = PathSelection()
+    expected.insert(NodeManifest.name)
+    expected.insert(NodeManifest.sumsName)
+    for artifact in tree.artifacts {
+      if case .secret = artifact.content {
+        expected.insertAncestors(of: artifact.path.description)
+      } else {
+        expected.insert(artifact.path.description)
       }
-      guard depth < Self.maximumDepth else { throw .tooDeep(path: path) }
-      let name = String(path[start..<slash])
-      let shared = path.utf8[...slash]
-      let below = rest.prefix { $0.path.description.utf8.starts(with: shared) }
-      try write(
-        below, below: shared.count, in: try makeFolder(name, in: folder, isShared: result.name.isEmpty),
-        former: try former?.open(name), depth: depth + 1, into: &result)
-      rest = rest.dropFirst(below.count)
+    }
+    return try PublishingError.host { () throws(HostError) in try !expected.covers(node.folder) }
+  }
+
+  private func write(
+    _ directory: ArtifactDirectory, in folder: borrowing HostFolder, former: FormerFolder?,
+    unchanged: UnchangedFiles, into result: inout StagedFolder
+  ) throws(PublishingError) {
+    for (name, entry) in try directory.entries() {
+      switch entry {
+      case .directory(let subdirectory):
+        try write(
+          subdirectory, in: try makeFolder(name, in: folder, isShared: result.name.isEmpty),
+          former: try former?.open(name), unchanged: unchanged, into: &result)
+      case .file(let artifact):
+        if let former, let content = unchanged.contents[artifact.path] {
+          try linkOrCopy(name, from: former.folder, to: folder, as: name)
+          result.files.append(StagedFile(artifact, content: content))
+        } else if let content = try write(artifact, as: name, in: folder) {
+          result.files.append(StagedFile(artifact, content: content))
+        }
+      }
     }
   }
 
@@ -100,82 +143,41 @@ public final class StageWriter: Sendable {
     _ name: String, in folder: borrowing HostFolder, isShared: Bool
   ) throws(PublishingError) -> HostFolder {
     do throws(HostError) {
-      return try folder.make(name, mode: 0o755, keeps: keepsOfFolders)
+      return try folder.make(name, mode: Self.directoryMode, keeps: keepsOfFolders)
     } catch {
       guard isShared, error.isTaken else { throw .host(error) }
       return try PublishingError.host { () throws(HostError) in try folder.open(name) }
     }
   }
 
-  private func write(
-    _ artifact: Artifact, as name: String, in folder: borrowing HostFolder, former: FormerFolder?,
-    into result: inout StagedFolder
-  ) throws(PublishingError) {
-    let content: StagedFile.Content
+  /// Returns `nil` for a secret without bytes, which is not written.
+  private func write(_ artifact: Artifact, as name: String, in folder: borrowing HostFolder)
+    throws(PublishingError) -> StagedFile.Content?
+  {
     switch artifact.content {
     case .bytes(let bytes):
-      content = try put(bytes, as: name, mode: artifact.mode, in: folder, former: former)
-    case .secret: return
+      try put(bytes, as: name, mode: artifact.mode, in: folder)
+      return .file(size: bytes.count, digest: SHA256.digest(of: bytes))
     case .link(let target):
       do throws(HostError) { try folder.symlink(name, to: target) } catch { throw .host(error) }
-      content = .link(target: target)
-    case .file(let path, let digest, let size):
-      let stream = PieceStream(
-        pieces: [.padded(path: path, digest: digest, size: size)], isPadded: false, sources: sources)
-      content = try put(stream, as: name, mode: artifact.mode, in: folder, former: former)
-    case .concatenation(let pieces):
-      let stream = PieceStream(pieces: pieces, isPadded: true, sources: sources)
-      content = try put(stream, as: name, mode: artifact.mode, in: folder, former: former)
+      return .link(target: target)
+    case .file, .concatenation, .secret:
+      guard let stream = PieceStream(artifact.content, sources: sources) else { return nil }
+      return try put(stream, as: name, mode: artifact.mode, in: folder)
     }
-    result.files.append(
-      StagedFile(
-        path: artifact.path, mode: artifact.mode, kind: artifact.kind, content: content,
-        origin: artifact.origin))
   }
 
-  func put(
-    _ bytes: [UInt8], as name: String, mode: UInt16, in folder: borrowing HostFolder,
-    former: FormerFolder?
-  ) throws(PublishingError) -> StagedFile.Content {
-    do throws(HostError) {
-      if try !reuse(name, from: former, holding: bytes, mode: mode, in: folder) {
-        try folder.put(name, bytes, mode: mode, keeps: keeps)
-      }
-    } catch {
+  func put(_ bytes: [UInt8], as name: String, mode: UInt16, in folder: borrowing HostFolder)
+    throws(PublishingError)
+  {
+    do throws(HostError) { try folder.put(name, bytes, mode: mode, keeps: keeps) } catch {
       throw .host(error)
-    }
-    return .file(size: bytes.count, digest: SHA256.digest(of: bytes))
-  }
-
-  private func reuse(
-    _ name: String, from former: FormerFolder?, holding bytes: [UInt8], mode: UInt16,
-    in folder: borrowing HostFolder
-  ) throws(HostError) -> Bool {
-    guard let former, try former.folder.holds(name, bytes, mode: mode, owner: owner) else { return false }
-    return link(name, from: former.folder, in: folder)
-  }
-
-  /// Where linking is not allowed or not possible, writing is.
-  private func link(
-    _ name: String, from old: borrowing HostFolder, in folder: borrowing HostFolder
-  ) -> Bool {
-    do throws(HostError) {
-      try old.link(name, in: folder, as: name)
-      return true
-    } catch {
-      return false
     }
   }
 
   private func put(
-    _ stream: PieceStream, as name: String, mode: UInt16, in folder: borrowing HostFolder,
-    former: FormerFolder?
+    _ stream: PieceStream, as name: String, mode: UInt16, in folder: borrowing HostFolder
   ) throws(PublishingError) -> StagedFile.Content {
-    if let former, let content = try equal(name, in: former.folder, stream, mode: mode),
-      link(name, from: former.folder, in: folder)
-    {
-      return content
-    }
     let file = try PublishingError.host { () throws(HostError) in try folder.create(name, mode: mode) }
     var size = 0
     var hash = SHA256()
@@ -188,19 +190,6 @@ public final class StageWriter: Sendable {
     let digest: SHA256Digest = hash.finish()
     do throws(HostError) { try stream.mark(file, size: size, digest: digest) } catch { throw .host(error) }
     return .file(size: size, digest: digest)
-  }
-
-  /// Size and digest of the stream when the former file has the same bytes, mode and owner.
-  private func equal(
-    _ name: String, in old: borrowing HostFolder, _ stream: PieceStream, mode: UInt16
-  ) throws(PublishingError) -> StagedFile.Content? {
-    let status = try PublishingError.host { () throws(HostError) in try old.status(name) }
-    guard let status, status.kind == .file, status.mode == mode, status.links == 1, status.owner == owner
-    else { return nil }
-    let reader = try PublishingError.host { () throws(HostError) in try old.openBelow(name) }
-    return try stream.digest(ofFile: reader).map { [size = reader.status.size] in
-      .file(size: size, digest: $0)
-    }
   }
 }
 

@@ -24,6 +24,14 @@ public struct StagedFile: Sendable {
   public let origin: Origin
 }
 
+extension StagedFile {
+  init(_ artifact: Artifact, content: Content) {
+    self.init(
+      path: artifact.path, mode: artifact.mode, kind: artifact.kind, content: content, origin: artifact.origin
+    )
+  }
+}
+
 /// What was staged in one folder.
 public struct StagedFolder: Sendable {
   /// The folder's name in the fleet's; empty for the fleet's folder itself.
