@@ -21,6 +21,13 @@ public enum OwnWork {
     let own = OwnResults(path)
     for entry in names where try !isResult(entry, in: path, own) { foreign.append(entry.name) }
     guard let first = foreign.first(where: { described($0) != $0 }) ?? foreign.first else { return nil }
+    if own.contains("fleet.json"),
+      OwnResults.listed(in: path + "/" + first)?.contains("manifest.json") == true
+    {
+      return ForeignWork(
+        message: "\(path)/\(first)/manifest.json is missing or damaged",
+        help: "move \(path)/\(first) to a safe place and build again; it may have the last copies of secrets")
+    }
     return ForeignWork(
       message: "\(path) contains \(described(first)), which imagegen build did not write",
       help: "use --out with another directory: a build replaces all of \(path)")

@@ -222,7 +222,9 @@ public struct FleetBuild {
 
   /// Once the store is encrypted, nodes that are not built lose their plain copies too.
   private func withdrawSecrets(of name: Name, in stage: borrowing FleetStage) throws(PublishingError) {
-    guard !FormerSecrets("\(inputs.former)/\(name)").plain.isEmpty,
+    let listed = FormerSecrets("\(inputs.former)/\(name)")
+    try listed.checkManifest(beforeReplacingWith: ArtifactTree())
+    guard !listed.plain.isEmpty,
       let node = FleetLoading.node(name, in: part.context).value?.node
     else { return }
     let former = try BuiltSecrets(node, inputs).former
@@ -233,14 +235,16 @@ public struct FleetBuild {
   /// Secures the last copies of the built nodes, and of those that have left the fleet.
   private func secure(_ built: LastCopies, in stage: borrowing FleetStage) throws(PublishingError) -> Report {
     let gone = Set(try stage.former()).subtracting(part.context.fleet.roster.map(\.name.value.description))
-    return try PublishingError.host { () throws(HostError) in
-      var copies = built
-      for name in gone {
-        copies.add(
-          try LastCopies(of: name, FormerSecrets("\(inputs.former)/\(name)"), next: ArtifactTree(), inputs))
-      }
-      return try copies.secure(inputs)
+    var copies = built
+    for name in gone.sorted() {
+      let former = FormerSecrets("\(inputs.former)/\(name)")
+      try former.checkManifest(beforeReplacingWith: ArtifactTree())
+      copies.add(
+        try PublishingError.host { () throws(HostError) in
+          try LastCopies(of: name, former, next: ArtifactTree(), inputs)
+        })
     }
+    return try PublishingError.host { () throws(HostError) in try copies.secure(inputs) }
   }
 
   // MARK: The fleet's own files

@@ -52,6 +52,7 @@ struct NodeJob: Sendable {
       let texts = origins.adding(products.source)
       let secrets = try BuiltSecrets(products.node, inputs)
       let tree = products.tree.filled(with: secrets.contents)
+      try secrets.former.checkManifest(beforeReplacingWith: tree)
       _ = try writer.write(
         tree, node: name.description, header: header(of: products), footer: secrets.manifest,
         origin: texts.text)

@@ -13,6 +13,8 @@ public enum PublishingError: Error, Hashable, Sendable {
   case notAFolder(String)
   /// Others' work is where results would go.
   case foreign(ForeignWork)
+  /// A node's previous manifest is damaged, and the build would drop a file that may be the last copy of a secret.
+  case damagedManifest(directory: String, secret: String)
   /// A file is not what it was when profiles were loaded.
   case changed(path: String)
   /// libzstd has no threads or no memory.
@@ -32,6 +34,8 @@ public enum PublishingError: Error, Hashable, Sendable {
       "another run is writing to \(folder)" + (process.map { ": process \($0)" } ?? "")
     case .notAFolder(let path): "\(path) is not a directory"
     case .foreign(let work): work.message
+    case .damagedManifest(let directory, let secret):
+      "\(directory)/manifest.json is damaged or does not match SHA256SUMS, so \(secret) there may be the last copy of a secret"
     case .changed(let path): "\(path) changed during the build"
     case .notCompressed(let path): "libzstd cannot compress \(path): no thread support or not enough memory"
     case .secret(let error): error.message
@@ -48,6 +52,8 @@ public enum PublishingError: Error, Hashable, Sendable {
     case .host, .tooDeep: nil
     case .busy: "wait until the other run has finished"
     case .foreign(let work): work.help
+    case .damagedManifest(let directory, _):
+      "move \(directory) to a safe place and build again; delete it once you know that the store has its secrets"
     case .notAFolder: "move it away: the output directory cannot be a link"
     case .changed: "build again; if it happens again, find out what writes to the file"
     case .notCompressed:
@@ -62,7 +68,8 @@ public enum PublishingError: Error, Hashable, Sendable {
   public var failure: CommandFailure {
     switch self {
     case .secret(.locked(let failure)): failure
-    case .foreign, .secret(.refused): CommandFailure(status: .findings, message: message, help: help)
+    case .foreign, .damagedManifest, .secret(.refused):
+      CommandFailure(status: .findings, message: message, help: help)
     default: CommandFailure(status: .environment, message: message, help: help)
     }
   }

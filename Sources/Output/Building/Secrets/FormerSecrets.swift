@@ -1,5 +1,6 @@
 internal import Artifacts
 internal import Bundles
+internal import Digests
 internal import Encodings
 internal import Host
 internal import SecretStore
@@ -31,12 +32,15 @@ struct FormerSecrets {
   private(set) var missing: Set<ArtifactPath> = []
   /// Earlier versions wrote no records.
   private var predatesRecords = false
+  /// This is `nil` if the manifest cannot be read. A build must call `checkManifest` before it drops any file.
+  private(set) var manifestDigest: SHA256Digest?
 
   init(_ directory: String) {
     self.directory = directory
     guard let text = try? HostFile.read(directory + "/manifest.json", limit: 64 << 20),
       let manifest = try? JSONReader.parse(text, limits: JSONLimits(bytes: 64 << 20, depth: 16))
     else { return }
+    manifestDigest = SHA256.digest(of: text)
     let path = { (entry: JSONValue) in ArtifactPath(entry["path"]?.text ?? "") }
     for entry in manifest["secrets"]?.elements ?? [] {
       guard let path = path(entry) else { continue }
