@@ -305,9 +305,9 @@ let package = Package(
     module(
       "Output/Building",
       [
-        "Artifacts", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics", "Digests",
-        "Encodings", "FleetModel", "Host", "NixEmission", "NodeUnits", "Pipeline", "Profiles", "Publishing",
-        "SecretGeneration", "SecretKeeping", "SecretStore",
+        "Artifacts", "BootImages", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics",
+        "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission", "NixEmission", "NodeUnits",
+        "Pipeline", "Profiles", "Publishing", "SecretGeneration", "SecretKeeping", "SecretStore",
       ], resources: true),
 
     // Node: what runs on a node without NixOS
@@ -393,8 +393,9 @@ let package = Package(
     module(
       "Tool/ImagegenCommands",
       [
-        "AllRules", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation", "Deployment",
-        "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "Encodings", "FleetModel", "Host",
+        "AllRules", "BootImages", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation",
+        "Deployment", "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "Encodings",
+        "FleetModel", "Host",
         "Labs", "LanguageServer", "NetbootEmission", "NetbootPublishing", "NodeConnections", "NodeImport",
         "Pipeline", "Power", "Profiles",
         "RackInstallation", "SecretGeneration", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",

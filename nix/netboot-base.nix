@@ -2,6 +2,7 @@
 # VARIANT_ID=installer (through nixpkgs' installation-device.nix), lets root in by key, and has what
 # nixos-anywhere asks for before it goes on. Keys come from the flake.
 {
+  config,
   lib,
   modulesPath,
   pkgs,
@@ -52,6 +53,16 @@
   };
 
   environment.systemPackages = [ pkgs.cpio ];
+
+  # The directory that a profile names in netboot.image.nixos.
+  system.build.netbootImage = pkgs.symlinkJoin {
+    name = "netboot-image";
+    paths = [
+      config.system.build.kernel
+      config.system.build.netbootIpxeScript
+      config.system.build.netbootRamdisk
+    ];
+  };
 
   system.stateVersion = lib.mkDefault lib.trivial.release;
 }

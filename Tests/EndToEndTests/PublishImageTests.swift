@@ -28,7 +28,9 @@ import Testing
     for name in virtio_pci virtio_blk; do echo "$name" > root/lib/modules/6.12.0/kernel/$name.ko.xz; done
     echo kernel/drivers/net/virtio_net.ko > root/lib/modules/6.12.0/modules.builtin
     echo start > store/$SYSTEM/init
-    mksquashfs store root/nix-store.squashfs -quiet -no-progress > /dev/null
+    mkdir -p root/nix/store
+    mksquashfs store root/nix/store/0f3c-squashfs.img -quiet -no-progress > /dev/null
+    ln -sf /nix/store/0f3c-squashfs.img root/nix-store.squashfs
     (cd early && find . | cpio -o -H newc --quiet) > result/initrd
     (cd root && find . | cpio -o -H newc --quiet) | zstd -q >> result/initrd
     printf '#!ipxe\\nkernel bzImage init=/nix/store/%s/init initrd=initrd nohibernate loglevel=4 ${cmdline}\\ninitrd initrd\\nboot\\n' \\

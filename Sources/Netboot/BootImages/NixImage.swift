@@ -85,7 +85,8 @@ private struct Survey {
       modules.append(member.path + ":\n")
     }
     if name == "modules.builtin" { builtIn += String(decoding: member.content, as: UTF8.self) }
-    if name == "nix-store.squashfs" { hasInit = hasInit || store(member.content) }
+    // NixOS makes /nix-store.squashfs a link to a file with another name, so the store is known by its magic number.
+    if member.content.starts(with: "hsqs".utf8) { hasInit = hasInit || store(member.content) }
   }
 
   private mutating func unpacked(_ bytes: [UInt8], _ packing: InitialArchive.Packing) -> [UInt8]? {

@@ -12,6 +12,8 @@ public struct ImageOptions: Sendable {
   public var installer: String?
   /// Where iPXE's programs are.
   public var ipxe = "/usr/lib/ipxe"
+  /// Whether iPXE's programs are needed. A static directory has none, as machines bring their own.
+  public var includesLoaders: Bool = true
   /// Whether Debian's signed shim and GRUB start these nodes.
   public var usesGRUB = false
   /// How many threads compress.

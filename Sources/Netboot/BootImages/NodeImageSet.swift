@@ -10,6 +10,8 @@ public struct NodeImageSet: Sendable {
   public private(set) var machines: [BootMachine] = []
   /// How each machine boots, in the order of the machines.
   public private(set) var firmware: [String] = []
+  /// The kernel arguments that a machine's image needs for itself, by `FLEET/NODE`.
+  public private(set) var imageArguments: [String: [String]] = [:]
   /// By the path in the store.
   public private(set) var files: [String: DigestedBytes] = [:]
   /// Findings about the nodes' images.
@@ -90,7 +92,7 @@ public struct NodeImageSet: Sendable {
       report.merge(ImageFitness.report(on: placed.node, needing: image.memory, for: "the boot image"))
     }
     guard !report.hasErrors else { return nil }
-    try addLoaders(options.ipxe)
+    if options.includesLoaders { try addLoaders(options.ipxe) }
     if options.usesGRUB {
       for (name, bytes) in try SignedChain.loaders() { loaders[name] = put(name, bytes) }
       var signed: [ImageChoice: Bool] = [:]
@@ -116,13 +118,14 @@ public struct NodeImageSet: Sendable {
   private mutating func add(_ node: Node, _ image: NodeImage, overlay: [UInt8]) {
     var initrds = image.initrds
     if image.takesOverlay { initrds.append(("node", put("\(node.name.value).cpio", overlay))) }
-    let prefix = ["kernel"] + initrds.map { "initrd=\($0.name)" } + image.words
-    let checked = KernelCommandLine.checked(for: node, prefix: prefix.joined(separator: " "))
+    let prefix = ["kernel"] + initrds.map { "initrd=\($0.name)" }
+    let checked = KernelCommandLine.checked(
+      for: node, imageArguments: image.words, prefix: prefix.joined(separator: " "))
     report.merge(checked.report)
     guard let line = checked.value,
       var machine = BootMachine(node, kernel: image.kernel, initrds: initrds, commandLine: line)
     else { return }
-    machine.words = image.words.filter { !machine.words.contains($0) } + machine.words
+    if !image.words.isEmpty { imageArguments[machine.identity] = image.words }
     machine.kernelVersion = image.kernelVersion
     machine.drivers = node.imageDrivers
     machine.diskGuard = image.takesOverlay ? .contents : .unknown

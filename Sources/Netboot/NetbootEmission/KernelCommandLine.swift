@@ -12,14 +12,20 @@ public struct KernelCommandLine: Sendable {
   /// and the generation.
   public static let reserve = 256
 
-  /// The words in one line, without a line feed.
-  public var text: String { words.joined(separator: " ") }
+  /// Returns the line that a boot loader passes. With UEFI, iPXE before 2023-02 hands over only the initrds that it names.
+  static func text(of words: [String], loading initrds: [String]) -> String {
+    (initrds.map { "initrd=\($0)" } + words).joined(separator: " ")
+  }
 
   /// The command line of a node: consoles, restart on panic, the profile's arguments, who it is.
   ///
-  /// - Parameter prefix: what stands before it once loaded: on UEFI iPXE puts the image's name and the
-  ///   `initrd=` words in front.
-  public static func checked(for node: Node, prefix: String) -> Checked<KernelCommandLine> {
+  /// - Parameters:
+  ///   - imageArguments: The arguments that the image itself needs, which come first.
+  ///   - prefix: what stands before it once loaded: on UEFI iPXE puts the image's name and the
+  ///     `initrd=` words in front.
+  public static func checked(for node: Node, imageArguments: [String] = [], prefix: String) -> Checked<
+    KernelCommandLine
+  > {
     var report = Report()
     for argument in node.kernelArguments {
       let word = argument.value
@@ -36,8 +42,9 @@ public struct KernelCommandLine: Sendable {
             at: argument.span, help: "remove it", node: node.name.value.description))
       }
     }
-    let line = KernelCommandLine(words: words(for: node))
-    let size = prefix.utf8.count + 1 + line.text.utf8.count + reserve
+    let nodeArguments = words(for: node)
+    let line = KernelCommandLine(words: imageArguments.filter { !nodeArguments.contains($0) } + nodeArguments)
+    let size = prefix.utf8.count + 1 + line.words.joined(separator: " ").utf8.count + reserve
     if size > limit {
       report.add(
         Diagnostic(

@@ -1,18 +1,22 @@
 public import Artifacts
 public import Diagnostics
 public import FleetModel
-import Encodings
 
 /// Writes `netboot/`: a node's iPXE script under its name and under each of its addresses, the kernel's
 /// command line, and which images the script fetches.
 public enum NetbootEmission {
+  /// Tells the built-in image that no boot server takes its reports or gives it orders.
+  private static let noServer: String = "imagegen.server=none"
+
   /// The files of a node.
   ///
-  /// - Parameter images: `nil` for the fleet's installer, not built yet.
-  public static func artifacts(for node: Node, images: BootImages? = nil) -> Checked<[Artifact]> {
-    let images = images ?? .installer(node.target.architecture.value)
+  /// - Parameter image: The node's boot image, or `nil` to write only the scripts that will load it.
+  public static func artifacts(for node: Node, image: StaticImage? = nil) -> Checked<[Artifact]> {
+    let image = image ?? StaticImage(for: node)
     let macs = node.macAddresses
-    let checked = KernelCommandLine.checked(for: node, prefix: images.commandLinePrefix)
+    // The line's reserve has room for the name of the overlay and for `noServer`.
+    let checked = KernelCommandLine.checked(
+      for: node, imageArguments: image.arguments, prefix: "\(image.kernel.name) initrd=initrd")
     var report = checked.report
     if macs.isEmpty {
       report.add(
@@ -21,13 +25,15 @@ public enum NetbootEmission {
           at: node.name.span, help: "add a `mac` to the node, or remove netboot from its outputs"))
     }
     guard let commandLine = checked.value, !report.hasErrors else { return Checked(nil, report) }
-    let script = BootScript(
-      node: node.name.value.description, images: images, commandLine: commandLine)
-    let bytes = Array(script.text.utf8)
+    let words = commandLine.words + (node.bootsBuiltInImage ? [noServer] : [])
+    let script = BootScript.tried(
+      node: node.name.value.description, kernel: image.kernel.uri, words: words,
+      initrds: image.initrds.map { ($0.role.rawValue, $0.uri) })
+    let bytes = Array((script + LastResort.disk.ipxe).utf8)
     var files: [(String, ArtifactKind, [UInt8], Origin)] = [
       ("\(node.name.value).ipxe", .ipxe, bytes, node.name.origin),
-      ("cmdline", .cmdline, Array("\(commandLine.text)\n".utf8), node.name.origin),
-      ("references.json", .manifest, images.references.sorted.pretty, node.name.origin),
+      ("cmdline", .cmdline, Array("\(words.joined(separator: " "))\n".utf8), node.name.origin),
+      (ImageReferences.fileName, .manifest, ImageReferences.bytes(of: image, for: node), node.name.origin),
     ]
     files += macs.map { ("mac-\($0.value.hyphenated).ipxe", .ipxe, bytes, $0.origin) }
     let artifacts = files.compactMap { name, kind, bytes, origin in
@@ -35,15 +41,32 @@ public enum NetbootEmission {
         Artifact($0, kind: kind, content: .bytes(bytes), origin: origin)
       }
     }
-    return Checked(artifacts, report)
+    return Checked(artifacts + imageArtifacts(of: image, origin: node.name.origin), report)
+  }
+
+  private static func imageArtifacts(of image: StaticImage, origin: Origin) -> [Artifact] {
+    image.files.compactMap { file in
+      guard let source = file.source, let path = ArtifactPath("netboot/" + file.uri) else { return nil }
+      return Artifact(
+        path, kind: .image, content: .hardLink(path: source.path, digest: source.digest, size: source.size),
+        origin: origin)
+    }
+  }
+
+  /// Returns whether a command line differs only in `noServer`, which means nothing to an installed system.
+  private static func changesOnlyServer(_ change: FileChange) -> Bool {
+    guard let texts = change.texts else { return false }
+    return texts.former.replacing(" " + noServer, with: "") == texts.next.replacing(" " + noServer, with: "")
   }
 
   /// What a change of a file in `netboot/` means; `nil` for others.
   public static func meaning(of change: FileChange) -> ChangeMeaning? {
     switch change.path(below: "netboot") {
+    case "cmdline" where changesOnlyServer(change):
+      ChangeMeaning(.content, "changes the next boot from the network")
     case "cmdline": ChangeMeaning(.reboot, "takes effect at the next boot")
     case "references.json": ChangeMeaning(.content, "the next boot from the network loads other images")
-    case let name? where name.hasSuffix(".ipxe"):
+    case let name? where name.hasSuffix(".ipxe") || name.hasPrefix("images/installer/"):
       ChangeMeaning(.content, "changes the next boot from the network")
     default: nil
     }

@@ -152,10 +152,18 @@ public enum NetbootRules {
     example: "imagegen install node01 --yes  # with a flake that does not build",
     instead: "the same command again after the correction, before the machine restarts")
 
+  public static let imageRemoved: Rule = .init(
+    "NB048", "boot-image-removed", .warning,
+    finds: "A boot image in the output that a build has removed, because it was outdated or damaged.",
+    why: "The scripts in NODE/netboot cannot boot without it. The old image might admit a removed ssh key.",
+    example: "imagegen build node01  # after a change of its ssh keys",
+    instead: "imagegen build node01 --boot-image",
+    ignoreWhen: "The machine is installed, or boots from a root that `publish` has written.")
+
   /// All of them, in order of code.
   public static let all = [
     noAddress, commandLineLength, commandLineWord, reservedWord, diskSerial, driverMissing, initMissing,
     architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, memory,
-    taggedBoot, installRefused, installFailed,
+    taggedBoot, installRefused, installFailed, imageRemoved,
   ]
 }

@@ -3,7 +3,7 @@ public import Digests
 
 /// What kind of file an artifact is: the word that stands in `manifest.json`.
 public enum ArtifactKind: String, CaseIterable, Sendable {
-  case bundle, certificate, cmdline, configuration, disk, environment, graph, install, ipxe
+  case bundle, certificate, cmdline, configuration, disk, environment, graph, image, install, ipxe
   case launch, manifest, nix, payload, report, runbook, secret, signature, unit
 }
 
@@ -15,6 +15,8 @@ public struct Artifact: Sendable {
     case bytes([UInt8])
     /// In a file of the fleet folder, whose digest was checked when profiles were loaded.
     case file(path: String, digest: SHA256Digest, size: Int)
+    /// In a file on the output's file system, whose digest has been verified. The artifact is another name of that file.
+    case hardLink(path: String, digest: SHA256Digest, size: Int)
     /// In the secret store. It is left out unless the build puts the bytes in its place.
     case secret
     /// A symbolic link to this target.

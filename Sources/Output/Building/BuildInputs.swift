@@ -3,6 +3,7 @@ internal import Diagnostics
 internal import Digests
 internal import FleetModel
 internal import Host
+internal import NetbootEmission
 internal import Pipeline
 internal import Profiles
 internal import Publishing
@@ -17,6 +18,7 @@ struct BuildInputs: Sendable {
   @Indirect private(set) var keys: ReleaseKeys
   /// The fleet's previous results, which need not exist.
   let former: String
+  let previousBootImages: PreviousBootImages
   /// Whether private files stay out of the results.
   let withholdsSecrets: Bool
 
@@ -34,6 +36,7 @@ struct BuildInputs: Sendable {
     store = settings.secrets.folder(of: fleet)
     keys = ReleaseKeys(store, otherBuild: settings.signatures.map { "\($0)/\(fleet)" })
     former = "\(out)/\(fleet)"
+    previousBootImages = PreviousBootImages(directory: former, profiles: context.profiles.folder)
     withholdsSecrets = store.isSealed && !settings.decrypts
   }
 
@@ -45,9 +48,12 @@ struct BuildInputs: Sendable {
     ArtifactSources(profiles: context.profiles.folder, scratch: scratch, threads: settings.jobs)
   }
 
-  func environment(origins: OriginTexts, frames: PayloadFrames, signing: BundleSigning) -> BuildEnvironment {
+  func environment(
+    origins: OriginTexts, frames: PayloadFrames, signing: BundleSigning,
+    newBootImages: [Name: StaticImage] = [:]
+  ) -> BuildEnvironment {
     let (folder, store, kept) = (context.profiles.folder, store, FormerCertificates(in: former))
-    return BuildEnvironment(
+    var environment = BuildEnvironment(
       toolVersion: ToolVersion.number, signing: signing, frame: frames.size,
       fingerprint: { reference, node in
         guard !reference.isPrivate, let file = SecretFile(reference, of: node),
@@ -57,5 +63,9 @@ struct BuildInputs: Sendable {
       },
       text: { SourceFile.bytes(folder + "/" + $0) },
       place: { origins.text(.profile($0)) })
+    environment.bootImage = { [previousBootImages] node in
+      newBootImages[node.name.value] ?? previousBootImages.state(of: node).image
+    }
+    return environment
   }
 }

@@ -1,3 +1,4 @@
+public import BootImages
 public import SecretStore
 
 /// Where a build reads and writes.
@@ -12,6 +13,8 @@ public struct BuildSettings: Sendable {
   public var jobs: Int
   /// Whether the secrets of an encrypted store are written in plain text, as those of a plain store always are.
   public var decrypts = false
+  /// How to make the nodes' boot images. Without it, a build only keeps earlier ones.
+  public var bootImage: ImageOptions?
   /// Which build steps run; `nil` for none, as in a stranger's commit.
   public var steps: Steps? = .outdated
   /// Takes each line that they print.

@@ -19,6 +19,7 @@ public struct FleetBuild {
     public fileprivate(set) var secrets = SecretOmissions()
     /// What at least one of the nodes got.
     public fileprivate(set) var outputs: Set<Output> = []
+    public fileprivate(set) var bootImages: BootImageSummary = .init()
     fileprivate var lastCopies = LastCopies()
   }
 
@@ -53,8 +54,14 @@ public struct FleetBuild {
     } catch {
       throw error.failure
     }
+    var images: NewBootImages?
+    if let options = settings.bootImage { images = try await NewBootImages(for: part, options: options) }
+    let imageReport = images?.report ?? Report()
+    guard !imageReport.hasErrors else { return Outcome(report: imageReport) }
+    for note in images?.notes ?? [] { settings.tell("note: " + note) }
     do throws(PublishingError) {
-      var outcome = try await build(progress)
+      var outcome = try await build(adding: images, progress)
+      outcome.report.merge(imageReport)
       outcome.report.merge(found)
       outcome.report.merge(steps)
       return outcome
@@ -63,23 +70,27 @@ public struct FleetBuild {
     }
   }
 
-  private nonisolated(nonsending) func build(_ progress: () -> Void) async throws(PublishingError) -> Outcome
+  private nonisolated(nonsending) func build(adding images: NewBootImages?, _ progress: () -> Void)
+    async throws(PublishingError) -> Outcome
   {
     let sources = inputs.sources(scratch: settings.out)
     return try await FleetStage.with(
       out: settings.out, fleet: part.context.fleet.name.value.description, sources: sources
     ) { stage async throws(PublishingError) in
-      try await build(in: stage, sources, progress)
+      try await build(in: stage, adding: images, sources, progress)
     }
   }
 
   private nonisolated(nonsending) func build(
-    in stage: borrowing FleetStage, _ sources: ArtifactSources, _ progress: () -> Void
+    in stage: borrowing FleetStage, adding images: NewBootImages?, _ sources: ArtifactSources,
+    _ progress: () -> Void
   ) async throws(PublishingError) -> Outcome {
     let (signing, unsigned) = needsKeys ? inputs.keys.forBuild() : (BundleSigning(signers: []), nil)
+    let bootImages = try images?.store(beside: stage, reusing: inputs.previousBootImages)
     let job = NodeJob(
       inputs: inputs, identity: InputIdentity.fleet(part.context),
-      environment: inputs.environment(origins: origins, frames: sources.frames, signing: signing),
+      environment: inputs.environment(
+        origins: origins, frames: sources.frames, signing: signing, newBootImages: bootImages ?? [:]),
       writer: stage.writer,
       origins: origins, dates: inputs.dates)
     var gathering = FleetGathering(part.context.fleet)
@@ -96,6 +107,7 @@ public struct FleetBuild {
     try stage.writeSums(of: shared.written, kept: shared.kept)
     outcome.report.merge(try secure(outcome.lastCopies, in: stage))
     try stage.commit()
+    outcome.report.merge(outcome.bootImages.report(forFleet: part.context.fleet.name.value))
     if let unsigned, outcome.outputs.contains(.bundle) { outcome.report.add(unsigned) }
     return outcome
   }
@@ -144,6 +156,7 @@ public struct FleetBuild {
           }
           outcome.secrets.add(built.secrets)
           outcome.lastCopies.add(built.lastCopies)
+          outcome.bootImages.add(built.bootImages)
           shared.written += built.flake
           if let node = built.node {
             outcome.outputs.formUnion(node.outputs)

@@ -253,7 +253,7 @@ extension ComparedFiles {
         switch contents[path] {
         case .bytes(let bytes): Array(bytes.prefix(count))
         case .concatenation(let pieces): Self.start(of: pieces, count)
-        case .file, .secret, .link, nil: nil
+        case .file, .hardLink, .secret, .link, nil: nil
         }
       })
   }

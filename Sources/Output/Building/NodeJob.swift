@@ -21,6 +21,7 @@ struct NodeJob: Sendable {
     var findings: [UInt8]?
     var secrets = SecretOmissions()
     var lastCopies = LastCopies()
+    var bootImages: BootImageSummary = .init()
   }
 
   let inputs: BuildInputs
@@ -65,6 +66,8 @@ struct NodeJob: Sendable {
         report: report, node: products.node, flake: flake.files)
       outcome.findings = products.findings
       outcome.secrets = SecretOmissions(secrets, of: context.fleet)
+      outcome.bootImages = BootImageSummary(
+        of: products.node, tree: tree, previous: inputs.previousBootImages)
       outcome.lastCopies = try PublishingError.host { () throws(HostError) in
         try LastCopies(secrets, next: tree, inputs)
       }

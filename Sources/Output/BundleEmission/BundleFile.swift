@@ -102,7 +102,7 @@ public enum BundleContents {
           BundleFile(
             path: path, fileClass: fileClass, mode: FileMode(artifact.mode), owner: owner,
             content: .file(path: source, digest: digest, size: size), origin: artifact.origin))
-      case .link, .secret, .concatenation:
+      case .hardLink, .link, .secret, .concatenation:
         report.add(
           Diagnostic(
             BundleRules.content, "\(artifact.path) is not a regular file", at: artifact.origin.span,

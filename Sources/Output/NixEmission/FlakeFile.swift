@@ -5,17 +5,19 @@ internal import FleetModel
 /// as checks and as jobs of Hydra. The tests in virtual machines are only packages.
 struct FlakeFile {
   /// The system that nodes boot over the network to be installed.
-  static let installer = "netboot-installer"
+  static let installer = Architecture.x86_64.installerName
 
   private let fleet: Fleet
   private let inputs: FlakeInputs
   private let hasPackages: Bool
+  private let architectures: Set<Architecture>
   private let origin = Origin.standard("nix.flake")
 
-  init(_ fleet: Fleet, inputs: FlakeInputs, hasPackages: Bool) {
+  init(_ fleet: Fleet, inputs: FlakeInputs, hasPackages: Bool, architectures: Set<Architecture>) {
     self.fleet = fleet
     self.inputs = inputs
     self.hasPackages = hasPackages
+    self.architectures = architectures
   }
 
   /// Names of nodes that the flake uses for something else.
@@ -28,6 +30,12 @@ struct FlakeFile {
           Diagnostic(
             .reservedNodeName, "\(name) is reserved for the installer's system", at: entry.name.span,
             help: "rename the node", node: name))
+      }
+      if name == Architecture.aarch64.installerName {
+        report.add(
+          Diagnostic(
+            .reservedNodeName, "\(name) takes the name of the installer for aarch64", at: entry.name.span,
+            help: "rename the node if you need that installer", severity: .warning, node: name))
       }
       for part in ["disks", "network", "services"] where name.hasSuffix("-" + part) {
         let other = String(name.dropLast(part.utf8.count + 1))
@@ -77,12 +85,6 @@ struct FlakeFile {
       "netboot",
       to: .reference("self", "nixosConfigurations", Self.installer, "config", "system", "build"), origin)
     var result = NixSet()
-    var installers = NixSet()
-    installers.add(
-      Self.installer,
-      to: .apply(
-        .name("installer"), [.apply(.reference("builtins", "head"), [.reference("fleet", "systems")])]),
-      origin)
     let nodes = NixExpression.apply(
       .reference("builtins", "mapAttrs"), [.name("node"), .reference("fleet", "nodes")])
     result.add("nixosConfigurations", to: .update(nodes, .set(installers)), origin)
@@ -100,6 +102,22 @@ struct FlakeFile {
     result.add("formatter", to: .apply(.name("forSystems"), [formatter]), origin, startsGroup: true)
     return .function(
       .attributes(["self", "nixpkgs"], isOpen: true, as: "inputs"), .local(local, .set(result)))
+  }
+
+  /// `netboot-installer` is for x86-64, unless the flake has no such node.
+  private var installers: NixSet {
+    let defaultSystem: NixExpression =
+      architectures.count > 1
+      ? .literal(Architecture.x86_64.nixSystem)
+      : .apply(.reference("builtins", "head"), [.reference("fleet", "systems")])
+    var installers = NixSet()
+    installers.add(Self.installer, to: .apply(.name("installer"), [defaultSystem]), origin)
+    let name = Architecture.aarch64.installerName
+    if architectures.contains(.aarch64), !fleet.roster.contains(where: { $0.name.value.description == name })
+    {
+      installers.add(name, to: .apply(.name("installer"), [.literal(Architecture.aarch64.nixSystem)]), origin)
+    }
+    return installers
   }
 
   /// `nix flake check` and Hydra build what an installation needs of a node.

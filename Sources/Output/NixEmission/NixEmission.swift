@@ -105,7 +105,8 @@ public enum NixEmission {
       bytes(Array(module.text.utf8), at: "flake/modules/" + module.name, .nix, .standard("nix.modules"))
     }
     let flake = FlakeFile(
-      fleet, inputs: inputs, hasPackages: !packages.names.isEmpty)
+      fleet, inputs: inputs, hasPackages: !packages.names.isEmpty,
+      architectures: Set(nodes.architectures.values))
     files += [file(flake.expression, at: "flake/flake.nix", fleet.name.origin, &report)].compactMap { $0 }
     let data = FleetData(fleet, nodes: nodes, packages: packages).bytes
     files += [bytes(data, at: "flake/fleet.json", .configuration, fleet.name.origin)].compactMap { $0 }

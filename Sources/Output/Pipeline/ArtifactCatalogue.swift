@@ -27,7 +27,8 @@ enum ArtifactCatalogue {
     Entry(output: .nixos, emit: nixFiles, meaning: NixEmission.meaning(of:on:)),
     Entry(output: nil, emit: { NixEmission.diskPlan(for: $0.node) }, meaning: NixEmission.meaning(of:on:)),
     Entry(
-      output: .netboot, emit: { NetbootEmission.artifacts(for: $0.node) },
+      output: .netboot,
+      emit: { NetbootEmission.artifacts(for: $0.node, image: $0.environment.bootImage($0.node)) },
       meaning: { change, _ in NetbootEmission.meaning(of: change) }),
     Entry(
       output: .vm, emit: { MachineEmission.artifacts(for: $0.node, of: $0.fleet) },

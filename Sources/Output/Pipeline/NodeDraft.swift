@@ -5,6 +5,7 @@ public import Diagnostics
 public import Digests
 internal import DiskPlanning
 public import FleetModel
+public import NetbootEmission
 internal import NixEmission
 internal import Pictures
 internal import Reports
@@ -49,6 +50,8 @@ public struct BuildEnvironment: Sendable {
   public var place: @Sendable (Span) -> String?
   /// Whether pages, pictures, attestations and Nix files are made. They are views of the rest, and nothing is found in them.
   public var makesViews: Bool
+  /// Returns the boot image for a node's `netboot` directory, if the build has one.
+  public var bootImage: @Sendable (Node) -> StaticImage? = { _ in nil }
   /// Units that are linted already.
   let lint = LintMemo()
   /// Modules of units that are printed already.

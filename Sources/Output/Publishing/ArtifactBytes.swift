@@ -164,14 +164,14 @@ struct PieceStream {
 }
 
 extension PieceStream {
-  /// Fails for content that is not read from files.
+  /// Fails for content that is not copied from files.
   init?(_ content: Artifact.Content, sources: ArtifactSources) {
     switch content {
     case .file(let path, let digest, let size):
       self.init(pieces: [.padded(path: path, digest: digest, size: size)], isPadded: false, sources: sources)
     case .concatenation(let pieces):
       self.init(pieces: pieces, isPadded: true, sources: sources)
-    case .bytes, .secret, .link:
+    case .bytes, .hardLink, .secret, .link:
       return nil
     }
   }

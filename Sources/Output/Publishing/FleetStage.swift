@@ -11,6 +11,8 @@ public struct FleetStage: ~Copyable {
   /// Writes into the stage; may be handed to any number of threads.
   public let writer: StageWriter
 
+  private static let temporarySuffix: String = "-files"
+
   private let out: HostFolder
   private let fleet: String
   private let stageName: String
@@ -47,7 +49,10 @@ public struct FleetStage: ~Copyable {
         return stagePrefix(fleet) + Hexadecimal.text(try HostRandom.bytes(6))
       }
       // What cannot be removed now is swept by the next run.
-      defer { try? out.removeTree(name) }
+      defer {
+        try? out.removeTree(name)
+        try? out.removeTree(name + temporarySuffix)
+      }
       return try await work(FleetStage(name, of: fleet, in: path, sources: sources))
     }
   }
@@ -93,6 +98,16 @@ public struct FleetStage: ~Copyable {
   public func keep(_ path: ArtifactPath) throws(PublishingError) -> Bool {
     let parts = path.description.split(separator: "/").map(String.init)
     return try writer.keep(parts[...])
+  }
+
+  /// Writes a file to which artifacts can be hard links, and returns its path. It is removed with the stage.
+  public func writeTemporaryFile(_ bytes: [UInt8], named name: String) throws(PublishingError) -> String {
+    let directory = out.path + "/" + stageName + Self.temporarySuffix
+    try PublishingError.host { () throws(HostError) in
+      try HostFile.makeDirectories(directory, mode: 0o700)
+      try HostFolder(directory).put(name, bytes, mode: 0o644)
+    }
+    return directory + "/" + name
   }
 
   /// Lists the fleet's own files with their digests: what the next build may replace of them.

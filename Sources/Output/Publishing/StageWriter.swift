@@ -14,7 +14,8 @@ internal import Synchronization
 /// in place of a copy: a build that changes little writes little, and a removal frees little. The
 /// former tree goes away at the commit, so that in the end every file has one name again. Files of
 /// different nodes are never linked, equal or not: several editors write in place to a file that has
-/// more than one name, and a person who mends node01 by hand would change all nodes.
+/// more than one name, and a person who mends node01 by hand would change all nodes. Only boot
+/// images, which are large and which nobody edits, are shared.
 public final class StageWriter: Sendable {
   /// Folders below each other that an artifact may have.
   static let maximumDepth = 64
@@ -161,6 +162,12 @@ public final class StageWriter: Sendable {
     case .link(let target):
       do throws(HostError) { try folder.symlink(name, to: target) } catch { throw .host(error) }
       return .link(target: target)
+    case .hardLink(let path, let digest, let size):
+      let source = try PublishingError.host { () throws(HostError) in
+        try HostFolder(WorkingFolder.parent(of: path))
+      }
+      try linkOrCopy(String(path.split(separator: "/").last ?? ""), from: source, to: folder, as: name)
+      return .file(size: size, digest: digest)
     case .file, .concatenation, .secret:
       guard let stream = PieceStream(artifact.content, sources: sources) else { return nil }
       return try put(stream, as: name, mode: artifact.mode, in: folder)

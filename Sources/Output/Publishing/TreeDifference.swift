@@ -50,6 +50,7 @@ public struct TreeDifference: Hashable, Sendable {
     for artifact in tree.artifacts {
       let path = artifact.path.description
       let kind = former.removeValue(forKey: path)
+      if case .hardLink(let source, _, _) = artifact.content, source == folder + "/" + path { continue }
       guard let facts = Facts(of: artifact, sources: sources) else { continue }
       guard let kind else {
         entries.append(Entry(path: path, change: .added))
@@ -124,7 +125,8 @@ private enum Facts {
   init?(of artifact: Artifact, sources: ArtifactSources) {
     switch artifact.content {
     case .bytes(let bytes): self = .file(size: bytes.count, digest: SHA256.digest(of: bytes))
-    case .file(_, let digest, let size): self = .file(size: size, digest: digest)
+    case .file(_, let digest, let size), .hardLink(_, let digest, let size):
+      self = .file(size: size, digest: digest)
     case .link(let target): self = .link(target: target)
     case .secret: return nil
     case .concatenation(let pieces):

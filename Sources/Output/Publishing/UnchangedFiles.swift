@@ -61,6 +61,10 @@ struct UnchangedFiles {
       let formerTarget = try PublishingError.host { () throws(HostError) in try directory.target(of: name) }
       return formerTarget == target ? .link(target: target) : nil
     }
+    if case .hardLink(let path, let digest, let size) = artifact.content, let status {
+      let source = try PublishingError.host { () throws(HostError) in try HostFile.status(path) }
+      return source?.inode == status.inode ? .file(size: size, digest: digest) : nil
+    }
     guard let status, status.kind == .file, status.mode == artifact.mode, status.owner == owner,
       status.links == 1, let stream = PieceStream(artifact.content, sources: sources)
     else { return nil }

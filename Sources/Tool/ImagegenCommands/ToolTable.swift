@@ -161,9 +161,10 @@ enum ToolTable {
       OptionSpec(
         "extra-files",
         help: "write the secrets of an encrypted store to extra-files/ and disk-keys/, for nixos-anywhere"),
-    ],
+    ] + BuildCommand.bootImageOptions,
     examples: [
       .init("imagegen build node01", "build one node"),
+      .init("imagegen build node01 --boot-image", "also make its netboot directory ready for any web server"),
       .init("imagegen build --all --jobs 4", "build everything, four nodes at once"),
       .init(
         "imagegen build unibus/homer --out /srv/build",

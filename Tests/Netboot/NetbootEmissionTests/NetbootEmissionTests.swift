@@ -31,27 +31,32 @@ import Testing
     #expect(script.booted == "kernel")
     #expect(script.labels == ["again", "retry", "fail", "efi"])
     #expect(
-      script.images == ["kernel": "images/installer/bzImage", "initrd": "images/installer/initrd"])
+      script.images == [
+        "kernel": "images/installer/bzImage", "initrd": "images/installer/initrd",
+        "node": "images/installer/node.cpio",
+      ])
     for uri in script.images.values {
       let references = String(decoding: try #require(files["netboot/references.json"]), as: UTF8.self)
       #expect(references.contains("\"uri\": \"\(uri)\""))
     }
     let line = String(decoding: try #require(files["netboot/cmdline"]), as: UTF8.self)
-    #expect(script.kernelWords == ["initrd=initrd"] + line.dropLast().split(separator: " ").map(String.init))
+    #expect(
+      script.kernelWords == ["initrd=initrd", "initrd=node"]
+        + line.dropLast().split(separator: " ").map(String.init))
     #expect(line.hasPrefix("console=ttyS0,115200 console=tty0 panic=30 nohibernate "))
-    #expect(line.hasSuffix(" imagegen.node=node01\n"))
+    #expect(line.hasSuffix(" imagegen.node=node01 imagegen.server=none\n"))
   }
 
-  @Test func imagesOfAPublishedRootComeIn() throws {
-    let fixture = try Fixture()
-    var images = BootImages.installer(.x86_64)
-    images.kernel.uri = "../../../../store/sha256/51/5100/bzImage"
-    images.initPath = "/nix/store/abc-nixos-system/init"
+  @Test func `a NixOS image gets its own arguments and no overlay`() throws {
+    var fixture = try Fixture()
+    fixture.node.netboot.image = said(.nixos(folder: "result"))
+    var image = StaticImage(for: fixture.node)
+    image.arguments = ["init=/nix/store/abc-nixos-system/init"]
     let files = try texts(
-      of: #require(NetbootEmission.artifacts(for: fixture.node, images: images).value))
+      of: #require(NetbootEmission.artifacts(for: fixture.node, image: image).value))
     let text = String(decoding: try #require(files["netboot/node01.ipxe"]), as: UTF8.self)
     let script = try ScriptReader(text)
-    #expect(script.images["kernel"] == "../../../../store/sha256/51/5100/bzImage")
+    #expect(script.images.keys.sorted() == ["initrd", "kernel"])
     #expect(script.kernelWords.prefix(2) == ["initrd=initrd", "init=/nix/store/abc-nixos-system/init"])
   }
 

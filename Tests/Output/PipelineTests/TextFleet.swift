@@ -108,7 +108,7 @@ struct TextFleet {
     let mode = artifact.mode == 0o644 ? "" : "mode \(artifact.mode)\n"
     switch artifact.content {
     case .bytes(let bytes): return mode + String(decoding: bytes, as: UTF8.self)
-    case .file(_, let digest, _): return mode + digest.description
+    case .file(_, let digest, _), .hardLink(_, let digest, _): return mode + digest.description
     case .secret: return mode
     case .link(let path): return mode + path
     case .concatenation(let pieces):

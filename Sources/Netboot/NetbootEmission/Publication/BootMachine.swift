@@ -117,7 +117,7 @@ public struct BootMachine: Hashable, Sendable {
 
   /// The whole command line of the kernel, as a machine with BIOS shows it in /proc/cmdline.
   public var commandLine: String {
-    (initrds.map { "initrd=\($0.name)" } + wordsWithNonce).joined(separator: " ")
+    KernelCommandLine.text(of: wordsWithNonce, loading: initrds.map(\.name))
   }
 
   /// The kernel's words without those of `initrd=`.

@@ -158,11 +158,11 @@ public enum BootTree {
 
   private static func discovery(in plan: BootPlan) -> String? {
     guard let image = plan.imageOfUnknown else { return nil }
-    let server: String = plan.reportsTo.map { " imagegen.server=\($0)" } ?? ""
+    let server = plan.reportsTo.map { ["imagegen.server=\($0)"] } ?? []
     return BootScript.tried(
       node: "unknown", state: BootState.discover.rawValue, setup: ["set s ../../../store/sha256"],
-      kernel: ("kernel", image.kernel.uri),
-      words: "initrd=base console=ttyS0,115200 console=tty0 panic=30" + server,
+      kernel: image.kernel.uri,
+      words: ["console=ttyS0,115200", "console=tty0", "panic=30"] + server,
       initrds: [("base", image.base.uri)])
   }
 
@@ -206,7 +206,7 @@ struct MachineScript {
     if case .installed = machine.state { return Self.local("node=\(machine.node)") }
     return BootScript.tried(
       node: "\(machine.node)", state: machine.state.rawValue, setup: ["set s ../../../../store/sha256"],
-      kernel: ("kernel", machine.kernel.uri), words: machine.commandLine,
+      kernel: machine.kernel.uri, words: machine.wordsWithNonce,
       initrds: machine.initrds.map { ($0.name, $0.file.uri) }) + resort.ipxe
   }
 

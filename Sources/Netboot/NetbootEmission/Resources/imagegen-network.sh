@@ -1,6 +1,7 @@
 #!/bin/sh
 # imagegen-network: finds the boot server, on the links of the profile. Fails after ten minutes. Written by imagegen.
 # With imagegen.network=profile on the command line there is no such server, and the links are all there is to do.
+# With imagegen.server=none, the machine takes the addresses of its profile, and also a lease if it gets one.
 run=/run/imagegen
 net=/sys/class/net
 word() { sed -n "s/.* imagegen\.$1=\([^ ]*\).*/\1/p" /proc/cmdline; }
@@ -49,8 +50,12 @@ while [ "$(uptime)" -lt $((start + 600)) ]; do
   rounds=$((rounds + 1))
   # A switch may treat the ports of a new machine as single ones. A minute is enough for its spanning tree.
   if [ $((($(uptime) - start) / 60 % 3)) = 2 ]; then imagegen-links undo; else imagegen-links form; fi
+  # A lease comes second, so that its gateway wins in a network for installations.
+  [ "$server" != none ] || imagegen-links address
   [ $family = -6 ] || ask $(imagegen-links list addressed)
-  if [ -n "$server" ]; then
+  if [ "$server" = none ]; then
+    if [ "$(uptime)" -ge $((start + 40)) ] && [ -n "$(ip -o addr show scope global)" ]; then finish; fi
+  elif [ -n "$server" ]; then
     echo "$server" > $run/server
     imagegen-links address
     if imagegen-order > /dev/null; then finish $family; fi

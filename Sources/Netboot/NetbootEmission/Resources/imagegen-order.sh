@@ -2,7 +2,7 @@
 # imagegen-order: what the boot server wants of this machine now, compared with this boot: `same`, `other` or `disk`.
 # Leaves the boot script in `script`. Fails if the server does not answer. Written by imagegen.
 run=${IMAGEGEN_RUN:-/run/imagegen}
-server=http://$(cat "$run/server")
+server=http://$(cat "$run/server" 2> /dev/null) || exit 1
 get() { timeout 20 wget -q -O - "$server/$1?order" 2> "$run/asked"; }
 words() { tr ' ' '\n' | grep -E '^imagegen\.(fleet|node|nonce|install|wipe|valid)='; }
 generation=$(get current/http/boot.ipxe | sed -n 's|^set g \.\./\.\./||p')

@@ -11,4 +11,4 @@ echo "$ip" > /run/imagegen/address
 # DHCP's next server, or the DHCP server itself.
 case $siaddr in "" | 0.0.0.0) siaddr=$serverid ;; esac
 named=$(sed -n 's/.* imagegen\.server=\([^ ]*\).*/\1/p' /proc/cmdline)
-echo "${named:-$siaddr}" > /run/imagegen/server
+[ "$named" = none ] || echo "${named:-$siaddr}" > /run/imagegen/server

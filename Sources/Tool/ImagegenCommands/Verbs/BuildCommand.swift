@@ -13,6 +13,7 @@ enum BuildCommand {
     let nodes = try NodeOperands(session.arguments.operands, session.arguments)
     var settings = BuildSettings(session)
     settings.decrypts = session.arguments.flag("extra-files")
+    settings.bootImage = try imageOptions(from: session)
     let selection = try nodes.select(in: session.profiles, places: session.places)
     var report = selection.report
     var built = 0
@@ -57,6 +58,7 @@ enum BuildCommand {
       "built \(count == 1 ? "\(fleet)/\(part.nodes[0])" : "\(count) nodes of \(fleet)") in \(session.out)/\(fleet)"
     )
     session.tell(results(outcome.outputs, of: part, session))
+    for line in advice(on: outcome.bootImages, of: part, session: session) { session.tell("  " + line) }
     let files = { (count: Int) in "  note: \(count) secret file\(count == 1 ? " is" : "s are")" }
     if secrets.missing > 0 {
       session.tell("\(files(secrets.missing)) missing (listed in manifest.json): \(secrets.help)")
