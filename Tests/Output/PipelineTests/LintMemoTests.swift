@@ -31,6 +31,29 @@ import UnitLint
     }
   }
 
+  @Test(arguments: [("KillMode", "none", 1), ("Environment", "NODE", 3)])
+  func `a finding is reused at each node's own line unless it quotes the node`(
+    key: String, value: String, expectedRuns: Int
+  ) throws {
+    let memo = LintMemo()
+    var runs = 0
+    for node in try ProjectFleet("plasmacloud").nodes {
+      let directives = [
+        UnitFile.Directive("ExecStart", "/bin/true", .standard("test")),
+        UnitFile.Directive(key, value.replacing("NODE", with: node.name.value.description), node.name.origin),
+      ]
+      let units = [UnitFile(name: "demo.service", sections: [UnitFile.Section("Service", directives)])]
+      let fresh = UnitLint.run(generated: units)
+      let remembered = memo.report(on: UnitShape(units), of: node) {
+        runs += 1
+        return fresh
+      }
+      #expect(!fresh.diagnostics.isEmpty)
+      #expect(remembered.diagnostics == fresh.diagnostics)
+    }
+    #expect(runs == expectedRuns)
+  }
+
   @Test func `nodes that differ in name and address alone share a verdict`() throws {
     let fleet = try ProjectFleet("plasmacloud")
     let node = try #require(fleet.nodes.last)
