@@ -38,6 +38,12 @@ class Rebuilds(BuildCase):
                 self.type(f"(cd out/plasmacloud; {damage}); imagegen build plasmacloud; diff -r intact out/plasmacloud")
                 self.assertEqual(self.listing(), intact)
 
+    def test_diff_gives_a_new_ssh_key_the_class_port_on_each_system(self):
+        self.type("imagegen build site")
+        self.authorize_new_key()
+        for node in "intel", "debian":
+            self.assertIn("changes who can log in as root", self.type(f"imagegen diff {node} --fail-on port", 1))
+
     def test_a_build_of_one_node_keeps_what_each_other_node_adds_to_the_flake(self):
         self.type("ssh-keygen -q -t ed25519 -N '' -C operator -f key")
         differences = [

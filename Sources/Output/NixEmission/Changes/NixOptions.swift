@@ -15,6 +15,8 @@ struct NixOptions {
     case ("environment", "etc") where option.count > 2: return file(option[2])
     case ("systemd", "targets") where option.last == "wants" || option.last == "requires":
       return instances(option)
+    case ("users", "users") where option.contains("authorizedKeys"):
+      return ChangeMeaning(.port, "changes who can log in as \(option[2])")
     case ("packages", let service?):
       return .units(
         restarts: node.services.first { $0.name.value.description == service }?.startedUnits ?? [])
