@@ -15,6 +15,14 @@ public struct OwnResults: Sendable {
     listed = Self.begins(folder + "/fleet.json", with: Self.start) ? Self.listed(in: folder) : nil
   }
 
+  /// Whether `fleet.json` begins as a build writes it.
+  var hasSummary: Bool { Self.begins(folder + "/fleet.json", with: Self.start) }
+
+  /// Whether a build wrote the directory, even if one of its lists has been damaged since.
+  var isBuildOutput: Bool {
+    hasSummary || Self.listed(in: folder)?.isSuperset(of: ["RUNBOOK.md", "fleet.json"]) == true
+  }
+
   /// Whether a build wrote a file of the fleet, such as `flake/flake.nix`.
   public func contains(_ path: String) -> Bool {
     if path == "SHA256SUMS" { return listed != nil }
@@ -22,7 +30,7 @@ public struct OwnResults: Sendable {
     // Earlier versions wrote no list.
     let parts = path.split(separator: "/")
     switch (parts.first, parts.count) {
-    case ("fleet.json", 1): return Self.begins(folder + "/fleet.json", with: Self.start)
+    case ("fleet.json", 1): return hasSummary
     case ("RUNBOOK.md", 1): return Self.begins(folder + "/RUNBOOK.md", with: "# Runbook of ")
     case ("flake", 2): return ["flake.nix", "flake.lock", "fleet.json"].contains(parts[1]) && hasFlake
     case ("flake", 3):

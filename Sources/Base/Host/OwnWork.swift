@@ -21,16 +21,33 @@ public enum OwnWork {
     let own = OwnResults(path)
     for entry in names where try !isResult(entry, in: path, own) { foreign.append(entry.name) }
     guard let first = foreign.first(where: { described($0) != $0 }) ?? foreign.first else { return nil }
-    if own.contains("fleet.json"),
-      OwnResults.listed(in: path + "/" + first)?.contains("manifest.json") == true
-    {
-      return ForeignWork(
-        message: "\(path)/\(first)/manifest.json is missing or damaged",
-        help: "move \(path)/\(first) to a safe place and build again; it may have the last copies of secrets")
-    }
+    if own.isBuildOutput { return try objection(to: first, inOutput: path, own) }
     return ForeignWork(
       message: "\(path) contains \(described(first)), which imagegen build did not write",
       help: "use --out with another directory: a build replaces all of \(path)")
+  }
+
+  /// Explains an entry that is not recognised in a directory that a build wrote. A damaged list may be the cause.
+  private static func objection(to entry: String, inOutput path: String, _ own: OwnResults)
+    throws(HostError) -> ForeignWork
+  {
+    func damaged(_ file: String, in directory: String) -> ForeignWork {
+      ForeignWork(
+        message: "\(directory)/\(file) is missing or damaged, so imagegen cannot tell which files it wrote",
+        help: "move \(directory) to a safe place, in case it has the last copy of a secret, and build again")
+    }
+    guard own.hasSummary else { return damaged("fleet.json", in: path) }
+    if ["RUNBOOK.md", "SHA256SUMS", "fleet.json", "index.html"].contains(entry) {
+      return damaged("SHA256SUMS", in: path)
+    }
+    let node = path + "/" + entry
+    if try HostFile.status(node)?.kind == .directory {
+      if try HostFile.status(node + "/SHA256SUMS") != nil { return damaged("manifest.json", in: node) }
+      if try HostFile.status(node + "/manifest.json") != nil { return damaged("SHA256SUMS", in: node) }
+    }
+    return ForeignWork(
+      message: "\(path) contains \(described(entry)), which imagegen build did not write",
+      help: "move it out of \(path), then build again")
   }
 
   /// Why new results must not take the place of old ones: a file would be lost that no build wrote.

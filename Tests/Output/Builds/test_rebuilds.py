@@ -1,6 +1,7 @@
 """Builds over an earlier output: what they leave alone, repair and refuse."""
 
 import json
+import re
 
 from builds import BuildCase
 
@@ -37,6 +38,15 @@ class Rebuilds(BuildCase):
             with self.subTest(damage):
                 self.type(f"(cd out/plasmacloud; {damage}); imagegen build plasmacloud; diff -r intact out/plasmacloud")
                 self.assertEqual(self.listing(), intact)
+
+    def test_a_lost_list_of_files_is_named_with_a_step_that_works(self):
+        self.type("imagegen build site")
+        for file in "SHA256SUMS", "fleet.json", "debian/SHA256SUMS", "debian/manifest.json":
+            with self.subTest(file):
+                output = self.type(f"rm out/site/{file}; imagegen build site", 1)
+                self.assertIn(f"out/site/{file} is missing or damaged", output)
+                directory = re.search(r"move (\S+) to a safe place", output)[1]
+                self.type(f"mv {directory} $(mktemp -d -p .); imagegen build site")
 
     def test_diff_gives_a_new_ssh_key_the_class_port_on_each_system(self):
         self.type("imagegen build site")
