@@ -65,8 +65,10 @@ public enum NetbootEmission {
     case "cmdline" where changesOnlyServer(change):
       ChangeMeaning(.content, "changes the next boot from the network")
     case "cmdline": ChangeMeaning(.reboot, "takes effect at the next boot")
-    case "references.json": ChangeMeaning(.content, "the next boot from the network loads other images")
-    case let name? where name.hasSuffix(".ipxe") || name.hasPrefix("images/installer/"):
+    case "references.json": ChangeMeaning(.content, "describes the boot image differently")
+    case let name? where name.hasPrefix("images/installer/"):
+      ChangeMeaning(.content, "a build without --boot-image removes this outdated or damaged image")
+    case let name? where name.hasSuffix(".ipxe"):
       ChangeMeaning(.content, "changes the next boot from the network")
     default: nil
     }

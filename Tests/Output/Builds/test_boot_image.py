@@ -79,3 +79,8 @@ class BootImage(BuildCase):
         self.type("sed -i /outputs/d profiles/site/nodes/debian.yaml")
         self.assertIn("outputs+: [netboot]", self.type("imagegen build debian --boot-image", 2))
         self.assertEqual(list(self.path.glob("out/[a-z]*")), [])
+
+    def test_a_build_of_a_fleet_names_the_nodes_that_get_no_image(self):
+        output = self.type("sed -i /outputs/d profiles/site/nodes/debian.yaml; imagegen build site --boot-image")
+        for text in "serve out/site/intel/netboot", "no boot image for debian", "does not support aarch64; for arm":
+            self.assertIn(text, output)

@@ -43,6 +43,7 @@ fi
 
 server=$(word server)
 case $server in \[*) family=-6 ;; *) family=-4 ;; esac
+[ "$server" != none ] || imagegen-say "IMAGEGEN-NETWORK setting the addresses of the profile, and asking for a lease"
 start=$(uptime)
 rounds=0
 # shellcheck disable=SC2046  # names of interfaces
@@ -54,7 +55,13 @@ while [ "$(uptime)" -lt $((start + 600)) ]; do
   [ "$server" != none ] || imagegen-links address
   [ $family = -6 ] || ask $(imagegen-links list addressed)
   if [ "$server" = none ]; then
-    if [ "$(uptime)" -ge $((start + 40)) ] && [ -n "$(ip -o addr show scope global)" ]; then finish; fi
+    if [ "$(uptime)" -ge $((start + 10)) ] && [ -n "$(ip -o addr show scope global)" ]; then
+      # A switch may take longer to open its port, so DHCP goes on in the background.
+      for interface in $(for kind in addressed bond card; do imagegen-links list $kind; done | sort -u); do
+        [ -e "$net/$interface/master" ] || lease "$interface" &
+      done
+      finish
+    fi
   elif [ -n "$server" ]; then
     echo "$server" > $run/server
     imagegen-links address

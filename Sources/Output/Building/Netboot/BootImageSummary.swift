@@ -11,6 +11,8 @@ public struct BootImageSummary: Sendable {
   public private(set) var withoutImage: [Name] = []
   /// The nodes that the built-in image does not support, and whose profiles name no other.
   public private(set) var unsupported: [Name] = []
+  /// The nodes without the output `netboot`.
+  public private(set) var withoutNetboot: [Name] = []
   /// The attribute of the fleet's flake that builds an image for the unsupported nodes, if it has one.
   public private(set) var imageAttribute: String?
   /// The nodes whose previous image is gone, by the reason.
@@ -25,7 +27,10 @@ public struct BootImageSummary: Sendable {
       return
     }
     if case .unusable(let reason) = previous.state(of: node) { removed[reason] = [name] }
-    guard node.outputs.contains(.netboot) else { return }
+    guard node.outputs.contains(.netboot) else {
+      withoutNetboot = [name]
+      return
+    }
     guard !node.hasBootImage else {
       withoutImage = [name]
       return
@@ -39,6 +44,7 @@ public struct BootImageSummary: Sendable {
   mutating func add(_ other: BootImageSummary) {
     bootable += other.bootable
     withoutImage += other.withoutImage
+    withoutNetboot += other.withoutNetboot
     unsupported += other.unsupported
     imageAttribute = imageAttribute ?? other.imageAttribute
     for (reason, nodes) in other.removed { removed[reason, default: []] += nodes }
@@ -50,10 +56,12 @@ public struct BootImageSummary: Sendable {
     for (reason, nodes) in removed.sorted(by: { $0.key < $1.key }) {
       let names = nodes.sorted().map(\.description).abridged()
       let operand = nodes.count == 1 ? "\(fleet)/\(nodes[0])" : fleet.description
+      let firstStep = withoutNetboot.contains(nodes[0]) ? "set `outputs+: [netboot]` and " : ""
       report.add(
         Diagnostic(
           NetbootRules.imageRemoved, "removed the boot image of \(names): \(reason)", at: nil,
-          help: "run `\(OfferedCommand(.build, [operand, "--boot-image"]))` if you still need one"))
+          help: "\(firstStep)run `\(OfferedCommand(.build, [operand, "--boot-image"]))` if you still need one"
+        ))
     }
     return report
   }

@@ -47,7 +47,8 @@ extension BuildCommand {
     var lines: [String] = []
     if let first = images.bootable.first {
       let node = images.bootable.count == 1 ? first.description : "NODE"
-      lines.append("boot: serve \(directory)/\(node)/netboot over HTTP, and let iPXE load \(node).ipxe")
+      lines.append(
+        "boot: serve \(directory)/\(node)/netboot over HTTP, let iPXE load \(node).ipxe, and log in as root")
       lines.append(
         "note: serve only that directory, as its neighbours hold keys, and stop once the machine is installed"
       )
@@ -68,8 +69,9 @@ extension BuildCommand {
         "note: the built-in boot image does not support aarch64; for \(names), \(step), "
           + "set `netboot: {image: {nixos: netboot-aarch64}}`, and run `\(command(for: images.unsupported))`")
     }
-    if lines.isEmpty, session.arguments.flag("boot-image") {
-      lines.append("note: no boot image was written; set `outputs+: [netboot]` for the nodes that need one")
+    if !images.withoutNetboot.isEmpty, session.arguments.flag("boot-image") {
+      let names = images.withoutNetboot.sorted().map(\.description).abridged()
+      lines.append("note: there is no boot image for \(names); to get one, set `outputs+: [netboot]`")
     }
     return lines
   }

@@ -68,6 +68,8 @@ enum BuildCommand {
         "\(files(secrets.withheld)) left in the encrypted store for `deploy`; to install by hand, build with --extra-files"
       )
     }
+    // With a new boot image, the next step is to serve it.
+    guard !session.arguments.flag("boot-image") else { return }
     if secrets.missing == 0, let next = nextCommand(outcome.outputs, of: part, session) {
       session.tell("  next: " + next)
     }
