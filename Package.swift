@@ -294,8 +294,8 @@ let package = Package(
     module(
       "Output/Pipeline",
       [
-        "Artifacts", "BootSimulation", "BringUp", "BundleEmission", "CompanionLint", "Diagnostics", "Digests",
-        "DiskPlanning",
+        "Artifacts", "BootSimulation", "BringUp", "BundleEmission", "CompanionLint", "DebianInstallation",
+        "Diagnostics", "Digests", "DiskPlanning",
         "Encodings", "FleetModel", "FleetRules", "Hardening", "Host", "NetbootEmission", "NixEmission",
         "NodeFiles", "NodeUnits", "Pictures", "Profiles", "Reports", "SystemdUnits", "UnitGraphs", "UnitLint",
       ]),

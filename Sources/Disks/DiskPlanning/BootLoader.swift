@@ -64,7 +64,9 @@ extension DiskPlanner {
     if firmware.value.hasUEFI, systems.isEmpty {
       unbootable(
         "no partition of type esp is mounted, so UEFI finds no boot loader", firmware.span,
-        "add a partition `{size: 512MiB, type: esp, format: vfat, mount: /boot}`, or set `firmware: none`")
+        request.isForNixOS
+          ? "add a partition `{size: 512MiB, type: esp, format: vfat, mount: /boot}`, or set `firmware: none`"
+          : "add a partition `{size: 512MiB, type: esp, format: vfat, mount: /boot/efi}`")
     }
     if firmware.value.hasBIOS, !plan.partitions.contains(where: { $0.type == .biosBoot }) {
       unbootable(

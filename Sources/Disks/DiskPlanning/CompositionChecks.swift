@@ -174,18 +174,21 @@ extension DiskPlanner {
         report.add(
           Diagnostic(
             .unusablePassphrase, "nothing unlocks \(luks.name.value)", at: luks.name.span,
-            help: "add `secret`, with a secret declared in fleet.yaml, or `key-file`"))
+            help: "add `secret`, with a secret declared in fleet.yaml"
+              + (request.isForNixOS ? ", or `key-file`" : "")))
       } else if luks.passphrase != nil, let file = luks.keyFile {
         report.add(
           Diagnostic(
             .severalContents, "secret and key-file cannot be combined", at: file.span,
             related: related("the secret", luks.passphrase?.secret.span),
-            help: "use `more-secrets` for a passphrase beside the key file"))
+            help: request.isForNixOS
+              ? "use `more-secrets` for a passphrase beside the key file" : "remove `key-file`"))
       } else if let file = luks.keyFile, !file.value.hasPrefix("/dev/") {
         report.add(
           Diagnostic(
             .unreadableKey, "\(file.value) does not exist in the initrd", at: file.span,
-            help: "use `secret`, or a device such as a USB stick's partition"))
+            help: "use `secret`" + (request.isForNixOS ? ", or a device such as a USB stick's partition" : "")
+          ))
       }
       if let inner = luks.content { check(inner, in: request, &report) }
     case .fileSystem(let system): check(system, &report)

@@ -15,6 +15,7 @@ extension DiskPlanner {
   /// Every key has to mean something: what is ignored is a mistake about the layout.
   private static func checkUnused(_ request: DiskRequest, _ report: inout Report) {
     let layout = request.layout
+    let zfsAlternative = request.isForNixOS ? ", or set `layout: zfs`" : ""
     func unused(_ key: String, _ span: Span?, _ help: String) {
       report.add(
         Diagnostic(
@@ -44,7 +45,8 @@ extension DiskPlanner {
         unused("raid: \(redundancy.value.rawValue)", redundancy.span, "use mirror, raidz1, raidz2 or raidz3")
       } else if layout.value == .mirror, redundancy.value == .stripe {
         unused(
-          "raid: stripe", redundancy.span, "a stripe has no redundancy: use mirror, or set `layout: zfs`")
+          "raid: stripe", redundancy.span,
+          "a stripe has no redundancy: use \(request.isForNixOS ? "mirror" : "raid1")" + zfsAlternative)
       } else if layout.value == .mirror, redundancy.value == .raid0 {
         unused(
           "raid: raid0", redundancy.span,
@@ -52,7 +54,7 @@ extension DiskPlanner {
       }
     }
     if let encryption = request.encryption, encryption.cipher.value == .zfs, !request.hasPool {
-      unused("encryption of type zfs", encryption.cipher.span, "use type luks, or set `layout: zfs`")
+      unused("encryption of type zfs", encryption.cipher.span, "use type luks" + zfsAlternative)
     }
   }
 
@@ -67,7 +69,10 @@ extension DiskPlanner {
         Diagnostic(
           .wrongDiskCount,
           "layout \(request.layout.value.rawValue) uses one disk, so \(extra.name.value) stays empty",
-          at: extra.name.span, help: "add volumes to \(extra.name.value), or choose lvm, zfs or mirror"))
+          at: extra.name.span,
+          help:
+            "add volumes to \(extra.name.value), or choose lvm, \(request.isForNixOS ? "zfs" : "btrfs") or mirror"
+        ))
       return
     case .lvm, .luksLVM, .custom: return
     case .btrfs where request.redundancy == nil && count == 1: return

@@ -29,7 +29,7 @@ extension DiskPlanner {
       checkSizeWord(volume, isShared: false, layout: request.layout, takesBytes: true, &report)
       checkSize(
         volume.size, of: volume.name.value.description, unit: Geometry.alignment * Geometry.sector, &report)
-      checkFormat(volume, of: formats, &report)
+      checkFormat(volume, of: formats, in: request, &report)
     }
     for volume in all { checkContents(of: volume, &report) }
     if isGroup { checkVolumeNames(request, &report) }
@@ -119,9 +119,9 @@ extension DiskPlanner {
       volume, isShared: request.isShared, layout: request.layout, takesBytes: request.layout.value != .btrfs,
       &report)
     if request.isShared {
-      checkFormat(volume, of: [request.hasPool ? "zfs" : "btrfs"], &report)
+      checkFormat(volume, of: [request.hasPool ? "zfs" : "btrfs"], in: request, &report)
     } else {
-      checkFormat(volume, of: formats, &report)
+      checkFormat(volume, of: formats, in: request, &report)
     }
   }
 
@@ -149,7 +149,9 @@ extension DiskPlanner {
       ))
   }
 
-  private static func checkFormat(_ volume: DiskRequest.Volume, of known: [String], _ report: inout Report) {
+  private static func checkFormat(
+    _ volume: DiskRequest.Volume, of known: [String], in request: DiskRequest, _ report: inout Report
+  ) {
     guard !known.contains(volume.format.value) else { return }
     report.add(
       Diagnostic(
@@ -161,7 +163,8 @@ extension DiskPlanner {
         help: known.count == 1
           ? nil
           : "use one of \(known.joined(separator: ", "))"
-            + (volume.format.value == "zfs" ? "; `layout: custom` has ZFS beside them" : "")))
+            + (volume.format.value == "zfs" && request.isForNixOS
+              ? "; `layout: custom` has ZFS beside them" : "")))
   }
 
   /// What the format needs and takes.

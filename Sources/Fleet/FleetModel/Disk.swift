@@ -255,6 +255,8 @@ public struct DiskRequest: Sendable {
   public var serial: Sourced<String>?
   /// See `Disk.isNamedBySerial`.
   public var isNamedBySerial: Bool = false
+  /// Whether the node runs NixOS. It only decides the advice of the disk rules, since Debian supports fewer layouts.
+  public var isForNixOS: Bool = true
   /// The disk's capacity: the plan must fit, the node's must be at least this.
   public var size: Sourced<ByteCount>
   /// What the firmware boots from.

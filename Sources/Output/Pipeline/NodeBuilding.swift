@@ -1,5 +1,6 @@
 public import Artifacts
 internal import BundleEmission
+internal import DebianInstallation
 public import Diagnostics
 public import Digests
 internal import DiskPlanning
@@ -56,6 +57,7 @@ public enum NodeBuilding {
     }
     let plan = node.disk.map(DiskPlanner.plan)
     if let plan { report.merge(plan.report) }
+    if let plan = plan?.value { report.merge(InstallationCheck.report(on: node, plan: plan)) }
     report.merge(SystemMounts.report(on: node))
     report.merge(SystemNames.report(on: node))
     report.merge(EnclosedFiles.report(on: node, in: context.fleet))

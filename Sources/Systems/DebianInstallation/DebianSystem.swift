@@ -31,19 +31,16 @@ public struct DebianSystem: Sendable {
   /// Beyond what a node needs to boot: Debian's usual confinement, and tools for its logs and for repairs at the console.
   private static let tools: [String] = ["apparmor", "iputils-ping", "logrotate", "nano"]
 
+  /// The bytes of memory that the boot image and the tools need, without the files that they install.
+  static let installerMemory: Int = 512 << 20
+
   /// The system of a node; none for NixOS or without a disk, and none with warnings if it cannot be installed.
   public static func of(_ node: Node) -> Checked<DebianSystem> {
     guard !node.target.isNixOS, let request = node.disk, let plan = DiskPlanner.plan(request).value
     else { return Checked(nil, Report()) }
     let (system, obstacles) = examine(node, request, plan)
     var report = Report()
-    for obstacle in obstacles {
-      report.add(
-        Diagnostic(
-          SystemRules.notInstallable, "\(node.name.value) will not install itself: \(obstacle.reason)",
-          at: obstacle.span ?? node.name.span, help: obstacle.help + ", or install the node yourself",
-          node: node.name.value.description))
-    }
+    for obstacle in obstacles { report.add(obstacle.warning(for: node)) }
     return Checked(system, report)
   }
 
@@ -79,7 +76,7 @@ public struct DebianSystem: Sendable {
 
   /// Bytes of memory that the installation needs: the files stay in memory, and tools and boot image need some.
   public func memory(for payload: Payload) -> Int {
-    payload.root.size + (payload.bundle?.size ?? 0) + (512 << 20)
+    payload.root.size + (payload.bundle?.size ?? 0) + Self.installerMemory
   }
 
   /// The members of `install.cpio`. The boot image runs `prepare`.

@@ -21,10 +21,28 @@ package struct Obstacle: Error {
       "create it from a cloud's image with `outputs+: [cloud-init]`, then run `\(imagegen: .deploy)`")
   }
 
+  /// Returns `nil` unless the volume is the root, and too small for Debian.
+  init?(sizeOf volume: DiskRequest.Volume) {
+    guard volume.mountPoint.value == "/", case .bytes(let size) = volume.size.value, size.bytes < 1536 << 20
+    else { return nil }
+    self.init("Debian does not fit into \(size)", volume.size.span, "give the root 4GiB or more")
+  }
+
+  /// Returns the warning that the node will not install itself from the network.
+  func warning(for node: Node) -> Diagnostic {
+    Diagnostic(
+      SystemRules.notInstallable, "\(node.name.value) will not install itself: \(reason)",
+      at: span ?? node.name.span, help: help + ", or install the node yourself",
+      node: node.name.value.description)
+  }
+
   static func all(_ node: Node, _ request: DiskRequest, _ plan: DiskPlan) -> [Obstacle] {
     var found: [Obstacle] = [Obstacle(architectureOf: node)].compactMap(\.self)
     func add(_ reason: String, _ span: Span?, _ help: String) { found.append(Obstacle(reason, span, help)) }
     let layout = request.layout.span
+    func volume(at mountPoint: String) -> DiskRequest.Volume? {
+      request.mountedVolumes.first { $0.mountPoint.value == mountPoint }
+    }
     if case .nixos = node.netboot.image?.value {
       add("it boots a NixOS image", node.netboot.image?.span, "remove `image` from `netboot`")
     }
@@ -38,7 +56,9 @@ package struct Obstacle: Error {
     }
     for mount in plan.mounts {
       if mount.mountPoint == "/etc" {
-        add("Debian needs /etc on the root file system", layout, "remove that volume")
+        add(
+          "Debian needs /etc on the root file system", volume(at: "/etc")?.mountPoint.span ?? layout,
+          "remove that volume")
       }
       // The initrd mounts the root without the options of fstab, and these cannot be changed afterwards.
       guard mount.mountPoint == "/",
@@ -46,17 +66,17 @@ package struct Obstacle: Error {
           $0.hasPrefix("data=") || $0.contains("quota") && mount.format == "xfs"
         })
       else { continue }
-      add("Debian cannot mount the root with \(option)", layout, "use the option on another volume")
+      let span = volume(at: "/")?.options.first { $0.value == option }?.span
+      add("Debian cannot mount the root with \(option)", span ?? layout, "use the option on another volume")
     }
-    for volume in request.volumes where volume.mountPoint.value == "/" {
-      guard case .bytes(let size) = volume.size.value, size.bytes < 1536 << 20 else { continue }
-      add("Debian does not fit into \(size)", volume.size.span, "give the root 4GiB or more")
-    }
-    if !plan.pools.isEmpty {
+    found += request.volumes.compactMap(Obstacle.init(sizeOf:))
+    if request.layout.value == .mirror, !plan.pools.isEmpty, let raid = request.redundancy {
+      add("Debian's kernel has no ZFS", raid.span, "set `raid: raid1`, and give the volumes sizes")
+    } else if !plan.pools.isEmpty {
       add("Debian's kernel has no ZFS", layout, "use the layout mirror, lvm or btrfs")
     }
     if plan.firmware.value == .none {
-      add("its disk has no boot loader", plan.firmware.span, "set `firmware`")
+      add("its disk has no boot loader", plan.firmware.span, "set `firmware` to uefi, bios or both")
     }
     if plan.disks.first?.partitions.isEmpty ?? true {
       add("its first disk has no partition table to keep the order to wipe in", layout, "add partitions")
@@ -68,7 +88,9 @@ package struct Obstacle: Error {
     if request.layout.value == .custom,
       plan.mounts.contains(where: { $0.mountPoint == "/boot" && $0.format == "vfat" })
     {
-      add("dpkg cannot update kernels on FAT", layout, "mount the ESP at /boot/efi")
+      add(
+        "dpkg cannot update kernels on FAT", volume(at: "/boot")?.mountPoint.span ?? layout,
+        "mount the ESP at /boot/efi")
     }
     if let way = request.unlocking?.ways.first {
       add(

@@ -5,7 +5,8 @@ public enum SystemRules {
   /// An armed machine that waits for another installer.
   public static let notInstallable = Rule(
     "NB042", "not-installed-automatically", .warning,
-    finds: "An armed node without NixOS whose system or disk layout imagegen cannot install.",
+    finds:
+      "A Debian node with a disk and the output `netboot`, or an armed node without NixOS, that imagegen cannot install.",
     why: "The machine boots the image and waits there.",
     example: "target: {distribution: debian, version: \"12\"}\ndisk: {layout: zfs, …}",
     instead: "target: {distribution: debian, version: \"12\"}\ndisk: {layout: mirror, …}",

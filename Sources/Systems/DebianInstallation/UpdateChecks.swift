@@ -41,7 +41,7 @@ extension DebianSystem {
 }
 
 /// Which servers a node can reach by what its profile says. What DHCP or a router will tell it counts as enough.
-private struct NetworkReach {
+struct NetworkReach {
   private let networks: [Network]
   private let hasRouter: Bool
   private let hasResolver: Bool

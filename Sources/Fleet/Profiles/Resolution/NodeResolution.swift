@@ -113,6 +113,7 @@ public struct NodeResolution {
     }
     node.links = links()
     node.disk = settings.disk(isOpen: context.awaitsHardware)
+    node.disk?.isForNixOS = composed.isNixOS
     node.ownDisks = settings.ownDisks
     if let file = node.ownDisks?.file, let text = include(file, as: "disko file") {
       let module = ownModule(file)
