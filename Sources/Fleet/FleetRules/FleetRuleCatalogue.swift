@@ -92,7 +92,7 @@ public enum FleetRules {
     instead: "mode: join")
   static let joiningPeer = Rule(
     "FL025", "joining-peer",
-    finds: "A node with `mode: join` that is also an initial member of a cluster that has not formed yet.",
+    finds: "An initial member of a cluster that has not formed yet, with `mode: join` or no `mode`.",
     why: "The other members wait for its vote, while it waits for them to form the cluster.",
     example: "mode: join  # on a voter",
     instead: "mode: bootstrap  # or remove the node from voters")

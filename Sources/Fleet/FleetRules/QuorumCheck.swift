@@ -98,7 +98,7 @@ struct QuorumCheck {
         report.add(
           Diagnostic(
             FleetRules.joiningPeer,
-            "\(voter.value) has `mode: join`, but group \(group.name.value) lists it as an initial member",
+            "\(voter.value) \(describeMode(of: entry)), but group \(group.name.value) lists it as an initial member",
             at: entry.mode.span ?? entry.name.span,
             related: label("listed here", voter.span),
             help: "set `mode: bootstrap`, or remove it from voters",
@@ -106,6 +106,12 @@ struct QuorumCheck {
       }
     }
     return report
+  }
+
+  /// Quotes `mode` only if a profile sets it.
+  private func describeMode(of entry: NodeEntry) -> String {
+    let mode = entry.mode.value.rawValue
+    return entry.mode.span == nil ? "sets no `mode`, which defaults to \(mode)" : "has `mode: \(mode)`"
   }
 
   private func followsMode(_ group: QuorumGroup) -> Bool {
@@ -145,7 +151,7 @@ struct QuorumCheck {
         report.add(
           Diagnostic(
             FleetRules.peersDisagree,
-            "\(entry.name.value) has `mode: bootstrap`, but group \(group.name.value) does not list it",
+            "\(entry.name.value) \(describeMode(of: entry)), but group \(group.name.value) does not list it",
             at: entry.mode.span ?? entry.name.span, related: label("the voters", group.voters.first?.span),
             help: "set `mode: join`, or add it to voters", node: entry.name.value.description))
       }

@@ -136,7 +136,7 @@ enum ToolTable {
   static let check = CommandSpec(
     "check", summary: "validate profiles without writing anything",
     discussion:
-      "Checks all nodes of all fleets unless NODE is given. Reports every problem in every file in one run.",
+      "Checks all nodes of all fleets unless NODE is given. Some errors hide others, so run it again after you have fixed them.",
     operands: [nodes],
     options: [
       OptionSpec("explain", .one("NODE"), help: "show which profile line each value of a node comes from")
