@@ -32,7 +32,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("", "PR0"), ("lint: {selct: [GR]}", "PR020"), ("lint: {select: GR}", "PR021"),
+    ("", "PR0"), ("lint: {selct: [GR]}", "PR020"), ("lint: {select: GR SY}", "PR021"),
     ("lint: {select: [gr]}", "PR022"), ("lint: {select: []}", "PR024"), ("lint: {fail-on: fatal}", "PR022"),
     ("lint: {systemd-version: 240}", "PR022"), ("lint: {baseline: ../x}", "PR022"),
     ("lint: {baseline: /etc/shadow}", "PR022"), ("lint: {ignore-in: {/abs: [GR]}}", "PR022"),

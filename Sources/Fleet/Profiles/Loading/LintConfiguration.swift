@@ -78,7 +78,9 @@ public struct LintConfiguration: Sendable {
     validation.validate(tree, as: ProjectSchema.document, key: "settings")
     report.merge(validation.report)
     report.merge(Completeness.report(on: tree, as: ProjectSchema.document))
-    guard !report.hasErrors, let lint = tree["lint"] else { return Checked(nil, report) }
+    guard !report.hasErrors, let lint = validation.canonicalForms.applied(to: tree)["lint"] else {
+      return Checked(nil, report)
+    }
     var configuration = LintConfiguration()
     configuration.selected = lint.list("select") { $0 }
     configuration.ignored = lint.list("ignore") { $0 }

@@ -60,7 +60,7 @@ struct ProfileDocument {
     let parsed = YAMLDocument.parse(bytes, source: source)
     var document = ProfileDocument(
       tree: parsed.value, isWhole: !parsed.report.hasErrors, digest: nil, report: parsed.report)
-    guard let tree = parsed.value else { return document }
+    guard var tree = parsed.value else { return document }
     var hasName = true
     if case .mapping(let entries) = tree.content, let finding = wrongKind(entries, kind, at: tree.span) {
       document.take(Report(finding.diagnostic))
@@ -72,6 +72,8 @@ struct ProfileDocument {
     }
     var validation = SchemaValidation(isComposed: kind.isComposed)
     validation.validate(tree, as: kind.schema, key: kind.rawValue)
+    tree = validation.canonicalForms.applied(to: tree)
+    document.tree = tree
     if !kind.isComposed, hasName { validation.report.merge(Completeness.report(on: tree, as: kind.schema)) }
     let content = ContentScan.report(on: tree)
     // A placeholder says it all: of course it is no address.

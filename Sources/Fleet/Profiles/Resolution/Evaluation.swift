@@ -84,7 +84,7 @@ struct Evaluation {
     case .scalar(let text, let isPlain):
       if isPlain, let number = Grammar.decimal(text) { return .integer(Sourced(number, node.origin)) }
       if isPlain, PlainScalar.isFraction(text) { return .fraction(Sourced(text, node.origin)) }
-      if isPlain, text == "true" || text == "false" { return .boolean(Sourced(text == "true", node.origin)) }
+      if isPlain, let flag = Grammar.truth(text) { return .boolean(Sourced(flag, node.origin)) }
       checkTypedReferences(in: node)
       return .text(Sourced(text, node.origin))
     case .sequence(let elements):
@@ -250,7 +250,7 @@ struct Evaluation {
     }
     switch declaredParameters[name]?.type {
     case .string: return .text(value)
-    case .boolean: return .boolean(value.map { Grammar.truth($0) == true })
+    case .boolean: return .boolean(value.map { Grammar.booleanSpellings[$0] == "true" })
     case .number where PlainScalar.isFraction(value.value): return .fraction(value)
     default: return Grammar.decimal(value.value).map { .integer(Sourced($0, value.origin)) } ?? .text(value)
     }

@@ -41,11 +41,20 @@ struct FileFilling {
     var filling: FileFilling = FileFilling()
     for entry in entries.sorted(by: { $0.key.utf8.count > $1.key.utf8.count }) {
       evaluation.checkSecretPath(filling: entry, into: text.value)
-      filling.add(entry, evaluation.content(entry.value))
+      filling.add(entry, evaluation.content(quotingScalars(in: entry.value)))
     }
     let filled: String = filling.filled(Array(text.value.utf8))
     for finding in filling.report.diagnostics { evaluation.add(finding) }
     return .text(Sourced(filled, text.origin))
+  }
+
+  /// Makes values keep their spelling, because `True` and `true` differ in a file such as settings.py.
+  private static func quotingScalars(in node: YAMLNode) -> YAMLNode {
+    switch node.content {
+    case .scalar(let text, _): YAMLNode(content: .scalar(text, isPlain: false), span: node.span)
+    case .sequence(let elements): YAMLNode(content: .sequence(elements.map(quotingScalars)), span: node.span)
+    case .mapping: node
+    }
   }
 
   /// - Parameter value: `nil` if it has a finding already.

@@ -130,7 +130,7 @@ extension SchemaValidation {
 /// Texts without quotes that YAML 1.1, YAML 1.2 and JSON do not agree on, or that would lose their type.
 enum PlainScalar {
   static func isAmbiguous(_ text: String) -> Bool {
-    if ["True", "TRUE", "False", "FALSE", "Null", "NULL"].contains(text) { return true }
+    if ["Null", "NULL"].contains(text) { return true }
     if Grammar.decimal(text) != nil || isFraction(text) { return false }
     let bytes = Array(text.utf8)
     let unsigned = bytes.first == 43 || bytes.first == 45 ? bytes.dropFirst() : bytes[...]

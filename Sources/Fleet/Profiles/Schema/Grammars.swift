@@ -5,12 +5,14 @@ internal import FleetModel
 /// The scalar grammars of the language. Most are a model type's own initializer, so that what is
 /// accepted and what is decoded cannot differ.
 enum Grammar {
-  static let text = ScalarType("a single-line string of at most 4096 bytes") { text in
+  static let text = ScalarType("a single-line string of at most 4096 bytes", listShorthand: .never) { text in
     text.utf8.count <= 4096
       && (text.utf8.allSatisfy { (32...126).contains($0) }
         || text.unicodeScalars.allSatisfy { !isInvisible($0) })
   }
-  static let lines = ScalarType("a string of at most 65536 bytes") { $0.utf8.count <= 65536 }
+  static let lines = ScalarType("a string of at most 65536 bytes", listShorthand: .never) {
+    $0.utf8.count <= 65536
+  }
   static let name = ScalarType(
     "a name: a lower-case letter, then letters, digits and single hyphens, at most 63 characters",
     pattern: "^[a-z][a-z0-9]*(-[a-z0-9]+)*$", isUnique: true
@@ -43,7 +45,14 @@ enum Grammar {
         (65...90).contains($0) || (97...122).contains($0) || (48...57).contains($0)
       }
   }
-  static let boolean = ScalarType("true or false", .boolean) { truth($0) != nil }
+  static let boolean = ScalarType("true or false", .boolean, aliases: booleanSpellings) { truth($0) != nil }
+
+  /// The words for a boolean in YAML 1.1 and 1.2, each with its usual spelling.
+  static let booleanSpellings: [String: String] = [
+    "true": "true", "True": "true", "TRUE": "true", "false": "false", "False": "false", "FALSE": "false",
+    "yes": "true", "Yes": "true", "YES": "true", "no": "false", "No": "false", "NO": "false",
+    "on": "true", "On": "true", "ON": "true", "off": "false", "Off": "false", "OFF": "false",
+  ]
 
   /// The spellings of YAML 1.2's core schema.
   static func truth(_ text: String) -> Bool? {
@@ -261,8 +270,8 @@ enum Grammar {
     }
   }
 
-  static func choice(_ words: [String]) -> ScalarType {
-    ScalarType("one of " + words.joined(separator: ", "), choices: words, isUnique: true) {
+  static func choice(_ words: [String], aliases: [String: String] = [:]) -> ScalarType {
+    ScalarType("one of " + words.joined(separator: ", "), choices: words, isUnique: true, aliases: aliases) {
       words.contains($0)
     }
   }

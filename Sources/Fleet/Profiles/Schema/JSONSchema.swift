@@ -13,14 +13,17 @@ public enum JSONSchema {
       "reference",
       .object(["oneOf": .array(ReferenceSchema.variants.map { definitions.document($0, isComposed: false) })])
     )
+    let shared = [
+      reference, JSONValue.Member("content", SchemaDefinitions.content),
+      JSONValue.Member("single-word", SchemaDefinitions.singleWord),
+    ]
     return .object([
       "$schema": .string("https://json-schema.org/draft/2020-12/schema"),
       "title": .string("imagegen profile"),
       "description": .string("A fleet, service, role or node, or the settings of a project."),
       "type": .string("object"),
       "oneOf": .array(documents.map { SchemaDefinitions.reference($0.key) }),
-      "$defs": .object(
-        documents + [reference, JSONValue.Member("content", SchemaDefinitions.content)] + definitions.members),
+      "$defs": .object(documents + shared + definitions.members),
     ])
   }
 }
@@ -39,6 +42,13 @@ private struct SchemaDefinitions {
       .object(["type": .string("array"), "items": reference("content")]),
       .object(["type": .string("object"), "additionalProperties": reference("content")]),
     ])
+  ])
+
+  /// A value that may stand for a list of one; see `ScalarType.acceptsInPlaceOfList`.
+  static let singleWord: JSONValue = .object([
+    "type": .strings(["string", "number"]),
+    "pattern": .string("^[^\\s,]+$"),
+    "not": .object(["enum": .strings(Grammar.booleanSpellings.keys.sorted())]),
   ])
 
   /// A whole file, or a reference. What other files may add it need not have, but its own name it must.
@@ -114,13 +124,7 @@ private struct SchemaDefinitions {
     case .value(let scalar): .object(["anyOf": .array([schema(of: scalar), Self.reference("reference")])])
     case .content: Self.reference("content")
     case .list(let element, let minimum, let maximum):
-      .object([
-        "type": .string("array"),
-        "items": schema(of: element, isComposed: isComposed),
-        "minItems": minimum > 0 ? .integer(minimum) : nil,
-        "maxItems": maximum.map(JSONValue.integer),
-        "uniqueItems": element.isUnique ? .bool(true) : nil,
-      ])
+      listSchema(of: element, minimum: minimum, maximum: maximum, isComposed: isComposed)
     case .additive(let scalar):
       anyOf(
         [SchemaType.scalar(scalar), .list(.scalar(scalar), minimum: 1)].map {
@@ -142,14 +146,46 @@ private struct SchemaDefinitions {
     }
   }
 
+  private mutating func listSchema(of element: SchemaType, minimum: Int, maximum: Int?, isComposed: Bool)
+    -> JSONValue
+  {
+    let item = schema(of: element, isComposed: isComposed)
+    let list = JSONValue.object([
+      "type": .string("array"),
+      "items": item,
+      "minItems": minimum > 0 ? .integer(minimum) : nil,
+      "maxItems": maximum.map(JSONValue.integer),
+      "uniqueItems": element.isUnique ? .bool(true) : nil,
+    ])
+    guard minimum <= 1, case .scalar(let scalar) = element else { return list }
+    return switch scalar.listShorthand {
+    case .word: anyOf([list, .object(["allOf": .array([item, Self.reference("single-word")])])])
+    case .anyValue: anyOf([list, item])
+    case .never: list
+    }
+  }
+
   private func anyOf(_ schemas: [JSONValue]) -> JSONValue { .object(["anyOf": .array(schemas)]) }
 
   private func anyKey(_ keys: [String]) -> JSONValue {
     anyOf(keys.map { .object(["required": .strings([$0])]) })
   }
 
-  /// Editors read `2380` as a number and `0.1.0` as a string; profiles take both as text.
   private func schema(of scalar: ScalarType) -> JSONValue {
+    let canonical = canonicalSchema(of: scalar)
+    guard !scalar.aliases.isEmpty else { return canonical }
+    let words = scalar.aliases.keys.sorted()
+    guard scalar.choices.isEmpty else { return .object(["enum": .strings(scalar.choices + words)]) }
+    // A pattern keeps editors from offering every spelling. They read `true` and `false` as booleans.
+    let pattern = "^(\(words.joined(separator: "|")))$"
+    let strings = JSONValue.object(["type": .string("string"), "pattern": .string(pattern)])
+    guard scalar.jsonType != .boolean else { return anyOf([canonical, strings]) }
+    let booleans = words.compactMap { Bool($0) }.map(JSONValue.bool)
+    return anyOf([canonical, strings, .object(["enum": .array(booleans)])])
+  }
+
+  /// Editors read `2380` as a number and `0.1.0` as a string; profiles take both as text.
+  private func canonicalSchema(of scalar: ScalarType) -> JSONValue {
     if !scalar.choices.isEmpty { return .object(["enum": .strings(scalar.choices)]) }
     switch scalar.jsonType {
     case .boolean: return .object(["type": .string("boolean")])

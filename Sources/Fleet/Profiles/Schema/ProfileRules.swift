@@ -24,7 +24,7 @@ public enum ProfileRules {
     "PR021", "wrong-type",
     finds: "A list, mapping or single value where the key expects a different type.",
     why: "The value cannot be used for this key.",
-    example: "roles: control-plane", instead: "roles: [control-plane]")
+    example: "roles: control-plane, storage", instead: "roles: [control-plane, storage]")
   static let invalidValue = Rule(
     "PR022", "invalid-value",
     finds: "A value that has the wrong format or is out of range.",
@@ -110,7 +110,7 @@ public enum ProfileRules {
     instead: "groups: {flaredb: {service: flaredb, voters: [node01, node02, node03]}}")
   static let ambiguousValue = Rule(
     "PR037", "ambiguous-value",
-    finds: "A value in a configuration file that YAML readers interpret differently: 0640, 1.50, 0x1f, True.",
+    finds: "A value in a configuration file that YAML readers interpret differently: 0640, 1.50, 0x1f.",
     why: "A number would lose digits or turn into a string, and the profile would not show it.",
     example: "files: {config: {toml: {version: 1.10}}}",
     instead: "files: {config: {toml: {version: \"1.10\"}}}")

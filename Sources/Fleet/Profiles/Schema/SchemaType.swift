@@ -5,6 +5,16 @@ struct ScalarType: Sendable {
     case string, integer, boolean
   }
 
+  /// Which single values may be written in place of a list of this type.
+  enum ListShorthand: Sendable {
+    /// A value without spaces and commas, which cannot be meant as several.
+    case word
+    /// Any value, because the grammar tells where one ends.
+    case anyValue
+    /// No value, because the list is a command line.
+    case never
+  }
+
   /// What is expected, for messages: "a size such as 512MiB".
   let expected: String
   /// How editors see it.
@@ -17,6 +27,9 @@ struct ScalarType: Sendable {
   let range: ClosedRange<Int>?
   /// Whether it names a thing, so that a list has no use for it twice.
   let isUnique: Bool
+  /// Other spellings that a profile may use, each with the value that it stands for.
+  let aliases: [String: String]
+  let listShorthand: ListShorthand
   /// What to do about a text that does not follow the grammar, where only this type knows.
   let help: (@Sendable (String) -> String?)?
   /// Whether the text follows the grammar.
@@ -25,6 +38,7 @@ struct ScalarType: Sendable {
   init(
     _ expected: String, _ jsonType: JSONType = .string, pattern: String? = nil,
     choices: [String] = [], range: ClosedRange<Int>? = nil, isUnique: Bool = false,
+    aliases: [String: String] = [:], listShorthand: ListShorthand = .word,
     help: (@Sendable (String) -> String?)? = nil, accepts: @escaping @Sendable (String) -> Bool
   ) {
     self.help = help
@@ -34,7 +48,20 @@ struct ScalarType: Sendable {
     self.choices = choices
     self.range = range
     self.isUnique = isUnique
+    self.aliases = aliases
+    self.listShorthand = listShorthand
     self.accepts = accepts
+  }
+
+  /// Returns whether a single value clearly means a list of one. `false` does not, since it may mean an empty list.
+  func acceptsInPlaceOfList(_ text: String) -> Bool {
+    switch listShorthand {
+    case .word:
+      !text.isEmpty && Grammar.booleanSpellings[text] == nil
+        && !text.contains { $0.isWhitespace || $0 == "," }
+    case .anyValue: true
+    case .never: false
+    }
   }
 }
 

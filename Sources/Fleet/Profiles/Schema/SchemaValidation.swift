@@ -7,6 +7,7 @@ struct SchemaValidation {
   /// Whether `key+`, `key-` and null mean something here.
   let isComposed: Bool
   var report = Report()
+  private(set) var canonicalForms: CanonicalForms = .init()
   /// Those of the keys that lead to the value at hand.
   private var examples: [(key: String, value: String)] = []
 
@@ -78,7 +79,9 @@ struct SchemaValidation {
     _ node: YAMLNode, as scalar: ScalarType, key: String, takesReference: Bool
   ) {
     switch node.content {
-    case .scalar(let text, let isPlain):
+    case .scalar(let written, let isPlain):
+      let text = scalar.aliases[written] ?? written
+      if text != written { canonicalForms.spellings[node.span] = text }
       if scalar.jsonType != .string, !isPlain {
         report.add(
           Diagnostic(
@@ -110,8 +113,16 @@ struct SchemaValidation {
   private mutating func validateList(
     _ node: YAMLNode, of element: SchemaType, minimum: Int, maximum: Int?, key: String
   ) {
+    if minimum <= 1, case .scalar(let scalar) = element, let text = node.scalarText, !node.isNull,
+      scalar.acceptsInPlaceOfList(text)
+    {
+      canonicalForms.singleElementLists.insert(node.span)
+      return validate(node, as: element, key: key)
+    }
     guard case .sequence(let elements) = node.content else {
-      return wrongType(node, expected: "a list", key: key)
+      let help =
+        node.isNull || node.scalarText == nil ? nil : "write the values in brackets, with commas between them"
+      return wrongType(node, expected: "a list", key: key, defaultHelp: help)
     }
     if elements.count < minimum || elements.count > maximum ?? Int.max {
       let count = { (number: Int) in number == 1 ? "one element" : "\(number) elements" }
@@ -240,12 +251,12 @@ struct SchemaValidation {
         help: "write \(name) instead"))
   }
 
-  mutating func wrongType(_ node: YAMLNode, expected: String, key: String) {
+  mutating func wrongType(_ node: YAMLNode, expected: String, key: String, defaultHelp: String? = nil) {
     let found = node.isNull ? "\(key) has no value" : "\(key) is \(node.kindName)"
     let help =
       node.hidesMapping
       ? "replace the no-break space after the `:` with a normal space"
-      : ContainerHabits.help(for: node, of: key)
+      : ContainerHabits.help(for: node, of: key) ?? defaultHelp
     report.add(
       Diagnostic(ProfileRules.wrongType, "\(found); expected \(expected)", at: node.span, help: help))
   }

@@ -475,7 +475,7 @@ extension Grammar {
   ) { $0 == "rest" || space.accepts($0.hasPrefix("-") ? String($0.dropFirst()) : $0) }
   /// A word that a shell leaves as it is.
   static let toolArgument = ScalarType(
-    "an argument without spaces and quotes", pattern: "^[A-Za-z0-9_.,:=/+@%^-]+$"
+    "an argument without spaces and quotes", pattern: "^[A-Za-z0-9_.,:=/+@%^-]+$", listShorthand: .never
   ) { text in
     (1...256).contains(text.utf8.count) && text.utf8.allSatisfy(isPlain)
   }

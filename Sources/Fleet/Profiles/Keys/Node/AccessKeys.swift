@@ -86,7 +86,7 @@ extension NodeSchema {
 
   private static let publicKey = ScalarType(
     "an OpenSSH public key such as ssh-ed25519 AAAA… name", pattern: "^(ssh-|ecdsa-|sk-)", isUnique: true,
-    help: { PublicKeyText.help(for: $0) }
+    listShorthand: .anyValue, help: { PublicKeyText.help(for: $0) }
   ) { PublicKeyText.isWellFormed($0) }
 
   /// crypt(5), without the methods that are broken.

@@ -18,7 +18,8 @@ enum MirrorKeys {
     ])
 
   private static let security: ScalarType = ScalarType(
-    "an http, https or file URL without a password, or false", pattern: "^((https?|file):[^@ ]+|false)$"
+    "an http, https or file URL without a password, or false", pattern: "^((https?|file):[^@ ]+|false)$",
+    aliases: Grammar.booleanSpellings.filter { $0.value == "false" }
   ) { $0 == "false" || RepositoryKeys.url.accepts($0) }
 }
 

@@ -28,9 +28,14 @@ extension NodeSchema {
             + "else \(otherSystemd)"),
         example: "254"),
       Field(
-        "architecture", .scalar(Grammar.choice(Architecture.self)), "Processor architecture.",
+        "architecture", .scalar(architecture),
+        "Processor architecture; amd64 and arm64 mean the same as x86_64 and aarch64.",
         default: .value("x86_64"), example: "aarch64"),
     ])
+
+  private static let architecture: ScalarType = Grammar.choice(
+    Architecture.allCases.map(\.rawValue),
+    aliases: Dictionary(uniqueKeysWithValues: Architecture.allCases.map { ($0.imageName, $0.rawValue) }))
 
   /// What units are checked against on a system that the table does not have.
   static let otherSystemd = 252

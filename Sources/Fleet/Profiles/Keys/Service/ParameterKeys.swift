@@ -42,7 +42,7 @@ enum ParameterType: String, CaseIterable {
     case .number:
       ScalarType("a number such as 3 or 0.5") { Grammar.decimal($0) != nil || PlainScalar.isFraction($0) }
     case .string: Grammar.text
-    case .boolean: Grammar.boolean
+    case .boolean: ScalarType(Grammar.boolean.expected, .boolean) { Grammar.booleanSpellings[$0] != nil }
     case .network: Grammar.name
     case .address: Grammar.address
     case .size: Grammar.passedSize

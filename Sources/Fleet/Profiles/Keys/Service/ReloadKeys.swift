@@ -4,7 +4,9 @@ internal import YAMLSources
 
 /// `validate` and `reload`.
 extension ServiceSchema {
-  static let reload: ScalarType = ScalarType("true, false or a signal such as SIGHUP") { text in
+  static let reload: ScalarType = ScalarType(
+    "true, false or a signal such as SIGHUP", aliases: Grammar.booleanSpellings
+  ) { text in
     Grammar.truth(text) != nil || ["SIGHUP", "SIGUSR1", "SIGUSR2", "SIGWINCH"].contains(text)
   }
 }

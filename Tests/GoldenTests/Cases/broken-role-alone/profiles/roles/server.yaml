@@ -1,2 +1,2 @@
 role: server
-services: store
+services: store web

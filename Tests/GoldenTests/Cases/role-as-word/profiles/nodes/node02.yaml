@@ -1,5 +1,5 @@
 node: node02
-roles: server
+roles: server, store
 mac: "52:54:00:00:00:02"
 addresses: {lan: 10.1.0.12}
 disk:
