@@ -15,3 +15,15 @@ class Markers(ShopCase):
             self.write(path, FILES[path] + "user: shop\ncredentials: {db: {secret: db}}\n"
                        f"files: {{config: {{text: '{text}', fill: {{'@A@': {value}}}}}}}\n")
             self.assertEqual(self.user.run("imagegen check", status).count("error[FL041]"), status)
+
+    def test_a_marker_is_not_a_password_if_another_profile_fills_it(self):
+        path = "profiles/shop/" + SERVICE
+        self.write(path, FILES[path] + "files: {config: {text: '@A@', fill: {'@A@': {node: name}}}}\n")
+        node = "profiles/shop/nodes/web1.yaml"
+        for text, status in [
+            ("pg://app:@A@@db/shop", 0), ("pg://@A@:@A@@@A@:5432/shop", 0), ("http://localhost:@A@/", 0),
+            ("pg://app:@A@db/shop", 1), ("pg://app:hunter@A@@db/shop", 1), ("pg://app:@A@hunter@db/shop", 1),
+            ("pg://app:@A@@db/shop pg://app:hunter2@db/old", 1),
+        ]:
+            self.write(node, FILES[node] + f"override:\n  shop:\n    files:\n      config:\n        text: '{text}'\n")
+            self.assertEqual(self.user.run("imagegen check", status).count("error[FL041]"), status, text)

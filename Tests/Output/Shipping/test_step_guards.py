@@ -23,7 +23,26 @@ class Guards(SiteCase):
         self.user.edit("path:", "exclude: [secrets], path:", SERVICE)
         self.assertNotIn(TOKEN.encode(), self.bundle().read_bytes())
 
-    def test_the_test_key_of_a_library_only_has_to_be_excluded(self):
+    def test_only_keys_in_the_tests_of_installed_libraries_are_shipped(self):
+        library_keys = "node_modules/ssh2/test/fixtures/id lib/site-packages/Crypto/SelfTest/key libs/tornado/test/test.key"
+        own_files = ["tests/key.pem", "node_modules/ssh2/deploy.key", "node_modules/test/key", "libs/tornado/test/own.key",
+                     "libs/tornado/server.key", "node_modules/ssh2/test/.env"]
+        self.user.run("ssh-keygen -q -t ed25519 -N '' -f ~/library-key")
+        self.step(f"""cd public; for file in {library_keys} {' '.join(own_files)}; do install -Dm644 ~/library-key $file; done
+            printf 'tornado/%s.key,,\\n' test/test server | install -Dm644 /dev/stdin libs/tornado-6.4.dist-info/RECORD""")
+        output = self.refused("true", "FL082")
+        for name in own_files:
+            self.assertIn(name, output)
+        self.user.edit("path:", f"exclude: [{', '.join(own_files)}], path:", SERVICE)
+        self.bundle()
+        self.assertNotIn("FL082", self.said)
+
+    def test_a_secret_of_the_store_is_found_in_the_tests_of_a_library(self):
+        self.store()
+        self.step("install -D ../secrets/shop/keys/release.key public/node_modules/ssh2/test/key")
+        self.refused("true", "FL082.*the secret secrets/shop/keys/release.key")
+
+    def test_another_test_key_only_has_to_be_excluded(self):
         self.step("touch public/test.p12")
         self.refused("true", "FL082.*a library's test key, or not needed, add it to `exclude`: test.p12")
         self.user.edit("path:", "exclude: [test.p12], path:", SERVICE)

@@ -37,7 +37,9 @@ public struct OutgoingFiles: Sendable {
   /// - Parameter version: The fleet's `imagegen`.
   func flaws(inFleetOf version: DottedVersion?) -> [ShippingFlaw] {
     let late: Severity? = ShippingRules.isLenient(version) ? .warning : nil
-    let secrets: [ScannedFile] = files.filter { $0.secret != nil }
+    let secrets: [ScannedFile] = files.filter {
+      $0.secret != nil && !LibraryTestKeys.isTestKey($0, among: files)
+    }
     // Each tracked file has its own command in the help.
     let (groups, ofSecret, ofPointer): ([[ScannedFile]], Severity?, Severity?) =
       switch kind {

@@ -2,18 +2,19 @@
 public enum SecretContent {
   /// How many bytes of a file are looked at.
   public static let length = 64 << 10
+  static let environmentFile: String = "a .env file"
 
   /// What secret a file is; `nil` for others.
   ///
   /// - Parameter names: Its file name, and that of a link to it.
   public static func kind(of start: [UInt8], names: [String]) -> String? {
-    if names.contains(where: isEnvironment) { return "a .env file" }
+    if names.contains(where: isEnvironment) { return environmentFile }
     if names.contains(where: { $0.hasSuffix(".p12") || $0.hasSuffix(".pfx") }) { return "a key store" }
     // Programs have keys for their own tests compiled in.
     guard !start.prefix(PayloadContent.length).contains(0) else { return nil }
     if hasPrivateKey(start) { return "a private key" }
     let isVariables = names.contains { ($0.hasSuffix(".env") || $0 == ".envrc") && !isExample($0) }
-    return isVariables && setsSecret(start) ? "a .env file" : nil
+    return isVariables && setsSecret(start) ? environmentFile : nil
   }
 
   /// `.env` and `.env.production`, but not `.env.example`.

@@ -78,7 +78,8 @@ enum ContentScan {
         filled = filled.replacing(marker.key, with: marker.value.scalarText ?? "$")
       }
       return filled.ranges(of: "://").contains {
-        ContentScan.hasCredentials(String(filled[$0.lowerBound...].prefix { !$0.isNewline }))
+        let url = String(filled[$0.lowerBound...].prefix { !$0.isNewline })
+        return ContentScan.hasCredentials(url) && !ContentScan.hasMarkerAfterColon(url)
       }
     }
 
@@ -96,7 +97,7 @@ enum ContentScan {
       let followsFlag =
         (flag?.hasPrefix("-") ?? false) && !(flag ?? "").contains("=")
         && SecretName(flag ?? "").isSecret && !text.hasPrefix("-") && ContentScan.looksLikeValue(text)
-      if isAssigned || followsFlag || ContentScan.hasCredentials(text) {
+      if isAssigned || followsFlag || hasOwnCredentials(text) {
         report.add(
           Diagnostic(
             ContentRules.secretInCommand, "the command line contains a secret", at: node.span,
@@ -167,7 +168,7 @@ enum ContentScan {
   /// Whether a text is a secret's value: no path, no variable, no plain word for on or off.
   private static func looksLikeValue(_ text: String) -> Bool {
     !text.isEmpty && !text.hasPrefix("/") && !text.hasPrefix("$") && !text.hasPrefix("./")
-      && !["true", "false", "none", "enforce", "off", "on"].contains(text) && Int(text) == nil
+      && Grammar.booleanSpellings[text] == nil && !["none", "enforce"].contains(text) && Int(text) == nil
   }
 
   /// A flake reference with `https://TOKEN@host` or `?private_token=…`.
@@ -178,6 +179,17 @@ enum ContentScan {
     return source.attributes.keys.contains { key in
       SecretName(key).isSecret || ["token", "sig", "signature"].contains { key.lowercased().hasSuffix($0) }
     }
+  }
+
+  /// Returns whether the password or the port of a URL is a marker, as in `://user:@PASSWORD@@host`. The `fill` of another
+  /// profile may replace it, or a script.
+  private static func hasMarkerAfterColon(_ url: String) -> Bool {
+    let authority = url.dropFirst("://".count).prefix { $0 != "/" && !$0.isWhitespace }
+    let afterColon = authority.drop { $0 != ":" }.dropFirst()
+    guard afterColon.first == "@" else { return false }
+    let name = afterColon.dropFirst().prefix { $0.isUppercase || $0.isNumber || $0 == "_" }
+    let rest = afterColon[name.endIndex...]
+    return name.first?.isUppercase == true && (rest == "@" || rest.hasPrefix("@@"))
   }
 
   /// `scheme://user:password@host`.
