@@ -290,7 +290,7 @@ let package = Package(
     module(
       "Output/Pictures",
       ["BootSimulation", "Diagnostics", "DiskPlanning", "FleetModel", "SystemdUnits", "UnitGraphs"]),
-    module("Output/Reports", ["Artifacts", "Diagnostics", "Encodings", "FleetModel"]),
+    module("Output/Reports", ["Artifacts", "Diagnostics", "Encodings", "FleetModel", "NodeUnits"]),
     module(
       "Output/Pipeline",
       [

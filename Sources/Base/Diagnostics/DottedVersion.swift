@@ -13,8 +13,3 @@ public struct DottedVersion: Hashable, Comparable, Sendable, CustomStringConvert
     left.numbers.lexicographicallyPrecedes(right.numbers)
   }
 }
-
-extension DottedVersion? {
-  /// Whether a fleet with this `imagegen` has taken on the rules and defaults that a version brought.
-  public func adopts(_ version: String) -> Bool { map { $0 >= DottedVersion(version) } ?? false }
-}

@@ -94,12 +94,4 @@ public struct Rule: Hashable, Sendable {
     self.instead = instead
     self.ignoreWhen = ignoreWhen
   }
-
-  /// What a finding weighs in a fleet: a warning at most, until the fleet names the version that brought the rule.
-  ///
-  /// - Parameter version: The fleet's `imagegen`.
-  public func severity(inFleetOf version: DottedVersion?) -> Severity {
-    guard let since, version.map({ $0 < since }) ?? true else { return severity }
-    return min(severity, .warning)
-  }
 }

@@ -30,7 +30,8 @@ public enum DiskGuard {
 
   /// Whether data without any signature saves a further disk that has no `keep`. Earlier versions called that blank.
   public static func refusesUnrecognisedDisks(of node: Node) -> Bool {
-    (node.ownDisks != nil || node.machineDisks.count > 1) && node.toolVersion.adopts("0.4.0")
+    (node.ownDisks != nil || node.machineDisks.count > 1)
+      && node.compatibility.includes(.unrecognisedDiskProtection)
   }
 }
 

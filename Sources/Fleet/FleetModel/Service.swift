@@ -422,6 +422,8 @@ public struct Port: Sendable {
   public var scopes: [Sourced<Scope>]
   /// Set if systemd listens on it, and passes the socket to the program.
   public var socket: PortSocket?
+  /// Whether `{listen: …}` tells the program where to listen, in its command, variables or files.
+  public var hasListenReference: Bool = false
 
   /// Makes a port.
   public init(

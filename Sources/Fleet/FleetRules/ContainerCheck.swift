@@ -3,14 +3,6 @@ internal import FleetModel
 
 /// Checks what a node's containers need of it.
 enum ContainerCheck {
-  static let openPort: Rule = Rule(
-    "FL112", "container-port-open", .warning,
-    finds: "A container's port that is not for clients, on a node without a firewall.",
-    why:
-      "The container shares the host's network, and most images listen on all addresses, so anyone can connect.",
-    example: "ports: {sql: {tcp: 5432, from: [local]}}  # beside `container`, without `firewall: true`",
-    instead: "firewall: true  # for the node",
-    ignoreWhen: "The container listens only where it should, or a firewall of your own closes the port.")
   static let storedSecret: Rule = Rule(
     "FL113", "secret-in-podman-store", .warning,
     finds:
@@ -47,14 +39,6 @@ enum ContainerCheck {
             FleetRules.unfitForDistribution, "Podman cannot mount \(path.value), as it has a colon",
             at: path.span,
             help: "choose another path"))
-      }
-      for port in service.ports
-      where !node.hasFirewall.value && !port.scopes.contains(where: { $0.value == .clients }) {
-        report.add(
-          Diagnostic(
-            openPort,
-            "port \(port.number.value) of \(name) is not for clients, but no firewall closes it to them",
-            at: port.name.span, help: "set `firewall: true` for the node, as images listen on all addresses"))
       }
       if !node.target.hasTransientContainers, let first = service.allSecretVariables.first {
         report.add(

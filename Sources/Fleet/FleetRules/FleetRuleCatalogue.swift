@@ -13,7 +13,7 @@ public enum FleetRules {
     leafOutlivesAuthority, reservedNodeName, directoryShared, neverReady, unknownLink, vlanTwice, unusableMTU,
     noRoute, networkOnTwoLinks, twoGateways, reservedLinkName, noAddress, bridgeMember, impossibleMethod,
     unmatchedLink, singleReplica,
-    ContainerCheck.openPort, ContainerCheck.storedSecret,
+    OpenPortCheck.containerRule, ContainerCheck.storedSecret, OpenPortCheck.rule,
   ].sorted { $0.code < $1.code }
 
   static let duplicateNode = Rule(

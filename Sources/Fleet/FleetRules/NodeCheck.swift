@@ -11,6 +11,7 @@ public enum NodeCheck {
     guard node.ownConfiguration == nil else { return report }
     report.merge(DistributionCheck.report(on: node))
     report.merge(ContainerCheck.report(on: node))
+    report.merge(OpenPortCheck.report(on: node))
     report.merge(RestoreCheck.report(on: node))
     report.merge(LinkCheck.report(on: node))
     report.merge(ReachCheck.report(on: node))

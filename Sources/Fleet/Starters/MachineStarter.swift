@@ -94,6 +94,7 @@ public struct MachineStarter {
     # Default settings for every node.
     defaults:
       target: {distribution: debian, version: "13"}
+    \(Starter.firewallDefault)
       access:
         authorized-keys:
           - \(ProfileText.scalar(key.text))
@@ -104,14 +105,14 @@ public struct MachineStarter {
   private var nodeFile: String {
     """
     node: \(Self.node)
-    services: [hello]
+    services+: [hello]
     # The machine must get this MAC address: it finds its network card by it.
     mac: "\(mac)"
     addresses: {lan: \(address)}
     access: {ssh: \(address)}
     machine: {memory: 2GiB, processors: 2}
     # These packages are in the image. Those of a service come with the release.
-    packages: [python3]
+    packages+: [python3]
     disk:
       layout: single-ext4
       device: /dev/disk/by-id/virtio-\(diskName)

@@ -85,7 +85,8 @@ enum NixOSStarter {
   private static let roleFile = """
     # Settings that several nodes share.
     role: server
-    services: [etcd]
+    # With `+`, the services of all roles of a node add up.
+    services+: [etcd]
 
     """
 

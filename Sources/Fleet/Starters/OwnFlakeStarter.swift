@@ -78,7 +78,7 @@ public struct OwnFlakeStarter {
     return """
       node: \(ProfileText.scalar(name))\(name == configuration ? "" : "\nconfiguration: " + ProfileText.scalar(configuration))
       \(access)
-      # services: [etcd]
+      # services+: [etcd]
 
       """
   }

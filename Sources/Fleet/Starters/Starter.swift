@@ -20,6 +20,12 @@ public enum Starter {
   /// The service `hello` with its program.
   static let service: [NewFleet.File] = [NewFleet.File("services", "hello", serviceFile), program]
 
+  /// The lines of `defaults` that turn on the firewall of a host without NixOS.
+  static let firewallDefault: String = """
+      # Enforces each port's `from` with nftables. Ports that no service names, such as that of ssh, stay as they are.
+      firewall: true
+    """
+
   public static func files(fleet: String, isNixOS: Bool = false) -> [NewFleet.File] {
     let texts = isNixOS ? NixOSStarter.texts : texts
     let nodes = (1...3).map { number in
@@ -48,8 +54,7 @@ public enum Starter {
     # Default settings for every node. Roles and nodes can override them.
     defaults:
       target: {distribution: debian, version: "13"}
-      # With nftables on the hosts, only those whom a port's `from` names can connect to it. Other ports stay as they are.
-      # firewall: true
+    \(firewallDefault)
 
     """
 
@@ -83,7 +88,8 @@ public enum Starter {
   private static let roleFile = """
     # Settings that several nodes share.
     role: server
-    services: [hello]
+    # With `+`, the services of all roles of a node add up.
+    services+: [hello]
 
     """
 

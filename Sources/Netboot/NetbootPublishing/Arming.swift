@@ -26,7 +26,7 @@ struct Arming {
   {
     if view.rights.onlyPublishes { throw view.rights.refusal(to: "arm") }
     if !view.exists {
-      if !request.isTrial, selected.fleets.contains(where: \.armsStrictly) {
+      if !request.isTrial, selected.fleets.contains(where: { $0.compatibility.includes(.existingBootRoot) }) {
         throw LocalRoot.absence(of: shellWord(request.root))
       }
       request.warn(
@@ -53,7 +53,7 @@ struct Arming {
   /// - Parameter plan: The root's plan with these nodes published in it.
   init(_ request: PublishRequest, _ selected: PublishedNodes, in plan: BootPlan) throws(CommandFailure) {
     self.request = request
-    let strict: [Name] = selected.fleets.filter(\.armsStrictly).map(\.name.value)
+    let strict: [Name] = selected.fleets.filter { $0.compatibility.includes(.strictArming) }.map(\.name.value)
     for node in selected.nodes.map(\.node) where request.isArming {
       guard let machine = plan.machine(node.name.value, in: node.fleet) else { continue }
       if machine.history.isInstalled, selected.wholeFleets.contains(node.fleet), !request.armsInstalled {
@@ -101,9 +101,4 @@ struct Arming {
   private func terms(of choice: Choice, at now: Int) -> WipeTerms {
     request.wipe.terms(for: choice.node, now: now, standard: choice.isStrict ? 86400 : nil)
   }
-}
-
-extension Fleet {
-  /// Whether its orders need an answer, end by themselves, and spare its groups even before they have formed.
-  var armsStrictly: Bool { toolVersion.adopts("0.4.0") }
 }

@@ -162,7 +162,8 @@ public struct Publication: Sendable {
     edition.interrupted = request.interrupted.compactMap(Name.init)
     edition.prepareDiscovery(in: request.discovery ?? view.plan.discovery, of: selected.fleets)
     for fleet in selected.fleets {
-      edition.addGroups(of: fleet, isGuarded: fleet.formed.value || fleet.armsStrictly)
+      edition.addGroups(
+        of: fleet, isGuarded: fleet.formed.value || fleet.compatibility.includes(.voterProtection))
     }
     edition.acknowledgeOrders(of: view.plan)
     return edition

@@ -38,14 +38,14 @@ public struct BuildSteps {
       throw .environment(error)
     }
     for files in sources {
-      report.merge(files.report(on: try search.leaks(in: files), inFleetOf: fleet.toolVersion))
+      report.merge(files.report(on: try search.leaks(in: files), compatibility: fleet.compatibility))
     }
     for placed in commands {
       guard let (files, isRefused) = part.context.builtOutputs?.files(of: placed) else { continue }
       let (record, leaks): (StepRecord, [OutgoingFiles.Leak]) = (
         StepRecord(of: placed), try search.leaks(in: files)
       )
-      report.merge(files.report(on: leaks, inFleetOf: fleet.toolVersion))
+      report.merge(files.report(on: leaks, compatibility: fleet.compatibility))
       do throws(HostError) {
         report.merge(try record.report(on: files))
         // The cure need not change an input, and a secret that is replaced would no longer be found.

@@ -40,7 +40,7 @@ extension SystemFiles {
 
   /// What needrestart must not restart. A job would start its work again.
   private func sparedUnits(beside packaged: [Service]) -> [String] {
-    let sparesAll: Bool = node.toolVersion.adopts("0.4.0")
+    let sparesAll: Bool = node.compatibility.includes(.needrestartExclusions)
     let names: Set<Name> = votingServices.union(packaged.map(\.name.value))
     return node.services.flatMap { service -> [String] in
       let isSpared: Bool = names.contains(service.name.value) || (sparesAll && service.existingUnit == nil)

@@ -10,7 +10,7 @@ struct LintMemo: Sendable {
     /// The values that the shape leaves out.
     let rest: String
     /// One memo may serve several fleets, whose versions decide some severities.
-    let fleetVersion: DottedVersion?
+    let compatibility: Compatibility
     let foreignUnits: [String]
   }
 
@@ -18,7 +18,7 @@ struct LintMemo: Sendable {
 
   func report(on shape: UnitShape, of node: Node, lint: () -> Report) -> Report {
     let key = Key(
-      shape: shape, rest: Self.rest(of: shape, node), fleetVersion: node.toolVersion,
+      shape: shape, rest: Self.rest(of: shape, node), compatibility: node.compatibility,
       foreignUnits: node.foreignUnits)
     if let report = results[key]?.report(for: shape) { return report }
     let report = lint()

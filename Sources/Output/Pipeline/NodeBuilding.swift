@@ -67,7 +67,7 @@ public enum NodeBuilding {
     let shape = UnitShape(unitFiles)
     report.merge(
       environment.lint.report(on: shape, of: node) {
-        var settings = LintSettings(inFleetOf: context.fleet.toolVersion)
+        var settings = LintSettings(compatibility: context.fleet.compatibility)
         settings.refusesIgnoredLines = true
         return UnitLint.run(
           UnitSet(generated: unitFiles), asked: nil, settings, stock: .standard.including(node.foreignUnits))
@@ -83,7 +83,7 @@ public enum NodeBuilding {
       report.merge(emitted.report)
       draft.artifacts += emitted.value ?? []
       if let files = emitted.value {
-        let settings = LintSettings(inFleetOf: context.fleet.toolVersion)
+        let settings = LintSettings(compatibility: context.fleet.compatibility)
         report.merge(NodeCompanions(files, of: node).findings(settings))
       }
     }

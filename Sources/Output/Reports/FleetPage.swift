@@ -58,7 +58,8 @@ public enum FleetPage {
     }
     page.add("ports", "Ports") { part in
       part.table(
-        "Ports of all services, and who can reach them", ["Port", "Service", "Bound to", "Open to", "Nodes"],
+        "Ports of all services; each node's page says who can reach them",
+        ["Port", "Service", "Meant for", "Nodes", "Nodes without a firewall"],
         ports(facts))
     }
     page.add("findings", "Findings") { part in
@@ -97,17 +98,22 @@ public enum FleetPage {
 
   private static func ports(_ facts: RunbookFacts) -> [[HTML.Cell]] {
     var nodes: [Name: [String]] = [:]
+    var nodesWithoutFirewall: [Name: [String]] = [:]
     for entry in facts.fleet.roster {
-      for service in entry.services { nodes[service, default: []].append(entry.name.value.description) }
+      let name = entry.name.value.description
+      for service in entry.services {
+        nodes[service, default: []].append(name)
+        if !entry.hasFirewall { nodesWithoutFirewall[service, default: []].append(name) }
+      }
     }
     return facts.services.flatMap { service, _ in
       service.ports.map { port -> [HTML.Cell] in
         [
           .code("\(port.transport.rawValue)/\(port.number.value)"),
           .words("\(service.name.value) \(port.name.value)"),
-          .words(port.network?.value.description ?? "all networks"),
-          .words(port.scopes.map(\.value.rawValue).joined(separator: ", ")),
+          .words(port.intendedCallers),
           .words(RunbookFacts.names(nodes[service.name.value] ?? [])),
+          .words(nodesWithoutFirewall[service.name.value].map(RunbookFacts.names) ?? "none"),
         ]
       }
     }

@@ -112,7 +112,9 @@ public enum NodePage {
         ["Unit", "Exposure"], rows.exposures)
       page.table("Sandbox exceptions", ["Service", "Directive", "Value", "Reason"], rows.exceptions)
     case .network:
-      page.table("Ports and who can reach them", ["Port", "Service", "Bound to", "Open to"], rows.ports)
+      page.table(
+        "Ports and who can reach them", ["Port", "Service", "Meant for", "Open to", "Enforced by"], rows.ports
+      )
       page.table("Links", ["Link", "Hardware", "Addresses"], rows.links)
     case .disk:
       let label = "Partitions and volumes of the disk"

@@ -17,7 +17,7 @@ struct NodePageRows {
       node.links.flatMap(\.addresses).map { "\($0.address.value) (\($0.network.name.value))" }
       + node.links.flatMap(automatic)
     let ports = node.services.flatMap(\.ports)
-    let open = ports.count { port in port.scopes.contains { $0.value != .local } }
+    let open = ports.count { PortReach(of: $0, on: node).includesOtherMachines }
     let worst = units.filter { $0.exposure != nil && !runsPodman($0.name) }.max {
       ($0.exposure ?? 0) < ($1.exposure ?? 0)
     }
@@ -30,7 +30,7 @@ struct NodePageRows {
       ("Addresses", addresses.joined(separator: ", ")),
       ("Disk", node.disk.map { "\($0.first.designation), \($0.size.value)" } ?? ""),
       ("Services", "\(node.services.count), in \(units.count) unit\(units.count == 1 ? "" : "s")"),
-      ("Ports", ports.isEmpty ? "" : "\(ports.count), \(open) of them reached from other machines"),
+      ("Ports", ports.isEmpty ? "" : "\(ports.count), \(open) of them open to other machines"),
       ("Most exposed", worst.map { "\($0.name), \(Self.score($0.exposure ?? 0))" } ?? ""),
       ("Secrets", "\(node.deliveries.count) by name; this page contains none"),
     ]
@@ -116,11 +116,13 @@ struct NodePageRows {
   var ports: [[HTML.Cell]] {
     node.services.flatMap { service in
       service.ports.map { port -> [HTML.Cell] in
-        [
+        let reach = PortReach(of: port, on: node)
+        return [
           .code("\(port.transport.rawValue)/\(port.number.value)"),
           .words("\(service.name.value) \(port.name.value)"),
-          .words(port.network?.value.description ?? "all networks"),
-          .words(port.scopes.map(\.value.rawValue).joined(separator: ", ")),
+          .words(port.intendedCallers),
+          .words(reach.callers),
+          .words(reach.enforcer),
         ]
       }
     }

@@ -106,8 +106,9 @@ public enum RolloutRules {
     "RO013", "cannot-join",
     finds: "An empty machine in a running cluster that would bootstrap, or ask itself to join.",
     why: "The node starts a second cluster of the same name, or never becomes a member.",
-    example: "fleet: {name: etcd, formed: false}  # and node02 was installed again",
-    instead: "fleet: {name: etcd, formed: true}")
+    example:
+      "fleet: {name: etcd, imagegen: \(ToolVersion.number), formed: false}  # and node02 was installed again",
+    instead: "fleet: {name: etcd, imagegen: \(ToolVersion.number), formed: true}")
 
   /// A CA that changes without an overlap.
   public static let distrust = Rule(

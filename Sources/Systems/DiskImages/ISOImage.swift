@@ -38,7 +38,7 @@ public struct ISOImage {
   public var disks: [OrderedDisk] { terms.disks(of: node) }
 
   /// Whether a script has to agree to that with `--yes`.
-  public var needsConsent: Bool { node.toolVersion.adopts("0.4.0") }
+  public var needsConsent: Bool { node.compatibility.includes(.isoWipeConfirmation) }
 
   /// What the operator does with it.
   public func steps(hasRelease: Bool) -> [String] {

@@ -37,9 +37,15 @@ public struct ManualEntry: Sendable {
     add("Where", key.files)
     add("Value", key.value + (key.isRequired ? " (required)" : ""))
     if !key.keys.isEmpty { add("Keys", key.keys.joined(separator: ", ")) }
+    if let merging = key.merging { add("Merging", merging) }
     if let standard = key.standard { add("Default", standard.replacing("`", with: "")) }
     if let effect = key.effect { add("Effect", effect.replacing("`", with: "")) }
     sections.append(Section(title: "Example", text: key.snippet, isCode: true))
+    if key.description == CompatibilityManual.key {
+      sections += CompatibilityManual.versions.map { version in
+        Section(title: "From \(version)", text: CompatibilityManual.text(for: version), isCode: true)
+      }
+    }
   }
 
   public var text: String {

@@ -44,7 +44,7 @@ public enum EnclosedFiles {
           at: file.place ?? span,
           related: file.place == nil ? [] : span.map { [Label("the directory", at: $0)] } ?? [],
           help: "keep the file outside that directory; a service that changes it needs a copy of its own",
-          severity: NodeUnitRules.enclosedFile.severity(inFleetOf: fleet.toolVersion)))
+          severity: fleet.compatibility.severity(of: NodeUnitRules.enclosedFile)))
     }
     return report
   }

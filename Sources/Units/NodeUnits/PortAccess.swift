@@ -14,8 +14,17 @@ public struct PortAccess {
   private var rules = Rules()
 
   public init(_ node: Node) {
+    self.init(node, ports: node.services.flatMap(\.ports))
+  }
+
+  /// Returns the openings that the node's firewall has for one port.
+  public static func openings(for port: Port, on node: Node) -> [Opening] {
+    PortAccess(node, ports: [port]).openings
+  }
+
+  private init(_ node: Node, ports: [Port]) {
     self.node = node
-    for port in node.services.flatMap(\.ports) {
+    for port in ports {
       let scopes = port.scopes.map(\.value)
       if scopes.contains(.clients) {
         if port.network == nil {

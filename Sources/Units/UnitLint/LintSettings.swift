@@ -34,26 +34,23 @@ public struct LintSettings: Sendable {
   /// Whether a word that systemd ignores without a message is an error, as it is in a sandbox that imagegen generates.
   public var refusesIgnoredLines = false
 
-  /// Whether the files are of a fleet that does not name the version which brought the newest errors.
-  private var isOfEarlierFleet = false
+  /// Decides which of the newer errors are only warnings.
+  private var compatibility: Compatibility = .current
 
   /// Makes settings that report everything.
   public init() {}
 
   /// Makes the settings for what is built of a fleet.
-  ///
-  /// - Parameter version: The fleet's `imagegen`.
-  public init(inFleetOf version: DottedVersion?) {
-    isOfEarlierFleet = version.map { $0 < DottedVersion(Self.newest) } ?? true
+  public init(compatibility: Compatibility) {
+    self.compatibility = compatibility
   }
 
-  /// The version that brought the newest errors, for `Rule.since`.
-  public static let newest: String = "0.3.0"
-
-  /// A finding about what earlier versions built: in a fleet, a warning at most until that names `newest`.
+  /// Lowers a finding that its rule used to miss to a warning, unless the fleet has opted in to stricter rules.
   public func new(_ finding: Diagnostic, if isNew: Bool = true) -> Diagnostic {
     var finding: Diagnostic = finding
-    if isNew, isOfEarlierFleet { finding.severity = min(finding.severity, .warning) }
+    if isNew, !compatibility.includes(.stricterLintRules) {
+      finding.severity = min(finding.severity, .warning)
+    }
     return finding
   }
 
@@ -70,7 +67,10 @@ public struct LintSettings: Sendable {
   }
 
   func weighed(_ finding: Diagnostic, of rule: Rule?, hint: SettingHint?) -> Diagnostic {
-    var finding: Diagnostic = new(finding, if: rule?.since != nil)
+    var finding = finding
+    if let rule, rule.since != nil {
+      finding.severity = min(finding.severity, compatibility.severity(of: rule))
+    }
     if let chosen = severities[finding.code] {
       finding.severity = chosen
     } else if let hint = hint

@@ -144,6 +144,11 @@ async def test_names_in_profiles_lead_to_their_files(editor, name, marked, wante
     (WEB, "start: {type: notify, t|}\n", "timeout", "start: {type: notify, timeout: }\n", "type"),
     (WEB, "start:\n  restart: |\n", "always", "start:\n  restart: always\n", "timeout"),
     (WEB, "requires: [s|\n", "store", "requires: [store\n", "server"),
+    (NODE, "serv|\n", "services=", "services=: \n", "roles="),
+    (NODE, "pack|\n", "packages+", "packages+: \n", "roles+"),
+    (NODE, "serv|+: []\n", "services", "services+: []\n", "services+"),
+    (NODE, "services=: [s|\n", "store", "services=: [store\n", "server"),
+    (WEB, "pack|\n", "packages", "packages: \n", "packages="),
     (NODE, "roles:\n  - |\n", "server", "roles:\n  - server\n", "store")])
 async def test_completion_offers_what_fits_the_place(editor, name, marked, label, result, absent):
     editor.add_fleet()

@@ -27,19 +27,25 @@ public struct ProfileProposals {
       let whole = Array(text[..<start]) + Array((Self.marker + ending).utf8) + Array(text[end...])
       guard let cursor = ProfileCursor(at: start + 1, in: whole, of: file), cursor.bytes.lowerBound == start
       else { continue }
-      self.init(cursor, bytes: start..<end, hasColon: hasColon)
+      self.init(cursor, bytes: start..<end, hasColon: hasColon, file: file)
       return
     }
     return nil
   }
 
-  private init(_ cursor: ProfileCursor, bytes: Range<Int>, hasColon: Bool) {
+  private init(_ cursor: ProfileCursor, bytes: Range<Int>, hasColon: Bool, file: ProfileFile) {
     self.bytes = bytes
     let names = cursor.named.keys.sorted().map { Word(text: $0, summary: nil) }
     switch cursor.part {
     case .key(let others):
-      let keys = cursor.place.fields(beside: others).map {
-        Word(text: $0.field.key, summary: $0.field.summary)
+      let fields = cursor.place.fields(beside: others).map { $0.field }
+      var keys = fields.map { Word(text: $0.key, summary: $0.summary) }
+      // A key that has its colon may have an operator already.
+      if !hasColon, case .profile(let kind, _) = file, kind.isComposed {
+        for field in fields where field.needsExplicitReplacement && !others.contains(field.key) {
+          keys.append(Word(text: field.key + "+", summary: "Adds to the inherited \(field.key)."))
+          keys.append(Word(text: field.key + "=", summary: "Replaces the inherited \(field.key)."))
+        }
       }
       var taken = Set(others)
       words = (keys + names).filter { taken.insert($0.text).inserted }

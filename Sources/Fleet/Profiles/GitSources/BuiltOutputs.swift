@@ -41,10 +41,10 @@ public final class BuiltOutputs: Sendable {
 
   private let sources: SourceReader
   /// The fleet's `imagegen`.
-  private let toolVersion: DottedVersion?
+  private let compatibility: Compatibility
 
-  init(_ sources: SourceReader, toolVersion: DottedVersion?) {
-    (self.sources, self.toolVersion) = (sources, toolVersion)
+  init(_ sources: SourceReader, compatibility: Compatibility) {
+    (self.sources, self.compatibility) = (sources, compatibility)
     let profiles: ProfileSet = sources.profiles
     root = WorkingFolder().absolute((profiles.places?.out ?? "out") + "/.built/" + (profiles.name ?? ""))
   }
@@ -254,7 +254,7 @@ public final class BuiltOutputs: Sendable {
     guard !found.files.isEmpty else {
       throw ShippingFlaw(rule, "has no files", help: "correct the build step")
     }
-    found.flaws += outgoing(found, of: placed.step).flaws(inFleetOf: toolVersion)
+    found.flaws += outgoing(found, of: placed.step).flaws(compatibility: compatibility)
     return found
   }
 

@@ -8,7 +8,7 @@ internal import YAMLSources
 struct ImageInspection {
   let reader: SourceReader
   /// The fleet's `imagegen`.
-  let toolVersion: DottedVersion?
+  let compatibility: Compatibility
 
   func step(of node: YAMLNode) throws(Diagnostic) -> BuildStep? {
     reader.noteBuildStep()
@@ -75,7 +75,7 @@ struct ImageInspection {
       getting: .dockerfile(name, context: context.shipped), written, directory: context.path,
       inputs: context.shipped.digest)
     step.scope = BuildStep.Scope(source: context.path, excluded: excluded.map(\.value))
-    step.datesFiles = !ShippingRules.isLenient(toolVersion)
+    step.datesFiles = compatibility.includes(.datedImageFiles)
     let subject: String = "the context of \(name)"
     let filter: ContextFilter
     do throws(ShippingFlaw) { filter = try ContextFilter(of: context, dockerfile: name) } catch {
@@ -85,7 +85,7 @@ struct ImageInspection {
     let seen: [ScannedFile] = context.files.filter { filter.admits($0.file.name) }
     reader.admit(
       OutgoingFiles(kind: .context(context), files: seen, subject: subject, span: written.span),
-      as: [name, context.path] + excluded.map(\.value), inFleetOf: toolVersion)
+      as: [name, context.path] + excluded.map(\.value), compatibility: compatibility)
     return step
   }
 

@@ -33,10 +33,8 @@ public struct OutgoingFiles: Sendable {
   public var contents: [(path: String, digest: SHA256Digest)] { files.map { ($0.path, $0.file.digest) } }
 
   /// What the names and the first bytes show.
-  ///
-  /// - Parameter version: The fleet's `imagegen`.
-  func flaws(inFleetOf version: DottedVersion?) -> [ShippingFlaw] {
-    let late: Severity? = ShippingRules.isLenient(version) ? .warning : nil
+  func flaws(compatibility: Compatibility) -> [ShippingFlaw] {
+    let late: Severity? = compatibility.includes(.strictShippedFiles) ? nil : .warning
     let secrets: [ScannedFile] = files.filter {
       $0.secret != nil && !LibraryTestKeys.isTestKey($0, among: files)
     }
@@ -76,7 +74,7 @@ public struct OutgoingFiles: Sendable {
     }
   }
 
-  public func report(on leaks: [Leak], inFleetOf version: DottedVersion?) -> Report {
+  public func report(on leaks: [Leak], compatibility: Compatibility) -> Report {
     let paths: Set<String> = Set(leaks.map(\.path))
     let found: [ScannedFile] = files.filter { paths.contains($0.path) }
     guard let leak = leaks.first(where: \.isWhole) ?? leaks.first,
@@ -84,7 +82,7 @@ public struct OutgoingFiles: Sendable {
     else { return Report() }
     // A value in tracked code may be a default that the operator has also stored.
     let isRefused: Bool =
-      if case .output = kind { true } else { leak.isWhole && !ShippingRules.isLenient(version) }
+      if case .output = kind { true } else { leak.isWhole && compatibility.includes(.strictShippedFiles) }
     return Report(
       Diagnostic(
         ShippingRules.secret,

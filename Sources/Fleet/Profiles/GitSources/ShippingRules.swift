@@ -127,10 +127,3 @@ struct ShippingFlaw: Error {
     Diagnostic(rule, "\(subject) \(message)", at: span, help: help, severity: severity)
   }
 }
-
-extension ShippingRules {
-  /// Whether a fleet's `imagegen` is from before 0.4.0, which brought further guards and the dates of images.
-  public static func isLenient(_ version: DottedVersion?) -> Bool {
-    !version.adopts("0.4.0")
-  }
-}

@@ -7,9 +7,9 @@ internal import YAMLSources
 struct SourceInspection {
   let reader: SourceReader
   /// The fleet's `imagegen`.
-  let toolVersion: DottedVersion?
+  let compatibility: Compatibility
 
-  private var steps: StepInspection { StepInspection(reader: reader, toolVersion: toolVersion) }
+  private var steps: StepInspection { StepInspection(reader: reader, compatibility: compatibility) }
 
   func inspect(_ template: ServiceTemplate) -> ServiceTemplate {
     var template = template
@@ -39,7 +39,7 @@ struct SourceInspection {
     }
     if var container = template.fixed.container, let node = template.tree["container"] {
       do throws(Diagnostic) {
-        container.step = try ImageInspection(reader: reader, toolVersion: toolVersion).step(of: node)
+        container.step = try ImageInspection(reader: reader, compatibility: compatibility).step(of: node)
       } catch {
         reader.add(error)
       }

@@ -7,7 +7,7 @@ internal import YAMLSources
 struct StepInspection {
   let reader: SourceReader
   /// The fleet's `imagegen`.
-  let toolVersion: DottedVersion?
+  let compatibility: Compatibility
 
   /// `nil` without `build`.
   func step(of node: YAMLNode, _ written: Sourced<String>, _ source: SourceFiles) -> BuildStep? {
@@ -57,7 +57,7 @@ struct StepInspection {
         "\(step.subject) overlaps \(place.title), and a build step replaces its output",
         at: step.output.span,
         help: "let the command write to a place of its own, such as dist, and set `output` to that",
-        severity: place.isHarmless && ShippingRules.isLenient(toolVersion) ? .warning : nil))
+        severity: place.isHarmless && !compatibility.includes(.separateBuildOutputs) ? .warning : nil))
   }
 
   private func warn(ofUntracked names: [String], _ step: BuildStep, _ source: Sourced<String>) {

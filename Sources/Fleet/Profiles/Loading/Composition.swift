@@ -5,12 +5,14 @@ internal import YAMLSources
 /// Puts a document over another, key by key, as the schema says.
 ///
 /// Mappings and the contents of files are merged, additive values add up, everything else is replaced: lists, values
-/// and references. `key+` adds to a list, `key-` takes away from it, `key=` replaces a file's content, null unsets.
+/// and references. `key+` adds to a list, `key-` takes away from it, `key=` replaces on purpose, null unsets.
 struct Composition {
   /// Words that were to be taken away and were not there.
   private(set) var report = Report()
   /// Changes whose result was another one in early versions.
   private(set) var changedMeanings = Report()
+  /// Inherited items that a plain list replaced, and that no later layer has restored or given up.
+  private(set) var droppedItems: [DroppedItem] = []
   /// The default of `outputs`, which depends on the node's system.
   var standardOutputs: [Output] = []
 
@@ -59,6 +61,7 @@ struct Composition {
       let isEmpty = change.value.isLeftOut && type?.mayBeEmpty ?? false
       if change.value.isNull, !isEmpty, listOperator == nil {
         if let index { entries.remove(at: index) }
+        if field?.needsExplicitReplacement == true { droppedItems.removeAll { $0.list.key == key } }
         continue
       }
       let value: YAMLNode
@@ -81,10 +84,24 @@ struct Composition {
       if let field, let found = EarlierComposition.difference(change, of: field, from: former, to: value) {
         changedMeanings.add(found)
       }
+      if field?.needsExplicitReplacement == true { trackDroppedItems(after: change, from: former, to: value) }
       let entry = YAMLEntry(key: key, keySpan: change.keySpan, value: value)
       if let index { entries[index] = entry } else { entries.append(entry) }
     }
     return YAMLNode(content: .mapping(entries), span: over.span)
+  }
+
+  private mutating func trackDroppedItems(
+    after change: YAMLEntry, from former: YAMLNode?, to result: YAMLNode
+  ) {
+    let (key, listOperator) = ListOperator.split(change.key)
+    let kept = Set(result.elements.compactMap(\.scalarText))
+    droppedItems.removeAll { $0.list.key == key && (listOperator == .replace || kept.contains($0.name)) }
+    guard listOperator == nil, let former else { return }
+    for element in former.elements {
+      guard let name = element.scalarText, !kept.contains(name) else { continue }
+      droppedItems.append(DroppedItem(name: name, origin: element.span, list: change))
+    }
   }
 
   /// Lists in which a word means something each time that it occurs.

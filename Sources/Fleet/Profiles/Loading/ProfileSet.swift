@@ -103,8 +103,7 @@ public struct ProfileSet: Sendable {
     }.sorted()
   }
 
-  /// Whether the fleet names a version of imagegen. The versions that read some things differently had no such key.
-  var statesVersion: Bool { fleet["fleet"]?["imagegen"] != nil }
+  var compatibility: Compatibility { .init(fleetDocument: fleet) }
 
   /// Where a file is that findings show by that name: relative to the fleet's folder, and as it is opened.
   /// `nil` for files of neither folder.

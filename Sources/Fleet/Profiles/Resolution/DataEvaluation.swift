@@ -44,7 +44,7 @@ extension Evaluation {
           "each instance of \(service.name.value) has a directory of its own, and cannot write to this one above them",
           at: span,
           help: "let the program read $STATE_DIRECTORY, or write {env: STATE_DIRECTORY} in its command",
-          severity: IntentRules.stateOfInstances.severity(inFleetOf: context.fleet.toolVersion)))
+          severity: context.fleet.compatibility.severity(of: IntentRules.stateOfInstances)))
     }
   }
 }

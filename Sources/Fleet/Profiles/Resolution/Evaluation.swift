@@ -23,6 +23,8 @@ struct Evaluation {
   var peerNetworks: [Name: Sourced<Name>] = [:]
   /// The service's own ports that references have named.
   var namedPorts: Set<Name> = []
+  /// The ports that `{listen: …}` references have named.
+  var listenPorts: Set<Name> = []
   /// Where references have named a state directory.
   private(set) var namedStates: [Span] = []
   /// Whether a reference has asked for what only the whole node can say. The node is then resolved again, with `draft`.
@@ -295,6 +297,7 @@ struct Evaluation {
     }
     guard let port else { return unknown(leading, "port", word, service.ports.map(\.name.value.description)) }
     namedPorts.insert(port.name.value)
+    if leading.key == "listen" { listenPorts.insert(port.name.value) }
     if leading.key == "port" { return .integer(Sourced(Int(port.number.value.value), origin)) }
     if port.isLoopback { return .text(Sourced("127.0.0.1:\(port.number.value)", origin)) }
     if leading.key == "listen", let wildcard = wildcard(for: port) {

@@ -68,7 +68,7 @@ public struct FleetContext: Sendable {
     self.fleet = fleet
     self.profiles = profiles
     self.sources = sources
-    outputs = BuiltOutputs(sources, toolVersion: fleet.toolVersion)
+    outputs = BuiltOutputs(sources, compatibility: fleet.compatibility)
     self.templates = templates
     unitNames = templates.mapValues(\.fixed.unit)
     secureOnLoopback = Set(templates.filter(\.value.isSecureOnLoopback).keys)

@@ -20,6 +20,7 @@ public struct FleetResolution {
   private var flakeGroups: [Name: Int] = [:]
   private var bases: ComposedNode.Bases = [:]
   private var effects: EffectCheck
+  private var droppedItems: DroppedItemCheck = .init()
   private let sources: SourceReader
 
   /// Decodes the fleet, reads every node once for its roster entry and keeps nothing else of it.
@@ -40,7 +41,7 @@ public struct FleetResolution {
     let decoded = decoder.decode(needsRelease: profiles.reading == .strict)
     report.merge(decoder.report)
     for (name, document) in profiles.services.sorted(by: { $0.key < $1.key }) {
-      templates[name] = template(of: document, name, toolVersion: decoded?.toolVersion)
+      templates[name] = template(of: document, name)
     }
     guard var fleet = decoded, profiles.isWhole else {
       for file in profiles.nodes { report.merge(ProfileDocument.read(file).report) }
@@ -89,6 +90,7 @@ public struct FleetResolution {
       findUnusedServices(Set(runners.keys).union(fleet.groups.values.map(\.service.value)))
       report.merge(effects.report)
     }
+    report.merge(droppedItems.report(compatibility: fleet.compatibility))
     if !fleet.hasOwnFlake, profiles.fleet["release"]?["from"] != nil {
       fleet.release = GitRelease(profiles: profiles, sources: sources).completing(fleet.release)
     }
@@ -114,7 +116,7 @@ public struct FleetResolution {
   }
 
   private mutating func template(
-    of document: ProfileSet.ServiceDocument, _ name: Name, toolVersion: DottedVersion?
+    of document: ProfileSet.ServiceDocument, _ name: Name
   ) -> ServiceTemplate? {
     if !document.isWhole { broken.insert(name) }
     guard let tree = document.tree else { return nil }
@@ -127,7 +129,7 @@ public struct FleetResolution {
       // A payload that is missing here says nothing about a node that runs.
       if resolution.profiles.reading == .strict { resolution.report.merge(checked.report) }
       guard !decoder.report.hasErrors else { return template }
-      return SourceInspection(reader: resolution.sources, toolVersion: toolVersion)
+      return SourceInspection(reader: resolution.sources, compatibility: resolution.profiles.compatibility)
         .inspect(checked.value ?? template)
     }
   }
@@ -231,7 +233,9 @@ public struct FleetResolution {
       incomplete.insert(file.name)
     }
     guard !incomplete.contains(file.name) else { return entry }
-    let overridden = addDifferences(of: node, to: &entry, context)
+    let ownTemplates = addDifferences(of: node, to: &entry, context)
+    droppedItems.add(node, declared: context.templates, overridden: ownTemplates)
+    let overridden = ownTemplates.mapValues(\.tree)
     let settings = NodeSettings(
       tree: node.tree, entry: entry, fleet: context.fleet, fullName: context.fleet.fullName(of: entry))
     if context.fleet.hasOwnFlake {
@@ -308,13 +312,13 @@ public struct FleetResolution {
   /// Returns the services that differ on the node, as it has them.
   private mutating func addDifferences(
     of node: ComposedNode, to entry: inout NodeEntry, _ context: FleetContext
-  ) -> [Name: YAMLNode] {
-    var trees: [Name: YAMLNode] = [:]
+  ) -> [Name: ServiceTemplate] {
+    var overridden: [Name: ServiceTemplate] = [:]
     for service in node.services where node.changes(service.value) && !context.isBroken(service.value) {
       guard let checked = NodeTemplates.template(of: service.value, on: node, context) else { continue }
       report.merge(checked.report)
       guard let template = checked.value else { continue }
-      trees[service.value] = template.tree
+      overridden[service.value] = template
       let parameters = ParameterResolution.resolve(template, settings: node.tree)
       report.merge(parameters.report)
       let facts = facts(template, entry: entry, parameters: parameters.value ?? [:], context)
@@ -327,7 +331,7 @@ public struct FleetResolution {
         if !isSame { entry.portOverrides[service.value, default: [:]][port.name.value] = port }
       }
     }
-    return trees
+    return overridden
   }
 
   private mutating func unknownNetwork(_ network: Sourced<Name>, _ context: FleetContext) {
@@ -350,7 +354,9 @@ enum NodeTemplates {
     var composition = Composition()
     let tree = overrides.reduce(declared.tree) { composition.merge($0, $1, as: ServiceSchema.document) }
     var report = composition.report
-    if !context.profiles.statesVersion { report.merge(composition.changedMeanings) }
+    if !context.fleet.compatibility.includes(.acceptedMergeRules) {
+      report.merge(composition.changedMeanings)
+    }
     report.merge(Completeness.report(on: tree, as: ServiceSchema.document))
     var decoder = ServiceDecoder(tree, folder: declared.folder)
     let decoded = decoder.decode()
@@ -358,7 +364,9 @@ enum NodeTemplates {
     guard let decoded, !report.hasErrors else { return Checked(nil, report) }
     let inspected = PayloadInspection.inspect(decoded)
     report.merge(inspected.report)
-    let sources = SourceInspection(reader: context.sources, toolVersion: context.fleet.toolVersion)
-    return Checked(inspected.value.map(sources.inspect), report)
+    let sources = SourceInspection(reader: context.sources, compatibility: context.fleet.compatibility)
+    var template = inspected.value.map(sources.inspect)
+    template?.droppedItems = composition.droppedItems
+    return Checked(template, report)
   }
 }

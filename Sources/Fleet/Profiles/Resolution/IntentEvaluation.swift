@@ -32,15 +32,15 @@ extension Evaluation {
       case .option: "use the program's option for a file that contains the secret, if it has one"
       case .header: "remove the header, or use a `command` probe that reads the file"
       }
-    let version: DottedVersion? = context.fleet.toolVersion
+    let compatibility = context.fleet.compatibility
     // Earlier versions did not look into texts.
-    let isNew: Bool = kind == .text && !version.adopts("0.4.0")
+    let isNew: Bool = kind == .text && !compatibility.includes(.secretPathsInText)
     add(
       Diagnostic(
         IntentRules.pathAsSecret, "\(name) would get the path of the secret's file, not the secret",
         at: node.span,
         help: "\(first); if \(name) does take a path, write {\(key): \(credential), as-path: true}",
-        severity: isNew ? .warning : IntentRules.pathAsSecret.severity(inFleetOf: version)))
+        severity: isNew ? .warning : compatibility.severity(of: IntentRules.pathAsSecret)))
   }
 
   /// The same for the words of a command line: `--password`, then the path.
@@ -152,7 +152,7 @@ extension Evaluation {
   }
 
   mutating func noteChangedMeaning(_ today: String, formerly: String, at span: Span, edit: String? = nil) {
-    guard !context.profiles.statesVersion else { return }
+    guard !context.fleet.compatibility.includes(.acceptedMergeRules) else { return }
     add(.changedMeaning(today, formerly: formerly, at: span, edit: edit))
   }
 }

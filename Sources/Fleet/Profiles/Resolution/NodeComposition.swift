@@ -16,6 +16,8 @@ struct ComposedNode: Sendable {
   let isWhole: Bool
   /// What its system disk lacks, and its machine can report. That stops only the commands that need this node's disk.
   let openDisk: Report
+  /// The services and packages that one layer listed and a later layer's plain list dropped.
+  let droppedItems: [DroppedItem]
 
   /// The same, with the way to let the machine report it.
   var openDiskFindings: Report {
@@ -80,7 +82,7 @@ struct ComposedNode: Sendable {
     var isWhole = base.isWhole
     // What is taken away may be in a list of a role that cannot be read.
     if isWhole, !report.hasErrors { report.merge(composition.report) }
-    if !profiles.statesVersion { report.merge(composition.changedMeanings) }
+    if !profiles.compatibility.includes(.acceptedMergeRules) { report.merge(composition.changedMeanings) }
     let services = services(in: tree, profiles, &report)
     isWhole = isWhole && services.allSatisfy { profiles.services[$0.value]?.isWhole ?? true }
     let settled = layers.flatMap { $0.named("override") } + tree.named("parameters")
@@ -97,7 +99,8 @@ struct ComposedNode: Sendable {
     }
     let composed = ComposedNode(
       name: name, tree: tree, overrides: overrides(in: layers), roles: roles,
-      services: services.sorted { $0.value < $1.value }, isWhole: isWhole, openDisk: openDisk)
+      services: services.sorted { $0.value < $1.value }, isWhole: isWhole, openDisk: openDisk,
+      droppedItems: composition.droppedItems)
     return Checked(composed, report)
   }
 

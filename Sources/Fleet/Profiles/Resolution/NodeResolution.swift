@@ -102,7 +102,7 @@ public struct NodeResolution {
       hostID: settings.hostID, mode: context.fleet.mode(of: entry), target: settings.target,
       access: settings.access,
       firstBoot: settings.firstBoot, machine: settings.machine)
-    node.toolVersion = context.fleet.toolVersion
+    node.compatibility = context.fleet.compatibility
     node.roles = composed.roles
     node.clusterRole = settings.clusterRole(of: composed.roles)
     node.outputs = settings.outputs(isNixOS: composed.isNixOS)

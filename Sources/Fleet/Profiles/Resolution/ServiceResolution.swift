@@ -39,6 +39,7 @@ struct ServiceResolution {
     sockets()
     evaluation.service.posture = posture()
     evaluation.namedPorts = []
+    evaluation.listenPorts = []
     credentials(nodeRequestName: nodeRequestName, altNames: altNames)
     files()
     environment()
@@ -46,6 +47,9 @@ struct ServiceResolution {
     checkRawCommands()
     evaluation.service.command = command()
     passedPorts = evaluation.namedPorts
+    for (index, port) in evaluation.service.ports.enumerated() {
+      evaluation.service.ports[index].hasListenReference = evaluation.listenPorts.contains(port.name.value)
+    }
     evaluation.checkStatesOfInstances()
     evaluation.service.validation = validation()
     evaluation.service.reload = reload()

@@ -5,7 +5,7 @@ enum IntentRules {
   /// All of them, in order of code.
   static let all: [Rule] = [
     idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning, taskAsRoot,
-    stateOfInstances, unkeptDatabase, lenientProbe,
+    stateOfInstances, unkeptDatabase, lenientProbe, DroppedItemCheck.rule,
   ]
 
   static let idleKey = Rule(

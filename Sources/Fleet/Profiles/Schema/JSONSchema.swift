@@ -83,6 +83,8 @@ private struct SchemaDefinitions {
         properties.append(
           JSONValue.Member(
             field.key + "+", described(type, "Changes keys of \(field.key).", allowsNull: false)))
+      }
+      if isComposed, field.acceptsReplaceOperator {
         properties.append(
           JSONValue.Member(
             field.key + "=", described(type, "Replaces all of \(field.key).", allowsNull: false)))

@@ -1,3 +1,5 @@
+internal import Diagnostics
+
 /// A key of the profile language, as manuals show it.
 public struct ProfileKey: Sendable {
   /// The kind of file, or of value, that a key belongs to.
@@ -22,6 +24,15 @@ public struct ProfileKey: Sendable {
 
   /// Where it has an effect, with values in backticks; `nil` where it has one on every node.
   public var effect: String? { reach?.manual }
+  /// Explains the operators of a list whose inherited items must not be dropped by accident.
+  public var merging: String? {
+    guard field.needsExplicitReplacement else { return nil }
+    let key = field.key
+    return """
+      `\(key)+` adds to the inherited list, `\(key)-` removes from it, and `\(key)=` replaces it. Plain `\(key)` \
+      also replaces it, but `check` reports each item that is lost (\(DroppedItemCheck.rule.code)).
+      """
+  }
   public var summary: String { field.summary }
   public var isRequired: Bool { field.isRequired }
   /// What holds without it, with values in backticks; `nil` where nothing does.

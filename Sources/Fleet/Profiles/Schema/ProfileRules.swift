@@ -44,7 +44,7 @@ public enum ProfileRules {
   static let misplacedOperator = Rule(
     "PR025", "misplaced-list-operator",
     finds:
-      "`key+` or `key-` on a key that is not a list, or where lists are not merged. `key=` on anything but a file's content.",
+      "`key+` or `key-` on a key that is not a list, or where lists are not merged. `key=` on anything but `services`, `packages`, `nix` or a file's content.",
     why: "Only lists can be extended. Elsewhere the operator would have no effect.",
     example: "mode+: join", instead: "mode: join")
   static let fileName = Rule(
@@ -197,7 +197,7 @@ public enum ProfileRules {
     finds: "A service that runs on no node.",
     why: "No output contains the service, and most of its mistakes are found only on a node.",
     example: "services/web.yaml, and no `services: [web]` in a role or node",
-    instead: "services: [web]  # in a role or node",
+    instead: "services+: [web]  # in a role or node",
     ignoreWhen: "You will add it to a node later.")
   static let unknownDistribution = Rule(
     "PR055", "unknown-distribution", .warning,

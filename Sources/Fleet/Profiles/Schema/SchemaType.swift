@@ -115,6 +115,8 @@ struct Field: Sendable {
   let companions: [String]
   /// Whether `key+` and `key-` have something to add to.
   let isAdded: Bool
+  /// Whether a list that drops inherited items is reported unless it is written as `key=`.
+  let needsExplicitReplacement: Bool
   /// What it sets, in a sentence or two.
   let summary: String
   /// What holds where no profile sets it.
@@ -142,7 +144,8 @@ struct Field: Sendable {
 
   init(
     _ key: String, _ type: SchemaType, required: Bool = false, unless alternatives: [String] = [],
-    beside companions: [String] = [], added: Bool = true, _ summary: String,
+    beside companions: [String] = [], added: Bool = true, needsExplicitReplacement: Bool = false,
+    _ summary: String,
     default standard: Default? = nil, effect: Effect? = nil, example: String
   ) {
     self.key = key
@@ -151,10 +154,19 @@ struct Field: Sendable {
     self.alternatives = alternatives
     self.companions = companions
     isAdded = added
+    self.needsExplicitReplacement = needsExplicitReplacement
     self.summary = summary
     self.standard = standard
     self.example = example
     self.effect = effect
+  }
+
+  /// Whether the key may be written as `key=` where profiles are merged.
+  var acceptsReplaceOperator: Bool {
+    switch type {
+    case .content, .additive: true
+    default: needsExplicitReplacement
+    }
   }
 
   /// The same key in a place where it has this effect.

@@ -54,7 +54,8 @@ struct SchemaValidation {
       defer { examples.removeLast() }
       if let listOperator {
         switch field.type {
-        case .additive where isComposed, .content where isComposed && listOperator == .replace:
+        case .additive where isComposed,
+          _ where isComposed && listOperator == .replace && field.acceptsReplaceOperator:
           validate(entry.value, as: field.type, key: name)
         case _ where listOperator == .replace: misplacedOperator(entry, name: name)
         case .list(let element, _, _) where isComposed && field.isAdded:
@@ -72,7 +73,7 @@ struct SchemaValidation {
         validate(entry.value, as: field.type, key: name)
       }
     }
-    reportTwoWays(entries)
+    reportTwoWays(entries, in: schema)
   }
 
   private mutating func validate(
@@ -173,15 +174,20 @@ struct SchemaValidation {
   }
 
   /// A key beside its own `key+`: which of them is first is no question anybody should have.
-  private mutating func reportTwoWays(_ entries: [YAMLEntry]) {
+  private mutating func reportTwoWays(_ entries: [YAMLEntry], in schema: ObjectSchema? = nil) {
     guard isComposed else { return }
     for entry in entries {
       let (name, listOperator) = ListOperator.split(entry.key)
-      guard listOperator != nil, let plain = entries.first(where: { $0.key == name }) else { continue }
+      guard let listOperator else { continue }
+      var wholeListKeys = [name]
+      if listOperator != .replace, schema?.field(name)?.needsExplicitReplacement == true {
+        wholeListKeys.append(name + "=")
+      }
+      guard let plain = entries.first(where: { wholeListKeys.contains($0.key) }) else { continue }
       report.add(
         Diagnostic(
-          ProfileRules.exclusiveKeys, "\(entry.key) and \(name) cannot be combined", at: entry.keySpan,
-          related: [Label("\(name) is here", at: plain.keySpan)],
+          ProfileRules.exclusiveKeys, "\(entry.key) and \(plain.key) cannot be combined", at: entry.keySpan,
+          related: [Label("\(plain.key) is here", at: plain.keySpan)],
           help: "write either the whole list or only the additions"))
     }
   }
@@ -243,7 +249,9 @@ struct SchemaValidation {
   }
 
   private mutating func misplacedOperator(_ entry: YAMLEntry, name: String) {
-    let place = entry.key.hasSuffix("=") ? "the content of files" : "lists that are merged"
+    let place =
+      entry.key.hasSuffix("=")
+      ? "inherited services, packages, modules and file contents" : "lists that are merged"
     report.add(
       Diagnostic(
         ProfileRules.misplacedOperator, "\(quoted(entry.key)) only works on \(place)",

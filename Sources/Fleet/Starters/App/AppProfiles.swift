@@ -39,12 +39,13 @@ struct AppProfiles {
       # A program of yours that gets the result of each rollout as JSON, relative to this file:
       # rollout: {after: ./notify}
       \(secrets)
-      # The hosts configure their own network and firewall. With `names: hosts-file`, releases would bring /etc/hosts.
+      # The hosts configure their own network. With `names: hosts-file`, releases would bring /etc/hosts.
       networks: {main: {names: dns}}
 
       defaults:
         services: [\(name)\(settings.hasBackup ? ", " + BackupService.name : "")]
         first-boot: {cluster-health: false}
+      \(Starter.firewallDefault)
 
       """
   }

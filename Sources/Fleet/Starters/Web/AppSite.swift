@@ -1,4 +1,5 @@
 internal import Diagnostics
+internal import NodeConnections
 
 /// What `--domain` adds to `init --app`.
 extension AppProfiles {
@@ -17,19 +18,18 @@ extension AppProfiles {
         help: "let the app listen on another port, and name that: --port 8000")
     }
     for host in hosts {
+      if !program.isPages, [22, host.remote.port].contains(settings.port) {
+        throw .usage(
+          "ssh needs port \(settings.port) of \(host.remote.shown), and the firewall would close the app's port",
+          help: "let the app listen on another port, and name that: --port 8000")
+      }
       try CaddyService.requirePackage(on: host.remote.shown, hasApt: host.system.hasApt, host.system.known)
     }
   }
 
   /// Not for the defaults, as a second node would get no certificate.
   var siteLinesOfNode: [String] {
-    guard caddy != nil else { return [] }
-    let services: String = "services+: [\(CaddyService.name)]"
-    guard !program.isPages, program.recipe.choosesAddress else { return [services] }
-    return [
-      services, "# Keeps clients from the app's own port. Ports that no service names stay as they are.",
-      "firewall: true",
-    ]
+    caddy == nil ? [] : ["services+: [\(CaddyService.name)]"]
   }
 }
 

@@ -85,7 +85,7 @@ struct DomainStarter: FleetAddition {
     guard case .app = caddy.content else {
       return [
         "delete all but `service` and `files.pages` from the service \(name), as Caddy takes the place of nginx"
-      ]
+      ] + firewallEdits
     }
     let socket: String = app.port.socket == nil ? "" : ", socket: true"
     var lines: [String] = [
@@ -97,10 +97,14 @@ struct DomainStarter: FleetAddition {
       lines.append("set these in its `health.\(key)`\(more):")
       lines += ["    host: 127.0.0.1", "    " + AppHealth.headers(for: caddy.site)]
     }
-    if app.port.socket == nil, !app.node.hasFirewall.value {
-      lines.append("add `firewall: true` to \(nodes[0]), which keeps clients from port \(app.number)")
-    }
-    return lines
+    return lines + firewallEdits
+  }
+
+  private var firewallEdits: [String] {
+    guard !app.node.hasFirewall.value else { return [] }
+    let edit = "add `firewall: true` to \(nodes[0]), which keeps clients from "
+    if case .app = caddy.content, app.port.socket == nil { return [edit + "port \(app.number)"] }
+    return app.node.firewall == nil ? [edit + "each port whose `from` does not name them"] : []
   }
 
   func lastSteps(place: [String]) -> [String] {

@@ -13,8 +13,7 @@ struct StepRun {
   /// Those of all steps.
   let outputs: [String]
   let settings: BuildSettings
-  /// Whether a change of the inputs is only a warning: before 0.4.0, a step could write a tracked file.
-  private var isLenient: Bool { ShippingRules.isLenient(context.fleet.toolVersion) }
+  private var allowsChangedInputs: Bool { !context.fleet.compatibility.includes(.stableBuildInputs) }
 
   private static let attempts: Int = 3
 
@@ -68,7 +67,7 @@ struct StepRun {
     var (report, written): (Report, [String]) = (Report(), [])
     guard var before = state(of: scope, &report) else { return report }
     guard !before.tracksOutput else { return Report(trackedOutput) }
-    guard isLenient || before.inputs == placed.step.inputs else { return Report(change(of: [])) }
+    guard allowsChangedInputs || before.inputs == placed.step.inputs else { return Report(change(of: [])) }
     for attempt in 1...Self.attempts {
       if attempt > 1 {
         settings.tell("\(Self.names(written)) changed and changed back while the step ran, so it runs again")
@@ -89,7 +88,7 @@ struct StepRun {
   }
 
   private func unsteady(_ paths: [String], _ report: Report) throws(CommandFailure) -> Report {
-    if isLenient { try keep(extras: nil) }
+    if allowsChangedInputs { try keep(extras: nil) }
     var report: Report = report
     report.add(change(of: paths))
     return report
@@ -131,7 +130,7 @@ struct StepRun {
       at: placed.step.output.span,
       help:
         "run the command again; if a build step itself writes a tracked file, commit the result or take the file out of git",
-      severity: isLenient ? .warning : .error)
+      severity: allowsChangedInputs ? .warning : .error)
   }
 
   private var trackedOutput: Diagnostic {

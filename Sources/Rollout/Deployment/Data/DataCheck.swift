@@ -18,7 +18,7 @@ struct DataCheck {
   private var next: NextCommands { deployment.next }
   private var consent: String { "run `\(next.choosing(.startEmpty))`" }
 
-  private var severity: Severity { DataRules.leftBehind.severity(inFleetOf: deployment.fleet.toolVersion) }
+  private var severity: Severity { deployment.fleet.compatibility.severity(of: DataRules.leftBehind) }
 
   var report: Report {
     guard plan.choices.goal == .release, plan.choices.data != .startEmpty else { return Report() }

@@ -94,7 +94,7 @@ struct MoveCheck {
             MoveRules.twoCopies,
             "\(service.name) has data, and would start on \(new) while it runs on \(old)",
             at: nil, help: "stop it first with `\(next.run(stop, on: old.description))`",
-            severity: isRollback ? .warning : MoveRules.twoCopies.severity(inFleetOf: fleet.toolVersion),
+            severity: isRollback ? .warning : fleet.compatibility.severity(of: MoveRules.twoCopies),
             node: new.description))
       }
     }

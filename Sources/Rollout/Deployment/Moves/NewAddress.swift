@@ -50,7 +50,7 @@ struct NewAddress: Sendable {
         at: declared?.address.span,
         help: help,
         severity: isCertain && plan.choices.goal == .release
-          ? MoveRules.missingAddress.severity(inFleetOf: fleet.toolVersion) : .warning,
+          ? fleet.compatibility.severity(of: MoveRules.missingAddress) : .warning,
         node: owner.name.description))
   }
 

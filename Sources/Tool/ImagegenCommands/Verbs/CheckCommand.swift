@@ -1,3 +1,4 @@
+internal import AllRules
 internal import Building
 internal import CommandLineKit
 internal import DiagnosticRendering
@@ -15,7 +16,13 @@ enum CheckCommand {
     let selection = try FleetSelection(
       profiles: session.profiles, operands: session.arguments.operands, places: session.places,
       takesFleets: true)
-    let report = try selection.findings(secrets: session.secrets, out: session.out)
+    var report = try selection.findings(secrets: session.secrets, out: session.out)
+    // The note waits until errors are fixed, as one of them may be a mistake in the key itself.
+    if !report.hasErrors {
+      for fleet in selection.parts.map(\.context.fleet) where fleet.compatibility == .unversioned {
+        report.add(CompatibilityManual.missingVersionNote(at: fleet.name.span))
+      }
+    }
     let count = selection.parts.reduce(0) { $0 + $1.nodes.count }
     try session.show(
       report, sources: selection.registry, summary: [("nodes", count), ("fleets", selection.parts.count)])

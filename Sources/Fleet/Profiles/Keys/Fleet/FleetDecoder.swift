@@ -23,7 +23,7 @@ struct FleetDecoder {
     if let rollout = tree["rollout"] {
       fleet.rolloutHook = rollout.text("after").map { [$0] } ?? rollout.list("after") { $0 }
     }
-    fleet.toolVersion = identity.text("imagegen").map { DottedVersion($0.value) }
+    fleet.compatibility = Compatibility(fleetDocument: tree)
     fleet.domain = identity.sourced("domain", DomainName.init)
     fleet.formed = identity.boolean("formed", default: hasOwnFlake, named: "fleet.formed")
     for (name, node) in tree.named("networks") { fleet.networks[name.value] = network(name, node) }
@@ -122,5 +122,12 @@ struct FleetDecoder {
     var decoder = InputDecoder(name: name, node: node)
     defer { report.merge(decoder.report) }
     return decoder.decode()
+  }
+}
+
+extension Compatibility {
+  /// Reads the `imagegen` key of a composed fleet.yaml.
+  init(fleetDocument: YAMLNode) {
+    self.init(version: fleetDocument["fleet"]?.text("imagegen").map { DottedVersion($0.value) })
   }
 }

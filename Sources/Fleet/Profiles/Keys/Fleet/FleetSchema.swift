@@ -1,3 +1,4 @@
+internal import Diagnostics
 internal import FleetModel
 
 /// `fleet.yaml`.
@@ -7,7 +8,7 @@ enum FleetSchema {
     [
       Field(
         "fleet", .object(identity), required: true, "Name and version of the fleet.",
-        example: "{schema: 1, name: mycloud, domain: my.example}"),
+        example: "{schema: 1, name: mycloud, domain: my.example, imagegen: \(ToolVersion.number)}"),
       Field(
         "uses", .scalar(Grammar.sibling),
         "Relative path to another fleet. Its services, roles, nodes and settings are loaded first.",
@@ -69,8 +70,8 @@ enum FleetSchema {
       Field("domain", .scalar(Grammar.nodeDomain), "DNS domain of the nodes.", example: "my.example"),
       Field(
         "imagegen", .scalar(Grammar.version),
-        "Lowest version of imagegen that can read the fleet. Earlier versions refuse it, and `check` stops warning about what they read differently. A rule of a later version that would refuse the fleet only warns.",
-        example: "0.1.0"),
+        "Lowest version of imagegen that can read the fleet. It also turns on the safety checks and defaults up to that version; without it, all of them are off.",
+        example: ToolVersion.number),
       Field(
         "formed", .scalar(Grammar.boolean),
         "Whether the cluster already exists. If true, no node may bootstrap it.", default: .value("false"),

@@ -27,7 +27,8 @@ enum NodeSchema {
 
   static let settings: [Field] = [
     Field(
-      "services", .list(.scalar(Grammar.name), minimum: 0), "Services that run on the node.",
+      "services", .list(.scalar(Grammar.name), minimum: 0), needsExplicitReplacement: true,
+      "Services that run on the node.",
       effect: .outputs([.units, .nixos]), example: "[store, web]"),
     Field(
       "mode", .scalar(Grammar.choice(ClusterMode.self)),
@@ -60,7 +61,7 @@ enum NodeSchema {
       "firewall", .scalar(Grammar.boolean),
       """
       Whether a firewall closes the services' ports to everyone but those in `from`. On a host without NixOS it is an \
-      nftables table of its own, and other ports stay as they are.
+      nftables table of its own, and other ports stay as they are. With `false`, you accept that nothing enforces `from`.
       """, default: .described("`true` on NixOS, else `false`"), effect: .outputs([.files, .nixos]),
       example: "true"),
     Field(
@@ -109,7 +110,7 @@ enum NodeSchema {
       "kernel", .object(kernel), "Kernel modules and arguments.",
       example: "{modules: [br_netfilter], arguments: [console=ttyS0]}"),
     Field(
-      "packages", .list(.scalar(package), minimum: 0),
+      "packages", .list(.scalar(package), minimum: 0), needsExplicitReplacement: true,
       "Packages to install. With apt they stay when they leave the list.",
       effect: .withApt(
         otherwise: .installation(

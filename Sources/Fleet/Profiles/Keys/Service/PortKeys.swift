@@ -13,8 +13,9 @@ extension ServiceSchema {
           "network", .scalar(Grammar.name), "Network to bind to.", default: .described("all"), example: "lan"),
         Field(
           "from", .list(.scalar(Grammar.choice(Port.Scope.self)), minimum: 1),
-          "Who may connect. With `[local]`, the service only listens on the loopback interface.",
-          default: .described("the node alone, although the service listens on all interfaces"),
+          "Who may connect. The node's `firewall` enforces it. With `[local]`, `{listen: …}` and `socket` also bind the port to the loopback interface.",
+          default: .described(
+            "the node alone if it has a firewall, as the service listens on all interfaces"),
           example: "[peers, clients]"),
         Field(
           "socket", .scalar(Grammar.boolean),

@@ -35,7 +35,7 @@ enum ServiceSchema {
       example: "etcd.service"),
     container,
     Field(
-      "packages", .list(.scalar(NodeSchema.package), minimum: 0),
+      "packages", .list(.scalar(NodeSchema.package), minimum: 0), needsExplicitReplacement: true,
       "Packages to install, besides those of the node.",
       effect: .withApt(otherwise: .nixos(instead: "install them with the node's package manager")),
       example: "[nginx]"),

@@ -23,6 +23,9 @@ struct ServiceTemplate: Sendable {
     let isExecutable: Bool
   }
 
+  /// The packages that a node's overrides dropped with a plain list.
+  var droppedItems: [DroppedItem] = []
+
   /// Whether its health is asked for by https on a port for the node alone: then its certificate has to say `localhost`.
   var isSecureOnLoopback: Bool {
     (tree["health"]?.entries ?? []).contains { probe in

@@ -1,0 +1,176 @@
+/// The checks and defaults that a fleet has opted in to with the `imagegen` key in fleet.yaml.
+///
+/// All code whose behaviour depends on that key asks this type, and never compares versions itself.
+public struct Compatibility: Hashable, Sendable {
+  /// Includes every change up to this version of imagegen.
+  public static let current: Compatibility = .init(version: DottedVersion(ToolVersion.number))
+  /// Describes a fleet without the key, which includes no change.
+  public static let unversioned: Compatibility = .init(version: nil)
+
+  private let version: DottedVersion?
+
+  public init(version: DottedVersion?) {
+    self.version = version
+  }
+
+  /// Returns whether the fleet gets the new behaviour of a change.
+  public func includes(_ change: Change) -> Bool {
+    isAtLeast(change.entry.version)
+  }
+
+  /// Returns a rule's severity, which is at most a warning until the fleet names the version in `Rule.since`.
+  public func severity(of rule: Rule) -> Severity {
+    guard let since = rule.since, !isAtLeast(since) else { return rule.severity }
+    return min(rule.severity, .warning)
+  }
+
+  private func isAtLeast(_ required: DottedVersion) -> Bool {
+    guard let version else { return false }
+    return version >= required
+  }
+}
+
+extension Compatibility {
+  /// A behaviour that depends on the fleet's version. A whole rule that becomes an error has `Rule.since` instead.
+  public enum Change: CaseIterable, Sendable {
+    case acceptedMergeRules
+    case fewerStartAttempts
+    case stricterLintRules
+    case strictArming
+    case existingBootRoot
+    case voterProtection
+    case isoWipeConfirmation
+    case unrecognisedDiskProtection
+    case fastHealthFailure
+    case needrestartExclusions
+    case secretPathsInText
+    case strictShippedFiles
+    case stableBuildInputs
+    case separateBuildOutputs
+    case datedImageFiles
+  }
+
+  /// A row of the table that `imagegen explain fleet.imagegen` prints.
+  public struct Entry: Sendable {
+    /// The first version with the new behaviour.
+    public let version: DottedVersion
+    public let situation: String
+    public let before: String
+    public let after: String
+
+    public init(since version: String, situation: String, before: String, after: String) {
+      self.version = DottedVersion(version)
+      self.situation = situation
+      self.before = before
+      self.after = after
+    }
+  }
+}
+
+extension Compatibility.Change {
+  /// The version that introduced the change, and its description for users.
+  public var entry: Compatibility.Entry {
+    switch self {
+    case .acceptedMergeRules:
+      .init(
+        since: "0.1.0",
+        situation: "An override or a reference that early versions read differently",
+        before: "warning PR105",
+        after: "accepted")
+    case .fewerStartAttempts:
+      .init(
+        since: "0.3.0",
+        situation: "The default of `start.attempts`, except for members of a cluster",
+        before: "6",
+        after: "2")
+    case .stricterLintRules:
+      .init(
+        since: "0.3.0",
+        situation: "A mistake in a unit or another systemd file that the same lint rule missed in 0.2.0",
+        before: "warning",
+        after: "error")
+    case .strictArming:
+      .init(
+        since: "0.4.0",
+        situation: "`boot arm` orders a wipe",
+        before: """
+          a script needs no `--yes`; the order never expires, and after `--expires` the machine asks at \
+          its console
+          """,
+        after: """
+          a script needs `--yes`; the server ends an unclaimed order after a day, or after `--expires`
+          """)
+    case .existingBootRoot:
+      .init(
+        since: "0.4.0",
+        situation: "`boot arm --to` names a directory that is not a boot server root yet",
+        before: "warns, and creates the root",
+        after: "refuses")
+    case .voterProtection:
+      .init(
+        since: "0.4.0",
+        situation: "An installed voter is armed beside another, in a fleet without `formed: true`",
+        before: "warns",
+        after: "needs `--interrupt`")
+    case .isoWipeConfirmation:
+      .init(
+        since: "0.4.0",
+        situation: "A script writes an ISO image that wipes disks",
+        before: "warns without `--yes`",
+        after: "needs `--yes`")
+    case .unrecognisedDiskProtection:
+      .init(
+        since: "0.4.0",
+        situation: "A further disk without `keep` has data but no known signature",
+        before: "counts as blank, and is formatted",
+        after: "stops the installation")
+    case .fastHealthFailure:
+      .init(
+        since: "0.4.0",
+        situation: "A new release answers its health check with status 500, and has no `start.timeout`",
+        before: "rollback after the default timeout",
+        after: "rollback after ten seconds, except for members of a cluster")
+    case .needrestartExclusions:
+      .init(
+        since: "0.4.0",
+        situation: """
+          needrestart finds an updated library in one of your programs, containers or scheduled tasks
+          """,
+        before: "may restart it, unless a cluster needs it",
+        after: "leaves it running")
+    case .secretPathsInText:
+      .init(
+        since: "0.4.0",
+        situation: "A text file gets a secret's path where it seems to need the value (PR102)",
+        before: "warning",
+        after: "error")
+    case .strictShippedFiles:
+      .init(
+        since: "0.4.0",
+        situation: """
+          A `.env` file or private key in an image's context, a Git LFS pointer in a context or build \
+          output, or a copy of a stored secret in a source or context
+          """,
+        before: "warning",
+        after: "error")
+    case .stableBuildInputs:
+      .init(
+        since: "0.4.0",
+        situation: "A tracked file changes while a build step runs",
+        before: "warning",
+        after: "error")
+    case .separateBuildOutputs:
+      .init(
+        since: "0.4.0",
+        situation: "A build step's output overlaps a directory of imagegen without endangering its files",
+        before: "warning",
+        after: "error")
+    case .datedImageFiles:
+      .init(
+        since: "0.4.0",
+        situation: "The date of the files in a container image that imagegen builds",
+        before: "1970",
+        after: "the time when their layer was first built")
+    }
+  }
+}

@@ -1,0 +1,61 @@
+internal import Diagnostics
+internal import FleetModel
+internal import YAMLSources
+
+/// An inherited service or package that a later plain list left out.
+struct DroppedItem: Hashable, Sendable {
+  let name: String
+  /// The place where an earlier layer listed the item.
+  let origin: Span
+  /// The list that replaced the inherited one.
+  let list: YAMLEntry
+}
+
+/// Reports the services and packages that nodes lose because a list replaces an inherited one.
+struct DroppedItemCheck {
+  static let rule: Rule = .init(
+    "PR147", "inherited-item-dropped", since: "0.5.0",
+    finds:
+      "A list of `services` or `packages` that replaces an inherited list, so that a node loses an item.",
+    why: """
+      A plain list replaces those of the defaults and of earlier roles, so the next rollout stops the services that \
+      it leaves out. It is a warning unless fleet.yaml says `imagegen: 0.5.0` or later.
+      """,
+    example: "services: [exporter]  # in the second role of a node",
+    instead: "services+: [exporter]  # or services=: to replace the list on purpose")
+
+  /// Nodes that lose the same items to the same list share one finding.
+  private var nodesByLoss: [[DroppedItem]: [String]] = [:]
+
+  /// Records what a node loses. A package that the node gets through another list is not lost.
+  mutating func add(
+    _ node: ComposedNode, declared: [Name: ServiceTemplate], overridden: [Name: ServiceTemplate]
+  ) {
+    let dropped = node.droppedItems + overridden.values.flatMap(\.droppedItems)
+    guard !dropped.isEmpty else { return }
+    let services = node.services.compactMap { overridden[$0.value] ?? declared[$0.value] }
+    let packageLists = ([node.tree] + services.map(\.tree)).compactMap { $0["packages"] }
+    let installed = Set(packageLists.flatMap(\.elements).compactMap(\.scalarText))
+    let lost = dropped.filter { $0.list.key != "packages" || !installed.contains($0.name) }
+    for items in Dictionary(grouping: lost, by: \.list).values {
+      nodesByLoss[items, default: []].append(node.name.value.description)
+    }
+  }
+
+  func report(compatibility: Compatibility) -> Report {
+    var report = Report()
+    for (items, nodes) in nodesByLoss {
+      let list = items[0].list
+      let names = items.map(\.name).joined(separator: ", ")
+      let keep = list.value.elements.isEmpty ? "remove the key to keep" : "write `\(list.key)+:` to add to"
+      report.add(
+        Diagnostic(
+          Self.rule,
+          "\(list.key) replaces the inherited list, and so drops \(names) from \(nodes.abridged())",
+          at: list.keySpan, related: items.map { Label("\($0.name) is listed here", at: $0.origin) },
+          help: "\(keep) that list, or write `\(list.key)=:` to replace it on purpose",
+          severity: compatibility.severity(of: Self.rule)))
+    }
+    return report
+  }
+}

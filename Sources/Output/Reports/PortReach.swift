@@ -1,0 +1,46 @@
+import Diagnostics
+import FleetModel
+import NodeUnits
+
+/// Describes who can connect to a port, judging by what imagegen generates for the node.
+struct PortReach {
+  private let port: Port
+  private let enforcement: PortEnforcement
+  private let openings: [PortAccess.Opening]
+
+  init(of port: Port, on node: Node) {
+    self.port = port
+    enforcement = node.enforcement(of: port)
+    openings = enforcement == .firewall ? PortAccess.openings(for: port, on: node) : []
+  }
+
+  var includesOtherMachines: Bool { enforcement == .unenforced || !openings.isEmpty }
+
+  /// The text of the column "Open to".
+  var callers: String {
+    guard includesOtherMachines else { return "this node" }
+    guard !includesEveryone else { return "everyone" }
+    return Set(openings.compactMap { $0.callers?.description }).sorted().abridged(to: RunbookFacts.listLimit)
+  }
+
+  /// The text of the column "Enforced by".
+  var enforcer: String {
+    switch enforcement {
+    case .loopback: "loopback address"
+    case .firewall where includesEveryone && !port.isForClients: "nothing: the firewall cannot identify peers"
+    case .firewall: "firewall"
+    case .unenforced: "nothing: no firewall"
+    }
+  }
+
+  private var includesEveryone: Bool { enforcement == .unenforced || openings.contains { $0.callers == nil } }
+}
+
+extension Port {
+  /// The port's `from` and `network`, as the profile states them.
+  var intendedCallers: String {
+    let callers = scopes.map(\.value.rawValue).joined(separator: ", ")
+    guard let network else { return callers }
+    return "\(callers) in \(network.value)"
+  }
+}

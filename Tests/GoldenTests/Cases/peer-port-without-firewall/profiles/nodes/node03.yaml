@@ -1,0 +1,4 @@
+node: node03
+roles: [server]
+target: {distribution: debian, version: "13"}
+addresses: {lan: 10.1.0.13}

@@ -1,0 +1,37 @@
+"""A fleet with the one Debian node n1, whose files a test writes."""
+
+import json
+import shutil
+
+from project import ProjectCase, shell
+
+DEBIAN = 'target: {distribution: debian, version: "13"}'
+
+
+class SmallFleetCase(ProjectCase):
+    def setUp(self):
+        super().setUp()
+        shutil.rmtree(self.profiles)
+        self.profiles.mkdir()
+        self.write_fleet()
+
+    def write_fleet(self, defaults: str = DEBIAN, version: str = "0.5.0") -> None:
+        (self.profiles / "fleet.yaml").write_text(f"""fleet: {{schema: 1, name: shop, imagegen: {version}}}
+release: {{version: 0.1.0, sequence: 1, epoch: 2026-01-01}}
+networks: {{lan: {{cidr: 10.10.0.0/24}}}}
+defaults: {{{defaults}}}
+""")
+
+    def write(self, kind: str, name: str, text: str) -> None:
+        directory = self.profiles / f"{kind}s"
+        directory.mkdir(exist_ok=True)
+        (directory / f"{name}.yaml").write_text(f"{kind}: {name}\n{text}\n")
+
+    def write_node(self, text: str) -> None:
+        self.write("node", "n1", "addresses: {lan: 10.10.0.11}\n" + text)
+
+    def findings(self, code: str) -> list[dict]:
+        """Returns the findings of `check` with this code, and fails on any other error."""
+        findings = json.loads(shell("imagegen check --format json", self.path).stdout)["diagnostics"]
+        self.assertEqual([found for found in findings if found["severity"] == "error" and found["code"] != code], [])
+        return [found for found in findings if found["code"] == code]

@@ -1,0 +1,71 @@
+"""What `check` and the report say about who can reach a port."""
+
+import re
+
+from small_fleet import SmallFleetCase
+
+OPEN = ["everyone", "nothing: no firewall"]
+LOOPBACK = ["this node", "loopback address"]
+
+
+class OpenPorts(SmallFleetCase):
+    def write_service(self, port: str, argument: str = "{port: http}", more: str = "") -> None:
+        self.write("service", "web", f"""program: {{server: {{path: /usr/bin/server}}}}
+command: [{{program: server}}, {argument}]
+ports: {{http: {{tcp: 8000, {port}}}}}
+{more}""")
+
+    def reach(self, node: str = "shop/n1", port: int = 8000) -> list[str]:
+        """Returns the cells "Open to" and "Enforced by" of the node's report."""
+        self.type(f"imagegen build {node}")
+        page = (self.path / "out" / node / "report/index.html").read_text()
+        return re.findall("<td[^>]*>(.*?)</td>", re.search(f"(?s)tcp/{port}.*?</tr>", page)[0])[-2:]
+
+    def test_the_warning_and_the_report_follow_what_is_enforced(self):
+        for port, argument, node, warnings, reach in (
+                ("from: [local]", "{port: http}", "", 1, OPEN),
+                ("from: [peers]", "{listen: http}", "", 1, OPEN),
+                ("", "{listen: http}", "", 1, OPEN),
+                ("from: [peers, clients]", "{port: http}", "", 0, OPEN),
+                ("from: [local]", "{listen: http}", "", 0, LOOPBACK),
+                ("from: [local], socket: true", "serve", "", 0, LOOPBACK),
+                ("from: [local]", "{port: http}", "firewall: false", 0, OPEN),
+                ("from: [local]", "{port: http}", "firewall: true", 0, ["this node", "firewall"]),
+                ("from: [peers]", "{port: http}", "firewall: true", 0, ["10.10.0.0/24", "firewall"])):
+            with self.subTest(port=port, argument=argument, node=node):
+                self.write_service(port, argument)
+                self.write_node("services: [web]\n" + node)
+                self.assertEqual((len(self.findings("FL114")), self.reach()), (warnings, reach))
+                self.assertIn(f"{int(reach[0] != 'this node')} of them open", self.type("cat out/shop/n1/report/index.html"))
+
+    def test_an_address_that_only_a_probe_gets_binds_nothing(self):
+        self.write_service("from: [local]", more="health: {ready: {command: [/usr/bin/probe, {listen: http}]}}")
+        self.write_node("services: [web]")
+        self.assertEqual(len(self.findings("FL114")), 1)
+
+    def test_a_firewall_that_cannot_identify_peers_admits_everyone(self):
+        self.write_service("from: [peers]")
+        self.write("node", "n1", "services: [web]\nfirewall: true")
+        self.assertEqual(self.reach(), ["everyone", "nothing: the firewall cannot identify peers"])
+
+    def test_nixos_has_a_firewall_unless_the_profile_turns_it_off(self):
+        self.type("""rm -r profiles; imagegen init profiles/shop --nixos; ssh-keygen -q -t ed25519 -N '' -f key
+                     sed -i "s|<YOUR_SSH_PUBLIC_KEY>|$(cat key.pub)|" profiles/shop/fleet.yaml
+                     echo 'firewall: false' >>profiles/shop/nodes/node02.yaml""")
+        self.assertEqual(self.findings("FL114"), [])
+        self.assertEqual(self.reach("shop/node01", 2380), ["10.10.0.0/24", "firewall"])
+        self.assertEqual(self.reach("shop/node02", 2380), OPEN)
+        self.assertRegex(self.type("cat out/shop/index.html"), r"(?s)Nodes without a firewall.*<td[^>]*>node02</td>")
+
+    def test_the_firewall_of_a_starter_closes_only_its_private_ports(self):
+        self.type("""mkdir .ssh app; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
+                     cd app; git init -q; git config user.name operator; git config user.email operator@my.example
+                     echo '#!/bin/sh' >serve; chmod +x serve; git add serve; git commit -qm Start""")
+        for options, closed in (("", set()), ("--vm", set()), ("--app serve --port 8000", set()),
+                                ("--app serve --port 8000 --domain shop.my.example", {"tcp dport { 2019, 8000 }"})):
+            with self.subTest(options):
+                output = self.type(f"cd app; git clean -qfdx; imagegen init profiles/shop {options}; imagegen check; imagegen build --all")
+                self.assertNotRegex(output, "FL114|PR147|PR148")
+                rules = self.type("cat app/out/shop/*/files/etc/imagegen/firewall.nft")
+                self.assertIn("policy accept", rules)
+                self.assertEqual(set(re.findall(r"(\S.*) drop", rules)), closed)
