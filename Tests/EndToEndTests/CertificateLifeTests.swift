@@ -63,7 +63,7 @@ import Testing
       #expect(
         try verifies(
           place, leaf, under: authority, "-verify_ip", "127.0.0.1", "-verify_hostname", "localhost"))
-      try place.edit("profiles/unibus/nodes/homer.yaml", "141.94.69.66", "10.0.0.7")
+      try place.edit("profiles/unibus/nodes/homer.yaml", "198.51.100.66", "10.0.0.7")
       #expect(try place.run("secrets", "unibus").status == 1)
       try place.require("secrets", "unibus", "--renew")
       #expect(try verifies(place, leaf, under: authority, "-verify_ip", "10.0.0.7"))

@@ -59,7 +59,8 @@ import Testing
       for number in numbers {
         let status = """
           {"active":"\(String(repeating: "a", count: 64))","fleet":"\(fleet)","node":"node0\(number)",\
-          "version":"0.0.9","sequence":1,"services":[\(list)],"groups":[\(group)]}
+          "version":"0.0.9","sequence":1,"services":[\(list)],"groups":[\(group)],\
+          "directories":["/var/lib/etcd"]}
           """
         try write(
           "answers/10.77.0.1\(number)", "status \(status)\narchitecture \(architecture)\nsystem debian 12\n")

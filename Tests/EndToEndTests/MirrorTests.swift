@@ -23,7 +23,7 @@ import Testing
         .map { String($0).replacing("pxe2:/srv/pxe", with: "other").replacing("/srv/pxe", with: "pxe") }
       try #require(commands.count == 3)
       try HostFile.makeDirectories(place.folder + "/other", mode: 0o755)
-      for (round, words) in [[], ["--arm"]].enumerated() {
+      for (round, words) in [[], ["--arm", "--yes"]].enumerated() {
         try place.run(
           [
             "publish", "plasmacloud/node01", "--to", "pxe", "--kernel", "kernel", "--modules",

@@ -60,7 +60,6 @@ import Testing
   @Test func `a changed firewall of a Debian host is a change of ports`() throws {
     try Workplace.with { place in
       try place.require("init", "mine/lab")
-      try edit("mine/lab/fleet.yaml", in: place) { $0.replacing("# firewall: true", with: "firewall: true") }
       try place.require("build", "lab", "--profiles", "mine")
       try edit("mine/lab/services/hello.yaml", in: place) {
         $0.replacing("from: [peers, clients]", with: "from: [peers]")

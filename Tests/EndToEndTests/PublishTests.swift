@@ -117,7 +117,7 @@ import Testing
     try with { place in
       _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02")
       #expect(try !script(place).contains("imagegen.nonce="))
-      _ = try publish(place, "plasmacloud/node01", "--arm")
+      _ = try publish(place, "plasmacloud/node01", "--arm", "--yes")
       let armed = try script(place)
       let nonce = try #require(armed.split(separator: "imagegen.nonce=").last?.prefix(32))
       // Published again it is armed with the same nonce: the disk knows it.
@@ -188,7 +188,7 @@ import Testing
         }
       }
       _ = try publish(place, "plasmacloud/node01")
-      _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02", "--arm")
+      _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02", "--arm", "--yes")
       try act("--disarm", "node01")
       #expect(try !script(place).contains("imagegen.nonce="))
       try act("--installed", "node01")
@@ -241,9 +241,12 @@ import Testing
         "profiles/plasmacloud/nodes/node01.yaml", "  group: pool\n",
         "  group: pool\n  disks: {srv: {device: /dev/disk/by-id/virtio-srv, size: 9GiB, volumes: {srv: rest}}}\n"
       )
-      let arm: [String] = ["boot", "arm", "plasmacloud/node01"] + Self.source
+      _ = try publish(place, "plasmacloud/node01")
+      let arm: [String] = ["boot", "arm", "plasmacloud/node01", "--yes"] + Self.source
       func listed() throws -> String { try place.require("boot", "list", "--to", "pxe").output }
-      #expect(try place.run(arm).errors.contains("only if it is blank; otherwise it needs --wipe srv"))
+      #expect(
+        try place.run(arm + ["--expires", "never"]).errors.contains(
+          "only if it is blank; otherwise it needs --wipe srv"))
       #expect(try listed().contains("AGE") && !listed().contains("its order"))
       for (words, reason) in [
         (["--wipe", "svr"], "the names are: main, srv"), (["--expires", "7"], "such as --expires 12h"),
@@ -258,7 +261,9 @@ import Testing
       #expect(
         try listed().contains("its order has --wipe for srv") && listed().contains("its order expires at"))
       #expect(try place.text("pxe/current/manifest.json").contains("imagegen.wipe=srv"))
-      #expect(try place.run(arm + ["--wipe", "srv"]).errors.contains("was armed with --expires"))
+      #expect(
+        try place.run(arm + ["--wipe", "srv", "--expires", "never"]).errors.contains(
+          "was armed with --expires"))
       try place.edit("profiles/plasmacloud/nodes/node01.yaml", "{srv: rest}", "{srv: rest}, keep: true")
       #expect(try publish(place, "plasmacloud/node01").errors.contains("is no longer armed"))
       #expect(try !listed().contains("its order"))
@@ -272,7 +277,9 @@ import Testing
       try place.require("boot", "installed", two, "--to", "pxe")
       #expect(try !publish(place, two).errors.contains("boot arm"))
       #expect(try publish(place, one, two).errors.contains("`imagegen boot arm \(one) --to pxe`"))
-      let armed = try place.run(["boot", "arm", one, two] + Self.source)
+      let armed = try place.run(
+        ["boot", "arm", one, two, "--yes", "--interrupt", "chainfire", "--interrupt", "flaredb"] + Self.source
+      )
       #expect(armed.errors.contains("installed already, and will lose their system: \(two)\n"))
     }
   }
@@ -285,13 +292,16 @@ import Testing
       let tried = try place.run(["publish", "--all", "--arm", "--dry-run"] + Self.source)
       #expect(tried.status == 0 && tried.errors.contains("would publish"), "\(tried.errors)")
       #expect(Fingerprint.difference(try Fingerprint.of(place.folder + "/pxe"), before) == nil)
-      let armed = try publish(place, "--all", "--arm")
+      let armed = try publish(place, "--all", "--arm", "--yes")
       #expect(
         armed.errors.contains(
           "plasmacloud/node01  /dev/disk/by-id/virtio-plasma-node01  serial plasma-node01"))
       #expect(armed.errors.contains("not armed, because they are installed: plasmacloud/node02"))
       #expect(try place.require("publish", "--list", "--to", "pxe").output.contains("node02 installed"))
-      #expect(try !publish(place, "--all", "--arm", "--again").errors.contains("not armed"))
+      #expect(
+        try !publish(
+          place, "--all", "--arm", "--again", "--yes", "--interrupt", "chainfire", "--interrupt", "flaredb"
+        ).errors.contains("not armed"))
       try place.require("publish", "--all", "--disarm", "--to", "pxe")
       #expect(try !place.text("pxe/current/manifest.json").contains("\"state\": \"armed\""))
       try place.edit(
@@ -305,7 +315,9 @@ import Testing
   @Test func nothingSecretIsPublished() throws {
     try with { place in
       try place.mint()
-      _ = try publish(place, "plasmacloud/node01", "plasmacloud/node02", "plasmacloud/node03", "--arm")
+      _ = try publish(place, "plasmacloud/node01")
+      _ = try publish(
+        place, "plasmacloud/node01", "plasmacloud/node02", "plasmacloud/node03", "--arm", "--yes")
       #expect(try HostFile.status(place.folder + "/pxe/current/manifest.json.sig") != nil)
       let script = """
         set -eu

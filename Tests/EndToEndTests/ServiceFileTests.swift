@@ -73,7 +73,7 @@ import Testing
     try Workplace.with { place in
       try place.mint()
       try place.require("build", "--all")
-      let addresses = ["datardos": "51.91.100.142", "homer": "141.94.69.66", "magnus": "203.0.113.10"]
+      let addresses = ["datardos": "192.0.2.142", "homer": "198.51.100.66", "magnus": "203.0.113.10"]
       let password = try place.text("secrets/unibus/keys/cluster-pass").split(separator: "\n").joined()
       for (node, own) in addresses.sorted(by: { $0.key < $1.key }) {
         let text = try place.text("out/unibus/\(node)/files/opt/unibus/cluster.env")

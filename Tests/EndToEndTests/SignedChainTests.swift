@@ -38,7 +38,7 @@ import Testing
       let other = try publish(place, "plasmacloud/node02")
       try #require(other.status == 0, "\(other.errors)")
       // So does arming it.
-      try #require(try publish(place, "plasmacloud/node01", "--arm").status == 0)
+      try #require(try publish(place, "plasmacloud/node01", "--arm", "--yes").status == 0)
       try place.require("lint", "pxe")
       let boot = try place.require("simulate", "--netboot", "--from", "pxe", "--firmware", "uefi", "node01")
       #expect(boot.output.contains("tftp current/tftp/grubx64.efi  "), "\(boot.output)")

@@ -96,7 +96,8 @@ import Testing
 
   @Test func followsTheState() throws {
     try with { place in
-      try publish(place, "--arm")
+      try publish(place)
+      try publish(place, "--arm", "--yes")
       let armed = try section(".cmdline", place)
       #expect(armed.contains("imagegen.nonce="))
       let bare = try place.run(["publish", "plasmacloud/node01", "--arm", "--to", "pxe"])

@@ -48,7 +48,7 @@ import Testing
       let version = said.replacing(
         "This build is not optimised; scripts/build makes one that is.\n", with: "")
       #expect(
-        try Regex("imagegen 0\\.4\\.0 \\(commit ([0-9a-f]{12,40}(-dirty)?|unknown)\\)\n").wholeMatch(
+        try Regex("imagegen 0\\.5\\.0 \\(commit ([0-9a-f]{12,40}(-dirty)?|unknown)\\)\n").wholeMatch(
           in: version) != nil)
       #expect(try place.require("build", "--version").output == said)
       // Manual pages of one version are the same bytes.
@@ -101,7 +101,7 @@ import Testing
 
   @Test func coloursAreForTerminals() throws {
     try Workplace.with { place in
-      try place.edit("profiles/unibus/nodes/homer.yaml", "141.94.69.66", "141.94.69.666")
+      try place.edit("profiles/unibus/nodes/homer.yaml", "198.51.100.66", "198.51.100.666")
       let escape: Character = "\u{1b}"
       for (words, environment, isColored) in [
         (["check"], [:], false), (["check", "--color", "always"], [:], true),
@@ -143,7 +143,7 @@ import Testing
         [["explain", "FL999"], ["lint", "--select", "QQ", "a.service"], ["build"], ["check", "--alll"]])
       try expectDocuments(place, status: 3, [["build", "--all", "--out", "a.service"]])
       try expectDocuments(place, status: 1, [["check", "--profiles", "nowhere"]])
-      try place.edit("profiles/unibus/nodes/homer.yaml", "141.94.69.66", "203.0.113.10")
+      try place.edit("profiles/unibus/nodes/homer.yaml", "198.51.100.66", "203.0.113.10")
       try expectDocuments(
         place, status: 1,
         [["check"], ["build", "--all"], ["build", "homer"], ["lint", "--node", "homer"], ["diff"]])

@@ -21,6 +21,8 @@ from pages import CHOICE, GAP, ROOT, Block, Page, Step
 from reader import Reader
 
 COMMIT = "git commit --quiet --allow-empty --message 'Follow the manual'"
+# Findings about open ports, dropped items and a missing version, which readers would copy with the example.
+UNSAFE_TO_COPY = re.compile(r"\[(FL112|FL114|PR147|PR148)\]")
 
 
 def is_example(block: Block) -> bool:
@@ -99,6 +101,9 @@ class Visit:
             result = self.reader.type(f"cd {fleet.parents[1]}; {command}")
             if result.returncode:
                 self.fault(f" at its end, {command}", [f"exits with {result.returncode}"], result.stdout)
+                return
+            if codes := UNSAFE_TO_COPY.findall(result.stdout):
+                self.fault(f" at its end, {command}", [f"reports {code}" for code in codes], result.stdout)
                 return
 
     def fault(self, where: str, complaints: list[str], output: str) -> None:

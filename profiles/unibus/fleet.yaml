@@ -2,11 +2,11 @@
 # unibus: three Debian servers that run membershipd from a bundle.
 # docs/decisions/example-fleets.md explains the choices that are worth copying, and what to replace
 # before you deploy it.
-fleet: {schema: 1, name: unibus, formed: false}
+fleet: {schema: 1, name: unibus, formed: false, imagegen: 0.5.0}
 release: {version: 0.1.0, sequence: 1, epoch: 2025-12-12}
 
 networks:
-  # There is no mesh: routes go over the public addresses.
+  # There is no mesh: routes go over the public addresses. Those in nodes/ are documentation addresses (RFC 5737).
   public: {names: hosts-file}
 
 authorities:
@@ -23,5 +23,7 @@ groups:
 defaults:
   mode: bootstrap
   target: {distribution: debian, version: "12", systemd: 252}
+  # Anyone can reach the route port, which demands a certificate of the CA `routes`. With `true`, only peers can.
+  firewall: false
   access: {user: root}
   first-boot: {enable: false}

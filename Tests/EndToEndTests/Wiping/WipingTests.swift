@@ -158,9 +158,9 @@ private struct WipingScene {
   mutating func take(_ step: WipingModel.Step) throws -> Bool? {
     let main = folder + "/main"
     switch step {
-    case .arm: try Self.publish(place, "plasmacloud", to: main, "--arm")
-    case .armAtSecondServer: try Self.publish(place, "plasmacloud", to: folder + "/second", "--arm")
-    case .armInCopiedFleet: try Self.publish(place, "staging", to: folder + "/copy", "--arm")
+    case .arm: try Self.publish(place, "plasmacloud", to: main, "--arm", "--yes")
+    case .armAtSecondServer: try Self.publish(place, "plasmacloud", to: folder + "/second", "--arm", "--yes")
+    case .armInCopiedFleet: try Self.publish(place, "staging", to: folder + "/copy", "--arm", "--yes")
     case .disarm: try place.require("publish", "--disarm", Self.node, "--to", main)
     case .rollBack: try place.require("publish", "--rollback", "--to", main)
     case .backUp: try Self.copy(place, main, to: folder + "/saved")

@@ -6,7 +6,7 @@ import Testing
 /// What the corrections of the real deployment say of unibus, found again in the resolved nodes.
 @Suite struct UnibusTests {
   static let nodes = ["datardos", "homer", "magnus"]
-  static let addresses = ["datardos": "51.91.100.142", "homer": "141.94.69.66", "magnus": "203.0.113.10"]
+  static let addresses = ["datardos": "192.0.2.142", "homer": "198.51.100.66", "magnus": "203.0.113.10"]
 
   private func variables(of name: String) throws -> [(name: String, value: String)] {
     let service = try FleetFixture("unibus").service("membershipd", on: name)
@@ -92,7 +92,7 @@ import Testing
 
   @Test(arguments: nodes) func namesAreTheSameOnEveryNode(of name: String) throws {
     let node = try FleetFixture("unibus").node(name)
-    #expect(node.hostsTable == ["51.91.100.142 datardos", "141.94.69.66 homer", "203.0.113.10 magnus"])
+    #expect(node.hostsTable == ["192.0.2.142 datardos", "198.51.100.66 homer", "203.0.113.10 magnus"])
     #expect(node.memberships.first?.initialPeers.map(\.hostName) == ["magnus", "homer", "datardos"])
   }
 

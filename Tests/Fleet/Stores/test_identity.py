@@ -41,7 +41,7 @@ class OneStore(StoreCase):
         shutil.copytree(HERE.parents[2] / "profiles", self.two.path / "profiles")
         self.two.run("imagegen secrets plasmacloud; imagegen secrets plasmacloud --secrets other")
         self.two.run("cp -r profiles/unibus own; imagegen secrets --profiles own; imagegen secrets --profiles own --secrets other")
-        self.two.run("sed -i s/203.0.113.10/10.0.0.10/ own/nodes/magnus.yaml")
+        self.two.run("sed -i -E 's/203.0.113|198.51.100|192.0.2/10.0.0/' own/nodes/*.yaml")
         self.two.refuses("imagegen secrets --profiles own --secrets other", "CE050")
 
     def test_a_copied_fleet_with_another_name_gets_its_own_store(self):

@@ -28,7 +28,8 @@ class Shop(BaseHTTPRequestHandler):
 HTTPServer(("", int(os.environ["PORT"])), Shop).serve_forever()
 """
 FAR = {
-    "nodes/far.yaml": "node: far\ntarget: {distribution: debian, version: '13'}\naddresses: {main: 10.10.0.13}\nservices: [vault]\n",
+    "nodes/far.yaml": "node: far\ntarget: {distribution: debian, version: '13'}\naddresses: {main: 10.10.0.13}\n"
+                      "services=: [vault]\nfirewall: false\n",
     "services/vault.yaml": """service: vault
 packages: [restic-rest-server, postgresql-client]
 replaces: [restic-rest-server.service]

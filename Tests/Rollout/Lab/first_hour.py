@@ -184,6 +184,7 @@ class Hosts(SiteCase):
     def test_nothing_is_written_for_a_host_that_is_not_what_it_should_be(self) -> None:
         self.refuses(f"root@{FIRST} root@{SECOND}:2201", "does not answer", 3)
         self.refuses(f"root@{FIRST} root@{FIRST}:22", "are the same machine", 2)
+        self.assertIn("ssh needs port 22", self.lab.run(f"imagegen init --app ./server.py --port 22 --domain shop.my.example root@{FIRST}", 2))
         self.lab.on("node01", "mkdir -p /etc/imagegen; echo other/db1 >/etc/imagegen/node")
         self.addCleanup(self.lab.on, "node01", "rm /etc/imagegen/node")
         self.refuses(f"root@{FIRST}", 'is already the node "other/db1"')

@@ -20,7 +20,7 @@ class Galera(StackCase):
     def test_1_one_deploy_forms_the_cluster_and_its_release_can_return(self):
         self.sql("db2", "create database app; create table app.t (id int primary key); insert into app.t values (1)")
         self.assertWhole("1")
-        self.stack.release(("fleet.yaml", "name: galera}", "name: galera, formed: true}"), ("fleet.yaml", "  mode: bootstrap\n", ""))
+        self.stack.release(("fleet.yaml", "name: galera,", "name: galera, formed: true,"), ("fleet.yaml", "  mode: bootstrap\n", ""))
         self.stack.deploy()
         self.stack.type("imagegen lab rollback galera --yes")
         self.assertWhole("1")

@@ -2,7 +2,6 @@
 
 import json
 import re
-import urllib.request
 
 from lab import NODES, LabCase, eventually
 from witness import JetStream, works
@@ -25,8 +24,9 @@ class Basics(LabCase):
         self.assertEqual(client.numbers(NODES["node02"]), {1})
 
     def test_a_release_restarts_the_leader_last(self):
-        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://{NODES['node01']}:8222/jsz") as answer:
-            leader = json.load(answer)["meta_cluster"]["leader"]
+        # The firewall admits only peers to the monitoring port.
+        fetch = f"import urllib.request; print(urllib.request.urlopen('http://{NODES['node01']}:8222/jsz').read().decode())"
+        leader = json.loads(self.lab.on("node02", f'no_proxy="*" python3 -c "{fetch}"'))["meta_cluster"]["leader"]
         self.lab.release()
         said = self.lab.deploy()
         self.assertEqual(re.findall(r"(\w+) .*leads nats now", said), [leader])

@@ -90,7 +90,9 @@ class Cluster(StackCase):
         run = self.stack.start("exec imagegen lab deploy patroni --yes --restart db").until(": restarts").signal(signal.SIGSTOP)
         first, second, third = re.findall(r"^ +(pg\d) .*restarts", run.log.read_text(), re.MULTILINE)
         self.stack.on(third, f"patronictl -c /etc/patroni/config.yml switchover --leader {third} --candidate {second} --force")
-        eventually(lambda: works(self.network.json, f"http://{NODES[second]}:8008/primary"))
+        # The firewall admits only peers to Patroni's API.
+        fetch = f"import urllib.request; print(urllib.request.urlopen('http://{NODES[second]}:8008/primary').status)"
+        eventually(lambda: self.stack.on(third, f'no_proxy="*" python3 -c "{fetch}"', None) == "200")
         said = run.signal(signal.SIGCONT).end()
         self.assertEqual(re.findall(r"(\w+): restarts", said), [first, third, second])
         self.assertEqual(re.findall(r"(\w+): has handed", said), [second])

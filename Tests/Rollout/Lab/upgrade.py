@@ -10,7 +10,8 @@ import trees
 from lab import NODES, ROOT, LabCase
 
 # The earlier versions do not know these keys of the example.
-WITHOUT_NEW_KEYS = "sed -i -E '/^ *(run-as|also-before):/d; s/ run-as: root,//' profiles/etcd/services/etcd.yaml"
+WITHOUT_NEW_KEYS = """sed -i -E '/^ *(run-as|also-before):/d; s/ run-as: root,//' profiles/etcd/services/etcd.yaml
+    sed -i -E 's/, imagegen: [0-9.]+//; /^ *firewall:/d' profiles/etcd/fleet.yaml"""
 
 
 def programs(commit, *products):

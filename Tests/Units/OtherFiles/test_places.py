@@ -248,7 +248,7 @@ class Builds(LintCase):
         fleet = self.top / "profiles/unibus/fleet.yaml"
         text = fleet.read_text()
         for version, status, severity in ("", 0, "warning"), ("imagegen: 0.2.0, ", 0, "warning"), ("imagegen: 0.3.0, ", 1, "error"):
-            fleet.write_text(text.replace("schema: 1, ", "schema: 1, " + version))
+            fleet.write_text(re.sub(r", imagegen: [\d.]+", "", text).replace("schema: 1, ", "schema: 1, " + version))
             done = self.imagegen("check", "homer", "--format", "json")
             found = {(one["code"], one["severity"]) for one in json.loads(done.stdout)["diagnostics"]}
             self.assertEqual((done.returncode, {("TF010", severity), ("SY013", severity)} - found), (status, set()), found)

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../imagegen.schema.json
 node: datardos
 roles: [cluster-node]
-addresses: {public: 51.91.100.142}
+addresses: {public: 192.0.2.142}
 access: {ssh: dd}

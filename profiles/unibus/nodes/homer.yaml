@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../imagegen.schema.json
 node: homer
 roles: [cluster-node]
-addresses: {public: 141.94.69.66}
+addresses: {public: 198.51.100.66}
 access: {ssh: homer}

@@ -1,3 +1,3 @@
 # yaml-language-server: $schema=../../imagegen.schema.json
 role: cluster-node
-services: [membershipd]
+services+: [membershipd]

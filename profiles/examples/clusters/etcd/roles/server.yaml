@@ -1,2 +1,2 @@
 role: server
-services: [etcd]
+services+: [etcd]

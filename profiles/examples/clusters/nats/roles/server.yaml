@@ -1,2 +1,2 @@
 role: server
-services: [nats]
+services+: [nats]
