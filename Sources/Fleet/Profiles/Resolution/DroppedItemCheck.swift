@@ -44,7 +44,13 @@ struct DroppedItemCheck {
 
   func report(compatibility: Compatibility) -> Report {
     var report = Report()
-    for (items, nodes) in nodesByLoss {
+    // The fleet's page lists the findings in this order, and must have the same bytes in each build.
+    let losses = nodesByLoss.sorted { left, right in
+      let leftPlace = left.key[0].list.keySpan
+      let rightPlace = right.key[0].list.keySpan
+      return leftPlace == rightPlace ? left.value[0] < right.value[0] : leftPlace < rightPlace
+    }
+    for (items, nodes) in losses {
       let list = items[0].list
       let names = items.map(\.name).joined(separator: ", ")
       let keep = list.value.elements.isEmpty ? "remove the key to keep" : "write `\(list.key)+:` to add to"
