@@ -128,6 +128,7 @@ import Testing
       ".swiftLanguageMode(.v6)", ".strictMemorySafety()", ".treatAllWarnings(as: .error)",
       ".enableUpcomingFeature(\"ExistentialAny\")", ".enableUpcomingFeature(\"InternalImportsByDefault\")",
       ".enableUpcomingFeature(\"MemberImportVisibility\")",
+      "let strict: [SwiftSetting] = language + [warnings]",
     ] {
       #expect(manifest.strictSettings.contains(setting), "strict lacks \(setting)")
     }

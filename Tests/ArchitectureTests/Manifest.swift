@@ -25,7 +25,7 @@ struct Manifest {
   init(source: String) {
     let code = source.split(separator: "\n").filter { !$0.drop { $0 == " " }.hasPrefix("//") }.joined(
       separator: "\n")
-    strictSettings = Self.part(of: code, after: "let strict: [SwiftSetting] = [", before: "\n]")
+    strictSettings = Self.part(of: code, after: "let language: [SwiftSetting] = [", before: "\nfunc ")
     let linked = Self.literals(Self.part(of: code, after: "let installerModules = [", before: "\n]"))
     targets = Self.calls(in: Self.part(of: code, after: "  targets: [", before: "\n  ]")).compactMap(
       Self.target

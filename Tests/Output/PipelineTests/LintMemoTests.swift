@@ -21,7 +21,8 @@ import UnitLint
       // Another service on the same node is another set.
       var changed = units
       let first = try #require(units.firstIndex { $0.name.hasSuffix(".service") })
-      changed[first].sections[1].directives.append(UnitFile.Directive("Restrat", "no", .standard("test")))
+      changed[first].sections[1].directives.append(
+        UnitFile.Directive("Restrat", "\(node.name.value)", .standard("test")))
       var isLinted = false
       _ = memo.report(on: UnitShape(changed), of: node) {
         isLinted = true
