@@ -1,7 +1,7 @@
 node: node01
 roles: [server]
 mac: "52:54:00:00:00:01"
-addresses: {lan: 10.1.0.11, west: 51.91.100.142}
+addresses: {lan: 10.1.0.11, west: 203.0.113.142}
 disk:
   layout: lvm
   device: /dev/disk/by-id/virtio-lab-node01

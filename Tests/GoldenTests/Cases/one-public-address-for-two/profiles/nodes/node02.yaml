@@ -1,7 +1,7 @@
 node: node02
 roles: [server]
 mac: "52:54:00:00:00:02"
-addresses: {lan: 10.1.0.12, east: 51.91.100.142}
+addresses: {lan: 10.1.0.12, east: 203.0.113.142}
 disk:
   layout: lvm
   device: /dev/disk/by-id/virtio-lab-node02
