@@ -69,7 +69,8 @@ enum IntentRules {
     example: "override: {app: {files: {config: {toml: {level: warn}}}}}",
     instead: "override: {app: {files: {config: {toml=: {level: warn}}}}}  # or toml+ to keep the other keys",
     ignoreWhen:
-      "Today's meaning is the one you want. Add `imagegen: 0.2.0` to `fleet` in fleet.yaml to say so.")
+      "Today's meaning is the one you want. Add `imagegen: \(ToolVersion.number)` to `fleet` in fleet.yaml to say so."
+  )
   static let taskAsRoot = Rule(
     "PR143", "task-runs-as-root", .warning,
     finds: "A task without `run-as` in a service that has `state` and no `user`.",
@@ -107,7 +108,7 @@ extension Diagnostic {
   static func changedMeaning(_ today: String, formerly: String, at span: Span, edit: String? = nil)
     -> Diagnostic
   {
-    let accept = "add `imagegen: 0.2.0` to `fleet` in fleet.yaml"
+    let accept = "add `imagegen: \(ToolVersion.number)` to `fleet` in fleet.yaml"
     return Diagnostic(
       IntentRules.changedMeaning, "\(today); early versions of imagegen \(formerly)", at: span,
       help: edit.map { "\($0); to accept today's meaning everywhere, \(accept)" }
