@@ -5,6 +5,7 @@ public import DiskGuard
 internal import FleetModel
 internal import Host
 internal import MachineInstallation
+internal import NetbootEmission
 package import Pipeline
 internal import Profiles
 
@@ -46,6 +47,9 @@ public struct ArmedInstallation {
       throw .usage("install takes the nodes of one fleet", help: "run it once for each fleet")
     }
     let built = try await FleetBuild(part, registry: selection.registry, settings: settings).run()
+    for finding in built.report.diagnostics where finding.code == NetbootRules.imageRemoved.code {
+      settings.tell("warning: " + finding.message)
+    }
     guard built.report.hasErrors || built.secrets.missing == 0 else {
       throw CommandFailure(
         status: .findings, message: "secrets of these nodes are missing", help: built.secrets.help)
