@@ -67,7 +67,7 @@ class DroppedItems(SmallFleetCase):
     def test_a_misplaced_replacement_is_refused(self):
         for text, message in (("services+: [web]\nservices=: [exporter]", "cannot be combined"),
                               ("services: [web]\nservices=: [exporter]", "cannot be combined"),
-                              ("services=: web", "expected a list"), ("roles=: [web]", "PR025")):
+                              ("services=: web exporter", "expected a list"), ("roles=: [web]", "PR025")):
             self.write_node(text)
             self.assertIn(message, self.type("imagegen check", 1))
 
