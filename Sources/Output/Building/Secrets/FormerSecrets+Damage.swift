@@ -1,21 +1,23 @@
 internal import Artifacts
 internal import Digests
+internal import Encodings
 internal import Host
 internal import Publishing
-internal import SecretStore
 
 extension FormerSecrets {
   /// The directories of a node's output that get files of the store.
   private static let secretDirectories: [String] = ["disk-keys", "extra-files"]
 
-  /// Throws if the manifest is damaged and the new tree lacks a file that may be a secret.
+  /// Throws if the manifest is damaged and the new tree lacks a possible secret that the manifest no longer describes.
   ///
   /// Only the manifest tells which files the store can supply again. Without it, each may be the last copy.
   func checkManifest(beforeReplacingWith tree: ArtifactTree) throws(PublishingError) {
     let lostFile = try PublishingError.host { () throws(HostError) -> String? in
-      guard try HostFile.status(directory)?.kind == .directory, try !isManifestIntact() else { return nil }
+      guard try HostFile.status(directory)?.kind == .directory else { return nil }
       for path in Self.secretDirectories {
-        if let file = try firstFile(at: path, missingFrom: tree) { return file }
+        if let file = try firstFile(at: path, missingFrom: tree) {
+          return try isManifestIntact() ? nil : file
+        }
       }
       return nil
     }
@@ -24,10 +26,18 @@ extension FormerSecrets {
 
   /// A manifest that has lost an entry may still be valid JSON, so this compares its digest.
   private func isManifestIntact() throws(HostError) -> Bool {
-    guard let manifestDigest else { return false }
+    guard let manifestText else { return false }
     let sums = try HostFile.read(directory + "/SHA256SUMS", limit: 64 << 20)
-    let expectedLine = Array("\(manifestDigest)  manifest.json".utf8)
+    let expectedLine = Array("\(SHA256.digest(of: manifestText))  manifest.json".utf8)
     return sums.split(separator: UInt8(ascii: "\n")).contains(expectedLine[...])
+  }
+
+  /// Returns whether the manifest lists a file as public, or as a secret that `LastCopies` will look after.
+  private func describes(_ path: String) -> Bool {
+    guard let entry = fileEntries.first(where: { $0["path"]?.text == path }),
+      let kind = ArtifactKind(rawValue: entry["kind"]?.text ?? ""), let artifactPath = ArtifactPath(path)
+    else { return false }
+    return kind != .secret || (plain.contains(artifactPath) && records[artifactPath]?.sources.isEmpty != true)
   }
 
   private func firstFile(at path: String, missingFrom tree: ArtifactTree) throws(HostError) -> String? {
@@ -39,9 +49,11 @@ extension FormerSecrets {
       }
       return nil
     case .file:
+      guard !describes(path) else { return nil }
       let replacement = tree.artifacts.first { $0.path.description == path }
       guard case .bytes(let bytes) = replacement?.content else { return path }
-      return try HostFile.read(fullPath, limit: SecretFolder.limit) == bytes ? nil : path
+      guard try HostFile.status(fullPath)?.size == bytes.count else { return path }
+      return try HostFile.read(fullPath, limit: bytes.count) == bytes ? nil : path
     case .link, .other, nil:
       return nil
     }

@@ -1,6 +1,5 @@
 internal import Artifacts
 internal import Bundles
-internal import Digests
 internal import Encodings
 internal import Host
 internal import SecretStore
@@ -33,14 +32,17 @@ struct FormerSecrets {
   /// Earlier versions wrote no records.
   private var predatesRecords = false
   /// This is `nil` if the manifest cannot be read. A build must call `checkManifest` before it drops any file.
-  private(set) var manifestDigest: SHA256Digest?
+  private(set) var manifestText: [UInt8]?
+  /// The manifest's entries for all files.
+  private(set) var fileEntries: [JSONValue] = []
 
   init(_ directory: String) {
     self.directory = directory
     guard let text = try? HostFile.read(directory + "/manifest.json", limit: 64 << 20),
       let manifest = try? JSONReader.parse(text, limits: JSONLimits(bytes: 64 << 20, depth: 16))
     else { return }
-    manifestDigest = SHA256.digest(of: text)
+    manifestText = text
+    fileEntries = manifest["files"]?.elements ?? []
     let path = { (entry: JSONValue) in ArtifactPath(entry["path"]?.text ?? "") }
     for entry in manifest["secrets"]?.elements ?? [] {
       guard let path = path(entry) else { continue }
@@ -50,7 +52,7 @@ struct FormerSecrets {
     }
     predatesRecords = manifest["secrets"] == nil
     missing = Set((manifest["missing"]?.elements ?? []).compactMap(path))
-    plain = (manifest["files"]?.elements ?? []).filter { $0["kind"]?.text == ArtifactKind.secret.rawValue }
+    plain = fileEntries.filter { $0["kind"]?.text == ArtifactKind.secret.rawValue }
       .compactMap(path).filter { predatesRecords || records[$0] != nil }
   }
 
