@@ -82,7 +82,7 @@ import Testing
     "import": "out secrets", "import csv": "FILE FLEET-DIR column dry-run out role secrets",
     "import discovered": "FLEET-DIR addresses disk dry-run from name out role secrets",
     "check": "NODE explain out secrets",
-    "build": "NODE all extra-files secrets signatures rebuild",
+    "build": "NODE all boot-image installer kernel modules extra-files secrets signatures rebuild",
     "diff": "NODE against fail-on out secrets signatures",
     "lint": """
     PATH baseline closed diff fail-on ignore name node out package root secrets security select systemd-version user
