@@ -572,7 +572,7 @@ if Context.environment["IMAGEGEN_DEBIAN_ROOT"] != nil {
 /// wait for other programs. Only tests import Installer; the on-node installer is compiled from its sources.
 let unoptimised: Set<String> = [
   "ChangeReview", "CommandLineKit", "Deployment", "DiskImages", "ImagegenCommands", "Installer", "Labs",
-  "MachineInstallation", "NodeConnections", "NodeImport", "PortableInstaller", "Power", "RackInstallation",
+  "MachineInstallation", "NodeConnections", "PortableInstaller", "Power", "RackInstallation",
   "SecretKeeping", "Starters", "SystemAssembly",
 ]
 if let variant, variant != .unoptimisedInstaller {
