@@ -44,6 +44,8 @@ class Runbook(LabCase):
         lab = self.lab
         lab.edit("fleet.yaml", "target: .*", f'target: {{distribution: debian, version: "{self.debian}"}}')
         lab.edit("fleet.yaml", "lan: .*", "lan: {cidr: 10.77.0.0/24, names: hosts-file}")
+        lab.edit("fleet.yaml", "packages: .*", "packages: [curl]")
+        lab.edit("fleet.yaml", r"ssh-ed25519 \S+ operator@example", (lab.directory / "operator.pub").read_text().strip())
         lab.edit("roles/control-plane.yaml", r"services\+: .*", "services+: [chainfire, flaredb, iam, flashdns]")
         for node, address in NODES.items():
             (lab.profiles / f"nodes/{node}.yaml").write_text(
