@@ -15,9 +15,7 @@ struct MachineIdentity {
 
   /// - Parameter serials: Each field that may have the serial number of SMBIOS.
   init(uuid: SystemUUID?, serials: [String]) {
-    self.serials = serials.map(\.trimmed).filter { text in
-      Set(text).count > 1 && !Netboot.stockIdentities.union(["n/a", "na"]).contains(text.lowercased())
-    }
+    self.serials = serials.map(\.trimmed).filter { !SerialNumber($0).isPlaceholder }
     guard let uuid else { return }
     let orders: [SystemUUID] = [uuid, uuid.swapped]
     if orders.contains(where: { Netboot.stockIdentities.contains($0.description) }) { return }
@@ -27,8 +25,8 @@ struct MachineIdentity {
   func verdict(on node: Node) -> Verdict {
     var matches: [Bool] = []
     if let uuid = node.netboot.uuid?.value, !uuids.isEmpty { matches.append(uuids.contains(uuid)) }
-    if let serial = node.netboot.serial?.value.lowercased(), !serials.isEmpty {
-      matches.append(serials.contains { $0.lowercased() == serial })
+    if let serial = node.netboot.serial?.value, !serials.isEmpty {
+      matches.append(serials.contains { SerialNumber($0) == SerialNumber(serial) })
     }
     if matches.contains(false) { return .other }
     // A BMC may know only the cards on the board, so other cards do not contradict.

@@ -4,7 +4,8 @@ public import Diagnostics
 public enum PowerChange: Sendable {
   case on(from: BootDevice?)
   case off(isHard: Bool)
-  case reset(from: BootDevice?, isHard: Bool)
+  case reset
+  case powerCycle(from: BootDevice?)
 
   public var goal: PowerState { if case .off = self { .off } else { .on } }
 
@@ -13,8 +14,8 @@ public enum PowerChange: Sendable {
 
   public var device: BootDevice? {
     switch self {
-    case .on(let device), .reset(let device, _): device
-    case .off: nil
+    case .on(let device), .powerCycle(let device): device
+    case .off, .reset: nil
     }
   }
 
@@ -23,9 +24,10 @@ public enum PowerChange: Sendable {
     let verb: String? =
       switch (self, state) {
       case (.on, .on), (.off, .off): nil
-      case (.on, _), (.reset, .off): "switch on"
+      case (.on, _), (.reset, .off), (.powerCycle, .off): "switch on"
       case (.off(let isHard), _): isHard ? "cut the power" : "shut down"
-      case (.reset(_, let isHard), _): isHard ? "cut the power, switch on" : "reset"
+      case (.reset, _): "reset"
+      case (.powerCycle, _): "cut the power, switch on"
       }
     return verb.map { $0 + (device.map { ", boot from the \($0)" } ?? "") }
   }
@@ -39,7 +41,10 @@ public enum PowerChange: Sendable {
     }
     switch self {
     case .on(let device): return try machine.switchOn(from: device)
-    case .reset(let device, let isHard): return try machine.start(from: device, isHard: isHard)
+    case .powerCycle(let device): return try machine.powerCycle(bootingFrom: device)
+    case .reset:
+      try machine.reset()
+      return Report()
     case .off(let isHard):
       try machine.switchOff(isHard: isHard)
       return Report()

@@ -29,9 +29,7 @@ public struct ProvenBMC: Sendable {
 
   /// Leaves a machine that is on as it is. The report has only warnings.
   public func switchOn(from device: BootDevice?) throws(BMCFailure) -> Report {
-    guard try wait(for: [.on, .off]) == .on else {
-      return try booting(from: device) { () throws(BMCFailure) in try bring(to: .on, by: .on) }
-    }
+    guard try wait(for: [.on, .off]) == .on else { return try start(from: device) }
     return device.map {
       warning(
         "is on already, so it does not start from the \($0)", help: "use `\(imagegen: .powerReset)` for that")
@@ -43,25 +41,34 @@ public struct ProvenBMC: Sendable {
     try bring(to: .off, by: isHard ? .cut : .shutDown)
   }
 
-  /// Switches a machine on, or resets one that is on. The report has only warnings.
+  /// Throws if the BMC is known to be unable to boot the machine from the device. It changes nothing.
+  fileprivate func checkBoot(from device: BootDevice) throws(BMCFailure) {
+    try system.checkBoot(from: device)
+  }
+
+  /// Cuts the power, sets the boot device, and switches the machine on. The report has only warnings.
   ///
-  /// - Parameters:
-  ///   - isHard: Whether its power is cut first.
-  ///   - mayReset: Is asked at the last moment, as a busy BMC takes minutes.
-  @discardableResult
-  public func start(from device: BootDevice?, isHard: Bool = false, mayReset: () -> Bool = { true })
-    throws(BMCFailure) -> Report
-  {
-    if isHard { try bring(to: .off, by: .cut) }
-    let isOn: Bool = try wait(for: [.on, .off]) == .on
-    return try booting(from: device) { () throws(BMCFailure) in
-      if isOn { try reset(if: mayReset) } else { try bring(to: .on, by: .on) }
+  /// Some BMCs refuse a boot device while the firmware runs. After a failure, a machine that was on is switched on again.
+  func powerCycle(bootingFrom device: BootDevice?) throws(BMCFailure) -> Report {
+    do throws(BMCFailure) {
+      try switchOff(isHard: true)
+      return try switchOn(from: device)
+    } catch var failure {
+      guard found != .off else { throw failure }
+      do throws(BMCFailure) {
+        _ = try switchOn(from: nil)
+        failure.message += "; the machine is on"
+      } catch {
+        failure.message += "; the machine may be off now"
+        failure.help += "; then run `\(imagegen: .powerOn, node.identity)`"
+      }
+      throw failure
     }
   }
 
-  /// Keeps the BMC from sending the machine to the network at its next start. It switches nothing.
-  public func withdrawNetworkBoot() throws(BMCFailure) {
-    guard try system.bootOverride()?.device == .network else { return }
+  /// Keeps the BMC from sending the machine to this device at its next start. It switches nothing.
+  public func withdrawBoot(from device: BootDevice) throws(BMCFailure) {
+    guard try system.bootOverride()?.device == device else { return }
     do throws(BMCFailure) {
       try patience.whileBusy { () throws(BMCFailure) in try system.overrideBoot(nil) }
     } catch {
@@ -70,17 +77,15 @@ public struct ProvenBMC: Sendable {
     if try system.bootOverride()?.device == .network { _ = try overrideBoot(.disk) }
   }
 
-  /// The start follows at once, because IPMI forgets the device after a minute.
-  private func booting(from device: BootDevice?, _ start: () throws(BMCFailure) -> Void) throws(BMCFailure)
-    -> Report
-  {
-    var isLasting: Bool = false
-    if let device { isLasting = try overrideBoot(device).isLasting }
-    do throws(BMCFailure) { try start() } catch {
-      var failure: BMCFailure = error
-      // After a lost answer, the machine may be on its way.
-      if device == .network, error.isSilent || (try? withdrawNetworkBoot()) == nil {
-        failure.message += "; the machine's next start may be from the network"
+  /// Starts a machine that is off. The start follows at once, because IPMI forgets the device after a minute.
+  private func start(from device: BootDevice?) throws(BMCFailure) -> Report {
+    var isLasting = false
+    do throws(BMCFailure) {
+      if let device { isLasting = try overrideBoot(device).isLasting }
+      try bring(to: .on, by: .on)
+    } catch var failure {
+      if let device, (try? withdrawBoot(from: device)) == nil {
+        failure.message += "; the machine's next start may be from the \(device)"
       }
       throw failure
     }
@@ -91,7 +96,8 @@ public struct ProvenBMC: Sendable {
   }
 
   private func overrideBoot(_ device: BootDevice) throws(BMCFailure) -> BootOverride {
-    var failure: BMCFailure = BMCFailure(.other, "accepts the \(device) as boot device, but does not set it")
+    var failure = BMCFailure(
+      .other, "accepts the \(device) as boot device, but does not set it for the profile's firmware")
     do throws(BMCFailure) {
       try patience.whileBusy { () throws(BMCFailure) in try system.overrideBoot(device) }
     } catch {
@@ -101,15 +107,17 @@ public struct ProvenBMC: Sendable {
     }
     let set: BootOverride? = try Patience(seconds: min(patience.seconds, 10)).poll {
       () throws(BMCFailure) -> BootOverride? in
-      try system.bootOverride().flatMap { $0.device == device ? $0 : nil }
+      try system.bootOverride().flatMap { $0.device == device && !$0.hasWrongFirmware ? $0 : nil }
     }
     guard let set else { throw failure }
     return set
   }
 
-  private func reset(if isWanted: () -> Bool) throws(BMCFailure) {
+  /// Resets a machine that is on, and switches one on that is off.
+  func reset() throws(BMCFailure) {
+    guard try wait(for: [.on, .off]) == .on else { return try bring(to: .on, by: .on) }
     do throws(BMCFailure) {
-      try patience.whileBusy { () throws(BMCFailure) in if isWanted() { try system.send(.reset) } }
+      try patience.whileBusy { () throws(BMCFailure) in try system.send(.reset) }
     } catch {
       guard error.cause != .silent else {
         throw BMCFailure(
@@ -117,8 +125,8 @@ public struct ProvenBMC: Sendable {
           help: "see on the machine's console whether it has restarted, before you reset it again")
       }
       guard error.cause == .unsupported else { throw error }
-      try bring(to: .off, by: .cut)
-      return try bring(to: .on, by: .on)
+      _ = try powerCycle(bootingFrom: nil)
+      return
     }
     try wait(for: [.on])
   }
@@ -161,5 +169,17 @@ public struct ProvenBMC: Sendable {
   private func warning(_ message: String, help: String) -> Report {
     let name: String = node.name.value.description
     return Report(Diagnostic(PowerRules.boot, "\(name) \(message)", at: nil, help: help, node: name))
+  }
+}
+
+extension [ProvenBMC] {
+  /// Returns an error for each machine that its BMC cannot boot from the device. It changes nothing.
+  public func checkBoot(from device: BootDevice) async -> Report {
+    let results = await askingEach { machine throws(BMCFailure) in try machine.checkBoot(from: device) }
+    var report = Report()
+    for case (let machine, .failure(let failure)) in zip(self, results) {
+      report.add(failure.finding(about: machine.node))
+    }
+    return report
   }
 }

@@ -21,7 +21,7 @@ enum PowerTable {
         example: .init("imagegen power off node01", "show the plan, and ask")),
       change(
         "reset", summary: "restart machines without asking their systems",
-        "Switches a machine on that is off. Quorum groups keep their majority.",
+        "Switches a machine on that is off. With --boot, it cuts the power first. Quorum groups keep their majority.",
         options: boot + [OptionSpec("hard", help: "cut the power, then switch it on"), interrupt],
         example: .init(
           "imagegen power reset node01 --boot network --from /srv/pxe", "boot node01 from the network")),
@@ -51,8 +51,8 @@ enum PowerTable {
       options: options + [
         pin,
         OptionSpec(
-          "timeout", .one("SECONDS"), standard: "\(BMCSurvey.seconds)",
-          help: "time limit for each step of a machine"),
+          "timeout", .one("TIME"), standard: "\(BMCSurvey.seconds)",
+          help: "time limit for each step of a machine, in seconds or with a unit"),
         OptionSpec("yes", help: "switch without asking"), OptionSpec("dry-run", help: "only show the plan"),
       ], examples: [example])
   }

@@ -62,6 +62,13 @@ class CannotRestart(RedfishMock):
         return found | {"/types": {"Parameters": [{"Name": "ResetType", "AllowableValues": list(self.reset_types)}]}}
 
 
+class LacksActionInfo(CannotRestart):
+    reset_types = RedfishMock.reset_types
+
+    def answer(self, request):
+        return error(404) if request.path.startswith("/types") else super().answer(request)
+
+
 class BusyAtFirst(RedfishMock):
     def answer(self, request):
         if request.method == "GET" or [each.method for each in self.requests].count(request.method) > 1:
@@ -90,7 +97,8 @@ class Vendors(PowerCase):
         self.bmc.system = lambda *place: RedfishMock.system(self.bmc, *place) | fields
 
     def test_each_kind_restarts_its_machine_once_from_the_chosen_device(self):
-        for kind in (DemandsSlash, Redirects, RefusesWeakTag, RefusesAnyTag, HasSettings, CannotRestart, BusyAtFirst, HasTasks):
+        for kind in (DemandsSlash, Redirects, RefusesWeakTag, RefusesAnyTag, HasSettings, CannotRestart, LacksActionInfo,
+                     BusyAtFirst, HasTasks):
             with self.subTest(kind.__name__):
                 self.start(kind)
                 self.power("reset n1 --boot disk --yes")
@@ -127,13 +135,13 @@ class Vendors(PowerCase):
         self.assertIn("does not answer", self.power("off n1 --yes --timeout 1", 3))
 
     def test_a_boot_device_that_is_not_read_back_stops_the_reset(self):
-        self.start()
+        self.start(is_on=False)
         self.machine.set_boot = lambda *_: None
         self.assertIn("does not set it", self.power("reset n1 --boot disk --yes --timeout 1", 1))
         self.assertEqual(self.machine.signals, [])
 
     def test_a_refused_reset_takes_the_network_boot_back_or_sets_the_disk(self):
-        self.start()
+        self.start(is_on=False)
         self.imagegen("publish --all")
         self.bmc.switch = lambda *_: error(500)
         self.assertIn("status 500", self.power(f"reset n1 --boot network --from {self.office.root} --yes", 1))

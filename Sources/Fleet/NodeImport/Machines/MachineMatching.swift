@@ -9,23 +9,18 @@ struct MachineMatching {
   /// What a machine is known by, in the form of its report.
   private enum Mark: Hashable {
     case card(MACAddress)
-    case serial(String)
+    case serial(SerialNumber)
     case uuid(SystemUUID)
 
-    /// The boot image drops blanks and replaces other signs.
-    static func reported(_ serial: String) -> String {
-      String(serial.lowercased().filter { $0 != " " }.map { $0 == "+" ? "_" : $0 })
-    }
-
-    private static let stock: Set<String> = Set(Netboot.stockIdentities.map(reported))
-
     init?(serial: String?) {
-      guard let text = serial.map(Self.reported), !Self.stock.contains(text) else { return nil }
-      self = .serial(text)
+      // The boot image reports a plus sign as an underscore.
+      guard let number = serial.map({ SerialNumber($0.replacing("+", with: "_")) }), !number.isPlaceholder
+      else { return nil }
+      self = .serial(number)
     }
 
     init?(uuid: SystemUUID?) {
-      guard let uuid, !Self.stock.contains(uuid.description) else { return nil }
+      guard let uuid, !Netboot.stockIdentities.contains(uuid.description) else { return nil }
       self = .uuid(min(uuid, uuid.swapped))
     }
   }
@@ -76,16 +71,16 @@ struct MachineMatching {
     let owners: Set<Name> = Set(
       marks.filter { $0 == mark || machines[$0]?.count == 1 }.flatMap { nodes[$0] ?? [] }.map(\.name))
     guard owners.count == 1 else {
-      throw ValueSource.machine(seen.mac).finding(
-        ImportRules.unclearMachine,
+      throw text.unclearMachineFinding(
+        for: seen,
         "its MAC address, serial number and UUID belong to several nodes: "
           + owners.sorted().map(\.description).abridged(), help: "correct `mac` or `netboot` in their files")
     }
     if let all = machines[mark], all.count > 1 {
       // The operator has chosen among them.
       if Self.cards(of: text).contains(where: { machines[$0] != nil }) { return .unknown }
-      throw ValueSource.machine(seen.mac).finding(
-        ImportRules.unclearMachine,
+      throw text.unclearMachineFinding(
+        for: seen,
         "several MAC addresses have reported the serial number or UUID of \(text.name): "
           + all.lazy.map { "\($0.mac)" }.abridged(), help: "add the right one as `mac` to \(text.path)")
     }
@@ -125,4 +120,11 @@ struct MachineMatching {
 
 extension NodeText {
   subscript(key: NodeKey) -> String? { words(at: key.path)?.value.first }
+
+  /// Returns an error about a machine's report, which points into the node's file if that exists.
+  func unclearMachineFinding(for sighting: Sighting, _ message: String, help: String) -> Diagnostic {
+    var finding = ValueSource.machine(sighting.mac).finding(ImportRules.unclearMachine, message, help: help)
+    if former != nil { finding.span = words(at: ["node"])?.span }
+    return finding
+  }
 }

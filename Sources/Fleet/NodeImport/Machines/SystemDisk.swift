@@ -84,8 +84,7 @@ struct SystemDisk {
   }
 
   private func refusal(_ message: String, help: String) -> Diagnostic {
-    var finding: Diagnostic = ValueSource.machine(seen.mac).finding(
-      ImportRules.unclearMachine, message, help: help)
+    var finding = node.unclearMachineFinding(for: seen, message, help: help)
     finding.node = node.former == nil ? nil : node.name.description
     finding.quotation = seen.disks.map {
       "\($0.device)  serial \($0.serial ?? "none")  \($0.bytes / 1_000_000_000)GB"

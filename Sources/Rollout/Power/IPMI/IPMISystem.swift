@@ -53,6 +53,8 @@ struct IPMISystem: ManagedSystem {
     return devices[(flags[3] >> 2) & 15].map { BootOverride(device: $0, isLasting: flags[2] & 0x40 != 0) }
   }
 
+  func checkBoot(from device: BootDevice) throws(BMCFailure) { _ = try bootOverride() }
+
   func overrideBoot(_ device: BootDevice?) throws(BMCFailure) {
     let word: String = device.map { $0 == .network ? "pxe" : "disk" } ?? "none"
     try demand(["chassis", "bootdev", word] + (login.node.firmware == .bios ? [] : ["options=efiboot"]))

@@ -4,9 +4,6 @@ internal import FleetModel
 
 /// A ComputerSystem of Redfish.
 struct RedfishSystem: ManagedSystem {
-  private static let target: String = "BootSourceOverrideTarget"
-  private static let enabled: String = "BootSourceOverrideEnabled"
-
   let service: RedfishService
   let link: String
 
@@ -45,47 +42,26 @@ struct RedfishSystem: ManagedSystem {
   private func resetTypes(of action: JSONValue) throws(BMCFailure) -> [String] {
     var values: JSONValue? = action["ResetType@Redfish.AllowableValues"]
     if values == nil, let info = action["@Redfish.ActionInfo"]?.text {
-      let parameters: [JSONValue] = try service.get(info)["Parameters"]?.elements ?? []
+      let parameters: [JSONValue]
+      do throws(BMCFailure) { parameters = try service.get(info)["Parameters"]?.elements ?? [] } catch {
+        guard error.cause == .unsupported else { throw error }
+        return []
+      }
       values = parameters.first { $0["Name"]?.text == "ResetType" }?["AllowableValues"]
     }
     return (values?.elements ?? []).compactMap(\.text)
   }
 
   func bootOverride() throws(BMCFailure) -> BootOverride? {
-    guard let boot = try bootResources().first?.answer["Boot"] else {
-      throw BMCFailure(.other, "does not report the machine's boot device")
-    }
-    let mode: String? = boot[Self.enabled]?.text
-    guard mode != "Disabled" else { return nil }
-    return BootDevice.allCases.first { $0.target == boot[Self.target]?.text }.map {
-      BootOverride(device: $0, isLasting: mode != "Once")
-    }
+    try RedfishBootSettings(of: self).currentOverride()
+  }
+
+  func checkBoot(from device: BootDevice) throws(BMCFailure) {
+    try RedfishBootSettings(of: self).checkBoot(from: device)
   }
 
   func overrideBoot(_ device: BootDevice?) throws(BMCFailure) {
-    // iLO refuses any further field.
-    let boot: JSONValue = .object([
-      Self.target: device.map { JSONValue.string($0.target) },
-      Self.enabled: JSONValue.string(device == nil ? "Disabled" : "Once"),
-    ])
-    let resources: [(link: String, answer: RedfishAnswer)] = try bootResources()
-    for (link, answer) in resources {
-      do throws(BMCFailure) {
-        return try service.patch(.object(["Boot": boot]), of: link, entityTag: answer.entityTag)
-      } catch {
-        guard error.cause == .unsupported, link != resources.last?.link else { throw error }
-      }
-    }
-  }
-
-  /// The system and its pending settings. These come first if they have the boot device: some have only other settings,
-  /// and some are empty until they are written.
-  private func bootResources() throws(BMCFailure) -> [(link: String, answer: RedfishAnswer)] {
-    let system: RedfishAnswer = try service.get(link)
-    guard let pending = system["@Redfish.Settings"]?["SettingsObject"]?.link else { return [(link, system)] }
-    let settings: RedfishAnswer = try service.get(pending)
-    return settings["Boot"]?[Self.target] == nil
-      ? [(link, system), (pending, settings)] : [(pending, settings), (link, system)]
+    try RedfishBootSettings(of: self).setOverride(to: device)
   }
 }
 
@@ -122,11 +98,8 @@ extension RedfishSystem {
 
   private func identity() throws(BMCFailure) -> MachineIdentity {
     let system: RedfishAnswer = try service.get(link)
-    // Dell has the service tag, which is the serial number of SMBIOS, in SKU.
-    let keys: [String] = system["Manufacturer"]?.text?.hasPrefix("Dell") == true ? ["SKU"] : []
-    var identity: MachineIdentity = MachineIdentity(
-      uuid: system["UUID"]?.text.flatMap { SystemUUID($0) },
-      serials: (keys + ["SerialNumber"]).compactMap { system[$0]?.text })
+    var identity = MachineIdentity(
+      uuid: system["UUID"]?.text.flatMap { SystemUUID($0) }, serials: serialNumbers(of: system))
     guard identity.verdict(on: service.curl.login.node) == .open,
       let cards = system["EthernetInterfaces"]?.link
     else { return identity }
@@ -139,8 +112,23 @@ extension RedfishSystem {
     }
     return identity
   }
+
+  /// Dell has the serial number of SMBIOS in `SKU`. Others have a part number there, which must not contradict the profile.
+  private func serialNumbers(of system: RedfishAnswer) -> [String] {
+    let serials = [system["SerialNumber"]?.text].compactMap(\.self)
+    guard let sku = system["SKU"]?.text else { return serials }
+    let expected = service.curl.login.node.netboot.serial?.value
+    let isSerial = expected.map { SerialNumber($0) == SerialNumber(sku) } ?? system.isDell
+    return isSerial ? [sku] + serials : serials
+  }
 }
 
-extension BootDevice {
-  fileprivate var target: String { self == .network ? "Pxe" : "Hdd" }
+extension RedfishAnswer {
+  /// Whether this system is Dell's. A rebranded one names no manufacturer.
+  var isDell: Bool {
+    self["Manufacturer"]?.text?.hasPrefix("Dell") == true || self["Id"]?.text == "System.Embedded.1"
+  }
+
+  /// Whether this system is managed by HPE's iLO.
+  var isHPE: Bool { self["Oem"]?["Hpe"] != nil || self["Oem"]?["Hp"] != nil }
 }

@@ -1,3 +1,4 @@
+internal import Host
 internal import CommandLineKit
 internal import Deployment
 internal import DiagnosticRendering
@@ -91,9 +92,17 @@ struct PowerCommand {
       rows[index].step = options.change?.step(from: state)
     }
     guard let change = options.change else { return try show(table) }
+    if let device = change.device {
+      report.merge(
+        await survey.machines.filter { change.step(from: $0.found) != nil }.checkBoot(from: device))
+    }
     if !report.hasErrors { report.merge(try await majorities(during: change)) }
     guard !report.hasErrors else { return session.tell("nothing was switched") }
     guard try await agrees(to: change) else { return }
+    if case .powerCycle = change {
+      // Ctrl-C must not leave a machine off.
+      do throws(HostError) { try HostInterruption.hold() } catch { throw .environment(error) }
+    }
     let results: [Result<Report, BMCFailure>] = await survey.machines.askingEach {
       machine throws(BMCFailure) -> Report in try change.carryOut(on: machine)
     }

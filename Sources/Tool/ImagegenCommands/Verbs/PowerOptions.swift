@@ -20,7 +20,7 @@ struct PowerOptions {
       switch OfferedCommand.Verb(rawValue: arguments.verb) {
       case .powerOn: .on(from: device)
       case .powerOff: .off(isHard: arguments.flag("hard"))
-      case .powerReset: .reset(from: device, isHard: arguments.flag("hard"))
+      case .powerReset: device != nil || arguments.flag("hard") ? .powerCycle(from: device) : .reset
       default: nil
       }
     root = try arguments.value("from").map { text throws(CommandFailure) in try RootLocation(text) }
@@ -29,11 +29,7 @@ struct PowerOptions {
         "--boot network needs --from: a machine that is armed there wipes its disks",
         help: "add --from with the boot root, as DIR or [USER@]HOST:DIR")
     }
-    let limit: String = arguments.value("timeout") ?? "\(BMCSurvey.seconds)"
-    guard let seconds = Int(limit), (1...86_400).contains(seconds) else {
-      throw .usage("--timeout needs a number of seconds from 1 to 86400, not \(limit)")
-    }
-    self.seconds = seconds
+    seconds = change == nil ? BMCSurvey.seconds : try arguments.timeoutInSeconds()
     if let word = arguments.values("pin").first(where: { BMCPin($0) == nil }) {
       throw .usage(
         "--pin needs NODE=sha256//…, not \(word)",
