@@ -5,12 +5,9 @@ internal import Host
 internal import MachineInstallation
 internal import NetbootEmission
 internal import Power
-private import Synchronization
 
 /// The steps of one machine, from off to a login on its new system.
 struct MachineSteps: Sendable {
-  private final class Flag: Sendable { let value: Atomic<Bool> = Atomic(false) }
-
   let machine: RackMachine
   let rack: Rack
   let watch: RootWatch
@@ -41,7 +38,10 @@ struct MachineSteps: Sendable {
       machine.bmc == nil && machine.found.waitsInImage(showing: machine.shownKey)
       && machine.found.machine == view.machine && view.seen?.fits == true
     let since: Int = view.horizon
-    if !waits { try await start(saying: machine.isOff ? "on" : "reset") }
+    if !waits {
+      try await cutPower()
+      try await bootFromNetwork(stage: machine.isOff ? "on" : "reset")
+    }
     var isTold: Bool = false
     while !waits, view.seen?.time ?? 0 < since || view.seen?.stage != nil {
       guard view.now - since <= bootPatience else {
@@ -72,10 +72,9 @@ struct MachineSteps: Sendable {
   func install(since: Int) async throws(Objection) {
     if machine.work != .finish {
       let view: MachineView = try await look()
-      if machine.isWiped {
-        await restart(since: since, view)
-      } else if machine.isOff {
-        try await start(saying: "on")
+      // Without a BMC, the boot image restarts by itself when it is armed.
+      if machine.bmc != nil, machine.isWiped || machine.isOff {
+        try await bootFromNetwork(stage: machine.isWiped ? "reset" : "on")
       }
       try await follow(since: machine.isWiped || machine.isOff ? since : 0, from: view.now)
     }
@@ -91,56 +90,51 @@ struct MachineSteps: Sendable {
   func withdrawOverride() async {
     board[name].isOverridden = false
     if case .failure(let failure) = await machine.bmc?.aside({ bmc throws(BMCFailure) in
-      try bmc.withdrawNetworkBoot()
+      try bmc.withdrawBoot(from: .network)
     }) {
       request.warn("\(name) may boot from the network once more, as its BMC \(failure.message)")
     }
   }
 
-  /// The boot image restarts by itself when it is armed, and may be faster than the BMC. It is then left alone.
-  private func restart(since: Int, _ view: MachineView) async {
-    guard machine.bmc != nil, view.awaitsArmedBoot(since: since) else { return }
-    let isAhead: Flag = Flag()
-    let watcher: Task<Void, Never> = Task {
-      while !Task.isCancelled, (try? await look())?.awaitsArmedBoot(since: since) == true {}
-      isAhead.value.store(true, ordering: .relaxed)
-    }
-    defer { watcher.cancel() }
-    let mayReset: @Sendable () -> Bool = { !isAhead.value.load(ordering: .relaxed) }
+  /// Switches the machine off, so that it cannot restart by itself while it is armed and gets its boot device.
+  func cutPower() async throws(Objection) {
+    guard machine.bmc != nil else { return }
+    board[name].isPowerCut = true
+    try await withBMC { bmc throws(BMCFailure) in try bmc.switchOff(isHard: true) }
+  }
+
+  /// Switches a machine on again after a failure, without a boot device.
+  func restorePower() async {
     do throws(Objection) {
-      try await start(saying: "reset", mayReset: mayReset)
-      // If it has left just before the reset, a fast firmware has spent the override. The root knows that a second later.
-      _ = try await look()
-      let later: MachineView = try await look()
-      if later.awaitsArmedBoot(since: since), later.seen?.leftAt != nil {
-        try await start(saying: "reset", mayReset: mayReset)
-      }
+      try await withBMC { bmc throws(BMCFailure) in _ = try bmc.switchOn(from: nil) }
+      board[name].isPowerCut = false
     } catch {
-      guard !HostInterruption.isWanted else { return }
-      // Its own restart may have spent the override before that was read back. Its next report tells.
-      request.warn("\(name) \(error.text); waiting for the boot image to restart by itself")
+      request.warn("\(name) may be off, as it \(error.text); run `\(imagegen: .powerOn, node.identity)`")
     }
   }
 
-  private func start(saying stage: String, mayReset: @escaping @Sendable () -> Bool = { true })
-    async throws(Objection)
-  {
-    guard let bmc = machine.bmc else {
+  private func bootFromNetwork(stage: String) async throws(Objection) {
+    guard machine.bmc != nil else {
       return request.warn("\(name): has no `power`; boot it from the network now")
     }
     try remember { $0.switchedAt = HostClock.secondsSince1970 }
     board[name].isOverridden = true
-    if case .failure(let failure) = await bmc.aside({ bmc throws(BMCFailure) in
-      try bmc.start(from: .network, mayReset: mayReset)
-    }) {
-      throw Objection("has a BMC that \(failure.message)", failure.finding(about: node).help ?? Self.again)
-    }
+    try await withBMC { bmc throws(BMCFailure) in _ = try bmc.switchOn(from: .network) }
+    board[name].isPowerCut = false
     board[name].stage = stage
+  }
+
+  private func withBMC(_ work: @escaping @Sendable (ProvenBMC) throws(BMCFailure) -> Void)
+    async throws(Objection)
+  {
+    guard case .failure(let failure) = await machine.bmc?.aside(work) else { return }
+    throw Objection("has a BMC that \(failure.message)", failure.finding(about: node).help ?? Self.again)
   }
 
   /// - Parameter start: A failure from before that time is tried again by the machine itself.
   private func follow(since: Int, from start: Int) async throws(Objection) {
     var (heard, isAttended): (Int, Bool) = (start, false)
+    var loginFailure: Objection?
     while true {
       let view: MachineView = try await look()
       let seen: Sighting? = view.seen.flatMap { $0.time >= since ? $0 : nil }
@@ -155,12 +149,19 @@ struct MachineSteps: Sendable {
         }
         if let stage = seen.installStage, stage != .installed { board[name].stage = stage.rawValue }
         if !isAttended, node.target.isNixOS || seen.installStage == .waiting, let key = seen.hostKey {
-          isAttended = try await attend(key: key)
+          loginFailure = try await attend(key: key)
+          isAttended = loginFailure == nil
           if isAttended { heard = try await look().now }
         }
       }
       let last: String = "its last stage is `\(board[name].stage ?? "claimed")`"
-      guard view.order != nil || view.isWriting else {
+      let hasOrder = view.order != nil || view.isWriting
+      if let loginFailure, !hasOrder || view.now - heard > request.bootPatience {
+        throw Objection(
+          "has booted with its order, but over ssh it \(loginFailure.text)",
+          "check the node's address and `access`, and that this host reaches it; then " + Self.again)
+      }
+      guard hasOrder else {
         throw Objection(
           "has not claimed its order, which has expired or was ended; " + last,
           "look at its console; if it needs more time, add a longer --expires")
@@ -173,8 +174,8 @@ struct MachineSteps: Sendable {
     }
   }
 
-  private func attend(key: String) async throws(Objection) -> Bool {
-    try await HostInterruption.endingChildren { () async -> Result<Bool, Objection> in
+  private func attend(key: String) async throws(Objection) -> Objection? {
+    try await HostInterruption.endingChildren { () async -> Result<Objection?, Objection> in
       do throws(Objection) {
         return .success(try await rack.shell.attend(node, key: key) { board[name].stage = $0 })
       } catch {

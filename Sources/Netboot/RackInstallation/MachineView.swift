@@ -33,8 +33,6 @@ struct MachineView: Sendable {
         && now - (seen?.time ?? 0) < 3600
   }
 
-  func awaitsArmedBoot(since: Int) -> Bool { order?.isClaimed == false && seen?.time ?? 0 < since }
-
   /// - Parameter key: What ssh shows at the node's address. A discovered machine has another address.
   func waitsInImage(showing key: String?) -> Bool {
     guard let seen, seen.leftAt == nil, key == nil || key == seen.hostKey else { return false }

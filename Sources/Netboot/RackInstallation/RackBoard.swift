@@ -11,6 +11,8 @@ final class RackBoard: Sendable {
     var nonce: String?
     /// Whether its BMC may have been told to boot it from the network.
     var isOverridden: Bool = false
+    /// Whether this run may have switched it off, and has not switched it on since.
+    var isPowerCut: Bool = false
     /// Whether the run has left it with a disk that is half written.
     var isClaimed: Bool = false
     /// Whether its new system takes a login.

@@ -1,3 +1,4 @@
+internal import Power
 internal import Building
 internal import Deployment
 internal import Diagnostics
@@ -20,6 +21,8 @@ extension Rack {
       if found == nil, !later.contains(machine.name) { found = try await objection(toLosing: machine) }
       if let found { report.add(found.finding(NetbootRules.installRefused, about: machine.name)) }
     }
+    report.merge(await wiped.compactMap(\.bmc).checkBoot(from: .network))
+    if !report.hasErrors { report.merge(try await checkClusterRecovery(afterWiping: wiped)) }
     guard !report.hasErrors else { return report }
     report.merge(try await checkNixOS(machines.filter { $0.isWiped || $0.work == .follow }))
     guard !report.hasErrors, !wiped.isEmpty else { return report }
@@ -54,7 +57,7 @@ extension Rack {
     if case .nixos = machine.node.netboot.image?.value {
       return Objection("boots an image of Nix, which does not report whether the machine fits", byHand)
     }
-    guard machine.found.machine?.unified.isEmpty != false else {
+    guard machine.found.machine?.unified.isEmpty != false || request.publishing.usesGRUB else {
       return Objection("boots a unified image, which has to be signed for each order", byHand)
     }
     do throws(Objection) { try shell.checkSecrets(of: machine.node) } catch { return error }

@@ -96,6 +96,7 @@ public struct RackInstallation {
     where now.isWiped && !shown.isWiped || now.losesSystem && !shown.losesSystem {
       report.add(MachineSteps.overtaken.finding(NetbootRules.installRefused, about: now.name))
     }
+    report.merge(try await rack.checkClusterRecovery(afterWiping: present.filter(\.isWiped)))
     guard !report.hasErrors else { return }
     (machines, isCarriedOut) = (present, true)
     var run: RackRun = RackRun(machines, of: rack)

@@ -116,10 +116,11 @@ struct RackRun {
       tickets[machine.node.identity] = try OrderTicket(for: known)
       board[machine.name].nonce = tickets[machine.node.identity]?.nonce
     }
-    // It restarts by itself from here on.
+    guard goesOn else { return }
     try rack.record.change {
       for machine in some { $0[machine.name]?.switchedAt = HostClock.secondsSince1970 }
     }
+    await each(pending(some)) { steps throws(Objection) in try await steps.cutPower() }
     try await publish(pending(some)) { ($0.isArming, $0.tickets) = (true, tickets) }
     for machine in pending(some) where goesOn { board[machine.name].stage = "armed" }
   }
@@ -171,7 +172,12 @@ struct RackRun {
     await each(left.filter { board[$0.name].isOverridden }) { steps throws(Objection) in
       await steps.withdrawOverride()
     }
-    guard let failure else { return }
+    for machine in left where failure != nil && board[machine.name].isPowerCut {
+      rack.request.warn("\(machine.name) stays off, because it may still be armed")
+    }
+    guard let failure else {
+      return await each(left.filter { board[$0.name].isPowerCut && !$0.isOff }) { await $0.restorePower() }
+    }
     rack.request.warn(
       "orders of this run may stay until they expire; see `\(imagegen: .bootList, "--to", rack.root)`"
     )

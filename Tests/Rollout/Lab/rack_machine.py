@@ -82,8 +82,7 @@ class Machine(bmc_machine.Machine):
             if self.has_cable and boot.kind in (IMAGE, ARMED) and not boots_disk:
                 if self.passes("installer" if boot.nonce else "image"):
                     self.run_image(boot)
-                # A server that restarts for its order is still testing its memory when the BMC resets it.
-                if self.unplugged.wait(20 if Served(self.rack.root)[self.mac].nonce else 0):
+                if self.unplugged.is_set():
                     return
                 override = self.take_override()
                 continue

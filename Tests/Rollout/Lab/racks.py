@@ -6,6 +6,7 @@ import signal
 
 from lab import ROOT, eventually, figure, offered_command
 from rack_case import INSTALL, RackCase, addresses
+from redfish_mock import error
 from sshd import ServerCase
 
 AT_A_TERMINAL = f"python3 {ROOT}/Tests/Netboot/Rack/agree.py"
@@ -132,29 +133,17 @@ class Failures(RackCase):
         self.install()
         self.assert_installed("n01", "n02")
 
-    def test_a_machine_may_spend_its_override_before_that_is_read_back(self):
-        self.prepare()
-        machine = self.machines["n01"]
-        command = self.reach(machine, "image", "--without n02")
-        machine.set_boot, machine.waits_at = lambda *_: None, None
-        self.assertIn("to restart by itself", command.end())
-        self.assertEqual(machine.signals, ["on"])
-        self.assert_installed("n01")
-
-    def test_a_machine_may_spend_its_override_just_before_the_reset(self):
-        def restart_first(name):
-            del machine.signal
-            eventually(lambda: "/left" in (self.lab.project / "access.log").read_text())
-            machine.take_override()
-            machine.signal(name)
+    def test_a_machine_is_armed_only_while_it_is_off(self):
+        def note_order(name):
+            orders.append((name, self.armed()))
+            send(name)
 
         self.prepare()
         machine = self.machines["n01"]
         machine.is_disk_first = machine.has_vendors_system = True
-        command = self.reach(machine, "image", "--without n02 --expires 60s")
-        machine.signal, machine.waits_at = restart_first, None
-        command.end()
-        self.assertEqual(machine.starts, ["network", None, "network"])
+        orders, send, machine.signal = [], machine.signal, note_order
+        self.install("--without n02")
+        self.assertEqual(orders, [("on", []), ("off", []), ("on", ["n01"])])
         self.assert_installed("n01")
 
     def test_a_corrected_profile_and_a_cable_let_the_same_command_finish(self):
@@ -256,6 +245,15 @@ class Again(RackCase):
         self.lab.wait_until_well()
         self.assert_installed()
         self.assertEqual(self.machines["n02"].events, [])
+
+    def test_a_machine_whose_boot_device_is_refused_is_disarmed_and_returns_to_its_system(self):
+        first = self.machines["n01"]
+        command = self.reach(first, "image", "--again")
+        first.bmc.patch, first.waits_at = lambda *_: error(500), None
+        self.assertIn("status 500", command.end(1))
+        self.lab.wait_until_well()
+        self.assertEqual(first.events[-4:], ["off", "on", "firmware", "system"])
+        self.assert_installed()
 
 
 class Interruptions(RackCase):
@@ -389,5 +387,9 @@ class Clusters(RackCase):
         self.assert_installed(*self.voters)
 
         self.journal.clear()
+        said = self.changes_nothing(f"{self.command} --interrupt kv", 1)
+        self.assertRegex(said, "(?s)no cluster to join.*`formed: false`")
+        self.settings["fleet"]["formed"], self.settings["release"]["sequence"] = False, 3
+        self.save()
         self.install("--interrupt kv")
         self.assert_installed(*self.voters)

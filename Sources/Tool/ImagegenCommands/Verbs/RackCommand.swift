@@ -31,7 +31,7 @@ enum RackCommand {
       OptionSpec(
         "interrupt", .many("GROUP"),
         help: "with --from: allow this quorum group to lose its majority and its data"),
-    ] + ToolTable.image.filter { ["kernel", "modules", "installer", "ipxe"].contains($0.long) }
+    ] + ToolTable.image.filter { ["kernel", "modules", "installer", "ipxe", "grub"].contains($0.long) }
 
   /// Without `--from`, the machines run an installer or a Linux already.
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
@@ -134,9 +134,9 @@ enum RackCommand {
       + arguments.words(
         of: "from", "without", "interrupt", "wipe", "at-once", "expires", "kexec", "mirror", "allow-key",
         "kernel", "modules", "installer", "ipxe")
-      + ["again", "pin-reported", "yes", "dry-run"].filter(arguments.flag).map { "--" + $0 }
+      + ["again", "grub", "pin-reported", "yes", "dry-run"].filter(arguments.flag).map { "--" + $0 }
     var request: RackRequest = RackRequest(
-      root: location, publishing: PublishRequest(session, root: root), settings: BuildSettings(session),
+      root: location, publishing: try PublishRequest(session, root: root), settings: BuildSettings(session),
       pinning: session.bmcPinning(again: OfferedCommand(.install, words.map(shellWord)).description))
     (request.isAgain, request.kexec) = (arguments.flag("again"), try InstallCommand.kexec(arguments))
     let isAnswered: Bool = arguments.flag("yes") && arguments.flag("pin-reported")
