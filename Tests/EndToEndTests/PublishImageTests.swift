@@ -71,21 +71,13 @@ import Testing
   }
 
   @Test(arguments: [
-    ("store/*/init", "NB007", "does not contain the program that init= names"),
-    ("root/lib/modules/*/kernel/virtio_blk.ko.xz", "NB006", "no driver for disk"),
-    ("root/lib/modules/*/modules.builtin", "NB006", "no driver for network card 52:54:00:00:01:01"),
     ("result/initrd", "NB009", "it contains no initrd"),
     ("result/bzImage", "NB009", "it contains neither bzImage nor Image"),
     ("result/netboot.ipxe", "NB009", "it contains no netboot.ipxe"),
   ])
   func aBuildThatLacksSomethingIsRefused(_ taken: (path: String, code: String, text: String)) throws {
     try Workplace.with { place in
-      // What is packed is taken away before it is packed.
-      let parts = Self.nixos.split(separator: "mksquashfs", maxSplits: 1)
-      let script =
-        taken.path.hasPrefix("result/")
-        ? "\(Self.nixos)\nrm \(taken.path)" : "\(parts[0])\nrm \(taken.path)\nmksquashfs\(parts[1])"
-      try run(place, script, ["SYSTEM": Self.system])
+      try run(place, "\(Self.nixos)\nrm \(taken.path)", ["SYSTEM": Self.system])
       try say(place, "netboot: {image: {nixos: ../../result}}")
       let outcome = try publish(place)
       #expect(outcome.status == 1 && outcome.errors.contains("error[\(taken.code)]"), "\(outcome.errors)")

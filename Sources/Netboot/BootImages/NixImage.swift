@@ -1,4 +1,6 @@
-internal import Archives
+internal import Diagnostics
+internal import Encodings
+internal import FleetModel
 internal import Host
 internal import NetbootEmission
 
@@ -9,17 +11,17 @@ struct NixImage {
   let initrd: [UInt8]
   /// `init=` first.
   let words: [String]
-  let contents: ImageContents
 
   private static let fileLimit = 2 << 30
   private static let scriptLimit = 1 << 20
 
   /// Reads the folder of what Nix built; `nil` with a reason where it is not whole.
   static func read(_ folder: String) throws(HostError) -> (image: NixImage?, reason: String) {
-    for name in ["initrd", "netboot.ipxe"] where (try? HostReader(folder + "/" + name)) == nil {
+    for name in ["initrd", "netboot.ipxe"] where try !hasFile(at: folder + "/" + name) {
       return (nil, "it contains no \(name)")
     }
-    guard let name = ["bzImage", "Image"].first(where: { (try? HostReader(folder + "/" + $0)) != nil }) else {
+    let name = try hasFile(at: folder + "/bzImage") ? "bzImage" : "Image"
+    guard try hasFile(at: folder + "/" + name) else {
       return (nil, "it contains neither bzImage nor Image")
     }
     let script = String(
@@ -31,93 +33,31 @@ struct NixImage {
       return (nil, "its netboot.ipxe has no kernel line with init=")
     }
     let initrd = try HostFile.read(folder + "/initrd", limit: fileLimit)
-    var survey = Survey(path: String(start.dropFirst(6)))
-    do throws(ArchiveError) {
-      try survey.read(initrd, depth: 0)
-    } catch {
-      return (nil, "its initrd cannot be read: \(error)")
+    let kernel = try HostFile.read(folder + "/" + name, limit: fileLimit)
+    guard !initrd.isEmpty, !kernel.isEmpty else {
+      return (nil, "its \(initrd.isEmpty ? "initrd" : name) is empty")
     }
-    if let failure = survey.failure { throw failure }
-    let known = KernelModules(dependencies: survey.modules.joined(), builtIn: survey.builtIn)
-    let image = NixImage(
-      kernel: (name, try HostFile.read(folder + "/" + name, limit: fileLimit)), initrd: initrd,
-      words: [start] + words.filter { $0 != start },
-      contents: ImageContents(
-        name: "the NixOS image", drivers: Drivers.known.filter(known.has), hasInit: survey.hasInit))
-    return (image, "")
-  }
-}
-
-/// What is in an initial ram disk: the drivers, and a program of the Nix store.
-private struct Survey {
-  /// The program, without a slash in front: `nix/store/HASH-nixos-system-…/init`.
-  let path: String
-  /// Lines of modules.dep without what a module needs.
-  var modules: [String] = []
-  var builtIn = ""
-  var hasInit = false
-  var failure: HostError?
-
-  init(path: String) { self.path = path }
-
-  mutating func read(_ bytes: [UInt8], depth: Int) throws(ArchiveError) {
-    guard depth < 3 else { throw .limit }
-    var place = 0
-    while let piece = try InitialArchive.piece(of: bytes, at: place) {
-      switch piece {
-      case .members(let members, let end):
-        for member in members { look(at: member) }
-        place = end
-      case .packed(let packing):
-        let rest = bytes[place...].drop { $0 == 0 }
-        guard let plain = unpacked(Array(rest), packing) else { return }
-        return try read(plain, depth: depth + 1)
-      }
-    }
+    return (
+      NixImage(kernel: (name, kernel), initrd: initrd, words: [start] + words.filter { $0 != start }), ""
+    )
   }
 
-  private mutating func look(at member: InitialArchive.Member) {
-    let name = member.path.split(separator: "/").last ?? ""
-    if member.path == path { hasInit = true }
-    if name.hasSuffix(".ko") || name.hasSuffix(".ko.xz") || name.hasSuffix(".ko.zst")
-      || name.hasSuffix(".ko.gz")
-    {
-      modules.append(member.path + ":\n")
+  /// Returns the steps that create the image of a node.
+  static func buildAdvice(for node: Node, directory: String) -> String {
+    guard node.target.isNixOS else {
+      return "build kernel, netbootRamdisk and netbootIpxeScript of the same system into it"
     }
-    if name == "modules.builtin" { builtIn += String(decoding: member.content, as: UTF8.self) }
-    // NixOS makes /nix-store.squashfs a link to a file with another name, so the store is known by its magic number.
-    if member.content.starts(with: "hsqs".utf8) { hasInit = hasInit || store(member.content) }
+    let attribute = node.target.architecture.value.installerBuildAttribute + ".netbootImage"
+    return "run `\(imagegen: .build, node.identity, "--out", "out")`, and then "
+      + "`nix build \(shellWord("path:out/\(node.fleet)/flake#\(attribute)")) --out-link \(shellWord(directory))`"
   }
 
-  private mutating func unpacked(_ bytes: [UInt8], _ packing: InitialArchive.Packing) -> [UInt8]? {
-    do throws(HostError) {
-      let result = try HostProgram.run([packing.rawValue, "-q", "-d", "-c"], input: bytes, limit: 4 << 30)
-      if result.status == 0 { return result.output }
-      failure = HostError(operation: "unpack", path: "initrd", errno: 5)
-    } catch {
-      failure = error
-    }
-    return nil
-  }
-
-  /// The Nix store of an image is a file system of its own; its root is /nix/store.
-  private mutating func store(_ bytes: ArraySlice<UInt8>) -> Bool {
-    guard path.hasPrefix("nix/store/") else { return false }
-    let name = String(path.dropFirst("nix/store/".utf8.count))
-    do throws(HostError) {
-      let folder = try HostFile.makeTemporaryDirectory(prefix: "imagegen-store")
-      defer { try? HostFile.removeTree(folder) }
-      let file = folder + "/store"
-      try HostFile.write(Array(bytes), to: file, mode: 0o600)
-      guard HostProgram.find("unsquashfs") != nil else {
-        throw HostError(operation: "find", path: "unsquashfs (package squashfs-tools)", errno: 2)
-      }
-      let result = try HostProgram.run(["unsquashfs", "-l", file, name])
-      return String(decoding: result.output, as: UTF8.self).split(separator: "\n")
-        .contains { $0 == "squashfs-root/\(name)" }
-    } catch {
-      failure = error
+  /// Follows links, as Nix makes each of these files one.
+  private static func hasFile(at path: String) throws(HostError) -> Bool {
+    do throws(HostError) { _ = try HostReader(path) } catch {
+      guard error.isAbsence else { throw error }
       return false
     }
+    return true
   }
 }
