@@ -48,6 +48,11 @@ extension Compatibility {
     case stableBuildInputs
     case separateBuildOutputs
     case datedImageFiles
+    case heldVoterProtection
+    case interpretersFromPath
+    case packagesFromNode
+    case directoryLinks
+    case selectedNixModules
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -171,6 +176,36 @@ extension Compatibility.Change {
         situation: "The date of the files in a container image that imagegen builds",
         before: "1970",
         after: "the time when their layer was first built")
+    case .heldVoterProtection:
+      .init(
+        since: "0.5.0",
+        situation: "An installed voter is armed while another is held in the boot image",
+        before: "warns",
+        after: "needs `--interrupt`")
+    case .interpretersFromPath:
+      .init(
+        since: "0.5.0",
+        situation: "A program on NixOS has a script for bash, node, perl, python3 or ruby",
+        before: "runs with the default interpreter of nixpkgs",
+        after: "runs with the first one in its service's `PATH`, where the default comes last")
+    case .packagesFromNode:
+      .init(
+        since: "0.5.0",
+        situation: "A program on NixOS comes from nixpkgs, or from your own files",
+        before: "ignores the node's overlays and `nixpkgs.config`",
+        after: "uses the node's own `pkgs`")
+    case .directoryLinks:
+      .init(
+        since: "0.5.0",
+        situation: "A program on NixOS has a directory in which the profile writes nothing",
+        before: "a link for each file",
+        after: "one link to a read-only directory, unless the node has other files there")
+    case .selectedNixModules:
+      .init(
+        since: "0.5.0",
+        situation: "The modules of imagegen that a NixOS node imports",
+        before: "all of them",
+        after: "those that it uses")
     }
   }
 }

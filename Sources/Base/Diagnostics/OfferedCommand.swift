@@ -25,6 +25,7 @@ public struct OfferedCommand: CustomStringConvertible, Sendable {
     case bootDisarm = "boot disarm"
     case bootList = "boot list"
     case bootRetire = "boot retire"
+    case bootRollback = "boot rollback"
     case bootInstalled = "boot installed"
     case powerStatus = "power status"
     case powerOn = "power on"

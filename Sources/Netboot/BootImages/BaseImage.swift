@@ -61,7 +61,7 @@ public struct BaseImage: Sendable {
       throw CommandFailure(status: .environment, message: "cannot build the boot image: \(error)", help: nil)
     }
     contents = ImageContents(
-      name: "kernel \(source.version)", drivers: gathered.drivers, hasInit: true,
+      name: "kernel \(source.version)", drivers: gathered.drivers,
       firmware: gathered.parts.firmware.map { String($0.path.prefix { $0 != "/" }) })
     (missing, sources) = (gathered.missing, gathered.files)
   }

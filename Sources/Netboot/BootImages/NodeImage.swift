@@ -16,6 +16,8 @@ public struct ImageOptions: Sendable {
   public var includesLoaders: Bool = true
   /// Whether Debian's signed shim and GRUB start these nodes.
   public var usesGRUB = false
+  /// The boot loaders that machines keep, which their images must suit.
+  public var keptLoaders: PublishedLoaders?
   /// How many threads compress.
   public var jobs = 1
   /// The boot server's root, which remembers images and has their files; `nil` if it is on another host.
@@ -37,7 +39,7 @@ struct NodeImage {
   let words: [String]
   /// Whether a node's identity is loaded behind it. A NixOS image has its configuration in itself.
   let takesOverlay: Bool
-  /// `nil` for one that was checked when it was published.
+  /// `nil` for one that was checked when it was published, and for one that Nix has built.
   let contents: ImageContents?
   var kernelVersion: String?
 

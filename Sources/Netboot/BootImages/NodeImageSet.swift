@@ -43,6 +43,27 @@ public struct NodeImageSet: Sendable {
           status: .environment, message: "cannot build the boot image: \(error)", help: nil)
       }
     }
+    try checkSignedChains(of: nodes)
+  }
+
+  /// Reports what keeps the new images from booting through GRUB.
+  private mutating func checkSignedChains(of nodes: [PlacedNode]) throws(CommandFailure) {
+    guard !report.hasErrors else { return }
+    let nodesByIdentity = Dictionary(nodes.map { ($0.node.identity, $0) }) { first, _ in first }
+    var signedKernels: [StoredFile: Bool] = [:]
+    for machine in machines {
+      let record = options.keptLoaders?[machine]
+      let keepsGRUB = record?.bootsByGRUB == true && record?.unified.isEmpty == true
+      guard machine.bootsByGRUB || keepsGRUB, let node = nodesByIdentity[machine.identity]?.node else {
+        continue
+      }
+      if signedKernels[machine.kernel] == nil {
+        // A published kernel has passed this check, and may be on another host.
+        signedKernels[machine.kernel] =
+          keepsGRUB && record?.kernel == machine.kernel ? true : try isSigned(machine.kernel)
+      }
+      report.merge(SignedChain.report(on: node, isKernelSigned: signedKernels[machine.kernel] == true))
+    }
   }
 
   /// What a root is asked to serve.
@@ -95,14 +116,6 @@ public struct NodeImageSet: Sendable {
     if options.includesLoaders { try addLoaders(options.ipxe) }
     if options.usesGRUB {
       for (name, bytes) in try SignedChain.loaders() { loaders[name] = put(name, bytes) }
-      var signed: [ImageChoice: Bool] = [:]
-      for (choice, image) in images {
-        signed[choice] = try isSigned(image.kernel)
-      }
-      for placed in nodes {
-        let isSigned = signed[placed.choice(options)] ?? false
-        report.merge(SignedChain.report(on: placed.node, isKernelSigned: isSigned))
-      }
     }
     return report.hasErrors ? nil : images
   }
@@ -118,9 +131,9 @@ public struct NodeImageSet: Sendable {
   private mutating func add(_ node: Node, _ image: NodeImage, overlay: [UInt8]) {
     var initrds = image.initrds
     if image.takesOverlay { initrds.append(("node", put("\(node.name.value).cpio", overlay))) }
-    let prefix = ["kernel"] + initrds.map { "initrd=\($0.name)" }
+    let prefix = "kernel " + KernelCommandLine.text(of: [], loading: initrds.map(\.name))
     let checked = KernelCommandLine.checked(
-      for: node, imageArguments: image.words, prefix: prefix.joined(separator: " "))
+      for: node, imageArguments: image.words, prefix: prefix)
     report.merge(checked.report)
     guard let line = checked.value,
       var machine = BootMachine(node, kernel: image.kernel, initrds: initrds, commandLine: line)
@@ -135,8 +148,7 @@ public struct NodeImageSet: Sendable {
       notes.append(
         "\(node.identity) gets a new boot image: the published one cannot tell whether a disk is blank")
     }
-    machine.bootsByGRUB =
-      options.usesGRUB || options.armedOver?.machine(machine.node, in: machine.fleet)?.bootsByGRUB == true
+    machine.bootsByGRUB = options.usesGRUB
     machines.append(machine)
     if let link = node.taggedBootLink {
       unreachable.add(
@@ -179,7 +191,7 @@ public struct NodeImageSet: Sendable {
       return NodeImage(
         kernel: image.kernel, initrds: [("base", image.base)], words: [], takesOverlay: true,
         contents: ImageContents(
-          name: "kernel \(image.version)", drivers: image.drivers, hasInit: true, firmware: image.firmware),
+          name: "kernel \(image.version)", drivers: image.drivers, firmware: image.firmware),
         kernelVersion: image.version)
     case .nixos(let folder):
       let read: (image: NixImage?, reason: String)
@@ -190,7 +202,7 @@ public struct NodeImageSet: Sendable {
             Diagnostic(
               NetbootRules.imageNotWhole, "\(folder) is not a NixOS netboot image: \(read.reason)",
               at: node.netboot.image?.span,
-              help: "build kernel, netbootRamdisk and netbootIpxeScript of the same system into it",
+              help: NixImage.buildAdvice(for: node, directory: folder),
               node: node.name.value.description))
         }
         return nil
@@ -198,7 +210,7 @@ public struct NodeImageSet: Sendable {
       return NodeImage(
         kernel: put(image.kernel.name, image.kernel.bytes),
         initrds: [("initrd", put("initrd", image.initrd))],
-        words: image.words, takesOverlay: false, contents: image.contents)
+        words: image.words, takesOverlay: false, contents: nil)
     }
   }
 
@@ -217,7 +229,7 @@ public struct NodeImageSet: Sendable {
     let image = ImageMemo.Image(
       key: key, version: source.version, missing: base.missing, drivers: base.contents.drivers,
       kernel: put("vmlinuz", base.kernel), base: put("base.cpio", base.archive),
-      firmware: base.contents.firmware ?? [])
+      firmware: base.contents.firmware)
     if !hasFirmware { made.append((image, base.sources)) }
     return image
   }
@@ -239,10 +251,13 @@ public struct NodeImageSet: Sendable {
   private mutating func addLoaders(_ folder: String) throws(CommandFailure) {
     let names = [
       ("undionly.kpxe", "undionly.kpxe"), ("snponly-x86_64.efi", "snponly.efi"),
+      // The package in nixpkgs has no snponly.efi.
+      ("snponly-x86_64.efi", "snp.efi"), ("snponly-x86_64.efi", "ipxe.efi"),
       ("snponly-arm64.efi", "snponly-arm64.efi"),
     ]
     do throws(HostError) {
-      for (name, file) in names where try HostFile.status(folder + "/" + file) != nil {
+      for (name, file) in names where loaders[name] == nil {
+        guard try HostFile.status(folder + "/" + file) != nil else { continue }
         loaders[name] = put(name, try HostFile.read(folder + "/" + file, limit: 16 << 20))
       }
     } catch {
@@ -251,7 +266,8 @@ public struct NodeImageSet: Sendable {
     guard loaders["undionly.kpxe"] != nil, loaders["snponly-x86_64.efi"] != nil else {
       throw CommandFailure(
         status: .environment, message: "undionly.kpxe and snponly.efi are missing in \(folder)",
-        help: "run `apt-get install ipxe`, or give their directory with --ipxe")
+        help: "run `apt-get install ipxe`, or give their directory with --ipxe; "
+          + "with Nix, run `nix build nixpkgs#ipxe --out-link ipxe` and add --ipxe ipxe")
     }
   }
 

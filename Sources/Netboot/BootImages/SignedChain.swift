@@ -4,7 +4,7 @@ internal import Host
 internal import NetbootEmission
 
 /// Debian's signed boot programs, which firmware starts that trusts Microsoft's keys.
-enum SignedChain {
+package enum SignedChain {
   private static let files = [
     (GRUBTree.shim, "/usr/lib/shim/shimx64.efi.signed"),
     (GRUBTree.program, "/usr/lib/grub/x86_64-efi-signed/grubnetx64.efi.signed"),
@@ -32,13 +32,15 @@ enum SignedChain {
         Diagnostic(
           NetbootRules.signedChain, "the kernel of \(name) is not signed, so GRUB would refuse it",
           at: node.netboot.image?.span ?? node.name.span,
-          help: "use a kernel signed by the distribution: --kernel debian", node: name))
+          help:
+            "use a kernel signed by the distribution: --kernel debian; without Secure Boot, use --loader ipxe",
+          node: name))
     }
     if NodeImageSet.firmware(of: node) != "uefi" {
       report.add(
         Diagnostic(
           NetbootRules.signedChain, "\(name) boots with BIOS, which does not support Secure Boot",
-          at: node.name.span, help: "publish it without --grub, or set `firmware: uefi`", node: name))
+          at: node.name.span, help: "publish it with --loader ipxe, or set `firmware: uefi`", node: name))
     }
     for argument in node.kernelArguments where !GRUBTree.keeps(argument.value) {
       report.add(
@@ -51,7 +53,7 @@ enum SignedChain {
 
   /// Whether a program of UEFI's has a signature in its table of certificates (PE format, "Optional Header Data
   /// Directories"); by whom is the firmware's to say.
-  static func isSigned(_ program: [UInt8]) -> Bool {
+  package static func isSigned(_ program: [UInt8]) -> Bool {
     func number(_ offset: Int) -> Int {
       guard offset >= 0, offset + 4 <= program.count else { return 0 }
       return (0..<4).reduce(0) { $0 | Int(program[offset + $1]) << (8 * $1) }

@@ -3,34 +3,26 @@ public import Host
 public import NetbootEmission
 
 extension NodeImageSet {
-  /// Gives the machines that are published a unified image for the state that they are in, and for the one without a
-  /// nonce, which `--disarm` goes back to.
-  ///
-  /// - Parameter plan: What the edition leads to.
-  public mutating func unify(
-    _ edition: inout Edition, in plan: BootPlan, over formerPlan: BootPlan, with maker: UnifiedImageMaker
-  ) throws(HostError) {
-    for (index, machine) in edition.machines.enumerated() {
-      let former = formerPlan.machine(machine.node, in: machine.fleet)?.unified ?? []
-      var images: [BootMachine.Unified] = []
-      for order in [nil, plan.machine(machine.node, in: machine.fleet)?.order]
-      where order != nil || images.isEmpty {
-        let line = (machine.words + (order?.words ?? [])).joined(separator: " ")
-        let source = maker.source(machine, line)
-        if let same = former.first(where: { $0.source == source }),
-          try isStored(same.file)
-        {
-          images.append(same)
-          continue
-        }
-        var initrds: [[UInt8]] = []
-        for initrd in machine.initrds { initrds.append(try bytes(of: initrd.file)) }
-        let bytes = try maker.make(line, kernel: try bytes(of: machine.kernel), initrds: initrds)
-        let file = put("\(machine.fleet)-\(machine.node).efi", bytes)
-        images.append(BootMachine.Unified(nonce: order?.nonce, source: source, file: file))
+  /// Makes a machine's unified images: one without a nonce, which `boot disarm` goes back to, and one for its order.
+  public mutating func makeUnifiedImages(
+    for machine: BootMachine, order: BootOrder?, reusing published: [BootMachine.Unified],
+    with maker: UnifiedImageMaker
+  ) throws(HostError) -> [BootMachine.Unified] {
+    var images: [BootMachine.Unified] = []
+    for order in order == nil ? [nil] : [nil, order] {
+      let line = (machine.words + (order?.words ?? [])).joined(separator: " ")
+      let source = maker.source(machine, line)
+      if let same = published.first(where: { $0.source == source }), try isStored(same.file) {
+        images.append(same)
+        continue
       }
-      edition.machines[index].unified = images
+      var initrds: [[UInt8]] = []
+      for initrd in machine.initrds { initrds.append(try bytes(of: initrd.file)) }
+      let bytes = try maker.make(line, kernel: try bytes(of: machine.kernel), initrds: initrds)
+      let file = put("\(machine.fleet)-\(machine.node).efi", bytes)
+      images.append(BootMachine.Unified(nonce: order?.nonce, source: source, file: file))
     }
+    return images
   }
 
   /// Another host says itself what it lacks.

@@ -200,7 +200,7 @@ public struct BootRoot: ~Copyable {
   /// Adds a line to `state/publish.jsonl`, of which the last 10,000 are kept.
   public func log(_ line: JSONLine) throws(BootRootError) {
     do throws(HostError) {
-      let path = self.path + "/state/publish.jsonl"
+      let path = self.path + "/" + Self.logName
       let former = try HostFile.status(path) == nil ? [] : try HostFile.read(path, limit: 64 << 20)
       let lines = former.split(separator: UInt8(ascii: "\n")).suffix(9_999)
       try HostFile.write(
@@ -212,6 +212,18 @@ public struct BootRoot: ~Copyable {
       throw .host(error)
     }
   }
+
+  /// Returns why the generation after this one was published, or `nil` if the log does not go back so far.
+  public func loggedReason(forGenerationAfter number: Int) throws(BootRootError) -> String? {
+    let logPath = path + "/" + Self.logName
+    let log = try BootRootError.host { () throws(HostError) -> [UInt8] in
+      try HostFile.status(logPath) == nil ? [] : HostFile.read(logPath, limit: 64 << 20)
+    }
+    let entries = log.split(separator: UInt8(ascii: "\n")).compactMap { try? JSONReader.parse(Array($0)) }
+    return entries.last { $0["former"]?.text == "\(number)" }?["why"]?.text
+  }
+
+  private static let logName: String = "state/publish.jsonl"
 
   /// Writes files below a stage. What a former generation has alike gets a second name.
   private nonisolated(nonsending) static func write(

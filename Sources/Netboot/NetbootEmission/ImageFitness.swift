@@ -7,17 +7,14 @@ public struct ImageContents: Hashable, Sendable {
   public var name: String
   /// Which of `Drivers.known` it has, as files or inside the kernel.
   public var drivers: [String]
-  /// Whether the program that `init=` names is in it.
-  public var hasInit: Bool
-  /// The directories in its /lib/firmware; `nil` for an image of Nix, which has drivers and firmware in its store too.
-  public var firmware: [String]?
+  /// The directories in its /lib/firmware.
+  public var firmware: [String]
 
   /// Makes contents.
-  public init(name: String, drivers: [String], hasInit: Bool, firmware: [String]? = nil) {
+  public init(name: String, drivers: [String], firmware: [String]) {
     self.firmware = firmware
     self.name = name
     self.drivers = drivers
-    self.hasInit = hasInit
   }
 }
 
@@ -52,17 +49,8 @@ public enum ImageFitness {
           at: need.span, help: "use another kernel, such as netboot: {image: {package: linux-image-amd64}}",
           node: name))
     }
-    if let firmware = contents.firmware {
-      if !report.hasErrors { checkServer(node, contents, &report) }
-      checkNamed(node, contents, firmware: firmware, &report)
-    }
-    if !contents.hasInit {
-      report.add(
-        Diagnostic(
-          NetbootRules.initMissing, "\(contents.name) does not contain the program that init= names",
-          at: node.netboot.image?.span ?? node.name.span,
-          help: "build kernel, initrd and netboot.ipxe from the same system", node: name))
-    }
+    if !report.hasErrors { checkServer(node, contents, &report) }
+    checkNamed(node, contents, firmware: contents.firmware, &report)
     return report
   }
 

@@ -13,7 +13,7 @@ public struct KernelCommandLine: Sendable {
   public static let reserve = 256
 
   /// Returns the line that a boot loader passes. With UEFI, iPXE before 2023-02 hands over only the initrds that it names.
-  static func text(of words: [String], loading initrds: [String]) -> String {
+  public static func text(of words: [String], loading initrds: [String]) -> String {
     (initrds.map { "initrd=\($0)" } + words).joined(separator: " ")
   }
 

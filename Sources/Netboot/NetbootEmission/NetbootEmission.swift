@@ -5,7 +5,7 @@ public import FleetModel
 /// Writes `netboot/`: a node's iPXE script under its name and under each of its addresses, the kernel's
 /// command line, and which images the script fetches.
 public enum NetbootEmission {
-  /// Tells the built-in image that no boot server takes its reports or gives it orders.
+  /// Tells the image and the disk guard that no boot server takes reports or gives orders.
   private static let noServer: String = "imagegen.server=none"
 
   /// The files of a node.
@@ -25,7 +25,7 @@ public enum NetbootEmission {
           at: node.name.span, help: "add a `mac` to the node, or remove netboot from its outputs"))
     }
     guard let commandLine = checked.value, !report.hasErrors else { return Checked(nil, report) }
-    let words = commandLine.words + (node.bootsBuiltInImage ? [noServer] : [])
+    let words = commandLine.words + (node.hasBootImage ? [noServer] : [])
     let script = BootScript.tried(
       node: node.name.value.description, kernel: image.kernel.uri, words: words,
       initrds: image.initrds.map { ($0.role.rawValue, $0.uri) })

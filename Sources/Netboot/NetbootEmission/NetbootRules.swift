@@ -66,7 +66,8 @@ public enum NetbootRules {
   /// A ram disk of another system.
   public static let initMissing = Rule(
     "NB007", "init-not-in-image",
-    finds: "An initrd without the program that init= names.",
+    finds:
+      "An initrd without the program that init= names. imagegen no longer unpacks an image to check this.",
     why: "The kernel starts and panics. Kernel, initrd and command line come from different builds.",
     example: "today's netboot.ipxe next to yesterday's initrd",
     instead: "kernel, initrd and netboot.ipxe from one build")
@@ -160,10 +161,19 @@ public enum NetbootRules {
     instead: "imagegen build node01 --boot-image",
     ignoreWhen: "The machine is installed, or boots from a root that `publish` has written.")
 
+  public static let outdatedImage: Rule = .init(
+    "NB049", "outdated-unified-image",
+    finds:
+      "A changed node that keeps its old unified image, because the publication could not sign a new one.",
+    why:
+      "The machine boots with its old disks, kernel arguments and ssh keys. The other nodes are published.",
+    example: "imagegen publish node01 --to pxe  # after a change of its ssh keys",
+    instead: "imagegen publish node01 --to pxe --uki --sign-key db.key --sign-cert db.crt")
+
   /// All of them, in order of code.
   public static let all = [
     noAddress, commandLineLength, commandLineWord, reservedWord, diskSerial, driverMissing, initMissing,
     architecture, imageNotWhole, signedChain, noBootAddress, firmwareMissing, memory,
-    taggedBoot, installRefused, installFailed, imageRemoved,
+    taggedBoot, installRefused, installFailed, imageRemoved, outdatedImage,
   ]
 }

@@ -5,7 +5,6 @@ public import DiskGuard
 internal import FleetModel
 internal import Host
 internal import MachineInstallation
-internal import NetbootEmission
 package import Pipeline
 internal import Profiles
 
@@ -47,7 +46,8 @@ public struct ArmedInstallation {
       throw .usage("install takes the nodes of one fleet", help: "run it once for each fleet")
     }
     let built = try await FleetBuild(part, registry: selection.registry, settings: settings).run()
-    for finding in built.report.diagnostics where finding.code == NetbootRules.imageRemoved.code {
+    // The command has shown the warnings about the profiles. The others are about the output and the store.
+    for finding in built.report.only(.warning).sorted where finding.span == nil {
       settings.tell("warning: " + finding.message)
     }
     guard built.report.hasErrors || built.secrets.missing == 0 else {

@@ -41,13 +41,6 @@ struct Arming {
         help: groups.isEmpty
           ? "remove --interrupt \(word)" : "use one of these: " + groups.joined(separator: ", "))
     }
-    for node in selected.nodes.map(\.node) where !request.isUnified && !request.usesGRUB {
-      // Its order is part of the signed image, and firmware would refuse anything else.
-      guard view.plan.machine(node.name.value, in: node.fleet)?.unified.isEmpty == false else { continue }
-      throw .usage(
-        "\(node.name.value) boots a unified image, which arming builds again",
-        help: "add --uki, and the signing options that it was published with")
-    }
   }
 
   /// - Parameter plan: The root's plan with these nodes published in it.

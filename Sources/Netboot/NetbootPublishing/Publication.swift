@@ -23,6 +23,8 @@ public struct Publication: Sendable {
   public private(set) var notes: [String] = []
   public private(set) var report: Report
   public private(set) var registry: SourceRegistry
+  /// Errors about unified images that no longer follow their profiles. They do not stop the publication.
+  public private(set) var outdatedImages: Report = .init()
   private let request: PublishRequest
   private let selected: PublishedNodes
 
@@ -32,12 +34,10 @@ public struct Publication: Sendable {
     self.request = request
     let root: any RootAccess = try await location.open(secrets: request.secrets, jobs: request.jobs)
     let keepsImages: Bool = request.isArming || request.loaded != nil
-    let view: RootView = try await root.look(keepsImages || request.isUnified ? .plan : .orders)
+    var view = try await root.look(keepsImages ? .plan : .orders)
+    if !view.keepsLoaders, !keepsImages { view = try await root.look(.plan) }
     let lead: Int = location.host == nil ? 0 : view.now - HostClock.secondsSince1970
-    // What signing lacks is said before anything is looked for.
-    let maker: UnifiedImageMaker? =
-      request.isUnified
-      ? try UnifiedImageMaker(key: request.signingKey, certificate: request.signingCertificate) : nil
+    let loaders = try LoaderChoice(for: request, in: view)
     // `--discover none` has to work while some machines are still missing.
     let discovers: Bool = !request.isArming && !((request.discovery ?? []) + view.plan.discovery).isEmpty
     selected =
@@ -48,10 +48,14 @@ public struct Publication: Sendable {
     (report, registry) = (selected.report, selected.registry)
     let awaits: Bool = !selected.awaited.isEmpty || selected.fleets.contains { $0.roster.isEmpty }
     guard !report.hasErrors, awaits || !selected.nodes.isEmpty else { return }
+    if let foreign = selected.nodes.first(where: { !view.rights.covers($0.node.fleet) }) {
+      throw view.rights.refusal(to: "publish the fleet \(foreign.node.fleet)")
+    }
     if request.loaded == nil { try request.wipe.check(against: selected.nodes.map(\.node)) }
     if request.isArming { try Arming.check(request, selected, view) }
     if !request.isTrial, location.host == nil { try unlock(request.secrets) }
     var options: ImageOptions = request.images
+    if !request.isUnified || request.isArming { options.keptLoaders = loaders.published }
     if keepsImages { options.armedOver = view.plan }
     if location.host != nil {
       (options.root, options.fetched) = (nil, try await keptImages(of: root, view.plan))
@@ -60,14 +64,13 @@ public struct Publication: Sendable {
     if awaits { try images.addDiscoveryImage(for: selected.awaited) }
     report.merge(images.report)
     notes += images.notes
-    guard !report.hasErrors, var edition = try await edition(of: &images, over: view, lead: lead) else {
-      return
-    }
-    if let maker {
-      let plan: BootPlan = try revised(edition, view).plan
-      do throws(HostError) { try images.unify(&edition, in: plan, over: view.plan, with: maker) } catch {
-        throw .environment(error)
-      }
+    guard !report.hasErrors,
+      let draft = try await edition(of: &images, over: view, loaders: loaders, lead: lead)
+    else { return }
+    var edition = draft.edition
+    let outdated = findOutdatedImages(in: edition, keptBy: loaders)
+    do throws(HostError) { try loaders.apply(to: &edition, in: draft.plan, images: &images) } catch {
+      throw .environment(error)
     }
     count = edition.machines.count
     isRefused = !request.isTrial && !armed.isEmpty && !request.confirm(armed)
@@ -76,6 +79,20 @@ public struct Publication: Sendable {
     if answer.report.hasErrors { (report, registry) = (answer.report, answer.registry) }
     if answer.generation != nil { images.remember() }
     outcome = answer
+    let canRead = view.keepsLoaders || !view.rights.onlyPublishes
+    for image in outdated where !report.hasErrors {
+      outdatedImages.add(await image.finding(readingFrom: canRead ? root : nil, at: request.root))
+    }
+  }
+
+  private func findOutdatedImages(in edition: Edition, keptBy loaders: LoaderChoice) -> [OutdatedImage] {
+    let nodes = Dictionary(selected.nodes.map { ($0.node.identity, $0) }) { first, _ in first }
+    return edition.machines.compactMap { machine in
+      guard let record = loaders.keptRecord(of: machine), let node = nodes[machine.identity]?.node else {
+        return nil
+      }
+      return OutdatedImage(of: record, for: node, wanted: machine, in: edition)
+    }
   }
 
   /// The nodes that are left out until their machines are discovered, by the directories of their fleets.
@@ -97,7 +114,7 @@ public struct Publication: Sendable {
   private nonisolated(nonsending) func keptImages(of root: any RootAccess, _ plan: BootPlan)
     async throws(CommandFailure) -> [StoredFile: [UInt8]]
   {
-    guard request.isArming, request.isUnified || request.usesGRUB else { return [:] }
+    guard request.isArming || request.loaded != nil, request.isUnified || request.usesGRUB else { return [:] }
     let machines: [BootMachine] = selected.nodes.compactMap {
       plan.machine($0.node.name.value, in: $0.node.fleet)
     }
@@ -115,13 +132,13 @@ public struct Publication: Sendable {
     try RevisedPlan(edition, over: view.plan, root: shellWord(request.root), rights: view.rights)
   }
 
-  /// The edition with its orders and installers; `nil` after an error in the report.
+  /// The edition with its orders and installers, and the plan without them; `nil` after an error in the report.
   ///
   /// - Parameter lead: The seconds by which the root's clock is ahead.
   private nonisolated(nonsending) mutating func edition(
-    of images: inout NodeImageSet, over view: RootView, lead: Int
+    of images: inout NodeImageSet, over view: RootView, loaders: LoaderChoice, lead: Int
   )
-    async throws(CommandFailure) -> Edition?
+    async throws(CommandFailure) -> (edition: Edition, plan: BootPlan)?
   {
     var edition: Edition = unarmed(images, over: view)
     let plan: BootPlan = try revised(edition, view).plan
@@ -132,6 +149,7 @@ public struct Publication: Sendable {
     (spared, notes) = (arming.spared, notes + arming.notes)
     // A refusal comes before Debian is built, and an order's time begins after that.
     edition.orders = arming.orders(at: view.now, installing: [:])
+    try loaders.checkOrders(of: edition)
     if request.isArming { try revised(edition, view).warnings.forEach(request.warn) }
     let installing: [BootMachine] = edition.machines.compactMap { plan.machine($0.node, in: $0.fleet) }.filter
     {
@@ -150,7 +168,7 @@ public struct Publication: Sendable {
     let now: Int = HostClock.secondsSince1970 + lead
     edition.orders = arming.orders(at: now, installing: payloads.systems)
     armed = arming.machines(at: now, installing: payloads.systems)
-    return edition
+    return (edition, plan)
   }
 
   /// What the profiles and the options say.
@@ -159,6 +177,7 @@ public struct Publication: Sendable {
     (edition.server, edition.dhcp, edition.discovery) = (request.server, request.dhcp, request.discovery)
     (edition.wholeFleets, edition.isEverything) = (selected.wholeFleets.sorted(), request.nodes.isEmpty)
     (edition.isTrial, edition.proofs) = (request.isTrial, request.requiresProof ? images.firmware : [])
+    edition.resetsLoaders = request.resetsLoaders
     edition.interrupted = request.interrupted.compactMap(Name.init)
     edition.prepareDiscovery(in: request.discovery ?? view.plan.discovery, of: selected.fleets)
     for fleet in selected.fleets {

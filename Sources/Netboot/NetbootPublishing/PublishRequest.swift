@@ -24,6 +24,8 @@ public struct PublishRequest: Sendable {
   public var ipxe = "/usr/lib/ipxe"
   /// Whether Debian's signed shim and GRUB start these nodes.
   public var usesGRUB = false
+  /// Whether these nodes return to iPXE. Without this, `usesGRUB` or `isUnified`, they keep their boot loaders.
+  public var resetsLoaders: Bool = false
   /// The boot server's address; `nil` keeps the former one.
   public var server: String?
   /// `nil` keeps what was.

@@ -73,9 +73,16 @@ extension ToolTable {
         examples: [.init("imagegen boot retire node03 --to /srv/pxe", "serve nothing to node03 any more")]),
       CommandSpec(
         "rollback",
-        summary: "publish the previous generation's content again; nodes keep their install state",
-        usage: "--to DIR", options: [bootRoot],
-        examples: [.init("imagegen boot rollback --to /srv/pxe", "go back to the previous images")]),
+        summary: "publish an earlier generation's content again; nodes keep their install state",
+        discussion:
+          "Without a generation, it undoes the last change of the images, even if that was a rollback.",
+        usage: "[GENERATION] --to DIR",
+        operands: [OperandSpec("GENERATION", .optional, help: "number from `boot list`")],
+        options: [bootRoot],
+        examples: [
+          .init("imagegen boot rollback --to /srv/pxe", "go back to the previous images"),
+          .init("imagegen boot rollback 12 --to /srv/pxe", "go back to those of generation 12"),
+        ]),
       CommandSpec(
         "collect", summary: "delete files that no generation of the last ten, or of the last day, needs",
         usage: "--to DIR", options: [bootRoot],

@@ -26,7 +26,8 @@ extension ToolTable {
       OptionSpec(
         "accel", .choice(["tcg", "kvm"]), standard: "tcg",
         help: "emulate the processor, or use the host's through KVM"),
-      OptionSpec("timeout", .one("SECONDS"), standard: "900", help: "time limit for each boot, in seconds"),
+      OptionSpec(
+        "timeout", .one("TIME"), standard: "900", help: "time limit for each boot, in seconds or with a unit"),
     ] + image,
     examples: [
       .init("imagegen prove node01 --from /srv/pxe", "test whether node01 boots from what is published"),

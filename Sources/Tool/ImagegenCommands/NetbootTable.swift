@@ -41,9 +41,10 @@ extension ToolTable {
       "grub",
       help: """
         boot these nodes through Debian's signed shim and GRUB, for machines whose Secure Boot trusts \
-        Microsoft's keys
+        Microsoft's keys; remembered for each node
         """
     ),
+    OptionSpec("loader", .choice(["ipxe"]), help: "return these nodes from GRUB or a unified image to iPXE"),
   ]
 
   static let publish = CommandSpec(
@@ -67,7 +68,10 @@ extension ToolTable {
       bootRoot,
     ] + image + [
       OptionSpec(
-        "uki", help: "build a unified kernel image (UKI) for each of these nodes, for UEFI HTTP boot"),
+        "uki",
+        help:
+          "build a unified kernel image (UKI) for each of these nodes, for UEFI HTTP boot; remembered for each node"
+      ),
       OptionSpec(
         "sign-key", .one("FILE"),
         help: "private key that signs the UKI for Secure Boot; needs mode 0600"),

@@ -35,7 +35,8 @@ for name in virtio_pci virtio_blk virtio_net; do
   echo $name >$modules/kernel/$name.ko; echo kernel/$name.ko: >>$modules/modules.dep
 done
 : >debian/var/lib/imagegen-os/shared-keys
-mksquashfs store initrd/nix-store.squashfs -quiet -no-progress -mem 64M
+mkdir -p initrd/nix/store; ln -s /nix/store/0f3c-squashfs.img initrd/nix-store.squashfs
+mksquashfs store initrd/nix/store/0f3c-squashfs.img -quiet -no-progress -mem 64M
 (cd initrd; find . | cpio --create --format newc --quiet) | zstd -q >image/initrd
 printf '#!ipxe\nkernel bzImage init=/nix/store/%s/init initrd=initrd\ninitrd initrd\nboot\n' $system >image/netboot.ipxe"""
 

@@ -26,7 +26,7 @@ extension Edition {
         }),
       "interrupted": names(interrupted),
       "installers": .object(installers.map { .init($0.key, .array($0.value.map(\.json))) }),
-      "proofs": .strings(proofs), "trial": .flag(isTrial),
+      "proofs": .strings(proofs), "trial": .flag(isTrial), "resetsLoaders": .flag(resetsLoaders),
     ]).sorted
   }
 
@@ -57,6 +57,7 @@ extension Edition {
     }
     proofs = json.list("proofs", \.text) ?? []
     (isEverything, isTrial) = (json["everything"] != nil, json["trial"] != nil)
+    resetsLoaders = json["resetsLoaders"] != nil
     // Whatever was passed over above is missing here.
     guard self.json == json.sorted else { return nil }
   }

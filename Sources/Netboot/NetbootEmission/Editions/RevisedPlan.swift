@@ -8,6 +8,8 @@ public struct RevisedPlan: Sendable {
   public private(set) var published: [BootMachine] = []
   public private(set) var notes: [String] = []
   public private(set) var warnings: [String] = []
+  /// The machines that keep their published unified images, by `FLEET/NODE`.
+  private var keptImages: Set<String> = []
   private let former: BootPlan
   private let rights: RootRights
   private let root: String
@@ -26,8 +28,10 @@ public struct RevisedPlan: Sendable {
     {
       throw rights.refusal(to: "arm")
     }
+    if rights.onlyPublishes, edition.resetsLoaders { throw rights.refusal(to: "return machines to iPXE") }
     putMachines(of: edition)
     putSettings(of: edition)
+    try checkLoaders()
     plan.discoveryImage = plan.discovery.isEmpty ? nil : edition.discoveryImage ?? former.discoveryImage
     plan.put(subnets: edition.subnets)
     try putOrders(of: edition)
@@ -36,14 +40,29 @@ public struct RevisedPlan: Sendable {
 
   private mutating func putMachines(of edition: Edition) {
     let records: MachineRecords = MachineRecords(of: former)
+    let loaders = PublishedLoaders(of: edition.resetsLoaders ? BootPlan() : former)
     for machine in edition.machines {
       guard
         let reason = records[machine].lazy.compactMap({ [self] in obstacle($0, to: machine, edition) }).first
       else {
-        published.append(machine)
+        let served = loaders.apply(to: machine)
+        published.append(served)
+        if served.bootsByIPXE, !edition.resetsLoaders,
+          records[machine].contains(where: { !$0.unified.isEmpty })
+        {
+          notes.append(
+            "\(machine.identity) gets iPXE, as its unified image went when it left the root; for Secure Boot, add --uki"
+          )
+        }
+        if served.unified != machine.unified { keptImages.insert(machine.identity) }
         continue
       }
       notes.append("\(machine.identity) is left out, and the root keeps what it has: \(reason)")
+    }
+    if !keptImages.isEmpty {
+      notes.append(
+        "the root keeps the unified images of \(keptImages.sorted().abridged()), as this publication cannot sign new ones"
+      )
     }
     let names: Set<String> = Set(edition.machines.map(\.identity))
     let lacking: [BootMachine] = former.machines.filter {
@@ -116,6 +135,21 @@ public struct RevisedPlan: Sendable {
     plan.set(dhcp: former.dhcp)
   }
 
+  /// Refuses settings with which the machines' boot loaders cannot be served.
+  private func checkLoaders() throws(CommandFailure) {
+    if published.contains(where: \.bootsByGRUB), plan.loaders[GRUBTree.shim] == nil {
+      guard !rights.isLimited else { throw rights.refusal(to: "add GRUB to the root's boot loaders") }
+      throw CommandFailure(
+        status: .findings, message: "these machines boot GRUB, which the root no longer has",
+        help: "add --grub, or --loader ipxe")
+    }
+    let names = published.filter { !$0.bootsByIPXE }.map(\.identity)
+    guard former.dhcp == .own, plan.dhcp != .own, !names.isEmpty else { return }
+    throw .usage(
+      "--dhcp \(plan.dhcp.rawValue) cannot serve the GRUB or the unified images of \(names.abridged())",
+      help: "if these machines do not need Secure Boot, add --loader ipxe")
+  }
+
   private mutating func putOrders(of edition: Edition) throws(CommandFailure) {
     var waiting: [String: Edition.Arming] = edition.orders
     for index in published.compactMap({ plan.index(of: $0.node, in: $0.fleet) }) {
@@ -124,11 +158,14 @@ public struct RevisedPlan: Sendable {
         plan.machines[index].give(arming.order)
         waiting[machine.identity] = nil
       } else if let order = machine.order {
+        // The armed image names its installer by digest.
+        guard !keptImages.contains(machine.identity) else { continue }
         plan.machines[index].order?.system = edition.installers[order.nonce] ?? order.system
       } else if former.machine(machine.node, in: machine.fleet)?.order != nil {
         notes.append(
           "\(machine.identity) is no longer armed: its profile has different disks or network cards now")
       }
+      if plan.machines[index].order == nil { plan.machines[index].unified.removeAll { $0.nonce != nil } }
     }
     guard !waiting.isEmpty else { return }
     throw CommandFailure(

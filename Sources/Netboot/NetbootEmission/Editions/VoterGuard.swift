@@ -5,12 +5,12 @@ internal import FleetModel
 struct VoterGuard {
   private let edition: Edition
   private let before: MachineRecords
-  /// Those that are armed or being installed.
+  /// Those that are armed, being installed, or held in the boot image.
   private let busy: [BootMachine]
 
   init(_ edition: Edition, from former: BootPlan, to plan: BootPlan) {
     (self.edition, before) = (edition, MachineRecords(of: former))
-    busy = (plan.machines + plan.departed).filter { $0.order != nil || $0.history.content == .unfinished }
+    busy = (plan.machines + plan.departed).filter { $0.mayLoseSystem || $0.history.bootsImage }
   }
 
   /// Refuses the orders where the fleet asks for that, and else says what they put at risk.
@@ -18,21 +18,32 @@ struct VoterGuard {
     var warnings: [String: String] = [:]
     for machine in busy where machine.history.isInstalled && edition.orders[machine.identity] != nil {
       for group in groups(of: machine).subtracting(edition.interrupted).sorted() {
-        let others: [String] = busy.filter {
+        let others = busy.filter {
           $0.fleet == machine.fleet && $0.node != machine.node && groups(of: $0).contains(group)
-        }.map(condition)
+        }
         guard !others.isEmpty else { continue }
         let risk: String =
           "group \(group) may lose its quorum and its data: the installed voter \(machine.identity) would be wiped while "
-          + others.joined(separator: ", and ")
-        if ([machine] + before[machine]).contains(where: \.guardsGroups) {
+          + others.map(condition).joined(separator: ", and ")
+        let areOnlyHeld = !others.contains(where: \.mayLoseSystem)
+        let isGuarded =
+          areOnlyHeld
+          ? edition.fleetsGuardingHeldVoters.contains(machine.fleet)
+          : ([machine] + before[machine]).contains(where: \.guardsGroups)
+        if isGuarded {
+          let firstStep =
+            areOnlyHeld
+            ? "let the other voters boot from their disks with `boot installed` first; "
+            : "arm one voter at a time, each when the one before is installed and has joined again; "
           throw CommandFailure(
             status: .findings, message: "nothing was armed, as " + risk,
-            help: "arm one voter at a time, each when the one before is installed and has joined again; "
-              + "if the group's data may go, add --interrupt \(group)")
+            help: firstStep + "if the group's data may go, add --interrupt \(group)")
         }
         let key: String = "\(machine.fleet)/\(group)"
-        warnings[key] = warnings[key] ?? risk + "; from `imagegen: 0.4.0`, this needs --interrupt \(group)"
+        let change: Compatibility.Change = areOnlyHeld ? .heldVoterProtection : .voterProtection
+        warnings[key] =
+          warnings[key] ?? risk
+          + "; from `imagegen: \(change.entry.version)`, this needs --interrupt \(group)"
       }
     }
     return warnings.values.sorted()
@@ -46,7 +57,12 @@ struct VoterGuard {
 
   private func condition(of machine: BootMachine) -> String {
     if edition.orders[machine.identity] != nil { return machine.identity + " would be armed too" }
+    guard machine.mayLoseSystem else { return machine.identity + " is held in the boot image" }
     return machine.identity
       + (machine.history.content == .unfinished ? " has not finished its installation" : " is armed")
   }
+}
+
+extension BootMachine {
+  fileprivate var mayLoseSystem: Bool { order != nil || history.content == .unfinished }
 }

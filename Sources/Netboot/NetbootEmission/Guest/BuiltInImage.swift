@@ -97,12 +97,17 @@ public enum BuiltInImage {
   /// A node's own members: who it is, what its profile says, whose keys may log in.
   public static func overlay(for node: Node) -> [ArchiveMember] {
     let keys = node.access.allKeys.map { $0.value + "\n" }.joined()
-    return [
+    var members = [
       text("etc/imagegen/node", facts(of: node)), text("etc/imagegen/links", LinkPlan(node.links).text),
       // Above them, because the archive makes folders that are not named with mode 0755.
       ArchiveMember("root", mode: 0o700, .directory), ArchiveMember("root/.ssh", mode: 0o700, .directory),
       ArchiveMember("root/.ssh/authorized_keys", mode: 0o600, .file(Array(keys.utf8))),
     ]
+    // nixos-anywhere tries only the profile's port.
+    if node.target.isNixOS, let ports = node.access.listeningPorts {
+      members.append(initTable(listeningOn: ports.value))
+    }
+    return members
   }
 
   /// Lines of a key and a value: words whose grammar has neither blanks nor control characters.

@@ -42,6 +42,9 @@ public struct BootMachine: Hashable, Sendable {
   /// With the names that the script calls them by, in the order loaded.
   public var initrds: [(name: String, file: StoredFile)]
 
+  /// The archive with the node's facts and ssh keys, which an image of NixOS does not have.
+  public var overlay: StoredFile? { initrds.first { $0.name == "node" }?.file }
+
   public internal(set) var history: DiskHistory = DiskHistory()
   public internal(set) var order: BootOrder?
 

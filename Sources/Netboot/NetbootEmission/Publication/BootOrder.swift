@@ -58,7 +58,10 @@ extension BootMachine {
 
   /// The nonce is remembered, as the machine may have booted with it, and report its installation later.
   public mutating func endOrder() {
-    if let order { history.remember(order.nonce, isInstalled: false) }
+    if let order {
+      history.remember(order.nonce, isInstalled: false)
+      history.cardsByOrder[String(order.nonce.prefix(16))] = cards.map(\.mac)
+    }
     order = nil
   }
 

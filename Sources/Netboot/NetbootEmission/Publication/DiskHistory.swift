@@ -17,6 +17,8 @@ public struct DiskHistory: Hashable, Sendable {
   /// Orders that the disk may have been wiped for before, the newest last: the first 16 digits of a nonce or of an
   /// installation's own number, and a hyphen where that installation had not ended as far as anybody knows.
   var former: [String] = []
+  /// The cards to which the unfinished orders in `former` were served. Roots of 0.4.0 did not record them.
+  var cardsByOrder: [String: [MACAddress]] = [:]
   /// What the disk had on it when the machine last reported.
   var reported: DiskMark?
   /// Cards that it had while it was installed. They still lead to the disk, as an older checkout may have named others.
@@ -30,6 +32,15 @@ public struct DiskHistory: Hashable, Sendable {
   mutating func remember(_ order: String, isInstalled: Bool) {
     let digits: String = String(order.prefix(16))
     former = Array((former.filter { !$0.hasPrefix(digits) } + [digits + (isInstalled ? "" : "-")]).suffix(6))
+    cardsByOrder = cardsByOrder.filter { former.contains($0.key + "-") }
+  }
+
+  /// The first 16 digits of each ended order whose installation may still be reported.
+  var unfinishedOrders: [String] { former.filter { $0.hasSuffix("-") }.map { String($0.dropLast()) } }
+
+  mutating func forgetUnfinishedOrder(_ digits: String) {
+    former.removeAll { $0 == digits + "-" }
+    cardsByOrder[digits] = nil
   }
 
   /// What an order that is given now may find on the disk.

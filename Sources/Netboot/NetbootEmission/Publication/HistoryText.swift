@@ -9,7 +9,13 @@ extension DiskHistory {
       "bootsImage": .flag(bootsImage), "former": .strings(ifAny: former),
       "reported": reported.map { .string($0.text) },
       "formerCards": .strings(ifAny: formerCards.map { "\($0)" }),
+      "orderCards": cardsByOrder.isEmpty ? nil : cardsByOrderJSON,
     ])
+  }
+
+  private var cardsByOrderJSON: JSONValue {
+    JSONValue.object(cardsByOrder.map { JSONValue.Member($0.key, .strings($0.value.map(\.description))) })
+      .sorted
   }
 
   init?(json: JSONValue) {
@@ -21,6 +27,10 @@ extension DiskHistory {
       bootsImage: json["bootsImage"] == .bool(true),
       former: former, reported: json["reported"]?.text.flatMap(DiskMark.init), formerCards: cards)
     guard (former + [installation].compactMap(\.self)).allSatisfy(DiskMark.isOrder) else { return nil }
+    for member in json["orderCards"]?.members ?? [] {
+      guard let orderCards = json["orderCards"]?.words(member.key, MACAddress.init) else { return nil }
+      cardsByOrder[member.key] = orderCards
+    }
   }
 }
 

@@ -91,23 +91,22 @@ extension BootMachine {
   fileprivate func succeeding(_ found: [BootMachine]) -> BootMachine {
     var machine: BootMachine = self
     // A rollback brings a retired machine back with the history that it had.
-    var records: [BootMachine] = found.isEmpty ? [self] : found
+    var records = found.isEmpty ? [self] : found.filter(sharesNameOrCard)
+    if !found.allSatisfy(sharesNameOrCard) {
+      // A card that another machine once had says only that its disk is installed.
+      var formerHardware = withoutHistory
+      formerHardware.history.content = .installed
+      records.append(formerHardware)
+    }
     if found.count != 1 || !obeysOrder(of: records[0]) {
-      for index in records.indices {
-        // An order is not served to a former card, so its report is about another machine.
-        if records[index].identity != identity,
-          Set(records[index].cards.map(\.mac)).isDisjoint(with: cards.map(\.mac))
-        {
-          records[index].order = nil
-        }
-        records[index].endOrder()
-      }
+      for index in records.indices { records[index].endOrder() }
     }
     (machine.history, machine.order) = (records[0].history, records[0].order)
     // The report of an installation may still come from any of its cards.
     for record in records.dropFirst() where !Set(record.everyCard).isDisjoint(with: cards.map(\.mac)) {
-      for order in record.history.former where order.hasSuffix("-") {
+      for order in record.history.unfinishedOrders {
         machine.history.remember(order, isInstalled: false)
+        machine.history.cardsByOrder[order] = record.history.cardsByOrder[order]
       }
     }
     let installed: [DiskHistory] = records.map(\.history).filter(\.isInstalled)
@@ -117,6 +116,11 @@ extension BootMachine {
     }
     machine.history.formerCards = records.flatMap(\.installedCards)
     return machine
+  }
+
+  /// Returns whether another record is about this node or its present hardware.
+  func sharesNameOrCard(with other: BootMachine) -> Bool {
+    identity == other.identity || !Set(other.cards.map(\.mac)).isDisjoint(with: cards.map(\.mac))
   }
 
   /// An order is for the node, the machine and the disks that were shown with it.

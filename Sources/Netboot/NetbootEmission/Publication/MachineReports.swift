@@ -41,8 +41,31 @@ public struct MachineReports {
 extension BootPlan {
   /// Takes note of claims and installations; returns the nodes whose installation has ended.
   public mutating func take(_ reports: MachineReports) -> [String] {
+    assignLateInstallations(in: reports)
     for index in departed.indices { _ = departed[index].take(reports) }
     return machines.indices.filter { machines[$0].take(reports) }.map { "\(machines[$0].node)" }
+  }
+
+  /// Leaves each reported order to one machine. Several may remember it after names or cards have changed hands.
+  private mutating func assignLateInstallations(in reports: MachineReports) {
+    var holders: [String: [BootMachine]] = [:]
+    for machine in machines + departed {
+      for order in machine.history.unfinishedOrders { holders[order, default: []].append(machine) }
+    }
+    for (order, candidates) in holders where candidates.count > 1 {
+      guard let report = reports.installations[order[...]]?.last else { continue }
+      let withHardware = candidates.filter { machine in
+        machine.cards.contains { machine.history.cardsByOrder[order]?.contains($0.mac) == true }
+      }
+      let likeliest = withHardware.isEmpty ? candidates : withHardware
+      let owner = likeliest.first { $0.node.description == report.node } ?? likeliest[0]
+      for index in machines.indices where machines[index].identity != owner.identity {
+        machines[index].history.forgetUnfinishedOrder(order)
+      }
+      for index in departed.indices where departed[index].identity != owner.identity {
+        departed[index].history.forgetUnfinishedOrder(order)
+      }
+    }
   }
 
   /// Ends the orders that nobody has claimed in time, and names their machines.
@@ -58,8 +81,8 @@ extension BootMachine {
   fileprivate mutating func take(_ reports: MachineReports) -> Bool {
     history.reported = cards.compactMap { reports.marks[$0.mac] }.last ?? history.reported
     // The node of a former order may have had another name.
-    var ended: [MachineReports.Installation] = history.former.filter { $0.hasSuffix("-") }.flatMap {
-      reports.installations[$0.dropLast()] ?? []
+    var ended: [MachineReports.Installation] = history.unfinishedOrders.flatMap {
+      reports.installations[$0[...]] ?? []
     }
     if let order {
       ended += (reports.installations[order.nonce.prefix(16)] ?? []).filter {
@@ -75,7 +98,7 @@ extension BootMachine {
     }
     guard let last = ended.last else { return false }
     endOrder()
-    history.former.removeAll { former in ended.contains { former.hasPrefix($0.nonce.prefix(16)) } }
+    for installation in ended { history.forgetUnfinishedOrder(String(installation.nonce.prefix(16))) }
     history.become(.installed, by: last.number ?? last.nonce)
     return true
   }

@@ -27,6 +27,12 @@ key=/etc/dropbear/dropbear_ed25519_host_key
 dropbearkey -y -f $key > /run/imagegen/key
 grep '^ssh-' /run/imagegen/key > /etc/ssh/ssh_host_ed25519_key.pub
 (umask 077; dropbearconvert dropbear openssh $key /etc/ssh/ssh_host_ed25519_key 2> /dev/null)
+if grep -q -w 'imagegen.server=none' /proc/cmdline; then
+  # NixOS's kexec installer keeps the host keys, so this comment tells the disk guard there that nobody has ordered a wipe.
+  sed -i 's/$/ imagegen.server=none/' /etc/ssh/ssh_host_ed25519_key.pub
+  # This wget checks no certificates. Without it, nixos-anywhere downloads its installer on the operator's machine.
+  rm -f /bin/wget
+fi
 ip link set lo up
 imagegen-network || reboot -f
 # Controllers find their disks in the background.

@@ -51,6 +51,17 @@ struct RemoteRoot: RootAccess {
     return try await ask(request.asLine, changes: true, RootOutcome.init(json:))
   }
 
+  /// This is a request of its own, because a server of 0.4.0 would ignore a further field of `perform`.
+  nonisolated(nonsending) func rollBack(to generation: Int) async throws(CommandFailure) -> RootOutcome {
+    guard try await look(.orders).keepsLoaders else {
+      throw CommandFailure(
+        status: .environment, message: "the imagegen on \(host) cannot roll back to a chosen generation",
+        help: "install imagegen 0.5.0 or later there")
+    }
+    let request = JSONValue.object(["rollBackTo": .integer(generation)])
+    return try await ask(request.asLine, changes: true, RootOutcome.init(json:))
+  }
+
   nonisolated(nonsending) func withdraw(_ nonces: [String]) async throws(CommandFailure) {
     _ = try await ask(JSONValue.object(["withdraw": .strings(nonces)]).asLine, changes: true) {
       $0["withdrawn"]

@@ -44,6 +44,7 @@ extension RootView {
     .object([
       "plan": plan.json, "exists": .bool(exists), "onlyPublishes": .bool(rights.onlyPublishes),
       "fleet": rights.fleet.map { .string("\($0)") }, "now": .integer(now),
+      "unsigned": .strings(unsignedMachines.sorted()), "keepsLoaders": .bool(keepsLoaders),
       "sightings": .array(sightings.values.map(\.json)),
       "generations": .array(
         generations.map {
@@ -58,13 +59,15 @@ extension RootView {
     guard let plan = json["plan"].flatMap(BootPlan.init(json:)), let now = json["now"]?.number,
       (0..<1 << 36).contains(now),
       let sightings = json.list("sightings", Sighting.init(json:)),
-      let generations = json.list("generations", Self.generation)
+      let generations = json.list("generations", Self.generation),
+      let unsigned = json.list("unsigned", \.text)
     else { return nil }
     self.init(
       plan: plan, exists: json["exists"] == .bool(true),
       rights: RootRights(
         onlyPublishes: json["onlyPublishes"] == .bool(true), fleet: json["fleet"]?.text.flatMap(Name.init)),
-      now: now, sightings: Dictionary(sightings.map { ($0.mac, $0) }) { $1 }, generations: generations)
+      now: now, sightings: Dictionary(sightings.map { ($0.mac, $0) }) { $1 }, generations: generations,
+      unsignedMachines: Set(unsigned), keepsLoaders: json["keepsLoaders"] == .bool(true))
   }
 
   private static func generation(_ json: JSONValue) -> Generation? {

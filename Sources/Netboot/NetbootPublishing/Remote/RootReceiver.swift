@@ -61,6 +61,8 @@ public struct RootReceiver {
       action != .retire || !nodes.isEmpty
     {
       try send(await root.perform(action, on: nodes).json.asLine)
+    } else if let generation = request["rollBackTo"]?.number, generation > 0 {
+      try send(await root.rollBack(to: generation).json.asLine)
     } else if request["withdraw"] != nil, let nonces = request.list("withdraw", \.text) {
       try await root.withdraw(nonces)
       try send(JSONValue.object(["withdrawn": .bool(true)]).asLine)

@@ -1,3 +1,4 @@
+internal import BootImages
 internal import BootRoots
 public import Diagnostics
 public import Digests
@@ -56,7 +57,11 @@ public struct LocalRoot: RootAccess {
   }
 
   public nonisolated(nonsending) func look(_ scope: RootView.Scope) async throws(CommandFailure) -> RootView {
-    guard [.reports, .list].contains(scope) else { return view(of: try served(), scope) }
+    guard [.reports, .list].contains(scope) else {
+      var view = view(of: try served(), scope)
+      view.unsignedMachines = Set(view.plan.machines.filter(hasUnsignedImage).map(\.identity))
+      return view
+    }
     return try await with { root async throws(BootRootError) in
       let served: PublishedRoot.Served = try root.served()
       var view: RootView = view(of: served, scope)
@@ -77,14 +82,28 @@ public struct LocalRoot: RootAccess {
 
   private func view(of served: PublishedRoot.Served, _ scope: RootView.Scope) -> RootView {
     let plan: BootPlan = served.plan.keeping {
-      rights.covers($0.fleet) && (scope != .orders || $0.order != nil && !rights.onlyPublishes)
+      rights.covers($0.fleet)
+        && (scope != .orders || $0.order != nil && !rights.onlyPublishes || !$0.bootsByIPXE)
     }
     return RootView(
       plan: plan, exists: served.generation != nil, rights: rights, now: HostClock.secondsSince1970)
   }
 
+  /// An image that cannot be read counts as signed, so that no unsigned one replaces it unasked.
+  private func hasUnsignedImage(_ machine: BootMachine) -> Bool {
+    guard let image = machine.unified.first,
+      let header = try? HostReader(path + "/" + image.file.path).read(4096)
+    else { return false }
+    return !SignedChain.isSigned(header)
+  }
+
   public nonisolated(nonsending) func read(_ file: StoredFile) async throws(CommandFailure) -> [UInt8] {
-    guard !rights.onlyPublishes else { throw rights.refusal(to: "read files") }
+    // A key that only publishes may learn which ssh keys a unified image admits.
+    if rights.onlyPublishes,
+      try !view(of: served(), .orders).plan.machines.contains(where: { $0.overlay == file })
+    {
+      throw rights.refusal(to: "read files")
+    }
     do throws(HostError) {
       return try HostFile.read(path + "/" + file.path, limit: min(file.size, 2 << 30))
     } catch {

@@ -13,6 +13,8 @@ public protocol RootAccess: Sendable {
   /// - Parameter nodes: `NODE`, `FLEET/NODE` or `FLEET`; none means all.
   nonisolated(nonsending) func perform(_ action: RootAction, on nodes: [String])
     async throws(CommandFailure) -> RootOutcome
+  /// Serves the files of an earlier generation. The machines keep their states.
+  nonisolated(nonsending) func rollBack(to generation: Int) async throws(CommandFailure) -> RootOutcome
   /// Ends the orders with these nonces, but for those that are claimed.
   nonisolated(nonsending) func withdraw(_ nonces: [String]) async throws(CommandFailure)
 }
@@ -25,7 +27,7 @@ public enum RootAction: String, CaseIterable, Sendable {
 /// What a root says of itself.
 public struct RootView: Sendable {
   public enum Scope: String, Sendable {
-    /// The settings, and the armed machines whose installers a publication renews.
+    /// The settings, the armed machines whose installers a publication renews, and those that do not boot iPXE.
     case orders
     case plan
     /// The plan, and what machines have reported.
@@ -50,6 +52,10 @@ public struct RootView: Sendable {
   package internal(set) var now: Int
   package internal(set) var sightings: [MACAddress: Sighting] = [:]
   public internal(set) var generations: [Generation] = []
+  /// The machines whose unified images have no signature, by `FLEET/NODE`.
+  var unsignedMachines: Set<String> = []
+  /// Whether the server lets machines keep their boot loaders by itself, which that of 0.4.0 does not.
+  var keepsLoaders: Bool = true
 
   /// The machines that are published or were seen.
   public var machines: [ListedMachine] { ListedMachine.all(in: plan, sightings, now: now) }

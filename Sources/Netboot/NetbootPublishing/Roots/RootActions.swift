@@ -15,25 +15,12 @@ extension LocalRoot {
     }
     return try await with { root async throws(BootRootError) in
       let served: PublishedRoot.Served = try root.served()
-      var (plan, outcome, why): (BootPlan, RootOutcome, String) = (
-        served.plan, RootOutcome(), action.rawValue
-      )
+      var plan = served.plan
+      var outcome = RootOutcome()
       let done: String = "published generation \(try root.next())"
       switch action {
       case .collect: return try collect(root)
-      case .rollback:
-        let (number, former): (Int, BootPlan) = try previous(to: served, in: root)
-        (plan, why) = (former.restored(over: plan), "rollback to \(number)")
-        outcome.summary = "\(done): same content as \(number), current install states"
-        outcome.notes = served.plan.machines.filter {
-          $0.order != nil && plan.machine($0.node, in: $0.fleet)?.order == nil
-        }
-        .map {
-          "\($0.identity) is no longer armed: that generation has other disks or network cards for it, or lacks it"
-        }
-        outcome.notes += served.plan.machines.filter { plan.machine($0.node, in: $0.fleet) == nil }.map {
-          "\($0.identity) is not in that generation under this name; its machine keeps its history"
-        }
+      case .rollback: return try await rollBack(to: nil, from: served, in: root)
       case .retire:
         plan.retire(try select(nodes, in: plan).all)
         outcome.summary = "retired \(nodes.joined(separator: ", ")); \(done)"
@@ -51,10 +38,7 @@ extension LocalRoot {
         let count: Int = try disarm(nodes, in: &plan, notes: &outcome.notes)
         outcome.summary = "\(Self.counted(count, "node")) may not be wiped; \(done)"
       }
-      outcome.record(try await root.publish(plan, over: served, why: why), over: served)
-      if (plan.dhcp, plan.server) != (served.plan.dhcp, served.plan.server) {
-        outcome.enabling = try writeUnits(for: plan, in: root)
-      }
+      outcome.record(try await root.publish(plan, over: served, why: action.rawValue), over: served)
       return outcome
     }
   }
@@ -115,19 +99,6 @@ extension LocalRoot {
       named.formUnion(nodes)
     }
     return (all, named)
-  }
-
-  /// The last generation that had other images or command lines. Each report and each order makes a generation too.
-  private func previous(to served: PublishedRoot.Served, in root: borrowing PublishedRoot)
-    throws(BootRootError)
-    -> (Int, BootPlan)
-  {
-    let earlier: [Int] = try root.root.numbers().filter { $0 < served.generation ?? 0 }
-    for number in earlier.reversed() {
-      if let plan = try root.plan(of: number), !plan.servesSame(as: served.plan) { return (number, plan) }
-    }
-    guard let last = earlier.last, let plan = try root.plan(of: last) else { throw .nothingBefore }
-    return (last, plan)
   }
 
   /// Removes what no generation of the last ten, or of the last day, needs. Generations with files that imagegen did not

@@ -95,6 +95,9 @@ public struct BootTrials: Sendable {
       }
       var edition: Edition = images.edition
       edition.server = request.published.server
+      edition.resetsLoaders = request.published.resetsLoaders
+      // The test is about the new image, and never about a unified one that the root would keep.
+      for index in plan.machines.indices { plan.machines[index].unified = [] }
       edition.acknowledgeOrders(of: plan)
       (plan, files) = (try RevisedPlan(edition, over: plan, root: path).plan, images.files)
     }

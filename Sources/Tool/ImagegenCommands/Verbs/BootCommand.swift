@@ -22,6 +22,13 @@ enum BootCommand {
     switch action {
     case .list:
       try list(await location.open(secrets: session.secrets, jobs: session.jobs).look(.list), session)
+    case .change(.rollback) where !nodes.isEmpty:
+      guard let generation = Int(nodes[0]), generation > 0 else {
+        throw .usage(
+          "\(shellWord(nodes[0])) is not the number of a generation",
+          help: "run `\(imagegen: .bootList, "--to", shellWord(location.text))` to see them")
+      }
+      tell(try await location.open(secrets: session.secrets, jobs: session.jobs).rollBack(to: generation))
     case .change(let change):
       tell(try await location.open(secrets: session.secrets, jobs: session.jobs).perform(change, on: nodes))
     case .receive:

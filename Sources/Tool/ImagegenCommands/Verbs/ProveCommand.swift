@@ -19,7 +19,7 @@ enum ProveCommand {
         help: "use --from to boot what a root serves now, or --to to boot what publish --to would put there")
     }
     try RootLocation(arguments.value("from") ?? arguments.value("to") ?? "").requireLocal(for: "prove")
-    let patience = try number(arguments.value("timeout"))
+    let patience = try arguments.timeoutInSeconds()
     do throws(LabError) {
       try BootServers.require()
       try TrialMachine.require()
@@ -54,18 +54,11 @@ enum ProveCommand {
     return .done
   }
 
-  private static func number(_ text: String?) throws(CommandFailure) -> Int {
-    guard let text, let seconds = Int(text), (1...86_400).contains(seconds) else {
-      throw .usage("--timeout needs a number of seconds from 1 to 86400, not \(text ?? "nothing")")
-    }
-    return seconds
-  }
-
-  private static func request(_ session: Session) -> TrialRequest {
+  private static func request(_ session: Session) throws(CommandFailure) -> TrialRequest {
     let arguments = session.arguments
     var request = TrialRequest()
     request.source = arguments.value("from") == nil ? .published : .served
-    request.published = PublishRequest(
+    request.published = try PublishRequest(
       session, root: arguments.value("from") ?? arguments.value("to") ?? "")
     request.firmware = arguments.value("firmware")
     if let accelerator = arguments.value("accel") { request.accelerator = accelerator }

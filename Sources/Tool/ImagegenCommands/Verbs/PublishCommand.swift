@@ -47,7 +47,9 @@ enum PublishCommand {
           help: name them, or add --again
         """)
     }
-    try session.show(published.report, sources: published.registry, summary: [("nodes", published.count)])
+    var report = published.report
+    report.merge(published.outdatedImages)
+    try session.show(report, sources: published.registry, summary: [("nodes", published.count)])
     guard !published.report.hasErrors else {
       if !published.armed.isEmpty { session.tell("nothing was armed") }
       return .findings
@@ -70,7 +72,7 @@ enum PublishCommand {
         session.tell((index == 0 ? "next, " : "then ") + step)
       }
     }
-    return .done
+    return report.hasErrors ? .findings : .done
   }
 
   private static func nextSteps(

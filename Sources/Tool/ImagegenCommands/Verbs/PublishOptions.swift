@@ -159,13 +159,10 @@ struct PublishOptions {
             """)
       }
     }
-    if arguments.flag("uki"), arguments.value("server") == nil {
-      throw .usage("--uki needs --server", help: "add --server ADDRESS: UEFI HTTP boot needs full URLs")
-    }
   }
 
   func request(_ session: Session) throws(CommandFailure) -> PublishRequest {
-    var request = PublishRequest(session, root: root)
+    var request = try PublishRequest(session, root: root)
     (request.dhcp, request.interrupted) = (dhcp, arguments.values("interrupt"))
     request.isUnified = arguments.flag("uki")
     request.signingKey = arguments.value("sign-key")
@@ -182,7 +179,7 @@ struct PublishOptions {
 
 extension PublishRequest {
   /// The arguments that `publish` and `prove` share.
-  init(_ session: Session, root: String) {
+  init(_ session: Session, root: String) throws(CommandFailure) {
     self.init()
     let arguments = session.arguments
     (nodes, profiles, secrets) = (arguments.operands, session.profiles, session.secrets)
@@ -191,6 +188,10 @@ extension PublishRequest {
     installer = arguments.value("installer")
     if let folder = arguments.value("ipxe") { ipxe = folder }
     usesGRUB = arguments.flag("grub")
+    resetsLoaders = arguments.flag("loader")
+    if resetsLoaders, let other = ["grub", "uki"].first(where: arguments.flag) {
+      throw .usage("--loader ipxe cannot be combined with --\(other)", help: "remove one of them")
+    }
     server = arguments.value("server")
   }
 }

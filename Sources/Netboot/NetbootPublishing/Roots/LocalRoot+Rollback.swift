@@ -1,0 +1,79 @@
+internal import BootRoots
+public import Diagnostics
+internal import FleetModel
+internal import NetbootEmission
+
+extension LocalRoot {
+  /// The beginning of a rollback's entry in the root's log.
+  private static let rollbackReason: String = "rollback to "
+
+  public nonisolated(nonsending) func rollBack(to generation: Int) async throws(CommandFailure) -> RootOutcome
+  {
+    if rights.isLimited { throw rights.refusal(to: "run `boot rollback`") }
+    return try await with { root async throws(BootRootError) in
+      try await rollBack(to: generation, from: root.served(), in: root)
+    }
+  }
+
+  /// Serves the files of an earlier generation with the machines' present states.
+  ///
+  /// - Parameter generation: With `nil`, this is the last generation that had other files.
+  nonisolated(nonsending) func rollBack(
+    to generation: Int?, from served: PublishedRoot.Served, in root: borrowing PublishedRoot
+  ) async throws(BootRootError) -> RootOutcome {
+    let number = if let generation { generation } else { try previousGeneration(to: served, in: root) }
+    guard let plan = try root.plan(of: number)?.restored(over: served.plan) else {
+      let problem = try root.root.numbers().contains(number) ? "cannot read its" : "has no"
+      throw .refused(
+        CommandFailure(
+          status: .findings, message: "\(name) \(problem) generation \(number)",
+          help: "run `\(imagegen: .bootList, "--to", name)` to see its generations"))
+    }
+    var outcome = RootOutcome(notes: Self.describeChanges(from: served.plan, to: plan))
+    if generation == nil,
+      try root.root.loggedReason(forGenerationAfter: number)?.hasPrefix(Self.rollbackReason) == true
+    {
+      outcome.notes.append(
+        "this undoes the previous rollback; to go further back, choose a generation from `boot list`, and run "
+          + "`\(imagegen: .bootRollback, "GENERATION", "--to", name)`")
+    }
+    let published = try await root.publish(plan, over: served, why: Self.rollbackReason + "\(number)")
+    outcome.record(published, over: served)
+    outcome.summary = "published generation \(published): same content as \(number), current install states"
+    if (plan.dhcp, plan.server) != (served.plan.dhcp, served.plan.server) {
+      outcome.enabling = try writeUnits(for: plan, in: root)
+    }
+    return outcome
+  }
+
+  /// Each report and each order makes a generation too, so this looks for other images or command lines.
+  private func previousGeneration(to served: PublishedRoot.Served, in root: borrowing PublishedRoot)
+    throws(BootRootError) -> Int
+  {
+    let earlier = try root.root.numbers().filter { $0 < served.generation ?? 0 }
+    for number in earlier.reversed() {
+      if let plan = try root.plan(of: number), !plan.servesSame(as: served.plan) { return number }
+    }
+    guard let last = earlier.last else { throw .nothingBefore }
+    return last
+  }
+
+  private static func describeChanges(from served: BootPlan, to plan: BootPlan) -> [String] {
+    var notes: [String] = []
+    for machine in served.machines {
+      let restored = plan.machine(machine.node, in: machine.fleet)
+      if machine.order != nil, restored?.order == nil {
+        notes.append(
+          "\(machine.identity) is no longer armed: that generation has other disks or network cards for it, or lacks it"
+        )
+      }
+      if restored == nil {
+        notes.append(
+          "\(machine.identity) is not in that generation under this name; its machine keeps its history")
+      } else if restored?.bootsByIPXE == true, !machine.bootsByIPXE {
+        notes.append("\(machine.identity) boots iPXE in that generation, which Secure Boot refuses")
+      }
+    }
+    return notes
+  }
+}
