@@ -278,11 +278,12 @@ let package = Package(
         "SecretStore",
         "SystemdUnits",
       ]),
+    module("Output/NixOSAnywhere", ["Diagnostics", "DiskPlanning", "Encodings", "FleetModel"]),
     module(
       "Output/NixEmission",
       [
         "Artifacts", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings", "FleetModel",
-        "NodeUnits", "ScriptProbes", "SecretStore", "SystemdUnits",
+        "NixOSAnywhere", "NodeUnits", "ScriptProbes", "SecretStore", "SystemdUnits",
       ], resources: true),
     module(
       "Output/BundleEmission",
@@ -290,7 +291,8 @@ let package = Package(
     module(
       "Output/Pictures",
       ["BootSimulation", "Diagnostics", "DiskPlanning", "FleetModel", "SystemdUnits", "UnitGraphs"]),
-    module("Output/Reports", ["Artifacts", "Diagnostics", "Encodings", "FleetModel", "NodeUnits"]),
+    module(
+      "Output/Reports", ["Artifacts", "Diagnostics", "Encodings", "FleetModel", "NixOSAnywhere", "NodeUnits"]),
     module(
       "Output/Pipeline",
       [
@@ -306,7 +308,8 @@ let package = Package(
       "Output/Building",
       [
         "Artifacts", "BootImages", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics",
-        "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission", "NixEmission", "NodeUnits",
+        "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission", "NixEmission", "NixOSAnywhere",
+        "NodeUnits",
         "Pipeline", "Profiles", "Publishing", "SecretGeneration", "SecretKeeping", "SecretStore",
       ], resources: true),
 
@@ -396,7 +399,8 @@ let package = Package(
         "AllRules", "BootImages", "Building", "ChangeReview", "CommandLineKit", "DebianInstallation",
         "Deployment", "DiagnosticRendering", "Diagnostics", "DiskGuard", "DiskImages", "Encodings",
         "FleetModel", "Host",
-        "Labs", "LanguageServer", "NetbootEmission", "NetbootPublishing", "NodeConnections", "NodeImport",
+        "Labs", "LanguageServer", "NetbootEmission", "NetbootPublishing", "NixOSAnywhere", "NodeConnections",
+        "NodeImport",
         "Pipeline", "Power", "Profiles",
         "RackInstallation", "SecretGeneration", "SecretKeeping", "SecretStore", "Starters", "UnitInspection",
       ]),

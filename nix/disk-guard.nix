@@ -143,11 +143,22 @@ let
       echo "imagegen: nothing was wiped" >&2
       exit 1
     }
-    reasons=$(examine) || stop "$reasons"
     # Booted by imagegen's own image, the disk is given once for each time that an operator armed the node.
     claims=$(command -v imagegen-claim || true)
     # `imagegen install` claims the disk in that image, and says so here after kexec.
     if [ -e "$run/carried" ]; then claims=yes; fi
+    # The image of `imagegen build --boot-image` is never armed. After kexec, only the comment of its host key still says so.
+    if grep -q -s -w -F imagegen.server=none "''${IMAGEGEN_CMDLINE:-/proc/cmdline}" "''${IMAGEGEN_ETC:-/etc}/ssh/ssh_host_ed25519_key.pub"; then
+      export IMAGEGEN_ONLY_BLANK=yes
+      claims=
+    fi
+    # nixos-anywhere has no option --wipe.
+    explain_wipe() {
+      [ -n "$claims" ] || grep -o -e '--wipe [^ ;]*' | sort -u | while read -r _ disk; do
+        echo "with plain nixos-anywhere, run \`echo $disk >> $run/wipe\` on this machine in place of --wipe, and repeat the command"
+      done
+    }
+    reasons=$(examine) || stop "$(printf '%s\n' "$reasons"; printf '%s\n' "$reasons" | explain_wipe)"
     if [ -n "$claims" ] && [ ! -e "$run/claimed" ]; then imagegen-claim > /dev/null || stop ""; fi
     is_claimed() { [ -n "$claims" ] && imagegen-mark "$1" | grep -q -x 'IMAGEGEN-STATE claimed'; }
     # The first call gives the installation a number of its own.

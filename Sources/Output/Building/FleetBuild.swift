@@ -5,6 +5,7 @@ internal import Digests
 public import FleetModel
 internal import Host
 internal import NixEmission
+public import NixOSAnywhere
 public import Pipeline
 internal import Profiles
 internal import Publishing
@@ -20,6 +21,8 @@ public struct FleetBuild {
     /// What at least one of the nodes got.
     public fileprivate(set) var outputs: Set<Output> = []
     public fileprivate(set) var bootImages: BootImageSummary = .init()
+    /// The commands of the nodes that nixos-anywhere can install, in no particular order.
+    public fileprivate(set) var installCommands: [NixOSAnywhereCommand] = []
     fileprivate var lastCopies = LastCopies()
   }
 
@@ -160,6 +163,9 @@ public struct FleetBuild {
           shared.written += built.flake
           if let node = built.node {
             outcome.outputs.formUnion(node.outputs)
+            if node.outputs.contains(.nixos), let command = NixOSAnywhereCommand(for: node) {
+              outcome.installCommands.append(command)
+            }
             gathering.add(node)
             gathering.add(resultsOf: node.name.value, findings: built.findings)
           }

@@ -1,3 +1,4 @@
+internal import NixOSAnywhere
 public import Artifacts
 public import Diagnostics
 internal import DiskPlanning
@@ -11,8 +12,9 @@ extension NixEmission {
   /// are not checked by nixos-anywhere, and `--chown` cuts long paths: modes and owners are those of
   /// `extra-files`.
   public static func installPlan(for node: Node) -> Checked<[Artifact]> {
-    guard node.target.isNixOS, node.hasDiskLayout else { return Checked([]) }
-    let file = bytes(InstallPlan(node: node).json.pretty, at: "install.json", .install, node.name.origin)
+    guard let command = NixOSAnywhereCommand(for: node) else { return Checked([]) }
+    let file = bytes(
+      InstallPlan(node: node).json(for: command).pretty, at: "install.json", .install, node.name.origin)
     return Checked([file].compactMap { $0 })
   }
 }
@@ -42,14 +44,14 @@ private struct InstallPlan {
 
   init(node: Node) { (self.node, plan) = (node, node.disk.flatMap { DiskPlanner.plan($0).value }) }
 
-  var json: JSONValue {
+  func json(for command: NixOSAnywhereCommand) -> JSONValue {
     let phases = Self.timeLimits.map(\.phase)
     return .object([
       "version": .integer(1),
       "node": .string(node.name.value.description),
       // Writes the secrets that `argv` names, also those of an encrypted store.
       "prepare": .strings(["imagegen", "build", "\(node.fleet)/\(node.name.value)", "--extra-files"]),
-      "argv": .strings(arguments(phases)),
+      "argv": .strings(command.arguments(fleetDirectory: node.fleet.description, phases: phases)),
       "phases": .strings(phases),
       "timeLimits": .object(Self.timeLimits.map { JSONValue.Member($0.phase, .integer($0.seconds)) }),
       "disk": plan?.disks.first.map(identity) ?? node.ownDisks?.disks.first.map(identity),
@@ -64,28 +66,6 @@ private struct InstallPlan {
       "node": .string(node.name.value.description),
       "storage": plan.map(storage),
     ])
-  }
-
-  private func arguments(_ phases: [String]) -> [String] {
-    let folder = node.fleet.description
-    let name = node.name.value.description
-    var words = [
-      "nixos-anywhere", "--flake", "path:\(folder)/flake#\(name)", "--phases", phases.joined(separator: ","),
-      "--build-on", "local",
-    ]
-    if node.outputs.contains(.extraFiles), !node.deliveries.isEmpty {
-      words += ["--extra-files", "\(folder)/\(name)/extra-files"]
-    }
-    for passphrase in node.disk?.passphrases ?? [] {
-      let secret = passphrase.secret.value
-      words += [
-        "--disk-encryption-keys", DiskPlan.passphrasePath(of: secret),
-        "\(folder)/\(name)/disk-keys/\(secret)",
-      ]
-    }
-    if let port = node.access.port { words += ["--ssh-port", "\(port.value)"] }
-    if let jump = node.access.jump { words += ["--ssh-option", "ProxyJump=\(jump.value)"] }
-    return words + ["--target-host", "root@\(node.access.sshHost.value)"]
   }
 
   /// What a disk must be before it is wiped: an equal serial number, and at least this size.

@@ -13,7 +13,7 @@ public enum NixRules {
     .noDiskoDevices, .noRootFileSystem, .secretInMemory, .stateInMemory, .unknownOwnDisks,
     .programOutsideStore, .recordsInMemory,
     .shallowLock, .outdatedLock, .damagedLock, .idleFollows, .privateInput, .unsupportedRelease,
-    .taskWithoutProgram, .noBootLoader, .scriptWithoutInterpreter,
+    .taskWithoutProgram, .noBootLoader, .scriptWithoutInterpreter, .networkLostAfterKexec,
   ]
 }
 

@@ -25,7 +25,12 @@ struct RunbookBringUp {
     order(&page)
     tryFlake(&page)
     let rehearsal: RunbookRehearsal? = RunbookRehearsal(facts: facts)
-    if rehearsal != nil { page.heading(3, "On real machines") }
+    if let plainInstallation = RunbookNixOSAnywhere(facts: facts) {
+      plainInstallation.write(to: &page)
+      page.heading(3, "With imagegen instead")
+    } else if rehearsal != nil {
+      page.heading(3, "On real machines")
+    }
     startBootServer(&page)
     let power: RunbookPower? = facts.bootsFromNetwork ? RunbookPower(facts: facts) : nil
     if let power {

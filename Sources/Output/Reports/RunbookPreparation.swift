@@ -23,12 +23,14 @@ struct RunbookPreparation {
     if facts.nodes.contains(where: \.target.isNixOS) {
       needs.append("Nix, which builds the systems on your machine.")
     }
-    if let node = facts.nodes.first(where: \.getsNixOS) {
-      let file: String =
-        "nixos-kexec-installer-noninteractive-\(node.target.architecture.value.rawValue)-linux.tar.gz"
+    let architectures = Set(facts.known.filter(\.getsNixOS).map(\.target.architecture.value.rawValue))
+      .sorted()
+    if !architectures.isEmpty { needs.append("To install NixOS: nixos-anywhere.") }
+    for architecture in architectures {
+      let file = "nixos-kexec-installer-noninteractive-\(architecture)-linux.tar.gz"
       needs.append(
         """
-        To install NixOS: nixos-anywhere, and the kexec installer that `curl -fLo kexec.tar.gz \
+        For `imagegen install` on \(architecture): the kexec installer that `curl -fLo kexec.tar.gz \
         https://github.com/nix-community/nixos-images/releases/latest/download/\(file)` fetches.
         """)
     }

@@ -31,9 +31,9 @@ package struct MachineShell: Sendable {
   /// Does the operator's part in an armed boot: it sends the disks' passphrases, or runs nixos-anywhere.
   ///
   /// - Parameter key: The fingerprint that this boot has reported.
-  /// - Returns: Whether the machine has answered.
+  /// - Returns: Why ssh does not reach the machine yet, or `nil` when the work is done.
   package func attend(_ node: Node, key: String, tell: @escaping @Sendable (String) -> Void)
-    async throws(Objection) -> Bool
+    async throws(Objection) -> Objection?
   {
     let directory: String
     let installer: NodeShell
@@ -68,7 +68,7 @@ package struct MachineShell: Sendable {
     await installer.close()
     try? HostFile.removeTree(directory)
     if let failure, !failure.isSilence { throw failure.objection }
-    return failure == nil
+    return failure?.objection
   }
 
   /// Why the installed system does not take a login yet; `nil` when it does. Debian keeps the host key of its installer,

@@ -98,6 +98,10 @@ struct NodeInstallation: Sendable {
       throw Objection("has no install.json in \(results)", "add nixos to its `outputs`")
     }
     words[index + 1] = phases.joined(separator: ",")
+    // The operator's ssh configuration knows the node by this name.
+    if let host = words.dropLast().firstIndex(of: "--target-host") {
+      words[host + 1] = "root@" + node.installer.destination
+    }
     if let kexec = request.kexec { words += ["--kexec", WorkingFolder().absolute(kexec)] }
     let seconds = phases.reduce(0) { $0 + (plan?["timeLimits"]?[$1]?.number ?? 3600) }
     let options: [String]

@@ -112,3 +112,23 @@ class References(BuildCase):
         script = self.path / "out/site/arm/netboot/arm.ipxe"
         self.assertIn(" init=/nix/store/abc-system/init ", script.read_text())
         self.assertEqual(loaded_files(script)[0].read_text(), "aarch64-linux\n")
+
+    def test_a_root_from_the_image_of_nixos_needs_no_other_program(self):
+        self.append("site/nodes/intel.yaml", "netboot: {image: {nixos: image}}")
+        # These are the files of iPXE's package in nixpkgs.
+        self.type("mkdir ipxe; cp /usr/lib/ipxe/{undionly.kpxe,ipxe.efi} ipxe")
+        publish = "env PATH=/nonexistent $(command -v imagegen) publish intel --to pxe --ipxe ipxe"
+        self.type(NIX + "\n".join(re.findall("`(.*?)`", self.type(publish, 1))))
+        self.type("unshare --map-root-user --mount bash -ec "
+                  f"'for place in /boot /etc/apt /var/lib/dpkg /usr/lib/ipxe; do mount -t tmpfs none $place; done; {publish}'")
+        kernel, initrd = loaded_files(self.path / "pxe/current/http/node/site-intel.ipxe")
+        self.assertEqual(kernel.read_text(), "x86_64-linux\n")
+        self.assertEqual(initrd.read_bytes(), (self.path / "profiles/site/image/initrd").read_bytes())
+        self.type("imagegen lint pxe")
+
+    def test_a_node_without_the_output_gets_its_image_by_the_help(self):
+        self.type("sed -i /outputs/d profiles/site/nodes/debian.yaml")
+        command = "imagegen build debian --boot-image"
+        self.append("site/nodes/debian.yaml", re.search("set `(.*)`", self.type(command, 2))[1])
+        self.type(command)
+        self.follow_netboot(self.path / "out/site/debian/netboot", None)

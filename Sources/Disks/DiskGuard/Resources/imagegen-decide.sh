@@ -2,6 +2,7 @@
 # imagegen-decide [NONCE [resumed]]: the rule for wiping. For each disk that imagegen-fit has matched, it writes a line
 # `DISK NAME DEVICE format|keep` to `decided`, or prints why that disk must stay as it is, and exits with 1. It writes to no
 # disk. `resumed` says that the order with this nonce has begun an installation and not finished it. Written by imagegen.
+# With IMAGEGEN_ONLY_BLANK, even the system disk must be blank or named.
 run=${IMAGEGEN_RUN:-/run/imagegen} devices=${IMAGEGEN_DEVICES:-/dev} block=${IMAGEGEN_BLOCK:-/sys/block}
 nonce=${1:-} resumed=${2:-}
 owner=$(imagegen-fact fleet)/$(imagegen-fact node)
@@ -54,6 +55,7 @@ remains() (
 )
 # Whether data without any signature saves this disk. An unfinished order may have left such data itself.
 needs_clear_ends() {
+  [ -z "${IMAGEGEN_ONLY_BLANK:-}" ] || return 0
   for other in "$disk" $(column "$disk" 2 < "$run/twins"); do is_kept "$other" && return; done
   [ "$(imagegen-fact unrecognised)" = refuse ] && { [ -z "$resumed" ] || ! has_identity; }
 }
@@ -211,11 +213,12 @@ verdict_with_keep() {
 verdict_without_keep() {
   twin='' saving="to keep a disk with volumes of its own, set keep: true"
   [ -n "$content" ] || saving="to save its data, take it out of the profile"
+  [ "$disk" != "$(imagegen-fact system)" ] || saving="a machine that has booted without a boot server gives only blank disks"
   if other_owner || other_role; then
     return
   elif is_named "$disk"; then
     echo format
-  elif [ "$disk" = "$(imagegen-fact system)" ] && { [ -n "$resumed" ] || ! twin=$(unnamed_twin); }; then
+  elif [ "$disk" = "$(imagegen-fact system)" ] && [ -z "${IMAGEGEN_ONLY_BLANK:-}" ] && { [ -n "$resumed" ] || ! twin=$(unnamed_twin); }; then
     echo format
   elif [ -z "$content" ] && ! content=$(unrecognised); then
     unreadable "cannot be read, so nobody knows what is on it"

@@ -16,7 +16,8 @@ rm -f "$run/target"
 : > "$run/plain"
 unfit=0
 wrong() { echo "$*"; unfit=1; }
-plain() { tr -d ' \n\000' | tr 'A-F' 'a-f'; }
+plain() { tr -d ' \n\000'; }
+lower() { printf %s "$1" | tr '[:upper:]' '[:lower:]'; }
 # Firmware and kernel keep some of the memory for themselves.
 wanted=$(imagegen-fact memory)
 if [ -n "$wanted" ] && [ "$1" -lt $((wanted / 8 * 7)) ]; then
@@ -28,8 +29,8 @@ for fact in uuid serial; do
   wanted=$(imagegen-fact "$fact" | plain)
   [ -n "$wanted" ] || continue
   found=$(plain < "$firmware/product_$fact" 2> /dev/null)
-  if [ "$fact" = uuid ] && [ "$(swapped "$found")" = "$wanted" ]; then continue; fi
-  [ "$found" = "$wanted" ] || wrong "its firmware has the $fact ${found:-none}, and the profile says $wanted"
+  if [ "$fact" = uuid ] && [ "$(swapped "$(lower "$found")")" = "$(lower "$wanted")" ]; then continue; fi
+  [ "$(lower "$found")" = "$(lower "$wanted")" ] || wrong "its firmware has the $fact ${found:-none}, and the profile says $wanted"
 done
 # No boot server has recognised this machine, and a medium fits into any.
 if [ "$(imagegen-fact source)" = medium ] && ! cat "${IMAGEGEN_SYS:-/sys}"/class/net/*/address | grep -q -x -F -e "$(imagegen-fact mac)"; then

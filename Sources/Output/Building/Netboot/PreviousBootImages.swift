@@ -47,7 +47,11 @@ struct PreviousBootImages: Sendable {
       return .unusable(reason: "\(ImageReferences.fileName) is damaged")
     }
     guard try PlacedNode(node: node, folder: profiles).imageInputs(using: digests) == references.inputs else {
-      return .unusable(reason: "the profile, a file that it names, or imagegen's version has changed")
+      var reason = "the profile, a file that it names, or imagegen's version has changed"
+      if case .nixos = node.netboot.image?.value {
+        reason += "; an image of NixOS gets other ssh keys only from a new `nix build`"
+      }
+      return .unusable(reason: reason)
     }
     var image = StaticImage(for: node)
     image.inputs = references.inputs
@@ -65,7 +69,7 @@ struct PreviousBootImages: Sendable {
   private func readReferences(ofNode node: String) throws(HostError) -> ImageReferences? {
     let path = "netboot/" + ImageReferences.fileName
     let bytes = try HostFile.read("\(directory)/\(node)/\(path)", limit: 1 << 20)
-    let sums = DigestList.read(try HostFile.read("\(directory)/\(node)/SHA256SUMS", limit: 64 << 20))
-    return sums?[path] == SHA256.digest(of: bytes) ? ImageReferences(parsing: bytes) : nil
+    let isIntact = try DigestList.lists(bytes, as: path, inDirectory: "\(directory)/\(node)")
+    return isIntact ? ImageReferences(parsing: bytes) : nil
   }
 }

@@ -27,9 +27,7 @@ extension FormerSecrets {
   /// A manifest that has lost an entry may still be valid JSON, so this compares its digest.
   private func isManifestIntact() throws(HostError) -> Bool {
     guard let manifestText else { return false }
-    let sums = try HostFile.read(directory + "/SHA256SUMS", limit: 64 << 20)
-    let expectedLine = Array("\(SHA256.digest(of: manifestText))  manifest.json".utf8)
-    return sums.split(separator: UInt8(ascii: "\n")).contains(expectedLine[...])
+    return try DigestList.lists(manifestText, as: "manifest.json", inDirectory: directory)
   }
 
   /// Returns whether the manifest lists a file as public, or as a secret that `LastCopies` will look after.
@@ -42,7 +40,8 @@ extension FormerSecrets {
 
   private func firstFile(at path: String, missingFrom tree: ArtifactTree) throws(HostError) -> String? {
     let fullPath = directory + "/" + path
-    switch try HostFile.status(fullPath)?.kind {
+    let status = try HostFile.status(fullPath)
+    switch status?.kind {
     case .directory:
       for entry in try HostFile.list(fullPath) {
         if let file = try firstFile(at: path + "/" + entry.name, missingFrom: tree) { return file }
@@ -52,7 +51,7 @@ extension FormerSecrets {
       guard !describes(path) else { return nil }
       let replacement = tree.artifacts.first { $0.path.description == path }
       guard case .bytes(let bytes) = replacement?.content else { return path }
-      guard try HostFile.status(fullPath)?.size == bytes.count else { return path }
+      guard status?.size == bytes.count else { return path }
       return try HostFile.read(fullPath, limit: bytes.count) == bytes ? nil : path
     case .link, .other, nil:
       return nil

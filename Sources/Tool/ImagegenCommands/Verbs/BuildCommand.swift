@@ -68,6 +68,7 @@ enum BuildCommand {
         "\(files(secrets.withheld)) left in the encrypted store for `deploy`; to install by hand, build with --extra-files"
       )
     }
+    for line in installationAdvice(for: outcome, of: part, session: session) { session.tell("  " + line) }
     // With a new boot image, the next step is to serve it.
     guard !session.arguments.flag("boot-image") else { return }
     if secrets.missing == 0, let next = nextCommand(outcome.outputs, of: part, session) {

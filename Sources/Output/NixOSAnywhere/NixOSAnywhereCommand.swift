@@ -1,0 +1,64 @@
+internal import Diagnostics
+internal import DiskPlanning
+internal import Encodings
+public import FleetModel
+
+/// The nixos-anywhere command that installs a node. `build`, the runbook and `install.json` all take it from here.
+public struct NixOSAnywhereCommand: Sendable {
+  /// The end of a sentence that must stand wherever the command is shown.
+  public static let warning: String =
+    "erases the disks, even of a running node, and checks neither quorum nor host key"
+
+  public let nodeName: Name
+  private let fleet: Name
+  private let hasExtraFiles: Bool
+  private let diskKeys: [Name]
+  private let sshArguments: [String]
+
+  /// Returns `nil` for a node without NixOS or without a disk layout.
+  public init?(for node: Node) {
+    guard node.target.isNixOS, node.hasDiskLayout else { return nil }
+    nodeName = node.name.value
+    fleet = node.fleet
+    hasExtraFiles = node.outputs.contains(.extraFiles) && !node.deliveries.isEmpty
+    diskKeys = (node.disk?.passphrases ?? []).map(\.secret.value)
+    var arguments: [String] = []
+    if let port = node.access.port { arguments += ["--ssh-port", "\(port.value)"] }
+    if let jump = node.access.jump { arguments += ["--ssh-option", "ProxyJump=\(jump.value)"] }
+    sshArguments = arguments + ["--target-host", "root@" + node.installationHost]
+  }
+
+  /// Returns a line for a shell, with the paths below this output directory.
+  public func shellLine(outputDirectory: String) -> String {
+    arguments(fleetDirectory: "\(outputDirectory)/\(fleet)").map(shellWord).joined(separator: " ")
+  }
+
+  /// Returns the program and its arguments. Without phases, it runs them all.
+  public func arguments(fleetDirectory: String, phases: [String] = []) -> [String] {
+    var words = [
+      "nixos-anywhere", "--flake", "path:\(Self.percentEncoded(fleetDirectory))/flake#\(nodeName)",
+    ]
+    if !phases.isEmpty { words += ["--phases", phases.joined(separator: ",")] }
+    // The system is then built before the machine is touched.
+    words += ["--build-on", "local"]
+    if hasExtraFiles { words += ["--extra-files", "\(fleetDirectory)/\(nodeName)/extra-files"] }
+    for secret in diskKeys {
+      words += [
+        "--disk-encryption-keys", DiskPlan.passphrasePath(of: secret),
+        "\(fleetDirectory)/\(nodeName)/disk-keys/\(secret)",
+      ]
+    }
+    return words + sshArguments
+  }
+
+  /// Nix reads the path of a flake as a URL.
+  private static func percentEncoded(_ path: String) -> String {
+    path.utf8.map { byte -> String in
+      let character = Character(Unicode.Scalar(byte))
+      if character.isASCII, character.isLetter || character.isNumber || "/-._~+@=,".contains(character) {
+        return String(character)
+      }
+      return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+    }.joined()
+  }
+}
