@@ -1,4 +1,4 @@
-# What every node of the fleet has beside its own files.
+# What a node imports if it has no modules.nix, which fleets get from `imagegen: 0.5.0`.
 {
   imports = [
     ./closed-ports.nix

@@ -45,6 +45,12 @@ let
         if module ? __functor then { imports = [ file ]; } else identity // module // { inherit imports; };
       load = file: withArguments (directory + "/${file}");
 
+      selection = directory + "/modules.nix";
+      shared = if builtins.pathExists selection then selection else ./default.nix;
+      used = files: {
+        imports = builtins.filter (file: builtins.elem file (import shared).imports) files;
+      };
+
       # For a system that has the node's disks without its network.
       ownerOfPools =
         { config, lib, ... }@given:
@@ -58,27 +64,31 @@ let
       hasDisks = builtins.pathExists (directory + "/disko.nix");
       whole.imports = [
         disko
-        ./default.nix
+        shared
         (load "configuration.nix")
       ];
       disks.imports = [
         disko
-        ./data-disks.nix
-        ./disk-guard.nix
-        ./disk-retry.nix
-        ./disk-unlock.nix
-        ./disk-wait.nix
+        (used [
+          ./data-disks.nix
+          ./disk-guard.nix
+          ./disk-retry.nix
+          ./disk-unlock.nix
+          ./disk-wait.nix
+        ])
         (load "disko.nix")
         (load "hardware.nix")
         ownerOfPools
       ];
       network.imports = [
-        ./closed-ports.nix
+        (used [ ./closed-ports.nix ])
         (load "network.nix")
       ];
       services.imports = [
-        ./existing-units.nix
-        ./first-boot-automation.nix
+        (used [
+          ./existing-units.nix
+          ./first-boot-automation.nix
+        ])
         ./stale-links.nix
         (load "services.nix")
       ];

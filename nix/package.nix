@@ -1,9 +1,9 @@
 # Makes a package of a directory in ../payloads. fleet.json has its recipe.
-{ fleet, nixpkgs }:
+{ fleet, nixpkgs, ... }@arguments:
 system: name:
 let
   inherit (nixpkgs) lib;
-  pkgs = nixpkgs.legacyPackages.${system};
+  pkgs = arguments.pkgs or nixpkgs.legacyPackages.${system};
   payload = ../payloads + "/${system}/${name}";
   recipe = fleet.recipes.${system}.${name} or { };
   when = key: lib.optionalString (recipe ? ${key});

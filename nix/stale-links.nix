@@ -1,6 +1,11 @@
 # systemd-tmpfiles links the files of programs into their directories, and never removes a link. This
-# removes those of other systems before it runs.
-{ lib, pkgs, ... }:
+# removes those of other systems before it runs, at a boot and at a switch.
+{
+  config,
+  lib,
+  pkgs,
+  ...
+}:
 let
   tools = [
     pkgs.coreutils
@@ -8,28 +13,25 @@ let
     pkgs.gawk
     pkgs.gnused
   ];
-  prune = system: ''
-    (
-      PATH=${lib.makeBinPath tools}
-      . ${./prune-links.sh}
-      prune_links ${system}
-    )
-  '';
 in
 {
-  # At a boot, activation comes before most file systems are mounted, so the unit does it then.
-  system.activationScripts.imagegen-links = ''
-    [ ! -e /run/booted-system ] || ${prune "$systemConfig"}
-  '';
-
   systemd.services.imagegen-links = {
     description = "Remove the links to programs of other systems";
     wantedBy = [ "sysinit.target" ];
+    requiredBy = [ "sysinit-reactivation.target" ];
     after = [ "local-fs.target" ];
-    before = [ "systemd-tmpfiles-setup.service" ];
+    before = [
+      "sysinit-reactivation.target"
+      "systemd-tmpfiles-resetup.service"
+      "systemd-tmpfiles-setup.service"
+    ];
     unitConfig.DefaultDependencies = false;
-    restartIfChanged = false;
-    script = prune "/run/current-system";
+    restartTriggers = [ config.environment.etc."tmpfiles.d".source ];
+    script = ''
+      PATH=${lib.makeBinPath tools}
+      . ${./prune-links.sh}
+      prune_links /run/current-system
+    '';
     serviceConfig = {
       Type = "oneshot";
       RemainAfterExit = true;

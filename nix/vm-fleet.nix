@@ -12,7 +12,7 @@ let
   pkgs = inputs.nixpkgs.legacyPackages.${system};
 
   real = name: self.nixosConfigurations.${name}.config;
-  leaveOut = name: (real name).imagegen.vmTest.leaveOut;
+  leaveOut = name: (real name).imagegen.vmTest.leaveOut or false;
   choice = import ./vm-choice.nix facts (name: builtins.isBool (leaveOut name) && leaveOut name);
   nodes = lib.getAttrs choice.machines facts;
 
@@ -57,6 +57,10 @@ let
       imports = [
         self.nixosModules.${name}
         ./vm-guest.nix
+        # These declare options that are set below, and the node may not use them.
+        ./data-disks.nix
+        ./disk-guard.nix
+        ./first-boot-automation.nix
       ];
       _module.args.node = fleet.nodes.${name};
       # The driver makes a Python variable of this, and a node may be called `log` or `global`.

@@ -1,6 +1,8 @@
 # What a node needs in both tests.
 { lib, ... }:
 {
+  imports = [ ./disk-unlock.nix ];
+
   # The initrd's host key is made on the real machine.
   imagegen.unlock.sshPort = lib.mkForce null;
   # The test framework sets this plainly, and so do many servers.

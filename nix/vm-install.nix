@@ -46,14 +46,13 @@ let
     in
     if said > 0 then (said + 1048575) / 1048576 else least / 1048576 + 1048576;
 
-  # What `imagegen install`, the disk guard and udev provide on a real machine.
+  # What `imagegen install` and udev provide on a real machine.
   keys = lib.concatLists (
     lib.filter lib.isList (
       builtins.split "(/run/imagegen/disk-keys/[a-z0-9-]+)" config.disko.devices._create
     )
   );
   prepare = name: disk: ''
-    touch ${lib.escapeShellArg "/run/imagegen/format-${name}"}
     link=${lib.escapeShellArg disk.device}
     mkdir -p "''${link%/*}"
     [ -e "$link" ] || ln -s ${renamed.disko.devices.disk.${name}.device} "$link"
@@ -87,7 +86,8 @@ let
     enableOCR = tests.enableOCR or false;
     name = config.networking.hostName;
     disko-config = layout;
-    testMode = "direct";
+    # The mode "direct" stops the arrays and mounts again, and disko does not assemble them then.
+    testMode = "module";
     extraInstallerConfig = {
       virtualisation.emptyDiskImages = lib.mkForce (map mebibytes (lib.attrNames disks));
       system.activationScripts.imagegen-test = lib.stringAfter [ "specialfs" ] preparation;
@@ -130,6 +130,8 @@ in
   system.build.installTest = lib.mkOverride 55 (
     if count == 0 || count > lib.length slots then
       throw "disko's test takes 1 to ${toString (lib.length slots)} disks, and this node has ${toString count}"
+    else if lib.any (disk: disk.keep != [ ]) (lib.attrValues config.imagegen.disks) then
+      throw "disko's test renames the disks, so it cannot try a layout with a kept disk"
     else
       test
   );

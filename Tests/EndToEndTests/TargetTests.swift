@@ -111,9 +111,9 @@ import Testing
     "operators key": "fleet out secrets",
     // --to needs Debian's root file system; Tests/Systems/Images tries its places.
     "image": "NODE allow-key dry-run expires installer mirror out secrets to wipe yes",
-    "prove": "NODE accel firmware grub installer ipxe kernel modules out secrets server timeout",
+    "prove": "NODE accel firmware grub installer ipxe kernel loader modules out secrets server timeout",
     "publish": """
-    NODE again all arm dhcp dry-run grub installer ipxe kernel modules out require-proof secrets server sign-cert \
+    NODE again all arm dhcp dry-run grub installer ipxe kernel loader modules out require-proof secrets server sign-cert \
     sign-key uki yes discover follow mirror allow-key expires wipe interrupt
     """,
     // It writes results as `build` does.
@@ -123,7 +123,7 @@ import Testing
     dry-run install kexec mirror variation wipe upgrade restart overwrite-kept allow-key rebuild restore start-empty \
     signatures
     """,
-    "install": "NODE again allow-key at-once expires from installer interrupt ipxe kernel kexec mirror "
+    "install": "NODE again allow-key at-once expires from grub installer interrupt ipxe kernel kexec mirror "
       + "modules pin-reported wipe without "
       + consent,
     "remove": "NODE discard-secret " + consent,
@@ -140,11 +140,11 @@ import Testing
     // The commands of `boot` are those options of `publish` under other names.
     "disk": "out secrets", "disk replace": "NODE DISK dry-run erase out secrets yes",
     "boot": "out secrets", "boot list": "out secrets to", "boot collect": "out secrets to",
-    "boot rollback": "out secrets to", "boot reports": "LOG follow out secrets to",
+    "boot rollback": "GENERATION out secrets to", "boot reports": "LOG follow out secrets to",
     "boot disarm": "NODE all out secrets to", "boot installed": "NODE all out secrets to",
     "boot retire": "NODE out secrets to", "boot receive": "fleet only out secrets to",
     "boot arm": """
-    NODE again all dhcp discover dry-run grub installer ipxe kernel mirror modules out require-proof secrets server \
+    NODE again all dhcp discover dry-run grub installer ipxe kernel loader mirror modules out require-proof secrets server \
     sign-cert sign-key to uki yes allow-key expires wipe interrupt
     """,
     // A lab writes to its own directory in the results, and to the cache.

@@ -89,6 +89,7 @@ struct FlakeFile {
       .reference("builtins", "mapAttrs"), [.name("node"), .reference("fleet", "nodes")])
     result.add("nixosConfigurations", to: .update(nodes, .set(installers)), origin)
     result.add("nixosModules", to: imported("./modules/node-modules.nix"), origin, startsGroup: true)
+    if hasPackages { result.add(["lib", "packageWith"], to: packageWith, origin, startsGroup: true) }
     result.add("packages", to: .apply(.name("forSystems"), [packages]), origin, startsGroup: true)
     result.add(
       "checks", to: .apply(.reference("builtins", "mapAttrs"), [.name("checksOf"), .name("nodesOf")]), origin,
@@ -214,6 +215,14 @@ struct FlakeFile {
     var arguments: NixSet = NixSet()
     arguments.inherit("fleet", "nixpkgs", origin: origin)
     return .apply(.name("import"), [Self.path("./modules/package.nix"), .set(arguments)])
+  }
+
+  /// The same for the `pkgs` of a node, which has its overlays and its `nixpkgs.config`.
+  private var packageWith: NixExpression {
+    var arguments = NixSet()
+    arguments.inherit("fleet", "nixpkgs", "pkgs", origin: origin)
+    return .function(
+      .variable("pkgs"), .apply(.name("import"), [Self.path("./modules/package.nix"), .set(arguments)]))
   }
 
   private var packagesOf: NixExpression {

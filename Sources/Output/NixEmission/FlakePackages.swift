@@ -14,7 +14,10 @@ struct FlakePackages {
   private(set) var recipes: [String: [String: PackageRecipe]] = [:]
 
   /// `onNodePrograms`: packaged for the systems whose nodes run them.
-  init(_ nodes: NixNodes, onNodePrograms: [Architecture: OnNodeProgram], _ report: inout Report) {
+  init(
+    _ nodes: NixNodes, compatibility: Compatibility, onNodePrograms: [Architecture: OnNodeProgram],
+    _ report: inout Report
+  ) {
     var files: [String: Sourced<SHA256Digest>] = [:]
     var packages: [String: Set<String>] = [:]
     for (system, program) in nodes.programs {
@@ -54,7 +57,8 @@ struct FlakePackages {
             origin: payload.path.origin))
       }
       packages[system, default: []].insert(attribute)
-      recipes[system, default: [:]][attribute, default: PackageRecipe()].add(program)
+      recipes[system, default: [:]][attribute, default: PackageRecipe()].add(
+        program, compatibility: compatibility)
     }
     for (architecture, name) in nodes.onNodePrograms {
       let system = architecture.nixSystem

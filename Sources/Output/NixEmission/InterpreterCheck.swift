@@ -19,8 +19,7 @@ enum InterpreterCheck {
     let programs: [Program] = node.services.flatMap(\.programs)
     for program in programs where program.nix?.value.input == "self" {
       var known: Set<String> = standard
-      for script in ProgramScripts(program).all {
-        if case .pinned = script.lookup { continue }
+      for script in ProgramScripts(program).all where script.defaultPackage == nil {
         let name: String = script.interpreter
         // python3.12 is in python312.
         let package: String = attributes[name] ?? name.filter { $0 != "." }

@@ -41,6 +41,10 @@ public enum NixEmission {
       ("network.nix", NetworkModule(node).expression(&report)),
       ("services.nix", services.expression(&report)),
     ]
+    if node.compatibility.includes(.selectedNixModules) {
+      let selection = ModuleSelection(node: node, plan: plan, hasFirstBootSteps: services.hasSteps)
+      modules.append((ModuleSelection.fileName, selection.expression))
+    }
     if let plan { modules.append(("disko.nix", DiskoModule(plan, of: node).expression)) }
     if let own = node.ownDisks?.module {
       // Among the files that it refers to.
@@ -92,7 +96,7 @@ public enum NixEmission {
     var report = Report()
     FlakeFile.checkNames(fleet.roster, &report)
     let inputs = FlakeInputs(fleet, nodes: nodes, &report)
-    let packages = FlakePackages(nodes, onNodePrograms: programs, &report)
+    let packages = FlakePackages(nodes, compatibility: fleet.compatibility, onNodePrograms: programs, &report)
     for architecture in nodes.architecturesWithSteps {
       guard case .absent(let reason, let help)? = programs[architecture] else { continue }
       // That of x86_64 is missing only in debug builds; the others are built on request.
@@ -145,6 +149,7 @@ public enum NixEmission {
     }
     report.merge(HardwareCheck.report(on: node))
     report.merge(InstallCheck.report(on: node))
+    report.merge(KexecNetworkCheck.report(on: node))
     report.merge(OwnDiskCheck.report(on: node, plan: plan))
     report.merge(InterpreterCheck.report(on: node))
     report.merge(ProgramPathCheck.report(on: node, units: units))

@@ -13,16 +13,16 @@ struct PackageRecipe {
   /// A directory may have binaries that never run on a node, so their libraries must not fail the build.
   private var wantsLibraries: Bool = false
 
-  mutating func add(_ program: Program) {
+  mutating func add(_ program: Program, compatibility: Compatibility) {
     isTree = isTree || program.treePackage != nil
     executables.insert(program.executable.value)
     needsLibraries = needsLibraries || program.payload?.interpreter == .loader
     wantsLibraries = wantsLibraries || program.companions.contains { $0.interpreter == .loader }
     for script in ProgramScripts(program).all {
-      switch script.lookup {
-      case .pinned(let attribute): pinned[script.file] = attribute
-      case .redirected: redirected.insert(script.file)
-      case .searched: break
+      if let attribute = script.defaultPackage, !compatibility.includes(.interpretersFromPath) {
+        pinned[script.file] = attribute
+      } else if script.lookup == .redirected {
+        redirected.insert(script.file)
       }
     }
   }

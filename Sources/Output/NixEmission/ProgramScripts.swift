@@ -4,8 +4,6 @@ internal import FleetModel
 /// How the scripts of a program find their interpreters on NixOS, which has only /bin/sh and /usr/bin/env.
 struct ProgramScripts {
   enum Lookup: Equatable {
-    /// The package points it to this attribute of nixpkgs.
-    case pinned(String)
     /// The package has it look in the PATH.
     case redirected
     /// It does that by itself.
@@ -16,9 +14,11 @@ struct ProgramScripts {
     let file: String
     let interpreter: String
     let lookup: Lookup
+    /// The attribute of nixpkgs that supplies the interpreter unless the node has another one.
+    var defaultPackage: String?
   }
 
-  /// The interpreters that a package brings, with their attributes.
+  /// The interpreters that a profile need not name, with their attributes.
   static let attributes: [String: String] = [
     "bash": "bash", "node": "nodejs", "perl": "perl", "python3": "python3", "ruby": "ruby",
   ]
@@ -37,11 +37,19 @@ struct ProgramScripts {
   private mutating func add(_ file: String, _ interpreter: Program.Interpreter?) {
     guard case .script(let path, let name, let hasSettings)? = interpreter else { return }
     let isAbsent: Bool = Program.isAbsentOnNixOS(path)
+    let lookup: Lookup = isAbsent ? .redirected : .searched
     // patchShebangs fails for settings of env.
     if let attribute = Self.attributes[name], !hasSettings, isAbsent || name == main {
-      all.append(Script(file: file, interpreter: name, lookup: .pinned(attribute)))
+      all.append(Script(file: file, interpreter: name, lookup: lookup, defaultPackage: attribute))
     } else if isAbsent || path == "/usr/bin/env" {
-      all.append(Script(file: file, interpreter: name, lookup: isAbsent ? .redirected : .searched))
+      all.append(Script(file: file, interpreter: name, lookup: lookup))
     }
+  }
+}
+
+extension Service {
+  /// The scripts of the programs that the flake packages.
+  var packagedScripts: [ProgramScripts.Script] {
+    programs.filter { $0.nix?.value.input == "self" }.flatMap { ProgramScripts($0).all }
   }
 }

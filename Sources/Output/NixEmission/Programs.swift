@@ -8,6 +8,8 @@ struct Programs {
   typealias Package = (attribute: Program.FlakeAttribute, expression: Sourced<NixExpression>)
 
   private let system: String
+  private let usesNodePackages: Bool
+  private var linkedDirectories: Set<TargetPath> = []
   private var packages: [(path: [String], value: Sourced<NixExpression>)] = []
   private var byPath: [TargetPath: Package] = [:]
   private var places: [(unit: String, path: String, place: [NixStringPart])] = []
@@ -17,6 +19,7 @@ struct Programs {
 
   init(of node: Node, _ report: inout Report) {
     system = node.target.architecture.value.nixSystem
+    usesNodePackages = node.compatibility.includes(.packagesFromNode)
     for service in node.services {
       for program in service.programs { add(program, of: service, node: node, &report) }
     }
@@ -59,8 +62,13 @@ struct Programs {
     packages.append((["packages", serviceName, name], Sourced(package(nix.value), nix.origin)))
     let package = NixExpression.reference("packages", serviceName, name)
     let directory: String = program.directoryInPackage
-    var lines: [NixExpression] = program.linksOnNixOS.filter { byPath[$0.path] == nil }.map {
+    let programLinks = ProgramLinks(of: program, on: node)
+    var lines = programLinks.files.filter { byPath[$0.path] == nil }.map {
       Self.line($0.path.description, to: directory + "/" + $0.name, in: package)
+    }
+    // Unlike `L+`, `L` replaces nothing. prune-links.sh makes room if the directory has only our links.
+    for (path, suffix) in programLinks.directories where linkedDirectories.insert(path).inserted {
+      lines.append(Self.line(path.description, type: "L", to: directory + suffix, in: package))
     }
     if let prefix = program.treePrefix, trees.insert(prefix).inserted {
       lines.append(Self.line(prefix + "/bin", to: directory, in: package))
@@ -81,11 +89,13 @@ struct Programs {
   }
 
   /// The target is the rest of the line: it has escapes and specifiers, but no quotes.
-  private static func line(_ link: String, to file: String, in package: NixExpression) -> NixExpression {
+  private static func line(_ link: String, type: String = "L+", to file: String, in package: NixExpression)
+    -> NixExpression
+  {
     let path = UnitQuoting.listWord(link) ?? link
     let escapes: [Unicode.Scalar: String] = ["\\": "\\\\", "%": "%%", " ": "\\x20"]
     let name = file.unicodeScalars.map { escapes[$0] ?? String($0) }.joined()
-    return .string([.literal("L+ \(path) - - - - "), .interpolation(package), .literal(name)])
+    return .string([.literal("\(type) \(path) - - - - "), .interpolation(package), .literal(name)])
   }
 
   /// A unit's own programs come first: another service may have an executable of the same name.
@@ -95,12 +105,20 @@ struct Programs {
     return references
   }
 
+  /// Returns whether the path is a link to a directory of a package.
+  func linksDirectory(at path: TargetPath) -> Bool { linkedDirectories.contains(path) }
+
   /// The package that has what other systems have at this path.
   func package(at path: TargetPath) -> Package? { byPath[path] }
 
   /// As the `nix` command looks attributes up: `packages` first, then `legacyPackages`, which is where
   /// nixpkgs has them.
   private func package(_ nix: Program.FlakeAttribute) -> NixExpression {
+    if usesNodePackages, nix.input == "nixpkgs" { return ConfigurationModule.package(nix.attribute) }
+    if usesNodePackages, nix.input == "self" {
+      return .apply(
+        .reference("self", "lib", "packageWith"), [.name("pkgs"), .literal(system), .literal(nix.attribute)])
+    }
     let tail = [NixKey.literal(system), .literal(nix.attribute)]
     if nix.input == "self" {
       return .select(.name("self"), [.literal("packages")] + tail, fallback: nil)

@@ -1,5 +1,5 @@
 import Diagnostics
-import FleetModel
+public import FleetModel
 import SystemdUnits
 
 /// The timer of a task with a schedule, and the job that it starts: with the user, directory and variables that the task has
@@ -80,10 +80,7 @@ struct ScheduledUnits {
     if let path = service.workingDirectory {
       lines.addText("WorkingDirectory", path.value.description, path.origin)
     }
-    if isNixOS {
-      let directories: [String] = service.searchPrefixesOnNixOS.map { $0 + "/bin" } + ["/bin"]
-      lines.add("Environment", "PATH=" + directories.joined(separator: ":"), origin)
-    }
+    if isNixOS { lines.add("Environment", service.taskPathAssignmentOnNixOS, origin) }
     let own: Set<VariableName> = Set(task.environment.map(\.name.value))
     for var entry in service.plainVariables.filter({ !own.contains($0.name.value) }) + task.environment {
       // The job gets copies of its own: the service's are gone while it is down.
@@ -109,5 +106,12 @@ struct ScheduledUnits {
     UnitFile(
       name: name, comments: [NodeUnits.comment],
       sections: sections.map { UnitFile.Section($0, $1.directives) })
+  }
+}
+
+extension Service {
+  /// `PATH=…` in the unit of a scheduled task on NixOS.
+  public var taskPathAssignmentOnNixOS: String {
+    "PATH=" + (searchPrefixesOnNixOS.map { $0 + "/bin" } + ["/bin"]).joined(separator: ":")
   }
 }

@@ -1,7 +1,6 @@
-"""vm_scripts.py RESULTS NIXOS-LIB BIN: gives the scripts in vm-test.nix's results to mypy and pyflakes, as NixOS's driver does."""
+"""vm_scripts.py RESULTS NIXOS-LIB BIN: gives the scripts in vm-test.nix's results to ty and ruff, as NixOS's driver does."""
 
 import json
-import os
 import re
 import subprocess
 import sys
@@ -16,11 +15,14 @@ for fleet, node in ("plasmacloud", "node01"), ("shop", "web01"), ("own-file", "n
 
 for name, test in tests.items():
     typed = hints + "".join(f"{machine.replace('-', '_')}: Machine\n" for machine in test["machines"])
-    (results / (re.sub(r"\W", "_", name) + ".py")).write_text(typed + test["script"])
+    (results / (re.sub(r"\W", "_", name) + ".py")).write_text(
+        "from typing import cast\n" + re.sub(r"(?m)^\w+: (.*)", r"\g<0> = cast(\1, None)", typed) + test["script"])
     plain = results / f"{name}.script"
     plain.write_text(test["script"])
-    symbols = ",".join(re.findall(r"(?m)^(\w+): ", typed))
-    subprocess.run([programs / "pyflakes", plain], env=os.environ | {"PYFLAKES_BUILTINS": symbols}, check=True)
-subprocess.run([programs / "mypy", "--no-implicit-optional", "--follow-imports=silent", "--no-error-summary", "."],
-               cwd=results, env=os.environ | {"MYPYPATH": str(library / "test-driver")}, check=True)
+    symbols = json.dumps(re.findall(r"(?m)^(\w+): ", typed))
+    subprocess.run([programs / "ruff", "check", "--quiet", "--isolated", "--no-cache", "--select", "F", "--config", f"builtins = {symbols}",
+                    plain], check=True)
+    # disko does not assemble an array again once it has stopped it.
+    assert "disko-unmount" not in test["script"], f"{name} unmounts its disks"
+subprocess.run([programs / "ty", "check", "--extra-search-path", library / "test-driver"], cwd=results, check=True)
 print("figure: tests-in-virtual-machines", len(tests))

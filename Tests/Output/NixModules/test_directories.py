@@ -65,7 +65,7 @@ class Package(AppCase):
         self.assertNotIn("NX052", self.imagegen("check"))
 
 
-class Links(AppCase):
+class LinksCase(AppCase):
     def setUp(self):
         super().setUp()
         self.shop, self.profiles = self.root / "opt/shop", self.root / "nix/var/nix/profiles"
@@ -112,6 +112,8 @@ class Links(AppCase):
         self.assertEqual(made.stderr, "")
         return self.listing(self.shop)
 
+
+class Links(LinksCase):
     def test_the_directory_has_the_files_of_one_release_and_what_the_app_has_written(self):
         self.change("mkdir -p old/er; echo old >old/er/file")
         collected, _ = self.earlier_release("0")

@@ -5,7 +5,7 @@ from hosts import EQUIPPED
 from lab import LabCase, eventually
 
 # The system of an earlier version leaves the links of others alone.
-EARLIER = '{ system.activationScripts.imagegen-links = ""; systemd.services.imagegen-links.enable = false; }'
+EARLIER = '{ systemd.services.imagegen-links.enable = false; }'
 
 
 class AppCase(LabCase):
@@ -29,6 +29,17 @@ class AppCase(LabCase):
 
 
 class App(AppCase):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.lab.edit("fleet.yaml", "imagegen: 0.3.0", "imagegen: 0.5.0")
+
+    def test_the_directory_becomes_one_link_and_a_task_has_the_path_of_its_service(self):
+        self.lab.edit("services/shop.yaml", "tasks:", "tasks:\n  path: {script: 'echo $PATH'}")
+        self.deploy("touch public/page")
+        self.assertRegex(self.lab.on("one", "readlink /opt/shop"), "/libexec/shop-server$")
+        self.assertIn("/run/unit-path:", self.lab.run("imagegen run one path"))
+
     def test_root_runs_no_file_of_the_app_and_the_plan_names_what_stops_with_it(self):
         said = self.deploy("rm public/customers.csv public/help; mkdir public/help; echo new >public/help/index")
         self.assertEqual(self.lab.on("one", "cat /run/synced 2>/dev/null || true"), "")

@@ -9,6 +9,7 @@ extension NixEmission {
     switch change.path(below: "flake/nodes/\(node.name.value)") {
     case HardwareModule.reportName: return ChangeMeaning(.reboot, "takes effect at the next boot")
     case TestFacts.fileName: return TestFacts.meaning
+    case ModuleSelection.fileName: return .idle("lists the modules whose options the node's other files set")
     case "disko.nix": return DiskChanges.meaning(ofLayout: change)
     case "configuration.nix", "hardware.nix", "network.nix": return module(change, on: node)
     case "services.nix", ServicesModule.stepsName: return services(change, on: node)

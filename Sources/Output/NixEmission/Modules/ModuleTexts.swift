@@ -41,7 +41,10 @@ public enum ModuleTexts {
   /// What those modules run.
   public static let programs: [ModuleText] =
     [ModuleText(name: "await-disk.sh", text: DataDisks.script)]
-    + DiskGuard.programs.map { ModuleText(name: "disk-guard/\($0.name).sh", text: $0.text) }
+    // disk-guard.nix has its own imagegen-is, which relies on udev.
+    + DiskGuard.programs.filter { $0.name != "imagegen-is" }.map {
+      ModuleText(name: "disk-guard/\($0.name).sh", text: $0.text)
+    }
     + [ModuleText(name: "vm-health.sh", text: ScriptProbe.script)]
     + [ModuleText(name: "prune-links.sh", text: Resource.pruneLinks)]
 }

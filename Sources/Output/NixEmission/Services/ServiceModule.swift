@@ -58,7 +58,12 @@ struct ServiceModule {
         module.explain("Tasks and configuration files find the programs where other systems have them.")
       }
       if let first = packages.first {
-        module.add(["environment", "systemPackages"], to: .list(packages.map(\.value)), first.origin)
+        // Health checks and operators run the scripts too. Any interpreter that the node installs wins over these.
+        let interpreters = defaultInterpreters(on: all.node).map {
+          NixExpression.apply(.reference("lib", "lowPrio"), [$0])
+        }
+        module.add(
+          ["environment", "systemPackages"], to: .list(packages.map(\.value) + interpreters), first.origin)
       }
     }
     return module.isEmpty ? nil : wrapped(module.folded, all.programs)
@@ -72,10 +77,17 @@ struct ServiceModule {
     let isStep: Bool = all.steps.contains(unit.name)
     var references: PathReferences = isStep ? all.referencesOfSteps : all.programs.references(in: unit)
     references.words = words
-    guard let options = UnitOptions(unit, references: references, where: isTaken) else { return }
+    let pathOwner = serviceSharingPath(with: unit, on: all.node)
+    let options = UnitOptions(unit, references: references) { directive in
+      isTaken(directive) && directive.value != pathOwner?.taskPathAssignmentOnNixOS
+    }
+    guard let options else { return }
     var set: NixSet = options.options
+    if let name = pathOwner.flatMap({ UnitOptions.place(of: $0.unitFileName)?.name }) {
+      set.add("path", to: .reference("config", "systemd", "services", name, "path"), origin)
+    }
     if let service, service.isGenerated, service.unitFileName == unit.name {
-      set.add("path", to: Self.path(of: service), origin)
+      set.add("path", to: path(of: service, on: all.node), origin)
       for (option, reloads) in [("restartTriggers", false), ("reloadTriggers", true)] {
         let triggers: [Sourced<NixExpression>] = all.triggers(of: service, reloading: reloads)
         if let first = triggers.first { set.add(option, to: .list(triggers.map(\.value)), first.origin) }
@@ -89,11 +101,27 @@ struct ServiceModule {
 
   /// On NixOS, a unit's PATH does not have the system's programs. They come after all that modules add, `mkAfter` included, and
   /// as plain paths, so that a new package of the node restarts nothing.
-  private static func path(of service: Service) -> NixExpression {
+  private func path(of service: Service, on node: Node) -> NixExpression {
+    let last = service.searchPrefixesOnNixOS.map(NixExpression.literal) + defaultInterpreters(on: node)
     let system: NixExpression = .apply(
-      .reference("lib", "mkOrder"), [.integer(2000), .literals(service.searchPrefixesOnNixOS)])
+      .reference("lib", "mkOrder"), [.integer(2000), .list(last)])
     let own: [NixExpression] = service.packages.map { ConfigurationModule.package($0.value) }
     return own.isEmpty ? system : .apply(.reference("lib", "mkMerge"), [.list([.list(own), system])])
+  }
+
+  private func defaultInterpreters(on node: Node) -> [NixExpression] {
+    guard let service, node.compatibility.includes(.interpretersFromPath) else { return [] }
+    return Set(service.packagedScripts.compactMap(\.defaultPackage)).sorted().map(ConfigurationModule.package)
+  }
+
+  /// Returns the service if the unit is one of its scheduled tasks, which have to find the same interpreters.
+  private func serviceSharingPath(with unit: UnitFile, on node: Node) -> Service? {
+    guard let service, service.isGenerated, node.compatibility.includes(.interpretersFromPath),
+      service.tasks.contains(where: {
+        $0.schedule != nil && service.unitName(of: $0) + ".service" == unit.name
+      })
+    else { return nil }
+    return service
   }
 
   /// What targets start of a template. NixOS has no place for it in the template: there its WantedBy= would ask for the

@@ -13,7 +13,7 @@ struct ServicesModule {
 
   private let all: NodeServices
   private let steps: [UInt8]?
-  private let hasSteps: Bool
+  let hasSteps: Bool
   private let shared: SharedServices
   private var modules: [ServiceModule] = []
   private(set) var values: NodeValues
@@ -97,7 +97,7 @@ struct ServicesModule {
     }
     // Directories and rights that units count on; those of files that NixOS writes are its own.
     let rules: [Sourced<String>] = NodeUnits.temporaryFiles(for: node).filter {
-      !all.declared.contains($0.path)
+      !all.declared.contains($0.path) && !all.programs.linksDirectory(at: $0.path)
     }
     .map { Sourced($0.text, $0.origin) }
     module.add("systemd", "tmpfiles", "rules", list: rules)

@@ -121,7 +121,9 @@ struct TestFacts {
   /// The same for layouts that differ only in the paths of their disks; `nil` for one that disko's test cannot boot.
   private func layout(_ disko: [UInt8]) -> SHA256Digest? {
     let disks: [DiskRequest.Disk] = node.machineDisks
-    guard let firmware = node.firmware, firmware != .none, disks.count <= Self.mostDisks, !isEncrypted
+    guard let firmware = node.firmware, firmware != .none, disks.count <= Self.mostDisks,
+      !node.hasEncryptedDisks,
+      disks.allSatisfy({ $0.keep == nil })
     else { return nil }
     let devices: Set<ArraySlice<UInt8>> = Set(disks.map { ArraySlice($0.device.value.description.utf8) })
     var text: [UInt8] = Array(firmware.rawValue.utf8)
@@ -130,12 +132,14 @@ struct TestFacts {
     }
     return SHA256.digest(of: text)
   }
+}
 
-  private var isEncrypted: Bool {
-    if let own = node.ownDisks {
+extension Node {
+  var hasEncryptedDisks: Bool {
+    if let own = ownDisks {
       return ["\"luks\"", "keyformat", "passwordFile"].contains(where: own.mentions)
     }
-    guard let disk = node.disk else { return false }
+    guard let disk else { return false }
     return !disk.passphrases.isEmpty
       || disk.contents.contains { if case .encrypted = $0 { true } else { false } }
   }

@@ -1,11 +1,13 @@
 internal import Diagnostics
 internal import FleetModel
 internal import NodeConnections
+internal import NodeUnits
 
 /// NixOS: a release is a whole system, which Nix builds from the fleet's flake.
 struct NixOSSystem: NodeSystem {
   /// Otherwise the flake is the user's, and the node gets nothing but its system.
   let isGenerated: Bool
+  var compatibility: Compatibility = .unversioned
   var needsInstaller: Bool { isGenerated }
   let output = Output.nixos
   let unknownRelease = "the flake's system"
@@ -29,6 +31,11 @@ struct NixOSSystem: NodeSystem {
   func taskPreparation(for service: Service) -> [String] {
     // Tasks that were written for Debian count on its directory for backups.
     var words: [String] = ["--directory", "/var/backups"]
+    if service.isGenerated, compatibility.includes(.interpretersFromPath),
+      let unit = service.startedUnits.first
+    {
+      words += ["--path-of", unit]
+    }
     for program in service.programs {
       if let package = program.treePackage, let prefix = program.treePrefix {
         words += ["--tree", package, Program.profilePath(program.executable.value), prefix + "/bin"]

@@ -64,6 +64,7 @@ protocol NodeSystem: Sendable {
 extension Node {
   /// How it takes releases.
   var nodeSystem: any NodeSystem {
-    target.isNixOS ? NixOSSystem(isGenerated: ownConfiguration == nil) : BundleSystem()
+    target.isNixOS
+      ? NixOSSystem(isGenerated: ownConfiguration == nil, compatibility: compatibility) : BundleSystem()
   }
 }

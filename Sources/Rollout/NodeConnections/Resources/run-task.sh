@@ -9,13 +9,14 @@
 # namespace of its own, `--view RELEASE` shows a staged release, or `--credentials DIRECTORY` copies those of a running unit.
 # After either, `--credential FILE PATH` is what systemd would pass, and `--read-only DIRECTORY` protects that.
 # `--tree PACKAGE EXECUTABLE DIRECTORY` is a PLACE too: the directory of a program on NixOS, with which the PATH ends.
+# So is `--path-of UNIT`: the task's PATH begins with that of the unit, unless a VARIABLE sets it.
 # A VARIABLE is NAME=VALUE, or `--secret COUNT NAME FILE line|exact PART…` with COUNT parts: +TEXT, or the encoding in which the
 # secret follows (none, url). Only builtins get a secret as an argument, so it is in no command line.
 # The task may have variables of any name, and a PATH of its own: so these have a prefix, and programs are looked up first.
 imagegen_name=$1 imagegen_script=$2 imagegen_directory=$3 imagegen_user=$4 imagegen_seconds=$5
 imagegen_timeout=$(command -v timeout) imagegen_setpriv=$(command -v setpriv)
 imagegen_dynamic=no imagegen_private='' imagegen_owner='' imagegen_mode=700
-imagegen_console=no imagegen_unit='' imagegen_unit_group='' imagegen_state_mode=0700
+imagegen_console=no imagegen_unit='' imagegen_unit_group='' imagegen_state_mode=0700 imagegen_unit_path=''
 shift 5
 
 property() { systemctl show --value --property="$2" -- "$1"; }
@@ -116,6 +117,11 @@ link_tree() (
 while :; do
   case $1 in
     --tree) link_tree "$2" "$3" "$4" || exit; PATH=$PATH:$4; shift 4 ;;
+    --path-of)
+      imagegen_value=$(property "$2" Environment) || exit
+      imagegen_unit_path=$(printf %s "$imagegen_value" | sed -E 's/"([^"\\]|\\.)*"//g' | tr ' ' '\n' | sed -n 's/^PATH=//p')
+      shift 2
+      ;;
     --directory) (umask 022 && mkdir -p "$2"); shift 2 ;;
     --link) [ -e "$3" ] || [ ! -e "$2" ] || (umask 022 && mkdir -p "${3%/*}/" && ln -sfn "$2" "$3"); shift 3 ;;
     --state) [ -e "$2" ] || make_state "$2" || exit; shift 2 ;;
@@ -175,6 +181,7 @@ assignment() {
 while [ "$1" != -- ]; do
   if [ "$1" != --secret ]; then
     export "${1?}"
+    case $1 in PATH=*) imagegen_unit_path='' ;; esac
     shift
     continue
   fi
@@ -224,6 +231,7 @@ write_variables() (
 )
 
 if [ $imagegen_console = no ]; then
+  PATH=${imagegen_unit_path:+$imagegen_unit_path:}$PATH
   set -- /bin/sh -euc "$imagegen_script" "$imagegen_name" "$@"
 elif [ -n "$imagegen_unit" ]; then
   imagegen_value=$(mktemp /run/imagegen-variables.XXXXXX) || exit

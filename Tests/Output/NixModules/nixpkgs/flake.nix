@@ -12,7 +12,7 @@
         }
         autoPatchelf() { echo "$nativeBuildInputs $buildInputs ignores [$autoPatchelfIgnoreMissingDeps]" >$1/patched; }
       '';
-      pkgs = lib.genAttrs [ "autoPatchelfHook" "bash" "perl" "python3" ] (name: "/nix/store/${name}") // {
+      pkgs = lib.genAttrs [ "autoPatchelfHook" "bash" "consul" "nodejs" "nodejs_22" "perl" "python3" ] (name: "/nix/store/${name}") // {
         stdenv.cc.cc.lib = "/nix/store/libraries";
         curl = "/nix/store/curl";
         stdenv.hostPlatform.isx86 = true;
@@ -42,7 +42,7 @@
             modules,
             specialArgs ? { },
           }:
-          import ./modules.nix (specialArgs // { inherit lib pkgs; }) ([ ./nixos.nix ] ++ modules);
+          import ./modules.nix ({ inherit lib pkgs; } // specialArgs) ([ ./nixos.nix ] ++ modules);
       };
     };
 }

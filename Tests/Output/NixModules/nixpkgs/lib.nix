@@ -7,6 +7,7 @@ rec {
   mkBefore = content: { mark.isFirst = true; inherit content; };
   mkAfter = content: content;
   mkOrder = _: mkAfter;
+  lowPrio = package: package;
   mkMerge = merged: { inherit merged; };
   mkOptionDefault = mkOverride 1500;
   mkDefault = mkOverride 1000;

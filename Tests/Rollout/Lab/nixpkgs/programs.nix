@@ -5,6 +5,7 @@ let
   lib = {
     escapeShellArgs = words: toString (map (word: "'${word}'") words);
     genAttrs = names: value: listToAttrs (map (name: { inherit name; value = value name; }) names);
+    lowPrio = package: package;
     makeBinPath = _: "/usr/bin";
     # Without the service's `packages`, which only nixpkgs has.
     mkMerge = parts: elemAt parts 1;
@@ -26,9 +27,16 @@ let
     PATH = "/build";
     args = [ "sh" "-ec" (tools + text) ];
   };
-  nixpkgs = { inherit lib; legacyPackages.x86_64-linux = { inherit runCommand; }; };
+  pkgs = { inherit runCommand; } // lib.genAttrs [ "bash" "nodejs" "perl" "python3" "ruby" ] (name:
+    runCommand name { meta.priority = 10; } "mkdir -p $out/bin; ln -s /usr/bin/${name} $out/bin");
+  nixpkgs = { inherit lib; legacyPackages.x86_64-linux = pkgs; };
+  rules = concatStringsSep "" (map (rule: rule + "\n") (concatMap (one: one.systemd.tmpfiles.rules or [ ]) services));
+  config = {
+    environment.etc."tmpfiles.d".source = rules;
+    systemd.services = foldl' (all: one: all // one.systemd.services or { }) { } services;
+  };
   self = (import (flake + "/flake.nix")).outputs { inherit self nixpkgs; };
-  load = file: let one = import file; in if isFunction one then one (functionArgs one // { inherit lib self; }) else one;
+  load = file: let one = import file; in if isFunction one then one (functionArgs one // { inherit config lib pkgs self; }) else one;
   services = map load (load (flake + "/nodes/${node}/services.nix")).imports or [ ];
   packages = concatMap (one: one.environment.systemPackages or [ ]);
 in
@@ -36,10 +44,15 @@ in
   # An earlier version's flake lacks it.
   imports = map load (filter pathExists [ (flake + "/modules/stale-links.nix") ]);
   environment.systemPackages = packages services ++ catAttrs "imagegen-install" [ self.packages.x86_64-linux or { } ];
-  environment.etc."tmpfiles.d/00-nixos.conf".text =
-    concatStringsSep "" (map (rule: rule + "\n") (concatMap (one: one.systemd.tmpfiles.rules or [ ]) services));
-  # systemd-tmpfiles-resetup.service, which follows the other snippets, and does not fail for a link that it cannot make.
-  system.activationScripts.tmpfiles = "[ ! -e /run/booted-system ] || systemd-tmpfiles --create 00-nixos.conf || :";
+  environment.etc."tmpfiles.d/00-nixos.conf".text = rules;
+  # As in nixos/modules/system/boot/systemd/tmpfiles.nix. It does not fail for a link that it cannot make.
+  systemd.services.systemd-tmpfiles-resetup = {
+    requiredBy = [ "sysinit-reactivation.target" ];
+    before = [ "sysinit-reactivation.target" ];
+    restartTriggers = [ rules ];
+    unitConfig.DefaultDependencies = false;
+    serviceConfig = { Type = "oneshot"; RemainAfterExit = true; ExecStart = "-systemd-tmpfiles --create 00-nixos.conf"; };
+  };
   systemd.units = listToAttrs (concatMap (one: map (name: {
     name = "${name}.service";
     value = { path = one.systemd.services.${name}.path or [ ]; packages = packages [ one ]; };

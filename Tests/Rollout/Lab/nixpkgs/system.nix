@@ -30,7 +30,8 @@ let
     boot.kernelParams = [ ];
     environment = { etc = { }; systemPackages = [ ]; };
     networking.hostName = "nixos";
-    systemd = { services = { }; units = { }; };
+    systemd.services = { };
+    systemd.units."sysinit-reactivation.target" = { text = "[Unit]\n"; wantedBy = [ ]; };
     system = {
       activationScripts = { };
       build = { inherit toplevel; };
@@ -45,6 +46,7 @@ let
     isEnabled = options.enable or true;
     value = {
       wantedBy = options.wantedBy or [ ];
+      requiredBy = options.requiredBy or [ ];
       text =
         section "Unit" {
           Description = options.description or name;
@@ -113,6 +115,7 @@ let
         name: unit:
         [ (write "etc/systemd/system/${name}" ((if match ".*[.]service" name == null then "" else surroundings unit) + unit.text)) ]
         ++ map (target: "cd $out/etc/systemd/system; mkdir -p ${target}.wants; ln -s ../${name} ${target}.wants") unit.wantedBy
+        ++ map (target: "cd $out/etc/systemd/system; mkdir -p ${target}.requires; ln -s ../${name} ${target}.requires") unit.requiredBy or [ ]
       )
     )
   );
