@@ -19,6 +19,12 @@ public struct HostError: Error, Hashable, Sendable {
     self.errno = errno
   }
 
+  /// Makes an error whose cause has no number, such as what another program has said.
+  public init(operation: String, path: String, reason: String) {
+    self.init(operation: operation, path: path, errno: linux_EINVAL)
+    refusal = reason
+  }
+
   /// For example `cannot open a.yaml: No such file or directory`. Never translated.
   public var message: String {
     let text: String = unsafe refusal ?? String(cString: linux_error_text(errno))

@@ -110,7 +110,11 @@ public struct UnifiedImageMaker: Sendable {
     let result = try HostProgram.run(
       words, environment: ["LC_ALL": "C", "PATH": HostEnvironment.value("PATH") ?? "/usr/bin:/bin"])
     guard result.status == 0 else {
-      throw HostError(operation: "make a boot program with", path: words[0], errno: 5)
+      let said = String(decoding: result.errors, as: UTF8.self).split(separator: "\n").prefix(2)
+      let hint = words[0] == "sbsign" ? "; check that --sign-key is the PEM key of --sign-cert" : ""
+      throw HostError(
+        operation: "make a boot program with", path: words[0],
+        reason: (["status \(result.status)"] + said).joined(separator: ": ") + hint)
     }
   }
 }

@@ -11,6 +11,8 @@ struct LoaderChoice {
   private let request: PublishRequest
   private let view: RootView
   private let maker: UnifiedImageMaker?
+  /// Whether the signing options came without `--uki`, and so apply to the machines that have unified images.
+  private let renewsSignatures: Bool
 
   /// Refuses options that cannot work with this root, before any image is built.
   init(for request: PublishRequest, in view: RootView) throws(CommandFailure) {
@@ -18,7 +20,9 @@ struct LoaderChoice {
     self.view = view
     let replacesLoaders = request.resetsLoaders || request.usesGRUB && !request.isUnified
     published = PublishedLoaders(of: replacesLoaders ? BootPlan() : view.plan)
-    guard request.isUnified else {
+    renewsSignatures =
+      request.signsPublishedImages && !replacesLoaders && view.plan.machines.contains { !$0.unified.isEmpty }
+    guard request.isUnified || renewsSignatures else {
       // Without the programs, an unsigned image is kept and reported as a signed one is.
       maker = view.unsignedMachines.isEmpty ? nil : try? UnifiedImageMaker(key: nil, certificate: nil)
       return
@@ -31,7 +35,7 @@ struct LoaderChoice {
 
   /// Returns the root's record of a machine whose unified image this publication cannot replace.
   func keptRecord(of machine: BootMachine) -> BootMachine? {
-    guard let record = published[machine], !record.unified.isEmpty else { return nil }
+    guard let record = published[machine], !record.unified.isEmpty, !renewsSignatures else { return nil }
     // A server of 0.4.0 does not say which images are signed, so there `--uki` replaces any.
     if request.isUnified, request.signingKey != nil || !view.keepsLoaders { return nil }
     return maker != nil && view.unsignedMachines.contains(record.identity) ? nil : record
@@ -82,4 +86,9 @@ struct LoaderChoice {
       return result
     }
   }
+}
+
+extension PublishRequest {
+  /// Whether it asks only for new signatures, and for no other boot loader.
+  var signsPublishedImages: Bool { !isUnified && !isArming && signingKey != nil && signingCertificate != nil }
 }

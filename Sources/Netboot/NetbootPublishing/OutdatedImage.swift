@@ -44,7 +44,7 @@ struct OutdatedImage {
       ])
     return Diagnostic(
       NetbootRules.outdatedImage,
-      "\(node.name.value) has changed, but keeps its old unified image, which "
+      "\(node.name.value) has changed, but keeps its old unified image; that image "
         + (await describeKeys(in: root)),
       at: node.name.span,
       help: "run `\(command)`; a machine without Secure Boot can take --loader ipxe instead",

@@ -72,6 +72,9 @@ public struct Publication: Sendable {
     do throws(HostError) { try loaders.apply(to: &edition, in: draft.plan, images: &images) } catch {
       throw .environment(error)
     }
+    if request.signsPublishedImages, edition.machines.allSatisfy(\.unified.isEmpty) {
+      notes.append("--sign-key has no effect without --uki: none of these nodes boots a unified image")
+    }
     count = edition.machines.count
     isRefused = !request.isTrial && !armed.isEmpty && !request.confirm(armed)
     guard !isRefused, awaits || count > 0 else { return }

@@ -18,6 +18,7 @@ class Rollbacks(ServerCase):
             self.publish(fleet)
         self.assertNotIn("undoes", self.imagegen("boot rollback"))
         self.imagegen("boot installed n2")
+        self.assertIn("boot files: 00000002, 00000003, 00000004\n", self.imagegen("boot list", to=self.operator))
         said = self.imagegen("boot rollback", to=self.operator)
         self.assertIn("undoes the previous rollback", said)
         self.assertEqual(self.edition(), "2")

@@ -87,6 +87,21 @@ class UnifiedImages(LoaderCase):
         self.imagegen("publish n1 --loader ipxe")
         self.assertFalse((self.office.root / "current/efi").exists())
 
+    def test_signing_options_alone_renew_the_images_and_change_no_loader(self):
+        signing = SIGNING.removeprefix("--uki ")
+        self.publish_signed()
+        self.assertIn("no effect without --uki", self.imagegen(f"publish n2 --grub {signing}"))
+        self.fleet.nodes["n1"].edition = 1
+        self.publish(self.fleet, f"--all {signing}")
+        self.assertIn(b"test.edition=1", self.image())
+        self.office.run("sbverify --cert db.crt pxe/current/efi/rack-n1.efi")
+        self.assertIn("rack/n2 no longer boots GRUB", self.imagegen(f"publish rack {SIGNING}"))
+
+    def test_the_key_of_another_certificate_is_named_as_the_cause(self):
+        self.publish(self.fleet, f"--all --server {SERVER}")
+        self.office.run("openssl genrsa -out db.key")
+        self.assertRegex(self.imagegen(f"publish n1 {SIGNING}", 3), "does not match certificate.*--sign-cert")
+
     def test_an_unsigned_image_is_made_again(self):
         self.publish(self.fleet, f"--all --uki --server {SERVER}")
         self.fleet.nodes["n1"].edition = 1
@@ -124,3 +139,5 @@ class UnifiedImages(LoaderCase):
         for keys, verdict in (f'{KEY}", "{newcomer}', "admits no removed ssh key"), (newcomer, "still admits a .*operator@example"):
             profile.write_text(text.replace(KEY, keys))
             self.assertRegex(self.imagegen("publish rack", 1, to=self.ci), verdict)
+        self.imagegen(f"publish n1 {SIGNING}")
+        self.assertIn("admit the ssh keys of that generation", self.imagegen("boot rollback"))

@@ -54,6 +54,10 @@ public struct RevisedPlan: Sendable {
             "\(machine.identity) gets iPXE, as its unified image went when it left the root; for Secure Boot, add --uki"
           )
         }
+        if !served.bootsByGRUB, loaders[machine]?.bootsByGRUB == true {
+          notes.append(
+            "\(machine.identity) no longer boots GRUB, so its firmware must trust its unified image")
+        }
         if served.unified != machine.unified { keptImages.insert(machine.identity) }
         continue
       }

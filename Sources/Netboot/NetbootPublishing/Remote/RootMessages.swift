@@ -50,6 +50,7 @@ extension RootView {
         generations.map {
           .object([
             "name": .string($0.name), "serving": .bool($0.isServing), "machines": .strings($0.machines),
+            "otherFiles": .bool($0.hasOtherFiles),
           ])
         }),
     ])
@@ -74,7 +75,9 @@ extension RootView {
     guard let name = json["name"]?.printable, let machines = json.list("machines", \.printable) else {
       return nil
     }
-    return Generation(name: name, isServing: json["serving"] == .bool(true), machines: machines)
+    return Generation(
+      name: name, isServing: json["serving"] == .bool(true), hasOtherFiles: json["otherFiles"] == .bool(true),
+      machines: machines)
   }
 }
 

@@ -74,6 +74,14 @@ extension LocalRoot {
         notes.append("\(machine.identity) boots iPXE in that generation, which Secure Boot refuses")
       }
     }
+    let reverted = served.machines.filter { machine in
+      plan.machine(machine.node, in: machine.fleet).map { $0.overlay != machine.overlay } ?? false
+    }
+    if !reverted.isEmpty {
+      notes.append(
+        "the boot images of \(reverted.map(\.identity).abridged()) admit the ssh keys of that generation, even removed ones"
+      )
+    }
     return notes
   }
 }

@@ -68,12 +68,15 @@ public struct LocalRoot: RootAccess {
       let others: Set<MACAddress> = Set(
         served.plan.machines.filter { !rights.covers($0.fleet) }.flatMap(\.cards).map(\.mac))
       view.sightings = root.root.sightings.filter { !others.contains($0.key) }
+      var previous: BootPlan?
       for number in try root.root.numbers() where scope == .list {
-        let machines: [BootMachine] =
-          try root.plan(of: number)?.machines.filter { rights.covers($0.fleet) } ?? []
+        let plan = try root.plan(of: number)
+        defer { previous = plan }
+        let machines = plan?.machines.filter { rights.covers($0.fleet) } ?? []
         view.generations.append(
           RootView.Generation(
             name: BootTree.folder(of: number), isServing: number == served.generation,
+            hasOtherFiles: previous.map { plan?.servesSame(as: $0) == false } ?? false,
             machines: machines.map { "\($0.identity) \($0.state.rawValue)" }))
       }
       return view

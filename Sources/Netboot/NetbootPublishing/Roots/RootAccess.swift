@@ -41,6 +41,8 @@ public struct RootView: Sendable {
     /// As its directory is called.
     public let name: String
     public let isServing: Bool
+    /// Whether more than the machines' states differs from the generation before it.
+    public let hasOtherFiles: Bool
     /// `FLEET/NODE` of each, with the word for its state.
     public let machines: [String]
   }

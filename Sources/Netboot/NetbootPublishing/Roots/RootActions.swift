@@ -36,7 +36,7 @@ extension LocalRoot {
         outcome.summary = "\(Self.counted(chosen.count, "node")) boots from disk; \(done)"
       case .disarm:
         let count: Int = try disarm(nodes, in: &plan, notes: &outcome.notes)
-        outcome.summary = "\(Self.counted(count, "node")) may not be wiped; \(done)"
+        outcome.summary = "disarmed \(Self.counted(count, "node")); \(done)"
       }
       outcome.record(try await root.publish(plan, over: served, why: action.rawValue), over: served)
       return outcome

@@ -80,5 +80,9 @@ enum BootCommand {
       + view.remembered.map { "\($0): is not published, and boots from its disk; `boot retire` forgets it" }
     if !remarks.isEmpty { text += "\n" + remarks.joined(separator: "\n") + "\n" }
     try Console.print(text)
+    let changes = view.generations.filter(\.hasOtherFiles).map(\.name)
+    if !changes.isEmpty {
+      session.tell("generations that changed the boot files: " + changes.joined(separator: ", "))
+    }
   }
 }

@@ -140,9 +140,14 @@ struct PublishOptions {
     try Self.check(server: arguments.value("server"))
     for (option, needed) in [
       ("yes", "arm"), ("again", "arm"), ("wipe", "arm"), ("expires", "arm"), ("follow", "reports"),
-      ("interrupt", "arm"), ("sign-key", "uki"), ("sign-cert", "uki"),
+      ("interrupt", "arm"),
     ] where arguments.flag(option) && !(needed == "arm" ? isArming : arguments.flag(needed)) {
       try idle(option, "without --\(needed)")
+    }
+    // Together, they sign the unified images that nodes have already.
+    let signing = ["sign-key", "sign-cert"].filter(arguments.flag)
+    if !arguments.flag("uki"), isArming || signing.count == 1 {
+      for option in signing { try idle(option, "without --uki") }
     }
     if let dhcp, dhcp != .own {
       guard arguments.value("server") != nil else {
