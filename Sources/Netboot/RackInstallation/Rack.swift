@@ -39,8 +39,18 @@ struct Rack: Sendable {
     }
     let bmcs: BMCSurvey = try await BMCSurvey(
       of: needed, secrets: request.settings.secrets, pinning: request.pinning)
-    var (report, keys): (Report, [Name: String]) = (bmcs.report, [:])
-    guard !report.hasErrors else { return ([], report) }
+    guard !bmcs.report.hasErrors else { return ([], bmcs.report) }
+    let first = try await surveyMachines(with: bmcs)
+    guard first.machines.contains(where: \.mayBeRestartingImage) else { return first }
+    try? await Task.sleep(for: .seconds(5))
+    return try await surveyMachines(with: bmcs)
+  }
+
+  private func surveyMachines(with bmcs: BMCSurvey) async throws(CommandFailure) -> (
+    machines: [RackMachine], report: Report
+  ) {
+    var report = bmcs.report
+    var keys: [Name: String] = [:]
     for (node, answer) in zip(nodes, await nodes.tryingEach(shell.shownKey)) {
       do throws(Objection) { keys[node.name.value] = try answer.get() } catch {
         report.add(error.finding(NetbootRules.installRefused, about: node.name.value))

@@ -78,6 +78,12 @@ struct RackMachine: Sendable {
     return bmc == nil || isOff || entry?.isStarting == true ? nil : .powered
   }
 
+  /// Whether its unknown host key may be that of a boot image which has just restarted, and has not reported yet.
+  var mayBeRestartingImage: Bool {
+    guard work == .skip(.answering), let seen = found.seen else { return false }
+    return found.now - max(seen.lastHeard, seen.leftAt ?? 0) <= 600
+  }
+
   var isReplaced: Bool { if case .replace = work { true } else { false } }
   var isWiped: Bool { work == .install || isReplaced }
   var isUnderWay: Bool { work == .follow || work == .finish }
