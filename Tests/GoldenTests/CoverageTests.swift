@@ -40,6 +40,7 @@ import YAMLSources
     "NX020": "a build looks for the program on its host, and check does not: see FlakeTests of NixEmission",
     "NX044": "the command line says where secrets are: see Tests/Fleet/Inputs",
     "NX045": "it depends on the date: see Tests/Fleet/Inputs",
+    "NX053": "install reports it too: see Tests/Output/Builds/test_installation.py",
     "NB049": "publish alone knows the root: see Tests/Netboot/BootServer/test_loaders.py",
     "NB006": "publish reads the image, and check does not: see PublishImageTests",
     "NB007": "it is no longer reported",

@@ -18,6 +18,7 @@ enum InterpreterCheck {
     var report: Report = Report()
     let programs: [Program] = node.services.flatMap(\.programs)
     for program in programs where program.nix?.value.input == "self" {
+      if let finding = homeInterpreter(of: program, on: node) { report.add(finding) }
       var known: Set<String> = standard
       for script in ProgramScripts(program).all where script.defaultPackage == nil {
         let name: String = script.interpreter
@@ -38,6 +39,18 @@ enum InterpreterCheck {
       }
     }
     return report
+  }
+
+  /// pip and similar tools write the path of the build host's interpreter into a script.
+  private static func homeInterpreter(of program: Program, on node: Node) -> Diagnostic? {
+    guard case .script(let path, let name, _)? = program.payload?.interpreter,
+      ["/home/", "/root/"].contains(where: path.hasPrefix)
+    else { return nil }
+    return Diagnostic(
+      .scriptWithoutInterpreter,
+      "\(program.executable.value) needs the interpreter \(path.debugDescription), which is in a home directory",
+      at: program.name.span, help: "begin the script with \("#!/usr/bin/env \(name)".debugDescription)",
+      node: node.name.value.description)
   }
 }
 

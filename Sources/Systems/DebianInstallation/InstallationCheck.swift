@@ -16,6 +16,14 @@ public enum InstallationCheck {
     }
     // Without the time, the node refuses its first release. A mirror can still come from the command line.
     if let system, !NetworkReach(node).hasTimeServer { report.merge(system.warnings(with: RootOptions())) }
+    let keys = node.access.allKeys
+    if let key = keys.first, keys.allSatisfy({ $0.value.contains(Admin.exampleKey) }) {
+      report.add(
+        Diagnostic(
+          SystemRules.exampleKeyOnly,
+          "nobody could log in after the installation: this is the key of the examples",
+          at: key.span, help: "replace it with your own public key"))
+    }
     return report
   }
 

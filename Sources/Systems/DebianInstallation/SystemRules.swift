@@ -46,6 +46,14 @@ public enum SystemRules {
     instead: "networks: {lan: {cidr: 192.168.100.0/24, gateway: 192.168.100.1, dns: [192.168.100.1]}}",
     ignoreWhen: "Its hypervisor sets its clock, and it needs no packages.")
 
+  static let exampleKeyOnly: Rule = .init(
+    "NB059", "example-key-only", .note,
+    finds:
+      "A Debian node that installs itself from the network, and whose only ssh key is that of the examples.",
+    why: "Nobody has its private key, so the installed machine would admit nobody.",
+    example: "authorized-keys: [ssh-ed25519 AAAA… operator@example]",
+    instead: "authorized-keys: [ssh-ed25519 AAAA… you@laptop]")
+
   static let frozenMirror: Rule = Rule(
     "NB057", "frozen-mirror", .warning,
     finds: "A snapshot of Debian's archive that an installed node would keep as its source of packages.",
@@ -66,5 +74,6 @@ public enum SystemRules {
   /// All of them, in order of code.
   public static let all: [Rule] = [
     notInstallable, noFirstRelease, noDiskImage, notPortable, cutOff, frozenMirror, incompleteRoot,
+    exampleKeyOnly,
   ]
 }

@@ -69,6 +69,8 @@ enum ExpectedFlake {
 
           nixosModules = import ./modules/node-modules.nix { inherit fleet inputs; };
 
+          lib.packageWith = pkgs: import ./modules/package.nix { inherit fleet nixpkgs pkgs; };
+
           packages = forSystems (system: withTests system programs.${system} or { });
 
           checks = builtins.mapAttrs checksOf nodesOf;

@@ -156,7 +156,7 @@ import Testing
       flake = import ./flake/flake.nix;
       self = flake.outputs { inherit nixpkgs disko self; };
     in
-    self // {
+    removeAttrs self [ "lib" ] // {
       nixosModules = builtins.filter (name: name < "node02") (builtins.attrNames self.nixosModules);
       nixosConfigurations =
         builtins.mapAttrs (_: one: { inherit (one) modules arguments; }) self.nixosConfigurations;

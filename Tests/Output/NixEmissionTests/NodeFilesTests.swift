@@ -8,10 +8,12 @@ import SystemdUnits
 import Testing
 
 @Suite struct NodeFilesTests {
-  private func files(_ node: Node = Fixture.node(), units: [UnitFile] = Fixture.units) throws -> [Artifact] {
+  private func files(
+    _ node: Node = Fixture.node(), units: [UnitFile] = Fixture.units, warnings: [String] = []
+  ) throws -> [Artifact] {
     let plan = try node.disk.map { try #require(DiskPlanner.plan($0).value) }
     let checked = NixEmission.nodeFiles(for: node, plan: plan, units: units, contents: Fixture.contents)
-    #expect(checked.report.sorted.isEmpty)
+    #expect(checked.report.sorted.map { "\($0.code)" } == warnings)
     return try #require(checked.value)
   }
 
@@ -224,7 +226,7 @@ import Testing
         addresses: [LinkAddress(network: wide, address: Fixture.address("203.0.113.5"))], mtu: nil),
     ]
     let tool = try NixTool()
-    let module = try text("network.nix", in: files(node, units: []))
+    let module = try text("network.nix", in: files(node, units: [], warnings: ["NX053"]))
     let json = try tool.json(of: Array("(\(module)) { lib.mkOverride = _: x: x; }".utf8))
     #expect(json.contains(bonds.filter { !$0.isNewline }))
     try tool.remove()
@@ -324,7 +326,7 @@ import Testing
       codes({ node in
         node.links[0].name = Fixture.name("sixteen-lettersx")
         node.links[0].kind = .vlan(id: written(1, "id"), on: Fixture.name("lan"))
-      }) == ["NX011"])
+      }).sorted() == ["NX011", "NX053"])
     #expect(codes({ $0.links[0].kind = .unmanaged }) == ["NX014"])
     #expect(codes({ _ in }, units: [Fixture.unit("data.mount", [])]) == ["NX012"])
     #expect(

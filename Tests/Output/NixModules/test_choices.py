@@ -30,6 +30,12 @@ class Choices(AppCase):
         self.assertIn("/nix/store/python3", programs)
         self.assertNotIn("NX052", self.imagegen("check"))
 
+    def test_an_interpreter_in_a_home_directory_gets_a_warning(self):
+        self.change("echo '#!/home/operator/venv/bin/python3' >start")
+        line = re.search('(?s)NX052.*begin the script with "(.*?)"', self.imagegen("check"))[1]
+        self.change(f"echo '{line}' >start")
+        self.assertNotIn("NX052", self.imagegen("check"))
+
     def test_programs_come_from_the_packages_of_the_node(self):
         self.edit("services/mailer.yaml", "path: /bin/sh", 'nix: "nixpkgs#consul", executable: consul')
         commands = [f"systemd.services.{name}.serviceConfig.ExecStart" for name in ("mailer", "shop")]
@@ -47,10 +53,12 @@ class Choices(AppCase):
         self.build()
         selection = self.out / "flake/nodes/one/modules.nix"
         self.assertEqual(imports(selection), ["deploy-access", "disk-guard", "first-boot-automation", "stale-links"])
-        self.assertEqual(self.ask("system [ one ]", "imagegen ? unlock", "imagegen ? diskPlan"), [False, True])
+        has_unused_option = "(system [ one-services ]) ? imagegen.existingUnits"
+        self.assertFalse(self.value(has_unused_option))
         self.change("echo '{ imagegen.vmTest.leaveOut = true; }' >../own.nix; echo 'nix: own.nix' >>../nodes/one.yaml")
         self.build()
         self.assertEqual(imports(selection), imports(HERE.parents[2] / "nix/default.nix"))
+        self.assertTrue(self.value(has_unused_option))
 
 
 class DirectoryLinks(LinksCase):

@@ -44,7 +44,7 @@ class App(AppCase):
         said = self.deploy("rm public/customers.csv public/help; mkdir public/help; echo new >public/help/index")
         self.assertEqual(self.lab.on("one", "cat /run/synced 2>/dev/null || true"), "")
         self.assertEqual(self.public(), ["help/index"])
-        self.assertIn("restarts mailer.service, shop.service", said)
+        self.assertIn("restarts imagegen-links.service, mailer.service, shop.service", said)
 
     def test_a_service_has_the_tools_of_its_tasks_and_both_find_their_scripts_by_name(self):
         self.assertIn("the report works", self.lab.run("imagegen run one report"))

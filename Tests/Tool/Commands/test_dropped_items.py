@@ -34,6 +34,13 @@ class DroppedItems(SmallFleetCase):
         self.assertEqual([found["severity"] for found in self.findings("PR147")], ["warning"])
         self.assertEqual(self.services(), ["exporter"])
 
+    def test_a_dropped_ssh_key_gets_a_note(self):
+        first, second = (self.type(f"ssh-keygen -q -t ed25519 -N '' -C {name} -f {name}; cat {name}.pub").strip() for name in "ab")
+        self.write("role", "web", f"access: {{authorized-keys=: [{first}]}}")
+        for operator, severities in ("", ["note"]), ("+", []), ("=", []):
+            self.write_node(f"{BOTH_ROLES}access: {{authorized-keys{operator}: [{second}]}}")
+            self.assertEqual([found["severity"] for found in self.findings("PR147")], severities)
+
     def test_nodes_with_the_same_loss_share_a_finding(self):
         self.write("node", "n2", BOTH_ROLES)
         [found] = self.findings("PR147")

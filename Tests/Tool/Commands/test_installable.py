@@ -32,6 +32,12 @@ class Installable(ProjectCase):
             self.assertNotIn("NB042", self.type("imagegen check"))
             self.edit(file, new, old)
 
+    def test_the_key_of_the_examples_is_not_enough(self):
+        self.assertRegex(self.type("imagegen check"), r"fleet.yaml.*note\[NB059\]")
+        key = self.type("ssh-keygen -q -t ed25519 -N '' -f key; cat key.pub").strip()
+        self.edit("fleet.yaml", "authorized-keys: [", f"authorized-keys: [{key}, ")
+        self.assertNotIn("NB059", self.type("imagegen check"))
+
     def test_other_obstacles_are_reported(self):
         self.edit("nodes/n1.yaml", "/boot", "/boot/efi")
         for file, old, new, expected in [

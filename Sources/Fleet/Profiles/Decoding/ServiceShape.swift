@@ -74,20 +74,23 @@ enum ServiceShape {
       : ""
     var report: Report =
       service.existingUnit == nil
-      ? Report() : refusals(ofModule, in: tree, help: "and configure the unit in its NixOS module")
+      ? Report()
+      : refusals(ofModule, in: tree, choice: choice, help: "and configure the unit in its NixOS module")
     let differences: [NixOSDifference] = service.container == nil ? NixOSDifference.checked : [.container]
     let whole: NixOSDifference.Use = NixOSDifference.Use(value: tree, name: "", service: service, node: node)
     for difference in differences { difference.check(whole, choice: choice, &report) }
     return report
   }
 
-  private static func refusals(_ keys: KeySelection, in service: YAMLNode, help: String) -> Report {
+  private static func refusals(_ keys: KeySelection, in service: YAMLNode, choice: String = "", help: String)
+    -> Report
+  {
     keys.split(service).others.reduce(into: Report()) { report, key in
       report.add(
         Diagnostic(
           ProfileRules.exclusiveKeys, "\(key.path) and existing-unit cannot be combined", at: key.span,
           related: service["existing-unit"].map { [Label("existing-unit is here", at: $0.span)] } ?? [],
-          help: "remove \(key.path), \(help)"))
+          help: choice + "remove \(key.path), \(help)"))
     }
   }
 }

@@ -2,24 +2,29 @@ internal import Diagnostics
 internal import FleetModel
 internal import YAMLSources
 
-/// An inherited service or package that a later plain list left out.
+/// An inherited service, package or ssh key that a later plain list left out.
 struct DroppedItem: Hashable, Sendable {
   let name: String
   /// The place where an earlier layer listed the item.
   let origin: Span
   /// The list that replaced the inherited one.
   let list: YAMLEntry
+
+  var isSSHKey: Bool { list.key == "authorized-keys" }
+  /// The name for a message. An ssh key is known by its end, which has the comment.
+  var shortName: String { isSSHKey ? "the key …" + name.suffix(30) : name }
 }
 
-/// Reports the services and packages that nodes lose because a list replaces an inherited one.
+/// Reports the services, packages and ssh keys that nodes lose because a list replaces an inherited one.
 struct DroppedItemCheck {
   static let rule: Rule = .init(
     "PR147", "inherited-item-dropped", since: "0.5.0",
     finds:
-      "A list of `services` or `packages` that replaces an inherited list, so that a node loses an item.",
+      "A list of `services`, `packages` or `authorized-keys` that replaces an inherited list, so that a node loses an item.",
     why: """
       A plain list replaces those of the defaults and of earlier roles, so the next rollout stops the services that \
-      it leaves out. It is a warning unless fleet.yaml says `imagegen: 0.5.0` or later.
+      it leaves out. It is a warning unless fleet.yaml says `imagegen: 0.5.0` or later. An ssh key gets only a note, \
+      as a node often admits fewer people on purpose.
       """,
     example: "services: [exporter]  # in the second role of a node",
     instead: "services+: [exporter]  # or services=: to replace the list on purpose")
@@ -52,15 +57,15 @@ struct DroppedItemCheck {
     }
     for (items, nodes) in losses {
       let list = items[0].list
-      let names = items.map(\.name).joined(separator: ", ")
+      let names = items.map(\.shortName).joined(separator: ", ")
       let keep = list.value.elements.isEmpty ? "remove the key to keep" : "write `\(list.key)+:` to add to"
       report.add(
         Diagnostic(
           Self.rule,
           "\(list.key) replaces the inherited list, and so drops \(names) from \(nodes.abridged())",
-          at: list.keySpan, related: items.map { Label("\($0.name) is listed here", at: $0.origin) },
+          at: list.keySpan, related: items.map { Label("\($0.shortName) is listed here", at: $0.origin) },
           help: "\(keep) that list, or write `\(list.key)=:` to replace it on purpose",
-          severity: compatibility.severity(of: Self.rule)))
+          severity: items[0].isSSHKey ? .note : compatibility.severity(of: Self.rule)))
     }
     return report
   }

@@ -147,7 +147,8 @@ enum Effect: Sendable {
         ? nil
         : Lack(
           reason: "imagegen does not install Debian on it",
-          help: node.isNixOS ? "remove it" : "remove it, and edit apt's sources on the node")
+          help: "set it only for the nodes that get their Debian from imagegen"
+            + (node.isNixOS ? "" : ", and edit apt's sources on the others"))
     case .boot(let instead):
       guard !node.isNixOS else { return Self.lack(of: [.nixos, .files], on: node) }
       return Self.lack(of: [.files], on: node)
@@ -200,7 +201,9 @@ enum Effect: Sendable {
     let possible = outputs.filter { node.isNixOS || $0 != .nixos }
     return Lack(
       reason: "it needs the output \(words(possible))",
-      help: "remove it, or add \(possible.first?.rawValue ?? "") to `outputs`")
+      help:
+        "add \(possible.first?.rawValue ?? "") to `outputs`, or remove the key; `outputs+:` keeps the default outputs"
+    )
   }
 
   private static func lackOfInstallation(on node: Circumstances, isInBootImage: Bool, instead: String)

@@ -44,7 +44,7 @@ public enum ProfileRules {
   static let misplacedOperator = Rule(
     "PR025", "misplaced-list-operator",
     finds:
-      "`key+` or `key-` on a key that is not a list, or where lists are not merged. `key=` on anything but `services`, `packages`, `nix` or a file's content.",
+      "`key+` or `key-` on a key that is not a list, or where lists are not merged. `key=` on anything but `services`, `packages`, `authorized-keys`, `nix` or a file's content.",
     why: "Only lists can be extended. Elsewhere the operator would have no effect.",
     example: "mode+: join", instead: "mode: join")
   static let fileName = Rule(

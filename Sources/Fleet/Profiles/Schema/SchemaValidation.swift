@@ -251,7 +251,7 @@ struct SchemaValidation {
   private mutating func misplacedOperator(_ entry: YAMLEntry, name: String) {
     let place =
       entry.key.hasSuffix("=")
-      ? "inherited services, packages, modules and file contents" : "lists that are merged"
+      ? "inherited services, packages, ssh keys, modules and file contents" : "lists that are merged"
     report.add(
       Diagnostic(
         ProfileRules.misplacedOperator, "\(quoted(entry.key)) only works on \(place)",

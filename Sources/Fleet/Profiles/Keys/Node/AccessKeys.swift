@@ -24,7 +24,7 @@ extension NodeSchema {
         "user", .scalar(Grammar.account), "User to log in as.", default: .value("root"),
         effect: .command("deploy"), example: "operator"),
       Field(
-        "authorized-keys", .list(.scalar(publicKey), minimum: 0),
+        "authorized-keys", .list(.scalar(publicKey), minimum: 0), needsExplicitReplacement: true,
         "SSH public keys that may log in as `user`.",
         effect: .withApt(
           otherwise: .cloudInit(
