@@ -303,7 +303,7 @@ class Game:
     def tell(self, card, boot, what, values):
         self.story.append(f"{boot.node}:{card[-2:]} reports `{what}` for the order {boot.nonce[:5]}")
         self.office.report(boot.node, what, **values)
-        self.unread.append((card, boot.nonce, what == "installed"))
+        self.unread.append((card, boot.nonce, what == "installed", boot.node))
         if self.dice.random() < 0.6:
             self.read_log()
 

@@ -118,7 +118,10 @@ class Model:
             if not self.records(name, nodes[name]):
                 self.machines[name] = self.retired.pop(name)
 
-    def take_report(self, card, nonce, is_finished):
+    def take_report(self, card, nonce, is_finished, name):
+        # A machine that left the profiles during its installation is installed under the name that it had.
+        if is_finished and not self.records(name, {card}):
+            self.traces.add(name)
         for machine in self.machines.values():
             if nonce not in machine.nonces:
                 continue

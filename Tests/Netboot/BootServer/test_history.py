@@ -65,6 +65,16 @@ class LateReports(OfficeCase):
         self.report_installation(nonce)
         self.assert_boots(DISK, IMAGE)
 
+    def test_each_card_of_the_reporting_machine_leads_to_its_disk(self):
+        fleet = Fleet.of(2)
+        fleet.nodes["n1"].cards.append(mac(9))
+        self.publish(fleet)
+        nonce = self.arm_and_disarm(mac(1))
+        fleet.nodes["n2"].cards.append(fleet.nodes["n1"].cards.pop())
+        self.publish(fleet)
+        self.report_installation(nonce)
+        self.assert_boots(DISK, DISK)
+
 
 class HeldVoters(OfficeCase):
     def test_a_voter_is_not_armed_while_another_is_held_in_the_image(self):

@@ -57,12 +57,13 @@ extension BootPlan {
       let withHardware = candidates.filter { machine in
         machine.cards.contains { machine.history.cardsByOrder[order]?.contains($0.mac) == true }
       }
-      let likeliest = withHardware.isEmpty ? candidates : withHardware
-      let owner = likeliest.first { $0.node.description == report.node } ?? likeliest[0]
-      for index in machines.indices where machines[index].identity != owner.identity {
+      // A report names no card. If the machine's cards were split, each leads to the disk, as after a timely report.
+      let namesake = candidates.first { $0.node.description == report.node } ?? candidates[0]
+      let owners = (withHardware.isEmpty ? [namesake] : withHardware).map(\.identity)
+      for index in machines.indices where !owners.contains(machines[index].identity) {
         machines[index].history.forgetUnfinishedOrder(order)
       }
-      for index in departed.indices where departed[index].identity != owner.identity {
+      for index in departed.indices where !owners.contains(departed[index].identity) {
         departed[index].history.forgetUnfinishedOrder(order)
       }
     }
