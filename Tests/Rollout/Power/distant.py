@@ -16,8 +16,10 @@ class Silence(PowerCase):
         bmc = self.serving(Pyghmi(server, unanswered=["boot", "reset"]))
         self.rack(bmc)
         self.edit("nodes/n1", disk={"firmware": "bios"})
-        self.assertIn("may or may not have reset", self.power("reset n1 --boot disk --yes", 3))
+        self.power("reset n1 --boot disk --yes")
         self.assertEqual((server.starts, set(bmc.events)), (["disk"], {"login", "bios"}))
+        self.assertIn("may or may not have reset", self.power("reset n1 --yes", 3))
+        self.assertEqual(server.signals, ["off", "on", "reset"])
 
 
 class Via(ServerCase, PowerCase):

@@ -15,7 +15,7 @@ class Emulators(PowerCase):
         self.power("reset rack --boot disk --yes")
         self.office.run("strace -f --seccomp-bpf -e execve -s 999 -o calls imagegen power off rack --yes")
         for each in (first, second):
-            self.assertEqual((each.signals, each.starts), (["on", "reset", "shutdown"], ["network", "disk"]))
+            self.assertEqual((each.signals, each.starts), (["on", "off", "on", "shutdown"], ["network", "disk"]))
         self.assertEqual(set(pyghmi.events), {"login", "efi"})
         calls = (self.office.path / "calls").read_text()
         self.assertEqual([text in calls for text in ("/curl", "/ipmitool", "c d:e")], [True, True, False])
