@@ -110,7 +110,8 @@ public struct UnifiedImageMaker: Sendable {
     let result = try HostProgram.run(
       words, environment: ["LC_ALL": "C", "PATH": HostEnvironment.value("PATH") ?? "/usr/bin:/bin"])
     guard result.status == 0 else {
-      let said = String(decoding: result.errors, as: UTF8.self).split(separator: "\n").prefix(2)
+      let said = String(decoding: result.errors, as: UTF8.self).split(separator: "\n")
+        .filter { !$0.hasPrefix("warning:") }.prefix(1)
       let hint = words[0] == "sbsign" ? "; check that --sign-key is the PEM key of --sign-cert" : ""
       throw HostError(
         operation: "make a boot program with", path: words[0],

@@ -100,7 +100,7 @@ class UnifiedImages(LoaderCase):
     def test_the_key_of_another_certificate_is_named_as_the_cause(self):
         self.publish(self.fleet, f"--all --server {SERVER}")
         self.office.run("openssl genrsa -out db.key")
-        self.assertRegex(self.imagegen(f"publish n1 {SIGNING}", 3), "does not match certificate.*--sign-cert")
+        self.assertRegex(self.imagegen(f"publish n1 {SIGNING}", 3), "error in key/certificate chain.*--sign-cert")
 
     def test_an_unsigned_image_is_made_again(self):
         self.publish(self.fleet, f"--all --uki --server {SERVER}")
