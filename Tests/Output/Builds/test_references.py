@@ -88,6 +88,7 @@ class References(BuildCase):
             self.type(command)
         for path in re.findall(r"(?<![\w/])(?:out|profiles|secrets)/[\w./-]*", text):
             self.assert_exists(self.path / path)
+        text = re.sub(r"(--flake \S+#)([\w-]+)", r"\1nixosConfigurations.\2.config.system.build.toplevel", text)
         for installable in set(re.findall(r"path:\S+#[\w.-]+", text)):
             self.nix_build(installable)
 
