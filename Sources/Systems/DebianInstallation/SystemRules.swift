@@ -51,8 +51,8 @@ public enum SystemRules {
     finds:
       "A Debian node that installs itself from the network, and whose only ssh key is that of the examples.",
     why: "Nobody has its private key, so the installed machine would admit nobody.",
-    example: "authorized-keys: [ssh-ed25519 AAAA… operator@example]",
-    instead: "authorized-keys: [ssh-ed25519 AAAA… you@laptop]")
+    example: "access: {authorized-keys: [ssh-ed25519 AAAA… operator@example]}",
+    instead: "access: {authorized-keys: [ssh-ed25519 AAAA… you@laptop]}")
 
   static let frozenMirror: Rule = Rule(
     "NB057", "frozen-mirror", .warning,
