@@ -75,6 +75,17 @@ class LateReports(OfficeCase):
         self.report_installation(nonce)
         self.assert_boots(DISK, DISK)
 
+    def test_a_card_that_returns_to_its_node_brings_its_order_along(self):
+        fleet = Fleet.of(2)
+        self.publish(fleet)
+        nonce = self.arm_and_disarm(mac(1))
+        fleet.nodes["n1"].cards = [mac(9)]
+        self.publish(fleet)
+        fleet.nodes["n1"].cards, fleet.nodes["n2"].cards = [mac(2), mac(1)], [mac(8)]
+        self.publish(fleet)
+        self.report_installation(nonce)
+        self.assert_boots(DISK)
+
 
 class HeldVoters(OfficeCase):
     def test_a_voter_is_not_armed_while_another_is_held_in_the_image(self):

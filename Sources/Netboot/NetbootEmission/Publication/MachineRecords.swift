@@ -103,8 +103,10 @@ extension BootMachine {
     }
     (machine.history, machine.order) = (records[0].history, records[0].order)
     // The report of an installation may still come from any of its cards.
-    for record in records.dropFirst() where !Set(record.everyCard).isDisjoint(with: cards.map(\.mac)) {
+    for record in records.dropFirst() {
       for order in record.history.unfinishedOrders {
+        let reporters = record.everyCard + (record.history.cardsByOrder[order] ?? [])
+        guard cards.contains(where: { reporters.contains($0.mac) }) else { continue }
         machine.history.remember(order, isInstalled: false)
         machine.history.cardsByOrder[order] = record.history.cardsByOrder[order]
       }
