@@ -79,7 +79,11 @@ import Testing
         }
         let outline = NixOutline(String(decoding: bytes, as: UTF8.self))
         let options = NixOptions(node: products.node, former: NixOutline(""), next: outline)
-        #expect(outline.values.count > 1)
+        if artifact.path.description.hasSuffix("/modules.nix") {
+          #expect(Array(outline.values.keys) == [["imports"]])
+        } else {
+          #expect(outline.values.count > 1)
+        }
         for option in outline.values.keys
         where option != ["imports"] && !ServicesModule.helpers.contains(option[0]) {
           #expect(options.meaning(of: option) != nil, "\(artifact.path) \(option)")
