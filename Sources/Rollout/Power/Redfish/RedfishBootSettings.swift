@@ -49,7 +49,7 @@ struct RedfishBootSettings {
     if resources.count == 1, value(for: Self.targetKey) == nil, value(for: Self.enabledKey) == nil {
       throw BMCFailure(
         .unsupported, "has no boot override, so it cannot choose the \(device) as boot device",
-        help: "put the \(device) first in the machine's boot order, and use `power reset` without --boot")
+        help: "put the \(device) first in the machine's boot order, and use a plain `power reset`")
     }
     guard device == .network, hasWrongMode, !canChangeMode, let reportedMode, let profileMode else { return }
     throw BMCFailure(
