@@ -27,7 +27,7 @@ import Testing
         let modules = try place.names("out/plasmacloud/flake/nodes/" + node)
         #expect(
           modules == [
-            "configuration.nix", "disko.nix", "first-boot.json", "hardware.nix", "network.nix",
+            "configuration.nix", "disko.nix", "first-boot.json", "hardware.nix", "modules.nix", "network.nix",
             "services.nix", "test.json",
           ])
         #expect(try place.names("out/plasmacloud/\(node)/bundle") == [node + "-0.1.0.tar"])
@@ -142,7 +142,7 @@ import Testing
       #expect(flake == "path:plasmacloud/flake#node01")
       let extra = try #require(words.firstIndex(of: "--extra-files").map { words[$0 + 1] })
       #expect(try HostFile.status("\(place.out)/\(extra)")?.kind == .directory)
-      #expect(words.last == "root@node01.plasma.local")
+      #expect(words.last == "root@192.168.100.11")
       #expect(install["disk"]?["device"]?.text == "/dev/disk/by-id/virtio-plasma-node01")
       #expect(install["disk"]?["bytes"]?.number == 100 << 30)
       let phases = try #require(install["phases"]?.elements).compactMap(\.text)

@@ -14,8 +14,8 @@ import Testing
       try place.require("build", "--all")
       try place.require("build", "--all", "--profiles", "profiles/examples", "--out", "out/grown")
       let files = try place.files("out").filter { $0.hasSuffix(".nix") }
-      // For each of nine nodes five, for each of three fleets the flake and its modules.
-      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 5 + 3 * 23)
+      // For each of nine nodes six, for each of three fleets the flake and its modules.
+      #expect(files.count { !$0.contains("/flake/services/") } == 9 * 6 + 3 * 23)
       let parsed = try nix(["--parse"] + files.map { place.out + "/" + $0 })
       #expect(parsed.status == 0, "\(parsed.errors)")
     }
@@ -112,9 +112,11 @@ import Testing
         system = "/run/current-system/sw";
         fleet = builtins.fromJSON (builtins.readFile \(place.out)/plasmacloud/flake/fleet.json);
         package = name: { inherit name; value = system; };
-        self.packages.x86_64-linux = builtins.listToAttrs (map package fleet.packages.x86_64-linux);
+        packages.x86_64-linux = builtins.listToAttrs (map package fleet.packages.x86_64-linux);
+        self.lib.packageWith = _: platform: name: packages.${platform}.${name};
         module = import \(merge) \(place.out)/plasmacloud/flake/nodes/\(node)/services.nix {
           inherit self;
+          pkgs = { };
           lib.mkOrder = _: list: list;
           config.services.first-boot-automation = module.services.first-boot-automation;
           config.environment.etc = builtins.mapAttrs (name: _: { source = name; }) module.environment.etc;

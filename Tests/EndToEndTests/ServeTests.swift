@@ -44,7 +44,7 @@ import Testing
           "prove needs either --from DIR or --to DIR"
         ),
         (["plasmacloud/node01", "--from", "profiles"], 2, "is not a boot server root"),
-        (["plasmacloud/node01", "--from", "pxe", "--timeout", "soon"], 2, "--timeout needs a number"),
+        (["plasmacloud/node01", "--from", "pxe", "--timeout", "soon"], 2, "--timeout needs a time"),
         (["plasmacloud/node01", "--from", "pxe", "--firmware", "bios"], 2, "according to its profile"),
         (
           ["plasmacloud/node01", "--from", "pxe", "--firmware", "uefi-http"], 2,

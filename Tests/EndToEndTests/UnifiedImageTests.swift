@@ -118,8 +118,9 @@ import Testing
       let outcome = try place.run("lint", "pxe")
       #expect(outcome.status == 1 && outcome.output.contains("error[NB011]"), "\(outcome.output)")
       #expect(outcome.output.contains("opts.d/plasmacloud-node01:1:"), "\(outcome.output)")
+      // Only a new root does not know its server.
       for words in [["--uki"], ["--uki", "--server", "192.0.2.1", "--sign-key", "db.key"]] {
-        let outcome = try place.run(["publish", "plasmacloud/node01", "--to", "pxe"] + words)
+        let outcome = try place.run(["publish", "plasmacloud/node01", "--to", "new"] + words)
         #expect(outcome.status == 2, "\(words): \(outcome.errors)")
       }
     }
