@@ -116,7 +116,7 @@ import Testing
         self.lib.packageWith = _: platform: name: packages.${platform}.${name};
         module = import \(merge) \(place.out)/plasmacloud/flake/nodes/\(node)/services.nix {
           inherit self;
-          pkgs = { };
+          pkgs.python3 = system;
           lib.mkOrder = _: list: list;
           config.services.first-boot-automation = module.services.first-boot-automation;
           config.environment.etc = builtins.mapAttrs (name: _: { source = name; }) module.environment.etc;
