@@ -111,19 +111,12 @@ final class FormerCertificates: Sendable {
 
   private func search() -> [SecretFile: String] {
     var places: [SecretFile: String] = [:]
-    for node in (try? HostFile.list(results)) ?? [] where !listsNoSecrets(node: node.name) {
+    for node in (try? HostFile.list(results)) ?? [] {
       let former = FormerSecrets(results + "/" + node.name)
       for (path, record) in former.records {
         for file in record.sources where !file.isPrivate { places[file] = "\(former.directory)/\(path)" }
       }
     }
     return places
-  }
-
-  /// A fleet without a store would otherwise parse every manifest twice. Any other ending is parsed.
-  private func listsNoSecrets(node: String) -> Bool {
-    let ending = "\"secrets\": []\n}\n".utf8
-    let manifest = try? HostFile.read("\(results)/\(node)/manifest.json", limit: 64 << 20)
-    return manifest?.suffix(ending.count).elementsEqual(ending) == true
   }
 }
