@@ -43,12 +43,10 @@ enum InterpreterCheck {
 
   /// pip and similar tools write the path of the build host's interpreter into a script.
   private static func homeInterpreter(of program: Program, on node: Node) -> Diagnostic? {
-    guard case .script(let path, let name, _)? = program.payload?.interpreter,
-      ["/home/", "/root/"].contains(where: path.hasPrefix)
-    else { return nil }
+    guard let (file, path, name) = ProgramScripts(program).firstInHomeDirectory else { return nil }
     return Diagnostic(
       .scriptWithoutInterpreter,
-      "\(program.executable.value) needs the interpreter \(path.debugDescription), which is in a home directory",
+      "\(file) needs the interpreter \(path.debugDescription), which is in a home directory",
       at: program.name.span, help: "begin the script with \("#!/usr/bin/env \(name)".debugDescription)",
       node: node.name.value.description)
   }

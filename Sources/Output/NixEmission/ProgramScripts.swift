@@ -25,6 +25,8 @@ struct ProgramScripts {
 
   /// Without those whose interpreter has a path that NixOS can have too.
   private(set) var all: [Script] = []
+  /// The first script whose interpreter is in a home directory, which no node has.
+  private(set) var firstInHomeDirectory: (file: String, path: String, interpreter: String)?
   private var main: String?
 
   init(_ program: Program) {
@@ -36,6 +38,9 @@ struct ProgramScripts {
   /// With env, another language than the executable's is the node's choice, such as a Python with libraries.
   private mutating func add(_ file: String, _ interpreter: Program.Interpreter?) {
     guard case .script(let path, let name, let hasSettings)? = interpreter else { return }
+    if firstInHomeDirectory == nil, ["/home/", "/root/"].contains(where: path.hasPrefix) {
+      firstInHomeDirectory = (file, path, name)
+    }
     let isAbsent: Bool = Program.isAbsentOnNixOS(path)
     let lookup: Lookup = isAbsent ? .redirected : .searched
     // patchShebangs fails for settings of env.

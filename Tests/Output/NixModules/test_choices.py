@@ -30,6 +30,10 @@ class Choices(AppCase):
         self.assertIn("/nix/store/python3", programs)
         self.assertNotIn("NX052", self.imagegen("check"))
 
+    def test_any_script_of_a_program_is_checked_for_an_interpreter_in_a_home_directory(self):
+        self.change("echo '#!/home/operator/venv/bin/python3' >report")
+        self.assertRegex(self.imagegen("check"), "NX052.*report needs the interpreter .* in a home directory")
+
     def test_an_interpreter_in_a_home_directory_gets_a_warning(self):
         self.change("echo '#!/home/operator/venv/bin/python3' >start")
         line = re.search('(?s)NX052.*begin the script with "(.*?)"', self.imagegen("check"))[1]
