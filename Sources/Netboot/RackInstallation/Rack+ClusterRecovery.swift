@@ -26,9 +26,7 @@ extension Rack {
     -> Objection?
   {
     let name = group.name.value
-    let hasJoinStep = voters[0].node.services.contains {
-      $0.name.value == group.service.value && $0.join != nil
-    }
+    let hasJoinStep = voters[0].hasJoinStep(for: group)
     if request.interrupted.contains(name) {
       let survivorCount = try await countServingVoters(of: group, except: voters)
       if !fleet.formed.value, hasJoinStep, survivorCount > 0, voters.contains(where: \.losesSystem) {
@@ -61,5 +59,12 @@ extension Rack {
     let names = Set(group.voters.map(\.value)).subtracting(machines.map(\.name))
     let others = names.sorted().compactMap { FleetLoading.node($0, in: context.awaitingHardware).value?.node }
     return try await conditions(of: others).values.count(where: \.isServing)
+  }
+}
+
+extension RackMachine {
+  /// Returns whether the machine joins a group's running cluster by itself.
+  func hasJoinStep(for group: QuorumGroup) -> Bool {
+    node.services.contains { $0.name.value == group.service.value && $0.join != nil }
   }
 }

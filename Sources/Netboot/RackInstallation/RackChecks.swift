@@ -76,9 +76,7 @@ extension Rack {
           "set `formed: true` in fleet.yaml to replace them one at a time; if the data may go, add --interrupt \(group)"
         )
       }
-      let joins: Bool = machine.node.services.contains {
-        $0.name.value == fleet.groups[group]?.service.value && $0.join != nil
-      }
+      let joins = fleet.groups[group].map(machine.hasJoinStep) ?? false
       if joins, fleet.formed.value, machine.condition?.isServing == true {
         return Objection(
           "is still a member of \(group), and could not join it again without its data",
