@@ -232,6 +232,8 @@ class PostgreSQL(BackupCase):
         self.assertIn('role "shop" does not exist', self.client())
         self.type("imagegen lab off web1; kill $(cat ../process) || true; imagegen lab on web1")
         self.on("systemctl is-system-running --wait || true; rm /usr/local/bin/restic")
+        # The boot does not wait for the unit that undoes the unconfirmed release.
+        self.on("timeout 600 sh -c 'while systemctl is-active --quiet imagegen-unconfirmed; do sleep 1; done'")
         self.assertRegex(self.client(), 'role "shop" does not exist|Connection refused')
         self.assertEqual(self.on("ss -Hltn sport :8000"), "")
         self.type("imagegen lab deploy web1 --restore --yes")

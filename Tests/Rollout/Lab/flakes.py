@@ -170,7 +170,11 @@ class Operators(FlakeCase):
         self.assertIn("warning[RO071]", lab.run(other + " --skip ND039"))
         self.commit()
         self.assertNotIn("RO071", lab.run("git -C ../other pull -q; " + other))
-        self.assertIn("too little history", lab.run("rm -rf ../other; git clone -q --depth 1 file://$PWD ../other; " + other))
+        shallow = "rm -rf ../other; git clone -q --depth 1 file://$PWD ../other; " + other
+        # A shallow clone still knows the parent of its only commit.
+        self.assertNotIn("RO071", lab.run(shallow))
+        self.commit()
+        self.assertIn("too little history", lab.run(shallow))
         self.assertEqual(self.systems(), deployed)
 
     def test_a_rollback_to_a_commit_covers_the_nodes_that_it_left_alone(self) -> None:
