@@ -80,6 +80,11 @@ class Boots(ReviewCase):
         self.edit("deploy/db.service", "DynamicUser=yes\n", "")
         self.assertEqual(self.lines(), ["- db.service: exposure 8.4 -> 9.4"])
 
+    def test_a_drop_in_that_a_rename_leaves_behind_is_not_the_unit(self):
+        self.write({"units/mail.service.d/nice.conf": "[Service]\nNice=5\n"})
+        self.user.run("git add units; git commit --quiet --message Nice; git mv units/mail.service units/post.service")
+        self.assertNotIn("at boot", self.user.run("imagegen review HEAD"))
+
     def test_a_unit_that_moves_to_another_host_no_longer_starts_on_the_first(self):
         self.user.run("mkdir other; git mv units/mail.service other")
         self.assertEqual(self.lines(), ["- mail.service no longer starts at boot: it is removed (units/mail.service)",

@@ -28,6 +28,12 @@ struct HostVersion {
     conduct.units.filter { alternative == nil || $0.value.span?.source == alternative }
   }
 
+  /// Returns the units that another version lacks. A drop-in that a rename has left behind is not the unit.
+  func units(missingFrom other: HostVersion) -> [String] {
+    conduct.units.filter { name, unit in other.conduct.units[name].map { unit.hasFile && !$0.hasFile } ?? true
+    }.map(\.key)
+  }
+
   func place(of span: Span?) -> Place? {
     span.map { span in
       let found = HostWorkspace(tree.top).enter { places.text(of: span) }
@@ -54,9 +60,9 @@ struct BootChanges {
   init(base: HostVersion?, head: HostVersion?, renames: [String: String] = [:]) {
     (self.base, self.head) = (base, head)
     guard let base, let head, !renames.isEmpty else { return }
-    let new = Set(head.conduct.units.keys).subtracting(base.conduct.units.keys).sorted()
+    let new = head.units(missingFrom: base).sorted()
     var byFile = Dictionary(grouping: new.reversed()) { head.file(of: $0)?.file }
-    for name in Set(base.conduct.units.keys).subtracting(head.conduct.units.keys).sorted() {
+    for name in base.units(missingFrom: head).sorted() {
       if let file = base.file(of: name).flatMap({ renames[$0.file] }), let next = byFile[file]?.popLast() {
         formerNames[next] = name
       }
@@ -73,7 +79,7 @@ struct BootChanges {
 
   private var starts: [Change] {
     let (old, new) = (base?.units ?? [:], head?.units ?? [:])
-    let names = Set(old.keys).subtracting(formerNames.values).union(new.keys).subtracting(announced)
+    let names = Set(old.keys).union(new.keys).subtracting(formerNames.values).subtracting(announced)
     return names.sorted().compactMap { name in
       let (before, after) = (old[former(name)]?.start ?? .never, new[name]?.start)
       guard min(before, .never) != min(after ?? .never, .never), after != nil || !isRenamedToUnread(name)
@@ -98,7 +104,8 @@ struct BootChanges {
   /// Lint must assume that another package has a missing unit. Here it is known that the host had it.
   private var lostDependencies: [Change] {
     guard let base, let head else { return [] }
-    let removed: Set<String> = Set(base.conduct.units.keys).subtracting(head.conduct.units.keys)
+    let removed: Set<String> = Set(base.conduct.units.keys).subtracting(head.conduct.units.keys).union(
+      formerNames.values)
     let kinds: [DependencyKind] = [
       .triggers, .requires, .requisite, .bindsTo, .upholds, .onFailure, .onSuccess, .wants,
     ]

@@ -31,6 +31,13 @@ public struct HostConduct {
     /// Of a service with a file, in tenths.
     public fileprivate(set) var exposure: Int?
     public let span: Span?
+    /// Whether the host has the unit's file, and not only drop-ins for it.
+    public let hasFile: Bool
+
+    fileprivate init(_ unit: LoadedUnit) {
+      span = unit.span
+      hasFile = unit.hasFile
+    }
   }
 
   /// That one unit depends on another.
@@ -69,7 +76,7 @@ public struct HostConduct {
     let set = host.set
     guard set.units.count <= Self.mostUnits else { return nil }
     for unit in set.units {
-      var facts = Unit(span: unit.span)
+      var facts = Unit(unit)
       if unit.name.type == .service, unit.hasFile, !unit.isMasked, !unit.settings.isEmpty {
         facts.exposure = Exposure.score(of: SecurityTable.file(unit)).tenths
       }
@@ -108,7 +115,7 @@ public struct HostConduct {
       let count = ways.count { $0.contains(index) }
       let start: Start = lost[index] ?? (count == 0 ? .never : count == ways.count ? .always : .sometimes)
       // An instance is known by its template's file.
-      var unit = units[node.name.description] ?? Unit(span: boot.graph.set.units[own].span)
+      var unit = units[node.name.description] ?? Unit(boot.graph.set.units[own])
       unit.start = start > .never ? start : min(unit.start, start)
       units[node.name.description] = unit
     }
