@@ -152,7 +152,7 @@ enum Effect: Sendable {
     case .boot(let instead):
       guard !node.isNixOS else { return Self.lack(of: [.nixos, .files], on: node) }
       return Self.lack(of: [.files], on: node)
-        ?? Lack(isDeferred: true, reason: "it takes effect at the next boot", help: instead)
+        ?? Lack(isDeferred: true, reason: "it takes effect at the next boot", help: instead, isExpected: true)
     case .interfaces(let isFact): return Self.lackOfInterfaces(on: node, isFact: isFact)
     case .networkd:
       guard !node.isNixOS else {

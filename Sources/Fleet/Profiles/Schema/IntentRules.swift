@@ -19,12 +19,12 @@ enum IntentRules {
     instead: "target: {distribution: debian, version: \"12\"}  # and `apt-get install jq` on the node",
     ignoreWhen: "The key describes what something else sets up. To spare single nodes, set it to null there.")
   static let deferredKey = Rule(
-    "PR101", "key-not-applied-by-deploy", .warning,
+    "PR101", "key-not-applied-by-deploy", .note,
     finds:
       "A key that takes effect only at the node's next boot, or only in a step that imagegen does not carry out.",
     why: "`imagegen deploy` reports success, and the running node keeps its former setting.",
-    example: "target: {distribution: debian, version: \"12\"}\nsysctl: {net.core.somaxconn: 1024}",
-    instead: "sysctl: {net.core.somaxconn: 1024}  # and `systemctl restart systemd-sysctl` after the deploy",
+    example: "target: {distribution: debian, version: \"12\"}\nkernel: {modules: [overlay]}",
+    instead: "kernel: {modules: [overlay]}  # and `modprobe overlay` on the node after the deploy",
     ignoreWhen: "The node has booted, or was installed, since the key changed.")
   static let pathAsSecret = Rule(
     "PR102", "path-as-secret", since: "0.2.0",
