@@ -26,7 +26,7 @@ struct DependencyFacts {
     var isWritten = true
   }
 
-  let name: UnitName
+  var name: UnitName
   var declared: [Declared] = []
   var implied: [Implied] = []
   var mounts: [Mount] = []
@@ -64,7 +64,7 @@ extension DependencyFacts {
   init(_ unit: LoadedUnit, as name: UnitName) {
     self.init(name: name)
     for index in unit.settings.indices {
-      guard let key = unit.settings[index].key else { continue }
+      guard let key = unit.settings[index].key, unit.isInEffect(index) else { continue }
       if let kind = key.dependency {
         for word in unit.names(at: index) {
           declared.append(.init(kind: kind, name: word, setting: Int32(truncatingIfNeeded: index)))
@@ -82,6 +82,7 @@ extension DependencyFacts {
     }
     hasDefaultDependencies = unit.flag(.defaultDependencies, true)
     readMounts(unit)
+    if name.type != .service { readPaths(unit) }
     switch name.type {
     case .service: readService(unit)
     case .socket: readTrigger(unit, .service, standard: "service")
@@ -128,6 +129,26 @@ extension DependencyFacts {
       }
     }
     readDirectories(unit)
+  }
+
+  /// A socket, path or automount unit needs the mounts of its paths.
+  private mutating func readPaths(_ unit: LoadedUnit) {
+    for (index, setting) in unit.settings.enumerated() {
+      let names: Bool
+      switch setting.section {
+      case .path: names = setting.name.hasPrefix("Path") || setting.name == "DirectoryNotEmpty"
+      case .socket: names = setting.name.hasPrefix("Listen")
+      default: names = false
+      }
+      guard names, unit.isInEffect(index), setting.value.utf8.first == UInt8(ascii: "/") else { continue }
+      mounts.append(.init(path: setting.value, isRequired: true, setting: Int32(index), isWritten: true))
+    }
+    if name.type == .automount, let path = UnitEscaping.unescape(name.withoutType) {
+      let place = "/" + String(decoding: path, as: UTF8.self)
+      let parent = place.lastIndex(of: "/").map { String(place[..<$0]) } ?? ""
+      mounts.append(
+        .init(path: parent.isEmpty ? "/" : parent, isRequired: true, setting: -1, isWritten: false))
+    }
   }
 
   private mutating func readDirectories(_ unit: LoadedUnit) {

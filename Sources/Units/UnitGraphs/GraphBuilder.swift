@@ -14,8 +14,6 @@ struct GraphBuilder {
   private var defaultNodes: [(name: String, node: Int32?)] = []
   /// Nodes of templates' instances whose facts are still to be read.
   private var pending: [(node: Int32, facts: DependencyFacts)] = []
-  /// By node: whether it has default dependencies. Nodes that are not loaded have none.
-  private(set) var defaults: [Bool] = []
   /// Edges from a target, or from a link or `[Install]` to one, that ask for default ordering.
   private var targetPulls: [(target: Int32, unit: Int32)] = []
   private var mounts: [String: Int32] = [:]
@@ -45,7 +43,31 @@ struct GraphBuilder {
     graph.set = set
     graph.stockNumbers = graph.numbers
     graph.numbers = [:]
-    defaults = stock.defaults
+  }
+
+  /// Continues with a finished graph.
+  init(extending graph: UnitGraph, stock: StockKnowledge) {
+    self.graph = graph
+    stockFacts = stock.facts
+    manager = stock.manager
+    isClosed = stock.isClosed
+    others = nil
+  }
+
+  /// Adds dependencies to a finished graph, in which some nodes have become known since.
+  mutating func replaceDefaultDependencies(of nodes: Set<Int32>, byAdding facts: [DependencyFacts]) {
+    var isChanged = [Bool](repeating: false, count: graph.nodes.count)
+    for node in nodes { isChanged[Int(node)] = true }
+    graph.edges.removeAll { isChanged[Int($0.owner)] && $0.origin == .standard }
+    for edge in graph.edges
+    where isChanged[Int(edge.from)] || isChanged[Int(edge.to)]
+      || edge.kind.isOrdering && graph.isWrittenInOwnUnit(edge)
+    {
+      recordForTargetOrdering(edge.kind, from: edge.from, to: edge.to)
+    }
+    findMounts()
+    for item in facts { add(item) }
+    finish()
   }
 
   /// Adds the units of the stock table and what they say.
@@ -76,7 +98,8 @@ struct GraphBuilder {
     for unit in graph.set.units where !unit.isMasked {
       var facts = DependencyFacts(unit, as: unit.name)
       if !unit.hasFile {
-        facts.hasDefaultDependencies = defaults[Int(node(unit.name))]
+        let number = node(unit.name)
+        facts.hasDefaultDependencies = graph.hasDefaults[Int(number)]
         facts.implied.removeAll { $0.setting < 0 }
       }
       add(facts)
@@ -98,7 +121,7 @@ struct GraphBuilder {
       graph.nodes[Int(number)] = UnitNode(name: unit.name, state: state, unit: index)
       if unit.hasFile { replaced.insert(number) }
       if unit.hasFile || unit.has(.defaultDependencies) {
-        defaults[Int(number)] = unit.flag(.defaultDependencies, true)
+        graph.hasDefaults[Int(number)] = unit.flag(.defaultDependencies, true)
       }
     }
     // An alias of the set hides a stock unit of that name as well.
@@ -124,7 +147,7 @@ struct GraphBuilder {
   private mutating func append(_ node: UnitNode, hasDefaults: Bool) -> Int32 {
     let number = Int32(truncatingIfNeeded: graph.nodes.count)
     graph.nodes.append(node)
-    defaults.append(hasDefaults)
+    graph.hasDefaults.append(hasDefaults)
     graph.numbers[node.name.description] = number
     return number
   }
@@ -164,7 +187,7 @@ struct GraphBuilder {
     return node(name.instantiated(instance) ?? name)
   }
 
-  private mutating func node(_ name: UnitName) -> Int32 {
+  mutating func node(_ name: UnitName) -> Int32 {
     let text = name.description
     if let index = graph.set.index(of: text) {
       let own = graph.set.units[index].name.description
@@ -238,6 +261,10 @@ struct GraphBuilder {
   ) {
     guard let to, from != to else { return }
     graph.edges.append(DependencyEdge(from: from, to: to, kind: kind, origin: origin, owner: owner))
+    recordForTargetOrdering(kind, from: from, to: to)
+  }
+
+  private mutating func recordForTargetOrdering(_ kind: DependencyKind, from: Int32, to: Int32) {
     if graph.nodes[Int(from)].name.type == .target {
       if kind.pullsIn { targetPulls.append((from, to)) }
       if kind == .before { explicitOrder.insert(Self.pair(from, to)) }
@@ -282,7 +309,7 @@ struct GraphBuilder {
   /// A target comes after all it pulls in, unless one of the two wants no defaults or the target is
   /// already ordered before the other (systemd.target(5), "Default Dependencies").
   private mutating func addTargetOrdering() {
-    for (target, unit) in targetPulls where defaults[Int(target)] && defaults[Int(unit)] {
+    for (target, unit) in targetPulls where graph.hasDefaults[Int(target)] && graph.hasDefaults[Int(unit)] {
       guard !explicitOrder.contains(Self.pair(target, unit)) else { continue }
       // Of two targets that pull in one another only the first gets its order.
       explicitOrder.insert(Self.pair(unit, target))

@@ -8,11 +8,11 @@ enum LoadRules {
     return switch name.type {
     case .service: refusesService(unit)
     case .socket:
-      lastValues(unit, .socket, "Listen").isEmpty
+      !hasEvent(unit, in: .socket, prefix: "Listen")
         || (unit.flag(.accept, false) && unit.value(.service) != nil)
-    case .timer: lastValues(unit, .timer, "On").isEmpty
+    case .timer: !hasEvent(unit, in: .timer, prefix: "On")
     case .path:
-      lastValues(unit, .path, "Path").isEmpty && lastValues(unit, .path, "DirectoryNotEmpty").isEmpty
+      !hasEvent(unit, in: .path, prefix: "Path") && !hasEvent(unit, in: .path, prefix: "DirectoryNotEmpty")
     case .mount: unit.value(.what) == nil || !isPlace(unit, of: name)
     case .automount: !isPlace(unit, of: name)
     default: false
@@ -29,13 +29,8 @@ enum LoadRules {
     }
   }
 
-  /// Values of the directives that start so; an empty one resets them all.
-  private static func lastValues(_ unit: LoadedUnit, _ section: UnitSection, _ start: String) -> [String] {
-    var values: [String] = []
-    for setting in unit.settings where setting.section == section && setting.name.hasPrefix(start) {
-      if setting.value.isEmpty { values.removeAll() } else { values.append(setting.value) }
-    }
-    return values
+  private static func hasEvent(_ unit: LoadedUnit, in section: UnitSection, prefix: String) -> Bool {
+    unit.hasSetting { $0.section == section && $0.name.hasPrefix(prefix) }
   }
 
   private static func isPlace(_ unit: LoadedUnit, of name: UnitName) -> Bool {

@@ -23,6 +23,8 @@ public final class LoadedUnit: Sendable {
   private let keys: [SettingKey?]
   /// By directive: the settings of a long unit; `nil` for others, whose few keys are quicker looked through.
   private let places: [SettingKey: [Int]]?
+  /// The settings that a later, empty assignment takes back.
+  private let resetIndices: Set<Int>
   private let ends: [Int]
   /// By setting: the words of those that list units.
   private let names: [[String]]
@@ -43,6 +45,8 @@ public final class LoadedUnit: Sendable {
     self.settings = settings
     let keys = settings.map(\.key)
     self.keys = keys
+    let resetIndices = ResetAssignments.indices(in: settings)
+    self.resetIndices = resetIndices
     places =
       keys.count > 64
       ? Dictionary(grouping: keys.indices.lazy.filter { keys[$0] != nil }) { keys[$0] ?? .description } : nil
@@ -60,7 +64,7 @@ public final class LoadedUnit: Sendable {
     }
     linkedNames = aliases
     var all = aliases
-    for index in keys.indices where keys[index] == .alias {
+    for index in keys.indices where keys[index] == .alias && !resetIndices.contains(index) {
       all += names[index].compactMap { UnitName($0) }
     }
     self.aliases = all
@@ -98,35 +102,43 @@ public final class LoadedUnit: Sendable {
     return next < commands.count && commands[next].setting == setting ? commands[next].commands : []
   }
 
+  /// Returns whether a setting has a value that no later, empty assignment takes back.
+  public func isInEffect(_ setting: Int) -> Bool {
+    !settings[setting].value.isEmpty && !resetIndices.contains(setting)
+  }
+
+  /// Returns the index of the first setting in effect that satisfies a condition.
+  public func firstIndexInEffect(where isMatch: (UnitSetting) -> Bool) -> Int? {
+    settings.indices.first { isMatch(settings[$0]) && isInEffect($0) }
+  }
+
+  /// Returns whether any setting in effect satisfies a condition.
+  public func hasSetting(where isMatch: (UnitSetting) -> Bool) -> Bool {
+    firstIndexInEffect(where: isMatch) != nil
+  }
+
   /// Indices of all assignments of a directive that count: those behind the last empty one, which
   /// resets lists. Dependencies cannot be reset, so for them every assignment counts.
   public func indices(of key: SettingKey) -> [Int] {
-    guard has(key) else { return [] }
-    var found: [Int] = []
-    func take(_ index: Int) {
-      if !settings[index].value.isEmpty {
-        found.append(index)
-      } else if !key.isDependency {
-        found.removeAll()
-      }
-    }
-    if let places {
-      for index in places[key] ?? [] { take(index) }
-    } else {
-      for index in keys.indices where keys[index] == key { take(index) }
-    }
-    return found
+    guard assigns(key) else { return [] }
+    return places?[key]?.filter(isInEffect) ?? keys.indices.filter { keys[$0] == key && isInEffect($0) }
   }
 
   /// The index of the assignment that counts of a directive with one value.
   public func index(of key: SettingKey) -> Int? {
     let place = places.map { $0[key]?.last } ?? keys.lastIndex(of: key)
-    guard let last = place, !settings[last].value.isEmpty else { return nil }
+    guard let last = place, isInEffect(last) else { return nil }
     return last
   }
 
-  /// Whether a directive is set at all.
-  public func has(_ key: SettingKey) -> Bool { places.map { $0[key] != nil } ?? keys.contains(key) }
+  /// Returns whether a directive has a value that is in effect.
+  public func has(_ key: SettingKey) -> Bool {
+    guard let last = places.map({ $0[key]?.last }) ?? keys.lastIndex(of: key) else { return false }
+    return isInEffect(last) || !indices(of: key).isEmpty
+  }
+
+  /// Returns whether a directive has any assignment, even an empty one.
+  public func assigns(_ key: SettingKey) -> Bool { places.map { $0[key] != nil } ?? keys.contains(key) }
 
   /// The value of a directive with one value.
   public func value(_ key: SettingKey) -> String? { index(of: key).map { settings[$0].value } }

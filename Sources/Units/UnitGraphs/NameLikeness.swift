@@ -108,7 +108,7 @@ extension StockKnowledge {
   /// The unit that a name was meant to be which no unit at hand has: one of the set's own, or a target that every
   /// system has; `nil` where another package may well have a unit of that name.
   public func meant(by name: UnitName, in set: UnitSet) -> UnitName? {
-    if projectUnits.contains((name.template ?? name).description) { return nil }
+    if isInProject(name) { return nil }
     if Self.lookalikes.contains(name.description) { return nil }
     for unit in set.byOutline[NameLikeness.outline(of: name), default: []].prefix(Self.mostNames) {
       if NameLikeness.isMisspelt(name, for: unit.name) {

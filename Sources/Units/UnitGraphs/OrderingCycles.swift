@@ -29,13 +29,49 @@ extension UnitGraph {
   /// The same, and the rings that no single start runs into today: enabling another unit closes them.
   /// A latent ring's anchor is its first unit.
   public func cyclesByStart() -> (started: [OrderingCycle], latent: [OrderingCycle]) {
+    var search = searchOfAllStarts()
+    search.run()
+    return (search.cycles, search.latent)
+  }
+
+  /// Returns the cycles that own units cause, as if some ordering dependencies were not there.
+  func cyclesThroughOwnUnits(without excluded: [DependencyEdge]) -> [OrderingCycle] {
+    var search = searchOfAllStarts()
+    search.remove(excluded)
+    search.isLimitedToOwnUnits = true
+    search.run()
+    return search.cycles
+  }
+
+  /// Returns whether any own dependency is in a cycle, which is quicker than finding the cycles.
+  func hasCycleThroughOwnUnits(without excluded: [DependencyEdge]) -> Bool {
+    var search = searchOfAllStarts()
+    search.remove(excluded)
+    let members = Set(search.components(from: Array(nodes.indices)).joined())
+    return !members.isEmpty
+      && edges.contains {
+        $0.kind.isOrdering && isOwn($0) && members.contains(Int($0.from)) && members.contains(Int($0.to))
+      }
+  }
+
+  /// Returns whether the start of one unit also starts all of some others.
+  func starts(_ units: [UnitName], with anchor: UnitName) -> Bool {
+    guard let anchor = node(named: anchor.description) else { return false }
+    var isStarted = [Bool](repeating: false, count: nodes.count)
+    PullIndex(self, alsoPulled: runningElsewhere).mark(from: anchor, in: &isStarted) { $0.pullsIn }
+    return units.allSatisfy { unit in node(named: unit.description).map { isStarted[$0] } ?? false }
+  }
+
+  private func searchOfAllStarts() -> CycleSearch {
     let pulls = PullIndex(self, alsoPulled: runningElsewhere)
-    return cycles(anchors: startAnchors(pulls), pulls)
+    return search(anchors: startAnchors(pulls), pulls)
   }
 
   /// The ordering cycles that the start of one unit runs into.
   public func orderingCycles(startedBy unit: Int) -> [OrderingCycle] {
-    cycles(anchors: [unit], PullIndex(self)).started
+    var search = search(anchors: [unit], PullIndex(self))
+    search.run()
+    return search.cycles
   }
 
   /// What a boot of a real host starts although no unit at hand asks for it: the targets that mark a point of the boot
@@ -89,15 +125,11 @@ extension UnitGraph {
     return words.contains { prefix.utf8.contains(run: $0.utf8) } || name.type == .mount || name.type == .slice
   }
 
-  private func cycles(
-    anchors: [Int], _ pulls: PullIndex
-  ) -> (started: [OrderingCycle], latent: [OrderingCycle]) {
+  private func search(anchors: [Int], _ pulls: PullIndex) -> CycleSearch {
     var isIncluded = [Bool](repeating: false, count: nodes.count)
     for anchor in anchors { pulls.mark(from: anchor, in: &isIncluded) { $0.pullsIn } }
     let order = OrderIndex(self, isIncluded: isIncluded)
-    var search = CycleSearch(graph: self, order: order, pulls: pulls, anchors: anchors)
-    search.run()
-    return (search.cycles, search.latent)
+    return CycleSearch(graph: self, order: order, pulls: pulls, anchors: anchors)
   }
 
   /// What may be started: the boot's target first, then the set's targets, then its other units.
@@ -189,6 +221,8 @@ private struct CycleSearch {
   let anchors: [Int]
   var cycles: [OrderingCycle] = []
   var latent: [OrderingCycle] = []
+  /// Whether only cycles with an own dependency count. Several of them may then share the dependencies of a package.
+  var isLimitedToOwnUnits: Bool = false
   private var removed = Set<Int64>()
 
   init(graph: UnitGraph, order: OrderIndex, pulls: PullIndex, anchors: [Int]) {
@@ -208,7 +242,9 @@ private struct CycleSearch {
     }
   }
 
-  private func components(from roots: [Int]) -> [[Int]] {
+  mutating func remove(_ edges: [DependencyEdge]) { removed.formUnion(edges.map(Self.pair)) }
+
+  func components(from roots: [Int]) -> [[Int]] {
     let (gone, edges) = (removed, graph.edges)
     var finder = ComponentFinder(nodeCount: graph.nodes.count, order) { index in
       !gone.isEmpty && gone.contains(Self.pair(edges[index]))
@@ -238,7 +274,9 @@ private struct CycleSearch {
     }
     let edges = best.map { graph.edges[$0] }
     let written = edges.filter { $0.origin.word == "file" }
-    for edge in written.isEmpty ? edges : written { removed.insert(Self.pair(edge)) }
+    let own = isLimitedToOwnUnits ? graph.ownCauses(among: edges) : []
+    remove([own, written].first { !$0.isEmpty } ?? edges)
+    if isLimitedToOwnUnits, own.isEmpty { return }
     if let cycle = judge(edges) { cycles.append(cycle) }
   }
 

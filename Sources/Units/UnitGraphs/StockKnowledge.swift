@@ -8,6 +8,15 @@ public struct StockKnowledge: Sendable {
     case system, user
   }
 
+  /// The packages that the linter assumes when it looks for ordering cycles. Graphs do not contain their units.
+  public enum PackageAssumption: Sendable {
+    case none
+    /// The units of cloud-init were read, and its generator may enable them at boot.
+    case cloudInitGenerator
+    /// The usual packages of a server, and those whose units are named.
+    case usual
+  }
+
   /// A whole system: the units of systemd 252, with the names that later versions add, and no others.
   public static let standard = StockKnowledge(table: table, .system)
   /// The same for the manager of a user.
@@ -19,8 +28,26 @@ public struct StockKnowledge: Sendable {
   public var amongOthers: StockKnowledge {
     var knowledge = self
     knowledge.isOpen = !isClosed
+    return knowledge.assumingUsualPackages
+  }
+
+  /// The same for a host whose packages are not known.
+  public var assumingUsualPackages: StockKnowledge {
+    var knowledge = self
+    if !isClosed, manager == .system { knowledge.packageAssumption = .usual }
     return knowledge
   }
+
+  /// Returns the knowledge for a host that is known to have some packages, so that graphs contain their units.
+  public func including(packages: [SystemPackage]) -> StockKnowledge {
+    var knowledge = StockKnowledge(table: ([source] + packages.map(\.text)).joined(separator: "\n"), manager)
+    knowledge.isOpen = isOpen
+    knowledge.projectUnits = projectUnits
+    return knowledge
+  }
+
+  /// Returns whether any directory of the repository has a unit or its template.
+  func isInProject(_ name: UnitName) -> Bool { projectUnits.contains((name.template ?? name).description) }
 
   /// The same on a system that is known to bring these units as well.
   public func including(_ units: [String]) -> StockKnowledge {
@@ -33,6 +60,9 @@ public struct StockKnowledge: Sendable {
   public let manager: Manager
   /// Whether units that nobody read may be installed as well.
   public private(set) var isOpen = false
+  public var packageAssumption: PackageAssumption = .none
+  /// Whether the units are in a directory such as `systemd/system`, which shows whose they are.
+  public var isInSystemDirectory: Bool = false
   /// Whether the units are those of several directories, each of which is also linted by itself.
   public var isJoined: Bool = false
   /// Names of the units in all directories of the repository.
@@ -42,8 +72,6 @@ public struct StockKnowledge: Sendable {
 
   /// The graph of the stock units alone.
   let base: UnitGraph
-  /// By node of `base`: whether it has default dependencies.
-  let defaults: [Bool]
   /// Names that lead to another stock unit.
   let aliases: [String: String]
   let facts: [String: DependencyFacts]
@@ -77,71 +105,5 @@ public struct StockKnowledge: Sendable {
       stockFacts: reader.facts, aliases: reader.aliases, manager: manager, isClosed: table.isEmpty)
     builder.build(stock: reader.facts.sorted { $0.key < $1.key }.map(\.value))
     base = builder.graph
-    defaults = builder.defaults
-  }
-}
-
-/// Reads the words of `StockKnowledge.table`.
-private struct StockTableReader {
-  var facts: [String: DependencyFacts] = [:]
-  var aliases: [String: String] = [:]
-  private var links: [(unit: String, kind: DependencyKind, name: String)] = []
-
-  mutating func read(_ table: String) {
-    var current = ""
-    for word in table.utf8.split(whereSeparator: { $0 <= 0x20 }).map({ Substring($0) }) {
-      if word.hasPrefix("==") {
-        aliases[current] = String(word.dropFirst(2))
-        facts[current] = nil
-      } else if let equals = word.firstIndex(of: "="), equals == word.index(after: word.startIndex) {
-        apply(word[word.startIndex], String(word[word.index(after: equals)...]), to: current)
-      } else {
-        current = String(word)
-        if let name = UnitName(current) {
-          facts[current] = DependencyFacts(name: name)
-          facts[current]?.triggered = Self.standardTrigger(of: name)
-        }
-      }
-    }
-  }
-
-  private static func standardTrigger(of name: UnitName) -> (name: String, setting: Int32)? {
-    switch name.type {
-    case .socket, .timer, .path: (name.withoutType + ".service", -1)
-    case .automount: (name.withoutType + ".mount", -1)
-    default: nil
-    }
-  }
-
-  private static let kinds: [Character: DependencyKind] = [
-    "R": .requires, "Q": .requisite, "W": .wants, "B": .bindsTo, "P": .partOf, "C": .conflicts, "a": .after,
-    "b": .before, "U": .upholds,
-  ]
-
-  private mutating func apply(_ letter: Character, _ value: String, to unit: String) {
-    if let kind = Self.kinds[letter] {
-      facts[unit]?.declared.append(.init(kind: kind, name: value, setting: -1))
-      return
-    }
-    switch letter {
-    case "M": facts[unit]?.mounts.append(.init(path: value, isRequired: true, setting: -1))
-    case "u": facts[unit]?.triggered = (value, -1)
-    case "A": if ValueReading.boolean(value) == true { facts[unit]?.triggered = nil }
-    case "L":
-      facts[unit]?.implied.append(.init(kind: .requires, name: value, setting: -1))
-      facts[unit]?.implied.append(.init(kind: .after, name: value, setting: -1))
-    case "S":
-      facts[unit]?.implied.append(.init(kind: .wants, name: value, setting: -1))
-      facts[unit]?.implied.append(.init(kind: .after, name: value, setting: -1))
-    case "D" where value == "no":
-      facts[unit]?.hasDefaultDependencies = false
-      // The table has a bus name without the type, and only Type=dbus waits for the bus, which starts after the early boot.
-      facts[unit]?.implied.removeAll { $0.name == "dbus.socket" }
-    case "D" where value == "dbus":
-      facts[unit]?.implied.append(.init(kind: .requires, name: "dbus.socket", setting: -1))
-      facts[unit]?.implied.append(.init(kind: .after, name: "dbus.socket", setting: -1))
-    case "D" where value == "masked": facts[unit] = nil
-    default: break
-    }
   }
 }

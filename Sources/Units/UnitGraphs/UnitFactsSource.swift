@@ -126,7 +126,6 @@ struct UnitFactsSource {
 
   private func complete(_ facts: DependencyFacts, _ unit: LoadedUnit?) -> DependencyFacts {
     var facts = facts
-    if let unit { facts.addPaths(of: unit) }
     facts.setSlice(unit, stock.manager)
     return facts
   }
@@ -145,26 +144,6 @@ struct UnitFactsSource {
 }
 
 extension DependencyFacts {
-  /// Paths that sockets and path units name, and directories that the plain graph leaves out.
-  mutating func addPaths(of unit: LoadedUnit) {
-    for (index, setting) in unit.settings.enumerated() {
-      let names: Bool
-      switch setting.section {
-      case .path: names = setting.name.hasPrefix("Path") || setting.name == "DirectoryNotEmpty"
-      case .socket: names = setting.name.hasPrefix("Listen")
-      default: names = false
-      }
-      guard names, setting.value.utf8.first == UInt8(ascii: "/") else { continue }
-      mounts.append(.init(path: setting.value, isRequired: true, setting: Int32(index), isWritten: true))
-    }
-    if name.type == .automount, let path = UnitEscaping.unescape(name.withoutType) {
-      let place = "/" + String(decoding: path, as: UTF8.self)
-      let parent = place.lastIndex(of: "/").map { String(place[..<$0]) } ?? ""
-      mounts.append(
-        .init(path: parent.isEmpty ? "/" : parent, isRequired: true, setting: -1, isWritten: false))
-    }
-  }
-
   /// The slice a unit lies in: the one it names, one for all instances of its template, or the system's.
   mutating func setSlice(_ unit: LoadedUnit?, _ manager: StockKnowledge.Manager) {
     let standard = manager == .user ? "app" : "system"

@@ -114,6 +114,8 @@ public struct UnitGraph: Sendable {
   public internal(set) var edges: [DependencyEdge] = []
   /// The units it was made from.
   public internal(set) var set: UnitSet
+  /// By node: whether it has default dependencies. Nodes that are not loaded have none.
+  var hasDefaults: [Bool] = []
   var numbers: [String: Int32] = [:]
   var stockNumbers: [String: Int32] = [:]
   var aliases: [String: String] = [:]
@@ -160,7 +162,7 @@ public struct UnitGraph: Sendable {
     switch edge.origin {
     case .file: return said
     case .install(let index):
-      let name = unit(of: edge).map { $0.settings[Int(index)].name } ?? "WantedBy"
+      let name = (index >= 0 ? unit(of: edge) : nil).map { $0.settings[Int(index)].name } ?? "WantedBy"
       return "\(to) has \(name)=\(from)"
     case .link(let index): return "\(said), through the link \(set.links[Int(index)].path)"
     case .standard: return "\(said) by default (DefaultDependencies=yes)"

@@ -34,8 +34,9 @@ struct UnitSetLoader {
   mutating func add(generated file: UnitFile) {
     guard let name = UnitName(file.name) else {
       guard let slash = file.name.firstIndex(of: "/"), file.name[..<slash].hasSuffix(".d") else { return }
-      let fragment = UnitFragment(generated: file)
-      return dropIns[String(file.name[..<slash].dropLast(2)), default: []].append(fragment)
+      let owner = String(file.name[..<slash].dropLast(2))
+      if let name = UnitName(owner) { generatedNames.insert(name) }
+      return dropIns[owner, default: []].append(UnitFragment(generated: file))
     }
     guard files[name] == nil else { return }
     files[name] = UnitFragment(generated: file)

@@ -1,0 +1,78 @@
+internal import SystemdUnits
+
+/// The packages that a host with some units may also have, and the ways to combine them.
+struct PackageCandidates {
+  /// The packages of one possible host.
+  struct Combination {
+    let release: Int
+    let packages: [SystemPackage]
+  }
+
+  /// Every candidate, including those that exclude each other.
+  let all: [SystemPackage]
+
+  init(for graph: UnitGraph, stock: StockKnowledge) {
+    switch stock.packageAssumption {
+    case .none: all = []
+    case .cloudInitGenerator: all = [.cloudInitGenerator]
+    case .usual:
+      all =
+        Self.knownPackages(for: graph) + [.cloudInitGenerator]
+        + Self.unknownServices(in: graph, stock: stock)
+    }
+  }
+
+  /// Each combination has packages of one release, and at most one package of each exclusive group.
+  var combinations: [Combination] {
+    let exclusiveNames = Set(SystemPackage.exclusiveGroups.joined())
+    var seen = Set<[SystemPackage]>()
+    return SystemPackage.releases.flatMap { release in
+      let available = all.filter { $0.releases.contains(release) }
+      var hosts = [available.filter { !exclusiveNames.contains($0.name) }]
+      for group in SystemPackage.exclusiveGroups {
+        let choices = available.filter { group.contains($0.name) }
+        hosts += hosts.flatMap { host in choices.map { host + [$0] } }
+      }
+      return hosts.filter { seen.insert($0).inserted }.map { Combination(release: release, packages: $0) }
+    }
+  }
+
+  /// Returns the usual packages and those whose units the graph's own units name, unless the graph has their files.
+  private static func knownPackages(for graph: UnitGraph) -> [SystemPackage] {
+    var names = SystemPackage.usualNames
+    var partlyRead = Set<SystemPackage>()
+    for (node, isNamed) in zip(graph.nodes, graph.nodesNamedByOwnUnits) where isNamed {
+      for package in SystemPackage.providers(of: node.name) {
+        names.insert(package.name)
+        if node.state == .loaded { partlyRead.insert(package) }
+      }
+    }
+    let hasFile = { (unit: String) in graph.set.index(of: unit).map { graph.set.units[$0].hasFile } ?? false }
+    for package in partlyRead where package.units.allSatisfy(hasFile) {
+      names.remove(package.name)
+    }
+    return SystemPackage.table.filter { package in
+      names.contains(package.name) && !partlyRead.contains(where: package.excludes)
+    }
+  }
+
+  /// Returns a package for each unknown service that has a drop-in, or that a socket, path or automount starts after.
+  ///
+  /// Only the latter get the default dependencies, because any other may belong to the early boot.
+  private static func unknownServices(in graph: UnitGraph, stock: StockKnowledge) -> [SystemPackage] {
+    var awaited = Set<Int>()
+    for edge in graph.edges where edge.kind == .after && graph.isWrittenInOwnUnit(edge) {
+      let type = graph.nodes[Int(edge.from)].name.type
+      if type == .socket || type == .path || type == .automount { awaited.insert(Int(edge.to)) }
+    }
+    return graph.nodes.indices.compactMap { number in
+      guard graph.nodes[number].state == .assumed, graph.nodes[number].unit != nil || awaited.contains(number)
+      else { return nil }
+      let name = graph.nodes[number].name
+      guard name.type == .service, !name.isTemplate, !name.prefix.hasPrefix("systemd-"),
+        SystemPackage.providers(of: name).isEmpty, !stock.isInProject(name)
+      else { return nil }
+      return SystemPackage(unknownService: name, hasDefaultDependencies: awaited.contains(number))
+    }
+  }
+}
