@@ -1,9 +1,11 @@
 /// A place and what is there to say about it.
 public struct Label: Hashable, Sendable {
   /// Where.
-  public let span: Span
+  public var span: Span
   /// Short, lower case, no full stop: "first used here".
   public let message: String
+  /// Whether the line at `span` says this. A step of a path that has no line borrows the place of its finding.
+  public var hasOwnLine: Bool = true
 
   /// Makes a label.
   public init(_ message: String, at span: Span) {

@@ -67,6 +67,8 @@ final class LintContext: Sendable {
   let cycles: [OrderingCycle]
   /// Those that no start runs into today.
   let latentCycles: [OrderingCycle]
+  /// Those that a host has only with other packages, each with the context of its own graph.
+  let packageCycles: [(found: PackageCycle, context: LintContext)]
   /// The folders that services have systemd make, and those above; none when no tree is known.
   let madeFolders: Set<String>
   let hasMounts: Bool
@@ -94,6 +96,8 @@ final class LintContext: Sendable {
     isGone = DirectiveCatalogue.standard.directives.map { $0.until.map { $0 < version } ?? false }
     let found = graph.cyclesByStart()
     (cycles, latentCycles) = (found.started, found.latent)
+    packageCycles = Self.findPackageCycles(
+      in: graph, besides: found.started, asked: asked, settings: settings, stock: stock)
     madeFolders = settings.files.paths.isEmpty ? [] : ServiceDirectories.all(of: graph.set)
     hasMounts = graph.set.units.contains { $0.name.type == .mount || $0.name.type == .automount }
     var along = Set<String>()

@@ -163,7 +163,7 @@ struct QuadletServices: Sendable {
       guard isInLine || found.isPath, !Self.void.contains(found.code.description) else { return nil }
       finding.span = place(of: span)
     }
-    finding.related = found.related.map { Label($0.message, at: place(of: $0.span)) }
+    for (index, label) in found.related.enumerated() { finding.related[index].span = place(of: label.span) }
     if let fix = found.fix, fix.edits.contains(where: { files[$0.span.source] != nil }) {
       // `--fix` would write the service's text. Only what replaces a part of the author's line fits the Quadlet too.
       let fits: Bool = fix.edits.count == 1 && fix.edits[0].span == finding.span && finding.span == found.span

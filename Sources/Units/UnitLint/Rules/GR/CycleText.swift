@@ -92,11 +92,14 @@ struct CycleText {
   /// One of these is enough: a written line to take out, or a default to switch off.
   var help: String {
     var ways: [String] = []
+    if hasNetwork, let mount = localMount {
+      ways.append("add _netdev to Options= of \(mount), so that the local file systems do not wait for it")
+    }
     if isEarly, hasNetwork, let early = earlyUnit {
       ways.append("start \(early) later: it cannot both finish in the early boot and wait for the network")
     }
     // The units that systemd ships are nobody's to change.
-    let isOwn = { (edge: DependencyEdge) in context.graph.unit(of: edge) != nil }
+    let isOwn = { (edge: DependencyEdge) in context.graph.unit(of: edge) != nil && edge.origin != .file(-1) }
     for edge in cycle.edges where edge.origin.word == "file" && isOwn(edge) { ways.append(removal(of: edge)) }
     for edge in cycle.edges where isStandard(edge) && isOwn(edge) {
       let owner = context.graph.nodes[Int(edge.owner)].name
@@ -118,11 +121,17 @@ struct CycleText {
     }
   }
 
+  /// A mount that comes before local-fs.target by default.
+  private var localMount: UnitName? {
+    let edge = cycle.edges.first { $0.origin == .standard && context.name(of: $0.to) == "local-fs.target" }
+    return edge.map { context.graph.nodes[Int($0.from)].name }.flatMap { $0.type == .mount ? $0 : nil }
+  }
+
   /// The unit that is to be done before a target of the early boot.
   private var earlyUnit: String? {
     let targets = ["sysinit.target", "basic.target", "local-fs.target", "sockets.target", "swap.target"]
     return cycle.edges.first { edge in
-      guard let later = edge.later, edge.origin.word == "file" else { return false }
+      guard let later = edge.later, edge.origin.word == "file", edge.origin != .file(-1) else { return false }
       return targets.contains(context.graph.nodes[Int(later)].name.description)
     }.flatMap(\.earlier).map { context.graph.nodes[Int($0)].name.description }
   }

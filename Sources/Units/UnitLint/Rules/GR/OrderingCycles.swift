@@ -133,8 +133,10 @@ enum OrderingCycleRules {
           + "# b.service\n[Unit]\nAfter=a.service\n[Service]\nExecStart=/bin/true"
       ],
       .host { context, report in
-        for cycle in context.latentCycles where !CycleText(cycle, context).isExclusive {
-          report.addCycle(cycle, latent, context)
+        let startedByPackages = Set(context.packageCycles.map { Set($0.found.cycle.units) })
+        for cycle in context.latentCycles
+        where !CycleText(cycle, context).isExclusive && !startedByPackages.contains(Set(cycle.units)) {
+          if let finding = finding(for: cycle, rule: latent, in: context) { report.add(finding) }
         }
       }),
   ]
@@ -142,7 +144,13 @@ enum OrderingCycleRules {
   private static func check(_ rule: Rule) -> UnitRule.Check {
     .host { context, report in
       for cycle in context.cycles where Self.rule(for: cycle, context).code == rule.code {
-        report.addCycle(cycle, rule, context)
+        if let finding = finding(for: cycle, rule: rule, in: context) { report.add(finding) }
+      }
+      for (found, extended) in context.packageCycles
+      where Self.rule(for: found.cycle, extended).code == rule.code {
+        if let finding = finding(for: found.cycle, rule: rule, in: extended) {
+          report.add(found.warning(from: finding))
+        }
       }
     }
   }
@@ -158,13 +166,13 @@ enum OrderingCycleRules {
   }
 }
 
-extension Report {
+extension OrderingCycleRules {
   /// A finding on a cycle: at the first line of a file asked about, every edge among the related.
-  fileprivate mutating func addCycle(_ cycle: OrderingCycle, _ rule: Rule, _ context: LintContext) {
+  private static func finding(for cycle: OrderingCycle, rule: Rule, in context: LintContext) -> Diagnostic? {
     let graph = context.graph
     let spans = cycle.edges.map { graph.span(of: $0) }
     let isOurs = cycle.edges.contains { edge in graph.unit(of: edge).map { context.isAsked($0) } ?? false }
-    guard isOurs else { return }
+    guard isOurs else { return nil }
     let first = spans.firstIndex { span in
       span.map { context.asked?.contains($0.source) ?? true } ?? false
     }
@@ -177,22 +185,33 @@ extension Report {
     let fallback =
       first.flatMap { spans[$0] } ?? owner.flatMap { Self.installation(of: $0, by: text.names) ?? $0.span }
     let related = zip(cycle.edges, spans).compactMap { edge, span in
-      (span ?? fallback).map { Label(graph.describe(edge), at: $0) }
+      var label = (span ?? fallback).map { Label(graph.describe(edge), at: $0) }
+      label?.hasOwnLine = span != nil
+      return label
     }
-    let isLatent: Bool =
-      rule == OrderingCycleRules.latent || spansLogin(text, context) || needsInstance(cycle, context)
-      || leavesInitrd(cycle, context) || needsLaterSystemd(text, context)
+    let isLatent = rule == latent || isStartedApart(cycle, in: context)
     let effect: String = isLatent ? "nothing starts all of them together yet" : text.effect
     var finding = Diagnostic(
       isLatent ? OrderingCycleRules.latent : rule,
       "ordering cycle: \(text.ring) (each starts before the next); \(effect)", at: fallback, related: related,
       help: text.help, unit: owner?.name.description ?? text.names[0])
     finding.isPath = related.count > 1
-    add(finding)
+    return finding
+  }
+
+  /// Returns whether one start can have all units of a cycle.
+  static func canOccur(_ cycle: OrderingCycle, in context: LintContext) -> Bool {
+    !CycleText(cycle, context).isExclusive && !isStartedApart(cycle, in: context)
+  }
+
+  private static func isStartedApart(_ cycle: OrderingCycle, in context: LintContext) -> Bool {
+    let text = CycleText(cycle, context)
+    return spansLogin(text, context) || needsInstance(cycle, context) || leavesInitrd(cycle, context)
+      || needsLaterSystemd(text, context)
   }
 
   /// systemd-resolved starts before sysinit.target only since systemd 251.
-  private func needsLaterSystemd(_ cycle: CycleText, _ context: LintContext) -> Bool {
+  private static func needsLaterSystemd(_ cycle: CycleText, _ context: LintContext) -> Bool {
     let pairs = zip(cycle.names, cycle.names.dropFirst() + cycle.names.prefix(1))
     return context.settings.systemdVersion < 251
       && pairs.contains { Set([$0, $1]) == ["systemd-resolved.service", "sysinit.target"] }
@@ -200,7 +219,7 @@ extension Report {
   }
 
   /// Whether a cycle only closes if somebody enables an instance that is no more than mentioned.
-  private func needsInstance(_ cycle: OrderingCycle, _ context: LintContext) -> Bool {
+  private static func needsInstance(_ cycle: OrderingCycle, _ context: LintContext) -> Bool {
     context.isOpen
       && cycle.units.contains { node in
         guard context.isInstanceToEnable(node), let unit = context.unit(at: Int32(node))?.unit else {
@@ -211,7 +230,7 @@ extension Report {
   }
 
   /// Whether a cycle joins the start of a user's manager with the graphical session, which begins when that is over.
-  private func spansLogin(_ cycle: CycleText, _ context: LintContext) -> Bool {
+  private static func spansLogin(_ cycle: CycleText, _ context: LintContext) -> Bool {
     guard context.isUser, cycle.names.contains("basic.target"),
       cycle.names.contains("graphical-session.target"),
       let session = context.graph.node(named: "graphical-session.target")
@@ -220,7 +239,7 @@ extension Report {
   }
 
   /// Whether a cycle joins a unit of an initrd with a service or socket of the running system, which an initrd may lack.
-  private func leavesInitrd(_ cycle: OrderingCycle, _ context: LintContext) -> Bool {
+  private static func leavesInitrd(_ cycle: OrderingCycle, _ context: LintContext) -> Bool {
     let nodes = cycle.edges.map { context.graph.nodes[Int($0.from)] }
     return context.isOpen && nodes.contains { $0.state == .stock && $0.name.type != .target }
       && cycle.edges.contains { context.graph.unit(of: $0)?.isOfInitrd == true }
