@@ -21,8 +21,6 @@ extension Diagnostic {
     // It has compared the names of all directories already, and knows which are beside the unit.
     if code == MisnamedUnits.rule.code { return false }
     if code == UnusedSuppression.rule.code || Self.betweenUnits.contains(code) { return true }
-    return UnitLintRules.byCode[code]?.entry.traits.contains { trait in
-      if case .misses = trait { true } else { trait == .missesEntry || trait == .missesDependency }
-    } ?? false
+    return UnitLintRules.byCode[code]?.entry.missesSomething ?? false
   }
 }

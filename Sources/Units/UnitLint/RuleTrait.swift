@@ -31,6 +31,13 @@ extension UnitRule {
     case wasWarning
   }
 
+  /// Whether the rule finds that something is missing, which a file that was not read may have.
+  var missesSomething: Bool {
+    traits.contains { trait in
+      if case .misses = trait { true } else { trait == .missesEntry || trait == .missesDependency }
+    }
+  }
+
   /// The rule and those that were split from it.
   var rules: [Rule] { [rule] + splits }
 }

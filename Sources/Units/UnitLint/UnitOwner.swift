@@ -32,11 +32,21 @@ extension UnitCase {
     if !context.isOpen || context.settings.isInstalled || unit.isGenerated { return .system }
     return unit.apparentOwner
   }
+
+  /// Whether the unit, its directory or its neighbours show that the system's manager runs it.
+  var isOfSystemManager: Bool {
+    guard runner == .unknown else { return runner == .system }
+    return context.stock.isInSystemDirectory
+      || !lists("default.target", in: .wantedBy)
+        && context.set.units.prefix(LintChecks.maximum).contains { $0.apparentOwner == .system }
+  }
 }
 
 extension UnitSet {
   /// Whether some units show that they are a user's, and none that it is the system's.
-  public var seemsOfUsers: Bool { Set(units.map(\.apparentOwner)).subtracting([.unknown]) == [.user] }
+  public var seemsOfUsers: Bool {
+    !units.contains { $0.apparentOwner == .system } && units.contains { $0.apparentOwner == .user }
+  }
 }
 
 extension LoadedUnit {

@@ -35,6 +35,12 @@ struct Verdicts {
   private func isCertain(_ finding: Diagnostic) -> Bool {
     guard context.isOpen, let entry = UnitLintRules.byCode[finding.code]?.entry, let span = finding.span
     else { return true }
+    // A generated drop-in has no text of its own, and its unit is a package's.
+    if files[span.source] == nil, let index = finding.unit.flatMap(context.set.index(of:)),
+      !context.set.units[index].hasFile
+    {
+      return !entry.missesSomething
+    }
     return !([span] + finding.related.map(\.span)).contains { mayBeUnread(entry, at: $0) }
   }
 
@@ -45,7 +51,7 @@ struct Verdicts {
     else { return false }
     return entry.traits.contains { trait in
       switch trait {
-      case .misses(let key): return !unit.has(key)
+      case .misses(let key): return !unit.assigns(key)
       case .missesEntry: return true
       case .missesDependency:
         // The dependencies of systemd's units are known, and another package does not name the project's.

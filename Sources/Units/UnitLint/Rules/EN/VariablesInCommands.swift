@@ -126,7 +126,7 @@ enum VariablesInCommands {
     ],
     .units(having: [.execStart, .execStartPre, .execStartPost, .execStop, .execReload]) { item, report in
       guard item.unit.value(.user) == nil, !item.unit.flag(.dynamicUser, false), !item.unit.has(.pamName),
-        !isOfUser(item.unit)
+        !isOfUser(item.unit), !item.context.isUser
       else { return }
       let keys: [SettingKey] = [.execStart, .execStartPre, .execStartPost, .execStop, .execReload]
       let used = keys.flatMap { item.unit.indices(of: $0) }.filter {
@@ -205,7 +205,7 @@ enum VariablesInCommands {
 
   /// Whether a unit seems to be for a user's manager.
   private static func isOfUser(_ unit: LoadedUnit) -> Bool {
-    unit.settings.contains { setting in
+    unit.hasSetting { setting in
       setting.key == .wantedBy
         && (setting.value.contains("default.target") || setting.value.contains("graphical-session"))
     }

@@ -52,7 +52,7 @@ enum ProgramFiles {
       }
       report.add(
         item.atProgram(
-          item.unit.settings.contains { $0.kind == .condition } ? conditional : missing,
+          item.unit.hasSetting { $0.kind == .condition } ? conditional : missing,
           places.count > 1
             ? "program \(item.command.program) does not exist in the root file system"
             : "\(first) does not exist in the root file system",
@@ -109,7 +109,7 @@ extension CommandCase {
 extension UnitCase {
   /// Whether something at run time may put a file at a path that no tree at rest has.
   func mayAppear(_ path: String) -> Bool {
-    for setting in unit.settings {
+    for (index, setting) in unit.settings.enumerated() where unit.isInEffect(index) {
       switch setting.key {
       case .bindPaths, .bindReadOnlyPaths, .rootImage: return true
       default: break

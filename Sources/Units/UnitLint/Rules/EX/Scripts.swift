@@ -155,7 +155,7 @@ enum Scripts {
     })
 
   static let pipelineRule = UnitRule(
-    pipeline,
+    pipeline, traits: [.restsOnKeptWords],
     nearMisses: [
       "[Service]\nExecStart=/bin/sh -c 'set -o pipefail; a | tee b'",
       "[Service]\nExecStart=/bin/sh -c 'a || logger b'",

@@ -142,7 +142,7 @@ enum ServiceFiles {
       || [.execStop, .execStopPost, .temporaryFileSystem].contains(where: unit.has)
       || unit.value(.type) == "oneshot" && !item.owner.restarts
       || path.contains("/run/") && unit.has(.runtimeDirectory)
-      || unit.settings.contains { $0.kind == .condition && $0.value.hasPrefix("!") }
+      || unit.hasSetting { $0.kind == .condition && $0.value.hasPrefix("!") }
       || item.owner.commands(.execStartPre).contains {
         ["rm", "rmdir", "unlink"].contains($0.program.lastPathPart)
       }

@@ -69,7 +69,7 @@ enum MissingUnits {
               ? "\(name) in \(kind.rawValue)= only exists in the system manager, not in that of a user"
               : "\(name) in \(kind.rawValue)= does not exist", word.range,
             help: meant.map { "did you mean \($0)?" }
-              ?? (isOfSystem ? "remove it" : "add the unit, or use Wants= if it is optional"),
+              ?? (isOfSystem ? "remove it" : "\(item.wayToAdd(name)), or use Wants= if it is optional"),
             fix: meant.flatMap { item.replacing(word.range, by: $0, .unsafe) }))
       }
     })
@@ -89,7 +89,7 @@ enum MissingUnits {
           item.atValue(
             kind == .wants && meant == nil ? absent : wanted,
             "\(name) in \(kind.rawValue)= does not exist", word.range,
-            help: meant.map { "did you mean \($0)?" } ?? "add the unit, or remove the name",
+            help: meant.map { "did you mean \($0)?" } ?? "\(item.wayToAdd(name)), or remove the name",
             fix: meant.flatMap { item.replacing(word.range, by: $0, .unsafe) }))
       }
     })
@@ -150,5 +150,12 @@ extension LintContext {
     let own = ownNames[name.type, default: []]
     return SpellingHints.nearest(
       to: name.description, among: [own, stock.names.filter { $0.hasSuffix(suffix) }].joined())
+  }
+}
+
+extension SettingCase {
+  fileprivate func wayToAdd(_ name: UnitName) -> String {
+    unit.isGenerated && name.type == .service
+      ? "if a package has it, give the node a service with `existing-unit: \(name)`" : "add the unit"
   }
 }

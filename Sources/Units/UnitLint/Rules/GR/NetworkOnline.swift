@@ -33,13 +33,14 @@ enum NetworkOnline {
       "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/true")
 
   static let notPulledInRule = UnitRule(
-    notPulledIn, splits: [leftToOthers], traits: [.missesDependency],
+    notPulledIn, splits: [leftToOthers],
     nearMisses: ["[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true"],
     .unit { item, report in
       guard !item.context.isUser,
         let after = item.unit.indices(of: .after).first(where: { item.names($0, target) }),
         let own = item.node, let online = item.context.graph.node(named: target),
-        !item.context.index.pullsIn(own, online), !item.onlyTriggers, !item.lists(target, in: .wantedBy)
+        !item.context.index.pullsIn(own, online), !item.onlyTriggers, !item.lists(target, in: .wantedBy),
+        item.unit.hasFile || !SystemPackage.isKnown(item.unit.name, toPullIn: target)
       else { return }
       let isLeft: Bool =
         !item.unit.isGenerated && (item.context.bootPullsIn(online) || item.mayPullIn(target))

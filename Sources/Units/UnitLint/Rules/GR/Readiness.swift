@@ -85,9 +85,8 @@ enum Readiness {
       .unit { item, report in
         item.eachRequirement { other, setting in
           // A marker of what is done already says that nothing is left to do.
-          let index = other.unit.settings.firstIndex {
+          let index = other.unit.firstIndexInEffect {
             $0.kind == .condition && $0.name.hasPrefix("Condition") && !$0.value.hasPrefix("!")
-              && !$0.value.isEmpty
           }
           guard let index else { return }
           let assertion = other.unit.settings[index].name.replacing("Condition", with: "Assert")

@@ -16,10 +16,10 @@ enum ShortenedNames {
       context.set.index(providing: name) == nil,
       !context.stock.projectUnits.contains((name.template ?? name).description)
     else { return nil }
-    let found: Set<UnitName> = Set(candidates(for: name, context).filter { isShortened(name, from: $0) })
-    guard found.count == 1, let whole = found.first, whole != (item.unit.name.template ?? item.unit.name),
-      !context.stock.has(whole)
-    else { return nil }
+    var found = Set(candidates(for: name, context).filter { isShortened(name, from: $0) })
+    // A unit does not mean itself, although the units of a project often share their first word.
+    found.remove(item.unit.name.template ?? item.unit.name)
+    guard found.count == 1, let whole = found.first, !context.stock.has(whole) else { return nil }
     if let index = context.set.index(of: whole.description) {
       let unit: LoadedUnit = context.set.units[index]
       guard unit.hasFile, !unit.settings.contains(where: { refers($0, to: name) }) else { return nil }

@@ -69,7 +69,7 @@ enum UnstartableUnits {
       ],
       .unit { item, report in
         guard let index = item.unit.indices(of: .joinsNamespaceOf).first, item.unit.name.type == .service,
-          !item.unit.settings.contains(where: {
+          !item.unit.hasSetting(where: {
             ["PrivateTmp", "PrivateNetwork", "PrivateIPC", "NetworkNamespacePath", "IPCNamespacePath"]
               .contains($0.name)
               && ValueReading.boolean($0.value) != false

@@ -29,6 +29,7 @@ enum MarkerFiles {
       guard item.unit.name.type == .service, item.unit.value(.type) == "oneshot", item.isKnown else { return }
       let markers = item.unit.settings.indices.filter {
         item.unit.settings[$0].name == "ConditionPathExists" && item.unit.settings[$0].value.hasPrefix("!/")
+          && item.unit.isInEffect($0)
       }
       guard !markers.isEmpty else { return }
       let values = [SettingKey.execStartPre, .execStart, .execStartPost].flatMap { item.unit.values($0) }

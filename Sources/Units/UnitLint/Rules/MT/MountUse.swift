@@ -78,7 +78,7 @@ enum MountUse {
       let item = UnitCase(context, unit)
       guard let own = item.node else { continue }
       var told = Set<Int>()
-      for index in unit.settings.indices where uses(unit.settings[index]) {
+      for index in unit.settings.indices where uses(unit.settings[index]) && unit.isInEffect(index) {
         for path in paths(unit.settings[index].value) {
           guard let (place, node) = mount(of: path, mounts), told.insert(node).inserted,
             !context.index.isOrdered(node, before: own),

@@ -101,14 +101,18 @@ enum Capabilities {
       "[Service]\nUser=a\nCapabilityBoundingSet=~CAP_CHOWN\nAmbientCapabilities=CAP_CHOWN\nExecStart=/a"
     ],
     .units(having: [.ambientCapabilities]) { item, report in
-      guard let bounds = Bounds(item) else { return }
-      for (index, word) in item.words(.ambientCapabilities) where word.utf8.first != UInt8(ascii: "~") {
+      let allowed = capabilities(
+        in: .capabilityBoundingSet, of: item.unit, initially: UnknownNames.capabilities)
+      let ambient = capabilities(in: .ambientCapabilities, of: item.unit, initially: [])
+      for (index, word) in item.words(.ambientCapabilities) {
         let name = word.lowercased()
-        guard UnknownNames.capabilities.contains(name), !bounds.allows(name) else { continue }
+        guard ambient.contains(name), !allowed.contains(name) else { continue }
         report.add(
           item.finding(
             outside, "CapabilityBoundingSet= removes \(word.uppercased())", at: index,
-            help: "add it there, or remove it here"))
+            help: item.unit.isGenerated
+              ? "add `CapabilityBoundingSet: \(word.uppercased())` beside this line, or remove the capability"
+              : "add it there, or remove it here"))
       }
     })
 
@@ -123,7 +127,7 @@ enum Capabilities {
       guard item.account != .root, item.unit.name.type == .service, !item.unit.has(.ambientCapabilities),
         let index = item.unit.indices(of: .capabilityBoundingSet).first,
         item.unit.settings[index].value.utf8.first != UInt8(ascii: "~"),
-        !item.unit.settings.contains(where: {
+        !item.unit.hasSetting(where: {
           $0.kind == .exec && ($0.value.hasPrefix("+") || $0.value.hasPrefix("!"))
         })
       else { return }
@@ -160,24 +164,22 @@ enum Capabilities {
           fix: item.replacing(0..<1, by: "", .unsafe)))
     })
 
-  /// What CapabilityBoundingSet= leaves; lines add up or take away (systemd.exec(5)).
-  private struct Bounds {
-    private var names: Set<String>
-    private let isDenying: Bool
-
-    init?(_ item: UnitCase) {
-      let lines = item.unit.indices(of: .capabilityBoundingSet).map { item.unit.settings[$0].value }
-      guard let first = lines.first else { return nil }
-      isDenying = first.hasPrefix("~")
-      names = []
-      for line in lines {
-        let words = Set(
-          UnitWords.names(line.hasPrefix("~") ? String(line.dropFirst()) : line).map { $0.lowercased() })
-        if line.hasPrefix("~") == isDenying { names.formUnion(words) } else { names.subtract(words) }
+  /// Returns the capabilities that the lines of a directive leave. An empty line leaves none (systemd.exec(5)).
+  private static func capabilities(in key: SettingKey, of unit: LoadedUnit, initially initial: Set<String>)
+    -> Set<String>
+  {
+    var result = initial
+    for setting in unit.settings where setting.key == key {
+      let isInverted = setting.value.hasPrefix("~")
+      let words = UnitWords.names(String(setting.value.dropFirst(isInverted ? 1 : 0)))
+      let names = Set(words.map { $0.lowercased() })
+      if names.isEmpty || result == initial {
+        result = isInverted ? UnknownNames.capabilities.subtracting(names) : names
+      } else {
+        result = isInverted ? result.subtracting(names) : result.union(names)
       }
     }
-
-    func allows(_ name: String) -> Bool { names.contains(name) != isDenying }
+    return result.intersection(UnknownNames.capabilities)
   }
 }
 

@@ -91,12 +91,15 @@ enum FilePermissions {
       let hasOwnTmp = item.owner.isOn(.privateTmp) && !item.isPrivileged
       let isShared = (["/dev/shm"] + (hasOwnTmp ? [] : ["/tmp", "/var/tmp"])).contains(where: program.isBelow)
       guard isShared || program.isBelow("/home") else { return }
+      // A user's unit may well run a program in that user's home directory.
+      let isOfSystem = item.owner.isOfSystemManager
+      guard isShared || isOfSystem else { return }
       report.add(
         item.atProgram(
           exposedProgram,
-          isShared
-            ? "a program in a world-writable directory runs as root"
-            : "a program in a home directory runs as root",
+          isOfSystem
+            ? "a program in a \(isShared ? "world-writable" : "home") directory runs as root"
+            : "other users can replace a program in a world-writable directory",
           help: item.owner.runner.advice("install it in /usr/local or /opt", orInSystem: "set User=")))
     })
 

@@ -228,7 +228,7 @@ enum IneffectiveSandbox {
         where: item.isOn)
       guard let index = item.unit.indices(of: .joinsNamespaceOf).first, !isPrivate, item.unit.hasFile,
         !item.unit.flag(.dynamicUser, false),
-        !item.unit.settings.contains(where: { $0.name.hasSuffix("NamespacePath") })
+        !item.unit.hasSetting(where: { $0.name.hasSuffix("NamespacePath") })
       else { return }
       report.add(
         item.finding(

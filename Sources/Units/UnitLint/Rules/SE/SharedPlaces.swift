@@ -85,9 +85,12 @@ enum SharedPlaces {
       guard let colon = item.setting.value.firstIndex(of: ":") else { return }
       let path = String(item.setting.value[item.setting.value.index(after: colon)...])
       guard ["/tmp", "/var/tmp", "/home", "/dev/shm"].contains(where: path.isBelow) else { return }
+      let isOfSystem = item.owner.isOfSystemManager
+      guard isOfSystem || !path.isBelow("/home") else { return }
       report.add(
         item.atValue(
-          output, "systemd opens \(path) as root, and other users can place a link there",
+          output,
+          "systemd opens \(path)\(isOfSystem ? " as root" : ""), and other users can place a link there",
           help: "log to the journal, or to a file in /var/log"))
     })
 
