@@ -148,7 +148,18 @@ struct UnitSearch {
   /// Path").
   static func isOfUsers(_ path: String) -> Bool {
     let parts = path.split(separator: "/")
-    guard parts.last == "user" else { return false }
-    return parts.dropLast().suffix(2).contains { $0.contains("systemd") }
+    guard let last = parts.lastIndex(where: { $0 == "user" || $0 == "system" }), parts[last] == "user" else {
+      return false
+    }
+    // A project may sort its units into subdirectories. Further up, `user` may also be the name of an account.
+    return parts[..<last].suffix(last == parts.count - 1 ? 2 : 1).contains { $0.contains("systemd") }
+  }
+
+  /// Returns whether a file is below a directory for the system's units, such as `systemd/system`.
+  static func isOfSystem(_ path: String) -> Bool {
+    let parts = WorkingFolder().absolute(path).utf8.split(separator: UInt8(ascii: "/"))
+    return zip(parts, parts.dropFirst()).contains {
+      $1.elementsEqual("system".utf8) && $0.elementsEqual("systemd".utf8)
+    }
   }
 }

@@ -98,7 +98,8 @@ struct UnitSourceNames {
       CompanionReader.kind(ofFile: place) == nil
     else { return nil }
     let unit: String = FileContents.unitName(for: bytes)
-    return file.hasSuffix(".conf") ? unit + ".d/" + file : unit
+    let installed = withoutTemplateSuffixes(file)
+    return installed.hasSuffix(".conf") ? unit + ".d/" + installed : unit
   }
 
   /// Whether a name ends like a unit's. One that systemd refuses is worth a finding.

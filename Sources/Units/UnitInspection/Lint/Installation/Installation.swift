@@ -25,7 +25,7 @@ final class Installation {
     -> Report
   {
     let found: Report = lint(host, settings)
-    guard host.node == nil, host.root == nil, !host.stock.isClosed else { return found }
+    guard host.root == nil, !host.stock.isClosed else { return found }
     // One that points to a second place is about what is there.
     let open: [Diagnostic] = found.diagnostics.filter { $0.severity > .note && $0.related.isEmpty }
     guard !open.isEmpty else { return found }
@@ -38,9 +38,17 @@ final class Installation {
       let file: String = place.absolute(path)
       trial.add(finding, at: span, of: file, project(around: WorkingFolder.parent(of: file)))
     }
-    guard !trial.doubted.isEmpty else { return found }
-    let again: Set<Claim> = Set(lint(trial.host, trial.settings).diagnostics.map(Claim.init))
-    return found.filter { !trial.doubted.contains($0) || again.contains(Claim($0)) }
+    // A value with a placeholder is not judged, so placeholders are tried only on the findings that are about them.
+    var withPlaceholders = trial.settings
+    withPlaceholders.placeholders = trial.placeholders.union(settings.placeholders).sorted()
+    let attempts = [
+      (doubted: trial.doubted.subtracting(trial.aboutPlaceholders), settings: trial.settings),
+      (doubted: trial.aboutPlaceholders, settings: withPlaceholders),
+    ]
+    return attempts.filter { !$0.doubted.isEmpty }.reduce(found) { kept, attempt in
+      let again = Set(lint(trial.host, attempt.settings).diagnostics.map(Claim.init))
+      return kept.filter { !attempt.doubted.contains($0) || again.contains(Claim($0)) }
+    }
   }
 
   /// Outside a repository, the project is the directory that was named, or else the files beside the unit.
@@ -70,6 +78,9 @@ final class Installation {
     private(set) var settings: LintSettings
     /// The findings that something was added for.
     private(set) var doubted: Set<Diagnostic> = []
+    /// The words that the project replaces, and the findings that may only be about such a word.
+    private(set) var placeholders: Set<String> = []
+    private(set) var aboutPlaceholders: Set<Diagnostic> = []
     private let texts: [SourceID: [UInt8]]
     private let names: [UnitName]
     private var isCompleted: [UnitName: Bool] = [:]
@@ -83,16 +94,22 @@ final class Installation {
     mutating func add(_ finding: Diagnostic, at span: Span, of file: String, _ project: ProjectTexts) {
       let bytes: [UInt8] = texts[span.source] ?? []
       let name: String = String(file.split(separator: "/").last ?? "")
-      let words: [String] = project.placeholders(in: Self.words(at: span, of: bytes), ofFile: name)
-      settings.placeholders = Set(settings.placeholders + words).sorted()
-      if !words.isEmpty { doubted.insert(finding) }
+      let text = Self.words(at: span, of: bytes)
+      let words = project.placeholders(in: text, ofFile: name)
+      // A warning about a whole command or script holds whatever one of its words becomes.
+      if !words.isEmpty,
+        finding.severity == .error || !text.contains(" ") || words.contains(where: finding.message.contains)
+      {
+        placeholders.formUnion(words)
+        aboutPlaceholders.insert(finding)
+      }
       if CompanionRules.all.contains(where: { $0.code == finding.code }) {
         settings.isInOtherText = { project.have($0) }
         doubted.insert(finding)
       }
       guard let unit = finding.unit.flatMap({ UnitName($0) }) else { return }
-      if project.install(name, asDropInOf: unit), FileContents.isDropIn(bytes, for: unit) {
-        move(span.source, to: "\(unit).d/override.conf")
+      if let owner = project.owner(ofDropIn: name, namedLike: unit), FileContents.isIncomplete(bytes) {
+        move(span.source, to: "\(owner).d/override.conf")
         doubted.insert(finding)
       }
       if isCompleted[unit] == nil {

@@ -34,6 +34,20 @@ struct OtherText: Sendable {
     }
   }
 
+  /// The commands of a script, or the list items of a playbook, each on one line.
+  var steps: [String] {
+    let isYAML = name.hasSuffix(".yml") || name.hasSuffix(".yaml")
+    var steps: [String] = []
+    for line in lines {
+      if !steps.isEmpty, isYAML ? !line.hasPrefix("- ") : steps[steps.count - 1].hasSuffix("\\") {
+        steps[steps.count - 1] += " " + line
+      } else {
+        steps.append(line)
+      }
+    }
+    return steps
+  }
+
   /// The settings of units in it, also where a script writes them.
   var settings: [UnitSetting] {
     let own: [String] = lines.filter {

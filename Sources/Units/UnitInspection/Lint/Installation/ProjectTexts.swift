@@ -79,8 +79,21 @@ struct ProjectTexts: Sendable {
     return !started.isDisjoint(with: names) && enabled.isDisjoint(with: names)
   }
 
+  /// Returns the unit among whose drop-ins a command or a playbook's task installs a file.
+  ///
+  /// - Parameter unit: The unit that the file's own name stands for.
+  func owner(ofDropIn file: String, namedLike unit: UnitName) -> UnitName? {
+    for step in ofDropIns.filter({ $0.has(file) }).flatMap(\.steps) {
+      let words = step.split { " \t\"',;/={}".contains($0) }
+      guard words.contains(file[...]) else { continue }
+      let owners = words.filter { $0.hasSuffix(".d") }.compactMap { UnitName(String($0.dropLast(2))) }
+      if let owner = owners.last(where: { $0.type == unit.type }) { return owner }
+    }
+    return install(file, asDropInOf: unit) ? unit : nil
+  }
+
   /// Whether a command or a playbook names a file, and in that line or one next to it a drop-in of a unit.
-  func install(_ file: String, asDropInOf unit: UnitName) -> Bool {
+  private func install(_ file: String, asDropInOf unit: UnitName) -> Bool {
     let folder: String = "\(unit).d/"
     return ofDropIns.filter { $0.has(folder) }.map(\.lines).contains { (lines: [String]) -> Bool in
       zip(lines, lines.dropFirst() + [""]).map { "\($0) \($1)" }.contains { (pair: String) -> Bool in
