@@ -42,7 +42,7 @@ public struct Baseline: Sendable {
   ///   - name: What a file is called relative to the baseline's folder.
   public init(_ report: Report, sources: SourceMap, name: (SourceID) -> String) {
     var fingerprints = Fingerprints(sources)
-    entries = report.sorted.map { finding in
+    entries = SameFindings.groups(of: report.sorted).map(\.shared).map { finding in
       (
         Entry(
           file: finding.span.map { name($0.source) } ?? "", code: finding.code,
@@ -124,7 +124,7 @@ public struct Baseline: Sendable {
     var (fingerprints, formerPrints): (Fingerprints, Fingerprints) = (
       Fingerprints(sources), Fingerprints(sources)
     )
-    for finding in report.sorted {
+    func useEntry(for finding: Diagnostic) -> Bool {
       let file: String = finding.span.map { name($0.source) } ?? ""
       // A baseline may be older than the split of a rule.
       var former: Diagnostic = finding
@@ -133,7 +133,15 @@ public struct Baseline: Sendable {
         Entry(file: file, code: finding.code, fingerprint: fingerprints.next(finding)),
         Entry(file: file, code: former.code, fingerprint: formerPrints.next(former)),
       ].first { left[$0, default: 0] > 0 }
-      if let known { left[known, default: 0] -= 1 } else { kept.add(finding) }
+      if let known { left[known, default: 0] -= 1 }
+      return known != nil
+    }
+    for group in SameFindings.groups(of: report.sorted) where !useEntry(for: group.shared) {
+      // Before 0.5.0, a baseline had an entry for each node.
+      for finding in [group.first] + group.repetitions
+      where finding == group.shared || !useEntry(for: finding) {
+        kept.add(finding)
+      }
     }
     for item in entries where left[item.entry] ?? 0 > 0 {
       left[item.entry] = (left[item.entry] ?? 0) - 1

@@ -30,11 +30,13 @@ public enum DiagnosticRenderer {
   ///   - summary: Counts to add to JSON's summary, for example of units looked at.
   ///   - version: The program's, for SARIF.
   ///   - members: What else the command has to say, for the JSON document.
+  ///   - groupsNodes: Whether JSON has a finding once for all nodes that share it, as the other formats always do.
+  ///   - failOn: The severity from which a finding fails the command, for JUnit.
   /// - Returns: The text with a line feed at its end; empty in text and GitHub form when nothing was found.
   public static func render(
     _ report: Report, command: String, format: OutputFormat, sources: SourceMap, color: Bool,
     isFitted: Bool = false, rules: [Rule], version: String? = nil, summary: [(String, Int)] = [],
-    members: [JSONValue.Member] = []
+    members: [JSONValue.Member] = [], groupsNodes: Bool = false, failOn: Severity = .error
   ) -> String {
     let findings = sources.uniting(report).sorted
     var reader = SourceReader(sources)
@@ -42,11 +44,25 @@ public enum DiagnosticRenderer {
     case .text:
       return TextRenderer(palette: Palette(isOn: color), isFitted: isFitted).render(findings, &reader)
     case .json:
-      return JSONRenderer(command: command, extra: summary, members: members).render(findings, &reader)
+      let groups = groupsNodes ? SameFindings.groups(of: findings) : findings.map { SameFindings(first: $0) }
+      return JSONRenderer(command: command, extra: summary, members: members).render(groups, &reader)
     case .sarif:
-      return SARIFRenderer(rules: rules, findings: findings, version: version).render(findings, &reader)
-    case .github: return GitHubRenderer.render(findings, &reader)
-    case .junit: return JUnitRenderer(command: command).render(findings, &reader)
+      return SARIFRenderer(rules: rules, findings: findings, version: version).render(
+        grouped(findings), &reader)
+    case .github: return GitHubRenderer.render(grouped(findings), &reader)
+    case .junit: return JUnitRenderer(command: command, failOn: failOn).render(grouped(findings), &reader)
+    }
+  }
+
+  /// Returns one finding for all nodes that share it, and names them in its message.
+  private static func grouped(_ findings: [Diagnostic]) -> [Diagnostic] {
+    SameFindings.groups(of: findings).map { group in
+      var finding = group.first
+      // A message about a unit does not name its node.
+      if let node = finding.node, finding.unit != nil || group.sharingNodes != nil {
+        finding.message += " (on \((group.sharingNodes ?? [node]).abridged(to: 3)))"
+      }
+      return finding
     }
   }
 

@@ -8,11 +8,11 @@ struct JSONRenderer {
   let extra: [(String, Int)]
   let members: [JSONValue.Member]
 
-  func render(_ findings: [Diagnostic], _ sources: inout SourceReader) -> String {
+  func render(_ groups: [SameFindings], _ sources: inout SourceReader) -> String {
     var diagnostics: [JSONValue] = []
-    for finding in findings { diagnostics.append(json(of: finding, &sources)) }
+    for group in groups { diagnostics.append(json(of: group, &sources)) }
     var summary = Severity.allCases.reversed().map { severity in
-      JSONValue.Member(severity.rawValue, .integer(findings.count { $0.severity == severity }))
+      JSONValue.Member(severity.rawValue, .integer(groups.count { $0.first.severity == severity }))
     }
     summary += extra.map { JSONValue.Member($0.0, .integer($0.1)) }
     let document = JSONValue.object(
@@ -23,7 +23,8 @@ struct JSONRenderer {
     return String(decoding: document.pretty, as: UTF8.self)
   }
 
-  private func json(of finding: Diagnostic, _ sources: inout SourceReader) -> JSONValue {
+  private func json(of group: SameFindings, _ sources: inout SourceReader) -> JSONValue {
+    let finding = group.first
     let place = finding.span.flatMap { sources.place(of: $0) }
     var related: [JSONValue] = []
     for label in finding.related { related.append(json(of: label, &sources)) }
@@ -33,7 +34,8 @@ struct JSONRenderer {
       "message": .string(([finding.message] + finding.quotation).joined(separator: "\n")),
       "file": place.map { .string($0.file) }, "line": place?.range.map { .integer($0.line) },
       "column": place?.range.map { .integer($0.column) }, "unit": finding.unit.map { .string($0) },
-      "node": finding.node.map { .string($0) }, "help": finding.help.map { .string($0) },
+      "node": finding.node.map { .string($0) }, "nodes": group.sharingNodes.map { .strings($0) },
+      "help": finding.help.map { .string($0) },
       "related": related.isEmpty ? nil : .array(related), "fix": finding.fix.map { json(of: $0, &sources) },
     ])
   }
@@ -58,6 +60,6 @@ struct JSONRenderer {
           "endColumn": place?.range.map { .integer($0.endColumn) }, "text": .string(edit.text),
         ]))
     }
-    return .object(["edits": .array(edits)])
+    return .object(["safe": .bool(fix.applicability == .safe), "edits": .array(edits)])
   }
 }

@@ -1,12 +1,13 @@
 import Diagnostics
 
-/// JUnit's XML: a test case for each finding. Only errors are failures, as they alone fail the
-/// command; a report without findings is one case that passed.
+/// JUnit's XML: a test case for each finding. Only those that fail the command are
+/// failures; a report without findings is one case that passed.
 struct JUnitRenderer {
   let command: String
+  let failOn: Severity
 
   func render(_ findings: [Diagnostic], _ sources: inout SourceReader) -> String {
-    let failures = findings.count { $0.severity == .error }
+    let failures = findings.count { $0.severity >= failOn }
     let counts = "tests=\"\(max(1, findings.count))\" failures=\"\(failures)\" errors=\"0\""
     let suite = Self.escaped("imagegen \(command)")
     var lines = [
@@ -29,8 +30,8 @@ struct JUnitRenderer {
     let text = ["\(spot): \(finding.message)", finding.help.map { "help: " + $0 }].compactMap { $0 }
       .map(Self.escaped).joined(separator: "\n")
     let body =
-      finding.severity == .error
-      ? "<failure message=\"\(Self.escaped(finding.message))\" type=\"error\">\(text)</failure>"
+      finding.severity >= failOn
+      ? "<failure message=\"\(Self.escaped(finding.message))\" type=\"\(finding.severity.rawValue)\">\(text)</failure>"
       : "<system-out>\(finding.severity.rawValue): \(text)</system-out>"
     return [
       "    <testcase name=\"\(name)\" classname=\"\(Self.escaped(file))\">", "      \(body)",

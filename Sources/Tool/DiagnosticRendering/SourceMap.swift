@@ -32,7 +32,7 @@ public struct SourceMap: Sendable {
     var result: Report = Report()
     for var finding in report.diagnostics {
       finding.span = finding.span.map(united)
-      finding.related = finding.related.map { Label($0.message, at: united($0.span)) }
+      for (index, label) in finding.related.enumerated() { finding.related[index].span = united(label.span) }
       result.add(finding)
     }
     return result

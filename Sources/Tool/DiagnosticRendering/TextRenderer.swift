@@ -98,7 +98,7 @@ struct TextRenderer {
   /// "first used here" becomes "first used at nodes/node01.yaml:7:14".
   private func note(of label: Label, _ sources: inout SourceReader) -> String {
     let message = HarmlessText.of(label.message)
-    guard let place = sources.place(of: label.span) else { return message }
+    guard label.hasOwnLine, let place = sources.place(of: label.span) else { return message }
     let stem = message.hasSuffix(" here") ? String(message.dropLast(5)) : message
     return "\(stem) at \(Self.text(of: place))"
   }

@@ -39,6 +39,7 @@ import Testing
                 }
               ],
               "fix": {
+                "safe": true,
                 "edits": [
                   {
                     "file": "nodes/node02.yaml",
