@@ -53,6 +53,7 @@ extension Compatibility {
     case packagesFromNode
     case directoryLinks
     case selectedNixModules
+    case lintedDropIns
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -206,6 +207,12 @@ extension Compatibility.Change {
         situation: "The modules of imagegen that a NixOS node imports",
         before: "all of them",
         after: "those that it uses")
+    case .lintedDropIns:
+      .init(
+        since: "0.5.0",
+        situation: "A service with `existing-unit` adds a line that systemd rejects, or an ordering cycle",
+        before: "warning",
+        after: "error")
     }
   }
 }

@@ -13,10 +13,17 @@ public enum FleetChecking {
   /// - Parameter today: `nil` leaves out what depends on the date.
   public static func report(on nodes: [Name], in context: FleetContext, today: CalendarDate? = nil) -> Report
   {
+    report(on: nodes, in: context, today: today, lintUnits: BuildEnvironment.none.lint.buildReport)
+  }
+
+  static func report(
+    on nodes: [Name], in context: FleetContext, today: CalendarDate?, lintUnits: (UnitShape, Node) -> Report
+  ) -> Report {
     var report = context.profiles.ownFlakeReport
     var gathering = FleetGathering(context.fleet)
     for name in nodes {
-      let built = NodeBuilding.build(name, in: context, inputs: .zero, environment: .none)
+      let built = NodeBuilding.build(
+        name, in: context, inputs: .zero, environment: .none, lintUnits: lintUnits)
       report.merge(built.report)
       if let node = built.value?.node { gathering.add(node) }
     }

@@ -12,14 +12,25 @@ struct LintMemo: Sendable {
     /// One memo may serve several fleets, whose versions decide some severities.
     let compatibility: Compatibility
     let foreignUnits: [String]
+    let knowledge: [UInt8]
   }
 
   private let results: Memo<Key, LintResult> = .init()
 
-  func report(on shape: UnitShape, of node: Node, lint: () -> Report) -> Report {
+  /// Returns the findings of `build`, which depend on no settings of the project.
+  func buildReport(on shape: UnitShape, of node: Node) -> Report {
+    report(on: shape, of: node) {
+      NodeUnitLint.report(
+        on: shape.units, of: node, settings: NodeKnowledge.buildSettings(for: node),
+        stock: NodeKnowledge.stock(of: node))
+    }
+  }
+
+  /// - Parameter knowledge: Describes what else `lint` knows of the node.
+  func report(on shape: UnitShape, of node: Node, knowledge: [UInt8] = [], lint: () -> Report) -> Report {
     let key = Key(
       shape: shape, rest: Self.rest(of: shape, node), compatibility: node.compatibility,
-      foreignUnits: node.foreignUnits)
+      foreignUnits: node.foreignUnits, knowledge: knowledge)
     if let report = results[key]?.report(for: shape) { return report }
     let report = lint()
     if let result = LintResult(report, on: shape, nodeWords: Self.words(of: node)) {

@@ -36,7 +36,7 @@ struct LintResult: Sendable {
       }
       for (index, label) in finding.related.enumerated() {
         guard let otherSpan = lines[label.span] else { return nil }
-        finding.related[index] = Label(label.message, at: otherSpan)
+        finding.related[index].span = otherSpan
       }
       report.add(finding)
     }

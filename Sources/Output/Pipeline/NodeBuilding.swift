@@ -9,7 +9,6 @@ internal import NodeFiles
 internal import NodeUnits
 public import Profiles
 internal import SystemdUnits
-internal import UnitGraphs
 internal import UnitLint
 
 /// What a build makes of one node.
@@ -46,6 +45,15 @@ public enum NodeBuilding {
   public static func build(
     _ name: Name, in context: FleetContext, inputs: SHA256Digest, environment: BuildEnvironment
   ) -> Checked<NodeProducts> {
+    build(
+      name, in: context, inputs: inputs, environment: environment, lintUnits: environment.lint.buildReport)
+  }
+
+  /// - Parameter lintUnits: Returns the findings about the node's units. An error among them stops the build.
+  static func build(
+    _ name: Name, in context: FleetContext, inputs: SHA256Digest, environment: BuildEnvironment,
+    lintUnits: (UnitShape, Node) -> Report
+  ) -> Checked<NodeProducts> {
     let resolved = FleetLoading.node(name, in: context)
     var report = resolved.report
     report.merge(context.shipping)
@@ -65,13 +73,8 @@ public enum NodeBuilding {
     report.merge(units.report)
     guard let unitFiles = units.value, !report.hasErrors else { return Checked(nil, report) }
     let shape = UnitShape(unitFiles)
-    report.merge(
-      environment.lint.report(on: shape, of: node) {
-        var settings = LintSettings(compatibility: context.fleet.compatibility)
-        settings.refusesIgnoredLines = true
-        return UnitLint.run(
-          UnitSet(generated: unitFiles), asked: nil, settings, stock: .standard.including(node.foreignUnits))
-      })
+    let dropIns = NodeUnitLint.dropIns(of: node)
+    report.merge(lintUnits(dropIns.isEmpty ? shape : UnitShape(unitFiles + dropIns), node))
     let identity = InputIdentity.node(
       resolvedNode.inputDigest, fleet: inputs, toolVersion: environment.toolVersion)
     var draft = NodeDraft(

@@ -1,9 +1,23 @@
 public import FleetModel
+internal import NodeUnits
 internal import SystemdUnits
+public import UnitGraphs
 public import UnitLint
 
 /// What the linter may know of the node that generated units are for: its files and accounts.
 public enum NodeKnowledge {
+  /// Returns what is known of the node's units that are not generated.
+  public static func stock(of node: Node) -> StockKnowledge {
+    StockKnowledge.standard.including(node.foreignUnits).assumingUsualPackages
+  }
+
+  /// Returns the settings with which `build` lints the node's units.
+  static func buildSettings(for node: Node) -> LintSettings {
+    var settings = LintSettings(compatibility: node.compatibility)
+    settings.refusesIgnoredLines = true
+    return settings
+  }
+
   /// The environment files and configuration of a node's services, what is delivered to it, and who has an
   /// account. Of other paths nothing is known: programs come with payloads or the system.
   public static func files(of node: Node) -> KnownFiles {
