@@ -382,7 +382,7 @@ let package = Package(
       "Tool/AllRules",
       [
         "BringUp", "BundleEmission", "Bundles", "CompanionLint", "DebianInstallation", "DiagnosticRendering",
-        "Diagnostics", "DiskPlanning",
+        "Diagnostics", "DiskPlanning", "FleetModel",
         "FleetRules", "Hardening", "NetbootCheck", "NetbootEmission", "NixEmission", "NodeFiles", "NodeUnits",
         "Pipeline", "Profiles", "RolloutPlanning", "SecretGeneration", "SecretStore", "UnitLint",
         "YAMLSources",

@@ -1,4 +1,7 @@
 public import Diagnostics
+internal import FleetModel
+public import Pipeline
+internal import Profiles
 
 /// Describes everything that the `imagegen` key of a fleet changes.
 public enum CompatibilityManual {
@@ -9,7 +12,7 @@ public enum CompatibilityManual {
 
   private static let missingVersion: Rule = .init(
     "PR148", "fleet-without-version", .note,
-    finds: "A fleet without `fleet.imagegen`. Only `check` reports it.",
+    finds: "A fleet without `fleet.imagegen`. Only `check` and `lint` report it.",
     why: """
       The fleet keeps the behaviour of the first version, without later safety checks and defaults. \
       `imagegen explain fleet.imagegen` lists them.
@@ -39,8 +42,18 @@ public enum CompatibilityManual {
       .joined(separator: "\n")
   }
 
-  /// Returns the note that tells a fleet without the key what it is missing.
-  public static func missingVersionNote(at span: Span?) -> Diagnostic {
+  /// Returns a note for each fleet without the key. They wait until errors are fixed, as one may be in the key itself.
+  public static func missingVersionNotes(for parts: [FleetSelection.Part], beside findings: Report) -> Report
+  {
+    var notes = Report()
+    guard !findings.hasErrors else { return notes }
+    for fleet in parts.map(\.context.fleet) where fleet.compatibility == .unversioned {
+      notes.add(missingVersionNote(at: fleet.name.span))
+    }
+    return notes
+  }
+
+  private static func missingVersionNote(at span: Span?) -> Diagnostic {
     Diagnostic(
       missingVersion,
       """

@@ -13,7 +13,9 @@ extension Command {
   private static var building: [Command] {
     [
       Command(ToolTable.initialize, .profiles, reads: [.project, .quiet], waiting: InitCommand.run),
-      Command(ToolTable.check, .profiles, reads: [.project, .talk], CheckCommand.run),
+      Command(
+        ToolTable.check, .profiles, reads: [.project, .talk], formats: ["sarif", "github", "junit"],
+        CheckCommand.run),
       Command(ToolTable.build, .fleet, reads: .all, waiting: BuildCommand.run),
       Command(ToolTable.diff, .fleet, reads: [.project, .identity, .findings], DiffCommand.run),
       Command(
@@ -88,7 +90,7 @@ extension Command {
   private static var units: [Command] {
     [
       Command(
-        ToolTable.lint, .profiles, reads: [.profiles, .talk], formats: ["sarif", "github", "junit"],
+        ToolTable.lint, .profiles, reads: [.project, .talk], formats: ["sarif", "github", "junit"],
         waiting: LintCommand.run),
       Command(
         ToolTable.graph, .fleet, reads: [.profiles, .findings], formats: ["dot", "mermaid", "svg"],

@@ -9,6 +9,7 @@ internal import Encodings
 internal import Pipeline
 internal import Profiles
 internal import SecretStore
+internal import UnitInspection
 
 /// One run of a command: its options, the fleets it works on and what was found in them.
 struct Session {
@@ -87,14 +88,39 @@ struct Session {
     SourceMap(registry: registry, known: known, read: SourceFile.bytes)
   }
 
-  /// Writes findings where they belong: to stdout what the linter finds and all that programs read, other text to
-  /// stderr.
-  /// `members` are added to the JSON document. Beside a result that is no report, findings are text.
-  /// With `isFitted`, a terminal gets them in 80 columns; a log always gets one line for each.
+  /// Returns a report without the warnings and notes that `.imagegen.yaml` accepts.
+  func removingAcceptedFindings(from report: Report, sources: inout SourceRegistry) -> Report {
+    do throws(CommandFailure) {
+      return try AcceptedFindings.remove(from: report, profiles: profiles, registry: &sources)
+    } catch {
+      Console.warn(
+        "the lint settings are not applied: \(error.message); `\(OfferedCommand(typed: "lint", ["--all"]))` says what to do"
+      )
+      return report
+    }
+  }
+
+  /// Writes the findings of a command about profiles, except for those that the project accepts.
   func show(
     _ report: Report, sources: SourceRegistry, known: [SourceID: [UInt8]] = [:],
     summary: [(String, Int)] = [], members: [JSONValue.Member] = [], as other: OutputFormat? = nil,
     isFitted: Bool = false
+  ) throws(CommandFailure) {
+    var sources = sources
+    let shown = removingAcceptedFindings(from: report, sources: &sources)
+    try write(
+      shown, sources: sources, known: known, summary: summary, members: members, as: other, isFitted: isFitted
+    )
+  }
+
+  /// Writes findings where they belong: to stdout what the linter finds and all that programs read, other text to
+  /// stderr.
+  /// `members` are added to the JSON document. Beside a result that is no report, findings are text.
+  /// With `isFitted`, a terminal gets them in 80 columns; a log always gets one line for each.
+  func write(
+    _ report: Report, sources: SourceRegistry, known: [SourceID: [UInt8]] = [:],
+    summary: [(String, Int)] = [], members: [JSONValue.Member] = [], as other: OutputFormat? = nil,
+    isFitted: Bool = false, failOn: Severity = .error
   ) throws(CommandFailure) {
     let format = other ?? format
     let map = Self.sources(sources, known: known)
@@ -102,7 +128,8 @@ struct Session {
       report, command: arguments.verb, format: format, sources: map, color: color,
       isFitted: isFitted && HostTerminal.isTerminal(.standardError),
       rules: RuleCatalogue.all,
-      version: ToolTable.version, summary: summary, members: members)
+      version: ToolTable.version, summary: summary, members: members, groupsNodes: arguments.verb == "lint",
+      failOn: failOn)
     if format == .text, !(Self.isResult(arguments) && other == nil) {
       Console.say(text)
     } else {

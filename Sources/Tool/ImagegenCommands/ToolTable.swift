@@ -133,13 +133,22 @@ enum ToolTable {
       .init("imagegen list --format json plasmacloud", "print one fleet's nodes for a program"),
     ])
 
+  private static let failOn: OptionSpec = .init(
+    "fail-on", .choice(["note", "warning", "error"]), standard: "error",
+    help: "exit with 1 if a finding has this severity or higher")
+
+  private static let withPackage: OptionSpec = .init(
+    "with", .many("PACKAGE"),
+    help: "add the units of a package of Debian 12, such as cloud-init; PACKAGE/13 takes Debian 13's")
+
   static let check = CommandSpec(
     "check", summary: "validate profiles without writing anything",
     discussion:
       "Checks all nodes of all fleets unless NODE is given. Some errors hide others, so run it again after you have fixed them.",
     operands: [nodes],
     options: [
-      OptionSpec("explain", .one("NODE"), help: "show which profile line each value of a node comes from")
+      OptionSpec("explain", .one("NODE"), help: "show which profile line each value of a node comes from"),
+      failOn,
     ],
     examples: [
       .init("imagegen check", "check everything in profiles/"),
@@ -194,24 +203,25 @@ enum ToolTable {
     "lint", summary: "find mistakes in systemd units",
     discussion: """
       Lints unit files, directories with all units below them, a whole system (--root), a package's files \
-      (--package), the units generated for a node (--node), or the root of a boot server. An error is what \
-      systemd rejects, a warning does not do what it says, and a note is advice. Reports only on the files you \
-      name, but also reads the files they refer to. Reads settings from the nearest .imagegen.yaml, from the \
-      directory of PATH up to the repository root.
+      (--package), the profiles and generated units of fleets (--all, --node), or the root of a boot server. \
+      An error is what systemd rejects, a warning does not do what it says, and a note is advice. Reports only \
+      on the files you name, but also reads the files they refer to. Reads settings from the nearest \
+      .imagegen.yaml, from the directory of PATH up to the repository root.
       """,
     operands: [
       OperandSpec("PATH", .any, help: "a unit file, a directory of units, or - for a unit on standard input")
     ],
     options: [
-      OptionSpec("node", .many("NODE"), help: "lint the units generated for this node"),
+      OptionSpec("all", short: "a", help: "check the profiles and lint the generated units of all nodes"),
+      OptionSpec(
+        "node", .many("NODE"), help: "lint the units generated for this node; for a fleet, the same as --all"),
+      OptionSpec("within", .one("DIR"), help: "judge all of DIR, but report and fix only what involves PATH"),
       OptionSpec("root", .one("DIR"), help: "lint the whole system in DIR"),
       OptionSpec("package", .one("DIR"), help: "lint a package's staging directory"),
       OptionSpec("name", .one("UNIT"), help: "lint the file or standard input under this name"),
-      OptionSpec("select", .many("CODE"), help: "run only this rule or rule family, such as GR"),
-      OptionSpec("ignore", .many("CODE"), help: "skip this rule or rule family"),
-      OptionSpec(
-        "fail-on", .choice(["note", "warning", "error"]), standard: "error",
-        help: "exit with 1 if a finding has this severity or higher"),
+      OptionSpec("select", .many("CODE"), help: "run only these rules or rule families, such as GR,SY001"),
+      OptionSpec("ignore", .many("CODE"), help: "skip these rules or rule families"),
+      failOn,
       OptionSpec("fix", help: "apply the safe fixes; leaves the rest of each file untouched"),
       OptionSpec("diff", help: "print what --fix would write, for patch -p1 or git apply; writes nothing"),
       OptionSpec(
@@ -226,6 +236,7 @@ enum ToolTable {
         "user", help: "the units are for the service manager of a user; default: in directories systemd/user"),
     ],
     examples: [
+      .init("imagegen lint --all", "lint all fleets, as a CI job does"),
       .init("imagegen lint out/plasmacloud/node01/units", "lint a directory of units"),
       .init("imagegen lint --node node01 --format sarif", "lint a node's units for a code scanner"),
       .init("imagegen lint --diff units", "show what --fix would change"),
@@ -265,7 +276,7 @@ enum ToolTable {
       OperandSpec("NODE|PATH", .optional, help: "a node, a unit or a directory of units")
     ],
     options: [
-      OptionSpec("root", .one("DIR"), help: "draw the units of this root file system"),
+      OptionSpec("root", .one("DIR"), help: "draw the units of this root file system"), withPackage,
       OptionSpec("closed", help: "do not assume any unit that is not read here"),
       OptionSpec(
         "user", help: "the units are for the service manager of a user; default: in directories systemd/user"),
@@ -295,7 +306,7 @@ enum ToolTable {
       """,
     operands: [OperandSpec("NODE|PATH", .optional, help: "a node, a unit or a directory of units")],
     options: [
-      OptionSpec("root", .one("DIR"), help: "boot the units of this root file system"),
+      OptionSpec("root", .one("DIR"), help: "boot the units of this root file system"), withPackage,
       OptionSpec("target", .one("UNIT"), standard: "multi-user.target", help: "unit to start"),
       OptionSpec(
         "mode", .choice(["auto", "isolate", "replace"]), standard: "auto",

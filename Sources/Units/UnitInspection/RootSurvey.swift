@@ -57,6 +57,14 @@ struct RootSurvey {
     return ["/bin/sh", "/usr/bin/sh", "/etc/static"].contains { (try? paths.place(of: $0).get()) != nil }
   }
 
+  /// Returns whether a root has the generator that enables cloud-init at boot, and has not switched it off.
+  static func enablesCloudInit(_ root: String) -> Bool {
+    var paths = RootPaths(root: root)
+    let exists = { (path: String) in (try? paths.place(of: path).get()) != nil }
+    return ["/lib", "/usr/lib"].contains { exists($0 + "/systemd/system-generators/cloud-init-generator") }
+      && !exists("/etc/cloud/cloud-init.disabled")
+  }
+
   /// What is at the paths that units name, and who has an account.
   private mutating func files(for set: UnitSet) -> KnownFiles {
     var files = KnownFiles()

@@ -127,9 +127,9 @@ struct UnitFolders {
   }
 
   /// Adds a file or a folder that is asked about. A file is read with its neighbours.
-  mutating func add(_ path: String) throws(CommandFailure) {
+  mutating func add(_ path: String, mayBeEmpty: Bool = false) throws(CommandFailure) {
     if path == UnitPlaces.input { return try addInput() }
-    if places.name != nil, (try? HostFile.status(path))?.kind == .directory {
+    if places.name != nil, path != places.tree, (try? HostFile.status(path))?.kind == .directory {
       throw .usage("--name needs a file, and \(path) is a directory")
     }
     let range: Range<Int>
@@ -154,7 +154,7 @@ struct UnitFolders {
           _ = askAll(of: try folder(directory, isFound: true))
           _ = try askAllCompanions(in: directory)
         }
-        if hasUnits || !search.directories.isEmpty { return }
+        if hasUnits || !search.directories.isEmpty || mayBeEmpty { return }
         if foreign.contains(where: { $0.hasPrefix(place.path + "/") }) { return }
       case .success:
         range = 0..<0
@@ -171,6 +171,7 @@ struct UnitFolders {
     throw noUnits(
       in: path, range,
       help: path.split(separator: "/").last.map(String.init).flatMap(Self.renaming)
+        ?? (places.takesFleets ? FleetAdvice.help(forLinting: path, profiles: places.profiles) : nil)
         ?? passed.first { $0.reason == .unnamed }.map {
           "\($0.path) is not named as a unit: name it on the command line"
         }

@@ -1,5 +1,6 @@
 public import Diagnostics
 internal import Host
+public import Profiles
 
 /// Where a command line says that units are.
 public struct UnitPlaces: Sendable {
@@ -22,6 +23,14 @@ public struct UnitPlaces: Sendable {
   private(set) var isOneHost: Bool = false
   /// Nodes as `NODE` or `FLEET/NODE`: their units are generated from profiles.
   public var nodes: [String] = []
+  /// Whether all nodes of all fleets are meant.
+  public var includesAllNodes: Bool = false
+  /// Whether a word of `nodes` may name a fleet.
+  var takesFleets: Bool = false
+  /// The directories that the sources of a fleet's programs leave out.
+  public var project: ProjectPlaces?
+  /// The directory that is read as a whole, in place of `paths`.
+  public var tree: String?
   /// Whether a node is one because no file has its name.
   private(set) var isGuess = false
   /// Whether nothing exists beyond what is read here.
@@ -30,6 +39,9 @@ public struct UnitPlaces: Sendable {
   public var isOfUsers = false
   /// The directory that contains the fleets.
   public let profiles: String
+
+  /// Whether any units are generated from profiles.
+  public var hasNodes: Bool { includesAllNodes || !nodes.isEmpty }
 
   public init(profiles: String) {
     self.profiles = profiles

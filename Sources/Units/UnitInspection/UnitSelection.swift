@@ -73,6 +73,8 @@ public struct HostUnits: Sendable {
 public struct UnitSelection: Sendable {
   /// In the order they were named, nodes first.
   private(set) var hosts: [HostUnits] = []
+  /// The fleets that were asked for as a whole. Their nodes are not among `hosts`, as there may be thousands.
+  private(set) var fleets: [FleetSelection.Part] = []
   /// What is wrong with the profiles of nodes.
   public private(set) var report = Report()
   public private(set) var registry: SourceRegistry
@@ -85,7 +87,7 @@ public struct UnitSelection: Sendable {
   /// Reads units. Their sources are added to `registry`.
   public init(_ places: UnitPlaces, registry: SourceRegistry = SourceRegistry()) throws(CommandFailure) {
     self.registry = registry
-    if !places.nodes.isEmpty { try addNodes(places) }
+    if places.hasNodes { try addNodes(places) }
     if places.root != nil || !places.paths.isEmpty { try addFiles(places) }
     for index in hosts.indices {
       hosts[index].registry = self.registry
@@ -124,7 +126,9 @@ public struct UnitSelection: Sendable {
   private mutating func addNodes(_ places: UnitPlaces) throws(CommandFailure) {
     let selection: FleetSelection
     do throws(CommandFailure) {
-      selection = try FleetSelection(profiles: places.profiles, operands: places.nodes, registry: registry)
+      selection = try FleetSelection(
+        profiles: places.profiles, operands: places.nodes, places: places.project, registry: registry,
+        takesFleets: places.takesFleets)
     } catch {
       guard places.isGuess else { throw error }
       throw CommandFailure(
@@ -132,7 +136,9 @@ public struct UnitSelection: Sendable {
     }
     registry = selection.registry
     report.merge(selection.report)
-    for part in try selection.having(.units).parts {
+    fleets = selection.parts.filter { !$0.isByName }
+    guard fleets.count < selection.parts.count else { return }
+    for part in try selection.having(.units).parts where part.isByName {
       for name in part.nodes {
         let resolved = FleetLoading.node(name, in: part.context)
         report.merge(resolved.report)
@@ -142,7 +148,7 @@ public struct UnitSelection: Sendable {
         hosts.append(
           HostUnits(
             title: "\(node.fleet)/\(node.name.value)", generated: units.value ?? [], node: node,
-            stock: .standard.including(node.foreignUnits),
+            stock: NodeKnowledge.stock(of: node),
             written: places.wantsCompanions ? NodeCompanions(of: node) : nil))
       }
     }
@@ -151,7 +157,11 @@ public struct UnitSelection: Sendable {
   private mutating func addFiles(_ places: UnitPlaces) throws(CommandFailure) {
     var folders = UnitFolders(registry, places)
     if let root = places.root { try folders.addRoot(root) }
-    for path in places.paths { try folders.add(path) }
+    if let tree = places.tree {
+      try folders.add(tree, mayBeEmpty: true)
+    } else {
+      for path in places.paths { try folders.add(path) }
+    }
     let set: CompanionSet = folders.companionSet()
     registry = folders.registry
     let asked = places.paths.isEmpty ? nil : folders.asked
@@ -169,6 +179,11 @@ public struct UnitSelection: Sendable {
         host.entries.filter { !places.isClosed || $0.layer < UnitReader.linkedLayer } + companions.entries
       var stock = host.isOfUsers ? StockKnowledge.user : .standard
       (stock.projectUnits, stock.namedInProject) = (projectUnits, named)
+      stock.isInSystemDirectory =
+        host.entries.first.flatMap { registry.path(of: $0.source) }.map(UnitSearch.isOfSystem) ?? false
+      if isWhole, places.root.map(RootSurvey.enablesCloudInit) == true {
+        stock.packageAssumption = .cloudInitGenerator
+      }
       hosts.append(
         HostUnits(
           title: places.root ?? places.paths[0],

@@ -58,3 +58,10 @@ class Fixes(LintCase):
         self.assertEqual(self.fixed(files), files)
         del files["b/b.service"]
         self.assertNotEqual(self.fixed(files), files)
+
+    def test_json_calls_a_fix_safe_only_if_it_is_applied(self):
+        for line, is_safe in [("Nice=5 # for now", True), ("protectHome=yes\nWorkingDirectory=/home/web", False)]:
+            files = {"a.service": SERVICE.format(line + "\n")}
+            self.write(files)
+            self.assertEqual([finding["fix"]["safe"] for finding in self.lint(".") if "fix" in finding], [is_safe])
+            self.assertEqual(self.fixed(files) != files, is_safe)

@@ -6,7 +6,8 @@ enum ProjectSchema {
     "a project's settings",
     [
       Field(
-        "lint", .object(lint), required: true, "Settings for `imagegen lint` in this directory.",
+        "lint", .object(lint), required: true,
+        "Settings for `imagegen lint`. What they accept is silent in other commands too.",
         example: "{ignore: [SE001], fail-on: warning}")
     ])
 

@@ -3,17 +3,20 @@ internal import DiagnosticRendering
 internal import Diagnostics
 internal import Encodings
 internal import NetbootPublishing
+internal import UnitInspection
 
 /// `imagegen simulate --netboot` and `imagegen lint` of a boot server's root.
 enum NetworkBoot {
   /// Every finding about the generation that serves.
   nonisolated(nonsending) static func lint(
-    _ session: Session, root: String
+    _ session: Session, root: String, request: LintRequest
   ) async throws(CommandFailure) -> ExitStatus {
     let check = try RootCheck(root)
     let report = await check.report(jobs: session.jobs)
-    try session.show(report, sources: check.registry)
-    return report.hasErrors ? .findings : .done
+    let answer = try request.answer(filtering: report, registry: check.registry)
+    try session.write(answer.report, sources: answer.registry, failOn: answer.failOn)
+    if let deeds = answer.deeds { session.tell(deeds) }
+    return answer.isFailed ? .findings : .done
   }
 
   /// Plays one machine's boot and says what it fetches, and how long so many of them need for it.

@@ -17,22 +17,27 @@ enum CheckCommand {
       profiles: session.profiles, operands: session.arguments.operands, places: session.places,
       takesFleets: true)
     var report = try selection.findings(secrets: session.secrets, out: session.out)
-    // The note waits until errors are fixed, as one of them may be a mistake in the key itself.
-    if !report.hasErrors {
-      for fleet in selection.parts.map(\.context.fleet) where fleet.compatibility == .unversioned {
-        report.add(CompatibilityManual.missingVersionNote(at: fleet.name.span))
-      }
-    }
+    report.merge(CompatibilityManual.missingVersionNotes(for: selection.parts, beside: report))
+    var sources = selection.registry
+    report = session.removingAcceptedFindings(from: report, sources: &sources)
     let count = selection.parts.reduce(0) { $0 + $1.nodes.count }
-    try session.show(
-      report, sources: selection.registry, summary: [("nodes", count), ("fleets", selection.parts.count)])
-    if report.hasErrors { return .findings }
+    let failOn = session.arguments.value("fail-on").flatMap(Severity.init) ?? .error
+    try session.write(
+      report, sources: sources, summary: [("nodes", count), ("fleets", selection.parts.count)], failOn: failOn
+    )
+    if report.diagnostics.contains(where: { $0.severity >= failOn }) { return .findings }
     let fleets = selection.parts.map { "\($0.context.fleet.name.value) (\($0.nodes.count))" }
     session.tell("checked: " + fleets.joined(separator: ", "))
     return .done
   }
 
   private static func explain(_ word: String, _ session: Session) throws(CommandFailure) -> ExitStatus {
+    guard !session.arguments.flag("fail-on"), [.text, .json].contains(session.format) else {
+      let option = session.arguments.flag("fail-on") ? "--fail-on" : "--format \(session.format.rawValue)"
+      throw .usage(
+        "--explain lists values and no findings, so it cannot be combined with \(option)",
+        help: "remove one of them")
+    }
     let selection = try FleetSelection(profiles: session.profiles, operands: [word])
     guard let part = selection.parts.first, let name = part.nodes.first else {
       try session.show(selection.report, sources: selection.registry)

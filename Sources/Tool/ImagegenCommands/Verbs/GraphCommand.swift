@@ -58,11 +58,12 @@ extension Session {
     places.isClosed = arguments.flag("closed")
     places.isOfUsers = arguments.flag("user")
     let selection = try UnitSelection(places)
-    guard let host = try selection.host else {
+    guard var host = try selection.host else {
       try show(selection.report, sources: selection.registry)
       return nil
     }
-    try show(host.unread, sources: selection.registry, as: .text)
+    try host.include(packages: arguments.commaSeparatedValues("with"))
+    try write(host.unread, sources: selection.registry, as: .text)
     if case let others = selection.directories(outside: host), !others.isEmpty {
       note(["left out the units in \(others.abridged(to: 3)), which may be for another host or manager"])
     }

@@ -8,15 +8,19 @@ internal import UnitInspection
 enum LintCommand {
   nonisolated(nonsending) static func run(_ session: Session) async throws(CommandFailure) -> ExitStatus {
     let arguments = session.arguments
-    if let root = arguments.operands.first, arguments.operands.count == 1, RootCheck.isRoot(root) {
-      return try await NetworkBoot.lint(session, root: root)
-    }
     let request = try LintRequest(session)
+    if let root = arguments.operands.first, arguments.operands.count == 1, RootCheck.isRoot(root) {
+      guard !request.units.includesAllNodes else {
+        throw .usage(
+          "--all cannot be combined with the root of a boot server", help: "lint them in separate runs")
+      }
+      return try await NetworkBoot.lint(session, root: root, request: request)
+    }
     let answer = try request.answer()
     try Console.print(answer.difference)
-    try session.show(
+    try session.write(
       answer.report, sources: answer.registry, known: answer.texts, summary: answer.summary,
-      members: answer.members)
+      members: answer.members, failOn: answer.failOn)
     if session.format == .text { try Console.print(answer.exposure) }
     if let deeds = answer.deeds { session.tell(deeds) }
     // JSON has the same. Beside the other formats, the log of a CI job shows nothing else.
@@ -37,13 +41,21 @@ extension LintRequest {
     units.isPackage = arguments.value("package") != nil
     units.name = arguments.value("name")
     units.nodes = arguments.values("node")
+    units.includesAllNodes = arguments.flag("all")
+    units.project = session.places
+    // A root is a whole tree already. A hook may pass both options.
+    if units.root == nil, !units.paths.isEmpty { units.tree = arguments.value("within") }
     units.isClosed = arguments.flag("closed")
     units.isOfUsers = arguments.flag("user")
     self.init(units)
-    guard !units.paths.isEmpty || units.root != nil || !units.nodes.isEmpty else {
+    guard !units.paths.isEmpty || units.root != nil || units.hasNodes else {
       throw .usage(
         "lint needs a path",
-        help: "run `imagegen lint PATH`, or use --root DIR, --package DIR or --node NODE")
+        help: FleetAdvice.help(forLinting: units.profiles, profiles: units.profiles)
+          ?? "run `imagegen lint PATH`, or use --all, --node NODE, --root DIR or --package DIR")
+    }
+    if units.includesAllNodes, !units.nodes.isEmpty {
+      throw .usage("--all cannot be combined with --node", help: "remove one of them")
     }
     if units.isPackage, arguments.value("root") != nil {
       throw .usage(
@@ -56,9 +68,9 @@ extension LintRequest {
           ? "--name \(name) is not the name of a unit or drop-in" : "--name needs exactly one file",
         help: "run `imagegen lint --name web.service FILE`, or use a name such as web.service.d/limits.conf")
     }
-    if !units.nodes.isEmpty, fixes || showsFixes {
+    if units.hasNodes, fixes || showsFixes {
       throw .usage(
-        "--fix cannot be used with --node: these units are generated from the profile",
+        "--fix cannot be used with \(units.includesAllNodes ? "--all" : "--node"): these units are generated from the profile",
         help: "edit the profile lines that the findings point at")
     }
     if fixes, units.paths.contains("-") {
@@ -75,8 +87,9 @@ extension LintRequest {
     }
     task =
       showsFixes ? .showFixes : fixes ? .fix : arguments.flag("write-baseline") ? .writeBaseline : .report
-    selected = arguments.values("select")
-    ignored = arguments.values("ignore")
+    provesFixes = session.format == .json
+    selected = try arguments.commaSeparatedValues("select")
+    ignored = try arguments.commaSeparatedValues("ignore")
     if arguments.flag("fail-on") { failOn = arguments.value("fail-on").flatMap(Severity.init) }
     baseline = arguments.value("baseline")
     showsSecurity = arguments.flag("security")

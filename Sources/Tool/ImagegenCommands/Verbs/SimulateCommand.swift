@@ -6,6 +6,9 @@ internal import UnitInspection
 enum SimulateCommand {
   static func run(_ session: Session) throws(CommandFailure) -> ExitStatus {
     let arguments = session.arguments
+    if arguments.flag("netboot"), arguments.flag("with") {
+      throw .usage("--with cannot be combined with --netboot, which starts no units", help: "remove --with")
+    }
     if arguments.flag("netboot") { return try NetworkBoot.simulate(session) }
     let request = try SimulateRequest(arguments)
     guard let host = try session.unitHost() else { return .findings }

@@ -20,7 +20,7 @@ struct Examination {
         if error.status == .usage, around.document.place.profile == nil {
           examination.refusal = error.message
         } else {
-          examination.findings = [Finding(error, at: around.location(0..<0))]
+          examination.findings.append(Finding(error, at: around.location(0..<0)))
         }
       }
       return examination
@@ -35,12 +35,17 @@ struct Examination {
       let folders = ProjectFolders(of: fleet, top: place.tree.top)
       let selection = try FleetSelection(profiles: fleet, operands: [], places: folders.places)
       let report = try selection.findings(secrets: SecretStores(folders.secrets), out: folders.out)
+      // These stay if the settings cannot be read.
       take(report, around, file: selection.registry.path(of:))
+      var registry = selection.registry
+      let profiles = ProjectFolders.project(of: fleet).map { $0 + "/profiles" } ?? fleet
+      let shown = try AcceptedFindings.remove(from: report, profiles: profiles, registry: &registry)
+      take(shown, around, file: registry.path(of:))
     } else {
       var units = UnitPlaces(profiles: place.tree.top)
       units.paths = [place.path]
       var request = LintRequest(units)
-      request.task = .tryFixes
+      request.provesFixes = true
       let answer = try place.profile == .settings ? request.answerForSettings() : request.answer()
       take(answer.report, around, file: answer.file(of:))
       if let note = Self.note(onLink: place.path + ".d", around) { findings.append(note) }

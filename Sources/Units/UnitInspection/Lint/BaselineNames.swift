@@ -45,8 +45,8 @@ extension LintRun {
     var sources: Set<SourceID> = []
     /// The folders asked about, absolute: files that are gone from them were looked for.
     var folders: [String] = []
-    /// Whether units of nodes were linted, whose findings stand in profiles.
-    var isOfNodes = false
+    /// The absolute directories of the fleets that were checked as a whole.
+    var profileFolders: [String] = []
   }
 
   /// What of a report the baseline does not know, and what of the baseline is not found any more.
@@ -54,14 +54,16 @@ extension LintRun {
     let names = BaselineNames(setup, registry)
     let files = Set(scope.sources.map { names[$0] })
     let home = WorkingFolder(setup.baselineFolder)
-    let all = scope.isOfNodes ? Set(registry.paths.map { names.name($0) }) : []
+    let isProfile = { (file: String) in file.hasSuffix(".yaml") || file.hasSuffix(".nix") }
+    let all = files.union(registry.paths.filter(isProfile).map(names.name))
     return baseline.applied(
       to: report, sources: SourceMap(registry: registry, read: SourceFile.bytes), name: { names[$0] },
-      current: { BaselineNames.current($0, among: files.union(all)) }
+      current: { BaselineNames.current($0, among: all) }
     ) { file, code in
       guard setup.settings.isReported(code) else { return false }
-      return files.contains(file) || all.contains(file)
-        || scope.folders.contains { WorkingFolder.relative(home.absolute(file), to: $0) != nil }
+      let folders = isProfile(file) ? scope.profileFolders : scope.folders
+      return files.contains(file)
+        || folders.contains { WorkingFolder.relative(home.absolute(file), to: $0) != nil }
     }
   }
 }

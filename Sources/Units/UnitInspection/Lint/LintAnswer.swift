@@ -18,7 +18,7 @@ public struct LintAnswer {
   var security: SecurityTable?
   let leftOut: [LeftOut]
   let judgedByLine: Set<SourceID>
-  private let coverage: LintCoverage
+  var coverage: LintCoverage
   /// Set where `--root` may have been meant for the files of a package.
   var rootWithoutShell: String?
 
@@ -27,8 +27,10 @@ public struct LintAnswer {
   public internal(set) var report = Report()
   /// The names of the texts that findings point into.
   public let registry: SourceRegistry
+  /// The severity from which a finding fails the run.
+  public internal(set) var failOn: Severity = .error
   /// Whether a finding is as severe as those that fail the run.
-  public internal(set) var isFailed = false
+  public var isFailed: Bool { report.diagnostics.contains { $0.severity >= failOn } }
 
   init(hosts: [HostUnits], leftOut: [LeftOut] = [], registry: SourceRegistry) {
     self.hosts = hosts

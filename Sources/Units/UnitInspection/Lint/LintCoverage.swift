@@ -10,12 +10,12 @@ internal import UnitLint
 
 /// What a run has read and what it has left out, so that a run without findings means something.
 struct LintCoverage {
-  let units: Int
-  let dropIns: Int
+  private(set) var units: Int
+  private(set) var dropIns: Int
   /// Files of networkd, tmpfiles.d and sysusers.d. Quadlets count as the units that they become.
   let otherFiles: Int
   let directories: Int
-  private let nodes: Int
+  private var nodes: Int
   private let leftOut: [LeftOut]
   /// Templates for which the rules about a whole file did not run.
   private let judgedByLine: [String]
@@ -51,6 +51,13 @@ struct LintCoverage {
     self.judgedByLine = judgedByLine.compactMap(registry.path).sorted()
   }
 
+  /// Counts the nodes and units of whole fleets too.
+  mutating func add(_ fleets: FleetLint) {
+    units += fleets.unitCount
+    dropIns += fleets.dropInCount
+    nodes += fleets.nodeCount
+  }
+
   /// Drop-ins count for the directory of their unit.
   private static func directory(for parent: String) -> [Substring] {
     let parts: [Substring] = parent.split(separator: "/")
@@ -64,7 +71,7 @@ struct LintCoverage {
     if dropIns > 0 { read += (otherFiles > 0 ? ", " : " and ") + counted(dropIns, "drop-in") }
     if otherFiles > 0 { read += " and " + counted(otherFiles, "other file") }
     if directories > 0 { read += " in \(directories) director\(directories == 1 ? "y" : "ies")" }
-    if nodes > 0 { read += (directories > 0 ? " and" : "") + " of " + counted(nodes, "node") }
+    if nodes > 0 { read += (directories > 0 ? " and " : " of ") + counted(nodes, "node") }
     if !judgedByLine.isEmpty {
       read +=
         "; judged \(counted(judgedByLine.count, "template")) only line by line: "

@@ -24,8 +24,11 @@ struct LintRepair {
   private let run: LintRun
   /// The codes and families on the command line. Only their notes are fixed.
   private let named: [String]
+  /// The only files that may change, or `nil` for all that are asked about.
+  private let files: Set<SourceID>?
 
-  init(_ run: LintRun, named: [String]) {
+  init(_ run: LintRun, named: [String], limitedTo files: Set<SourceID>?) {
+    self.files = files
     self.run = run
     self.named = named
   }
@@ -52,6 +55,8 @@ struct LintRepair {
 
   private func wanted(_ found: Report) -> [Diagnostic] {
     found.sorted.filter { $0.severity > .note || named.contains(where: $0.isNamed) }
+      .filter { finding in finding.fix?.edits.allSatisfy { files?.contains($0.span.source) ?? true } ?? false
+      }
   }
 
   /// A fix may do harm that only another rule finds, or only in a file that was not asked about.

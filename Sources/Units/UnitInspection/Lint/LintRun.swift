@@ -15,32 +15,47 @@ struct LintRun {
   let registry: SourceRegistry
 
   /// What is found in the units of all hosts, less what the settings leave out, and notes on exceptions in vain.
-  func findings(in hosts: [HostUnits]) -> (found: Report, unusedExceptions: Report) {
-    guard !setup.exceptions.isEmpty else { return (ProjectFindings.of(hosts, lint: lint), Report()) }
+  ///
+  /// - Parameter others: Findings about profiles, to which the same exceptions apply.
+  func findings(in hosts: [HostUnits], adding others: Report = Report()) -> (
+    found: Report, unusedExceptions: Report
+  ) {
     let matched = Matches(setup.exceptions)
-    let found: Report = ProjectFindings.of(hosts) { (host: HostUnits) -> Report in
+    var found = ProjectFindings.of(hosts) { (host: HostUnits) -> Report in
       let report: Report = lint(host)
       // An exception that a directory needs by itself is in use, as a run may name that directory alone.
       for finding in report.diagnostics { _ = matched.covers(finding, name(finding)) }
       return report
     }
+    found.merge(others)
+    guard !setup.exceptions.isEmpty else { return (found, Report()) }
     return (found.filter { !matched.covers($0, name($0)) }, unused(matched, in: hosts))
   }
 
+  /// Returns whether `ignore-in` names a finding's rule for its file.
+  func hasException(for finding: Diagnostic) -> Bool {
+    Matches(setup.exceptions).covers(finding, name(finding))
+  }
+
   private func lint(_ host: HostUnits) -> Report {
-    var settings = setup.settings
-    // Findings on generated units point into profiles.
-    if let node = host.node {
-      settings.files = NodeKnowledge.files(of: node)
-      settings.pathInProject = { _ in nil }
-    }
-    var report = setup.installation.findings(in: host, settings) { host, settings in
+    if let node = host.node { return lint(host, of: node) }
+    let report = setup.installation.findings(in: host, setup.settings) { host, settings in
       HostTemplates(of: host).findings(settings) { host, settings in
         host.companions.lint(with: host.set, asked: host.files.asked, settings, stock: host.stock)
       }
     }
-    if let written = host.written { report.merge(written.findings(settings)) }
     return GeneratedUnits.judged(report, in: host.scripts)
+  }
+
+  private func lint(_ host: HostUnits, of node: Node) -> Report {
+    var settings = setup.settings
+    settings.files = NodeKnowledge.files(of: node)
+    // Findings on generated units point into profiles.
+    settings.pathInProject = { _ in nil }
+    let files = host.generated + NodeUnitLint.dropIns(of: node)
+    var report = NodeUnitLint.report(on: files, of: node, settings: settings, stock: host.stock)
+    if let written = host.written { report.merge(written.findings(settings)) }
+    return report
   }
 
   /// Only a fleet's own units get notes of taste unasked.
@@ -65,6 +80,11 @@ struct LintRun {
     var report = Report()
     for (source, isAsked) in hosts.flatMap(\.sources) { matched.saw(name(source), isAsked: isAsked) }
     for rule in matched.unused where setup.settings.isReported(LintRunRules.unusedException.code) {
+      // Other commands may need an exception for a rule about profiles.
+      guard
+        rule.value == LintConfiguration.everyRule
+          || LintSetup.unitFamilies.contains(where: rule.value.hasPrefix)
+      else { continue }
       report.add(
         Diagnostic(
           LintRunRules.unusedException, "unused exception: \(rule.value) finds nothing in these files",
@@ -89,8 +109,8 @@ private final class Matches {
     missed = seen
   }
 
-  func covers(_ finding: Diagnostic, _ name: String?) -> Bool {
-    guard let name else { return false }
+  func covers(_ finding: Diagnostic, _ name: @autoclosure () -> String?) -> Bool {
+    guard !exceptions.isEmpty, let name = name() else { return false }
     var isCovered = false
     for (index, exception) in exceptions.enumerated() {
       for (number, rule) in exception.rules.enumerated()

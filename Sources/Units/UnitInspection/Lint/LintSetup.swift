@@ -31,10 +31,12 @@ struct LintSetup {
   /// Reads the settings of the directories that the units are in.
   init(_ request: LintRequest, _ registry: inout SourceRegistry) throws(CommandFailure) {
     place = WorkingFolder()
-    installation = Installation(of: request.units.paths)
+    installation = Installation(of: request.units.tree.map { [$0] } ?? request.units.paths)
     let units = request.units
-    let profiles = units.nodes.isEmpty ? [] : [units.profiles]
-    if let file = try settingsFile(for: units.paths + (units.root.map { [$0] } ?? []) + profiles) {
+    let profiles = units.hasNodes ? [units.profiles] : []
+    if let file = try settingsFile(
+      for: units.paths + (units.root.map { [$0] } ?? []) + profiles, within: units.tree)
+    {
       try take(file, &registry)
     }
     if !request.selected.isEmpty { settings.selected = request.selected }
@@ -59,6 +61,13 @@ struct LintSetup {
     return setup
   }
 
+  /// The same without `select`, which only chooses what `lint` runs.
+  var selectingEverything: LintSetup {
+    var setup = self
+    setup.settings.selected = []
+    return setup
+  }
+
   /// The folder that files of the baseline are named from.
   var baselineFolder: String { WorkingFolder.parent(of: place.absolute(baseline ?? "baseline")) }
 
@@ -79,14 +88,15 @@ struct LintSetup {
   /// Adds what is known of the host's files.
   mutating func know(_ files: KnownFiles) { settings.files = files }
 
-  /// The nearest settings above every path. Two would be two runs.
-  private func settingsFile(for paths: [String]) throws(CommandFailure) -> String? {
+  /// The nearest settings above every path. Where they differ, those of the tree count, or else it takes two runs.
+  private func settingsFile(for paths: [String], within tree: String?) throws(CommandFailure) -> String? {
     var found: [String?] = []
     for path in paths {
       let file = settingsFile(above: place.absolute(path))
       if !found.contains(file) { found.append(file) }
     }
     guard found.count > 1 else { return found.first ?? nil }
+    if let tree { return settingsFile(above: place.absolute(tree)) }
     let names = found.map { $0.map(place.shown) ?? "none" }
     throw .usage(
       "the paths have different settings: " + names.joined(separator: ", "),
@@ -179,7 +189,13 @@ struct LintSetup {
     RuleCatalogue.ofTool.contains { $0.code.description == word || $0.code.family == word }
   }
 
+  /// The families of the rules for units and the files beside them.
+  static let unitFamilies: Set<String> = Set((UnitLintRules.all + CompanionRules.all).map(\.code.family))
+
   private static var families: String {
-    Set((UnitLintRules.all + CompanionRules.all).map(\.code.family)).sorted().joined(separator: ", ")
+    let others = Set(RuleCatalogue.ofTool.map(\.code.family)).subtracting(unitFamilies).subtracting(
+      AcceptedFindings.otherFamilies)
+    return [unitFamilies, others].map { $0.sorted().joined(separator: ", ") }.joined(
+      separator: "; for profiles: ")
   }
 }
