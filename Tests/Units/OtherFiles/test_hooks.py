@@ -1,0 +1,95 @@
+"""The hooks, run by the real pre-commit, judge a repository as `lint .` does."""
+
+import os
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+from linter import IMAGEGEN, REPOSITORY, SERVICE, LintCase
+
+FIXABLE = SERVICE.format("Nice=5 # for now\n")
+COMMIT = "git add --all && git -c user.name=test -c user.email=test@example.com commit --quiet --message=test"
+
+
+def after(other):
+    return SERVICE.format("").replace("Description=Web", f"After={other}")
+
+
+class Hooks(LintCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.home = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        cls.hooks = cls.home / "hooks"
+        (cls.hooks / "scripts").mkdir(parents=True)
+        for file in (".pre-commit-hooks.yaml", "scripts/pre-commit-hook"):
+            shutil.copy(REPOSITORY / file, cls.hooks / file)
+        subprocess.run(f"git init --quiet && {COMMIT} && git tag v1.0", shell=True, cwd=cls.hooks, check=True)
+
+    def run_hook(self, *staged, hook="id: imagegen-lint", status=0):
+        self.write({".pre-commit-config.yaml": f"repos: [{{repo: {self.hooks}, rev: v1.0, hooks: [{{{hook}}}]}}]"}, fresh=False)
+        subprocess.run("git init --quiet && git add --all", shell=True, cwd=self.top, check=True)
+        result = subprocess.run(
+            ["pre-commit", "run", "--files", *staged], cwd=self.top, capture_output=True, text=True, check=False,
+            env=os.environ | {"PATH": f"{IMAGEGEN.parent}:{os.environ['PATH']}", "PRE_COMMIT_HOME": str(self.home / "cache")})
+        self.assertEqual(result.returncode, status, result.stdout + result.stderr)
+        return result.stdout
+
+    def test_a_cycle_across_directories_is_the_same_warning_whatever_is_staged(self):
+        self.write({"api/api.service": after("queue.service"), "queue/queue.service": after("api.service"),
+                    "web/web.service": SERVICE.format("")})
+        expected = self.imagegen("lint", ".").stdout
+        self.assertIn("warning[GR002]", expected)
+        for staged in (["api/api.service"], ["queue/queue.service"], ["api/api.service", "queue/queue.service"]):
+            self.assertIn(expected, self.run_hook(*staged))
+        self.assertNotIn("GR002", self.run_hook("web/web.service"))
+        self.run_hook("queue/queue.service", hook="id: imagegen-lint, args: [--fail-on, warning]", status=1)
+
+    def test_a_cycle_that_is_accepted_at_one_line_is_accepted_for_all_its_files(self):
+        self.write({"api.service": after("queue.service"), "queue.service": after("api.service")})
+        self.run_hook("queue.service", status=1)
+        self.write({".imagegen.yaml": "lint: {baseline: known.json}"}, fresh=False)
+        self.imagegen("lint", ".", "--write-baseline")
+        for file in ("api.service", "queue.service"):
+            self.assertNotRegex(self.run_hook(file), "GR002|SY092")
+
+    def test_a_file_is_involved_without_a_line_of_its_own(self):
+        socket = "[Unit]\nAfter=db.service\n[Socket]\nListenStream=80\n[Install]\nWantedBy=sockets.target\n"
+        self.write({"web.socket": socket, "web.service": SERVICE.format(""), "db.service": SERVICE.format("")})
+        self.assertIn("web.socket:2:1: error", self.run_hook("db.service", status=1))
+        self.write({"web.service": SERVICE.format(""), "web.service.d/reset.conf": "[Service]\nExecStart=\n"})
+        self.assertIn("EX008", self.run_hook("web.service.d/reset.conf", status=1))
+
+    def test_a_file_that_lint_leaves_out_does_not_stop_the_hook(self):
+        self.write({"panel.service.in": ".include common.service\n\n" + SERVICE.format("")})
+        self.assertIn("left out panel.service.in", self.run_hook("panel.service.in"))
+        self.write({"web.service": FIXABLE, "node_modules/a/a.service": FIXABLE}, fresh=False)
+        self.run_hook("node_modules/a/a.service")
+        self.assertIn("web.service:5", self.run_hook("panel.service.in", "web.service", status=1))
+
+    def test_only_the_given_files_are_reported_and_fixed(self):
+        others = {"b.service": FIXABLE, "vendor/c.service": FIXABLE, "a.service.d/d.conf": "[Service]\nLimitNOFILE=9 # few\n"}
+        self.write({"a.service": FIXABLE} | others)
+        hook = "id: imagegen-lint-fix, exclude: ^vendor/"
+        self.assertIn("fixed 1 finding in 1 file", self.run_hook("a.service", "vendor/c.service", hook=hook, status=1))
+        self.assertEqual({name: (self.top / name).read_text() for name in others}, others)
+        self.assertNotIn("error", self.run_hook("a.service", hook=hook))
+
+    def test_the_users_own_files_arguments_and_settings_apply(self):
+        self.write({"deploy/web.unit": FIXABLE, "units/db.service": FIXABLE})
+        self.assertIn("deploy/web.unit:5", self.run_hook("deploy/web.unit", hook="id: imagegen-lint, files: ^deploy/", status=1))
+        self.run_hook("units/db.service", hook="id: imagegen-lint, args: [units], pass_filenames: false", status=1)
+        self.run_hook("units/db.service", hook="id: imagegen-lint, args: [--ignore, SY]")
+        self.write({"units/.imagegen.yaml": "lint: {ignore: [SY]}"}, fresh=False)
+        self.run_hook("units/db.service")
+
+    def test_the_template_of_a_loose_drop_in_is_a_drop_in(self):
+        self.write({"roles/override.conf.j2": "[Service]\nLimitNOFILE={{ files }}\n"})
+        self.assertIn("1 drop-in", self.run_hook("roles/override.conf.j2", hook="id: imagegen-lint, files: ^roles/"))
+
+    def test_a_path_that_is_not_in_the_tree_is_refused(self):
+        self.write({"units/a.service": FIXABLE, "b.service": FIXABLE})
+        for path, cause in [("b.service", "is not below units"), ("units/c.service", "does not exist")]:
+            result = self.imagegen("lint", "--within", "units", path)
+            self.assertEqual(result.returncode, 2)
+            self.assertIn(cause, result.stderr)
