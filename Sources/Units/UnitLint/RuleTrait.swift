@@ -17,6 +17,8 @@ extension UnitRule {
     case missesEntry
     /// The rule misses a dependency, which may also be among those that a template fills in.
     case missesDependency
+    /// The rule misses a dependency that a template may fill in, but that the unread unit of a drop-in hardly ever has.
+    case missesUnlikelyDependency
 
     /// The mistake makes the rest of its value wrong, which is then no finding of its own.
     case spoilsValue

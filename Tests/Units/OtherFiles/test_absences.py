@@ -71,7 +71,7 @@ class Projects(LintCase):
         self.check("NW013", {"lan.network": LAN, "office.netdev": VLAN}, [{"lan.network": LAN + "VLAN=office\n"}])
 
     def test_the_unit_of_a_drop_in_may_have_what_that_lacks(self):
-        for code, lines in [("GR024", "[Unit]\nAfter=network-online.target\n"), ("LC012", "KillMode=none\n")]:
+        for code, lines in [("GR025", "[Unit]\nWants=network-online.target\n"), ("LC012", "KillMode=none\n")]:
             text = "[Service]\nExecStart=\nExecStart=/usr/bin/web\n" + lines
             self.assertEqual(self.found({"web.service": text}), [code])
             self.assertEqual(self.found({"web.service.d/a.conf": text}), [])

@@ -89,7 +89,8 @@ public struct Template {
   /// Whether a finding misses a dependency that the build may fill in, as it does with `Requires={{ unit }}`.
   public func maySupply(_ finding: Diagnostic) -> Bool {
     guard let span = finding.span,
-      UnitLintRules.byCode[finding.code]?.entry.traits.contains(.missesDependency) == true
+      let traits = UnitLintRules.byCode[finding.code]?.entry.traits,
+      traits.contains(.missesDependency) || traits.contains(.missesUnlikelyDependency)
     else { return false }
     let isOrdering: (UnitSource.Assignment) -> Bool? = {
       SettingKey(rawValue: $0.key)?.dependency?.isOrdering

@@ -33,7 +33,7 @@ enum NetworkOnline {
       "[Unit]\nWants=network-online.target\nAfter=network-online.target\n[Service]\nExecStart=/bin/true")
 
   static let notPulledInRule = UnitRule(
-    notPulledIn, splits: [leftToOthers],
+    notPulledIn, splits: [leftToOthers], traits: [.missesUnlikelyDependency],
     nearMisses: ["[Unit]\nAfter=network.target\n[Service]\nExecStart=/bin/true"],
     .unit { item, report in
       guard !item.context.isUser,
