@@ -129,7 +129,7 @@ import Testing
         (["graph", "--root", ".", "node01"], "--root cannot be combined with node01"),
         (["graph", "node01", "--focus", "chainfir"], "did you mean chainfire?"),
         (["graph", "node01", "--depth", "-1"], "from 0 to 1000"),
-        (["graph", "node01", "--format", "sarif"], "is only available for lint"),
+        (["graph", "node01", "--format", "sarif"], "is only available for check and lint"),
         (["check", "--format", "svg"], "is only available for graph"),
       ] as [([String], String)] {
         let outcome = try place.run(words)

@@ -81,18 +81,19 @@ import Testing
     // They only add to a fleet; Tests/Fleet/Importing lets their writes fail.
     "import": "out secrets", "import csv": "FILE FLEET-DIR column dry-run out role secrets",
     "import discovered": "FLEET-DIR addresses disk dry-run from name out role secrets",
-    "check": "NODE explain out secrets",
+    "check": "NODE explain fail-on out secrets",
     "build": "NODE all boot-image installer kernel modules extra-files secrets signatures rebuild",
     "diff": "NODE against fail-on out secrets signatures",
     "lint": """
-    PATH baseline closed diff fail-on ignore name node out package root secrets security select systemd-version user
+    PATH all baseline closed diff fail-on ignore name node out package root secrets security select \
+    systemd-version user within
     """,
     "review": "BASE HEAD fail-on out secrets", "lsp": "out secrets stdio",
     "explain": "CODE|KEY list out secrets",
-    "graph": "NODE|PATH closed depth focus implied layout out root secrets stock user",
+    "graph": "NODE|PATH closed depth focus implied layout out root secrets stock user with",
     "simulate": """
     NODE|PATH bandwidth closed compare estimates fail firmware from matrix mode netboot nodes out recorded root \
-    secrets serial stop systemd-version target user uuid
+    secrets serial stop systemd-version target user uuid with
     """,
     "bringup": "FLEET|NODE only out runbook secrets",
     // --ca-key creates only a file that is missing.

@@ -118,12 +118,15 @@ import Testing
   }
 
   @Test(arguments: [
-    ("kernel: {arguments: [quiet]}", "PR100"), ("kernel: {modules: [br_netfilter]}", "PR101"),
+    ("kernel: {arguments: [quiet]}", "PR100", Severity.warning),
+    ("kernel: {modules: [br_netfilter]}", "PR101", .note),
   ])
-  func `what deploy does not apply on a running Debian is a warning`(line: String, code: String) throws {
+  func `what deploy does not apply on a running Debian is reported`(
+    line: String, code: String, severity: Severity
+  ) throws {
     let fleet = try TextFleet(service: "", node: line)
     #expect(fleet.codes == [code])
-    #expect(fleet.findings.map(\.severity) == [.warning])
+    #expect(fleet.findings.map(\.severity) == [severity])
   }
 
   @Test func `keys that an installation uses get no finding`() throws {
