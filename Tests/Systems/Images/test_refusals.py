@@ -89,7 +89,7 @@ class Words(RefusalCase):
     def test_only_image_takes_the_formats_of_images(self) -> None:
         for verb in "check", "lint", "graph":
             self.assertIn("--format raw is only available for image", self.project.run(verb, "--format", "raw", status=2)[1])
-        self.assertIn("only available for lint", self.project.run("image", "web1", "--format", "sarif", status=2)[1])
+        self.assertIn("only available for check and lint", self.project.run("image", "web1", "--format", "sarif", status=2)[1])
 
     def test_a_format_must_not_contradict_the_name(self) -> None:
         answer = self.project.run("image", "web1", "--format", "json", "--format", "raw", "--to", "a.qcow2", status=2)[0]
