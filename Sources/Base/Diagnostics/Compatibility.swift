@@ -54,6 +54,9 @@ extension Compatibility {
     case directoryLinks
     case selectedNixModules
     case lintedDropIns
+    case strictLibrarySearch
+    case unrestrictedContainerHost
+    case dataOfOptionalDependencies
   }
 
   /// A row of the table that `imagegen explain fleet.imagegen` prints.
@@ -213,6 +216,24 @@ extension Compatibility.Change {
         situation: "A service with `existing-unit` adds a line that systemd rejects, or an ordering cycle",
         before: "warning",
         after: "error")
+    case .strictLibrarySearch:
+      .init(
+        since: "0.5.0",
+        situation: "A missing library or an unsafe search path that the installer of 0.4.0 did not notice",
+        before: "the node warns",
+        after: "the node refuses the release")
+    case .unrestrictedContainerHost:
+      .init(
+        since: "0.5.0",
+        situation: "A service has the sandbox preset `container-host`",
+        before: "its containers inherit restrictions, and end when it restarts",
+        after: "its containers are not restricted, and keep running")
+    case .dataOfOptionalDependencies:
+      .init(
+        since: "0.5.0",
+        situation: "Other services name an `existing-unit` without directories only in `wants` or `after`",
+        before: "backups and moves assume that it has no data",
+        after: "they assume that it has data, unless it says `has-data: false`")
     }
   }
 }

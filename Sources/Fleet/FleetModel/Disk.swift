@@ -368,6 +368,15 @@ extension Name {
 }
 
 extension DiskRequest {
+  /// The mount points of the file systems on disks with `keep`.
+  public var keptMountPoints: [String] {
+    var wiped = self
+    wiped.others.removeAll { $0.keep != nil }
+    return Set(mountedVolumes.map(\.mountPoint.value)).subtracting(
+      wiped.mountedVolumes.map(\.mountPoint.value)
+    ).sorted()
+  }
+
   /// The file systems that are not in a list of `volumes`.
   public var composedVolumes: [Volume] {
     var found: [Volume] = []

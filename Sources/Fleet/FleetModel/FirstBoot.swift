@@ -26,10 +26,14 @@ public struct Health: Sendable {
     public var plainRequest: (host: String, port: PortNumber, path: String)?
     /// Statuses that an answer over HTTP may have; none for 200 alone.
     public var statuses: [Sourced<Int>] = []
+    /// Whether redirects within the site are followed, so that the last answer counts.
+    public var followsRedirects: Bool = false
     /// Headers of a request over HTTP, in order of name. Names differ by more than case; values are printable ASCII.
     public var headers: [(name: String, value: Sourced<String>)] = []
     /// The node's address that a TCP or DNS port is bound to; `nil` where it answers on the loopback interface.
     public var address: IPAddress?
+
+    public static let redirectStatuses: [Int] = [301, 302, 303, 307, 308]
 
     /// Makes a probe.
     public init(kind: Kind, origin: Origin, quorum: Name?) {

@@ -13,8 +13,10 @@ public enum BundleFormat {
   public static let treeIdentifier: String = "imagegen.bundle/2"
   /// The same for one with `RestorableData`.
   public static let restoreIdentifier: String = "imagegen.bundle/3"
+  /// The same for one with a strict library search, a probe that follows redirects, or kept mounts.
+  public static let strictIdentifier: String = "imagegen.bundle/4"
   /// All that this version reads.
-  public static let identifiers: [String] = [identifier, treeIdentifier, restoreIdentifier]
+  public static let identifiers: [String] = [identifier, treeIdentifier, restoreIdentifier, strictIdentifier]
   /// Name of the second member: what is installed and what it needs.
   public static let manifestName = "manifest.json"
   /// Name of the third member, if the bundle is signed.

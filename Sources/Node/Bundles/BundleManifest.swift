@@ -191,6 +191,8 @@ public struct BundleManifest: Sendable {
     public var quorum: String?
     /// Statuses that an answer over HTTP may have; none for 200 alone.
     public var statuses: [Int] = []
+    /// Whether redirects within the site are followed, so that the last answer counts.
+    public var followsRedirects: Bool = false
     /// Header fields of a request over HTTP, in order.
     public var headers: [(name: String, value: String)] = []
     /// Where the port is bound; `nil` for the loopback address. A manifest says it of the port itself.
@@ -386,6 +388,8 @@ public struct BundleManifest: Sendable {
   public var kernelSettings: [String] = []
   /// Bytes of memory that the machine has by its profile; 0 where that says nothing.
   public var memory = 0
+  /// Whether the node refuses, and does not only warn about, the faults of programs that 0.4.0 did not notice.
+  public var hasStrictLibrarySearch: Bool = false
   /// The disk layout; in any order.
   public var mounts: [Mount] = []
   /// In any order.

@@ -79,6 +79,7 @@ extension BundleManifest.Probe {
       return .object([
         "http": .string(url), "headers": .pairs(headers), "json": .pairs(fields.map { ($0.key, $0.value) }),
         "body": body.map { .string($0) }, "status": statuses.isEmpty ? nil : .numbers(statuses),
+        "follow_redirects": followsRedirects ? .bool(true) : nil,
         "quorum": quorum,
       ])
     case .dns(let port, let name, let answer):

@@ -105,6 +105,7 @@ extension FirstBootPlan {
     var probe = BundleManifest.Probe(try kind(of: row), quorum: try row.optionalText("quorum"))
     probe.address = try row.optionalText("address")
     probe.headers = try headers(row)
+    probe.followsRedirects = row.value["follow_redirects"] == .bool(true)
     if row.value["status"] != nil { probe.statuses = try row.statuses("status") }
     return probe
   }

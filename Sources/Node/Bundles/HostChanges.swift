@@ -18,6 +18,8 @@ extension BundleManifest {
     /// Paths of the files that stand for one-way tasks. The task has run whenever its file has changed.
     public var oneWayTasks: [String] = []
     public var restorable: [RestorableData] = []
+    /// The mount points of the disks that outlive an installation, if the release has a restore task.
+    public var keptMounts: [String] = []
     public var logins: [Login] = []
     /// Paths of the scripts that run containers. Each unpacks the image beside it.
     public var containers: [String] = []
@@ -70,6 +72,7 @@ extension BundleManifest {
         "one_way": list(oneWayTasks), "kept": keptLines.isEmpty ? nil : .array(keptLines.map { $0.json }),
         "removable": list(removable), "containers": list(containers), "quadlets": list(quadletUnits),
         "restore": restorable.isEmpty ? nil : .array(restorable.map { $0.json }),
+        "kept_mounts": list(keptMounts),
         "logins": logins.isEmpty ? nil : .array(logins.map { .strings([$0.user, $0.key, $0.label]) }),
       ])
       return value.members?.isEmpty == true ? nil : value
@@ -89,6 +92,7 @@ extension BundleManifest {
         states.append(State(path: parts[0], unit: parts[1], user: parts[2].isEmpty ? nil : parts[2]))
       }
       for data in row.value["restore"]?.elements ?? [] { restorable.append(try RestorableData(data)) }
+      keptMounts = try list("kept_mounts")
       removable = try list("removable")
       (containers, quadletUnits) = (try list("containers"), try list("quadlets"))
       guard containers.allSatisfy({ BundleManifest.isPath($0) }) else { throw .field("containers") }

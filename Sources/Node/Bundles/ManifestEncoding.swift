@@ -28,6 +28,12 @@ extension BundleManifest {
 
   /// The earliest format that can hold it.
   public var format: String {
+    let followsRedirects = units.contains { unit in
+      [unit.live, unit.ready, unit.leader].contains { $0?.followsRedirects == true }
+    }
+    if hasStrictLibrarySearch || followsRedirects || !host.keptMounts.isEmpty {
+      return BundleFormat.strictIdentifier
+    }
     guard host.restorable.isEmpty else { return BundleFormat.restoreIdentifier }
     return trees.isEmpty ? BundleFormat.identifier : BundleFormat.treeIdentifier
   }
@@ -81,6 +87,7 @@ extension BundleManifest {
     .object([
       "systemd_min": .integer(target.systemdVersion),
       "mem_bytes": memory > 0 ? .integer(memory) : nil,
+      "strict_libraries": hasStrictLibrarySearch ? .bool(true) : nil,
       "commands": .strings(commands.sorted()),
       "kernel": .object([
         "modules": .strings(kernelModules.sorted()), "sysctl": .strings(kernelSettings.sorted()),
@@ -273,6 +280,7 @@ extension BundleManifest.Probe {
           ? nil : .object(fields.map { JSONValue.Member($0.key, .string($0.value)) }),
         "body": body.map(JSONValue.string),
         "headers": headers.isEmpty ? nil : .array(headers.map { .strings([$0.name, $0.value]) }),
+        "follow_redirects": followsRedirects ? .bool(true) : nil,
         "status": statuses.isEmpty ? nil : .array(statuses.map { .integer($0) }), "quorum": quorum,
       ])
     case .dns(let port, let name, let answer):

@@ -41,6 +41,7 @@ extension BundleManifest {
   private mutating func readRequirements(_ requires: ManifestObject) throws(BundleError) {
     let kernel = try requires.object("kernel")
     if requires.value["mem_bytes"] != nil { memory = try requires.count("mem_bytes") }
+    hasStrictLibrarySearch = requires.value["strict_libraries"] != nil
     commands = try requires.texts("commands")
     kernelModules = try kernel.texts("modules")
     kernelSettings = try kernel.texts("sysctl")
@@ -173,6 +174,7 @@ extension BundleManifest {
     default: throw .field("kind")
     }
     var probe = Probe(kind, quorum: row.optional("quorum"))
+    probe.followsRedirects = row.value["follow_redirects"] == .bool(true)
     for status in row.value["status"]?.elements ?? [] {
       guard let number = status.number else { throw .field("status") }
       probe.statuses.append(number)

@@ -1,4 +1,5 @@
 public import Bundles
+import Diagnostics
 import Digests
 public import FleetModel
 import Encodings
@@ -38,6 +39,8 @@ struct BundleRequirements {
         fingerprint: nil)
     }
     if node.machine.memory.span != nil { manifest.memory = Int(clamping: node.machine.memory.bytes) }
+    manifest.hasStrictLibrarySearch =
+      fleet.compatibility.includes(.strictLibrarySearch) && mayShipDynamicProgram
     manifest.users = users
     if !node.target.isNixOS { manifest.host = host }
     manifest.ports = node.services.flatMap(node.portRows)
@@ -56,6 +59,14 @@ struct BundleRequirements {
         votes: membership.votes)
     }
     return manifest
+  }
+
+  /// Only such a bundle asks for the strict library search, so that earlier installers can still read the others.
+  private var mayShipDynamicProgram: Bool {
+    let directories = node.services.flatMap(\.directories).map(\.path.value)
+    return node.services.flatMap(\.programs).contains { program in
+      program.payload?.interpreter == .loader || directories.contains(where: program.path.value.isAtOrBelow)
+    }
   }
 
   private var host: BundleManifest.HostChanges {
@@ -78,6 +89,7 @@ struct BundleRequirements {
       }
     }
     host.restorable = node.restoreScopes.flatMap(\.data)
+    if !host.restorable.isEmpty { host.keptMounts = node.disk?.keptMountPoints ?? [] }
     guard node.outputs.contains(.files) else { return host }
     host.containers = node.services.compactMap { $0.container?.launcher.relative }
     host.madeFiles = node.services.flatMap(\.files).filter(\.isMadeOnNode).map(\.path.value.relative)
@@ -210,6 +222,7 @@ extension BundleManifest.Probe {
       }
     self.init(kind, quorum: probe.quorum?.description)
     statuses = probe.statuses.map(\.value)
+    followsRedirects = probe.followsRedirects
     headers = probe.headers.map { ($0.name, $0.value.value) }
     address = probe.address?.description
   }
