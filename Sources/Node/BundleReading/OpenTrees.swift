@@ -83,6 +83,34 @@ public final class OpenTrees {
     for part in try parts(of: tree) { for entry in try entries(in: part, of: tree) { try body(entry) } }
   }
 
+  /// Returns the entry at a path of a tree or, for a directory, the first entry below it. It reads only a few parts.
+  public func entry(atOrBelow path: String, in tree: BundleManifest.File) throws(Refusal) -> TreeList.Entry? {
+    let parts = try parts(of: tree)
+    let wanted = Array(path.utf8)
+    var candidates = parts.indices
+    var next: TreeList.Entry?
+    while !candidates.isEmpty {
+      let middle = candidates.lowerBound + candidates.count / 2
+      let entries = try entries(in: parts[middle], of: tree)
+      if let entry = entries.first(where: { !TreeList.precedes(Array($0.path.utf8), wanted) }) {
+        next = entry
+        candidates = candidates.lowerBound..<middle
+      } else {
+        candidates = (middle + 1)..<candidates.upperBound
+      }
+    }
+    guard let next, TreeList.overlap(wanted, next.path) else { return nil }
+    return next
+  }
+
+  /// Returns a part of a file without checking its digest, or `nil` if the bundle does not have those bytes.
+  public func piece(of digest: SHA256Digest, at offset: Int, count: Int) throws(Refusal) -> [UInt8]? {
+    guard let place = place(of: digest) else { return nil }
+    let extent = members[place].extent
+    guard offset <= extent.size, count <= extent.size - offset else { return nil }
+    return try source?.read(at: extent.offset + offset, count: count)
+  }
+
   /// An index or a part.
   public func list(_ digest: SHA256Digest, of tree: BundleManifest.File) throws(Refusal) -> [UInt8] {
     var found: [UInt8]?

@@ -27,7 +27,7 @@ public struct DataDirectory {
       let lines: [(key: String, value: String)] = UnitText.assignments(bytes)
       let last = { (key: String) -> String? in lines.last { $0.key == key }?.value }
       let isDynamic: Bool = UnitText.hasDynamicUser(bytes)
-      for word in lines.filter({ $0.key == "StateDirectory" }).flatMap({ words(of: $0.value) }) {
+      for word in lines.filter({ $0.key == "StateDirectory" }).flatMap({ UnitText.words(of: $0.value) }) {
         for (index, unit) in row.startedNames.enumerated() {
           let isOfInstance: Bool = word.hasSuffix("/%i") && index < row.instances.count
           found.append(
@@ -39,7 +39,7 @@ public struct DataDirectory {
       }
     }
     for line in manifest.temporaryFiles.flatMap({ text($0) ?? [] }).split(separator: 10) {
-      let fields: [String] = words(of: String(decoding: line, as: UTF8.self))
+      let fields: [String] = UnitText.words(of: String(decoding: line, as: UTF8.self))
       guard fields.count > 3, fields[0] == "d", fields[1].hasPrefix("/") else { continue }
       let plain = { (field: String) -> String in field.hasPrefix(":") ? String(field.dropFirst()) : field }
       let user: String? = fields[3] == "-" ? nil : plain(fields[3])
@@ -56,22 +56,6 @@ public struct DataDirectory {
           ownerUnit: state.user == nil ? state.unit : nil))
     }
     return found.filter { BundleManifest.isPath($0.path) }
-  }
-
-  /// Without their quotation marks.
-  private static func words(of text: String) -> [String] {
-    var (words, word, isQuoted): ([String], [UInt8], Bool) = ([], [], false)
-    for byte in Array(text.utf8) + [32] {
-      if byte == 34 {
-        isQuoted.toggle()
-      } else if byte != 32 || isQuoted {
-        word.append(byte)
-      } else if !word.isEmpty {
-        words.append(String(decoding: word, as: UTF8.self))
-        word = []
-      }
-    }
-    return words
   }
 }
 

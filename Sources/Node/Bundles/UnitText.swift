@@ -3,6 +3,13 @@ public enum UnitText {
   /// Most bytes of a unit file.
   public static let limit = 1 << 20
 
+  /// The variables that systemd sets for the main process or for other commands (systemd.exec(5)).
+  public static let systemVariables: [String] = [
+    "CACHE_DIRECTORY", "CONFIGURATION_DIRECTORY", "CREDENTIALS_DIRECTORY", "EXIT_CODE", "EXIT_STATUS", "HOME",
+    "INVOCATION_ID", "LANG", "LOGNAME", "LOGS_DIRECTORY", "MAINPID", "NOTIFY_SOCKET", "PATH", "PIDFILE",
+    "RUNTIME_DIRECTORY", "SERVICE_RESULT", "SHELL", "STATE_DIRECTORY", "USER",
+  ]
+
   /// Whether a path is a unit file itself, and no drop-in.
   public static func isUnit(_ path: String) -> Bool {
     path.hasPrefix(ReleaseChange.unitFolder)
@@ -57,6 +64,40 @@ public enum UnitText {
       found += line.value.utf8.split(separator: 32).map { String(decoding: Array($0), as: UTF8.self) }
     }
     return found
+  }
+
+  /// Splits a value at spaces, and removes the quotation marks. Only `\"` and `\\` are unescaped.
+  public static func words(of value: String) -> [String] {
+    var words: [String] = []
+    var word: [UInt8] = []
+    var quote: UInt8?
+    var rest = (Array(value.utf8) + [32])[...]
+    while let byte = rest.popFirst() {
+      if byte == 92, rest.first == 34 || rest.first == 92 {
+        word.append(rest.removeFirst())
+      } else if byte == quote {
+        quote = nil
+      } else if quote == nil, byte == 34 || byte == 39 {
+        quote = byte
+      } else if quote != nil || (byte != 32 && byte != 9) {
+        word.append(byte)
+      } else if !word.isEmpty {
+        words.append(String(decoding: word, as: UTF8.self))
+        word = []
+      }
+    }
+    return words
+  }
+
+  /// Returns the paths in `ReadWritePaths=`, including the optional ones.
+  public static func writablePaths(in text: [UInt8]) -> [String] {
+    assignments(text).filter { $0.key == "ReadWritePaths" }.flatMap { words(of: $0.value) }
+      .map { $0.hasPrefix("-") ? String($0.dropFirst()) : $0 }
+  }
+
+  /// Returns whether a unit starts containers that keep running when it stops.
+  public static func leavesContainersRunning(_ text: [UInt8]) -> Bool {
+    values(of: "KillMode", in: text).last == "process" && values(of: "Delegate", in: text).last == "yes"
   }
 
   /// `KEY=VALUE` lines, continued ones joined; comments and headers left out.

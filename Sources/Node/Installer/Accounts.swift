@@ -9,6 +9,7 @@ struct Accounts {
   private var users: [String: (user: UInt32, group: UInt32)] = [:]
   private var homes: [String: String] = [:]
   private var groups: [String: UInt32] = [:]
+  private var memberLists: [(group: UInt32, names: String)] = []
 
   /// Reads both; lines that are none are passed over, as glibc does. The first of a name counts.
   init(passwd: [UInt8], group: [UInt8]) {
@@ -22,6 +23,7 @@ struct Accounts {
     for fields in Self.lines(group) where fields.count == 4 {
       guard let number = UInt32(fields[2]), groups[fields[0]] == nil else { continue }
       groups[fields[0]] = number
+      if !fields[3].isEmpty { memberLists.append((number, fields[3])) }
     }
   }
 
@@ -38,6 +40,13 @@ struct Accounts {
     if name == "root" { return (0, 0) }
     guard let user = users[name] else { return nil }
     return (user.user, groups[name] ?? user.group)
+  }
+
+  /// Returns the users that have a group as their primary or a supplementary one.
+  func members(ofGroup group: UInt32) -> [String] {
+    var members = users.keys.sorted().filter { users[$0]?.group == group }
+    for list in memberLists where list.group == group { members += list.names.components(separatedBy: ",") }
+    return members
   }
 
   func home(of name: String) -> String? { homes[name] }

@@ -80,6 +80,13 @@ public final class Console {
     if let help = refusal.help { write(Self.clean("  help: \(help)") + [10], true) }
   }
 
+  /// Reports a finding that does not stop the release, in one line that a rollout can pass on.
+  func warn(_ finding: Refusal) {
+    let label = "warning" + (finding.rule.map { "[\($0)]" } ?? "")
+    let subject = finding.subject.map { "\($0): " } ?? ""
+    say("WARN", "\(label): \(subject)\(finding.message)" + (finding.help.map { "; " + $0 } ?? ""))
+  }
+
   /// Without control characters or anything but ASCII: a name cannot move a terminal's cursor or break a line of a log.
   private static func clean(_ text: String) -> [UInt8] {
     text.utf8.map { (32...126).contains($0) ? $0 : 63 }

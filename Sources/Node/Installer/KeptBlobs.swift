@@ -73,6 +73,15 @@ struct KeptBlobs {
     return found
   }
 
+  /// Returns an intact copy of a tree's file. Most are at the same path as in an earlier release.
+  func path(of content: TreeList.Content, expectedAt path: String) throws(Refusal) -> String {
+    let unmoved = releases.map { Places.stored(path, in: $0.id) }.first {
+      digests.status(of: $0, with: content.digest, size: content.size, in: tree) != nil
+    }
+    guard let copy = unmoved ?? paths(of: [content.digest])[content.digest] else { throw Self.lacking(path) }
+    return copy
+  }
+
   static func lacking(_ path: String) -> Refusal {
     Refusal(
       .digest, "the bundle leaves this file out, and the node has no intact copy", subject: path,
@@ -85,6 +94,11 @@ extension Session {
   func keptBlobs() throws(Refusal) -> KeptBlobs {
     let unconfirmed = try asRefusal { () throws(NodeFailure) in try Confirmation.pending(tree) }
     return KeptBlobs(tree, in: try releases().filter { $0.id != unconfirmed?.release }, digests)
+  }
+
+  /// Returns no blobs for a whole bundle, so that checking it reads no earlier release.
+  func blobsForPartialBundle() throws(Refusal) -> KeptBlobs {
+    options.isPartial ? try keptBlobs() : KeptBlobs(tree, in: [], digests)
   }
 
   /// Digests of the blobs that a partial bundle has to bring, in order. For a tree, that is its index.

@@ -330,7 +330,8 @@ struct Session {
   ) throws(Refusal) -> (code: ExitCode, waived: [String]) {
     let active = try current()
     var inspection = Inspection(self, bundle, current: active, brought: brought, isStaged: isStaged)
-    try inspection.run()
+    try inspection.run(keptBlobs: try blobsForPartialBundle())
+    for warning in inspection.warnings { console.warn(warning) }
     if !inspection.awaited.isEmpty {
       console.say(
         "INFO", "what \(inspection.awaited.joined(separator: ", ")) may bring is checked once it is installed"

@@ -88,10 +88,10 @@ extension NodeRule {
     case .library:
       NodeManual(
         "ND009", "missing-library",
-        finds: "A library that a program needs and the node does not have.",
+        finds: "A library that a program or its libraries need, and that the dynamic loader would not find.",
         why: "The dynamic loader ends the program before it starts.",
         example: "library libpq.so.5 is missing",
-        instead: "install the package that contains it, or link the program statically")
+        instead: "add its package to `packages`, or ship it where $ORIGIN or LD_LIBRARY_PATH leads")
     case .symbols:
       NodeManual(
         "ND010", "missing-symbol-version",
@@ -107,8 +107,8 @@ extension NodeRule {
           place files.
           """,
         why: "Whoever places a library there runs code as the service.",
-        example: "it loads libraries from /tmp/build/lib, where other users can place files",
-        instead: "link the program without this run path, or with $ORIGIN")
+        example: "it loads libraries from /tmp/build/lib, and other users can place files there",
+        instead: "link the program without this run path, or with $ORIGIN/../lib")
     case .command:
       NodeManual(
         "ND012", "missing-node-command",
@@ -251,8 +251,9 @@ extension NodeRule {
       NodeManual(
         "ND028", "variable-loads-code",
         finds: """
-          A variable in `Environment=` that loads code into the service: `LD_*`, `GCONV_PATH` or \
-          `BASH_ENV`.
+          A variable in `Environment=` that loads code into the service: `LD_PRELOAD`, `LD_AUDIT`, \
+          `LD_ORIGIN_PATH`, `GCONV_PATH`, `BASH_ENV`, or an `LD_LIBRARY_PATH` that is relative or that other \
+          users can write to.
           """,
         why: "The service would run code that the bundle's signature does not cover.",
         example: "Environment=LD_PRELOAD=/opt/shop/hook.so",

@@ -96,6 +96,12 @@ struct Demo {
     return draft
   }
 
+  /// Writes an executable file on the node, with the directories above it.
+  func put(_ text: String, at path: String) throws {
+    try HostFile.makeDirectories(root + "/" + (BundleManifest.parents(of: path).last ?? ""), mode: 0o755)
+    try HostFile.write(Array(text.utf8), to: root + "/" + path, mode: 0o755)
+  }
+
   /// Writes a bundle beside the root.
   @discardableResult
   func write(_ bytes: [UInt8], _ name: String) throws -> String {

@@ -182,7 +182,7 @@ extension AttackForge {
       ("no interpreter", Elf(interpreter: "/lib/none.so").bytes),
       ("relative interpreter", Elf(interpreter: "ld.so").bytes),
       ("library", Elf(interpreter: nil, needed: ["libnone.so.1"]).bytes),
-      ("path above", Elf(interpreter: nil, path: "$ORIGIN/..").bytes),
+      ("path above", Elf(interpreter: nil, path: "$ORIGIN/../../../../../../../../../tmp").bytes),
       ("path of all", Elf(interpreter: nil, path: "/tmp").bytes),
       ("relative path", Elf(interpreter: nil, path: "lib").bytes),
       ("empty path", Elf(interpreter: nil, path: "/opt/a/../../tmp").bytes),

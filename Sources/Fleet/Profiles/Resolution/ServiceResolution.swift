@@ -1,3 +1,4 @@
+internal import Bundles
 internal import Diagnostics
 internal import FleetModel
 internal import YAMLSources
@@ -101,19 +102,11 @@ struct ServiceResolution {
     return words
   }
 
-  /// Variables that systemd sets on its own (systemd.exec(5), environment variables in spawned processes).
-  private static let systemVariables = [
-    "CACHE_DIRECTORY", "CONFIGURATION_DIRECTORY", "CREDENTIALS_DIRECTORY", "HOME", "INSTANCE",
-    "INVOCATION_ID", "LANG",
-    "LOGNAME", "LOGS_DIRECTORY", "MAINPID", "NOTIFY_SOCKET", "PATH", "RUNTIME_DIRECTORY", "SHELL",
-    "STATE_DIRECTORY", "USER",
-  ]
-
   private mutating func checkVariable(_ variable: Sourced<VariableName>) {
     let service = evaluation.service
     let own = service.plainVariables.map(\.name.value.description)
     let word = variable.value.description
-    guard !own.contains(word), !Self.systemVariables.contains(word) else { return }
+    guard !own.contains(word), word != "INSTANCE", !UnitText.systemVariables.contains(word) else { return }
     let nearest = Suggestion.nearest(to: word, in: own.sorted())
     evaluation.add(
       Diagnostic(

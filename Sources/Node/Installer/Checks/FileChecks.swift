@@ -64,7 +64,8 @@ extension Inspection {
           ? "remove the file, or drop --secrets to keep it"
           : "remove the file, or use --skip ND040 to set it aside")
     }
-    for (path, text) in texts.sorted(by: { $0.key < $1.key }) where Self.hasPlaceholder(text) {
+    for (path, text) in texts.sorted(by: { $0.key < $1.key })
+    where !Self.isDocument(path) && Self.hasPlaceholder(text) {
       refuse(.missingContent, "a <PLACEHOLDER> was not filled in", path)
     }
     // Those of units that are there already are edits of the active release.
@@ -104,8 +105,23 @@ extension Inspection {
     }
   }
 
-  /// `<CAPITALS_WITH_UNDERSCORES>`, as people leave them to be filled in.
+  /// Returns whether a file is for readers or is markup, where a word in angle brackets is ordinary text.
+  private static func isDocument(_ path: String) -> Bool {
+    let name = BundleManifest.lowercased(Places.name(path))
+    return ["readme", "license", "copying", "notice"].contains { name.hasPrefix($0) }
+      || [".md", ".rst", ".html", ".htm", ".xml"].contains { name.hasSuffix($0) }
+  }
+
+  /// `<CAPITALS_WITH_UNDERSCORES>`, as people leave them to be filled in. Comments and binary files do not count.
   static func hasPlaceholder(_ text: [UInt8]) -> Bool {
+    guard hasBracketedCapitals(text[...]), !text.contains(0) else { return false }
+    return text.split(separator: 10).contains { line in
+      hasBracketedCapitals(line)
+        && !["#", ";", "//"].contains { ProbeAnswer.trimmed(line).starts(with: $0.utf8) }
+    }
+  }
+
+  private static func hasBracketedCapitals(_ text: ArraySlice<UInt8>) -> Bool {
     var start: Int?
     for (index, byte) in text.enumerated() {
       switch byte {

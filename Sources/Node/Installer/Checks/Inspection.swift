@@ -23,6 +23,10 @@ struct Inspection {
   let isStaged: Bool
   /// What refuses, in order of rule.
   var findings: [Refusal] = []
+  /// What the operator should know, although it refuses nothing.
+  var warnings: [Refusal] = []
+  /// This is read when the first program needs it.
+  var systemLibraries: SystemLibraries?
   /// Packages that the node has yet to install.
   private(set) var awaited: [String] = []
   /// Texts of units and environment files, by path.
@@ -58,7 +62,9 @@ struct Inspection {
   }
 
   /// Asks all rules.
-  mutating func run() throws(Refusal) {
+  ///
+  /// - Parameter keptBlobs: The files that a partial bundle may leave out.
+  mutating func run(keptBlobs: KeptBlobs) throws(Refusal) {
     for file in manifest.files where file.fileClass != .program && file.fileClass != .data {
       // Units and variables are read by what follows; of other files those that a person may have filled in.
       guard file.size <= (file.fileClass == .configuration ? 16 << 10 : 1 << 20) else { continue }
@@ -93,9 +99,18 @@ struct Inspection {
     } catch {
       throw error.refusal
     }
-    if let bundle { try programs(in: bundle) }
+    if let bundle,
+      manifest.files.contains(where: { $0.fileClass == .program || $0.path.hasPrefix(Places.units) })
+    {
+      let files = PlannedFileSystem(tree, bundle: bundle, treeLinks: treeLinks)
+      let units = try checkCommands(in: files)
+      try checkPrograms(of: units, reader: ProgramReader(files, bundle: bundle, keptBlobs: keptBlobs))
+    }
     if !awaited.isEmpty {
-      findings.removeAll { finding in Self.mendedByPackages.contains { $0.rawValue == finding.rule } }
+      let isPremature = { (finding: Refusal) in Self.mendedByPackages.contains { $0.rawValue == finding.rule }
+      }
+      findings.removeAll(where: isPremature)
+      warnings.removeAll(where: isPremature)
     }
     findings.sort { ($0.rule ?? "", $0.subject ?? "") < ($1.rule ?? "", $1.subject ?? "") }
   }
@@ -256,7 +271,7 @@ struct Inspection {
     }
     for folder in [
       "usr/local/sbin", "usr/local/bin", "usr/sbin", "usr/bin", "sbin", "bin", "run/current-system/sw/bin",
-    ] where try isExecutable(folder + "/" + name) { return true }
+    ] where try hasProgram("/\(folder)/\(name)") { return true }
     return false
   }
 

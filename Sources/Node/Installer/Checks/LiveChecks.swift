@@ -45,6 +45,12 @@ extension Inspection {
           $0.number == socket.port && $0.transport == socket.transport
         })
       else { continue }
+      // A listener on the loopback interface, such as systemd-resolved, leaves the node's other addresses free.
+      if socket.isLoopback, let address = port.address, !address.hasPrefix("127."),
+        !["0.0.0.0", "::", "::1"].contains(address)
+      {
+        continue
+      }
       let existing: [String] = manifest.units.filter { $0.isExisting && $0.name == port.unit }.map { $0.name }
       let owner: String? = (try? socket.unit(among: existing + stopping, tree)) ?? socket.owner
       // systemd itself has the socket of a socket unit open.

@@ -99,8 +99,6 @@ extension Inspection {
     let accounts = Accounts(
       passwd: try tree.read("etc/passwd", limit: Accounts.fileLimit) ?? [],
       group: try tree.read("etc/group", limit: Accounts.fileLimit) ?? [])
-    var defined = Set<String>()
-    var isOpen = false
     for line in lines {
       switch line.key {
       case "Requires", "Requisite", "BindsTo":
@@ -113,19 +111,7 @@ extension Inspection {
         {
           refuse(.unitAccount, "user \(line.value) in User= does not exist", path)
         }
-      case "Environment":
-        defined.formUnion(environment(line.value, path))
-      case "EnvironmentFile":
-        defined.formUnion(try environmentFile(line.value, path))
-      case "PassEnvironment": isOpen = true
       default: break
-      }
-    }
-    for line in lines where line.key.hasPrefix("Exec") && line.key.utf8.count > 5 {
-      try command(line.value, path)
-      for name in Self.variables(line.value) where !defined.contains(name) && !isOpen {
-        refuse(
-          .variable, "${\(name)} is not defined", path, help: "define it in the environment file")
       }
     }
   }
@@ -147,51 +133,6 @@ extension Inspection {
     // Mounts, slices and devices are made by systemd itself.
     for kind in [".mount", ".slice", ".device", ".swap"] where name.hasSuffix(kind) { return }
     refuse(.requiredUnit, "\(name) is required but does not exist", path)
-  }
-
-  private mutating func environment(_ value: String, _ path: String) -> Set<String> {
-    var names = Set<String>()
-    for word in value.utf8.split(separator: 32) {
-      let bare = word.filter { $0 != 34 && $0 != 39 }
-      guard let equals = bare.firstIndex(of: 61) else { continue }
-      let name = String(decoding: bare[..<equals], as: UTF8.self)
-      if name.hasPrefix("LD_") || name == "GCONV_PATH" || name == "BASH_ENV" {
-        refuse(.loadedCode, "Environment= sets \(name), which loads code into the service", path)
-      }
-      names.insert(name)
-    }
-    return names
-  }
-
-  private mutating func environmentFile(_ value: String, _ path: String) throws(NodeFailure) -> Set<String> {
-    let isOptional = value.utf8.first == 45
-    let name = String((isOptional ? value.dropFirst() : value[...]).dropFirst())
-    // The checks of secrets say whether it is there, and no command line may use its variables.
-    if manifest.secrets.contains(where: { $0.path == name }) { return [] }
-    var text = texts[name]
-    if text == nil, let found = try tree.resolved(name) { text = try tree.read(found, limit: 1 << 20) }
-    guard let text else {
-      if !isOptional { refuse(.environmentFile, "environment file /\(name) does not exist", path) }
-      return []
-    }
-    return Set(UnitText.assignments(text).map { $0.key })
-  }
-
-  /// The program of a command line: brought, or there and nobody else's to write.
-  private mutating func command(_ value: String, _ path: String) throws(NodeFailure) {
-    let word = value.utf8.prefix { $0 != 32 }.drop { [45, 64, 43, 33, 58].contains($0) }
-    let program = String(decoding: Array(word), as: UTF8.self)
-    guard program.utf8.first == 47 else {
-      if !program.isEmpty, try !hasProgram(program) {
-        refuse(.unitProgram, "'\(program)' is not a program on this node", path)
-      }
-      return
-    }
-    for folder in ["/tmp/", "/var/tmp/", "/dev/shm/", "/home/", "/run/user/"] where program.hasPrefix(folder)
-    {
-      refuse(.unitProgram, "\(program) is in a directory that any user can write to", path)
-    }
-    if try !hasProgram(program) { refuse(.unitProgram, "\(program) does not exist", path) }
   }
 
   /// The names in `${NAME}`; `$${` is a dollar sign.

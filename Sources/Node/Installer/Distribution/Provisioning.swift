@@ -27,7 +27,7 @@ extension Session {
     }
     try packages.check(sources)
     guard !missing.isEmpty || hasNewSource || packages.isUnsettled else { return nil }
-    try inspection.run()
+    try inspection.run(keptBlobs: try blobsForPartialBundle())
     inspection.findings += try dataFindings(for: bundle)
     let skipped: [String] = options.skipped.map { $0.rawValue }
     guard inspection.findings.allSatisfy({ skipped.contains($0.rule ?? "") }) else {

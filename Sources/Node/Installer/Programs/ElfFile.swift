@@ -6,14 +6,26 @@ struct ElfFile {
   var interpreter: String?
   /// Libraries, by name.
   var needed: [String] = []
-  /// Where they are looked for first.
-  var searchPath: [String] = []
+  /// `DT_RPATH`: directories, separated by colons, that also apply to the libraries that this file loads.
+  var rpath: String?
+  /// `DT_RUNPATH`: directories that apply only to this file's own libraries. It disables `rpath`.
+  var runpath: String?
+  /// `DT_SONAME`: the name by which other files refer to this library.
+  var soname: String?
+  private var isSharedObject: Bool = false
+  /// The value of `DT_FLAGS_1`.
+  private var flags: Int = 0
   /// Versions of symbols that it needs, by the library that is to have them.
   var versions: [(library: String, name: String)] = []
   /// The level of x86-64 that it was compiled for, 1 to 4; 0 where it does not say.
   var processorLevel = 0
   /// Versions of symbols that it has itself.
   var defined: [String] = []
+
+  /// Whether the file is meant to be loaded by a program, and is not a position-independent program (`DF_1_PIE`).
+  var isLibrary: Bool { isSharedObject && interpreter == nil && flags & 0x800_0000 == 0 }
+  /// Whether the loader may take its libraries from the system's directories (no `DF_1_NODEFLIB`).
+  var usesSystemDirectories: Bool { flags & 0x800 == 0 }
 
   /// Why bytes are not the ELF file they say they are.
   struct Damage: Error {}
@@ -24,6 +36,7 @@ struct ElfFile {
   /// Reads by `read(offset, count)`, which gives `nil` for what is not there.
   init(_ read: (Int, Int) -> [UInt8]?) throws(Damage) {
     guard let header = read(0, 64), Self.isELF(header), header[4] == 2, header[5] == 1 else { throw Damage() }
+    isSharedObject = Self.number(header, 16, 2) == 3
     machine = Self.number(header, 18, 2)
     let (table, size, count) = (
       Self.number(header, 32, 8), Self.number(header, 54, 2), Self.number(header, 56, 2)
@@ -70,22 +83,23 @@ struct ElfFile {
     _ read: (Int, Int) -> [UInt8]?
   ) throws(Damage) {
     guard section.size <= 1 << 16, let bytes = read(section.offset, section.size) else { throw Damage() }
-    var (names, paths): ([Int], [Int]) = ([], [])
+    var strings: [(tag: Int, offset: Int)] = []
     var (table, tableSize, needs, definitions) = (0, 0, 0, 0)
     for start in stride(from: 0, through: bytes.count - 16, by: 16) {
       let value = Self.number(bytes, start + 8, 8)
-      switch Self.number(bytes, start, 8) {
-      case 0: break
-      case 1: names.append(value)
+      let tag = Self.number(bytes, start, 8)
+      if tag == 0 { break }
+      switch tag {
+      case 1, 14, 15, 29: strings.append((tag, value))
       case 5: table = value
       case 10: tableSize = value
-      case 15, 29: paths.append(value)
+      case 0x6fff_fffb: flags = value
       case 0x6fff_fffe: needs = value
       case 0x6fff_fffc: definitions = value
       default: break
       }
     }
-    guard !names.isEmpty || !paths.isEmpty || needs != 0 || definitions != 0 else { return }
+    guard !strings.isEmpty || needs != 0 || definitions != 0 else { return }
     /// Where in the file an address is.
     func place(_ address: Int) throws(Damage) -> Int {
       guard let segment = segments.first(where: { $0.address <= address && address - $0.address < $0.size })
@@ -94,7 +108,7 @@ struct ElfFile {
       guard !start.overflow else { throw Damage() }
       return start.partialValue
     }
-    guard tableSize <= 1 << 24 else { throw Damage() }
+    guard tableSize <= 1 << 32 else { throw Damage() }
     let start = try place(table)
     func text(_ offset: Int) -> String? {
       let place = start.addingReportingOverflow(offset)
@@ -105,13 +119,14 @@ struct ElfFile {
     }
     if needs != 0 { try readNeeds(at: place(needs), text, read) }
     if definitions != 0 { try readDefinitions(at: place(definitions), text, read) }
-    for offset in names {
-      guard let name = text(offset) else { throw Damage() }
-      needed.append(name)
-    }
-    for offset in paths {
-      guard let path = text(offset) else { throw Damage() }
-      searchPath += path.utf8.split(separator: 58).map { String(decoding: Array($0), as: UTF8.self) }
+    for (tag, offset) in strings {
+      guard let value = text(offset) else { throw Damage() }
+      switch tag {
+      case 1: needed.append(value)
+      case 14: soname = value
+      case 15: rpath = value
+      default: runpath = value
+      }
     }
   }
 
@@ -157,7 +172,7 @@ struct ElfFile {
   private static let listLimit = 256
 
   /// A little-endian number; one of eight bytes that is beyond `Int` becomes its largest, which is in no file.
-  private static func number(_ bytes: [UInt8], _ offset: Int, _ count: Int) -> Int {
+  static func number(_ bytes: [UInt8], _ offset: Int, _ count: Int) -> Int {
     Int(clamping: (0..<count).reduce(UInt64(0)) { $0 | UInt64(bytes[offset + $1]) << UInt64(8 * $1) })
   }
 }

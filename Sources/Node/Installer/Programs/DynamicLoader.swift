@@ -1,0 +1,152 @@
+internal import BundleReading
+
+/// Works out what ld.so(8) would load for a program. It runs nothing, whereas ldd(1) may run the program.
+struct DynamicLoader {
+  /// The program, or a library that it loads.
+  final class Object {
+    let location: PlannedFileSystem.Location
+    /// The headers, or `nil` if the file was too large to read.
+    let file: ElfFile?
+    /// The object that first asked for this one, or `nil` for the program.
+    let requester: Object?
+    /// The value of `$ORIGIN`. For a library, links in the path by which it was found are not resolved.
+    fileprivate let origin: String
+    fileprivate var names: [String]
+
+    /// The entries of its RUNPATH or RPATH, as they are written.
+    var searchPath: [String] {
+      guard let text = file?.runpath ?? file?.rpath, !text.isEmpty else { return [] }
+      return text.components(separatedBy: ":")
+    }
+
+    init(_ file: ElfFile?, at location: PlannedFileSystem.Location, foundAt path: String, requester: Object?)
+    {
+      self.file = file
+      self.location = location
+      self.requester = requester
+      origin = Places.parent(path)
+      names = file?.soname.map { [$0] } ?? []
+    }
+  }
+
+  /// A reason why the program does not start.
+  struct Failure {
+    enum Cause {
+      case missing
+      case notALibrary(path: String)
+      case missingVersion(String)
+    }
+
+    let library: String
+    let requester: Object
+    let cause: Cause
+  }
+
+  /// The program and its libraries, in the order of loading.
+  private(set) var objects: [Object]
+  private(set) var failures: [Failure] = []
+  private let unit: UnitSettings
+  private let system: SystemLibraries
+  private let reader: ProgramReader
+  private var builtInDirectories: [String]
+
+  init(loading program: Object, in unit: UnitSettings, system: SystemLibraries, reader: ProgramReader)
+    throws(Refusal)
+  {
+    objects = [program]
+    self.unit = unit
+    self.system = system
+    self.reader = reader
+    builtInDirectories = system.builtInDirectories
+    if let interpreter = program.file?.interpreter {
+      // A loader that is not Debian's, such as that of Nix or musl, has its C library beside it.
+      builtInDirectories.insert("/" + Places.parent(try reader.files.locate(interpreter).path), at: 0)
+    }
+    var index = 0
+    while index < objects.count {
+      for name in objects[index].file?.needed ?? [] { try load(name, for: objects[index]) }
+      index += 1
+    }
+  }
+
+  /// Returns the absolute path for an entry of a search path.
+  func expand(_ entry: String, for object: Object) -> String {
+    let values = [
+      ("ORIGIN", object.origin), ("LIB", system.libraryDirectory), ("PLATFORM", system.architecture),
+    ]
+    let parts = entry.components(separatedBy: "$")
+    var path = parts[0]
+    for part in parts.dropFirst() {
+      var expansion = "$" + part
+      for (name, value) in values {
+        if let rest = part.removingPrefix(name) ?? part.removingPrefix("{\(name)}") {
+          expansion = value + rest
+        }
+      }
+      path += expansion
+    }
+    return path.hasPrefix("/") ? path : unit.workingDirectory + "/" + path
+  }
+
+  private mutating func load(_ name: String, for requester: Object) throws(Refusal) {
+    var library = objects.first { $0.names.contains(name) }
+    if library == nil { library = try search(for: name, requester: requester) }
+    // The loader only warns about a library that has no versions at all.
+    guard let defined = library?.file?.defined, !defined.isEmpty else { return }
+    for version in requester.file?.versions ?? []
+    where version.library == name && !defined.contains(version.name) {
+      failures.append(Failure(library: name, requester: requester, cause: .missingVersion(version.name)))
+    }
+  }
+
+  private mutating func search(for name: String, requester: Object) throws(Refusal) -> Object? {
+    for path in candidates(for: name, requester: requester) {
+      let location = try reader.files.locate(path)
+      guard location.entry != nil else { continue }
+      var file: ElfFile?
+      switch try reader.format(of: location) {
+      case .elf(let headers) where headers.machine == system.machine: file = headers
+      case .elf, .elf32: continue
+      case .notRead: break
+      case .damagedELF, .script, .other:
+        failures.append(
+          Failure(library: name, requester: requester, cause: .notALibrary(path: location.path)))
+        return nil
+      }
+      let loaded = objects.first { $0.location.path == location.path }
+      let library = loaded ?? Object(file, at: location, foundAt: path, requester: requester)
+      if loaded == nil { objects.append(library) }
+      library.names.append(name)
+      return library
+    }
+    failures.append(Failure(library: name, requester: requester, cause: .missing))
+    return nil
+  }
+
+  private func candidates(for name: String, requester: Object) -> [String] {
+    if name.utf8.contains(UInt8(ascii: "/")) { return [expand(name, for: requester)] }
+    if let interpreter = objects[0].file?.interpreter, Places.name(interpreter) == name {
+      return [interpreter]
+    }
+    let ownPaths = searchDirectories(of: requester).flatMap { directory in
+      system.subdirectories.map { directory + $0 + name }
+    }
+    let systemPaths = system.cachedPaths(of: name) + builtInDirectories.map { $0 + "/" + name }
+    if requester.file?.usesSystemDirectories == true { return ownPaths + systemPaths }
+    return ownPaths + systemPaths.filter { path in !builtInDirectories.contains { path.isPath(within: $0) } }
+  }
+
+  private func searchDirectories(of requester: Object) -> [String] {
+    let fromVariable = unit.libraryPath.map { expand($0, for: objects[0]) }
+    guard requester.file?.runpath == nil else {
+      return fromVariable + requester.searchPath.map { expand($0, for: requester) }
+    }
+    var inherited: [String] = []
+    var next: Object? = requester
+    while let object = next {
+      if object.file?.runpath == nil { inherited += object.searchPath.map { expand($0, for: object) } }
+      next = object.requester
+    }
+    return inherited + fromVariable
+  }
+}

@@ -1,0 +1,128 @@
+internal import BundleReading
+internal import Bundles
+internal import Digests
+internal import InstallerCalls
+
+/// The node's file system as it will be once a bundle is active. Nothing has to be unpacked to ask it.
+final class PlannedFileSystem {
+  enum Entry {
+    case directory
+    case link(target: String)
+    case hostFile(size: Int)
+    case bundleFile(BundleManifest.File)
+    case treeFile(TreeList.Content)
+  }
+
+  /// The result of following a path.
+  struct Location {
+    /// The path without links, relative to the root. If there is no entry, it ends at the first missing name.
+    var path: String = ""
+    var entry: Entry? = .directory
+    /// The host's own files and directories along the way, including the last one.
+    var hostEntries: [(path: String, status: NodeStatus)] = []
+  }
+
+  private let tree: NodeTree
+  private let bundle: OpenBundle
+  /// The directory that will hold the release's files. The paths of the profile are links into it.
+  private let releaseDirectory: String
+  private let trees: [BundleManifest.File]
+  private var plannedEntries: [String: Entry] = [:]
+  private var missingPaths: Set<String> = []
+
+  init(_ tree: NodeTree, bundle: OpenBundle, treeLinks: [String]) {
+    self.tree = tree
+    self.bundle = bundle
+    releaseDirectory = Places.release(bundle.digest.description) + "/files"
+    trees = bundle.manifest.trees
+    add(.link(target: "/" + releaseDirectory), at: BundleManifest.activeFiles)
+    for file in bundle.manifest.files {
+      add(file.tree == nil ? .bundleFile(file) : .directory, at: releaseDirectory + "/" + file.path)
+    }
+    for path in bundle.manifest.linkedPaths(beside: treeLinks) {
+      add(.link(target: "/\(releaseDirectory)/\(path)"), at: path)
+    }
+  }
+
+  /// Returns the path that the profile gives a file of the release, or `nil` for a file of the host.
+  func profilePath(of path: String) -> String? {
+    path.removingPrefix(releaseDirectory + "/")
+  }
+
+  /// Follows a path from the root, as the kernel will.
+  func locate(_ path: String) throws(Refusal) -> Location {
+    var location = Location()
+    var remaining = Array(path.components(separatedBy: "/").reversed())
+    var linkCount = 0
+    while let name = remaining.popLast() {
+      if name.isEmpty || name == "." { continue }
+      guard case .directory = location.entry, name.utf8.count <= 255, linkCount <= 40 else {
+        location.entry = nil
+        break
+      }
+      if name == ".." {
+        location.path = Places.parents(location.path).last ?? ""
+        continue
+      }
+      let next = location.path.isEmpty ? name : location.path + "/" + name
+      let entry = try entry(at: next, noting: &location)
+      if case .link(let target) = entry {
+        linkCount += 1
+        if target.hasPrefix("/") { location.path = "" }
+        remaining += target.components(separatedBy: "/").reversed()
+      } else {
+        location.path = next
+        location.entry = entry
+      }
+    }
+    return location
+  }
+
+  /// Returns whether the bundle has a file of this name in any directory.
+  func shipsFile(named name: String) throws(Refusal) -> Bool {
+    var isFound = bundle.manifest.files.contains { Places.name($0.path) == name }
+    for row in trees where !isFound {
+      try bundle.trees.walk(row) { entry throws(Refusal) in isFound = isFound || entry.name == name }
+    }
+    return isFound
+  }
+
+  private func add(_ entry: Entry, at path: String) {
+    if plannedEntries[Places.parent(path)] == nil {
+      for parent in Places.parents(path) { plannedEntries[parent] = .directory }
+    }
+    plannedEntries[path] = entry
+  }
+
+  private func entry(at path: String, noting location: inout Location) throws(Refusal) -> Entry? {
+    let planned = plannedEntries[path]
+    if let profilePath = profilePath(of: path) {
+      guard planned == nil, !missingPaths.contains(path) else { return planned }
+      plannedEntries[path] = try treeEntry(at: profilePath)
+      if plannedEntries[path] == nil { missingPaths.insert(path) }
+      return plannedEntries[path]
+    }
+    if case .link = planned { return planned }
+    do throws(NodeFailure) {
+      guard let status = try tree.find(path) else { return planned }
+      if status.kind != .link { location.hostEntries.append((path, status)) }
+      if planned != nil || status.kind == .directory { return .directory }
+      guard status.kind == .link else { return .hostFile(size: status.size) }
+      return try tree.link(path).map { .link(target: $0) }
+    } catch {
+      throw error.refusal
+    }
+  }
+
+  private func treeEntry(at path: String) throws(Refusal) -> Entry? {
+    guard let row = trees.first(where: { $0.encloses(path) }),
+      let inner = path.removingPrefix(row.path + "/"),
+      let entry = try bundle.trees.entry(atOrBelow: inner, in: row)
+    else { return nil }
+    guard entry.path == inner else { return .directory }
+    switch entry.kind {
+    case .file(let content): return .treeFile(content)
+    case .link(let target): return .link(target: target)
+    }
+  }
+}

@@ -1,0 +1,131 @@
+internal import BundleReading
+internal import Bundles
+internal import InstallerCalls
+
+extension Inspection {
+  /// A file of the release, and the unit in whose environment it will run.
+  private struct Launch {
+    let path: String
+    let location: PlannedFileSystem.Location
+    let unit: UnitSettings
+    /// Whether the unit starts another program, such as a script, which may start this one.
+    var hasLauncher: Bool = false
+
+    /// Whether the manifest calls it a program. Installers before 0.5.0 checked no other file.
+    var isDeclared: Bool {
+      if case .bundleFile(let file) = location.entry { file.fileClass == .program } else { false }
+    }
+  }
+
+  /// Checks that the node can start each program of the release: its interpreter, libraries and processor.
+  mutating func checkPrograms(of units: [UnitSettings], reader: ProgramReader) throws(Refusal) {
+    for launch in try launches(by: units, in: reader.files) {
+      switch try reader.format(of: launch.location) {
+      // A vendor's archive may have helpers for several platforms, of which its launcher picks one.
+      case .elf32 where launch.hasLauncher:
+        break
+      case .elf(let file) where !file.isLibrary:
+        if launch.hasLauncher, file.machine != (try loadSystemLibraries().machine) { continue }
+        try checkMachine(of: file, for: launch)
+        try checkLibraries(of: file, for: launch, reader: reader)
+      case .elf32, .damagedELF:
+        report(Refusal(rule: .loader, "not a 64-bit ELF file, or damaged"), for: launch)
+      case .script(let line):
+        try checkInterpreter(in: line, for: launch)
+      case .elf, .notRead, .other:
+        break
+      }
+    }
+  }
+
+  private func launches(by units: [UnitSettings], in files: PlannedFileSystem) throws(Refusal) -> [Launch] {
+    var launches: [Launch] = []
+    for unit in units {
+      for program in unit.programs where program.hasPrefix("/") {
+        let location = try files.locate(program)
+        guard let path = files.profilePath(of: location.path) else { continue }
+        launches.append(Launch(path: path, location: location, unit: unit))
+      }
+    }
+    let started = Set(launches.map { $0.path })
+    let table = UnitTable(manifest.units)
+    for file in manifest.files where file.fileClass == .program && !started.contains(file.path) {
+      let readers = table.readers(of: file.path)
+      let unit = units.first { readers.contains($0.name) }
+      launches.append(
+        Launch(
+          path: file.path, location: try files.locate(file.path), unit: unit ?? UnitSettings(),
+          hasLauncher: unit != nil))
+    }
+    return launches
+  }
+
+  private mutating func checkInterpreter(in line: String, for launch: Launch) throws(Refusal) {
+    let words = UnitText.words(of: line)
+    guard let interpreter = words.first else { return }
+    guard interpreter.hasPrefix("/"), try hasAnyProgram(of: [interpreter]) else {
+      return report(Refusal(rule: .loader, "its interpreter \(interpreter) is missing"), for: launch)
+    }
+    let arguments = words.dropFirst().drop { $0 == "-S" || $0.utf8.contains(UInt8(ascii: "=")) }
+    // After any other option of env(1), it is not known which word is the program.
+    guard interpreter.hasSuffix("/env"), let name = arguments.first, !name.hasPrefix("-") else { return }
+    let directories = launch.unit.variables["PATH"]?.components(separatedBy: ":") ?? []
+    if try !hasAnyProgram(of: directories.map { $0 + "/" + name } + [name]) {
+      report(Refusal(rule: .loader, "its interpreter '\(name)' is missing"), for: launch)
+    }
+  }
+
+  private mutating func checkMachine(of file: ElfFile, for launch: Launch) throws(Refusal) {
+    let system = try loadSystemLibraries()
+    if file.machine != system.machine {
+      report(Refusal(rule: .loader, "built for another architecture (\(file.machine))"), for: launch)
+    }
+    let level = system.processorLevel
+    if level > 0, file.processorLevel > level {
+      let message = "it needs x86-64-v\(file.processorLevel), but this processor is x86-64-v\(level)"
+      report(Refusal(rule: .processor, message, help: "compile it for x86-64-v\(level)"), for: launch)
+    }
+    guard let interpreter = file.interpreter else { return }
+    if manifest.target.system == "nixos", !interpreter.hasPrefix("/nix/store/") {
+      let message = "NixOS cannot run programs that use \(interpreter)"
+      report(Refusal(rule: .loader, message, help: "link it statically, or build it with Nix"), for: launch)
+    } else if try !hasAnyProgram(of: [interpreter]) || !interpreter.hasPrefix("/") {
+      report(Refusal(rule: .loader, "its dynamic loader \(interpreter) is missing"), for: launch)
+    }
+  }
+
+  private mutating func checkLibraries(of file: ElfFile, for launch: Launch, reader: ProgramReader)
+    throws(Refusal)
+  {
+    let system = try loadSystemLibraries()
+    let program = DynamicLoader.Object(
+      file, at: launch.location, foundAt: "/" + launch.location.path, requester: nil)
+    let check = LibraryCheck(
+      loader: try DynamicLoader(loading: program, in: launch.unit, system: system, reader: reader),
+      unit: launch.unit, system: system, trust: try trust(for: launch.unit, in: reader.files),
+      hasLauncher: launch.hasLauncher)
+    for finding in try check.findings() {
+      report(finding.refusal, for: launch, strictness: finding.strictness)
+    }
+  }
+
+  private mutating func loadSystemLibraries() throws(Refusal) -> SystemLibraries {
+    if let systemLibraries { return systemLibraries }
+    let loaded = try asRefusal { () throws(NodeFailure) in
+      try SystemLibraries(tree, architecture: manifest.target.architecture)
+    }
+    systemLibraries = loaded
+    return loaded
+  }
+
+  private mutating func report(
+    _ refusal: Refusal, for launch: Launch, strictness: LibraryCheck.Finding.Strictness = .refuses
+  ) {
+    var refusal = refusal
+    refusal.subject = launch.path
+    guard !findings.contains(refusal), !warnings.contains(refusal) else { return }
+    let isRefused =
+      manifest.hasStrictLibrarySearch ? strictness != .warns : strictness == .refuses && launch.isDeclared
+    if isRefused { findings.append(refusal) } else { warnings.append(refusal) }
+  }
+}
