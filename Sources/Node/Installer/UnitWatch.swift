@@ -85,8 +85,13 @@ struct UnitWatch {
       var probes = [unit.row.live].compactMap { $0 }
       if let ready = unit.row.ready, ready.quorum == nil { probes.append(ready) }
       probes = isWayBack ? [] : probes.filter { $0.quorum == nil || !forms }
+      let clusterUnits = release.manifest.quorums.map { $0.unit }
+      let usesCluster =
+        unit.role == .step || unit.row.ready?.quorum != nil || !unit.conduct.requires.isEmpty
+        || clusterUnits.contains { UnitText.runs(unit.row, as: $0) || unit.conduct.after.contains($0) }
       return Watched(
-        unit, probes: probes, needsOthers: forms && unit.row.live == nil,
+        unit, probes: probes,
+        needsOthers: forms && unit.row.live == nil && (usesCluster || !former.contains(unit.name)),
         before: activation.manager.history(of: unit.name))
     }
     for watched in self.units.prefix(units.count) {
