@@ -73,7 +73,9 @@ enum FuzzedReader: String, CaseIterable {
       _ = try? recipe.content(replacing: bytes) { _ in Array(bytes.suffix(40)) }
     case .response:
       var reader = ResponseReader()
-      guard case .status(let status, let body) = reader.take(bytes[...]) ?? reader.answerAtEnd else { return }
+      guard case .status(let status, let body, _) = reader.take(bytes[...]) ?? reader.answerAtEnd else {
+        return
+      }
       precondition(!(100..<200).contains(status) && body.count < bytes.count, "an answer has a header")
       _ = ProbeAnswer.difference(body, [(key: "status", value: "ok")], nil)
       precondition(

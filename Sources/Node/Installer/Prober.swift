@@ -7,6 +7,7 @@ struct Prober {
   /// For HTTPS, tried one after the other until one holds.
   let clients: [WebClient]
 
+  private static let redirectLimit: Int = 5
   private static let adviceOnName: String =
     "; if the app allows only certain names, give the probe one with `headers: {Host: NAME}`"
 
@@ -28,23 +29,42 @@ struct Prober {
       if status < 0 { return "cannot run \(words[0]): \(NodeErrno(-status).text)" }
       return status == 0 ? nil : "\(words[0]) ended with \(status)"
     case .http(let url, let fields, let body):
-      let reason = refusal(WebRequest(url: url, headers: probe.headers)) { status, answer in
+      var request = WebRequest(url: url, headers: probe.headers)
+      let reason = refusal(&request, followsRedirects: probe.followsRedirects) { status, answer in
         guard (probe.statuses.isEmpty ? [200] : probe.statuses).contains(status) else {
           return "\(status)" + (status == 400 ? Self.adviceOnName : "")
         }
         return ProbeAnswer.difference(answer, fields, body).map { "\(status), but \($0)" }
       }
       // Without the query, which may have a token.
-      return reason.map { "GET \(WebAddress(url)?.path ?? "?"): \($0)" }
+      let paths = (request.url == url ? [url] : [url, request.url]).map { WebAddress($0)?.path ?? "?" }
+      return reason.map { "GET \(paths.joined(separator: " -> ")): \($0)" }
     }
   }
 
-  private func refusal(_ request: WebRequest, judging: (Int, [UInt8]) -> String?) -> String? {
+  /// Sends a request, and changes it to the last one that redirects have led to.
+  private func send(_ request: inout WebRequest, with client: WebClient, followsRedirects: Bool)
+    -> WebClient.Answer
+  {
+    for _ in 0...Self.redirectLimit {
+      let answer = client.send(request, seconds: 5)
+      guard followsRedirects, let next = request.redirected(by: answer) else { return answer }
+      request = next
+    }
+    let advice = "let the app trust X-Forwarded-Proto, or name a page that needs no cookie in `path`"
+    return .failure(.other("more than \(Self.redirectLimit) redirects; \(advice)"))
+  }
+
+  private func refusal(
+    _ request: inout WebRequest, followsRedirects: Bool, judging: (Int, [UInt8]) -> String?
+  ) -> String? {
     var unfit: String?
     var failure = WebFailure.untrusted
-    for client in WebClient.distinct(clients, for: request.url) {
-      switch client.send(request, seconds: 5) {
-      case .status(let status, let answer):
+    let first = request
+    for client in WebClient.distinct(clients, for: first.url) {
+      request = first
+      switch send(&request, with: client, followsRedirects: followsRedirects) {
+      case .status(let status, let answer, _):
         guard let reason = judging(status, answer) else { return nil }
         unfit = unfit ?? reason
       case .failure(let found):

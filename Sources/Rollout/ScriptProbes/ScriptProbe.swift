@@ -27,21 +27,19 @@ public struct ScriptProbe: Hashable, Sendable {
   /// - Parameter clients: They are tried in turn, and then the system's CAs.
   public init(
     url: String, headers: [(name: String, value: String)], statuses: [Int], body: String?,
-    fields: [(key: String, value: String)], clients: [Client]
+    fields: [(key: String, value: String)], followsRedirects: Bool, clients: [Client]
   ) {
     // To curl, `Name:` means that the header is left out.
     let options =
-      [("url", url)]
-      + headers.map { ("header", $1.allSatisfy(\.isWhitespace) ? "\($0);" : "\($0): \($1)") }
+      headers.map { ("header", $1.allSatisfy(\.isWhitespace) ? "\($0);" : "\($0): \($1)") }
     let ways: [[(String, String)]] = clients.map {
       [("cacert", $0.authority), ("cert", $0.certificate), ("key", $0.key)]
     }
     let configurations: [String] = (ways + [[]]).map { Self.configuration(options + $0) }
-    // Messages leave out the query, which may have a token.
-    let request: [String] =
-      [
-        "probe_http", String(url.prefix { $0 != "?" }), statuses.map { "\($0)" }.joined(separator: " "),
-      ] + configurations
+    let host = headers.first { $0.name.lowercased() == "host" }?.value ?? String(url.split(separator: "/")[1])
+    let request =
+      ["probe_http", url, statuses.map { "\($0)" }.joined(separator: " "), followsRedirects ? host : ""]
+      + configurations
     calls = [request] + (body.map { [["has_body", $0]] } ?? []) + fields.map { ["has_field", $0, $1] }
   }
 

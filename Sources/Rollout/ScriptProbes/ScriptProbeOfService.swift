@@ -24,7 +24,8 @@ extension ScriptProbe {
       self.init(
         url: url.value, headers: probe.headers.map { ($0.name, $0.value.value) },
         statuses: probe.statuses.isEmpty ? [200] : probe.statuses.map(\.value), body: body, fields: fields,
-        clients: isSecure ? Self.clients(of: service, on: node) : [])
+        followsRedirects: probe.followsRedirects, clients: isSecure ? Self.clients(of: service, on: node) : []
+      )
     }
   }
 

@@ -46,6 +46,15 @@ enum IntentRules {
     example: "health: {ready: {http: web, status: [200, 400]}}",
     instead: "health: {ready: {http: web, headers: {Host: shop.my.example}}}",
     ignoreWhen: "400 is the app's own answer to this request. Write `status: [400]` to say so.")
+  static let unfollowedRedirect: Rule = .init(
+    "PR149", "probe-accepts-redirects", .warning,
+    finds: "An HTTP probe that accepts 200 and every kind of redirect, and does not follow them.",
+    why:
+      "Most apps with accounts redirect to their login. The node keeps a release in which that page fails.",
+    example: "health: {ready: {http: web, status: [200, 301, 302, 303, 307, 308]}}",
+    instead: "health: {ready: {http: web, follow-redirects: true}}",
+    ignoreWhen: "The redirect itself shows that the service works. Write `follow-redirects: false` to say so."
+  )
   static let referenceInText = Rule(
     "PR103", "reference-in-text", .warning,
     finds: "A reference to something that the service has, typed inside a text.",

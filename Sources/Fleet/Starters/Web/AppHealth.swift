@@ -1,7 +1,8 @@
 /// The health check that `init` gives an app. It asks as a proxy would, so that the request reaches the app's own code.
 enum AppHealth {
   /// Without 400, which is how frameworks refuse a name before any of that code runs.
-  private static let statuses: String = "[200, 204, 301, 302, 303, 307, 308, 401, 403, 404, 405, 426, 501]"
+  private static let statuses: String =
+    "[200, 204, 301, 302, 303, 307, 308, 401, 403, 404, 405, 422, 426, 501]"
 
   static func headers(for site: SiteName?) -> String {
     "headers: {Host: \(ProfileText.scalar(site?.description ?? "localhost")), X-Forwarded-Proto: https}"
@@ -21,6 +22,7 @@ enum AppHealth {
           host: \(host)
           \(headers(for: site))
           path: /
+          follow-redirects: true
           status: \(statuses)
       """
   }

@@ -137,8 +137,8 @@ struct ClusterHealth {
     for var client in WebClient.distinct(run.clients(plan, facts) + [run.client()], for: webhook) {
       client.identity = nil
       switch client.send(WebRequest(url: webhook, method: "POST", body: report.compact), seconds: 10) {
-      case .status(200...299, _): return
-      case .status(let status, _): reason = "HTTP \(status)"
+      case .status(200...299, _, _): return
+      case .status(let status, _, _): reason = "HTTP \(status)"
       case .failure(let failure): reason = failure.kind
       }
     }

@@ -207,7 +207,7 @@ struct FirstBootStep {
       let message = WebRequest(
         url: url, method: request.method ?? "POST", headers: request.headers, body: request.body.compact)
       switch answer(to: message) {
-      case .status(let status, let body):
+      case .status(let status, let body, _):
         if request.accepted.contains(status) { return .accepted(body) }
         if request.already.contains(status) { return .already(status) }
         reason = "HTTP \(status)"

@@ -24,6 +24,7 @@ struct ResponseReader {
   private var length: Int?
   /// The last of `Transfer-Encoding`.
   private var coding: String?
+  private var location: String?
   private var body: [UInt8] = []
 
   init(isDecoded: Bool = false) { self.isDecoded = isDecoded }
@@ -53,7 +54,7 @@ struct ResponseReader {
     if case .rest = part { whole } else { .failure(.cut) }
   }
 
-  private var whole: WebClient.Answer { .status(status, body) }
+  private var whole: WebClient.Answer { .status(status, body, location: location) }
 
   /// Takes up to so many bytes of the body; how many of them are still to come.
   private mutating func keep(_ count: Int, of rest: inout ArraySlice<UInt8>) -> Int {
@@ -91,8 +92,12 @@ struct ResponseReader {
         let number = Self.number(words[1], radix: 10), number >= 100
       else { return .failure(.notHTTP) }
       (status, length, coding, part) = (number, nil, nil, .header)
+      location = nil
     case .header:
       if line.isEmpty { return beginBody() }
+      if location == nil, Self.lowercased(line.prefix(9)) == "location:" {
+        location = String(decoding: ProbeAnswer.trimmed(line.dropFirst(9)), as: UTF8.self)
+      }
       if !isDecoded, !readHeader(line) { return .failure(.notHTTP) }
     case .chunkSize:
       guard let size = Self.number(ProbeAnswer.trimmed(line.prefix { $0 != 59 }), radix: 16) else {

@@ -12,6 +12,8 @@ struct WebAddress {
   var portOrStandard: Int { port ?? (isSecure ? 443 : 80) }
   /// The host as a URL has it: an IPv6 address in brackets.
   var bracketedHost: String { host.utf8.contains(58) ? "[" + host + "]" : host }
+  /// The URL without its path and query.
+  var origin: String { "\(scheme)://\(bracketedHost)" + (port.map { ":\($0)" } ?? "") }
 
   init?(_ text: String) {
     guard text.utf8.count <= 2048, text.utf8.allSatisfy({ (33...126).contains($0) && $0 != 34 && $0 != 92 })

@@ -14,7 +14,7 @@ struct WebClient {
 
   /// What came of a request.
   enum Answer: Equatable {
-    case status(Int, [UInt8])
+    case status(Int, [UInt8], location: String? = nil)
     case failure(WebFailure)
   }
 

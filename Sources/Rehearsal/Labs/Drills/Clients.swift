@@ -106,8 +106,9 @@ struct Clients: Sendable {
       ["GET \(target.path) HTTP/1.1", "Connection: close"]
       + (hasHost ? [] : ["Host: \(target.host):\(target.port)"])
       + probe.headers.map { "\($0.name): \($0.value.value)" } + ["", ""]
+    let statuses = probe.statuses.isEmpty ? [200] : probe.statuses.map(\.value)
     return Request(
       place: place(port), bytes: Array(lines.joined(separator: "\r\n").utf8),
-      statuses: probe.statuses.isEmpty ? [200] : probe.statuses.map(\.value))
+      statuses: statuses + (probe.followsRedirects ? Health.Probe.redirectStatuses : []))
   }
 }

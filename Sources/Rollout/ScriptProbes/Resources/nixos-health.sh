@@ -22,17 +22,53 @@ probe_command() {
   return 1
 }
 
-# probe_http PATH STATUSES CURL-CONFIGURATION…: leaves the first answer that comes for `has_body` and `has_field`.
-probe_http() {
-  asked="GET $1" statuses=$2 refusal=
-  shift 2
-  until body=$(printf %s "$1" | curl -q --silent --show-error --globoff --noproxy '*' --max-time 5 --max-filesize 1M \
-    --write-out ' %{http_code}' --config - 2>&1); do
-    refusal=${refusal:-${body#*) }}
-    shift
-    [ $# != 0 ] || { printf '%s: %s\n' "$asked" "$refusal"; return 1; }
+# fetch URL CURL-CONFIGURATION…: sets $code, $location and $body, which is the first MiB. Each configuration is tried in turn.
+fetch() {
+  url_line="url = \"$(printf %s "$1" | sed 's/["\\]/\\&/g')\"" refusal=
+  shift
+  for configuration; do
+    # The summary, or curl's error, becomes the last line.
+    body=$(
+      exec 3>&1
+      summary=$({
+        printf '%s\n' "$url_line" "$configuration" | curl -q --silent --show-error --globoff --noproxy '*' --max-time 5 \
+          --write-out '%{stderr}%{http_code} %{redirect_url}' --config - | { head -c 1048576 | tr -d '\0' >&3; cat >/dev/null; }
+      } 2>&1 | head -n 1)
+      printf '\n%s' "$summary"
+    )
+    summary=$(printf %s "$body" | tail -n 1) body=$(printf %s "$body" | sed '$d')
+    case $summary in [1-9][0-9][0-9]' '*) code=${summary%% *} location=${summary#* } && return ;; esac
+    refusal=${refusal:-${summary#*) }}
   done
-  code=${body##* } body=${body% *}
+  printf '%s: %s\n' "$asked" "$refusal"
+  return 1
+}
+
+# authority SCHEME://HOST[:PORT]…: prints HOST:PORT in lower case.
+authority() {
+  printf '%s\n' "$1" | tr '[:upper:]' '[:lower:]' |
+    sed -E 's,^([a-z]*://[^/?#]*).*,\1,; /:[0-9]+$/!{ s,^http:.*,&:80,; s,^https:.*,&:443,; }; s,^https?://,,'
+}
+
+# redirects_within ORIGIN HOST: whether the last answer leads to that address, or to the site of that Host header.
+redirects_within() {
+  case $code in 301 | 302 | 303 | 307 | 308) ;; *) return 1 ;; esac
+  own=$(authority "$1") site=$(authority "${location%%:*}://$2")
+  case $(authority "$location") in "$own" | "$site" | "${site%:*}:${own##*:}") ;; *) return 1 ;; esac
+}
+
+# probe_http URL STATUSES SITE CURL-CONFIGURATION…: leaves the last answer for `has_body` and `has_field`.
+# SITE is the Host that is sent if the probe follows redirects, and empty otherwise. Messages omit queries, which may have tokens.
+probe_http() {
+  url=$1 origin=${1%%:*}://$(authority "$1") asked="GET ${1%%\?*}" statuses=$2 sent_host=$3 redirects=0
+  shift 3
+  fetch "$url" "$@" || return
+  while [ -n "$sent_host" ] && redirects_within "$origin" "$sent_host"; do
+    [ $((redirects += 1)) -le 5 ] || { printf '%s: more than 5 redirects\n' "$asked"; return 1; }
+    target=$(printf %s "$location" | sed -E 's,^[^/]*//[^/?#]*/?,/,')
+    asked="GET ${url%%\?*} -> ${target%%\?*}"
+    fetch "$origin$target" "$@" || return
+  done
   case " $statuses " in *" $code "*) ;; *) echo "$asked: $code"; return 1 ;; esac
 }
 

@@ -42,6 +42,10 @@ extension ServiceSchema {
           Field(
             "status", statuses, "Statuses that mean the service is healthy.", default: .value("[200]"),
             example: "[200, 204]"),
+          Field(
+            "follow-redirects", .scalar(Grammar.boolean),
+            "Whether the probe follows up to five redirects within the site, and judges the last answer.",
+            default: .value("false"), example: "true"),
           probeHost(Grammar.host),
         ] + probeCommon)
     } + [
@@ -112,6 +116,15 @@ extension ServiceResolution {
           help:
             "remove 400; if the app allows only certain names, add `headers: {Host: NAME, X-Forwarded-Proto: https}`"
         ))
+    }
+    probe.followsRedirects = node.sourced("follow-redirects", Grammar.truth)?.value ?? false
+    if node["follow-redirects"] == nil,
+      Set(statuses.map(\.value)).isSuperset(of: [200] + Health.Probe.redirectStatuses)
+    {
+      evaluation.add(
+        Diagnostic(
+          IntentRules.unfollowedRedirect, "the probe accepts every redirect, even one to a page that fails",
+          at: node["status"]?.span, help: "add `follow-redirects: true` to the probe"))
     }
     probe.headers = headers(ofProbe: node)
     if let port = node.text("tcp") ?? node.text("dns") {
