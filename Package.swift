@@ -148,7 +148,10 @@ let package = Package(
     module("Fleet/FleetModel", ["Diagnostics", "Digests", "Encodings"]),
     module(
       "Fleet/Profiles",
-      ["Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SystemdUnits", "YAMLSources"]),
+      [
+        "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SystemdUnits", "YAMLSources",
+      ],
+      resources: true),
     module("Fleet/FleetRules", ["Diagnostics", "FleetModel"]),
     module("Fleet/BringUp", ["Diagnostics", "FleetModel"]),
     module("Fleet/Age", ["CAge", "Encodings"]),
@@ -309,7 +312,7 @@ let package = Package(
       [
         "Artifacts", "BootImages", "BundleEmission", "Bundles", "DiagnosticRendering", "Diagnostics",
         "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission", "NixEmission", "NixOSAnywhere",
-        "NodeUnits",
+        "NodeFiles", "NodeUnits",
         "Pipeline", "Profiles", "Publishing", "SecretGeneration", "SecretKeeping", "SecretStore",
       ], resources: true),
 

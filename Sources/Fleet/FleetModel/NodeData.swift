@@ -1,23 +1,33 @@
-internal import Diagnostics
-
-extension TargetPath {
-  private static let dispensable: [String] = [
-    "/dev", "/proc", "/run", "/sys", "/tmp", "/var/cache", "/var/lock", "/var/log", "/var/run", "/var/tmp",
-  ]
-
-  /// Whether what is written at this absolute path is data that a service would miss.
-  public static func isForData(_ path: String) -> Bool {
-    !dispensable.contains { (path + "/").hasPrefix($0 + "/") }
-  }
-}
+internal import Encodings
+public import Diagnostics
 
 extension Service {
   /// The absolute paths of its `state`, for each instance, and of those `writes` that are for data.
   public var dataDirectories: [String] {
+    guard declaresData != false else { return [] }
     let written: [TargetPath] = writablePaths.map(\.value).filter { path in
       path != .root && !files.contains { $0.path.value == path }
     }
-    return statePaths.map { "/var/lib/" + $0 } + written.map(\.description).filter(TargetPath.isForData)
+    return statePaths.map { "/var/lib/" + $0 } + written.map(\.description).filter(DataPath.isForData)
+  }
+
+  /// Whether backups and moves have to take care of its data.
+  public var hasData: Bool { hasData(ifDependency: isDependency) }
+
+  /// A package's database names no directory, so a package counts as one if another service depends on it.
+  public func hasData(ifDependency isDependency: Bool) -> Bool {
+    declaresData ?? (!dataDirectories.isEmpty || isPostgreSQL || (existingUnit != nil && isDependency))
+  }
+
+  /// Whether its unit is one of PostgreSQL's, whose data is in no `state`.
+  public var isPostgreSQL: Bool {
+    existingUnit.map { $0.value.hasPrefix("postgresql.") || $0.value.hasPrefix("postgresql@") } ?? false
+  }
+
+  /// Returns the services in which this one may keep data.
+  public func possibleDataStores(under compatibility: Compatibility) -> [Name] {
+    let includesAll = compatibility.includes(.dataOfOptionalDependencies)
+    return dependencies.filter { includesAll || $0.strength == .requires }.map(\.service.value)
   }
 
   public var restoreTask: ServiceTask? { tasks.first { $0.trigger == .restore } }
@@ -67,7 +77,9 @@ extension Node {
       return RestoreScope(service: name, running: requirements(of: name) + (isDatabase ? [name] : []))
     }
     let general: Int = keepers.firstIndex(where: \.isFilesOnly) ?? 0
-    let ownData: [Service] = services.filter { mode.value != .join || !replicates($0) }
+    let ownData: [Service] = services.filter {
+      $0.declaresData != false && (mode.value != .join || !replicates($0))
+    }
     for service in ownData {
       let name: Name = service.name.value
       let index: Int =

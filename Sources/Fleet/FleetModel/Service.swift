@@ -39,6 +39,10 @@ public struct Service: Sendable {
   public var ports: [Port]
   /// Directories below /var/lib that it owns.
   public var state: [StateDirectory]
+  /// The value of `has-data`, if the profile has that key.
+  public var declaresData: Bool?
+  /// Whether another service of the fleet may keep data in this one.
+  public var isDependency: Bool = false
   /// Whether it gets a directory below /run.
   @Indirect public var runtimeDirectory: Sourced<String>?
   /// Paths outside /var/lib and /run that it writes.

@@ -10,9 +10,6 @@ enum BackupService {
 
   /// - Parameter databases: The services that are Debian's PostgreSQL.
   static func file(databases: [String]) -> NewFleet.File {
-    let script: [String] = Resource.backup.split(separator: "\n", omittingEmptySubsequences: false).map {
-      $0.isEmpty ? "" : "      " + String($0)
-    }
     let required: String = databases.map { $0 + ".ready" }.joined(separator: ", ")
     let text: String = """
       # Saves the data of its node every night. `imagegen deploy NODE --restore` brings it back to a new server.
@@ -36,7 +33,7 @@ enum BackupService {
         KEEP: --keep-within 2d --keep-daily 7 --keep-weekly 5 --keep-monthly 12
         # Those of the directories that are neither saved nor restored:
         # SKIP: /var/lib/thumbnails /var/lib/queue
-        # Units that stop during the backup, such as a database in a container:
+        # Units that stop during the backup, such as every database server but Debian's PostgreSQL:
         # STOP: db.service
         # The snapshot to restore, if not the latest:
         # SNAPSHOT: 4f2a9c81
@@ -62,10 +59,10 @@ enum BackupService {
       files:
         script:
           path: /etc/restic-backup/backup.sh
-          text: |
+          builtin: backup
 
       """
-    return NewFleet.File("services", name, text + script.joined(separator: "\n"))
+    return NewFleet.File("services", name, text)
   }
 
   /// The repository is created by hand, so that a mistyped address does not start a new history.

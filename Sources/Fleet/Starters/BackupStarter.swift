@@ -16,9 +16,9 @@ struct BackupStarter: FleetAddition {
     var hasApt: Bool = false
     for node in all where node.target.hasApt {
       hasApt = true
-      let own: [String] = node.services.filter(\.isPostgreSQL).map(\.name.value.description)
+      let own: [String] = node.services.filter { $0.isPostgreSQL && $0.hasData }.map(\.name.value.description)
       databases.formUnion(own)
-      if !own.isEmpty || node.services.contains(where: { !$0.dataDirectories.isEmpty }) {
+      if node.services.contains(where: \.hasData) {
         nodes.append(node.name.value.description)
       }
     }
@@ -29,7 +29,7 @@ struct BackupStarter: FleetAddition {
     }
     guard !nodes.isEmpty else {
       throw .refusal(
-        "no service of \(fleet) has `state` or `writes`, or is Debian's PostgreSQL",
+        "no service of \(fleet) has `state` or `writes`, or is the database of a package",
         "add `state: {data: 1GiB}` to the service that has data, and run the command again")
     }
   }

@@ -1,3 +1,4 @@
+import Encodings
 public import Artifacts
 import Bundles
 import Digests
@@ -22,7 +23,7 @@ extension BundleEmission {
     let rules: [UInt8] = change.next.bytes(of: "files/" + BundleManifest.Unit.firewallRules) ?? []
     let staying: [String] = DataDirectory.paths(of: new, text: change.next.text)
     let left: [String] = (old.map { DataDirectory.paths(of: $0, text: change.former.text) } ?? []).filter {
-      TargetPath.isForData($0) && !staying.contains($0) && !node.writes(around: $0)
+      DataPath.isForData($0) && !staying.contains($0) && !node.writes(around: $0)
     }
     let meanings: [ChangeMeaning?] = [
       .leaving(left), installation(of: new, rules: rules, after: old, oldTexts: change.former.text),

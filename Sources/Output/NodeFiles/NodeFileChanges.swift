@@ -1,3 +1,4 @@
+import Encodings
 public import Artifacts
 import Bundles
 public import FleetModel
@@ -46,7 +47,7 @@ extension NodeFiles {
     }
     let left: Set<String> = directories(change.former).subtracting(directories(change.next))
       .subtracting(node.services.flatMap(\.dataPaths).map(\.value))
-    return .leaving(left.filter { TargetPath.isForData($0) && !node.writes(around: $0) }.sorted())
+    return .leaving(left.filter { DataPath.isForData($0) && !node.writes(around: $0) }.sorted())
   }
 
   private static func onlyComments(_ change: FileChange) -> ChangeMeaning? {

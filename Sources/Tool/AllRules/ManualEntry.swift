@@ -21,7 +21,7 @@ public struct ManualEntry: Sendable {
       Section(title: "Use instead", text: rule.instead, isCode: true),
     ]
     if !rule.ignoreWhen.isEmpty { add("When to ignore it", rule.ignoreWhen) }
-    if rule.severity == .warning || rule.since != nil, ProtectedRules.contains(rule.code) {
+    if rule.severity != .note, ProtectedRules.contains(rule.code) {
       add("Always shown", "It protects a disk, data or a secret, so no setting hides it in a fleet.")
     }
     if rule.needs == .root { add("Needs a root", "It runs only with --root, --all, --node or --closed.") }

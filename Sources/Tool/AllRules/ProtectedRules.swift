@@ -7,6 +7,7 @@ public enum ProtectedRules {
   ]
   private static let data: [String] = [
     "FL039", "FL088", "FL091", "FL111", "NX033", "NX036", "PR090", "PR099", "PR110", "PR144", "PR145",
+    "PR150",
   ]
   private static let secrets: [String] = [
     "CE", "FL041", "FL042", "FL082", "FL086", "FL113", "NX018", "NX032", "NX044", "PR102", "PR106", "PR107",
@@ -15,7 +16,7 @@ public enum ProtectedRules {
   ]
 
   /// Their codes and families.
-  public static let names: Set<String> = Set(disks + data + secrets)
+  private static let names: Set<String> = Set(disks + data + secrets)
 
   public static func contains(_ code: Code) -> Bool {
     names.contains(code.description) || names.contains(code.family)

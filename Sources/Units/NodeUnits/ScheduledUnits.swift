@@ -43,7 +43,12 @@ struct ScheduledUnits {
     let origin: Origin = schedule.origin
     // A run that was missed is made up for during the boot.
     unit.add("Wants", "network-online.target", origin)
-    for earlier in ["network-online.target"] + service.startedUnits { unit.add("After", earlier, origin) }
+    // A service without a unit has nothing that waits for its requirements.
+    let required = service.isFilesOnly ? node.requirements(of: service.name.value) : []
+    let requiredUnits = node.services.filter { required.contains($0.name.value) }.flatMap(\.startedUnits)
+    for earlier in ["network-online.target"] + service.startedUnits + requiredUnits {
+      unit.add("After", earlier, origin)
+    }
     unit.addMounts(of: service, on: node)
     lines.add("Type", "oneshot", origin)
     let launcher: ContainerLauncher? = ContainerLauncher(service)

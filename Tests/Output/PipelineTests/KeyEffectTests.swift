@@ -31,7 +31,8 @@ import Testing
   /// Keys of nodes and services that change nothing in a NixOS system, and that a command reads as it does for Debian. Before
   /// you add one, see that its command does not leave the work to the bundle's installer; if it does, add a `NixOSDifference`.
   private static let readAlike: Set<String> = [
-    "access.ssh", "access.jump", "health.steady", "posture", "start.estimate", "start.notifies", "tasks",
+    "access.ssh", "access.jump", "has-data", "health.steady", "posture", "start.estimate", "start.notifies",
+    "tasks",
     "tasks.NAME.script", "tasks.NAME.when", "tasks.NAME.also-before", "tasks.NAME.run-as",
     "tasks.NAME.description",
     "tasks.NAME.environment", "tasks.NAME.example", "tasks.NAME.timeout",

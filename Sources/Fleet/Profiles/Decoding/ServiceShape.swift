@@ -15,7 +15,7 @@ enum ServiceShape {
 
   static let ofModule: KeySelection = KeySelection(
     "service", "existing-unit", "description", "parameters", "ports", "health", "tasks", "posture",
-    "start.timeout", "start.stop-timeout", "start.estimate", "user", "credentials")
+    "start.timeout", "start.stop-timeout", "start.estimate", "user", "credentials", "has-data")
 
   static let ofPackage: KeySelection = ofModule.adding(
     "packages", "replaces", "replaces-packages", "documentation", "requires", "wants", "after", "state",
@@ -27,7 +27,7 @@ enum ServiceShape {
 
   private static let withoutUnit: KeySelection = KeySelection(
     "service", "description", "parameters", "packages", "replaces", "replaces-packages", "program",
-    "requires", "state", "writes",
+    "requires", "state", "writes", "has-data",
     "working-directory", "user", "credentials", "environment", "files", "validate", "tasks", "posture")
 
   static func isFilesOnly(_ service: YAMLNode) -> Bool {

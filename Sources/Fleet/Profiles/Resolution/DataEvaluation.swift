@@ -1,12 +1,5 @@
 internal import Diagnostics
-public import FleetModel
-
-extension Service {
-  /// Whether its unit is one of PostgreSQL's, whose data is in no `state`.
-  public var isPostgreSQL: Bool {
-    existingUnit.map { $0.value.hasPrefix("postgresql.") || $0.value.hasPrefix("postgresql@") } ?? false
-  }
-}
+internal import FleetModel
 
 /// References to data directories.
 extension Evaluation {
@@ -18,7 +11,7 @@ extension Evaluation {
     guard let scope = scopes.first(where: { $0.service == name }) else {
       return Set(node.services.flatMap(\.dataDirectories)).sorted().joined(separator: "\n")
     }
-    for other in node.services.filter(\.isPostgreSQL).map(\.name.value)
+    for other in node.services.filter({ $0.isPostgreSQL && $0.hasData }).map(\.name.value)
     where !scopes.contains(where: { $0.service == other || $0.running.contains(other) }) {
       add(
         Diagnostic(

@@ -15,6 +15,10 @@ public struct FleetContext: Sendable {
   let unitNames: [Name: String]
   /// Those whose certificates have to say `localhost`.
   let secureOnLoopback: Set<Name>
+  /// The services in which others may keep data.
+  let possibleDataStores: Set<Name>
+  /// The service that backs up some of the nodes, if there is one.
+  let backupService: Name?
   /// Ports as declared, by service and name.
   let ports: [Name: [Name: Port]]
   /// Place in the roster, by name.
@@ -72,6 +76,9 @@ public struct FleetContext: Sendable {
     self.templates = templates
     unitNames = templates.mapValues(\.fixed.unit)
     secureOnLoopback = Set(templates.filter(\.value.isSecureOnLoopback).keys)
+    let used = templates.filter { runners[$0.key]?.isEmpty == false }
+    possibleDataStores = Set(used.values.flatMap { $0.fixed.possibleDataStores(under: fleet.compatibility) })
+    backupService = used.filter { $0.value.fixed.isFilesOnly && $0.value.hasRestoreTask }.keys.min()
     self.ports = ports
     self.places = places
     self.runners = runners

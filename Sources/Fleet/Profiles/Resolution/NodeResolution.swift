@@ -146,6 +146,8 @@ public struct NodeResolution {
         doubts.services.insert(service.value)
       }
     }
+    markDependencies(of: &node)
+    report.merge(BackupCheck(node, in: context).report)
     if node.target.hasApt { node.repositories = repositories() }
     let promised = promises(of: node)
     node.disk?.state = promised
@@ -271,6 +273,15 @@ public struct NodeResolution {
     peerNetworks = resolution.evaluation.peerNetworks
     node.deliveries += resolution.deliveries
     node.services.append(service)
+  }
+
+  private func markDependencies(of node: inout Node) {
+    // The node's overrides may add dependencies that the fleet's services lack.
+    let local = node.services.flatMap { $0.possibleDataStores(under: context.fleet.compatibility) }
+    for index in node.services.indices {
+      let name = node.services[index].name.value
+      node.services[index].isDependency = context.possibleDataStores.contains(name) || local.contains(name)
+    }
   }
 
   /// A payload is one file for all nodes, and they may have different processors.

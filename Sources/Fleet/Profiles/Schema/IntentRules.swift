@@ -5,7 +5,8 @@ enum IntentRules {
   /// All of them, in order of code.
   static let all: [Rule] = [
     idleKey, deferredKey, pathAsSecret, referenceInText, listOnOneLine, changedMeaning, taskAsRoot,
-    stateOfInstances, unkeptDatabase, lenientProbe, DroppedItemCheck.rule,
+    stateOfInstances, unkeptDatabase, lenientProbe, DroppedItemCheck.rule, unfollowedRedirect,
+    copiedBackupScript, runningDatabase,
   ]
 
   static let idleKey = Rule(
@@ -102,14 +103,36 @@ enum IntentRules {
     instead: "instances: [a, b]\ncommand: [{program: worker}, {env: STATE_DIRECTORY}]")
   static let unkeptDatabase: Rule = Rule(
     "PR145", "database-without-restore", .warning,
-    finds: """
-      A backup of the node's data directories that does not require the PostgreSQL there, or that requires another \
-      service with data.
+    finds: "A service with data that the fleet's backup does not save, or cannot restore.",
+    why: """
+      A new server would go live without that data. A service has data if it has `state` or `writes`, or is an \
+      existing unit that another service depends on. `has-data` overrides this.
       """,
-    why: "That data is in none of the listed directories, so a new server could go live without it.",
+    example: "existing-unit: mariadb",
+    instead: "existing-unit: mariadb\nstate: {data: {path: mysql}}",
+    ignoreWhen:
+      "The data can be made again, as that of a cache or a replica can. Write `has-data: false` to say so.")
+  static let copiedBackupScript: Rule = .init(
+    "PR150", "copied-backup-script", .warning,
+    finds: "A copy of imagegen's backup script in a profile, as `init --backup` of 0.4.0 wrote it.",
+    why: """
+      No fix reaches the copy. It does not notice that a database writes during the backup, and a request can start \
+      a unit that it has stopped. The built-in script restores the copy's snapshots.
+      """,
+    example: "files: {script: {path: /etc/restic-backup/backup.sh, text: \"#!/bin/bash …\"}}",
+    instead: "files: {script: {path: /etc/restic-backup/backup.sh, builtin: backup}}",
+    ignoreWhen: "You maintain the script yourself. Delete its second line, the usage, to say so.")
+  static let runningDatabase: Rule = .init(
+    "PR151", "backup-of-running-database", .warning,
+    finds:
+      "A package's database that keeps running during the backup, or an unknown unit in the backup's `STOP`.",
+    why: """
+      If it writes to its files in place, the backup fails. If it holds its latest data in memory, the snapshot \
+      lacks that data.
+      """,
     example: "environment: {DIRECTORIES: {node: data-directories}}",
-    instead: "environment: {DIRECTORIES: {node: data-directories}}\nrequires: [postgresql.ready]",
-    ignoreWhen: "The tasks dump and load that data, or it comes from elsewhere, as that of a replica does.")
+    instead: "environment: {DIRECTORIES: {node: data-directories}, STOP: mariadb.service}",
+    ignoreWhen: "Its data is in SQLite, or in files that it writes once, such as uploads.")
 }
 
 extension Diagnostic {

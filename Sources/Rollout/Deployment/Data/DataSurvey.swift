@@ -1,3 +1,4 @@
+internal import Encodings
 internal import Bundles
 internal import Diagnostics
 internal import FleetModel
@@ -52,7 +53,7 @@ extension FleetDeployment {
       said = try await shell.directories(asking: installer, on: node.host)
     }
     guard let said else { return DataChanges(unknown: [node.name: "does not name its data directories"]) }
-    let active: Set<String> = Set(said.filter(TargetPath.isForData))
+    let active: Set<String> = Set(said.filter(DataPath.isForData))
     let (gained, lost) = node.directories(after: active, in: step, namesakes: namesakes)
     let (contents, outcome) = try await shell.contents(of: gained + lost, on: node.host)
     guard let contents else {
@@ -74,7 +75,7 @@ extension DeploymentNode {
     if let step, let target = step.rollback {
       guard let kept = target.details?.directories ?? step.system?.directories else { return ([], []) }
       return (
-        Set(kept.filter(TargetPath.isForData)).subtracting(active).sorted(), active.subtracting(kept).sorted()
+        Set(kept.filter(DataPath.isForData)).subtracting(active).sorted(), active.subtracting(kept).sorted()
       )
     }
     let declared: Set<String> = Set(profile.services.flatMap(\.dataDirectories))

@@ -1,7 +1,6 @@
 internal import Bundles
 internal import FleetModel
 internal import NodeConnections
-internal import Profiles
 
 /// Where a service runs before a rollout, and where afterwards. Nodes know it only by its units.
 struct Placement: Sendable {
@@ -37,16 +36,20 @@ struct Placement: Sendable {
     -> [Placement]
   {
     var found: [Name: Placement] = [:]
+    let dependencies = Set(
+      nodes.flatMap { node in
+        node.profile.services.flatMap { $0.possibleDataStores(under: node.profile.compatibility) }
+      })
     for node in nodes {
       for service in node.services {
         found[service.name, default: Placement(name: service.name)].declare(service, on: node)
+        if service.profile.hasData(ifDependency: dependencies.contains(service.name)) {
+          found[service.name]?.hasData = true
+        }
       }
     }
-    let required: Set<Name> = Set(found.values.flatMap(\.requirements))
     return found.values.sorted { $0.name < $1.name }.map { declared in
       var placement: Placement = declared
-      // A package's database declares no directory.
-      if placement.isOfPackage, required.contains(placement.name) { placement.hasData = true }
       for node in nodes { placement.locate(on: node, survey[node.name], steps[node.name]) }
       return placement
     }
@@ -60,7 +63,6 @@ struct Placement: Sendable {
     sockets.formUnion(own.socketUnits)
     references.formUnion(own.references.keys)
     requirements.formUnion(own.dependencies.filter { $0.strength == .requires }.map(\.service.value))
-    if !own.dataDirectories.isEmpty || own.isPostgreSQL { hasData = true }
     if own.existingUnit != nil { isOfPackage = true }
     if own.ports.flatMap(\.scopes).contains(where: { $0.value == .clients }) { hasClients = true }
     if node.clusterServices.contains(where: { $0.name == service.name }) { isCluster = true }

@@ -29,6 +29,9 @@ extension ServiceSchema {
         "source", .scalar(Grammar.sourcePath),
         "Text file or directory in the git repository to copy, relative to the fleet's directory.",
         example: "../../shop.ini"),
+      Field(
+        "builtin", .scalar(Grammar.choice(BuiltinFile.self)),
+        "Content that comes with imagegen, and is updated with it.", example: "backup"),
       build,
       Field(
         "exclude", .list(.scalar(Grammar.innerPath), minimum: 0),
@@ -64,7 +67,7 @@ extension ServiceSchema {
 }
 
 extension ServiceResolution {
-  private static let formats = ["toml", "json", "env", "text", "source"]
+  private static let formats = ["toml", "json", "env", "text", "source", "builtin"]
 
   mutating func files() {
     let service = evaluation.service.name.value
@@ -137,7 +140,7 @@ extension ServiceResolution {
       evaluation.add(
         Diagnostic(
           ProfileRules.exclusiveKeys,
-          "file \(name.value) needs exactly one of: toml, json, env, text, source",
+          "file \(name.value) needs exactly one of: toml, json, env, text, source, builtin",
           at: node.span,
           related: formats.map { Label("\($0.key) is here", at: $0.keySpan) },
           help: formats.isEmpty ? "add one of them" : "keep one of them"))
@@ -157,7 +160,15 @@ extension ServiceResolution {
     case "source":
       return template.sourceTexts[name.value].map { .text(Sourced($0.text, format.value.origin)) }
     case "env": return .environment(variables(format.value.entries, .fileVariable))
+    case "builtin": return format.value.sourced(BuiltinFile.init).map { .text($0.map(\.text)) }
     default:
+      if BuiltinFile.isBackupScript(format.value.scalarText ?? "") {
+        evaluation.add(
+          Diagnostic(
+            IntentRules.copiedBackupScript,
+            "this copy of the backup script can call a damaged database complete",
+            at: format.keySpan, help: "replace `text: |` and the script below it with `builtin: backup`"))
+      }
       if format.value["each"] != nil, format.value["join"] == nil {
         evaluation.add(
           Diagnostic(

@@ -74,6 +74,12 @@ enum ServiceSchema {
       "Directories in /var/lib, with their expected size. One that imagegen did not create keeps its owner and mode.",
       example: "{data: 10GiB}"),
     Field(
+      "has-data", .scalar(Grammar.boolean),
+      "Whether backups and moves have to take care of the service's data. With false, they leave its directories out.",
+      default: .described(
+        "true with `state` or `writes`, and for an existing unit that a service depends on"),
+      effect: .command("deploy"), example: "false"),
+    Field(
       "writes", .list(.scalar(Grammar.path), minimum: 0),
       "Other directories that the service writes to. A missing one is created for its user; an existing one stays as it is.",
       example: "[/srv/exports]"),

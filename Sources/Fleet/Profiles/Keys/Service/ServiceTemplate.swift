@@ -35,6 +35,10 @@ struct ServiceTemplate: Sendable {
     }
   }
 
+  var hasRestoreTask: Bool {
+    tree.named("tasks").contains { $0.node["when"]?.scalarText == ServiceTask.Trigger.restore.rawValue }
+  }
+
   /// A declared parameter.
   struct Parameter: Sendable {
     let name: Sourced<Name>
@@ -79,6 +83,7 @@ struct ServiceDecoder {
       entry.value.sourced { $0 }.map { (entry.key, $0) }
     }.sorted { $0.name < $1.name }
     service.state = state(of: text)
+    service.declaresData = tree.sourced("has-data", Grammar.truth)?.value
     service.dependencies = dependencies()
     service.rawDirectives = rawDirectives()
     service.instances = tree.list("instances") { $0 }

@@ -1,0 +1,102 @@
+internal import Diagnostics
+internal import FleetModel
+
+/// Finds the services of a node whose data the fleet's backup leaves out, or reads while it changes.
+struct BackupCheck {
+  private(set) var report: Report = .init()
+  private let node: Node
+
+  init(_ node: Node, in context: FleetContext) {
+    self.node = node
+    let fleetBackup = context.backupService
+    let scopes = node.restoreScopes
+    guard !node.target.isNixOS, fleetBackup != nil || !scopes.isEmpty else { return }
+    checkStoppedUnitsExist(among: Array(context.unitNames.values) + node.services.map(\.unit))
+    // The members of a cluster have each other's data, and a service with a restore task looks after its own.
+    for service in node.services
+    where service.hasData && service.restoreTask == nil && !node.replicates(service) {
+      if scopes.isEmpty, let fleetBackup {
+        reportMissing(fleetBackup, for: service)
+      } else if service.dataDirectories.isEmpty {
+        checkUnnamedData(of: service, scopes: scopes)
+      } else {
+        checkIsStopped(service)
+      }
+    }
+  }
+
+  /// The service with imagegen's script, which saves only directories and PostgreSQL.
+  private var standardBackup: Service? { node.services.first(where: \.hasBackupScript) }
+
+  private mutating func reportMissing(_ backup: Name, for service: Service) {
+    report.add(
+      Diagnostic(
+        IntentRules.unkeptDatabase, "the data of \(service.name.value) on \(node.name.value) is in no backup",
+        at: service.name.span,
+        help: "add \(backup) to the `services` of \(node.name.value); \(Self.declaration(for: service))",
+        node: node.name.value.description))
+  }
+
+  private mutating func checkUnnamedData(of service: Service, scopes: [RestoreScope]) {
+    let name = service.name.value
+    let backup = standardBackup?.name.value
+    let isDumped = scopes.contains { $0.service != backup && $0.databases.contains { $0.name.value == name } }
+    // The reference `{node: data-directories}` reports a PostgreSQL that is not dumped.
+    guard !isDumped, !service.isPostgreSQL else { return }
+    let stop = backup.map { ", and add `STOP: \(service.unit)` to the `environment` of \($0)" } ?? ""
+    report.add(
+      Diagnostic(
+        IntentRules.unkeptDatabase, "\(name) names no directory, so the backup has none of its data",
+        at: service.existingUnit?.span ?? service.name.span,
+        help: "name its directory /var/lib/NAME with `state: {data: {path: NAME}}`\(stop); "
+          + Self.declaration(for: service)))
+  }
+
+  private mutating func checkIsStopped(_ service: Service) {
+    guard service.existingUnit != nil, service.isDependency, !service.isPostgreSQL,
+      let backup = standardBackup
+    else { return }
+    let stopped = backup.words(ofVariable: "STOP")
+    guard !stopped.contains(where: { ExistingUnit.name($0) == service.unit }),
+      !Set(service.dataDirectories).isSubset(of: backup.words(ofVariable: "SKIP"))
+    else { return }
+    let units = (stopped + [service.unit]).joined(separator: " ")
+    report.add(
+      Diagnostic(
+        IntentRules.runningDatabase, "the backup reads the files of \(service.name.value) while it runs",
+        at: service.existingUnit?.span,
+        help: "set `STOP: \(units)` in the `environment` of \(backup.name.value)"))
+  }
+
+  /// The script skips a unit that its node lacks, because several nodes share `STOP`.
+  private mutating func checkStoppedUnitsExist(among units: [String]) {
+    guard let backup = standardBackup else { return }
+    let stem = { (unit: String) in unit.prefix { $0 != "@" && $0 != "." } }
+    for word in backup.words(ofVariable: "STOP") where !units.map(stem).contains(stem(word)) {
+      guard ExistingUnit.name(word)?.hasSuffix(".service") != false else { continue }
+      report.add(
+        Diagnostic(
+          IntentRules.runningDatabase, "STOP names \(word), which is not the unit of any service",
+          at: backup.plainVariables.first { $0.name.value.description == "STOP" }?.value.span
+            ?? backup.name.span,
+          help: "correct or remove it; units are separated by spaces"))
+    }
+  }
+
+  private static func declaration(for service: Service) -> String {
+    "or, if it has no data to keep, add `has-data: false` to \(service.name.value)"
+  }
+}
+
+extension Service {
+  fileprivate var hasBackupScript: Bool {
+    files.contains { file in
+      if case .text(let text) = file.content { BuiltinFile.isBackupScript(text.value) } else { false }
+    }
+  }
+
+  fileprivate func words(ofVariable name: String) -> [String] {
+    (plainVariables + tasks.flatMap(\.environment)).filter { $0.name.value.description == name }
+      .flatMap { $0.value.value.split(whereSeparator: \.isWhitespace) }.map(String.init)
+  }
+}

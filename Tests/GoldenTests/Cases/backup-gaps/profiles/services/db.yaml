@@ -1,0 +1,3 @@
+service: db
+existing-unit: mariadb
+state: {data: {path: mysql}}

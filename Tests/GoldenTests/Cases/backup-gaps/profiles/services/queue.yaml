@@ -1,0 +1,2 @@
+service: queue
+existing-unit: rabbitmq-server
