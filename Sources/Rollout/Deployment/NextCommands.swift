@@ -100,6 +100,8 @@ public struct NextCommands: Sendable {
   /// Runs a shell command on a node.
   func run(_ command: String, on node: String) -> String { line(.run, ["\(fleet)/\(node)", "-c", command]) }
 
+  func run(task: String, on node: String) -> String { line(.run, ["\(fleet)/\(node)", task]) }
+
   /// Unlike journalctl(1), it blanks secrets.
   func logs(of unit: String, on node: String) -> String { line(.logs, [unit, "\(fleet)/\(node)"]) }
 

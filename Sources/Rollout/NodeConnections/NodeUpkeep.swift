@@ -33,6 +33,8 @@ public struct NodeUpkeep: Sendable {
     /// As systemd writes them, in UTC.
     public let time: String?
     public let next: String?
+    /// Whether an operator started it with `imagegen run`, so that the journal does not have its output.
+    public var isManual: Bool = false
   }
 
   /// The last run of a scheduled task that has succeeded, in seconds by the node's clock.
@@ -73,7 +75,7 @@ public struct NodeUpkeep: Sendable {
       guard let end = ends.max(), let now = Int(values["now"] ?? "") else { return }
       runs[task] = GoodRun(end: end, age: max(now, end) - end)
     }
-    runs = question.tasks.reduce(into: [:]) { runs, task in
+    runs = question.tasks.reduce(into: [:]) { [goodRuns] runs, task in
       // The service's lines follow the timer's.
       let value = { (key: String) -> String? in values["\(task):\(key)"].flatMap { $0 == "n/a" ? nil : $0 } }
       guard lines.lists["\(task):ActiveState"]?.first == "active" else { return }
@@ -90,6 +92,9 @@ public struct NodeUpkeep: Sendable {
       } else if let logged, logged.dropFirst(4) >= (start ?? "").dropFirst(4) {
         // A full journal may have missed a later run. Without their weekdays, times sort as text.
         runs[task] = Run(result: .failed, time: logged, next: next)
+      } else if let failure = value("ManualFailure").flatMap({ Int($0) }), failure >= goodRuns[task]?.end ?? 0
+      {
+        runs[task] = Run(result: .failed, time: value("ManualFailureTime"), next: next, isManual: true)
       } else {
         let result: Run.Result = start != nil ? .done : trigger == nil ? .never : .unknown
         runs[task] = Run(result: result, time: start ?? trigger, next: next)

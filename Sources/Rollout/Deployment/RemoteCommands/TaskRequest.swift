@@ -84,8 +84,8 @@ public enum TaskRequest: Sendable {
       if let task {
         result = try await task.run(words, relaying: .errors, on: node.host, shell)
         // With arguments, it may have done something else than its timer would.
-        if result.status == 0, words.isEmpty, answer.status?.release != nil,
-          let stamp = node.stampingScript(of: task)
+        if words.isEmpty, answer.status?.release != nil,
+          let stamp = node.stampingScript(of: task, hasFailed: result.status != 0)
         {
           _ = try? await chosen.shell.run(stamp, on: node.host)
         }
@@ -145,11 +145,11 @@ public enum TaskRequest: Sendable {
 }
 
 extension DeploymentNode {
-  /// The script that notes a good run; `nil` for a task without a schedule.
-  fileprivate func stampingScript(of task: NodeTask) -> String? {
+  /// The script that notes how a run has ended; `nil` for a task without a schedule.
+  fileprivate func stampingScript(of task: NodeTask, hasFailed: Bool) -> String? {
     guard task.declared.schedule != nil else { return nil }
     let service: Service? = services.first { $0.tasks.contains { $0.name == task.name } }
-    return service?.profile.stampingScript(of: task.declared, on: profile)
+    return service?.profile.stampingScript(of: task.declared, on: profile, hasFailed: hasFailed)
   }
 
   fileprivate func tasks(named word: String) -> [NodeTask] {

@@ -3,6 +3,7 @@ internal import Diagnostics
 internal import Encodings
 internal import FleetModel
 internal import NodeConnections
+internal import NodeUnits
 internal import RolloutPlanning
 
 /// One node in `status`: a row for people, an object for programs, and what needs attention.
@@ -200,6 +201,18 @@ struct NodeOverview {
     }
     for unit in status.broken {
       let reason = status.services.first { $0.unit == unit }?.reason.map { " (\($0))" } ?? ""
+      if unit.hasSuffix(".service"),
+        !NodeUnits.table(for: node.profile).units.contains(where: { $0.startedNames.contains(unit) }),
+        node.services(withUnits: [unit]).isEmpty
+      {
+        report.merge(
+          node.finding(
+            RolloutRules.unhealthy, "is not ready: \(unit)\(reason), which its profile no longer has",
+            help:
+              "if you are moving that service, do not start it here; run `\(next.command(.deploy))` to finish the move"
+          ))
+        continue
+      }
       // Another release of the checkout may be the one that the node has just given up.
       let start: String? =
         node.release?.isActive(in: status) == true

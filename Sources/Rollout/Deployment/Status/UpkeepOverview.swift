@@ -72,7 +72,12 @@ struct UpkeepOverview {
     notes.append(RolloutTalk.printable("\(task) \(words)\(age)"))
     let end: JSONValue? = good.map { .string(Timestamp(secondsSince1970: $0.end).text) }
     let seconds: JSONValue? = good.map { .integer($0.age) }
-    if run.result == .failed {
+    if run.result == .failed, run.isManual {
+      report.merge(
+        node.finding(
+          StackRules.failedSchedule, "has failed in a manual run of the task \(task)",
+          help: "fix the cause, then run `\(next.run(task: task, on: node.name.description))` again"))
+    } else if run.result == .failed {
       let there = { (command: String) in next.run("\(command) \(unit).service", on: node.name.description) }
       report.merge(
         node.finding(

@@ -78,6 +78,13 @@ good_runs() {
   echo "now $(date +%s)"
 }
 
+# failed_manual_run TASK: prints when `imagegen run` of it has failed, unless a good run has followed.
+failed_manual_run() {
+  [ -e "$stamps/$1.failed" ] || return 0
+  [ ! -e "$stamps/$1" ] || [ -z "$(find "$stamps/$1" -newer "$stamps/$1.failed")" ] || return 0
+  LC_ALL=C date -u -r "$stamps/$1.failed" "+$1:ManualFailure %s%n$1:ManualFailureTime %a %F %T UTC"
+}
+
 # describe_place PATH: the file system that has this path, or will have it. One that hangs must not hide the rest of the answer.
 describe_place() {
   path=$1
@@ -126,6 +133,7 @@ for word; do
       time=$(logged_failure "$name.service") || exit
       echo "$name:LoggedFailure ${time:-n/a}"
       good_runs "$name" || exit
+      failed_manual_run "$name" || exit
       ;;
   esac
 done
