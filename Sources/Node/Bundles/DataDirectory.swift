@@ -1,3 +1,5 @@
+internal import Encodings
+
 /// A directory that systemd creates for a release. It is read from the units and from tmpfiles.d(5), as systemd reads it: a
 /// profile may also ask for one with a directive of its own.
 public struct DataDirectory {
@@ -18,6 +20,13 @@ public struct DataDirectory {
   /// The absolute paths of those that services write to, in order.
   public static func paths(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [String] {
     Set(all(of: manifest, text: text).filter { $0.hasOwner }.map { "/" + $0.path }).sorted()
+  }
+
+  /// Returns those of the paths that hold data: not logs, caches, or the markers of first-boot steps.
+  public static func dataPaths(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [String] {
+    var services = manifest
+    services.units.removeAll { $0.role == .step }
+    return paths(of: services, text: text).filter(DataPath.isForData)
   }
 
   public static func all(of manifest: BundleManifest, text: (String) -> [UInt8]?) -> [DataDirectory] {

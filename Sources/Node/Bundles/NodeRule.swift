@@ -55,6 +55,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   case foreignData = "ND063"
   case droppedPort = "ND064"
   case lackingData = "ND065"
+  case occupiedData = "ND066"
 
   /// The status that the installer ends with where the rule refuses.
   public var code: ExitCode {
@@ -77,7 +78,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
     case .peerName, .quorum, .otherSet: .peers
     case .ownFolder: .hostile
     case .foreignFile, .edit, .missingContent, .diskLayout, .unconfirmed, .oneWay, .unfitSecret, .formerKey,
-      .firstKey, .foreignData, .lackingData:
+      .firstKey, .foreignData, .lackingData, .occupiedData:
       .layout
     }
   }
@@ -89,7 +90,7 @@ public enum NodeRule: String, CaseIterable, Sendable {
   public var isWaivable: Bool {
     switch self {
     case .address, .clockSource, .peerName, .quorum, .otherSet, .foreignFile, .edit, .diskLayout, .memory,
-      .oneWay, .formerKey, .firstKey, .foreignData:
+      .oneWay, .formerKey, .firstKey, .foreignData, .occupiedData:
       true
     default: false
     }

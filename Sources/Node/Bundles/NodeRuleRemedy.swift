@@ -14,6 +14,8 @@ extension NodeRule {
     case confirmation
     /// A `DataChoice`.
     case dataChoice
+    /// What is in the place of the backup is moved aside, or the rule is skipped and it is kept.
+    case replaceOrKeep
   }
 
   /// What ends a refusal of this rule.
@@ -23,6 +25,7 @@ extension NodeRule {
     case .certificate, .keyPair, .certificateNames, .authority, .missingContent: .otherSecrets
     case .foreignFile, .edit: .setAside
     case .lackingData: .dataChoice
+    case .occupiedData: .replaceOrKeep
     case .unconfirmed: .confirmation
     case .signature, .key, .digest, .node, .processor, .system, .loader, .library, .symbols, .librarySearch,
       .command, .account, .kernel, .bytes, .inodes, .mountOptions, .port, .address, .unitText, .requiredUnit,

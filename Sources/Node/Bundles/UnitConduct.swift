@@ -54,8 +54,13 @@ extension BundleManifest.Unit {
   public var role: Role {
     if let conduct { return conduct.role }
     if name == Self.firewall { return .firewall }
-    let isStep = name.hasSuffix("-cluster-join.service") || name.hasSuffix("-initial-setup.service")
-    return isStep || name == Self.clusterHealth ? .step : .daemon
+    return Self.isStep(named: name) ? .step : .daemon
+  }
+
+  /// Returns whether a unit has the name of a first-boot step.
+  public static func isStep(named name: String) -> Bool {
+    name == clusterHealth || name.hasSuffix("-cluster-join.service")
+      || name.hasSuffix("-initial-setup.service")
   }
 
   /// The names that it runs under: its own, or those of a template's instances.

@@ -55,6 +55,8 @@ final class InstallOptions {
   var data: DataChoice?
   /// See `DataDirectories`.
   var adopted: [String] = []
+  /// The data directories whose files make way for a restore.
+  var directoriesToSetAside: [String] = []
   /// `remove` and `eject` only say what they would do.
   var isDryRun = false
   /// `health` watches a release that has just been installed, and not a way back.
@@ -93,7 +95,7 @@ final class InstallOptions {
         "--leader-srv",
         "--steady", "--confirm-within", "--for", "--end", "--run", "--manifest", "--to", "--only",
         "--start-first", "--reload-first", "--overwrite-kept", "--release", "--layers", "--adopt",
-        "--fail-fast":
+        "--fail-fast", "--set-aside":
         guard let value = inline ?? rest.popFirst(), !value.isEmpty else {
           return .failure(UsageError("\(name) needs a value"))
         }
@@ -163,6 +165,7 @@ final class InstallOptions {
     case "--reload-first": moving.reloading.append(value)
     case "--fail-fast": failingFast.append(value)
     case "--adopt": adopted.append(value)
+    case "--set-aside": directoriesToSetAside.append(value)
     case "--only": only.append(value)
     case "--overwrite-kept": overwritten.append(value)
     case "--manifest": manifest = value

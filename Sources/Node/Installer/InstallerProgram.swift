@@ -188,6 +188,9 @@ public enum InstallerProgram {
     if options.isPartial || options.release != nil, !["verify", "stage", "install"].contains(verb.name) {
       return "\(options.isPartial ? "--partial" : "--release") is an option of verify, stage and install"
     }
+    if !options.directoriesToSetAside.isEmpty, options.data != .restore {
+      return "--set-aside needs --restore"
+    }
     if options.layers != nil, verb.name != "view" { return "--layers is an option of view" }
     if options.checks, verb.name != "plan" { return "--check is an option of plan" }
     return nil
@@ -278,6 +281,7 @@ public enum InstallerProgram {
         "  --overwrite-kept TEXT  install: the lines that this entry of `keep` holds become the release's, once",
         "  --restore              stage, install: the data that this node lacks will be restored",
         "  --start-empty          stage, install: go on without that data",
+        "  --set-aside DIR        with --restore: move the files of this directory out of the way",
         "  --adopt DIR            stage, install: give this copy of a data directory to its service",
         "  --dry-run              remove, eject: only say what would happen",
         "  --skip RULE            skip a check; can be any of "

@@ -380,6 +380,7 @@ extension Session {
         "WARN", "files that were added to a damaged tree will go with its release: " + error.message,
         about: "/" + error.path)
     }
+    if isWayBack { warnOfData(abandonedBy: new.manifest, after: old) { new.text(of: $0, in: tree) } }
     let restarts: [String] = try asRefusal { () throws(NodeFailure) in
       try OverwrittenLines(tree: tree).order(options.overwritten, for: new)
     }

@@ -42,6 +42,8 @@ enum Places {
   static let directories = "var/lib/imagegen/directories"
   /// See `RestoreRecord`.
   static let restores: String = "var/lib/imagegen/restores"
+  /// See `UsedDirectories`.
+  static let usedDirectories: String = "var/lib/imagegen/used-directories"
   /// Values that the node has run, and those of a rollout that has not succeeded.
   static let keptSecrets: [String] = ["values", "tried"].map { "var/lib/imagegen/secrets-history/" + $0 }
   /// See `Reserve`. The second exists only if it is on another file system.

@@ -8,6 +8,7 @@ internal import InstallerCalls
 extension Session {
   func plan(_ bundle: OpenBundle) throws(Refusal) -> ExitCode {
     let old = try current()
+    try warnOfData(abandonedBy: bundle, after: old)
     var plan = ReleasePlan()
     var before: [String: SHA256Digest] = [:]
     if let old { for file in old.manifest.files { before[old.manifest.place(of: file)] = file.digest } }

@@ -347,6 +347,7 @@ struct Session {
         increase release.sequence in fleet.yaml for every change
         """)
     }
+    if !options.checks { try warnOfData(abandonedBy: bundle, after: active) }
     return tell(inspection.findings + (try dataFindings(for: bundle)))
   }
 

@@ -77,7 +77,22 @@ public struct FleetDifference {
       }
       all.append(changes)
     }
-    return Checked(all, report)
+    return Checked(all + (try deletedNodes()), report)
+  }
+
+  private func deletedNodes() throws(PublishingError) -> [NodeChanges] {
+    guard !part.isByName else { return [] }
+    let names: [Name]
+    do throws(HostError) {
+      names = try HostFile.list(former).compactMap { Name($0.name) }
+    } catch {
+      if error.isAbsence { return [] }
+      throw .host(error)
+    }
+    return names.filter { part.context.entry($0) == nil }.sorted().compactMap {
+      NodeChanges(
+        deletedNode: "\(part.context.fleet.name.value)/\($0)", formerFiles: written(for: $0.description))
+    }
   }
 
   private func changes(_ products: NodeProducts) throws(PublishingError) -> NodeChanges {

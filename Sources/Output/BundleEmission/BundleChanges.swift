@@ -32,6 +32,14 @@ extension BundleEmission {
       ?? ChangeMeaning.idle("imagegen-install restarts nothing for it")
   }
 
+  /// Returns the data directories of a node's bundle, or `nil` without a readable bundle.
+  public static func dataDirectories(in files: ComparedFiles) -> [String]? {
+    guard let name = files.files(in: "bundle").first, let manifest = manifest("bundle/" + name, files) else {
+      return nil
+    }
+    return DataDirectory.dataPaths(of: manifest, text: files.text)
+  }
+
   private static func manifest(_ path: String, _ files: ComparedFiles) -> BundleManifest? {
     files.start(of: path, count: BundleStart.limit).flatMap { BundleStart($0).manifest }
   }

@@ -1,3 +1,4 @@
+internal import Encodings
 internal import Diagnostics
 internal import FleetModel
 
@@ -31,7 +32,7 @@ struct MemoryCheck {
       (state.hostPath, "/var/lib")
     }
     let written: [(path: Sourced<String>, volume: String)] = service.writablePaths.filter { path in
-      TargetPath.isForData(path.value.description)
+      DataPath.isForData(path.value.description)
     }.map { ($0.map(\.description), $0.value.description) }
     return (states + written).filter { isLost($0.path.value) }.map { path, volume in
       finding(

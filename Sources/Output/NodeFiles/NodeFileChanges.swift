@@ -36,14 +36,17 @@ extension NodeFiles {
       : ChangeMeaning(.content, "only an installation reads the passphrase")
   }
 
+  /// Returns the directories that a unit file lets its service write to.
+  public static func writtenDirectories(ofUnit text: [UInt8]) -> [String] {
+    UnitText.values(of: "StateDirectory", in: text).map { "/var/lib/" + $0.replacing("/%i", with: "") }
+      + UnitText.writablePaths(in: text)
+  }
+
   /// For a node whose bundle does not say that.
   private static func leftData(of change: FileChange, on node: Node) -> ChangeMeaning? {
     guard node.target.isNixOS || !node.outputs.contains(.bundle) else { return nil }
-    let directories = { (files: ComparedFiles) -> Set<String> in
-      let text: [UInt8] = files.bytes(of: change.path) ?? []
-      return Set(
-        UnitText.values(of: "StateDirectory", in: text).map { "/var/lib/" + $0.replacing("/%i", with: "") }
-          + UnitText.values(of: "ReadWritePaths", in: text).filter { $0.hasPrefix("/") })
+    let directories = { (files: ComparedFiles) in
+      Set(writtenDirectories(ofUnit: files.bytes(of: change.path) ?? []))
     }
     let left: Set<String> = directories(change.former).subtracting(directories(change.next))
       .subtracting(node.services.flatMap(\.dataPaths).map(\.value))

@@ -34,7 +34,10 @@ public struct NextCommands: Sendable {
   /// The same with this choice in place of any other.
   func choosing(_ choice: DataChoice) -> String {
     let options: [String] = DataChoice.allCases.map { "--" + $0.rawValue }
-    return again(words.filter { !options.contains($0) } + ["--" + choice.rawValue])
+    // `--set-aside` and its value work only with `--restore`.
+    let kept = zip([""] + words, words).filter { choice == .restore || ![$0, $1].contains("--set-aside") }
+      .map(\.1)
+    return again(kept.filter { !options.contains($0) } + ["--" + choice.rawValue])
   }
 
   /// The same without a decision, such as `without`.

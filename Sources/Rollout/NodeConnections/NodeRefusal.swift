@@ -8,6 +8,8 @@ public struct NodeRefusal: Hashable, Sendable {
   public let text: String
   /// What to do, for someone at the node's console.
   public let nodeHelp: String?
+  /// The path or unit that it is about.
+  public private(set) var subject: String?
 
   /// A rule that the rollout checks for the node.
   public init(_ rule: NodeRule, _ message: String, help: String) {
@@ -17,5 +19,6 @@ public struct NodeRefusal: Hashable, Sendable {
   init(_ line: LogLine) {
     (rule, nodeHelp) = (line.rule, line.help)
     text = [line.rule?.rawValue, line.subject, line.message].compactMap(\.self).joined(separator: ": ")
+    subject = line.subject
   }
 }

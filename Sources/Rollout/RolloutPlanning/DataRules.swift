@@ -14,7 +14,10 @@ public enum DataRules {
 
   public static let notRestored: Rule = Rule(
     "RO140", "not-restored",
-    finds: "A `--restore` for nodes that have no restore task, or whose data is in use.",
+    finds: """
+      A `--restore` for nodes that have no restore task or whose data is in use, or a new node that keeps its own \
+      files in place of a backup.
+      """,
     why: "A restore never overwrites data that has been served: that may be newer than any backup.",
     example: "imagegen deploy web1 --restore  # on the server that runs",
     instead: "imagegen deploy web1 --restore  # on its replacement")

@@ -486,6 +486,19 @@ extension NodeRule {
         why: "The services would go live without their data, and their next backup would become the latest.",
         example: "imagegen deploy web1  # on a new server",
         instead: "imagegen deploy web1 --restore\nimagegen deploy web1 --start-empty  # on the first day")
+    case .occupiedData:
+      NodeManual(
+        "ND066", "restore-would-be-skipped",
+        finds:
+          "A `--restore` on a node without a release, which has files or a running database in the backup's place.",
+        why: """
+          A restore overwrites nothing. A package that was installed by hand brings an empty database, and the \
+          service would go live with that one.
+          """,
+        example: "imagegen deploy web1 --restore  # after apt-get install mariadb-server",
+        instead: "imagegen deploy web1 --restore --set-aside /var/lib/mysql",
+        skipWhen:
+          "The files are the service's real data, as on a disk that you have moved from the old server.")
     case .droppedPort:
       NodeManual(
         "ND064", "dropped-port-still-listens",

@@ -90,6 +90,7 @@ struct Inspection {
       if bundle != nil || options.secrets != nil { try certificates() }
       try layout()
       try data()
+      try checkStateIsWritable()
       if isLive {
         try ports()
         try addresses()

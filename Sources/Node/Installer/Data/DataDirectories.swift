@@ -119,6 +119,8 @@ struct DataDirectories {
       }
       let user: String = named ?? Self.dynamic
       guard let known = users[directory.path], known != user else { continue }
+      // A unit that starts as root may run its daemon as the account that owns the adopted files.
+      if known == Self.mixed, user == "root", directory.ownerUnit != nil { continue }
       do throws(NodeFailure) {
         // A full disk must not stand in the way back.
         do throws(NodeFailure) { try record(Self.mixed, directory) } catch { if !isWayBack { throw error } }
@@ -171,7 +173,8 @@ extension Inspection {
     let directories: [DataDirectory] = DataDirectory.all(of: manifest) { texts[$0] }.filter { $0.isTaken }
     guard !directories.isEmpty else { return }
     let (known, accounts) = (
-      try DataDirectories(tree, active: current, adopted: options.adopted), try Accounts(tree)
+      try DataDirectories(tree, active: current, adopted: options.adopted + options.directoriesToSetAside),
+      try Accounts(tree)
     )
     for directory in directories {
       guard let status = try known.endangered(directory, by: manifest, accounts) else { continue }

@@ -29,6 +29,8 @@ struct RestoreRecord {
     }
   }
 
+  func contains(_ data: Data) -> Bool { states[data.name] != nil }
+
   /// What a release would use half restored, even if it no longer has the task.
   func unfinished(for manifest: BundleManifest, text: (String) -> [UInt8]?) -> [Data] {
     guard states.values.contains(.restoring) else { return [] }
@@ -94,7 +96,7 @@ extension NodeTree {
   }
 
   /// Directories and links are no data: a release makes both by itself.
-  fileprivate func hasFile(at place: String) throws(NodeFailure) -> Bool {
+  func hasFile(at place: String) throws(NodeFailure) -> Bool {
     guard let kind = try status(place)?.kind else { return false }
     guard kind == .directory else { return kind == .file }
     for name in try list(place) where try hasFile(at: place + "/" + name) { return true }

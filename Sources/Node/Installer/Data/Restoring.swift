@@ -19,17 +19,21 @@ extension Session {
       }
     }
     let texts: [String: [UInt8]] = bundle.isHead ? [:] : try directoryTexts(of: bundle)
-    return try asRefusal { () throws(NodeFailure) in
+    let lacking = try asRefusal { () throws(NodeFailure) in
       try RestoreRecord(tree).lacking(for: manifest, known: known) { texts[$0] }
     }
+    return try lacking + occupiedData(for: manifest).filter(isSetAside)
   }
 
   /// Why the node does not take the release unasked, if it does not.
   func dataFindings(for bundle: OpenBundle) throws(Refusal) -> [Refusal] {
     let restorable: [String] = options.data == .restore ? bundle.manifest.host.restorable.map { $0.name } : []
     let names: [String] = try lackingData(for: bundle).map { $0.name }.filter { !restorable.contains($0) }
-    guard options.data != .startEmpty, !names.isEmpty else { return [] }
-    return [Refusal(lacking: names)]
+    let occupied = try occupiedData(for: bundle.manifest).filter { !isSetAside($0) }.map {
+      Refusal(occupied: $0)
+    }
+    guard options.data != .startEmpty, !names.isEmpty else { return occupied }
+    return [Refusal(lacking: names)] + occupied
   }
 
   /// Before packages or tasks can put files where the data belongs.
@@ -50,7 +54,8 @@ extension Session {
 
   /// `restore`: prints those of the names that wait for a restore, and empties the directories among them.
   func beginRestore(of names: [String]) throws(Refusal) -> ExitCode {
-    let data: [Data] = try unfinished(among: names).data
+    let (data, release) = try unfinished(among: names)
+    try stopPackages(writingTo: data, of: release)
     try setAside(data)
     _ = try change(data, "create")
     for one in data { console.pass(Array((one.name + "\n").utf8)) }
@@ -82,7 +87,9 @@ extension Session {
       let unit: String? = release.manifest.host.states.first { $0.path == directory.path }?.unit
       guard !release.units.contains(where: { $0.name == unit && !$0.row.isExisting }) else { continue }
       let user: String = directory.user ?? directory.ownerUnit.flatMap(manager.user) ?? "root"
-      _ = try script(["give", "/" + directory.path, user])
+      // A package that starts as root may change to an account of its own, which then owns its directory.
+      let verb = user == "root" && directory.ownerUnit != nil ? "give-to-owner" : "give"
+      _ = try script([verb, "/" + directory.path, user])
     }
     _ = try script(["sync", "/"])
   }

@@ -102,6 +102,7 @@ extension Session {
     if let release {
       Reserve(tree: tree).open()
       if begun == nil { try gatherWrittenFiles(in: release) }
+      try asRefusal { () throws(NodeFailure) in try UsedDirectories(tree: tree).record(release.manifest) }
       failure =
         kind == .remove
         ? try Removal(session: self, release: release).run(&departure)

@@ -27,7 +27,7 @@ struct OwnRecords {
     try empty(
       Places.data,
       except: [Places.name(Places.restores), Places.name(Places.folders), DeparturePlan.retirementMarker]
-        + packages)
+        + [Places.name(Places.usedDirectories)] + packages)
     try empty(TrustStore.folder, except: ["revoked"])
     let copies: String = Places.name(TrustStore.folder) + "."
     for name in try tree.list(Places.state) where name.hasPrefix(copies) {

@@ -146,7 +146,8 @@ extension Session {
     guard options.root == "/" else { return }
     let texts: [String: [UInt8]] = try directoryTexts(of: bundle)
     try asRefusal { () throws(NodeFailure) in
-      var known: DataDirectories = try DataDirectories(tree, active: active, adopted: options.adopted)
+      var known: DataDirectories = try DataDirectories(
+        tree, active: active, adopted: options.adopted + options.directoriesToSetAside)
       try known.note(
         DataDirectory.all(of: bundle.manifest) { texts[$0] }, of: bundle.manifest, try Accounts(tree))
     }
@@ -156,7 +157,8 @@ extension Session {
   func directoryTexts(of bundle: OpenBundle) throws(Refusal) -> [String: [UInt8]] {
     var texts: [String: [UInt8]] = [:]
     let temporary: [String] = bundle.manifest.temporaryFiles
-    for file in bundle.manifest.files where UnitText.isUnit(file.path) || temporary.contains(file.path) {
+    for file in bundle.manifest.files where file.path.hasPrefix(Places.units) || temporary.contains(file.path)
+    {
       texts[file.path] = try bundle.text(of: file, limit: UnitText.limit)
     }
     return texts

@@ -36,4 +36,5 @@ case $1 in
     contents \( ! -type d -o -empty \) -delete
     ;;
   give) chown -R -P -h "$3:" . ;;
+  give-to-owner) chown -R -P -h --reference=. . ;;
 esac

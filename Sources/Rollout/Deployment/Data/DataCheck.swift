@@ -22,7 +22,7 @@ struct DataCheck {
 
   var report: Report {
     guard plan.choices.goal == .release, plan.choices.data != .startEmpty else { return Report() }
-    var report: Report = plan.choices.data == .restore ? restores : Report()
+    var report: Report = plan.choices.data == .restore ? restores : unrestoredFiles
     var empty: [Directory] = []
     for new in data.gained {
       guard let node = plan.steps[new.node]?.node,
@@ -73,7 +73,8 @@ struct DataCheck {
       placement.before.isDisjoint(with: placement.planned),
       let step = placement.arriving.min().flatMap({ plan.steps[$0] }),
       let service = step.node.profile.services.first(where: { $0.name.value == placement.name }),
-      service.dataDirectories.isEmpty, !plan.restoredData(on: step.node.name).contains(service.unit)
+      service.declaresData != false, service.dataDirectories.isEmpty,
+      !plan.restoredData(on: step.node.name).contains(service.unit)
     else { return Report() }
     return step.node.finding(
       DataRules.leftBehind, "would start \(placement.name) without any data that its package keeps on \(old)",
@@ -142,6 +143,24 @@ struct DataCheck {
       ? service.socketUnits + service.startedUnits : lost
   }
 
+  /// Files on a new node may be its real data, or only the empty database of a package that was installed by hand.
+  private var unrestoredFiles: Report {
+    var report = Report()
+    for step in plan.orderedSteps where step.answer?.status?.release == nil {
+      let restorable = step.node.profile.restoreScopes.flatMap(\.directories)
+      for found in data.found(on: step.node.name)
+      where restorable.contains(found.path) && !step.copiedData.contains(found.path) {
+        report.merge(
+          step.node.finding(
+            DataRules.notRestored,
+            "goes live with the files that it has in \(found.path), and not with a backup",
+            help: "if this server replaces another one, run `\(next.choosing(.restore))` instead",
+            severity: .warning))
+      }
+    }
+    return report
+  }
+
   private var restores: Report {
     let keepers: [DeploymentNode] = plan.nodes.filter {
       plan.choices.nodes.contains($0.name) && !$0.profile.restoreScopes.isEmpty
@@ -158,7 +177,18 @@ struct DataCheck {
     for planned in plan.tasks {
       report.merge(planned.restore?.refusal(of: planned.task, on: planned.node, next) ?? Report())
     }
+    for path in plan.choices.directoriesToSetAside
+    where !keepers.contains(where: { plan.restoredData(on: $0.name).contains(path) }) {
+      report.add(
+        Diagnostic(
+          DataRules.notRestored,
+          "no node restores \(RolloutTalk.printable(path)), so nothing is set aside there", at: nil,
+          help: "give --set-aside only a directory that ND066 names", severity: .warning))
+    }
     for node in keepers where plan.restoredData(on: node.name).isEmpty && plan.survey?[node.name] != nil {
+      if plan.steps[node.name]?.preview?.refusals.contains(where: { $0.rule == .occupiedData }) == true {
+        continue
+      }
       report.merge(
         node.finding(
           DataRules.notRestored, "has its data already, so nothing is restored there",

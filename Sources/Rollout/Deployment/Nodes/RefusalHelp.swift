@@ -1,5 +1,6 @@
 internal import Bundles
 internal import Diagnostics
+internal import Encodings
 internal import NodeConnections
 
 extension NodeRefusal {
@@ -29,6 +30,13 @@ extension NodeRefusal {
       return "if a service was renamed or moved, bring its data along; on a replaced server, run "
         + "`\(next.choosing(.restore))`; if there is no data yet, run "
         + "`\(next.choosing(.startEmpty))`"
+    case .replaceOrKeep:
+      let name = shellWord(subject ?? "")
+      let replacement =
+        subject?.hasPrefix("/") == true
+        ? "to move the files aside and restore the backup, run `\(next.again) --set-aside \(name)`"
+        : "if that database is empty, run `systemctl stop \(name)` on the node, \(again)"
+      return "\(replacement); to keep what is there instead, run \(skip)"
     case .confirmation:
       return "run `\(next.command(.deploy, "--resume", "--yes"))`, or wait until the node has gone back"
     }

@@ -62,6 +62,8 @@ public struct DeploymentChoices: Sendable {
   public var overwritten: [String] = []
   /// How nodes go on that lack their data.
   private(set) var data: DataChoice?
+  /// The data directories whose files make way for a restore.
+  public var directoriesToSetAside: [String] = []
   /// Whether nodes take a release although they have run a later one.
   public var allowsDowngrade = false
   /// Units that may fail under the new release.
@@ -103,7 +105,8 @@ public struct DeploymentChoices: Sendable {
     let lines: [String] = step.action == .install ? overwrittenLines(of: step.node) : []
     let dataOptions: [String] =
       step.copiedData.map { "--adopt=" + $0 } + (data.map { ["--" + $0.rawValue] } ?? [])
-    return (step.action == .install ? dataOptions : [])
+    let setAside = directoriesToSetAside.map { "--set-aside=" + $0 }
+    return (step.action == .install ? dataOptions + setAside : [])
       + skipped.filter { !Self.ownWaivers.contains($0) }.flatMap { ["--skip", $0] }
       + lines.map { "--overwrite-kept=" + $0 }
       + (sequence.map { ["--allow-downgrade", "\($0)"] } ?? [])

@@ -37,9 +37,14 @@ extension DeploymentPlan {
   private var dataLines: [String] {
     toldOfSteps { step in
       let name: Name = step.node.name
+      let restored = restoredData(on: name)
+      let found = data.found(on: name).map {
+        restored.contains($0.path)
+          ? "moves the files in \($0.path) aside" : "uses the data that is in \($0.path), \($0.age)"
+      }
       return data.left(on: name).map { "leaves the data in \($0) behind" }
-        + data.found(on: name).map { "uses the data that is in \($0.path), \($0.age)" }
-        + emptyData(of: step).map { "\($0) starts empty" } + restoredData(on: name).map { "restores \($0)" }
+        + found
+        + emptyData(of: step).map { "\($0) starts empty" } + restored.map { "restores \($0)" }
     }
   }
 

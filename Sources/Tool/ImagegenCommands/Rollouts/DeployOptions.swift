@@ -39,7 +39,8 @@ struct DeployOptions {
       ? [job.selector].compactMap(\.self) : takesLastBack ? ["last"] : []
     let flags: [String] = read(["allow-downgrade", "restore", "start-empty"]) + selector + read(["yes"])
     return operands.words(for: part)
-      + arguments.words(of: "canary", "replace-key", "overwrite-kept", "discard-secret", "signatures")
+      + arguments.words(
+        of: "canary", "replace-key", "overwrite-kept", "discard-secret", "signatures", "set-aside")
       + flags.map { "--" + $0 }
   }
 
@@ -71,6 +72,9 @@ struct DeployOptions {
     }
     if arguments.flag("restore"), arguments.flag("start-empty") {
       throw .usage("--restore cannot be combined with --start-empty", help: "remove one of them")
+    }
+    if arguments.flag("set-aside"), !arguments.flag("restore") {
+      throw .usage("--set-aside needs --restore", help: "add --restore, or remove --set-aside")
     }
     if let canary = arguments.value("canary"), arguments.values("without").contains(canary) {
       throw .usage("--canary and --without both name \(canary)", help: "remove one of them")
@@ -161,6 +165,9 @@ struct DeployOptions {
     choices.atOnce = atOnce ?? deployment.fleet.atOnce?.value
     choices.overwritten = arguments.values("overwrite-kept")
     choices.chooseData(by: arguments.flag)
+    choices.directoriesToSetAside = arguments.values("set-aside").map {
+      "/" + $0.split(separator: "/").joined(separator: "/")
+    }
     choices.jobs = jobs
     choices.skipped = arguments.values("skip")
     for word in arguments.values("allow-failed") {

@@ -54,13 +54,13 @@ enum RolloutJob: CaseIterable {
     case .restoreSecrets: Self.consent + Self.steps + ["replace-key"]
     case .resume:
       Self.consent + Self.steps + [
-        "replace-key", "allow-downgrade", "overwrite-kept", "restore", "start-empty",
+        "replace-key", "allow-downgrade", "overwrite-kept", "restore", "start-empty", "set-aside",
       ]
     case .sendSecrets: Self.consent + Self.steps + ["replace-key", "offline"]
     case .release:
       Self.consent + Self.steps + [
         "replace-key", "allow-downgrade", "offline", "variation", "overwrite-kept", "rebuild", "restore",
-        "start-empty", "signatures",
+        "start-empty", "set-aside", "signatures",
       ]
     }
   }

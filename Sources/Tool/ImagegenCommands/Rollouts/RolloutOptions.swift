@@ -59,6 +59,8 @@ enum RolloutOptions {
         "time for a node to become ready before it goes back; default: the longest start timeout plus 30s, at least 2min"
     ),
     OptionSpec("restore", help: "first bring back the data that a node lacks, with its restore task"),
+    OptionSpec(
+      "set-aside", .many("DIR"), help: "with --restore: move the files of this directory out of the way"),
     OptionSpec("start-empty", help: "let services start without their data"),
     OptionSpec("allow-downgrade", help: "install the release although the nodes have run a later one"),
     OptionSpec(

@@ -85,7 +85,8 @@ struct FleetReview {
       let nodes = try await difference(from: former, base.registry, to: next, head.registry)
         .filter { base.nodes.contains($0.node) }
       changes += NodeEffects.changes(of: nodes)
-      changes += try boots(of: nodes.filter { !$0.entries.isEmpty }, base, head)
+      changes += try boots(
+        of: nodes.filter { !$0.entries.isEmpty && head.nodes.contains($0.node) }, base, head)
     } catch {
       let message = trees.head.plain(trees.base.plain(error.message))
       omit(base, head, "its nodes cannot be compared: \(name: message)", gap: .nodes)

@@ -1,0 +1,26 @@
+internal import Bundles
+internal import InstallerCalls
+
+/// Remembers which restorable directories a release has used, also after imagegen has left the host.
+struct UsedDirectories {
+  let tree: NodeTree
+
+  /// Records the directories of a release that is about to leave.
+  func record(_ manifest: BundleManifest) throws(NodeFailure) {
+    var inodes: [String: String] = [:]
+    for path in manifest.host.restorable.flatMap({ $0.directories }) { inodes[path] = try inode(of: path) }
+    if !inodes.isEmpty { try tree.record(inodes, in: Places.usedDirectories) }
+  }
+
+  /// Returns whether a release has used this directory, and not only another one at the same path.
+  func contains(_ path: String) throws(NodeFailure) -> Bool {
+    if try DataDirectories(tree, active: nil).paths.contains(path) { return true }
+    guard let recorded = try tree.wordsByPath(in: Places.usedDirectories)?[path] else { return false }
+    return try inode(of: path) == recorded
+  }
+
+  private func inode(of path: String) throws(NodeFailure) -> String? {
+    guard let place = try tree.dataPlace(path) else { return nil }
+    return try tree.status(place).map { "\($0.inode)" }
+  }
+}
