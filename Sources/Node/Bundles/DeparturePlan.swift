@@ -22,6 +22,8 @@ public struct DeparturePlan: Hashable, Sendable {
   /// Units that stop for good.
   public var stops: [String] = []
   public var restarts: [String] = []
+  /// Those of `stops` whose containers keep running.
+  public var containerHosts: [String] = []
   /// The host's former files that return; absolute, like all paths here.
   public var returning: [String] = []
   /// Files of the release that were edited by hand.
@@ -48,6 +50,7 @@ public struct DeparturePlan: Hashable, Sendable {
       "endingLogins": .strings(logins), "endingFirewallRules": .strings(firewall),
       "stayingData": .strings(data), "stayingPackages": .strings(packages),
       "stayingSecrets": .strings(secrets), "stayingSettings": .strings(settings),
+      "containerHosts": .strings(ifAny: containerHosts),
       "endsUpgradeHolds": .bool(endsUpgradeHolds), "editedFiles": .strings(edits),
     ])
   }
@@ -56,6 +59,7 @@ public struct DeparturePlan: Hashable, Sendable {
   public init?(_ json: JSONValue) {
     guard json["stops"]?.elements != nil else { return nil }
     (stops, restarts, returning) = (json.texts("stops"), json.texts("restarts"), json.texts("returningFiles"))
+    containerHosts = json.texts("containerHosts")
     (logins, firewall) = (json.texts("endingLogins"), json.texts("endingFirewallRules"))
     (data, packages) = (json.texts("stayingData"), json.texts("stayingPackages"))
     (secrets, settings) = (json.texts("stayingSecrets"), json.texts("stayingSettings"))
@@ -68,6 +72,7 @@ public struct DeparturePlan: Hashable, Sendable {
       names.isEmpty ? [] : [before + names.joined(separator: ", ") + after]
     }
     var lines: [String] = list("stops ", stops, "") + list("restarts ", restarts, "")
+    lines += list("leaves the containers of ", containerHosts, " running")
     lines += returning.map { "gets back its own " + $0 }
     lines += edits.map { "keeps the edited \($0) as /\(Self.editFolder)\($0)" }
     lines += logins.map { "ends the login of " + $0 }

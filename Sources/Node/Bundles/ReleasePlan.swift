@@ -16,6 +16,8 @@ public struct ReleasePlan: Hashable, Sendable {
   public var stops: [String] = []
   /// Those of `restarts` that the release no longer has, and that go on as the host's own.
   public var returningUnits: [String] = []
+  /// Those of `stops` and `restarts` whose containers keep running.
+  public var containerHosts: [String] = []
   /// The size of the release's files.
   public var bytes = 0
   /// Digests of the blobs of which the node has no intact copy; `nil` if its installer does not take partial bundles.
@@ -59,6 +61,7 @@ public struct ReleasePlan: Hashable, Sendable {
       "overriddenSettings": .strings(ifAny: overriddenSettings),
       "removedPackages": .strings(ifAny: removedPackages), "aptObstacle": aptObstacle.map { .string($0) },
       "granted": .strings(ifAny: granted), "revoked": .strings(ifAny: revoked),
+      "containerHosts": .strings(ifAny: containerHosts),
       "lackingData": .strings(ifAny: lackingData),
       "heldLines": heldLines.isEmpty ? nil : .array(heldLines.map { $0.json }),
     ])
@@ -79,6 +82,7 @@ public struct ReleasePlan: Hashable, Sendable {
     (removedPackages, aptObstacle) = (json.texts("removedPackages"), json["aptObstacle"]?.text)
     (granted, revoked) = (json.texts("granted"), json.texts("revoked"))
     heldLines = (json["heldLines"]?.elements ?? []).map { KeptLines.Held($0) }
+    containerHosts = json.texts("containerHosts")
     lackingData = json.texts("lackingData")
     bytes = json["bytes"]?.number ?? 0
     missing = json["missing"]?.elements == nil ? nil : json.texts("missing")

@@ -42,6 +42,7 @@ extension Session {
     plan.restarts = Set(plan.restarts + OverwrittenLines.restarts(for: overwritten, in: bundle.manifest))
       .sorted()
     plan.reloads = plan.reloads.filter { [restarts = plan.restarts] in !restarts.contains($0) }
+    plan.containerHosts = old?.containerHosts(among: plan.stops + plan.restarts, in: tree) ?? []
     plan.lackingData = try lackingData(for: bundle).map { $0.name }
     plan.heldLines = try heldLines(of: bundle.manifest.host.keptLines, since: old)
     let inspection = Inspection(self, bundle, current: old, brought: [:], isStaged: false)
@@ -70,6 +71,7 @@ extension Session {
       ("add /", plan.added), ("change /", plan.changed),
       ("remove /", plan.removed), ("stop ", plan.stops),
       ("reload ", plan.reloads), ("restart ", plan.restarts),
+      ("leave running the containers of ", plan.containerHosts),
     ] {
       for name in names { console.result(verb + name) }
     }

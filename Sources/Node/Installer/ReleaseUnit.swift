@@ -1,3 +1,4 @@
+internal import InstallerCalls
 internal import Bundles
 
 /// A unit of a release under a name that it runs with. A class, as copies would make the program larger.
@@ -51,5 +52,15 @@ extension [ReleaseUnit] {
   /// How long they may take to stop, one after another.
   var stopSeconds: Int {
     Swift.min(reduce(0) { $0 + $1.conduct.stopSeconds }, BundleManifest.Unit.Conduct.longestWait)
+  }
+}
+
+extension InstalledRelease {
+  /// Returns those of the units whose containers keep running when they stop.
+  func containerHosts(among names: [String], in tree: NodeTree) -> [String] {
+    units.filter { unit in
+      names.contains(unit.name)
+        && UnitText.leavesContainersRunning(text(of: Places.units + unit.row.name, in: tree) ?? [])
+    }.names
   }
 }

@@ -25,10 +25,21 @@ public enum Hardening {
   ///
   /// An unknown preset is reported and read as `network-daemon`.
   public static func directives(
-    for sandbox: Sandbox, identity: Identity, ports: [Port]
+    for sandbox: Sandbox, identity: Identity, ports: [Port], compatibility: Compatibility = .current
   ) -> Checked<[UnitFile.Directive]> {
     var report = Report()
-    let preset = resolve(sandbox.preset, &report)
+    var preset = resolve(sandbox.preset, &report)
+    if preset.name == Preset.containerHost.name, !runsContainers(sandbox, under: compatibility) {
+      preset = .restrictedContainerHost
+      report.add(
+        Diagnostic(
+          HardeningRules.restrictedContainers,
+          "in this fleet, `container-host` restricts the service's containers, and a restart ends them",
+          at: sandbox.preset.span,
+          help:
+            "set `imagegen: \(ToolVersion.number)` under `fleet` in fleet.yaml; `imagegen explain fleet.imagegen` lists what else that changes"
+        ))
+    }
     checkAccount(identity, preset, sandbox.preset, &report)
     var directives = preset.directives
     let privileged = ports.first { $0.number.value.isPrivileged && $0.socket == nil }?.number
@@ -41,6 +52,11 @@ public enum Hardening {
       checkPort(privileged, identity, sandbox, directives, &report)
     }
     return Checked(sorted(directives), report)
+  }
+
+  /// Returns whether a service with this sandbox starts containers that have to outlive its restarts.
+  public static func runsContainers(_ sandbox: Sandbox, under compatibility: Compatibility) -> Bool {
+    sandbox.preset.value == Preset.containerHost.name && compatibility.includes(.unrestrictedContainerHost)
   }
 
   /// The directives of a preset alone.

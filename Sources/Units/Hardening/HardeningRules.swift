@@ -58,8 +58,20 @@ public enum HardeningRules {
     ignoreWhen:
       "The service gets the port from a socket unit, or net.ipv4.ip_unprivileged_port_start allows it.")
 
+  static let restrictedContainers: Rule = .init(
+    "PR087", "container-host-ends-containers", .warning,
+    finds: "The preset `container-host` in a fleet whose `imagegen` is earlier than 0.5.0.",
+    why: """
+      Every restart of the service ends its containers, and a container that asks for a capability such as \
+      CAP_SYS_MODULE does not start. The release that raises the version ends no container.
+      """,
+    example: "fleet: {schema: 1, name: cluster}",
+    instead: "fleet: {schema: 1, name: cluster, imagegen: \(ToolVersion.number)}",
+    ignoreWhen: "The service starts no containers itself.")
+
   /// All of them, in order of code.
   public static let all: [Rule] = [
     unknownPreset, unknownDirective, missingReason, badValue, needsRoot, emptyException, privilegedPort,
+    restrictedContainers,
   ]
 }

@@ -185,10 +185,9 @@ extension Preset {
       ],
     ])
 
-  static let containerHost = Preset(
-    "container-host",
-    "a node agent that mounts file systems for containers and manages their control groups",
-    needsRoot: true,
+  /// What `container-host` means in a fleet without `Compatibility.Change.unrestrictedContainerHost`.
+  static let restrictedContainerHost: Preset = .init(
+    containerHost.name, containerHost.summary, needsRoot: true,
     settings: [
       Setting(
         "CapabilityBoundingSet",
@@ -201,7 +200,12 @@ extension Preset {
       Setting("SystemCallArchitectures", "native"),
       Setting("SystemCallErrorNumber", "EPERM"),
       Setting("SystemCallFilter", "~@clock @cpu-emulation @module @obsolete @raw-io @reboot @swap"),
-    ],
+    ])
+
+  static let containerHost = Preset(
+    "container-host",
+    "a container runtime or node agent, such as containerd or k3s",
+    needsRoot: true, settings: [Setting("Delegate", "yes")],
     because: [
       "the agent's mounts must reach the host, but these settings give it a private mount namespace": [
         "PrivateDevices", "PrivateMounts", "PrivateTmp", "ProtectControlGroups", "ProtectHome",
@@ -210,7 +214,8 @@ extension Preset {
       "containers inherit every restriction of the agent that starts them": [
         "CapabilityBoundingSet", "MemoryDenyWriteExecute", "NoNewPrivileges", "PrivateUsers", "ProtectClock",
         "ProtectHostname", "RestrictAddressFamilies", "RestrictNamespaces", "RestrictSUIDSGID",
-        "SystemCallFilter",
+        "SystemCallFilter", "LockPersonality", "RestrictRealtime", "SystemCallArchitectures",
+        "SystemCallErrorNumber",
       ],
       "the agent manages control groups for its containers": ["Delegate"],
       "volumes and shared memory need the owners and modes that containers request": ["RemoveIPC", "UMask"],

@@ -142,6 +142,9 @@ struct ServiceUnit {
     // NixOS would stop it before it loads the new unit, and a connection would start the old one again.
     if plan.node.target.isNixOS, let socket = service.ports.lazy.compactMap(\.socket).first {
       lines.add(NodeUnits.stopsIfChanged, "false", socket.address.origin)
+    } else if plan.node.target.isNixOS, runsContainers {
+      // The old unit may be one that ends the containers.
+      lines.add(NodeUnits.stopsIfChanged, "false", service.sandbox.preset.origin)
     }
     return lines
   }
@@ -316,14 +319,20 @@ struct ServiceUnit {
     if let finding = shell?.finding { report.add(finding) }
     // The main process stops its workers in its own order, but a shell does not: there, all get SIGTERM at once.
     if !service.rawDirectives.contains(where: { $0.section == "Service" && $0.key == "KillMode" }) {
-      lines.add(
-        "KillMode", shell?.keepsSignals == true ? "control-group" : "mixed", .standard("unit.kill-mode"))
+      let mode = runsContainers ? "process" : shell?.keepsSignals == true ? "control-group" : "mixed"
+      lines.add("KillMode", mode, .standard("unit.kill-mode"))
     }
+    if runsContainers { lines.add("ExecStopPost", ContainerShutdown.command, service.sandbox.preset.origin) }
+  }
+
+  private var runsContainers: Bool {
+    Hardening.runsContainers(service.sandbox, under: plan.node.compatibility)
   }
 
   private func addSandbox(_ lines: inout UnitLines, optional: Set<TargetPath>, _ report: inout Report) {
     let sandbox = Hardening.directives(
-      for: service.sandbox, identity: service.identity, ports: service.ports)
+      for: service.sandbox, identity: service.identity, ports: service.ports,
+      compatibility: plan.node.compatibility)
     report.merge(sandbox.report)
     let directives = sandbox.value ?? []
     lines.add(directives)

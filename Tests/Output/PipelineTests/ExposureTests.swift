@@ -10,7 +10,7 @@ import Testing
   private static let expected = [
     "chainfire-cluster-join": 16, "chainfire": 12, "cluster-health-check": 16, "fiberlb": 16,
     "flaredb-cluster-join": 16, "flaredb": 12, "flashdns": 16, "iam-initial-setup": 16, "iam": 12,
-    "k8shost": 77,
+    "k8shost": 96,
     "lightningstor": 12, "plasmavmc": 21, "prismnet": 23, "membershipd-cluster": 12,
   ]
 

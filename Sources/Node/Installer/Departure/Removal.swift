@@ -34,6 +34,7 @@ struct Removal {
     var plan: DeparturePlan = DeparturePlan()
     let started: [String] = release.units.filter { $0.role != .step }.names + release.packageUnits
     (plan.stops, plan.restarts) = (stopping.filter(started.contains), returning)
+    plan.containerHosts = release.containerHosts(among: plan.stops, in: tree)
     plan.returning = try FormerFiles(tree, of: release, after: nil).returning().map { "/" + $0.path }
     if HostsFile.isBrought(by: manifest) {
       plan.returning = (plan.returning + ["/" + HostsFile.path]).sorted()

@@ -184,7 +184,7 @@ public struct DeploymentNode: Sendable {
   func sandbox(of unit: String) -> ServiceSandbox? {
     guard let service = profile.services.first(where: { $0.startedUnits.contains(unit) }) else { return nil }
     return switch service.kind {
-    case .generated: ServiceSandbox(service)
+    case .generated: ServiceSandbox(service, compatibility: profile.compatibility)
     case .container: ServiceSandbox(service.name.value, directives: [], isContainer: true)
     case .existing, .files: nil
     }

@@ -21,6 +21,9 @@ extension DeploymentPlan {
     lines += told {
       $0.stayingPackages.isEmpty ? [] : ["packages stay: " + $0.stayingPackages.joined(separator: ", ")]
     }
+    lines += told {
+      $0.containerHosts.map { "the containers of \($0) keep running when it is stopped or removed" }
+    }
     lines += told { $0.stayingSettings.map { "\($0) keeps its value until the next boot" } }
     lines += told { $0.returningSettings.map { "returns to the host's own \($0)" } }
     lines += told { $0.overriddenSettings.map { "takes precedence over \($0)" } }

@@ -14,9 +14,9 @@ struct ServiceSandbox {
     (self.service, self.directives, self.isContainer) = (service, directives, isContainer)
   }
 
-  init(_ service: Service) {
+  init(_ service: Service, compatibility: Compatibility) {
     let directives = Hardening.directives(
-      for: service.sandbox, identity: service.identity, ports: service.ports)
+      for: service.sandbox, identity: service.identity, ports: service.ports, compatibility: compatibility)
     self.init(service.name.value, directives: directives.value ?? [])
   }
 }

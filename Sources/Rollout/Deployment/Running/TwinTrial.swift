@@ -47,7 +47,8 @@ struct TwinTrial: Sendable {
       (message, remedy) = ("cannot start the twin of \(name): \(reason)", "fix the cause")
     case .failed(let reason, let journal):
       let suspect: SandboxSuspect? = context.show(
-        journal, of: twin.service.unit, in: ServiceSandbox(service), on: node)
+        journal, of: twin.service.unit,
+        in: ServiceSandbox(service, compatibility: node.profile.compatibility), on: node)
       message = "keeps its release, as the twin of \(name) has failed: \(reason)"
       remedy =
         suspect.map { "\($0.cause); \($0.remedy)" } ?? lack ?? step.socketAdvice(for: [name])
