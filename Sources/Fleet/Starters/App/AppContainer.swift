@@ -23,13 +23,16 @@ enum AppContainer {
     return true
   }
 
-  static func recipe(_ name: String) -> AppRecipe {
-    AppRecipe(
+  static func recipe(_ name: String, in project: AppProject) throws(CommandFailure) -> AppRecipe {
+    var recipe = AppRecipe(
       start: .container(name),
       notes: AppNotes(assumed: [
         "podman or docker builds \(name) on this machine, with the tracked files of its directory",
         "the container listens on the port of --port, as it shares the host's network",
       ]))
+    recipe.hasPythonImage = try project.text(name).contains("python")
+    recipe.notes.signingKey = try DjangoSigningKey(in: project)
+    return recipe
   }
 
   /// A warning if the Dockerfile names other ports than the operator.

@@ -7,6 +7,8 @@ struct AppNotes: Sendable {
   var unknown: [String] = []
   /// Those that the app reads without a default.
   var variables: [String] = []
+  /// Set for a Django project.
+  var signingKey: DjangoSigningKey?
   /// What will probably go wrong. These are shown with `--quiet` too.
   var warnings: [String] = []
 }

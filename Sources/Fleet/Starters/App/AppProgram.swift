@@ -65,9 +65,9 @@ public struct AppProgram: Sendable {
       recipe = try RecipeChoice.recipe(
         of: try AppProject(directory: directory, shown: path, root: root), command: command)
     case .dockerfile:
-      var container: AppRecipe = AppContainer.recipe(name)
-      try ProjectRemainder(project: try AppProject(directory: directory, shown: path, root: root))
-        .excludeSecrets(from: &container)
+      let project = try AppProject(directory: directory, shown: path, root: root)
+      var container = try AppContainer.recipe(name, in: project)
+      try ProjectRemainder(project: project).excludeSecrets(from: &container)
       recipe = container
     case .program(let interpreter):
       recipe = try RecipeChoice.recipe(

@@ -75,6 +75,14 @@ struct AppRecipe: Sendable {
   var scratch: [String] = []
   var notes: AppNotes = AppNotes()
 
+  /// Whether the image of a Dockerfile seems to run Python.
+  var hasPythonImage: Bool = false
+
+  var runsPython: Bool {
+    hasPythonImage || interpreter?.language == .python
+      || otherInterpreters.contains { $0.language == .python }
+  }
+
   /// Those that a proxy has to serve.
   var unservedFiles: StaticFiles? { staticFiles.flatMap { $0.isServedByApp ? nil : $0 } }
 

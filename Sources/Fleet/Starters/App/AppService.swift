@@ -101,6 +101,8 @@ struct AppService {
     let credentials: String = ProfileText.mapping(
       "credentials", settings.secrets.map { ($0.name, "{secret: \(ProfileText.scalar($0.name))}") })
     var path: [(String, String)] = files.searchPaths + program.recipe.variables
+    // Python would keep printed lines in a buffer, and lose them at a restart.
+    if program.recipe.runsPython { path.append(("PYTHONUNBUFFERED", "\"1\"")) }
     if settings.hasBackup { path.append(("DATA", "{state: data}")) }
     let environment: String = ProfileText.mapping(
       "environment",

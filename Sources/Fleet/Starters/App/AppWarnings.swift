@@ -4,9 +4,16 @@ internal import NodeConnections
 struct AppWarnings {
   let profiles: AppProfiles
 
-  var lines: [String] { recipe.notes.warnings + ports + staticFiles + versions + interpreters + idlePort }
+  var lines: [String] {
+    recipe.notes.warnings + signingKey + ports + staticFiles + versions + interpreters + idlePort
+  }
 
   private var recipe: AppRecipe { profiles.program.recipe }
+
+  private var signingKey: [String] {
+    recipe.notes.signingKey?.warning(givenSecrets: profiles.settings.secrets.map(\.variable)).map { [$0] }
+      ?? []
+  }
 
   private var ports: [String] {
     guard case .container(let name) = recipe.start else { return [] }

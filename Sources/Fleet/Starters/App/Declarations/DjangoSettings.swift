@@ -59,6 +59,14 @@ struct DjangoSettings {
     return found
   }
 
+  /// The variable that `SECRET_KEY` is read from, with or without a default.
+  var signingKeyVariable: String? {
+    let direct = text.matches(of: #/(?m)^\s*SECRET_KEY\b[^=\n]*=[^"'\n]*[(\[]\s*["']([A-Z][A-Z0-9_]*)["']/#)
+      .last?.1
+    let indirect = text.firstMatch(of: #/[(\[]\s*["']((?:DJANGO_)?SECRET_KEY)["']/#)?.1
+    return (direct ?? indirect).map(String.init)
+  }
+
   /// A storage for static files that may upload them.
   var foreignStorage: String? {
     text.matches(

@@ -14,7 +14,7 @@ struct DjangoRecipe {
     recipe.migration = "python3 manage.py migrate"
     recipe.notes.assumed.append(
       "Django's database and uploads cannot be in the app's directory; the comments in the service say where")
-    recipe.notes.variables = settings.variables.keys.sorted()
+    recipe.notes.variables = settings.variables.filter(\.value).keys.sorted()
     if let hosts = settings.setting("ALLOWED_HOSTS") {
       recipe.notes.unknown.append(
         "whether `ALLOWED_HOSTS = \(hosts.value)` in \(hosts.file) has the name of your site")
@@ -89,7 +89,9 @@ struct DjangoRecipe {
       "DATA": "\"$work\"", "DATABASE_URL": "sqlite://:memory:", "STATIC_URL": "/static/",
     ]
     // 0 is a text, a number and a truth value.
-    return ["# Export a stand-in here for each variable that the settings need. No node sees these."]
+    return [
+      "# This step lacks the service's `environment`. Export a stand-in for each variable that the settings need."
+    ]
       + needed.map { "export \($0)=\(values[$0] ?? "0")" }
   }
 }

@@ -22,6 +22,13 @@ struct LineRecipe {
       if line.isOneProgram, line.programs == ["gunicorn"] {
         recipe.takesSocket = try python.canPassSocket(to: line.calls[0])
       }
+      if let index = line.programs.firstIndex(of: "gunicorn"), python.needsThreads(beside: line.calls[index])
+      {
+        recipe.variables.append(
+          ("GUNICORN_CMD_ARGS", ProfileText.scalar(PythonRecipe.threadOptions.joined(separator: " "))))
+        recipe.notes.assumed.append(
+          "the app can run in threads, so that one slow visitor does not block the others")
+      }
       try python.complete(&recipe, programs: line.programs + (release?.programs ?? []))
     case .node where project.has("package.json"):
       let call: [String] = line.calls.last { $0[0] == "node" } ?? []

@@ -34,15 +34,26 @@ struct PythonRecipe {
       return try LineRecipe(project: project, release: release).recipe(
         try StartLine(text, of: "a line for the ASGI application of \(file)", in: project))
     }
+    let threads = needsThreads(beside: []) ? Self.threadOptions.map(AppRecipe.Argument.text) : []
     var recipe: AppRecipe = AppRecipe(
       start: .installed(
         program: Interpreter.python.program,
-        arguments: [.text("-m"), .text("gunicorn"), .text("--bind"), .listen, .text(application)]),
+        arguments: [.text("-m"), .text("gunicorn"), .text("--bind"), .listen] + threads + [.text(application)]
+      ),
       interpreter: .python,
       notes: AppNotes(assumed: ["gunicorn runs the WSGI application \(application) of \(file)"]))
     recipe.takesSocket = try canPassSocket(to: [])
     try complete(&recipe, programs: ["gunicorn"] + (release?.programs ?? []))
     return recipe
+  }
+
+  /// With gunicorn's single synchronous worker, one idle connection blocks all other visitors.
+  static let threadOptions: [String] = ["--threads", "8"]
+
+  /// Returns whether neither the project nor these arguments choose gunicorn's kind of worker.
+  func needsThreads(beside arguments: [String]) -> Bool {
+    let options = ["--threads", "--worker-class", "-k", "--config", "-c"]
+    return !project.has("gunicorn.conf.py") && !arguments.contains { options.contains(where: $0.hasPrefix) }
   }
 
   /// With `reuse_port`, each worker of gunicorn binds the port itself.
@@ -61,6 +72,7 @@ struct PythonRecipe {
       recipe.modules.append("src")
       recipe.notes.assumed.append("Python finds the project's own modules in src")
     }
+    recipe.notes.signingKey = try DjangoSigningKey(in: project)
     guard let libraries = try PythonLibraries(project, programs: programs) else {
       recipe.notes.assumed.append(
         "the app needs no library, as neither requirements.txt nor pyproject.toml lists any")

@@ -115,7 +115,7 @@ struct RecipeChoice {
   }
 
   private mutating func other() throws(CommandFailure) -> AppRecipe {
-    if let name = dockerfile.take() { return AppContainer.recipe(name) }
+    if let name = dockerfile.take() { return try AppContainer.recipe(name, in: project) }
     if let line = web.take() {
       if let flaw = line.flaw { throw .refusal("\(line.shown), \(flaw)", try help(for: line)) }
       return try lines.recipe(line)
