@@ -58,6 +58,8 @@ enum LabCommand {
     }
     guard Session.lab == nil else { return }
     guard ["build", "deploy", "upgrade"].contains(verb) else { throw try enter(session.ownLab) }
+    // A mistake in the command line must not wait for the build steps.
+    if verb != "build" { _ = try DeployOptions(session.arguments) }
     try fetchAndBuild(session, offersPackages: verb != "build")
     throw try enter(session.ownLab, words: GivenWords.all.filter { $0 != "--rebuild" })
   }
