@@ -94,7 +94,7 @@ def tasks_and_hands(past: Past, fact: str, path: str) -> bool:
 def records(past: Past, fact: str, path: str) -> bool:
     """The directories of secrets, recipes and tasks belong to a release, and are not records."""
     if past.is_removed:
-        return path == "/var/lib/imagegen" or below(path, "/var/lib/imagegen/packages")
+        return path in ("/var/lib/imagegen", "/var/lib/imagegen/used-directories") or below(path, "/var/lib/imagegen/packages")
     if fact.startswith("image "):
         return fact not in past.other
     if below(path, "/etc/imagegen/secrets", "/etc/imagegen/recipes", "/etc/imagegen/tasks"):
