@@ -42,6 +42,9 @@ class Guide(DataCase):
     def test_1_a_moved_service_takes_its_data_along(self):
         self.assertIn("web1: /var/lib/notes starts empty", self.first)
         self.place(web1="", web2="notes")
+        self.lab.on("web1", "systemctl stop notes")
+        self.assertIn("to finish the move", self.lab.run("imagegen status web1", 1))
+        self.lab.on("web1", "systemctl start notes")
         refusal = blocks("Move a service with its data", "text")[0]
         self.assertIn(refusal, self.lab.run("imagegen deploy web2 --yes", 1))
         self.assertIn("web2: uses the data that is in /var/lib/notes", self.lab.run("".join(blocks("Move a service with its data", "sh"))))

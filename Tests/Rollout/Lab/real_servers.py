@@ -32,7 +32,7 @@ SERVERS = {
            "-cp, /opt/h2/usr/share/java/h2.jar, org.h2.tools.Server, -web", 8082, ""),
 }
 QUESTIONS = [(8001, r"GET / HTTP/1.0\r\n\r\n", "200 OK"), (6379, r"PING\r\n", "PONG"), (11211, r"version\r\n", "VERSION"),
-             (8082, r"GET / HTTP/1.0\r\nHost: localhost:8082\r\n\r\n", "200 OK")]
+             (8082, r"GET / HTTP/1.1\r\nHost: localhost:8082\r\n\r\n", "200 OK")]
 DIGEST = r"find -L . -type f -printf '%P\0' | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum"
 
 
