@@ -136,6 +136,20 @@ class RunningDatabase(RestoreCase):
         self.assertEqual(self.served(), ["migrated"])
 
 
+class InstalledPackages(RestoreCase):
+    has_database = True
+
+    def test_packages_that_run_on_the_new_server_neither_replace_nor_overwrite_the_backup(self):
+        (self.lab.profiles / "services/cache.yaml").write_text("service: cache\nexisting-unit: cache\nstate: {data: 1MiB}\n")
+        self.lab.edit("nodes/web1.yaml", "backup", "backup, cache")
+        unit = "[Service]\nStateDirectory=cache\nExecStart=sleep infinity\nExecStop=truncate -s 0 /var/lib/cache/records\n"
+        self.lab.on("web1", "cat >/usr/lib/systemd/system/cache.service; systemctl start cache database", text=unit)
+        refusal = self.lab.deploy("--restore", 1)
+        self.lab.on("web1", re.search("(?s)ND066: database.service.*?`(systemctl .*?)`", refusal)[1])
+        self.lab.deploy("--restore")
+        self.assertEqual(self.lab.on("web1", "cat /var/lib/cache/records").split(), ["one", "two"])
+
+
 class FileSweep(RestoreCase):
     """The operator dies and the node loses power before each call of a program that changes the node."""
 

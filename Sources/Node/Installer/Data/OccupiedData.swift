@@ -25,7 +25,10 @@ extension Session {
   func stopPackages(writingTo data: [BundleManifest.RestorableData], of release: InstalledRelease)
     throws(Refusal)
   {
-    let spared = (try current()?.units.names ?? []) + [BundleManifest.HostChanges.sshUnit]
+    // If the task needs a running database, the new release is active already, but its other units are still the host's.
+    let active = try current()
+    let serving = active?.id == release.id ? [] : active?.units.names ?? []
+    let spared = serving + [BundleManifest.HostChanges.sshUnit]
     let writers = release.units.filter { unit in
       guard unit.row.isExisting, !spared.contains(unit.name) else { return false }
       let dropIn = release.text(of: Places.units + BundleManifest.Unit.dropIn(of: unit.name), in: tree) ?? []
