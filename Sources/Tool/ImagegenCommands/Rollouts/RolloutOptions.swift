@@ -59,8 +59,10 @@ enum RolloutOptions {
         "time for a node to become ready before it goes back; default: the longest start timeout plus 30s, at least 2min"
     ),
     OptionSpec("restore", help: "first bring back the data that a node lacks, with its restore task"),
+    // ND066 offers it with its value wherever it has an effect.
     OptionSpec(
-      "set-aside", .many("DIR"), help: "with --restore: move the files of this directory out of the way"),
+      "set-aside", .many("DIR"), help: "with --restore: move the files of this directory out of the way",
+      isHidden: true),
     OptionSpec("start-empty", help: "let services start without their data"),
     OptionSpec("allow-downgrade", help: "install the release although the nodes have run a later one"),
     OptionSpec(
