@@ -142,6 +142,9 @@ import Testing
       if let inner = option.value.members {
         return inner.flatMap { lines(sections[option.key] ?? option.key, $0.key, $0.value) }
       }
+      if option.key == "stopIfChanged", option.value == .bool(false) {
+        return ["Service X-StopIfChanged=false"]
+      }
       let key = option.key.prefix(1).uppercased() + option.key.dropFirst()
       return lines(sections[option.key] ?? "Unit", key, option.value)
     }.sorted()

@@ -59,7 +59,7 @@ class Wear(LabCase):
         self.lab.power_cycle("node01")
         self.lab.wait_until_well()
         self.lab.run("imagegen run node01 job", 1)
-        self.assertEqual(self.job()["lastGood"], good)
+        self.assertEqual(self.job(1)["lastGood"], good)
         self.on("echo true >/etc/job")
         self.lab.run("imagegen run node01 job")
         self.assertGreater(self.job()["lastGood"], good)
