@@ -261,6 +261,9 @@ class Game:
             status, answer = self.ask(f"deploy {FLEET} --yes {self.pins} {' '.join(sorted(options))}")
             said = json.dumps(answer.get("diagnostics"))
             offered = {*re.findall(r"--skip ND04[01]", said), *["--skip RO106"] * ("changes the user of the service" in said)}
+            # Every host comes with a ledger of its own, which the operator keeps.
+            if set(re.findall(r"ND066: ([^:]+):", said)) == {"/var/lib/ledger"}:
+                offered.add("--skip ND066")
             refusals = [each for each in answer.get("diagnostics", ()) if each["severity"] == "error" and "--start-empty" in json.dumps(each)]
             if refusals:
                 helps = " ".join(each["help"] for each in refusals)
