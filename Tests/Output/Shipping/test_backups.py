@@ -60,6 +60,14 @@ class Backups(ShopCase):
         self.user.edit("STOP: mariadb.service", "STOP: mariadb.service renamed", "services/backup.yaml")
         self.assertIn("STOP names renamed", self.user.run("imagegen check"))
 
+    def test_a_custom_backup_is_told_of_a_postgresql_that_it_cannot_restore(self):
+        self.add("services/shop.yaml", "state: {data: 1GiB}")
+        self.add("services/db.yaml", DATABASE)
+        self.add("services/archive.yaml", "service: archive\ntasks: {restore: {when: restore, script: 'true'}}")
+        self.user.edit("[shop]", "[archive, db, shop]", "nodes/web1.yaml")
+        self.add("services/archive.yaml", re.search("(?s)PR145.*?add `(.*?)`", self.user.run("imagegen check"))[1])
+        self.assertNotIn("PR145", self.user.run("imagegen check"))
+
     def test_the_job_waits_for_what_the_backup_requires(self):
         self.add_backup()
         self.add("services/db.yaml", DATABASE)

@@ -17,6 +17,8 @@ struct BackupCheck {
     where service.hasData && service.restoreTask == nil && !node.replicates(service) {
       if scopes.isEmpty, let fleetBackup {
         reportMissing(fleetBackup, for: service)
+      } else if service.isPostgreSQL {
+        checkIsRequired(service, by: scopes)
       } else if service.dataDirectories.isEmpty {
         checkUnnamedData(of: service, scopes: scopes)
       } else {
@@ -37,12 +39,30 @@ struct BackupCheck {
         node: node.name.value.description))
   }
 
+  /// Returns whether a script of the fleet's own has taken on the data of this service.
+  private func hasCustomDump(_ name: Name, in scopes: [RestoreScope]) -> Bool {
+    let backup = standardBackup?.name.value
+    return scopes.contains { $0.service != backup && $0.databases.contains { $0.name.value == name } }
+  }
+
+  /// A dump can only be loaded into a PostgreSQL that runs during the restore.
+  private mutating func checkIsRequired(_ database: Service, by scopes: [RestoreScope]) {
+    let name = database.name.value
+    let restorers = node.services.filter { $0.restoreTask != nil }
+    guard !scopes.contains(where: { $0.running.contains(name) }), !hasCustomDump(name, in: scopes),
+      let backup = (standardBackup ?? restorers.first(where: \.isFilesOnly) ?? restorers.first)?.name
+    else { return }
+    report.add(
+      Diagnostic(
+        IntentRules.unkeptDatabase,
+        "\(backup.value) does not require \(name), so it cannot restore that database",
+        at: backup.span, help: "add `requires: [\(name).ready]` to \(backup.value)"))
+  }
+
   private mutating func checkUnnamedData(of service: Service, scopes: [RestoreScope]) {
     let name = service.name.value
+    guard !hasCustomDump(name, in: scopes) else { return }
     let backup = standardBackup?.name.value
-    let isDumped = scopes.contains { $0.service != backup && $0.databases.contains { $0.name.value == name } }
-    // The reference `{node: data-directories}` reports a PostgreSQL that is not dumped.
-    guard !isDumped, !service.isPostgreSQL else { return }
     let stop = backup.map { ", and add `STOP: \(service.unit)` to the `environment` of \($0)" } ?? ""
     report.add(
       Diagnostic(
@@ -53,9 +73,7 @@ struct BackupCheck {
   }
 
   private mutating func checkIsStopped(_ service: Service) {
-    guard service.existingUnit != nil, service.isDependency, !service.isPostgreSQL,
-      let backup = standardBackup
-    else { return }
+    guard service.existingUnit != nil, service.isDependency, let backup = standardBackup else { return }
     let stopped = backup.words(ofVariable: "STOP")
     guard !stopped.contains(where: { ExistingUnit.name($0) == service.unit }),
       !Set(service.dataDirectories).isSubset(of: backup.words(ofVariable: "SKIP"))

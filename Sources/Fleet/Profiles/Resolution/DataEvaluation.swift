@@ -11,13 +11,6 @@ extension Evaluation {
     guard let scope = scopes.first(where: { $0.service == name }) else {
       return Set(node.services.flatMap(\.dataDirectories)).sorted().joined(separator: "\n")
     }
-    for other in node.services.filter({ $0.isPostgreSQL && $0.hasData }).map(\.name.value)
-    where !scopes.contains(where: { $0.service == other || $0.running.contains(other) }) {
-      add(
-        Diagnostic(
-          IntentRules.unkeptDatabase, "\(name) does not require \(other), so it cannot restore that database",
-          at: span, help: "add `requires: [\(other).ready]` to \(name)"))
-    }
     for other in scope.databases where !other.isPostgreSQL && !other.dataDirectories.isEmpty {
       add(
         Diagnostic(
