@@ -3,11 +3,11 @@ public enum UnitText {
   /// Most bytes of a unit file.
   public static let limit = 1 << 20
 
-  /// The variables that systemd sets for the main process or for other commands (systemd.exec(5)).
+  /// The variables that systemd sets for a service's commands (systemd.exec(5)).
   public static let systemVariables: [String] = [
-    "CACHE_DIRECTORY", "CONFIGURATION_DIRECTORY", "CREDENTIALS_DIRECTORY", "EXIT_CODE", "EXIT_STATUS", "HOME",
-    "INVOCATION_ID", "LANG", "LOGNAME", "LOGS_DIRECTORY", "MAINPID", "NOTIFY_SOCKET", "PATH", "PIDFILE",
-    "RUNTIME_DIRECTORY", "SERVICE_RESULT", "SHELL", "STATE_DIRECTORY", "USER",
+    "CACHE_DIRECTORY", "CONFIGURATION_DIRECTORY", "CREDENTIALS_DIRECTORY", "HOME", "INVOCATION_ID", "LANG",
+    "LOGNAME", "LOGS_DIRECTORY", "MAINPID", "NOTIFY_SOCKET", "PATH", "PIDFILE", "RUNTIME_DIRECTORY", "SHELL",
+    "STATE_DIRECTORY", "USER",
   ]
 
   /// Whether a path is a unit file itself, and no drop-in.

@@ -179,6 +179,7 @@ import Testing
     ("ND024", 25, { _, draft in addUnit("x.service", "ExecStart=/tmp/sh\n", &draft) }),
     ("ND025", 25, { _, draft in addUnit("x.service", "EnvironmentFile=/etc/none\n", &draft) }),
     ("ND026", 25, { _, draft in addUnit("x.service", "ExecStart=/bin/sh ${NOWHERE}\n", &draft) }),
+    ("ND026", 25, { _, draft in addUnit("x.service", "ExecStart=/bin/sh ${EXIT_CODE}\n", &draft) }),
     ("ND027", 25, { _, draft in addUnit("x.service", "User=ghost\n", &draft) }),
     ("ND028", 25, { _, draft in addUnit("x.service", "Environment=LD_PRELOAD=/opt/demo/x.so\n", &draft) }),
     ("ND029", 26, { _, draft in draft.manifest.secrets[0].fingerprint = .zero }),
@@ -191,6 +192,8 @@ import Testing
     ),
     ("ND042", 12, { _, draft in draft.add("etc/imagegen/current", "x") }),
     ("ND043", 29, { _, draft in draft.add("opt/demo/e.env", "IP=<MAGNUS_PUBLIC_IP>\n", .environment) }),
+    ("ND043", 29, { _, draft in draft.add("opt/demo/license.env", "KEY=<LICENSE_KEY>\n", .environment) }),
+    ("ND043", 29, { _, draft in draft.add("opt/demo/c.xml", "<HOST><PUBLIC_IP></HOST>\n", .configuration) }),
     ("ND043", 29, { demo, _ in try HostFile.removeTree(demo.secrets + "/opt/demo/secrets/key") }),
   ]
 

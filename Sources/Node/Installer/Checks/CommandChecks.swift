@@ -7,6 +7,8 @@ extension Inspection {
   private static let codeLoadingVariables: [String] = [
     "LD_PRELOAD", "LD_AUDIT", "LD_ORIGIN_PATH", "GCONV_PATH", "BASH_ENV",
   ]
+  /// systemd sets these only for `ExecStop=` and `ExecStopPost=`.
+  private static let stopVariables: [String] = ["EXIT_CODE", "EXIT_STATUS", "SERVICE_RESULT"]
 
   /// Checks the commands and variables of all units, and returns the settings of each.
   mutating func checkCommands(in files: PlannedFileSystem) throws(Refusal) -> [UnitSettings] {
@@ -28,7 +30,9 @@ extension Inspection {
       for path in paths {
         for (key, value) in UnitText.assignments(texts[path] ?? []) {
           if key == "Environment" { try checkVariables(in: value, subject: path, trust: trust) }
-          if UnitSettings.isCommand(key) { try checkCommand(value, of: unit, subject: path, trust: trust) }
+          guard UnitSettings.isCommand(key) else { continue }
+          checkVariablesAreDefined(in: value, directive: key, of: unit, subject: path)
+          try checkProgram(of: value, subject: path, trust: trust)
         }
       }
       units.append(unit)
@@ -36,10 +40,11 @@ extension Inspection {
     return units
   }
 
-  func trust(for unit: UnitSettings, in files: PlannedFileSystem) throws(Refusal) -> PathTrust {
-    try asRefusal { () throws(NodeFailure) in
-      PathTrust(files: files, accounts: try Accounts(tree), user: unit.user)
-    }
+  mutating func trust(for unit: UnitSettings, in files: PlannedFileSystem) throws(Refusal) -> PathTrust {
+    if let cachedAccounts { return PathTrust(files: files, accounts: cachedAccounts, user: unit.user) }
+    let accounts = try asRefusal { () throws(NodeFailure) in try Accounts(tree) }
+    cachedAccounts = accounts
+    return PathTrust(files: files, accounts: accounts, user: unit.user)
   }
 
   func hasAnyProgram(of names: [String]) throws(Refusal) -> Bool {
@@ -89,14 +94,17 @@ extension Inspection {
     }
   }
 
-  private mutating func checkCommand(
-    _ command: String, of unit: UnitSettings, subject: String, trust: PathTrust
-  ) throws(Refusal) {
-    for name in Self.variables(command)
-    where unit.variables[name] == nil && !unit.hasUnknownVariables && !UnitText.systemVariables.contains(name)
-    {
+  private mutating func checkVariablesAreDefined(
+    in command: String, directive: String, of unit: UnitSettings, subject: String
+  ) {
+    guard !unit.hasUnknownVariables else { return }
+    let provided = UnitText.systemVariables + (directive.hasPrefix("ExecStop") ? Self.stopVariables : [])
+    for name in Self.variables(command) where unit.variables[name] == nil && !provided.contains(name) {
       refuse(.variable, "${\(name)} is not defined", subject, help: "define it in the environment file")
     }
+  }
+
+  private mutating func checkProgram(of command: String, subject: String, trust: PathTrust) throws(Refusal) {
     let (program, isOptional) = UnitSettings.program(of: command)
     if PathTrust.isTemporary(program) || program.isPath(within: "/home"),
       let risk = try trust.risk(at: program)

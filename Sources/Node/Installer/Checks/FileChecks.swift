@@ -70,7 +70,7 @@ extension Inspection {
     }
     // Those of units that are there already are edits of the active release.
     for path in try Attestation.dropIns(tree, of: manifest) where known[path] == nil {
-      let unit = String(Places.name(Places.parent(path)).dropLast(2))
+      let unit = UnitSettings.unitName(ofFile: path)
       guard !(current?.manifest.units.contains { $0.name == unit } ?? false) else { continue }
       refuse(
         .foreignFile, "a drop-in that does not come from a bundle changes \(unit)", path,
@@ -105,34 +105,41 @@ extension Inspection {
     }
   }
 
-  /// Returns whether a file is for readers or is markup, where a word in angle brackets is ordinary text.
+  /// Returns whether a file is for readers, so that a word in angle brackets is ordinary text.
   private static func isDocument(_ path: String) -> Bool {
     let name = BundleManifest.lowercased(Places.name(path))
-    return ["readme", "license", "copying", "notice"].contains { name.hasPrefix($0) }
-      || [".md", ".rst", ".html", ".htm", ".xml"].contains { name.hasSuffix($0) }
+    let isPlainText = name.hasSuffix(".txt") || !name.utf8.contains(UInt8(ascii: "."))
+    return isPlainText && ["readme", "license", "copying", "notice"].contains { name.hasPrefix($0) }
+      || [".md", ".rst", ".html", ".htm"].contains { name.hasSuffix($0) }
   }
 
-  /// `<CAPITALS_WITH_UNDERSCORES>`, as people leave them to be filled in. Comments and binary files do not count.
+  /// `<CAPITALS_WITH_UNDERSCORES>`, as people leave them to be filled in. Comments, binary files and elements with an
+  /// end tag do not count.
   static func hasPlaceholder(_ text: [UInt8]) -> Bool {
-    guard hasBracketedCapitals(text[...]), !text.contains(0) else { return false }
-    return text.split(separator: 10).contains { line in
-      hasBracketedCapitals(line)
-        && !["#", ";", "//"].contains { ProbeAnswer.trimmed(line).starts(with: $0.utf8) }
+    guard !bracketedCapitals(in: text[...]).isEmpty, !text.contains(0) else { return false }
+    var words: Set<String> = []
+    for line in text.split(separator: 10)
+    where !["#", ";", "//"].contains(where: { ProbeAnswer.trimmed(line).starts(with: $0.utf8) }) {
+      for word in bracketedCapitals(in: line) { words.insert(word) }
     }
+    return words.contains { !$0.hasPrefix("/") && !words.contains("/" + $0) }
   }
 
-  private static func hasBracketedCapitals(_ text: ArraySlice<UInt8>) -> Bool {
+  /// Returns the capitalised words in angle brackets. That of an end tag keeps its slash.
+  private static func bracketedCapitals(in text: ArraySlice<UInt8>) -> [String] {
+    var words: [String] = []
     var start: Int?
-    for (index, byte) in text.enumerated() {
-      switch byte {
-      case 60: start = index
+    for index in text.indices {
+      switch text[index] {
+      case 60: start = index + 1
+      case 47 where start == index: break
       case 62:
-        if let start, index - start > 3 { return true }
+        if let start, index - start > 2 { words.append(String(decoding: text[start..<index], as: UTF8.self)) }
         start = nil
       case 65...90, 95, 48...57: break
       default: start = nil
       }
     }
-    return false
+    return words
   }
 }

@@ -27,6 +27,7 @@ struct Inspection {
   var warnings: [Refusal] = []
   /// This is read when the first program needs it.
   var systemLibraries: SystemLibraries?
+  var cachedAccounts: Accounts?
   /// Packages that the node has yet to install.
   private(set) var awaited: [String] = []
   /// Texts of units and environment files, by path.
