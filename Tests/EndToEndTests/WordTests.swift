@@ -18,19 +18,19 @@ import Testing
 
   @Test func everyVerbHasHelp() throws {
     try Workplace.with { place in
-      let general = try place.require("--help")
+      let general = try place.require("help", "all")
       #expect(general.errors == "")
       for verb in Self.verbs {
         #expect(general.output.contains("\n  \(verb) "), "\(verb)")
         let help = try place.run(verb, "--help")
         #expect(help.status == 0 && help.errors == "")
         #expect(help.output.hasPrefix("imagegen \(verb): "))
-        #expect(help.output.contains("\nExit status:\n"))
+        #expect(help.output.contains("`imagegen help options`"))
         #expect(try place.run("help", verb) == help)
         // Wherever it stands, help is what was asked for.
         #expect(try place.run(verb, "--no-such-option", "--help").status != 3)
       }
-      // No verb is hidden: what --help lists is what there is.
+      // No verb is hidden: what `help all` lists is what there is.
       let listed = general.output.split(separator: "\n").drop { $0 != "Write profiles and build nodes:" }
         .dropFirst().prefix {
           $0 != "Options:"

@@ -63,9 +63,16 @@ def verbs(text: str) -> set[str]:
     return set(re.findall(r"^  ([a-z][a-z-]*)(?:  |$)", text, re.MULTILINE))
 
 
+def option_rows(text: str) -> list[tuple[str, str, str]]:
+    """The short name, the long name and the start of the value of each option that a help describes."""
+    return re.findall(r"^  (?:(-\w), |    )(--[\w-]+)( \S)?", text, re.MULTILINE)
+
+
 def options(text: str) -> dict[str, bool]:
-    """Those that a help lists, and whether each takes a value."""
-    rows = re.findall(r"^  (?:(-\w), |    )(--[\w-]+)( \S)?", text, re.MULTILINE)
+    """Those that a help describes or names as common options, and whether each takes a value."""
+    line = re.search(r"^Common options:\n  (--.*)", text, re.MULTILINE)
+    common = ["--help", "--version", *(line[1].split(", ") if line else [])]
+    rows = option_rows(text) + [row for row in option_rows(help_of("imagegen", "help", "options")) if row[1] in common]
     return {name: bool(value) for short, long, value in rows for name in (short, long) if name}
 
 
@@ -77,8 +84,11 @@ def fault(words: list[str], may_be_hidden: bool = False) -> str | None:
     """What `--help` does not have of a command."""
     if words[0] == "imagegen-install":
         return _fault_of_installer(words)
+    if words[1] == "help":
+        topics = [word for word in words[2:] if not is_placeholder(word)]
+        return None if not topics or help_of("imagegen", "help", *topics) else "no such help topic"
     path = ["imagegen"]
-    text = help_of(*path)
+    text = all_commands = help_of("imagegen", "help", "all")
     expects_verb = True
     rest = iter(words[1:])
     for word in rest:
@@ -92,7 +102,7 @@ def fault(words: list[str], may_be_hidden: bool = False) -> str | None:
             name = " ".join(path)
             if word in verbs(text):
                 path.append(word)
-            elif "any other command of imagegen" in text and word in verbs(help_of("imagegen")):
+            elif "any other command of imagegen" in text and word in verbs(all_commands):
                 path = ["imagegen", word]
             elif f"\n  {name} [OPTION]" in text:
                 # It also runs without a verb, as `secrets FLEET` does.

@@ -27,12 +27,14 @@ class TheCheckItself(unittest.TestCase):
         for command in ("imagegen secrets shop --renew", "imagegen secrets set api-token --from file",
                         "imagegen lab up --latency 50ms", "imagegen lab deploy shop --yes", "imagegen COMMAND --help",
                         "imagegen lab secrets set api-token", "imagegen --profiles elsewhere check",
+                        "imagegen help options", "imagegen build -j 2 --out elsewhere",
                         "imagegen lab exec -- curl --silent web1", "imagegen run web1 -c 'ls --all'"):
             self.assertEqual(self.faults(f"`{command}`"), [None], command)
 
     def test_it_refuses_what_the_help_does_not_list(self) -> None:
         for command in ("imagegen biuld", "imagegen build --al", "imagegen lab biuld", "imagegen lab deploy --latency 1ms",
                         "imagegen boot armm node01", "imagegen logs -Z", "imagegen-install stauts",
-                        "imagegen publish node01 --arm", "imagegen lab wire 50"):
+                        "imagegen publish node01 --arm", "imagegen lab wire 50", "imagegen help optoins",
+                        "imagegen list --jobs 2"):
             for text in (f"`{command}`", f"```sh\ntrue && sudo {command}  # why\n```", f"```console\n$ {command}\n```"):
                 self.assertTrue(any(self.faults(text)), text)

@@ -42,6 +42,8 @@ extension ToolSpec {
   private func help(on topics: ArraySlice<String>, color: Bool) -> ParseOutcome {
     let help = HelpText(tool: shown, isColored: color)
     guard let topic = topics.first else { return .help(help.text) }
+    if topic == "all" { return .help(help.fullText) }
+    if topic == "options" { return .help(help.optionsText) }
     guard let command = command(named: topic) else { return unknownCommand(topic) }
     guard command.isNoun, let verb = topics.dropFirst().first, !verb.hasPrefix("-") else {
       return .help(help.text(of: shown(command)))
@@ -145,8 +147,11 @@ extension ToolSpec {
     // The word may be right, and only lack the noun before it.
     let owner: CommandSpec? = known.first { $0.subcommands.contains { $0.name == verb } }
     let near = owner.map { "\($0.name) \(verb)" } ?? Suggestion.nearest(to: verb, in: known.map(\.name))
+    let acceptsProgramCommands = noun?.takesCommands ?? true
+    let equivalent = acceptsProgramCommands ? suggestedCommands[verb] : nil
+    let suggestion = equivalent ?? near
     return failure(
-      Fault(message: "no command `\(verb)`", hint: near.map { "did you mean `\(caller) \($0)`?" }),
+      Fault(message: "no command `\(verb)`", hint: suggestion.map { "did you mean `\(caller) \($0)`?" }),
       command: noun)
   }
 

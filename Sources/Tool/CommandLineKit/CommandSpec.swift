@@ -200,6 +200,12 @@ public struct ToolSpec: Sendable {
   public var showsEverything: Bool = false
   /// One line: lower case, no full stop.
   public var summary: String
+  /// A paragraph that follows the summary in the program's help.
+  public var introduction: String = ""
+  /// The commands that the program's help describes; it only names the others. If empty, it describes all commands.
+  public var mainCommands: [String] = []
+  /// The arguments to suggest for a command name that users know from other tools.
+  public var suggestedCommands: [String: String] = [:]
   /// In the order of help.
   public var commands: [CommandSpec]
   /// Options that every command has. `--help` and `--version` are always there and not listed.

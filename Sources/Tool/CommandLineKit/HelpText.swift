@@ -7,18 +7,77 @@ struct HelpText {
   let isColored: Bool
 
   /// `--help` without a command.
-  var text: String {
+  var text: String { tool.mainCommands.isEmpty || tool.showsEverything ? fullText : overview }
+
+  /// The text of `help all`, which describes every command, the common options and the exit statuses.
+  var fullText: String {
     var lines = ["\(tool.name): \(tool.summary)", ""]
     lines += section("Usage", ["  \(tool.name) COMMAND [OPTION]... [OPERAND]..."])
-    for (index, command) in tool.commands.enumerated()
-    where index == 0 || tool.commands[index - 1].heading != command.heading {
-      let group = tool.commands[index...].prefix { $0.heading == command.heading }
-      lines += section(command.heading, group.flatMap { row("  \($0.name)", $0.summary) })
+    for heading in headings {
+      let group = tool.commands.filter { $0.heading == heading }
+      lines += section(heading, group.flatMap { row("  \($0.name)", $0.summary) })
     }
-    lines += section("Options", rows(of: (tool.summarisedCommon ?? tool.common) + ToolSpec.standardOptions))
+    lines += section("Options", rows(of: sharedOptions))
     lines += section("Exit status", exitStatus)
     lines.append("Run `\(tool.name) COMMAND --help` for a command's options and examples.")
     return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// The text of `help options`, which explains the common options and the exit statuses.
+  var optionsText: String {
+    let lines = section("Common options", rows(of: sharedOptions)) + section("Exit status", exitStatus)
+    return lines.joined(separator: "\n")
+  }
+
+  /// One screen that describes the main commands and names the others by group.
+  private var overview: String {
+    var lines = WrappedText.lines(
+      of: "\(tool.name): \(tool.summary). \(tool.introduction)", width: Self.width)
+    lines += ["", "Usage: \(tool.name) COMMAND [OPTION]... [OPERAND]...", ""]
+    var mainRows: [String] = []
+    for name in tool.mainCommands {
+      guard let command = tool.command(named: name) else { continue }
+      mainRows += WrappedText.row("  \(name)", command.summary, column: 11, width: Self.width)
+    }
+    lines += section("Main commands", mainRows)
+    lines += section("Other commands", headings.flatMap { otherCommandRows(under: $0) })
+    lines.append("Run `\(tool.name) COMMAND --help` for one command, or `\(tool.name) help all` for a list.")
+    lines.append(optionsHint)
+    return lines.joined(separator: "\n") + "\n"
+  }
+
+  private var headings: [String] {
+    var result: [String] = []
+    for command in tool.commands where !result.contains(command.heading) { result.append(command.heading) }
+    return result
+  }
+
+  private var sharedOptions: [OptionSpec] {
+    (tool.summarisedCommon ?? tool.common) + ToolSpec.standardOptions
+  }
+
+  private var optionsHint: String {
+    // The tool's name can include a parent command, as in `imagegen lab`.
+    let program = tool.name.prefix(while: { $0 != " " })
+    return "Run `\(program) help options` for the common options and the exit statuses."
+  }
+
+  private func otherCommandRows(under heading: String) -> [String] {
+    let commands = tool.commands.filter { $0.heading == heading && !tool.mainCommands.contains($0.name) }
+    guard !commands.isEmpty else { return [] }
+    let names = commands.map(\.name).joined(separator: ", ")
+    return WrappedText.row("  \(heading)", names, column: 34, width: Self.width)
+  }
+
+  /// Names the common options that a command reads, and describes those for which it has values of its own.
+  private func commonOptionRows(for command: CommandSpec) -> [String] {
+    if tool.showsEverything { return rows(of: tool.commonOptions(of: command)) }
+    let options = command.common ?? tool.common
+    guard !options.isEmpty else { return [] }
+    let names = options.map { "--\($0.long)" }.joined(separator: ", ")
+    let sharedTerms = sharedOptions.map { Self.term(of: $0) }
+    let specialized = options.filter { !sharedTerms.contains(Self.term(of: $0)) }
+    return ["  \(names)"] + rows(of: specialized)
   }
 
   /// What is said when nothing was asked for: where to start.
@@ -41,15 +100,13 @@ struct HelpText {
     lines += section("Commands", command.subcommands.flatMap { row("  \($0.name)", $0.summary) } + others)
     lines += section("Operands", command.operands.flatMap { row("  \($0.name)", Self.help(of: $0)) })
     lines += section("Options", rows(of: command.options))
-    lines += section("Common options", rows(of: tool.commonOptions(of: command)))
+    lines += section("Common options", commonOptionRows(for: command))
     lines += section("Examples", command.examples.flatMap(Self.lines))
-    lines += section("Exit status", exitStatus)
     if command.isNoun {
-      lines += [
-        "Run `\(tool.name) \(command.name) COMMAND --help` for a command's options and examples.", "",
-      ]
+      lines.append("Run `\(tool.name) \(command.name) COMMAND --help` for a command's options and examples.")
     }
-    return lines.dropLast().joined(separator: "\n") + "\n"
+    lines.append(optionsHint)
+    return lines.joined(separator: "\n") + "\n"
   }
 
   /// The ways to call a command: alone, and with a verb.

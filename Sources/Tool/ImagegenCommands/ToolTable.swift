@@ -22,6 +22,16 @@ enum ToolTable {
         .init(2, "invalid command line"),
         .init(3, "environment error: I/O failure, missing program, no space left"),
       ])
+    tool.introduction = """
+      It builds nodes, publishes them for PXE boot, installs Debian or NixOS (with nixos-anywhere), \
+      deploys updates and lints systemd units.
+      """
+    tool.mainCommands = [
+      "init", "check", "build", "publish", "install", "deploy", "status", "secrets", "lint", "explain",
+    ]
+    tool.suggestedCommands = [
+      "validate": "check", "plan": "deploy --dry-run", "apply": "deploy", "version": "--version",
+    ]
     tool.showsEverything = HostEnvironment.value("IMAGEGEN_HELP") == "all"
     if !tool.showsEverything { tool.summarisedCommon = CommonOptions.all.specs(formats: []) }
     return tool

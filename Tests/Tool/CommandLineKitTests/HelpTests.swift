@@ -58,10 +58,7 @@ import Testing
               --skip RULE         rule not to follow [none]: it's up to you; repeatable
 
         Common options:
-              --format text|json  how to write (default: text)
-          -q, --quiet             say less
-          -h, --help              show help and exit
-              --version           show the version and exit
+          --format, --quiet
 
         Examples:
           baker bake rye --oven big
@@ -69,19 +66,33 @@ import Testing
           baker bake --all
               bake all
 
+        Run `baker help options` for the common options and the exit statuses.
+
+        """#)
+    #expect(help("batter", "-h").contains("  SPEED                   how to stir: slow, fast\n"))
+  }
+
+  @Test func `one topic explains the common options and the exit statuses`() {
+    #expect(
+      help("help", "options") == """
+        Common options:
+              --format text|json  how to write (default: text)
+          -q, --quiet             say less
+          -h, --help              show help and exit
+              --version           show the version and exit
+
         Exit status:
           0   everything was baked
           2   the command line is wrong
 
-        """#)
-    #expect(help("batter", "-h").contains("  SPEED                   how to stir: slow, fast\n"))
+        """)
   }
 
   @Test func `headings are bold only when asked for`() {
     #expect(!help("bake", "-h").contains("\u{1b}"))
     let colored = help("bake", "-h", color: true)
     #expect(colored.contains("\n\u{1b}[1mCommon options:\u{1b}[0m\n"))
-    #expect(colored.split(separator: "\u{1b}").count == 2 * 6 + 1)
+    #expect(colored.split(separator: "\u{1b}").count == 2 * 5 + 1)
   }
 
   @Test func `no line is wider than 80 columns`() {

@@ -12,19 +12,49 @@ class Help(ProjectCase):
         text = self.type(f"imagegen {command} --help").split(f"\n{section}:\n")[1].split("\n\n")[0]
         return re.findall(r"(?m)^  (?:-\w,|   ) --(\S+(?: [a-z]\S*\|\S+)?)", text)
 
+    def test_the_overview_fits_on_a_screen(self):
+        text = self.type("imagegen --help")
+        self.assertLessEqual(len(text.splitlines()), 32)
+        self.assertLessEqual(max(map(len, text.splitlines())), 80)
+        self.assertIn("PXE", text)
+        self.assertIn("nixos-anywhere", text)
+
+    def test_the_overview_describes_ten_commands_and_names_all_others(self):
+        text = self.type("imagegen --help")
+        command_row = re.compile(r"(?m)^  ([a-z]+)  ")
+        main = command_row.findall(text)
+        self.assertEqual(main, "init check build publish install deploy status secrets lint explain".split())
+        groups = text.split("Other commands:\n")[1].split("\n\n")[0]
+        others = [name for line in groups.splitlines() for name in re.findall(r"\w+", line.split("  ")[-1])]
+        self.assertCountEqual(main + others, command_row.findall(self.type("imagegen help all")))
+
+    def test_every_kind_of_help_points_to_the_common_options_and_exit_statuses(self):
+        for command in "", "build", "boot", "boot arm", "lab deploy":
+            text = self.type(f"imagegen {command} --help")
+            self.assertNotIn("Exit status:", text)
+            self.assertIn("`imagegen help options`", text)
+        self.assertRegex(self.type("imagegen help options"), r"(?s)--profiles DIR.*Exit status:\n  0 ")
+
+    def test_commands_of_other_tools_get_a_suggestion(self):
+        for typed, suggested in [("validate", "check"), ("plan", "deploy --dry-run"), ("apply", "deploy"),
+                                 ("version", "--version"), ("lab apply", "lab deploy")]:
+            self.assertIn(f"did you mean `imagegen {suggested}`?", self.type(f"imagegen {typed}", 2))
+        self.assertNotIn("deploy", self.type("imagegen boot apply", 2))
+
     def test_deploy_shows_only_its_own_jobs(self):
         own = self.options("deploy", "Options")
         self.assertLessEqual(len(own), 20)
         self.assertFalse({"install", "wipe", "upgrade", "restart", "remove", "rollback", "start-anew"} & set(own))
 
     def test_a_command_lists_the_common_options_and_formats_that_it_reads(self):
-        self.assertEqual(self.options("man", "Common options"), ["help", "version"])
+        self.assertNotIn("Common options:", self.type("imagegen man --help"))
+        self.assertIn("\nCommon options:\n  --profiles, --format, --color\n\n", self.type("imagegen list --help"))
         self.assertIn("format text|json|svg", self.options("simulate", "Common options"))
         self.assertIn("one of text, json, qcow2, raw, iso", self.type("imagegen image node01 --format vmdk", 2))
         self.type("imagegen man --jobs 2 --out elsewhere")
 
     def test_the_program_lists_only_the_formats_that_commands_share(self):
-        self.assertIn("format text|json", self.options("", "Options"))
+        self.assertIn("--format text|json ", self.type("imagegen help options"))
         self.type("imagegen --format svg graph node01")
 
     def test_a_subcommand_has_a_help_of_its_own(self):
