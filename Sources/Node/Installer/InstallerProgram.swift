@@ -48,21 +48,23 @@ public enum InstallerProgram {
     Verb("rollback", "", 0, 0, "return to the previous release, or --to another one; secrets stay"),
     Verb("releases", "", 0, 0, "list the releases that this node keeps for a rollback"),
     Verb("upgrade", "", 0, 0, "upgrade the node's packages, and restart nothing"),
-    Verb("restart", "UNIT...", 1, 4096, "restart units of the active release, and wait until they live"),
+    Verb(
+      "restart", "UNIT...", 1, 4096, "restart units of the active release, and wait for their liveness checks"
+    ),
     Verb(
       "restore", "DATA...", 1, 4096, "print which of these wait for a restore, and empty their directories"),
     Verb("restored", "DATA...", 1, 4096, "give restored data to its services, and let them start"),
-    Verb("fill", "PATH...", 1, 4096, "make files of the active release that have secrets or kept lines"),
+    Verb("fill", "PATH...", 1, 4096, "render files of the active release that have secrets or kept lines"),
     Verb("view", "RELEASE", 1, 1, "show the staged release at its paths, in a mount namespace of your own"),
-    Verb("probe", "JSON...", 1, 64, "ask these probes once; print why one does not hold, and exit with 1"),
+    Verb("probe", "JSON...", 1, 64, "run these health checks once; print why one fails, and exit with 1"),
     Verb("hold", "RUN", 0, 1, "take or renew the lease of this node for --for TIME; --end RUN ends it"),
     Verb("status", "", 0, 0, "show the active release"),
     Verb("attest", "", 0, 0, "show what differs from the signed release"),
     filter,
     Verb("recover", "", 0, 0, "finish or undo an interrupted run, and start services that should run"),
     Verb("gc", "", 0, 0, "delete releases other than the active and the previous one"),
-    Verb("remove", "", 0, 0, "stop the services, and take releases, secrets and this program off the host"),
-    Verb("eject", "", 0, 0, "turn the active release into plain files, and take this program off the host"),
+    Verb("remove", "", 0, 0, "stop the services, and delete releases, secrets and this program"),
+    Verb("eject", "", 0, 0, "turn the active release into plain files, and uninstall this program"),
     Verb(
       "kexec", "FILE...", 1, 3, "load KERNEL INITRD COMMAND-LINE; `kexec start` starts it without a shutdown"),
     Verb("detect", "", 0, 0, "first boot: exit with 0 to bootstrap, 1 to join, 2 if misconfigured"),
@@ -99,9 +101,9 @@ public enum InstallerProgram {
     case .failure(let error): return usage(error.message, console, faulty)
     case .success(let options):
       options.resolvePaths(in: calls.workingDirectory())
-      guard let name = options.words.first else { return usage("missing verb", console, faulty) }
+      guard let name = options.words.first else { return usage("missing command", console, faulty) }
       guard let verb = verbs.first(where: { $0.name == name }) else {
-        return usage("unknown verb '\(name)'", console, faulty)
+        return usage("unknown command '\(name)'", console, faulty)
       }
       if let problem = problem(of: verb, options) { return usage(problem, console, faulty) }
       console.operation = name
@@ -268,40 +270,40 @@ public enum InstallerProgram {
   }
 
   private static var help: [String] {
-    ["Usage: imagegen-install VERB [BUNDLE|STEP] [OPTION]...", ""]
+    ["Usage: imagegen-install COMMAND [BUNDLE|STEP] [OPTION]...", ""]
       + verbs.map { $0.line } + [
         "", "  --root DIR             work on this root file system; default: /",
         "  --keys DIR             trusted keys; default: ROOT/etc/imagegen/keys.d",
         "  --secrets DIR          secrets to install with the bundle, at their paths on the node",
         "  --no-start             do not start, stop or reload any unit",
         "  --only UNIT            install, secrets, recover: start only these units, and leave the others to `recover`",
-        "  --fail-fast UNIT       install: go back once this unit has answered its probe with 500 for 10 seconds",
+        "  --fail-fast UNIT       install: roll back once this unit has answered its probe with 500 for 10 seconds",
         "  --start-first UNIT     install, rollback: this new unit is ready before others reload or restart",
-        "  --reload-first UNIT    install, rollback: this unit reloads before those stop that the release lacks",
-        "  --overwrite-kept TEXT  install: the lines that this entry of `keep` holds become the release's, once",
+        "  --reload-first UNIT    install, rollback: this unit reloads before removed units stop",
+        "  --overwrite-kept TEXT  install: overwrite the lines that this entry of `keep` preserves, once",
         "  --restore              stage, install: the data that this node lacks will be restored",
-        "  --start-empty          stage, install: go on without that data",
+        "  --start-empty          stage, install: continue without that data",
         "  --set-aside DIR        with --restore: move the files of this directory out of the way",
         "  --adopt DIR            stage, install: give this copy of a data directory to its service",
-        "  --dry-run              remove, eject: only say what would happen",
+        "  --dry-run              remove, eject: only show what would happen",
         "  --skip RULE            skip a check; can be any of "
           + NodeRule.waivable.joined(separator: " "),
         "  --allow-downgrade SEQ  install sequence SEQ although a higher one was active",
-        "  --confirm-within TIME  install, secrets, rollback --to: go back unless `confirm` follows within TIME, such as 90s or 5m",
+        "  --confirm-within TIME  install, secrets, rollback --to: roll back unless `confirm` follows within TIME, such as 90s or 5m",
         "  --run RUN              act for the rollout that holds this node",
         "  --to RELEASE           rollback: the version of a kept release, or at least 12 digits of its digest",
-        "  --for-good             rollback: whatever its health; the release that it leaves is removed",
+        "  --for-good             rollback: ignore health checks, and delete the abandoned release",
         "  --unless-confirmed     rollback: wait until the time to confirm is up, and stay if somebody has confirmed",
         "  --if-unconfirmed       rollback: do nothing unless the active release is unconfirmed",
         "  --manifest FILE        check, plan: use the beginning of a bundle; - is standard input",
         "  --partial              verify, stage, install: take what the bundle leaves out from the node's releases",
         "  --release DIGEST       verify, stage, install: refuse the bundle unless its manifest has this digest",
-        "  --check                plan: go on with what `check` does",
+        "  --check                plan: also run `check`",
         "  --from DIR             secrets: the new files, at their paths on the node",
         "  --layers DIR           view: leave its layers in DIR, and show the files of DIR/files in place of the release's",
         "  --for TIME             hold: how long; ends by itself",
         "  --end RUN              hold: end the lease of RUN",
-        "  --timeout SECONDS      time limit for health and cluster-health, and for the services of install and secrets",
+        "  --timeout SECONDS      timeout for health and cluster-health, and for the services of install and secrets",
         "  --steady TIME          health, install, secrets, rollback --to: how long services have to stay ready",
         "  --live                 health: wait until the service is live instead of ready",
         "  --new                  health: also fail if the unconfirmed release listens on a private port that it drops",

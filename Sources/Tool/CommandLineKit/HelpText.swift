@@ -41,7 +41,7 @@ struct HelpText {
     }
     lines += section("Main commands", mainRows)
     lines += section("Other commands", headings.flatMap { otherCommandRows(under: $0) })
-    lines.append("Run `\(tool.name) COMMAND --help` for one command, or `\(tool.name) help all` for a list.")
+    lines.append("Run `\(tool.name) COMMAND --help` for details, or `\(tool.name) help all` for a list.")
     lines.append(optionsHint)
     return lines.joined(separator: "\n") + "\n"
   }

@@ -6,8 +6,8 @@ extension Command {
   /// In the order of the help.
   static let all: [Command] =
     building.headed("Write profiles and build nodes") + machines.headed("Install machines")
-    + changing.headed("Change running nodes") + looking.headed("Look into running nodes")
-    + keeping.headed("Keep secrets") + units.headed("Inspect units and boots")
+    + changing.headed("Change running nodes") + looking.headed("Inspect running nodes")
+    + keeping.headed("Manage secrets") + units.headed("Inspect units and boots")
     + reference.headed("Reference and editors")
 
   private static var building: [Command] {

@@ -3,9 +3,9 @@ internal import CommandLineKit
 /// The verbs for a boot server's root, once nodes are published in it.
 extension ToolTable {
   static let bootRoot = OptionSpec(
-    "to", .one("DIR"), help: "root directory of the boot server, or [USER@]HOST:DIR for one behind ssh")
+    "to", .one("DIR"), help: "PXE directory, or [USER@]HOST:DIR for one on another host")
   private static let localRoot: OptionSpec = OptionSpec(
-    "to", .one("DIR"), help: "root directory of the boot server")
+    "to", .one("DIR"), help: "PXE directory")
 
   /// Options of `boot arm` that `publish` does not show.
   static let arming =
@@ -24,31 +24,32 @@ extension ToolTable {
 
   static let boot = CommandSpec(
     "boot", summary: "decide what the machines of a boot server boot next",
-    discussion: "Works on a root that `imagegen publish` has written. Each change is a new generation of it.",
+    discussion:
+      "Works on a PXE directory that `imagegen publish` has written. Each change is a new generation of it.",
     subcommands: [
       CommandSpec(
         "list", summary: "list generations, and machines with their state and last report", usage: "--to DIR",
         options: [bootRoot],
-        examples: [.init("imagegen boot list --to /srv/pxe", "show how far each machine is")]),
+        examples: [.init("imagegen boot list --to /srv/pxe", "show the state of each machine")]),
       CommandSpec(
         "arm", summary: "allow one installation that wipes the disks of nodes",
         discussion: """
-          Publishes the nodes with an order to wipe, which is valid once. A node that is published already keeps its \
-          image. Lists the disks, and asks at a terminal. A further disk must be blank, unless --wipe names it or the \
+          Publishes the nodes and arms them for a single installation. A node that is published already keeps its \
+          image. Lists the disks, and asks at a terminal. An additional disk must be blank, unless --wipe names it or the \
           profile keeps it. A Debian node then installs itself.
           """,
         usage: "NODE... | --all --to DIR", operands: publish.operands,
         options: publish.options.filter { !$0.isHidden } + arming,
         examples: [.init("imagegen boot arm node01 --to /srv/pxe", "allow node01 to be installed")]),
       CommandSpec(
-        "disarm", summary: "end the orders of nodes",
+        "disarm", summary: "cancel the pending installation of nodes",
         discussion: """
-          A node then boots what it did before it was armed. An installed node that is named and has no order boots \
+          A node then boots what it did before it was armed. An installed node that is named and is not armed boots \
           the image instead of its disk, until `boot installed`.
           """,
         usage: "NODE... | --all --to DIR",
         operands: [machines], options: [allMachines, bootRoot],
-        examples: [.init("imagegen boot disarm --all --to /srv/pxe", "let no machine be wiped")]),
+        examples: [.init("imagegen boot disarm --all --to /srv/pxe", "cancel all pending installations")]),
       CommandSpec(
         "installed", summary: "mark nodes as installed: they boot from disk",
         usage: "NODE... | --all --to DIR",
@@ -80,8 +81,8 @@ extension ToolTable {
         operands: [OperandSpec("GENERATION", .optional, help: "number from `boot list`")],
         options: [bootRoot],
         examples: [
-          .init("imagegen boot rollback --to /srv/pxe", "go back to the previous images"),
-          .init("imagegen boot rollback 12 --to /srv/pxe", "go back to those of generation 12"),
+          .init("imagegen boot rollback --to /srv/pxe", "roll back to the previous images"),
+          .init("imagegen boot rollback 12 --to /srv/pxe", "roll back to those of generation 12"),
         ]),
       CommandSpec(
         "collect", summary: "delete files that no generation of the last ten, or of the last day, needs",
@@ -102,6 +103,6 @@ extension ToolTable {
     ],
     examples: [
       .init("imagegen boot arm node01 --to /srv/pxe", "allow node01 to be installed"),
-      .init("imagegen boot list --to /srv/pxe", "show how far each machine is"),
+      .init("imagegen boot list --to /srv/pxe", "show the state of each machine"),
     ])
 }

@@ -3,7 +3,7 @@ internal import CommandLineKit
 /// The verbs that boot machines from a published root.
 extension ToolTable {
   static let prove = CommandSpec(
-    "prove", summary: "boot nodes under QEMU from a boot server's root and record the result",
+    "prove", summary: "boot nodes under QEMU from a PXE directory and record the result",
     discussion: """
       Boots each node in QEMU with the address, disks, memory and firmware of its profile (vm/launch). Real \
       dnsmasq and nginx serve it on a private network, which needs no root. --from DIR boots what DIR serves \
@@ -18,7 +18,7 @@ extension ToolTable {
       OperandSpec("NODE", .any, help: "node name; use FLEET/NODE if two fleets have a node of that name")
     ],
     options: [
-      OptionSpec("from", .one("DIR"), help: "boot what this root serves now"),
+      OptionSpec("from", .one("DIR"), help: "boot what this PXE directory serves now"),
       OptionSpec("to", .one("DIR"), help: "boot what publish --to DIR would serve"),
       OptionSpec(
         "firmware", .choice(["bios", "uefi", "uefi-http"]),
@@ -27,7 +27,7 @@ extension ToolTable {
         "accel", .choice(["tcg", "kvm"]), standard: "tcg",
         help: "emulate the processor, or use the host's through KVM"),
       OptionSpec(
-        "timeout", .one("TIME"), standard: "900", help: "time limit for each boot, in seconds or with a unit"),
+        "timeout", .one("TIME"), standard: "900", help: "timeout for each boot, in seconds or with a unit"),
     ] + image,
     examples: [
       .init("imagegen prove node01 --from /srv/pxe", "test whether node01 boots from what is published"),
@@ -37,11 +37,11 @@ extension ToolTable {
     ])
 
   static let serve = CommandSpec(
-    "serve", summary: "run a lab boot server from a published root",
+    "serve", summary: "run a lab boot server from a PXE directory",
     discussion: """
       Runs dnsmasq (DHCP, TFTP) and nginx (HTTP) with the configuration published in DIR until you press \
       Ctrl-C. Prints each request as it happens: node, step (dhcp, ipxe, script, kernel, initrd, report), \
-      bytes and path; with --format json, one JSON object per line. Refuses to serve a root with errors, and \
+      bytes and path; with --format json, one JSON object per line. Refuses to serve a PXE directory with errors, and \
       switches to each new generation as it is published. With --segment it needs neither root nor a network \
       interface: QEMU machines on that multicast group boot from it, as vm/launch starts them. The segment is a \
       private network: a second `imagegen serve --exec` runs a command in it, and exits with that command's status.
@@ -51,7 +51,7 @@ extension ToolTable {
       OperandSpec("COMMAND", .any, passesOn: .all, help: "with --exec: a program and its arguments")
     ],
     options: [
-      OptionSpec("from", .one("DIR"), help: "boot server root created by publish"),
+      OptionSpec("from", .one("DIR"), help: "PXE directory created by publish"),
       OptionSpec(
         "interface", .one("NAME"),
         help: "network interface to serve; default: the one with an address in a published network"),
@@ -64,7 +64,7 @@ extension ToolTable {
         "localaddr", .one("ADDRESS"), standard: "127.0.0.1",
         help: "host address used to join the group; with 127.0.0.1 no traffic leaves this host"),
       OptionSpec(
-        "logs", .one("DIR"), help: "directory for logs and leases; default: state/serve in the root"),
+        "logs", .one("DIR"), help: "directory for logs and leases; default: state/serve in the PXE directory"),
       OptionSpec(
         "exec", .flag,
         help: "run COMMAND inside the segment that you are serving; --from chooses one of several"),

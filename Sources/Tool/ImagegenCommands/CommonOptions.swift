@@ -32,14 +32,14 @@ struct CommonOptions: OptionSet {
           directory that contains the fleets, or a single fleet's directory; if the working directory has none, the \
           nearest directory above it that has profiles is used for --out and --secrets, too
           """))
-    add(.out, OptionSpec("out", .one("DIR"), standard: "out", help: "where the results are"))
+    add(.out, OptionSpec("out", .one("DIR"), standard: "out", help: "output directory"))
     add(.secrets, OptionSpec("secrets", .one("DIR"), standard: "secrets", help: "where secrets are stored"))
     add(
       .identity,
       OptionSpec(
         "identity", .one("FILE"),
         help: """
-          private ssh or age key that opens an encrypted store; default: $IMAGEGEN_STORE_KEY (the fleet's key itself), \
+          private ssh or age key that opens an encrypted secret store; default: $IMAGEGEN_STORE_KEY (the fleet's key itself), \
           $IMAGEGEN_IDENTITY, ~/.config/age/keys.txt, ~/.ssh/id_ed25519, ~/.ssh/id_rsa
           """))
     add(

@@ -13,7 +13,8 @@ extension ToolTable {
       OperandSpec(
         "SERVICE", .optional,
         help: "service name, or a unit with its suffix; default: all services of each node"),
-      OperandSpec("NODE", .any, help: "node name, or a fleet's for all its nodes; default: the only fleet"),
+      OperandSpec(
+        "NODE", .any, help: "node name, or a fleet name for all its nodes; default: the only fleet"),
     ],
     options: [
       OptionSpec("follow", short: "f", help: "keep running, and show new entries"),
@@ -35,15 +36,15 @@ extension ToolTable {
     "ssh", summary: "open a shell on a running node, or run a command there",
     discussion: """
       Logs in as the node's `access.user`, with its port, its jump host and the pinned host key. Standard input and \
-      output are passed on. The exit status is that of the command or the shell; before the login it is one of those \
-      below, and 255 if the connection is lost.
+      output are passed on. The exit status is that of the command or the shell; before the login it is one of imagegen's \
+      own, and 255 if the connection is lost.
       """,
     usage: "NODE [-- COMMAND...]",
     operands: [
       OperandSpec("NODE", .one, help: "node name, or FLEET/NODE"),
       OperandSpec(
         "COMMAND", .any, passesOn: .all,
-        help: "a program and its arguments, or one word that is a line for the shell"),
+        help: "a program and its arguments, or a quoted shell command"),
     ],
     examples: [
       .init("imagegen ssh etcd/node01", "open a shell"),
@@ -56,7 +57,7 @@ extension ToolTable {
     discussion: """
       The command gets the user, the variables, the secrets and the working directory of the service as it is deployed, \
       and runs outside of its sandbox. It has a terminal if you have one, and your standard input. The exit status is \
-      that of the command; before its start it is one of those below.
+      that of the command; before its start it is one of imagegen's own.
       """,
     usage: "SERVICE [NODE] -- COMMAND...",
     operands: [
@@ -66,7 +67,7 @@ extension ToolTable {
         help: "node name, FLEET/NODE or a fleet's name; default: the first node with the service"),
       OperandSpec(
         "COMMAND", .any, passesOn: .all,
-        help: "a program and its arguments, or one word that is a line for the shell"),
+        help: "a program and its arguments, or a quoted shell command"),
     ],
     examples: [
       .init("imagegen exec etcd etcd/node01 -- bash", "open a shell as the service"),

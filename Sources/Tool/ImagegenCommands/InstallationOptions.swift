@@ -16,7 +16,7 @@ extension ToolTable {
       OptionSpec(
         "wipe", .many("DISK"),
         help: circumstance
-          + "format this further disk even if it is not blank; its name, serial number or device"),
+          + "format this additional disk even if it is not blank; its name, serial number or device"),
       OptionSpec(
         "expires", .one("TIME"),
         help: circumstance

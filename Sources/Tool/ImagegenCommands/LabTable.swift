@@ -4,10 +4,10 @@ internal import Labs
 /// The verbs of the lab.
 extension ToolTable {
   static let lab: CommandSpec = CommandSpec(
-    "lab", summary: "rehearse with a fleet on this machine",
+    "lab", summary: "test a fleet on this machine",
     discussion: """
       A lab has a bare Debian for each node, with its own systemd, sshd and apt, at the addresses of the profiles. It has \
-      its own keys and secrets, and its network has no way out. Put any other command after `lab` to run it against the \
+      its own keys and secrets, and its network is isolated. Put any other command after `lab` to run it against the \
       lab's hosts. They share this machine's kernel, so disks, modules and boot loaders cannot be tried.
       """,
     subcommands: [
@@ -15,28 +15,29 @@ extension ToolTable {
       forHosts("off", summary: "cut the power of hosts", example: "see what the fleet does without web2"),
       forHosts("on", summary: "turn hosts on", example: "start web2 again, and wait for its sshd"),
       forHosts("cut", summary: "cut the network cable of hosts", example: "leave web2 running, but alone"),
-      forHosts("mend", summary: "mend the network cable of hosts", example: "connect web2 again"),
+      forHosts("mend", summary: "reconnect the network cable of hosts", example: "connect web2 again"),
       labDown, labWire,
     ], takesCommands: true,
     examples: [
       .init("imagegen lab up", "start a host for each node"),
       .init("imagegen lab deploy", "deploy to them"),
-      .init("imagegen lab down", "end the lab, and delete it"),
+      .init("imagegen lab down", "stop the lab, and delete it"),
     ])
 
   private static let labUp: CommandSpec = CommandSpec(
     "up", summary: "start a host for each node, with keys and secrets of the lab's own",
     discussion: """
       Needs no root. The first run makes each system with mmdebstrap and keeps it in ~/.cache/imagegen. In a lab that is \
-      up, it adds what is missing, turns the hosts on and mends their cables.
+      up, it adds what is missing, turns the hosts on and reconnects their cables.
       """,
     operands: [
-      OperandSpec("NODE", .any, help: "node name, or a fleet's for all its nodes; default: the only fleet")
+      OperandSpec("NODE", .any, help: "node name, or a fleet name for all its nodes; default: the only fleet")
     ],
     options: [
       OptionSpec("from", .one("REV"), help: "deploy this commit first, so that the next deploy is an update"),
       OptionSpec(
-        "latency", .one("TIME"), help: "round trip between you and the hosts, such as 50ms; 0ms ends it"),
+        "latency", .one("TIME"),
+        help: "round trip between you and the hosts, such as 50ms; 0ms removes the delay"),
       OptionSpec(
         "package", .many("NAME"), help: "fetch this package too, so that the hosts' apt can install it"),
       OptionSpec(
@@ -46,19 +47,21 @@ extension ToolTable {
     ],
     examples: [
       .init("imagegen lab up", "start a host for each node of the only fleet"),
-      .init("imagegen lab up --from v1.2 --latency 50ms", "begin with the release that runs today, far away"),
+      .init(
+        "imagegen lab up --from v1.2 --latency 50ms",
+        "begin with the release that runs today, over a slow link"),
     ])
 
   private static let labDrill: CommandSpec = CommandSpec(
     "drill", summary: "check that the fleet survives updates, crashes, power cuts and bad releases",
     discussion: """
-      Plays each drill, prints a line for it, and leaves the hosts with the release of the profiles. Exits with 1 if a \
+      Runs each drill, prints a line for it, and leaves the hosts with the release of the profiles. Exits with 1 if a \
       drill fails.
       """,
     operands: [OperandSpec("DRILL", .any, choices: Drill.allCases.map(\.rawValue), help: "default: all")],
     examples: [
-      .init("imagegen lab drill", "play all drills"),
-      .init("imagegen lab drill crash power", "play two of them"),
+      .init("imagegen lab drill", "run all drills"),
+      .init("imagegen lab drill crash power", "run two of them"),
     ])
 
   private static let labExec: CommandSpec = CommandSpec(
@@ -89,7 +92,7 @@ extension ToolTable {
     examples: [.init("imagegen lab forward 8000 web1:8000", "show web1's service at http://localhost:8000")])
 
   private static let labDown: CommandSpec = CommandSpec(
-    "down", summary: "end the lab, and delete its hosts, results and secrets",
+    "down", summary: "stop the lab, and delete its hosts, results and secrets",
     operands: [OperandSpec("NODE", .any, help: "delete only this host; `lab up` makes a new one")],
     examples: [.init("imagegen lab down", "leave nothing but the cache")])
 

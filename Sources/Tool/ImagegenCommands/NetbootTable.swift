@@ -5,7 +5,7 @@ extension ToolTable {
   /// Options of `simulate` for a boot from the network.
   static let netboot = [
     OptionSpec("netboot", help: "simulate a network boot: DHCP, TFTP, HTTP, iPXE"),
-    OptionSpec("from", .one("DIR"), help: "boot server root created by publish"),
+    OptionSpec("from", .one("DIR"), help: "PXE directory created by publish"),
     OptionSpec(
       "firmware", .choice(["bios", "uefi", "uefi-http", "ipxe"]), standard: "uefi",
       help: "firmware to simulate; ipxe is a network card with built-in iPXE, as QEMU has with BIOS"),
@@ -48,7 +48,7 @@ extension ToolTable {
   ]
 
   static let publish = CommandSpec(
-    "publish", summary: "write boot files for nodes to a boot server's root",
+    "publish", summary: "write a PXE server's files: iPXE scripts, kernel and initrd",
     discussion: """
       Builds the boot image (kernel, busybox, drivers, ssh, and a small archive for each node), writes the \
       iPXE scripts and the dnsmasq and nginx configuration, and switches the server to the new generation \
@@ -60,7 +60,8 @@ extension ToolTable {
       OperandSpec(
         "NODE", .any,
         help:
-          "node name, or a fleet's for all its nodes; use FLEET/NODE if two fleets have a node of that name")
+          "node name, or a fleet name for all its nodes; use FLEET/NODE if two fleets have a node of that name"
+      )
     ],
     options: [
       OptionSpec(

@@ -4,23 +4,23 @@ internal import Power
 /// How `imagegen power` is typed.
 enum PowerTable {
   static let spec: CommandSpec = CommandSpec(
-    "power", summary: "ask or switch machines through their BMCs",
+    "power", summary: "query or control the power of machines through their BMCs",
     subcommands: [
       CommandSpec(
         "status", summary: "show which machines are on",
         discussion: "Also checks that each BMC accepts its password, and has its node's machine.",
         operands: [OperandSpec("NODE", .any, help: "node name, FLEET/NODE or a fleet; default: all nodes")],
-        options: [pin], examples: [.init("imagegen power status", "ask all BMCs")]),
+        options: [pin], examples: [.init("imagegen power status", "query all BMCs")]),
       change(
         "on", summary: "switch machines on", "Leaves a machine that is on as it is.", options: boot,
         example: .init("imagegen power on node01 --yes", "switch node01 on")),
       change(
         "off", summary: "shut machines down",
         "Asks each system to shut down, and fails if it has not. Quorum groups keep their majority.",
-        options: [OptionSpec("hard", help: "cut the power without asking the system"), interrupt],
+        options: [OptionSpec("hard", help: "cut the power without a clean shutdown"), interrupt],
         example: .init("imagegen power off node01", "show the plan, and ask")),
       change(
-        "reset", summary: "restart machines without asking their systems",
+        "reset", summary: "reset machines without a clean shutdown",
         "Switches a machine on that is off. With --boot, it cuts the power first. Quorum groups keep their majority.",
         options: boot + [OptionSpec("hard", help: "cut the power, then switch it on"), interrupt],
         example: .init(
@@ -37,7 +37,8 @@ enum PowerTable {
       "boot", .choice(BootDevice.allCases.map(\.rawValue)),
       help: "device for this start; network needs --from"),
     OptionSpec(
-      "from", .one("ROOT"), help: "boot root, as DIR or [USER@]HOST:DIR; the plan shows what it would wipe"),
+      "from", .one("ROOT"),
+      help: "PXE directory, as DIR or [USER@]HOST:DIR; the plan shows what it would wipe"),
   ]
 
   private static func change(
@@ -52,7 +53,7 @@ enum PowerTable {
         pin,
         OptionSpec(
           "timeout", .one("TIME"), standard: "\(BMCSurvey.seconds)",
-          help: "time limit for each step of a machine, in seconds or with a unit"),
+          help: "timeout for each step of a machine, in seconds or with a unit"),
         OptionSpec("yes", help: "switch without asking"), OptionSpec("dry-run", help: "only show the plan"),
       ], examples: [example])
   }

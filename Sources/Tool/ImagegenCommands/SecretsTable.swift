@@ -2,7 +2,7 @@ internal import CommandLineKit
 
 extension ToolTable {
   static let secrets = CommandSpec(
-    "secrets", summary: "generate missing secrets and renew certificates; set, show or bring back one",
+    "secrets", summary: "generate, set, show and rotate secrets and certificates",
     discussion: """
       Generates certificate authorities, node certificates, host keys, passwords and the key that signs \
       bundles. Renews certificates that expire within 30 days, with the same keys. No other command creates \
@@ -34,9 +34,10 @@ extension ToolTable {
       OptionSpec(
         "second-store",
         help:
-          "let the store in --secrets exist beside the fleet's own, for staging or a test; nodes that trust another refuse it"
+          "let the secret store in --secrets exist beside the fleet's own, for staging or a test; nodes that trust another refuse it"
       ),
-      OptionSpec("start-anew", help: "after a real loss: list what a new store costs, ask, and create it"),
+      OptionSpec(
+        "start-anew", help: "after a real loss: list what a new secret store costs, ask, and create it"),
       OptionSpec("yes", short: "y", help: "do not ask before --start-anew"),
     ] + authorityKeys
       // They may stand before a subcommand.
@@ -46,7 +47,8 @@ extension ToolTable {
       .init("imagegen secrets --check plasmacloud", "list them without creating any"),
       .init(
         "imagegen secrets plasmacloud --client alice", "generate keys/client.alice.cluster.crt and its key"),
-      .init("imagegen secrets plasmacloud --secrets staging --second-store", "create a store for staging"),
+      .init(
+        "imagegen secrets plasmacloud --secrets staging --second-store", "create a secret store for staging"),
     ])
 
   static let authorityKeys: [OptionSpec] = [
@@ -68,17 +70,18 @@ extension ToolTable {
 
   static func spec(of action: SecretValueCommand.Action) -> CommandSpec {
     let yes: OptionSpec = OptionSpec(
-      "yes", short: "y", help: "do not ask before replacing a key that guards data")
+      "yes", short: "y", help: "do not ask before replacing a key that encrypts data")
     // The parser would repeat a further operand, which may be the value.
     let name: OperandSpec = OperandSpec(
       "NAME", .oneOrMore,
-      help: secretName + (action == .show ? "; or FLEET/DIRECTORY/FILE for any file of the store" : ""))
+      help: secretName + (action == .show ? "; or FLEET/DIRECTORY/FILE for any file of the secret store" : "")
+    )
     return switch action {
     case .set:
       CommandSpec(
         action.rawValue, summary: "store a value from the terminal, standard input or a file",
         discussion:
-          "Also creates what the fleet still lacks. One final line end of standard input is dropped.",
+          "Also creates what the fleet still lacks. One trailing newline of standard input is dropped.",
         usage: "NAME",
         operands: [name], options: [valueFile, valueNode, yes] + authorityKeys,
         examples: [
@@ -93,7 +96,7 @@ extension ToolTable {
         examples: [.init("imagegen secrets show db-password", "print the password")])
     case .replace:
       CommandSpec(
-        action.rawValue, summary: "generate another value", usage: "NAME", operands: [name],
+        action.rawValue, summary: "rotate a secret: generate a new value", usage: "NAME", operands: [name],
         options: [valueNode, yes],
         examples: [
           .init("imagegen secrets replace db-password", "generate another password, for the next deploy")
@@ -107,26 +110,29 @@ extension ToolTable {
     "node", .many("NODE"), help: "only this node; default: all of the fleet")
 
   static let restoreSecret: CommandSpec = CommandSpec(
-    "restore", summary: "bring back the value that a secret had before, on the nodes and in the store",
+    "restore", summary: "restore the previous value of a secret, on the nodes and in the secret store",
     discussion:
-      "Keeps the releases, and sends the value in the steps of a rollout. At a terminal it asks, and --yes answers.",
+      "Keeps the releases, and sends the value in the steps of a rollout. At a terminal it asks for confirmation, which --yes skips.",
     operands: [secretsOnNodes], options: [onlyNode] + RolloutOptions.of(.restoreSecrets),
     examples: [
-      .init("imagegen secrets restore shop/db-password", "take back a password that was replaced by mistake")
+      .init("imagegen secrets restore shop/db-password", "restore a password that was replaced by mistake")
     ])
 
   static let recoverSecret: CommandSpec = CommandSpec(
-    "recover", summary: "copy the value that the nodes run into the store",
-    discussion: "Changes no node. At a terminal it asks, and --yes answers.",
+    "recover", summary: "copy the value that the nodes run into the secret store",
+    discussion: "Changes no node. At a terminal it asks for confirmation, which --yes skips.",
     operands: [secretsOnNodes], options: [onlyNode] + RolloutOptions.of(.recoverSecrets),
     examples: [
-      .init("imagegen secrets recover shop/db-password", "get a password that this copy of the store lacks")
+      .init(
+        "imagegen secrets recover shop/db-password", "get a password that this copy of the secret store lacks"
+      )
     ])
 
   static let adoptNodes: CommandSpec = CommandSpec(
     "adopt",
-    summary: "after --start-anew: copy the nodes' secrets into the new store, and have them trust it",
-    discussion: "Lists what that costs. At a terminal it then asks, and --yes answers. No service restarts.",
+    summary: "after --start-anew: copy the nodes' secrets into the new secret store, and have them trust it",
+    discussion:
+      "Lists what that costs. At a terminal it then asks for confirmation, which --yes skips. No service restarts.",
     operands: [OperandSpec("FLEET", .one, help: "the fleet")],
     options: [onlyNode] + RolloutOptions.of(.adoptNodes),
     examples: [.init("imagegen secrets adopt shop", "show what the nodes still have, and ask")])
@@ -136,13 +142,13 @@ extension ToolTable {
   private static let operatorName: OperandSpec = OperandSpec("NAME", .one, help: "the operator")
 
   static let operators = CommandSpec(
-    "operators", summary: "encrypt a fleet's secrets for git, and say who can open them",
-    discussion: "The store is encrypted in the age format. Needs the program age.",
+    "operators", summary: "encrypt a fleet's secrets for git, and manage who can decrypt them",
+    discussion: "The secret store is encrypted in the age format. Needs the program age.",
     // It may stand before a subcommand.
     options: [OptionSpec(storeOfFleet.long, storeOfFleet.value, help: storeOfFleet.help, isHidden: true)],
     subcommands: [
       CommandSpec(
-        "add", summary: "let a key open the store; the first one, your own, encrypts it",
+        "add", summary: "let a key open the secret store; the first one, your own, encrypts it",
         operands: [
           operatorName,
           OperandSpec(
@@ -151,21 +157,27 @@ extension ToolTable {
           ),
         ], options: [storeOfFleet],
         examples: [
-          .init("imagegen operators add laptop ~/.ssh/id_ed25519.pub", "encrypt the store for your own key")
+          .init(
+            "imagegen operators add laptop ~/.ssh/id_ed25519.pub", "encrypt the secret store for your own key"
+          )
         ]),
       CommandSpec(
-        "remove", summary: "give the store a new key, and list what an operator could read",
+        "remove", summary: "give the secret store a new key, and list what an operator could read",
         operands: [operatorName],
         options: [storeOfFleet],
-        examples: [.init("imagegen operators remove laptop", "shut a lost laptop out of the store")]),
+        examples: [.init("imagegen operators remove laptop", "revoke the key of a lost laptop")]),
       CommandSpec(
-        "list", summary: "show who can open the store", options: [storeOfFleet],
-        examples: [.init("imagegen operators list --fleet unibus", "show who can open the store of unibus")]),
+        "list", summary: "show who can open the secret store", options: [storeOfFleet],
+        examples: [
+          .init("imagegen operators list --fleet unibus", "show who can open the secret store of unibus")
+        ]),
       CommandSpec(
-        "key", summary: "print the store's key, for $IMAGEGEN_STORE_KEY in CI", options: [storeOfFleet],
+        "key", summary: "print the secret store's key, for $IMAGEGEN_STORE_KEY in CI",
+        options: [storeOfFleet],
         examples: [.init("imagegen operators key", "print it, to paste it into a secret variable")]),
     ],
     examples: [
-      .init("imagegen operators add laptop ~/.ssh/id_ed25519.pub", "encrypt the store for your own key")
+      .init(
+        "imagegen operators add laptop ~/.ssh/id_ed25519.pub", "encrypt the secret store for your own key")
     ])
 }

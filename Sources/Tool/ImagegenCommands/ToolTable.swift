@@ -39,7 +39,8 @@ enum ToolTable {
 
   private static let nodes = OperandSpec(
     "NODE", .any,
-    help: "node name, or a fleet's for all its nodes; use FLEET/NODE if two fleets have a node of that name")
+    help:
+      "node name, or a fleet name for all its nodes; use FLEET/NODE if two fleets have a node of that name")
 
   static let fleetOperand = OperandSpec(
     "FLEET", .optional, help: "the fleet's name or directory; default: the only fleet")
@@ -70,10 +71,10 @@ enum ToolTable {
     ])
 
   static let initialize = CommandSpec(
-    "init", summary: "write a fleet for your app or your flake, or a starter fleet",
+    "init", summary: "create profiles for a new fleet, your app or your flake",
     discussion: """
       Without --app, --domain, --backup, --vm and --flake, writes three nodes with a small program to DIR (default: profiles/starter). With --app, \
-      asks the hosts what they are, pins the host keys that your known_hosts has and asks about the others; the hosts \
+      inspects the hosts, pins the host keys that your known_hosts has and asks about the others; the hosts \
       stay unchanged. Refuses a directory that is not empty.
       """,
     operands: [
@@ -93,10 +94,11 @@ enum ToolTable {
         help: "with --app or --domain: port on which the program answers HTTP; a new app gets it as $PORT"),
       OptionSpec(
         "command", .one("COMMAND"),
-        help: "with --app DIRECTORY: line for sh that starts the app there, on the node"),
+        help: "with --app DIRECTORY: shell command that starts the app there, on the node"),
       OptionSpec(
         "build", .one("COMMAND"),
-        help: "with --app PATH: line for sh that makes this program or directory of pages, on your machine"),
+        help: "with --app PATH: shell command that builds this program or directory of pages, on your machine"
+      ),
       OptionSpec(
         "secret", .many("VARIABLE"),
         help: "with --app: variable whose value you give to `imagegen secrets set`"),
@@ -179,7 +181,8 @@ enum ToolTable {
       RolloutOptions.rebuild,
       OptionSpec(
         "extra-files",
-        help: "write the secrets of an encrypted store to extra-files/ and disk-keys/, for nixos-anywhere"),
+        help:
+          "write the secrets of an encrypted secret store to extra-files/ and disk-keys/, for nixos-anywhere"),
     ] + BuildCommand.bootImageOptions,
     examples: [
       .init("imagegen build node01", "build one node"),
@@ -194,15 +197,15 @@ enum ToolTable {
     "diff", summary: "show what build would change and the effect on each node",
     discussion: """
       Compares what build would write with out/, or with another tree. Each changed file has a class, from \
-      lightest to heaviest: content, reload, restart, port, reboot, wipe. Exits with 1 if a change is of the \
-      --fail-on class or heavier.
+      least to most disruptive: content, reload, restart, port, reboot, wipe. Exits with 1 if a change is of the \
+      --fail-on class or a more disruptive one.
       """,
     operands: [nodes],
     options: [
       OptionSpec("against", .one("DIR"), help: "compare with this tree instead of out/"), signatures,
       OptionSpec(
         "fail-on", .choice(ChangeLimit.words),
-        help: "exit with 1 if a change is of this class or heavier"),
+        help: "exit with 1 if a change is of this class or a more disruptive one"),
     ],
     examples: [
       .init("imagegen diff node01", "show what building node01 would change"),
@@ -213,7 +216,7 @@ enum ToolTable {
     "lint", summary: "find mistakes in systemd units",
     discussion: """
       Lints unit files, directories with all units below them, a whole system (--root), a package's files \
-      (--package), the profiles and generated units of fleets (--all, --node), or the root of a boot server. \
+      (--package), the profiles and generated units of fleets (--all, --node), or a PXE directory. \
       An error is what systemd rejects, a warning does not do what it says, and a note is advice. Reports only \
       on the files you name, but also reads the files they refer to. Reads settings from the nearest \
       .imagegen.yaml, from the directory of PATH up to the repository root.
@@ -225,7 +228,8 @@ enum ToolTable {
       OptionSpec("all", short: "a", help: "check the profiles and lint the generated units of all nodes"),
       OptionSpec(
         "node", .many("NODE"), help: "lint the units generated for this node; for a fleet, the same as --all"),
-      OptionSpec("within", .one("DIR"), help: "judge all of DIR, but report and fix only what involves PATH"),
+      OptionSpec(
+        "within", .one("DIR"), help: "analyse all of DIR, but report and fix only what involves PATH"),
       OptionSpec("root", .one("DIR"), help: "lint the whole system in DIR"),
       OptionSpec("package", .one("DIR"), help: "lint a package's staging directory"),
       OptionSpec("name", .one("UNIT"), help: "lint the file or standard input under this name"),
@@ -260,8 +264,8 @@ enum ToolTable {
   static let explain = CommandSpec(
     "explain", summary: "explain a rule or a key of profiles",
     discussion: """
-      For a rule: what it finds, why it matters and what to write instead. For a key: where it may stand, its \
-      values, its default and an example. A key that stands in several places gives the list of them.
+      For a rule: what it finds, why it matters and what to write instead. For a key: where it is allowed, its \
+      values, its default and an example. A key that is allowed in several places lists them.
       """,
     operands: [
       OperandSpec(
@@ -276,7 +280,7 @@ enum ToolTable {
     ])
 
   static let graph = CommandSpec(
-    "graph", summary: "draw the unit graph of a node, a directory or a root",
+    "graph", summary: "draw the unit graph of a node, a directory or a root file system",
     discussion: """
       Draws units in start order, with the dependencies that the unit files declare. --format dot (the same \
       as text) is for Graphviz, mermaid for Markdown, json for programs, svg for browsers. Hides units that \
@@ -360,8 +364,8 @@ enum ToolTable {
     operands: [fleetOperand],
     options: [
       OptionSpec(
-        "input", .many("NAME"), help: "move only this input, or the image of this service; may be repeated"),
-      OptionSpec("missing", help: "lock only new and changed inputs; move no other"),
+        "input", .many("NAME"), help: "update only this input, or the image of this service"),
+      OptionSpec("missing", help: "lock only new and changed inputs; keep the others as they are"),
     ],
     examples: [
       .init("imagegen pin plasmacloud", "update nixpkgs, disko and all other inputs"),

@@ -28,20 +28,21 @@ enum RolloutOptions {
     "rebuild", help: "run the build steps although their sources have not changed")
 
   private static let read: [OptionSpec] = [
-    OptionSpec("yes", short: "y", help: "carry out the plan without a question"),
-    OptionSpec("dry-run", help: "only show what would happen, without a question"),
+    OptionSpec("yes", short: "y", help: "carry out the plan without asking"),
+    OptionSpec("dry-run", help: "only show what would happen, without asking"),
     OptionSpec("canary", .one("NODE"), help: "change this node first"),
     OptionSpec(
       "at-once", .one("N|P%"),
       help:
-        "most nodes of one service that restart together; default: rollout.at-once of the fleet, or a third"),
+        "maximum number of nodes of one service that restart together; default: rollout.at-once of the fleet, or a third"
+    ),
     OptionSpec("without", .many("NODE"), help: "leave out this node, for example because it is down"),
     OptionSpec(
       "interrupt", .many("GROUP"), help: "allow this quorum group to lose its majority during the update"),
     OptionSpec(
       "together", .many("GROUP"),
       help: "update all voters of this group in one step, for changes that old and new nodes cannot share"),
-    OptionSpec("skip", .many("RULE"), help: "waive a rule of the nodes, such as ND041"),
+    OptionSpec("skip", .many("RULE"), help: "skip a check on the nodes, such as ND041"),
     OptionSpec(
       "pin", .many("NODE=FINGERPRINT"),
       help: "trust this SSH host key, after you have compared the fingerprint"),
@@ -56,9 +57,9 @@ enum RolloutOptions {
     OptionSpec(
       "confirm-within", .one("TIME"),
       help:
-        "time for a node to become ready before it goes back; default: the longest start timeout plus 30s, at least 2min"
+        "time for a node to become ready before it rolls back; default: the longest start timeout plus 30s, at least 2min"
     ),
-    OptionSpec("restore", help: "first bring back the data that a node lacks, with its restore task"),
+    OptionSpec("restore", help: "first restore the data that a node lacks, with its restore task"),
     // ND066 offers it with its value wherever it has an effect.
     OptionSpec(
       "set-aside", .many("DIR"), help: "with --restore: move the files of this directory out of the way",
@@ -77,14 +78,15 @@ enum RolloutOptions {
       isHidden: true),
     OptionSpec(
       "discard-secret", .many("NAME"),
-      help: "delete this secret from the node although the store lacks its value"),
+      help: "delete this secret from the node although the secret store lacks its value"),
     // A node that demands more signatures has the plan offer it.
     OptionSpec(ToolTable.signatures.long, .one("DIR"), help: ToolTable.signatures.help, isHidden: true),
     OptionSpec(rebuild.long, help: rebuild.help, isHidden: true),
     OptionSpec("variation", .one("NAME"), help: "in a lab: the release of a drill", isHidden: true),
     OptionSpec(
       "wipe", .many("DISK"),
-      help: "wipe this disk, which no order names; its serial number, or its size if it has none"),
+      help:
+        "allow wiping this disk on a node that is not armed; its serial number, or its size if it has none"),
     OptionSpec("kexec", .one("FILE"), help: "tarball of NixOS's kexec installer"),
     OptionSpec("mirror", .one("URL"), help: "Debian mirror, or file of apt sources"),
     ToolTable.allowKey,
