@@ -78,7 +78,7 @@ import Testing
       try shop.require("imagegen build shop; cp -a secrets backup; \(loss)")
       let before = try shop.require("cd out; \(Self.digests)")
       let compared = try shop.require("imagegen diff shop --fail-on content")
-      #expect(compared.contains("? disk-keys/disk  (not compared: the secret is not in this store)"))
+      #expect(compared.contains("? disk-keys/disk  (not compared: the secret is not in this secret store)"))
       for _ in 1...2 { #expect(try shop.require("imagegen build shop; \(Self.verify)").contains("CE045")) }
       #expect(try shop.require("cd out; \(Self.digests)") == before)
       let missing = try shop.place.json("out/shop/vault/manifest.json")["missing"]?.elements

@@ -212,10 +212,12 @@ import Testing
         (["publish", "--to", "pxe"], 2, "needs a node name or --all"),
         (["publish", "--list", "--arm", "--to", "pxe"], 2, "--list cannot be combined with another action"),
         (["publish", "unibus/homer"] + Self.source, 2, "netboot is not among the outputs of homer"),
-        (["publish", "--rollback", "--to", "pxe"], 1, "pxe is not a boot server root"),
-        (["publish", "--disarm", "node09", "--to", "pxe"], 1, "pxe is not a boot server root"),
+        (["publish", "--rollback", "--to", "pxe"], 1, "pxe is not a PXE directory"),
+        (["publish", "--disarm", "node09", "--to", "pxe"], 1, "pxe is not a PXE directory"),
         (["publish", "--disarm", "--to", "pxe"], 2, "--disarm needs a node name or --all"),
-        (["publish", "node01", "--rollback", "--to", "pxe"], 2, "--rollback is about the whole root"),
+        (
+          ["publish", "node01", "--rollback", "--to", "pxe"], 2, "--rollback is about the whole PXE directory"
+        ),
         (
           ["publish", "node01", "--disarm", "--dry-run", "--to", "pxe"], 2,
           "--dry-run has no effect with --disarm"
@@ -247,7 +249,7 @@ import Testing
       #expect(
         try place.run(arm + ["--expires", "never"]).errors.contains(
           "only if it is blank; otherwise it needs --wipe srv"))
-      #expect(try listed().contains("AGE") && !listed().contains("its order"))
+      #expect(try listed().contains("AGE") && !listed().contains("its pending installation"))
       for (words, reason) in [
         (["--wipe", "svr"], "the names are: main, srv"), (["--expires", "7"], "such as --expires 12h"),
       ] {
@@ -259,14 +261,15 @@ import Testing
       // Publishing keeps an order as it is.
       _ = try publish(place, "plasmacloud/node01")
       #expect(
-        try listed().contains("its order has --wipe for srv") && listed().contains("its order expires at"))
+        try listed().contains("its pending installation has --wipe for srv")
+          && listed().contains("its pending installation expires at"))
       #expect(try place.text("pxe/current/manifest.json").contains("imagegen.wipe=srv"))
       #expect(
         try place.run(arm + ["--wipe", "srv", "--expires", "never"]).errors.contains(
           "was armed with --expires"))
       try place.edit("profiles/plasmacloud/nodes/node01.yaml", "{srv: rest}", "{srv: rest}, keep: true")
       #expect(try publish(place, "plasmacloud/node01").errors.contains("is no longer armed"))
-      #expect(try !listed().contains("its order"))
+      #expect(try !listed().contains("its pending installation"))
     }
   }
 

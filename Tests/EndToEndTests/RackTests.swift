@@ -114,7 +114,8 @@ import Testing
   @Test func `the root file system is built once for a release, and only for armed nodes`() throws {
     try with { rack in
       try rack.publish("--all")
-      #expect(try rack.run("--all --arm --dry-run").contains("without another question on: rack/a1, rack/b1"))
+      #expect(
+        try rack.run("--all --arm --dry-run").contains("without further confirmation on: rack/a1, rack/b1"))
       #expect(try HostFile.status(rack.place.folder + "/runs") == nil)
       try rack.run("a1 --arm")
       try rack.run("b1 --arm")

@@ -16,7 +16,7 @@ import Testing
       try place.require(
         "publish", "plasmacloud/node01", "--to", "pxe", "--kernel", "kernel", "--modules", "modules/6.1.0")
       for (words, status, text) in [
-        ([], Int32(2), "serve needs --from DIR"), (["--from", "profiles"], 2, "is not a boot server root"),
+        ([], Int32(2), "serve needs --from DIR"), (["--from", "profiles"], 2, "is not a PXE directory"),
         (["--from", "pxe", "--segment", "230.0.0.1"], 2, "is not of the form GROUP:PORT"),
         (["--from", "pxe", "--segment", "10.0.0.1:5"], 3, "cannot join the multicast group 10.0.0.1"),
         (
@@ -43,14 +43,14 @@ import Testing
           ["plasmacloud/node01", "--from", "pxe", "--to", "pxe"], 2,
           "prove needs either --from DIR or --to DIR"
         ),
-        (["plasmacloud/node01", "--from", "profiles"], 2, "is not a boot server root"),
+        (["plasmacloud/node01", "--from", "profiles"], 2, "is not a PXE directory"),
         (["plasmacloud/node01", "--from", "pxe", "--timeout", "soon"], 2, "--timeout needs a time"),
         (["plasmacloud/node01", "--from", "pxe", "--firmware", "bios"], 2, "according to its profile"),
         (
           ["plasmacloud/node01", "--from", "pxe", "--firmware", "uefi-http"], 2,
           "publish --all --server ADDRESS"
         ),
-        (["plasmacloud/node02", "--from", "pxe"], 1, "node node02 is not published in this root"),
+        (["plasmacloud/node02", "--from", "pxe"], 1, "node node02 is not published in this PXE directory"),
       ] {
         let outcome = try place.run(["prove"] + words)
         #expect(outcome.status == status && outcome.errors.contains(text), "\(words): \(outcome.errors)")

@@ -103,7 +103,7 @@ extension Compatibility.Change {
         since: "0.4.0",
         situation: "`boot arm` orders a wipe",
         before: """
-          a script needs no `--yes`; the order never expires, and after `--expires` the machine asks at \
+          a script needs no `--yes`; the pending installation never expires, and after `--expires` the machine asks at \
           its console
           """,
         after: """
@@ -112,7 +112,7 @@ extension Compatibility.Change {
     case .existingBootRoot:
       .init(
         since: "0.4.0",
-        situation: "`boot arm --to` names a directory that is not a boot server root yet",
+        situation: "`boot arm --to` names a directory that is not a PXE directory yet",
         before: "warns, and creates the root",
         after: "refuses")
     case .voterProtection:
@@ -130,7 +130,7 @@ extension Compatibility.Change {
     case .unrecognisedDiskProtection:
       .init(
         since: "0.4.0",
-        situation: "A further disk without `keep` has data but no known signature",
+        situation: "An additional disk without `keep` has data but no known signature",
         before: "counts as blank, and is formatted",
         after: "stops the installation")
     case .fastHealthFailure:

@@ -132,7 +132,7 @@ public enum OwnWork {
 
   private static func foreignRoot(_ path: String, _ name: String) -> ForeignWork {
     ForeignWork(
-      message: "\(path) contains \(described(name)) and is not a boot server root",
+      message: "\(path) contains \(described(name)) and is not a PXE directory",
       help: "use a new or empty directory")
   }
 

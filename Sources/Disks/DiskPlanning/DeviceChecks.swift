@@ -51,7 +51,7 @@ extension DiskPlanner {
     let alone: String = "give the disk volumes of its own"
     if let container = contents.lazy.compactMap(\.container).first {
       return (
-        "it is a member of the \(container.kind) \(container.name.value), which an installation creates anew",
+        "it is a member of the \(container.kind) \(container.name.value), which an installation recreates",
         alone
       )
     }
@@ -60,7 +60,7 @@ extension DiskPlanner {
     if contents.contains(where: { !$0.furtherDevices.isEmpty })
       || own.places.contains(where: { joined.contains($0.source) })
     {
-      return ("it is a device of a btrfs with several, which an installation creates anew", alone)
+      return ("it is a device of a btrfs with several, which an installation recreates", alone)
     }
     if contents.contains(where: { if case .swap? = $0.innermost { true } else { false } }) {
       return (

@@ -225,7 +225,7 @@ extension DiskPlanner {
       report.add(
         Diagnostic(
           .badMountPoint,
-          "a volume cannot be mounted at \(text): further disks have their boot partitions there",
+          "a volume cannot be mounted at \(text): additional disks have their boot partitions there",
           at: mountPoint.span, help: "choose another mount point"))
     }
   }

@@ -22,7 +22,7 @@ public enum ImportRules {
 
   public static let contradiction: Rule = Rule(
     "IM004", "contradicting-value",
-    finds: "An imported value that differs from the one in a profile, in the store or in another row.",
+    finds: "An imported value that differs from the one in a profile, in the secret store or in another row.",
     why: "An import never changes a value, because it cannot know which of the two is right.",
     example: "Name,Serial\nn1,CZ001\nn1,CZ002", instead: "Name,Serial\nn1,CZ001\nn2,CZ002")
 

@@ -27,8 +27,8 @@ struct WrittenNodes {
     } catch {
       throw CommandFailure(
         status: .environment,
-        message: "the passwords are not stored, and the node files cannot be taken back: " + error.message,
-        help: "run the command again when that is mended; it adds what is missing")
+        message: "the passwords are not stored, and the node files cannot be reverted: " + error.message,
+        help: "run the command again when that is fixed; it adds what is missing")
     }
   }
 }

@@ -115,7 +115,7 @@ public struct StoreChange {
       outcome.notes.append("wrote \(identity.path): commit it")
       if !store.isSealed {
         outcome.notes.append(
-          "git does not take \(store.path) until `\(imagegen: .operatorsAdd)` encrypts it")
+          "\(store.path) is ignored by git until `\(imagegen: .operatorsAdd)` encrypts it")
       }
     } catch {
       outcome.report.add(

@@ -36,7 +36,7 @@ public enum BootRootError: Error, Hashable, Sendable {
     case .unreadable(let path): "\(path) is not a manifest that this version supports"
     case .unknownMachine(let name, let count, _):
       count == 0
-        ? "node \(name) is not published in this root"
+        ? "node \(name) is not published in this PXE directory"
         : "node name \(name) is ambiguous: several fleets have it"
     case .unproved(let machines, _): "no passing boot test for: " + machines.joined(separator: ", ")
     case .refused(let failure): failure.message
@@ -47,14 +47,14 @@ public enum BootRootError: Error, Hashable, Sendable {
   /// What to do about it.
   public var help: String? {
     switch self {
-    case .host(let error) where error.isLackOfSpace: "free some space on the disk of the boot server's root"
+    case .host(let error) where error.isLackOfSpace: "free some space on the disk of the PXE directory"
     case .host, .wrongPath, .nothingBefore: nil
     case .foreign(let work): work.help
     case .refused(let failure): failure.help
     case .busy: "wait until the other run has finished"
     case .changed: "publish again; if it happens again, find out what writes to the file"
     case .unreadable:
-      "use the version of imagegen that created it; a new root would not know which machines are installed"
+      "use the version of imagegen that created it; a new PXE directory would not know which machines are installed"
     case .unknownMachine(_, let count, let root):
       count == 0 ? "run `\(imagegen: .bootList, "--to", root)` to see the machines" : "use FLEET/NODE"
     case .unproved(_, let command): "run `\(command)`"

@@ -182,8 +182,8 @@ public enum ChainRules {
 
   static let server = Rule(
     "NB035", "no-dhcp-configuration",
-    finds: "A boot server root without dnsmasq.conf.",
-    why: "Without it, the root can be neither checked nor served.",
+    finds: "A PXE directory without dnsmasq.conf.",
+    why: "Without it, the PXE directory can be neither checked nor served.",
     example: "dhcp/ without dnsmasq.conf",
     instead: "dhcp/dnsmasq.conf")
 

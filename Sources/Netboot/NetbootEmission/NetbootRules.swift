@@ -148,7 +148,7 @@ public enum NetbootRules {
   /// An installation that began.
   public static let installFailed = Rule(
     "NB046", "installation-failed",
-    finds: "An installation that ended with an error or exceeded a time limit of install.json.",
+    finds: "An installation that ended with an error or exceeded a timeout of install.json.",
     why: "The machine waits in the installer, and its disks may be empty.",
     example: "imagegen install node01 --yes  # with a flake that does not build",
     instead: "the same command again after the correction, before the machine restarts")
@@ -159,7 +159,7 @@ public enum NetbootRules {
     why: "The scripts in NODE/netboot cannot boot without it. The old image might admit a removed ssh key.",
     example: "imagegen build node01  # after a change of its ssh keys",
     instead: "imagegen build node01 --boot-image",
-    ignoreWhen: "The machine is installed, or boots from a root that `publish` has written.")
+    ignoreWhen: "The machine is installed, or boots from a PXE directory that `publish` has written.")
 
   public static let outdatedImage: Rule = .init(
     "NB049", "outdated-unified-image",

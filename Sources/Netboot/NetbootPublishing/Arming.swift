@@ -30,7 +30,7 @@ struct Arming {
         throw LocalRoot.absence(of: shellWord(request.root))
       }
       request.warn(
-        "\(request.root) is not a boot server root yet, so it knows of no installed machine; check --to")
+        "\(request.root) is not a PXE directory yet, so it knows of no installed machine; check --to")
     }
     let groups: [String] = Set(selected.fleets.flatMap(\.groups.keys).map(\.description)).union(
       view.plan.machines.flatMap(\.groups).map(\.description)
@@ -86,7 +86,7 @@ struct Arming {
   var notes: [String] {
     choices.flatMap { choice in
       terms(of: choice, at: 0).dropped(from: choice.machine.order?.terms ?? WipeTerms()).map {
-        "\(choice.node.identity) was armed with \($0), which its new order lacks; repeat the option to keep that"
+        "\(choice.node.identity) was armed with \($0), which its new pending installation lacks; repeat the option to keep that"
       }
     }
   }

@@ -65,24 +65,26 @@ public struct ListedMachine: Sendable {
   public var remarks: [String] {
     let name = machine?.identity ?? mac
     var lines = [seen?.reason, stage.map { "installation: \($0)" }].compactMap { $0.map { "\(name): \($0)" } }
-    if !named.isEmpty { lines.append("\(name): its order has --wipe for \(named.joined(separator: ", "))") }
+    if !named.isEmpty {
+      lines.append("\(name): its pending installation has --wipe for \(named.joined(separator: ", "))")
+    }
     if machine?.history.isInstalled == true, machine?.state != .installed {
       lines.append(
         "\(name): it is installed; `boot \(machine?.order == nil ? "installed" : "disarm")` lets it boot from its disk again"
       )
     }
     if machine?.order?.isClaimed == true {
-      lines.append("\(name): it has claimed its order, which lasts until the installation has ended")
+      lines.append("\(name): it has started its installation, and stays armed until that has ended")
     } else if let expiry {
       let time: String = Timestamp(secondsSince1970: expiry).text
       lines.append(
-        "\(name): its order "
+        "\(name): its pending installation "
           + (expiry < now
             ? "expired at \(time); arm it again with --expires, or disarm it" : "expires at \(time)"))
     }
     if let leftAt {
       lines.append(
-        "\(name): it restarted for its order at \(leftAt) and has not returned; "
+        "\(name): it restarted to install at \(leftAt) and has not returned; "
           + "if it has started from its disk, let it boot from the network again")
     }
     lines += (seen?.undriven(missedBy: machine) ?? []).map {

@@ -18,7 +18,7 @@ public struct RootCheck {
     try RootLocation(path).requireLocal(for: option.map { "--\($0)" } ?? "this command")
     guard RootReading.isRoot(path) else {
       throw .usage(
-        "\(option.map { "--\($0) " } ?? "")\(path) is not a boot server root",
+        "\(option.map { "--\($0) " } ?? "")\(path) is not a PXE directory",
         help: "run `\(imagegen: .publish, "--all", "--to", path)` to create one")
     }
     var registry = SourceRegistry()

@@ -25,7 +25,7 @@ public struct SimulatedBoot {
   init(_ request: Request, from server: BootServer) throws(CommandFailure) {
     guard let mac = server.mac(of: request.node.split(separator: "/").joined(separator: "-")) else {
       throw CommandFailure(
-        status: .findings, message: "node \(request.node) is not published in this root",
+        status: .findings, message: "node \(request.node) is not published in this PXE directory",
         help: Suggestion.nearest(to: request.node, in: server.names).map { "did you mean \($0)?" })
     }
     self.request = request

@@ -61,7 +61,8 @@ struct MachineSteps: Sendable {
     try requireFit(view)
     guard !view.isMarked || machine.losesSystem || request.isAgain && rack.groups(of: name).isEmpty else {
       throw Objection(
-        "\(RackMachine.Occupation.marked.text), which this root has not made", rack.choice(for: node))
+        "\(RackMachine.Occupation.marked.text), which did not come from this PXE directory",
+        rack.choice(for: node))
     }
     board[name].stage = "fits"
   }
@@ -158,12 +159,12 @@ struct MachineSteps: Sendable {
       let hasOrder = view.order != nil || view.isWriting
       if let loginFailure, !hasOrder || view.now - heard > request.bootPatience {
         throw Objection(
-          "has booted with its order, but over ssh it \(loginFailure.text)",
+          "has booted to install, but over ssh it \(loginFailure.text)",
           "check the node's address and `access`, and that this host reaches it; then " + Self.again)
       }
       guard hasOrder else {
         throw Objection(
-          "has not claimed its order, which has expired or was ended; " + last,
+          "has not started its pending installation, which has expired or was cancelled; " + last,
           "look at its console; if it needs more time, add a longer --expires")
       }
       guard view.now - heard <= (seen == nil ? bootPatience : request.patience) else {
@@ -211,7 +212,7 @@ struct MachineSteps: Sendable {
   private func requireFit(_ view: MachineView) throws(Objection) {
     guard view.seen?.fits == true else {
       throw Objection(
-        "does not fit its profile: \(view.seen?.reason ?? "it gives no reason")",
+        "does not match its profile: \(view.seen?.reason ?? "it gives no reason")",
         "correct the profile or the machine, then " + Self.again)
     }
     if let booted = view.seen?.firmware, let objection = node.objection(toFirmware: [booted]) {

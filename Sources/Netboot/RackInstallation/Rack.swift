@@ -27,7 +27,7 @@ struct Rack: Sendable {
     let before: RootView = try await request.openRoot().look(.plan)
     guard before.exists else {
       throw CommandFailure(
-        status: .findings, message: "\(root) is not a boot server root",
+        status: .findings, message: "\(root) is not a PXE directory",
         help:
           "correct --from, or run `\(imagegen: .publish, fleet.name.value, "--to", root)` and start its server"
       )

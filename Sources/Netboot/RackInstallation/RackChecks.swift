@@ -55,10 +55,10 @@ extension Rack {
         "has no netboot among its outputs", "set `outputs+: [netboot]`, or add --without \(machine.name)")
     }
     if case .nixos = machine.node.netboot.image?.value {
-      return Objection("boots an image of Nix, which does not report whether the machine fits", byHand)
+      return Objection("boots an image of Nix, which does not report whether the hardware matches", byHand)
     }
     guard machine.found.machine?.unified.isEmpty != false || request.publishing.usesGRUB else {
-      return Objection("boots a unified image, which has to be signed for each order", byHand)
+      return Objection("boots a unified image, which has to be signed for each installation", byHand)
     }
     do throws(Objection) { try shell.checkSecrets(of: machine.node) } catch { return error }
     return nil
@@ -73,7 +73,7 @@ extension Rack {
       if others, !fleet.formed.value {
         return Objection(
           "would be wiped with other installed voters of \(group), which would lose its data",
-          "set `formed: true` in fleet.yaml to replace them one at a time; if the data may go, add --interrupt \(group)"
+          "set `formed: true` in fleet.yaml to replace them one at a time; to discard the data, add --interrupt \(group)"
         )
       }
       let joins = fleet.groups[group].map(machine.hasJoinStep) ?? false

@@ -125,7 +125,7 @@ public struct RackInstallation {
       if row.isClaimed {
         failure = Objection(
           (failure?.text ?? "is not finished")
-            + "; its former system is gone, and a claimed order stays",
+            + "; its former system is gone, and a machine that has started installing stays armed",
           failure?.help ?? MachineSteps.again)
       }
       let isTouched: Bool = row.isClaimed || row.nonce != nil || machine.isUnderWay
@@ -145,7 +145,7 @@ public struct RackInstallation {
         Diagnostic(
           NetbootRules.installFailed,
           "the installation of \(unfinished.abridged()) is not finished: \(run.stop ?? "it has stopped")",
-          at: nil, help: "the same command goes on from here"))
+          at: nil, help: "the same command resumes from here"))
     }
   }
 

@@ -63,7 +63,7 @@ final class RackRecord: Sendable {
     if case .host(let error) = refusal { return .environment(error) }
     return CommandFailure(
       status: .environment, message: "another command is installing this fleet from this checkout",
-      help: "wait for its end, then run this one again")
+      help: "wait for it to finish, then run this one again")
   }
 
   private init(_ path: String) throws(CommandFailure) {

@@ -135,7 +135,7 @@ struct RackRun {
     guard publication.outcome?.generation == nil else { return }
     throw CommandFailure(
       status: .findings,
-      message: "the root has refused these nodes: "
+      message: "the boot server has refused these nodes: "
         + publication.report.errors.sorted.map(\.message).abridged(),
       help:
         "run `\(imagegen: .publish, rack.fleet.name.value, "--to", rack.root, "--dry-run")` for the details")
@@ -179,7 +179,7 @@ struct RackRun {
       return await each(left.filter { board[$0.name].isPowerCut && !$0.isOff }) { await $0.restorePower() }
     }
     rack.request.warn(
-      "orders of this run may stay until they expire; see `\(imagegen: .bootList, "--to", rack.root)`"
+      "pending installations of this run may remain until they expire; see `\(imagegen: .bootList, "--to", rack.root)`"
     )
     throw failure
   }

@@ -171,7 +171,7 @@ extension Session {
         ["/" + program, "--help"], input: [], outputLimit: 1 << 14, milliseconds: 10_000)
       guard ProbeAnswer.contains(run.output, Array("--unless-confirmed".utf8)) else {
         throw Refusal(
-          .layout, "/\(program) is an older version, which cannot go back by itself",
+          .layout, "/\(program) is an older version, which cannot roll back automatically",
           help: "copy this program to /\(program)")
       }
     }

@@ -106,7 +106,7 @@ struct Session {
     case "releases": return try listReleases()
     case "status": return try status()
     case "attest": return try attest()
-    default: throw Refusal(.fault, "unknown verb \(verb)")
+    default: throw Refusal(.fault, "unknown command \(verb)")
     }
   }
 

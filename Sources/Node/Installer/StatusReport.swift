@@ -55,7 +55,7 @@ extension Session {
       console.say(
         "WARN",
         """
-        the release is not confirmed: in \(secondsLeft(waiting)) s this node goes back, \
+        the release is not confirmed: in \(secondsLeft(waiting)) s this node rolls back, \
         unless you run `imagegen-install confirm \(waiting.release.prefix(12))`
         """)
     }

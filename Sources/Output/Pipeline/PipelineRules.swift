@@ -15,7 +15,7 @@ public enum PipelineRules {
   public static let lastCopy = Rule(
     "CE045", "last-copy", .warning,
     finds:
-      "Secrets in the results of an earlier build that the store lacks, or that came from another store.",
+      "Secrets in the results of an earlier build that the secret store lacks, or that came from another store.",
     why:
       "They may be the last copies of keys that nodes still need, so `build` neither deletes nor overwrites them.",
     example: "imagegen build shop  # while secrets/shop is missing",

@@ -72,7 +72,7 @@ public struct FleetInstallation: Sendable {
       add(
         NetbootRules.installRefused,
         Objection(
-          "has no further disk without `keep` in its profile that --wipe \(word) could name",
+          "has no additional disk without `keep` in its profile that --wipe \(word) could name",
           "remove --wipe \(word)"),
         node)
     }

@@ -52,7 +52,7 @@ struct MachineLogin: Sendable {
     do throws(ConnectionFailure) { key = try await shell.hostKey(of: node.installer, preferring: pin) } catch
     {
       let start: String =
-        (node.power == nil ? "" : "add --from with the boot server's root, or ")
+        (node.power == nil ? "" : "add --from with the PXE directory, or ")
         + "let the machine boot from the network"
         + (node.installMethod.takesOverRunningSystems
           ? "; if it runs a Linux, check that `\(node.installer.login)` works" : "")

@@ -34,7 +34,7 @@ struct NodeInstallation: Sendable {
     try await sendPassphrases()
     pin()
     let progress: String = machine.hasServer ? "`\(imagegen: .bootList, "--to", "DIR")`" : "its console"
-    tell("has what it needs and installs Debian by itself; \(progress) shows how far it is")
+    tell("has what it needs and installs Debian by itself; \(progress) shows its progress")
   }
 
   func sendPassphrases() async throws(Objection) {

@@ -67,7 +67,7 @@ struct WaitingMachine: Sendable {
       }
       guard wiped.contains(serial) else {
         return Objection(
-          "runs an installer that knows no order to wipe",
+          "runs an installer that is not armed",
           "add --wipe with the serial number of its first disk")
       }
     case .image:
@@ -80,7 +80,7 @@ struct WaitingMachine: Sendable {
           "correct that, " + (hasServer ? "run `\(imagegen: .bootDisarm)` if the node is armed, " : "") + arm)
       }
       guard facts["order"] == ["same"] else {
-        return Objection("has an order that its boot server does not confirm", arm)
+        return Objection("has a pending installation that its boot server does not confirm", arm)
       }
       guard node.installMethod == (facts["debian"].isEmpty ? .nixosAnywhere : .ownInstaller) else {
         return Objection("was not armed for the system in its profile", arm)

@@ -17,7 +17,7 @@ final class BMCGate: Sendable {
       if let node = refused[user] {
         throw BMCFailure(
           .login, "is not asked: it has just refused \(user) for \(node), and might lock the account",
-          help: "mend the login of \(node) first")
+          help: "fix the login of \(node) first")
       }
       do throws(BMCFailure) { return try request() } catch {
         if error.cause == .login { refused[user] = login.node.name.value }

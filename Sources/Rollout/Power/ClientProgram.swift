@@ -72,7 +72,7 @@ enum ClientProgram: String {
 
 extension BMCFailure {
   static func local(_ error: HostError) -> BMCFailure {
-    BMCFailure(.noClient, "is not asked: \(error.message)", help: "mend that, and run the command again")
+    BMCFailure(.noClient, "is not asked: \(error.message)", help: "fix that, and run the command again")
   }
 }
 

@@ -26,7 +26,7 @@ public enum ArrayRules {
   public static let notReplaceable = Rule(
     "RO113", "nothing-to-replace",
     finds:
-      "A node for `disk replace` that has lost no disk, or whose system or layout the command cannot mend.",
+      "A node for `disk replace` that has lost no disk, or whose system or layout the command cannot repair.",
     why: "The command restores mdraid members and boot partitions of a Debian that imagegen has installed.",
     example: "disk: {layout: btrfs, raid: raid1, …}",
     instead: "btrfs replace start 2 /dev/sdb2 /  # on the node")

@@ -17,9 +17,9 @@ public enum DepartureRules {
   /// A secret that would be lost.
   public static let lastCopy: Rule = Rule(
     "RO133", "last-copy-of-secret",
-    finds: "The removal of a node that has a secret which the store lacks.",
+    finds: "The removal of a node that has a secret which the secret store lacks.",
     why: "The node may have the only copy, and the data that stays may be encrypted with it.",
-    example: "imagegen remove shop/db1  # with a store that lacks data-key",
+    example: "imagegen remove shop/db1  # with a secret store that lacks data-key",
     instead: "imagegen secrets recover shop/data-key")
 
   /// Half a departure.

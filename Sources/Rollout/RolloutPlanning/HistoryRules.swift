@@ -13,7 +13,7 @@ public enum HistoryRules {
   /// A release that comes again.
   public static let takenBack = Rule(
     "RO041", "release-was-taken-back", .warning,
-    finds: "A rollout of a release that a rollback has taken back.",
+    finds: "A rollout of a release that was rolled back.",
     why: "A rollback does not change the profiles, so the next `deploy` brings the same release again.",
     example: "imagegen rollback shop --yes; imagegen deploy shop --yes",
     instead: "fix or revert the change in the profiles, and increase release.sequence")

@@ -14,7 +14,7 @@ public enum PowerRules {
     example: "imagegen power status node01", instead: "imagegen power status node01 --pin node01=sha256//…")
 
   public static let login: Rule = Rule(
-    "RO182", "bmc-login", finds: "A password that the store lacks, or that the BMC refuses.",
+    "RO182", "bmc-login", finds: "A password that the secret store lacks, or that the BMC refuses.",
     why: "A BMC locks an account after a few wrong passwords, so imagegen tries only once.",
     example: "imagegen power status node01", instead: "imagegen secrets set bmc --node node01")
 
@@ -36,7 +36,7 @@ public enum PowerRules {
     instead: "power: {protocol: redfish, address: 10.0.9.11, user: admin, secret: bmc}")
 
   public static let boot: Rule = Rule(
-    "RO186", "boot-override", .warning, finds: "A `--boot` that does not hold for exactly one start.",
+    "RO186", "boot-override", .warning, finds: "A `--boot` that does not apply to exactly one start.",
     why: "A machine that is on already does not start, and some BMCs keep the device for later starts.",
     example: "imagegen power on node01 --boot disk  # which is on",
     instead: "imagegen power reset node01 --boot disk")

@@ -85,7 +85,7 @@ public enum RolloutRules {
     finds: "A node that cannot run the new release.",
     why: "`imagegen-install check` found a reason on the node; its rule is part of the message.",
     example: "ND015: /var has 1 GiB free, the release needs 3 GiB",
-    instead: "mend the reason, or waive the rule with --skip if it can be waived")
+    instead: "fix the reason, or waive the rule with --skip if it can be waived")
 
   /// Nodes for which nothing was built.
   public static let unsupported = Rule(

@@ -15,7 +15,7 @@ public enum SecretRules {
   public static let stale = Rule(
     "RO051", "stale-secret",
     finds: "A secret whose value a rollout has already replaced on the node.",
-    why: "An old copy of the store undoes a rotation, and a leaked password works again.",
+    why: "An old copy of the secret store undoes a rotation, and a leaked password works again.",
     example: "imagegen deploy shop --yes  # with last week's store",
     instead: "git pull, or imagegen secrets recover shop/admin")
 
@@ -44,14 +44,15 @@ public enum SecretRules {
   /// A key that only the node has.
   public static let unknownKey = Rule(
     "RO055", "unknown-release-key", .warning,
-    finds: "A node that trusts a release key which is not in the store.",
+    finds: "A node that trusts a release key which is not in the secret store.",
     why: "Whoever has that key can still sign releases for the node, such as an operator who has left.",
-    example: "release.key is replaced in the store, and the old release.pub stays in keys.d",
+    example: "release.key is replaced in the secret store, and the old release.pub stays in keys.d",
     instead: "imagegen run node01 -c 'grep -l KEY-ID /etc/imagegen/keys.d/*.pub | xargs rm'")
 
   public static let generatedTwice: Rule = Rule(
     "RO056", "secret-generated-twice",
-    finds: "A value that was generated because the store had none, although the nodes have that secret.",
+    finds:
+      "A value that was generated because the secret store had none, although the nodes have that secret.",
     why:
       "Another operator has deployed it without a commit. The new value would replace theirs on all nodes.",
     example: "imagegen secrets shop; imagegen deploy shop --yes  # in a second clone",
@@ -60,7 +61,7 @@ public enum SecretRules {
   public static let unfinishedRekeying: Rule = Rule(
     "RO057", "keys-not-handed-over", .warning,
     finds: "A node that still has, trusts or admits a key that a former operator knows.",
-    why: "The store has replaced it, but only a rollout to all nodes shuts that person out.",
+    why: "The secret store has replaced it, but only a rollout to all nodes shuts that person out.",
     example: "imagegen secrets rekey shop  # and nothing else", instead: "imagegen deploy shop")
 
   public static let revokedSignature: Rule = Rule(

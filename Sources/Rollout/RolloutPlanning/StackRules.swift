@@ -52,7 +52,7 @@ public enum StackRules {
     finds: "A task with a `schedule` whose last run has failed.",
     why: "Nothing else tells that the backups have stopped.",
     example: "pg_dump: error: could not write to output file",
-    instead: "systemctl start postgresql-dump.service  # on the node, once it is mended")
+    instead: "systemctl start postgresql-dump.service  # on the node, once it is fixed")
 
   /// A change that does not arrive.
   public static let keptLine: Rule = Rule(
@@ -67,10 +67,10 @@ public enum StackRules {
   public static let failedTwin: Rule = Rule(
     "RO106", "twin-failed",
     finds:
-      "A staged release of a service with `try-first` whose twin exits, does not become ready, or cannot be started.",
+      "A staged release of a service with `try-first` whose trial instance exits, does not become ready, or cannot be started.",
     why: """
       The service would fail in the same way, so the rollout ends before the node has stopped anything. If the release \
-      only fails as a twin, such as one that needs a new service beside it, `--skip RO106` switches without twins.
+      only fails as a trial instance, such as one that needs a new service beside it, `--skip RO106` switches without trial instances.
       """,
     example: "import requets  # in the new release", instead: "import requests")
 

@@ -79,7 +79,9 @@ package struct Obstacle: Error {
       add("its disk has no boot loader", plan.firmware.span, "set `firmware` to uefi, bios or both")
     }
     if plan.disks.first?.partitions.isEmpty ?? true {
-      add("its first disk has no partition table to keep the order to wipe in", layout, "add partitions")
+      add(
+        "its first disk has no partition table in which to record the pending installation", layout,
+        "add partitions")
     }
     for system in plan.inMemory
     where ["/", "/etc", "/usr", "/var", "/var/lib"].contains(system.mountPoint.value) {

@@ -34,7 +34,8 @@ extension NodeRule {
       NodeManual(
         "ND003", "lower-sequence",
         finds: "A release whose sequence is lower than one that was active on this node.",
-        why: "An old bundle keeps its valid signature, and would bring back what was mended since.",
+        why:
+          "An old bundle keeps its valid signature, and would reintroduce bugs that have been fixed since.",
         example: "sequence 4 is lower than 6, which was already active on this node",
         instead: """
           increase release.sequence in fleet.yaml, also to return to earlier profiles
@@ -116,7 +117,7 @@ extension NodeRule {
           A missing command that the release needs: that of a probe, or on a node without apt nft for a firewall \
           or curl for probes and first-boot steps over HTTPS.
           """,
-        why: "The probe or step would always fail, and the node would go back to the previous release.",
+        why: "The probe or step would always fail, and the node would roll back to the previous release.",
         example: "program '/usr/bin/pg_isready' is missing",
         instead: "packages: [postgresql-client]")
     case .account:
@@ -419,7 +420,7 @@ extension NodeRule {
       NodeManual(
         "ND047", "unconfirmed-release",
         finds: "An active release that still waits for its confirmation.",
-        why: "The node may yet have to go back, and another release would remove the one to go back to.",
+        why: "The node may yet have to roll back, and another release would remove the one to roll back to.",
         example: "the active release is not confirmed yet",
         instead:
           "imagegen deploy shop --resume --yes\nimagegen-install confirm RELEASE  # or by hand, on the node")
@@ -435,7 +436,7 @@ extension NodeRule {
         "ND049", "rollback-past-one-way-task",
         finds: "A rollback to a release from before a task with `one-way: true` has run.",
         why:
-          "Data does not go back, and the earlier program may not understand what the task has made of it.",
+          "Data is not rolled back, and the earlier program may not understand what the task has made of it.",
         example: "task app.migrate has run since release 0.1.0", instead: "fix the program, and deploy that",
         skipWhen: "The earlier release works with today's data, or you have restored a backup.")
     case .unfitSecret:
@@ -505,7 +506,7 @@ extension NodeRule {
         finds: "A service that still listens on a private port that the release no longer names.",
         why: """
           The firewall closes only the ports that a release names, so everyone could connect. The node checks this after \
-          the switch, and goes back.
+          the switch, and rolls back.
           """,
         example: "ports: {}  # was {admin: {tcp: 1884, from: [peers]}}",
         instead: "ports: {admin: {tcp: 1884, from: [clients]}}  # if everyone may connect")

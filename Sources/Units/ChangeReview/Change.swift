@@ -40,10 +40,10 @@ struct Change: Hashable {
       case .secret: ("change in a store", "changes in stores")
       case .wipe: ("node needs a wipe", "nodes need a wipe")
       case .reboot: ("node needs a reboot", "nodes need a reboot")
-      case .port: ("node is reached differently", "nodes are reached differently")
+      case .port: ("node has network changes", "nodes have network changes")
       case .restart: ("node restarts units", "nodes restart units")
       case .reload: ("node reloads units", "nodes reload units")
-      case .content: ("node gets other files", "nodes get other files")
+      case .content: ("node has file changes", "nodes have file changes")
       case .notReviewed: ("part is not reviewed", "parts are not reviewed")
       }
     }

@@ -32,7 +32,8 @@ class Identity(MachineCase):
 
     def test_a_misplaced_keep_is_sent_to_a_further_disk(self):
         for profile in {"first": bay(1) + ", keep: true"}, {"further": "volumes: {srv: {size: rest, keep: true}}"}:
-            self.assertRegex(imagegen("check", project(DEBIAN, **profile), check=False), "help: .*a further disk in `disks`")
+            said = imagegen("check", project(DEBIAN, **profile), check=False)
+            self.assertRegex(said, "help: .*an additional disk in `disks`")
 
     def test_two_paths_to_one_disk_are_told_from_two_disks(self):
         for name, serial in ("vda", "sdA"), ("vdb", "B"), ("vdc", "sdA"):

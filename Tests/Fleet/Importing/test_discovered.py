@@ -105,4 +105,4 @@ class Discovered(RackCase):
     def test_wrong_options_are_refused(self):
         for option in ["--name ../n%d", "--name n", "--name n%d%s", "--addresses any", "--disk 480", "--role a"]:
             self.changes_nothing(f"{IMPORT} {option}", option.split()[0], "help: ", status=2)
-        self.changes_nothing(IMPORT, "not a boot server root")
+        self.changes_nothing(IMPORT, "not a PXE directory")

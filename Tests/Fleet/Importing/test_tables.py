@@ -161,4 +161,4 @@ class Passwords(RackCase):
     def test_a_shared_secret_takes_one_password(self):
         self.write("fleet.yaml", FLEET.replace(", per: node", ""))
         self.changes_nothing(IMPORT, "row 3, column 6", "per: node", text=CLEAN)
-        self.assertIn("passwords in the store: 1", self.shell(IMPORT, text=CLEAN.replace("€", "")))
+        self.assertIn("passwords in the secret store: 1", self.shell(IMPORT, text=CLEAN.replace("€", "")))

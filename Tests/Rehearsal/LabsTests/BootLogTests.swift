@@ -96,8 +96,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("fit?fit=yes&memory=1", "fits its profile"),
-    ("fit?fit=no&reason=a+b", "does not fit its profile: a b"),
+    ("fit?fit=yes&memory=1", "matches its profile"),
+    ("fit?fit=no&reason=a+b", "does not match its profile: a b"),
     ("stage?stage=failed:+a%3Db%1B%0A", "installation: failed: a=b"),
   ])
   func `a report is printed in words`(report: String, words: String) throws {

@@ -86,7 +86,7 @@ class Basics(EtcdCase):
         self.assertEqual(self.lab.versions(), versions)
         self.assertEqual([node for node, start in zip(NODES, self.starts(), strict=True) if start not in before], [first])
         self.assertNotIn("--last", said)
-        self.assertIn("nothing to take back", self.lab.deploy("--rollback"))
+        self.assertIn("nothing to roll back", self.lab.deploy("--rollback"))
 
 
 class Life(EtcdCase):

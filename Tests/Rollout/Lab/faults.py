@@ -122,7 +122,7 @@ class Operator(FaultCase):
     def test_13_two_operators_with_one_node_each(self):
         first = self.lab.start("exec imagegen deploy node02 --yes").until("gets release").signal(signal.SIGSTOP)
         said = self.lab.run("imagegen deploy node03 --yes --out 'other out'", 3)
-        self.assertRegex(said, r"node03 is held by the rollout \S+@\S+ since 20.*\n.*ends in \d+ s")
+        self.assertRegex(said, r"node03 is held by the rollout \S+@\S+ since 20.*\n.*expires in \d+ s")
         first.signal(signal.SIGCONT).end()
         self.lab.follow(said)
         self.assert_updated("node02", "node03")

@@ -164,7 +164,7 @@ class Values(Shop):
         self.lab.deploy("--secrets-only")
         self.assertNotIn(first, self.kept())
         self.assertIn("admin that was already replaced on node01, node02, node03", self.other("imagegen deploy shop --secrets-only --yes", 1))
-        self.assertIn("stale in this store: admin", self.other("imagegen status shop", 0))
+        self.assertIn("stale in this secret store: admin", self.other("imagegen status shop", 0))
 
         third = self.stored("admin")
         said = self.lab.run("imagegen deploy shop --restore-secret admin")

@@ -126,7 +126,7 @@ class Failures(DeployedCase):
         self.lab.deploy("--confirm-within 25", 1)
         self.assertEqual([self.changes(node)[0]["result"] for node in NODES], ["done", "failed", "not-started"])
         self.share()
-        for said in ("1 node returned", "nothing to take back"):
+        for said in ("1 node returned", "nothing to roll back"):
             self.assertIn(said, self.other("imagegen deploy shop --rollback --yes", 0))
             self.assertEqual(self.lab.versions(), self.before)
 
@@ -137,7 +137,7 @@ class Failures(DeployedCase):
         run.kill()
         eventually(lambda: self.changes()[0]["result"] == "went-back")
         self.assertEqual(self.lab.versions(), self.before)
-        self.assertIn("went back by itself", self.lab.run("imagegen status shop"))
+        self.assertIn("rolled back automatically", self.lab.run("imagegen status shop"))
 
     def test_another_checkout_runs_the_task_that_a_rollout_still_owes(self):
         self.lab.next_version()
@@ -154,7 +154,7 @@ class Failures(DeployedCase):
         for node in NODES:
             self.lab.on(node, "rm -f /var/lib/imagegen/history /etc/imagegen/sets/*/earlier")
         self.share()
-        for said in ("2 nodes returned", "nothing to take back"):
+        for said in ("2 nodes returned", "nothing to roll back"):
             self.assertIn(said, self.other("imagegen deploy shop --rollback --yes", 0))
             self.assertEqual(self.lab.versions(), self.before)
 

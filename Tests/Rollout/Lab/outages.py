@@ -92,7 +92,7 @@ class Twins(OutageCase):
     def refused(self, reason):
         before = self.run_of(), get(), self.lab.on(NODE, "cat /run/web/mark")
         said, met = self.under_load(1)
-        self.assertRegex(said, f"(?s)after a twin of web.*RO106.*{reason}")
+        self.assertRegex(said, f"(?s)after a trial instance of web.*RO106.*{reason}")
         self.assertEqual((met["failed"], self.lab.on(NODE, LEFTOVERS)), (0, ""))
         self.assertEqual((self.run_of(), get(), self.lab.on(NODE, "cat /run/web/mark")), before)
         return said
@@ -111,14 +111,14 @@ assert open("/etc/web/new").read() == "new" and not os.access("/var/tmp/of-the-h
         self.lab.on(NODE, "touch /var/tmp/of-the-host")
         self.lab.run("printf second-token | imagegen secrets set bare/token")
         self.write("second", start=check, try_first=True, more_files={"new": {"path": "/etc/web/new", "text": "new"}})
-        self.assertIn("tries web with a twin", self.lab.deploy())
+        self.assertIn("tests web with a trial instance", self.lab.deploy())
         self.assertEqual((get(), self.lab.on(NODE, LEFTOVERS)), ("second second-token second-token app.py config.py new", ""))
 
     def test_no_stranger_reaches_a_twin_and_nothing_is_left_of_one_whatever_ends_it(self):
         self.write("slow", start=SLOW_TWIN, try_first=True)
         before = get()
         for end in (lambda run: run.signal(signal.SIGINT).end(None), lambda run: run.kill(), lambda run: (self.lab.power_cycle(NODE), run.kill())):
-            run = self.lab.start("exec imagegen deploy bare --yes").until("tries web")
+            run = self.lab.start("exec imagegen deploy bare --yes").until("tests web")
             eventually(lambda: self.lab.on(NODE, f"ss -Hltn sport = {TWIN_PORT}"))
             self.assertFalse(is_reached(TWIN_PORT))
             end(run)

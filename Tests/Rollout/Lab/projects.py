@@ -128,7 +128,8 @@ class Django(ProjectCase):
         self.assertEqual(self.type(digests), libraries)
         drills = json.loads(self.type("imagegen lab drill update bad-release --format json 2>/dev/null"))["drills"]
         self.assertEqual([(drill["result"], drill["clients"]["failed"]) for drill in drills], [("passed", 0)] * 2)
-        self.assertEqual((drills[1]["detail"], drills[0]["clients"]["requests"] > 10), ("stopped by its twin: shop", True))
+        self.assertEqual((drills[1]["detail"], drills[0]["clients"]["requests"] > 10),
+                         ("stopped by its trial instance: shop", True))
         self.assertIn("lab drill (", self.type("imagegen lab history"))
 
 

@@ -48,7 +48,7 @@ class Installation(RackCase):
         lab.hosts("off", *self.nodes)
 
         self.assertIn("--kexec", self.changes_nothing(INSTALL, 1))
-        self.assertIn("a claimed order stays", self.reach(second, "partition").signal(signal.SIGTERM).end(1))
+        self.assertIn("started installing stays armed", self.reach(second, "partition").signal(signal.SIGTERM).end(1))
         self.assertEqual(self.armed(), ["n02"])
         signals = list(second.signals)
         command = self.reach(second, "partition")

@@ -34,7 +34,7 @@ class Delivery(RackCase):
         self.reach(first, "copy").kill()
         first.waits_at = None
         said = self.install(status=1)
-        self.assertRegex(said, "n01 does not fit its profile: .*OTHER")
+        self.assertRegex(said, "n01 does not match its profile: .*OTHER")
         self.assertIn("n04 counts as installed", said)
         self.assert_installed("n02", "n03")
         self.assertEqual(busy.signals, ["on"])
@@ -54,7 +54,7 @@ class Forty(RackCase):
         command = self.lab.start(f"{INSTALL} --without n23 --expires 2m")
         command.process.wait(2400)
         said = command.end(1)
-        for cause in "does not fit its profile: .*D0001.*OTHER", "has not reported from the boot image":
+        for cause in "does not match its profile: .*D0001.*OTHER", "has not reported from the boot image":
             self.assertRegex(said.partition(": armed")[0], f"n0[12]: {cause}")
             self.assertRegex(said, f"error.* n0[12] {cause}")
         fitting = sorted(self.nodes.keys() - {"n01", "n02", "n23"})
@@ -161,7 +161,7 @@ class Failures(RackCase):
         machine = self.machines["n01"]
         self.prepare()
         said = self.reach(machine, "copy", "--without n02 --expires 30s").end(1)
-        self.assertRegex(said, "n01 has been silent .*`partitioned`.*claimed order stays")
+        self.assertRegex(said, "n01 has been silent .*`partitioned`.*started installing stays armed")
         self.assertEqual((self.armed(), machine.events[-1]), (["n01"], "copy"))
         self.lab.run(f"{AT_A_TERMINAL} {offered_command(said, 'power reset')}")
         machine.waits_at = None
@@ -275,7 +275,7 @@ class Interruptions(RackCase):
             said = command.signal(number).end(-number if number == signal.SIGKILL else 1)
             if is_claimed:
                 self.assertEqual(self.armed(), [machine.name], said)
-                self.assertTrue(number == signal.SIGKILL or "a claimed order stays" in said, said)
+                self.assertTrue(number == signal.SIGKILL or "started installing stays armed" in said, said)
             elif number == signal.SIGKILL:
                 eventually(lambda: not self.armed())
             else:

@@ -219,7 +219,7 @@ class Repository(OneHost):
         before = [self.process("web1", unit) for unit in ("greeter", "ssh")]
         self.publish(2)
         self.assertIn("nothing to do", self.stack.deploy())
-        self.assertSays(self.stack.deploy("--upgrade"), "an upgrade is not taken back")
+        self.assertSays(self.stack.deploy("--upgrade"), "an upgrade is not rolled back")
         self.assertEqual(self.version(), "2")
         self.assertNotEqual(self.process("web1", "greeter"), before[0])
         self.assertEqual(self.process("web1", "ssh"), before[1])

@@ -155,6 +155,11 @@ class Results(ProjectCase):
             self.type("echo value | " + command)
         self.assertIn("next:", self.type("imagegen build node01"))
 
+    def test_check_names_the_layout_for_a_disk_with_partitions(self):
+        node = self.path / "profiles/plasmacloud/nodes/node09.yaml"
+        node.write_text("node: node09\ndisk: {partitions: {root: {size: rest, format: ext4, mount: /}}}\n")
+        self.assertIn("add `layout: custom`", self.type("imagegen check", 1))
+
     def test_a_boot_server_may_have_a_port(self):
         self.type("imagegen secrets plasmacloud; imagegen build node01")
         self.assertIn("warning: only UEFI HTTP boot", self.type("imagegen publish node01 --to pxe --server 192.168.100.1:8080"))

@@ -91,7 +91,7 @@ public struct OutgoingFiles: Sendable {
         help: leak.isWhole
           ? removal(of: [file] + found)
           : "keep the value out of \(isDirectory ? found.map(\.file.name).abridged() : "it"), and let the service get it through `credentials`; "
-            + "a value that everyone may know belongs into `environment`, and not into the store",
+            + "a value that everyone may know belongs into `environment`, and not into the secret store",
         severity: isRefused ? nil : .warning))
   }
 

@@ -24,7 +24,7 @@ public enum ShippingRules {
   static let secret = Rule(
     "FL082", "secret-in-source",
     finds:
-      "A .env file, a private key or a secret of the store in a source, in the output of a build step or in an image's context.",
+      "A .env file, a private key or a secret of the secret store in a source, in the output of a build step or in an image's context.",
     why: "Bundles are not encrypted, and every user on the node can read a program's files.",
     example: "program: {server: {source: ../.., executable: server.py}}  # git tracks tests/key.pem",
     instead: "program: {server: {source: ../.., executable: server.py, exclude: [tests]}}")

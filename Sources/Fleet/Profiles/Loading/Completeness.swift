@@ -44,7 +44,10 @@ struct Completeness {
     let schema = schemas.first { schema in entries.contains { $0.key == schema.fields.first?.key } }
     if let schema { return visit(node, as: schema) }
     let isKnown = entries.allSatisfy { entry in schemas.contains { $0.field(entry.key) != nil } }
-    if isKnown { report.add(.missingOneOf(telling, of: key, at: node.span)) }
+    guard isKnown else { return }
+    let needsCustomLayout = telling.contains("layout") && node["partitions"] != nil
+    let help: String? = needsCustomLayout ? "add `layout: custom`, since the disk has `partitions`" : nil
+    report.add(.missingOneOf(telling, of: key, at: node.span, help: help))
   }
 
   /// Whether a key that nobody knows is most likely this one: then that has been said.
@@ -63,10 +66,12 @@ extension Diagnostic {
       help: "add `\(field.key)`: \(field.summary.asHelp)")
   }
 
-  static func missingOneOf(_ keys: [String], of name: String, at span: Span) -> Diagnostic {
+  static func missingOneOf(_ keys: [String], of name: String, at span: Span, help: String? = nil)
+    -> Diagnostic
+  {
     Diagnostic(
       ProfileRules.missingKey, "\(name) needs one of: \(keys.joined(separator: ", "))", at: span,
-      help: "add the key that matches its type")
+      help: help ?? "add one of these keys")
   }
 }
 

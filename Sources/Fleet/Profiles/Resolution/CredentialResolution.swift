@@ -81,7 +81,7 @@ extension ServiceResolution {
       guard let help = helps[key.key] else { continue }
       evaluation.add(
         Diagnostic(
-          ProfileRules.contradiction, "\(key.key) does not work with the given certificate \(name)",
+          ProfileRules.contradiction, "\(key.key) does not work with the user-supplied certificate \(name)",
           at: key.keySpan, help: help))
     }
     return Evaluation.CredentialPaths(

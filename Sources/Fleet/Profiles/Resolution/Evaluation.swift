@@ -270,7 +270,8 @@ struct Evaluation {
     if path == nil, paths?.declaration?.kind.value == .givenCertificate {
       report.add(
         Diagnostic(
-          ProfileRules.unknownReference, "\(word) is a given certificate, which has no {\(leading.key): …}",
+          ProfileRules.unknownReference,
+          "\(word) is a user-supplied certificate, which has no {\(leading.key): …}",
           at: leading.value.span,
           help:
             "write {certificate: \(word)} for the certificate and its chain, or {key: \(word)} for its key"))

@@ -114,7 +114,7 @@ extension NixOSDifference {
       reason: "it is on by default, and also closes the ports that no service names"),
     NixOSDifference(
       key: "packages",
-      reason: "they are attributes of nixpkgs, and go back with the system"),
+      reason: "they are attributes of nixpkgs, and roll back with the system"),
     NixOSDifference(
       key: "program.NAME.source",
       reason:

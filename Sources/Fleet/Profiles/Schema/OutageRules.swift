@@ -9,7 +9,7 @@ public enum OutageRules {
     "PR109", "twin-not-possible",
     finds: "`try-first` in a service that cannot run twice on one node.",
     why: """
-      The twin runs beside the service, so it needs other ports. imagegen can only move a port that the program gets \
+      The trial instance runs beside the service, so it needs other ports. imagegen can only move a port that the program gets \
       by a reference or as a socket.
       """,
     example: "try-first: true\ncommand: [{program: server}, --port, \"8000\"]",
@@ -18,8 +18,8 @@ public enum OutageRules {
     "PR110", "twin-shares-data", .warning,
     finds: "`try-first` in a service with `state` or `writes`.",
     why: """
-      The twin has the same user and the same directories. A program that migrates its data when it starts changes it \
-      under the old release, even if the twin then fails. One that locks its data never becomes ready.
+      The trial instance has the same user and the same directories. A program that migrates its data when it starts changes it \
+      under the old release, even if the trial instance then fails. One that locks its data never becomes ready.
       """,
     example: "try-first: true\nstate: {data: 1GiB}",
     instead: "state: {data: 1GiB}\nvalidate: [{program: server}, --check]",

@@ -28,7 +28,14 @@ enum Repair {
     for meant in [text.lowercased()] + units where scalar.choices.isEmpty && meant != text {
       if scalar.accepts(meant) { return "did you mean \(meant)?" }
     }
-    return nil
+    return hyphenationHelp(for: text, as: scalar)
+  }
+
+  /// Suggests hyphens in place of underscores if that makes the value valid.
+  static func hyphenationHelp(for text: String, as scalar: ScalarType) -> String? {
+    guard scalar.choices.isEmpty, text.contains("_"), text.first?.isLetter == true else { return nil }
+    let hyphenated = text.lowercased().replacing("_", with: "-")
+    return scalar.accepts(hyphenated) ? "use `\(hyphenated)`" : nil
   }
 
   private static func trimmed(_ text: String) -> String {

@@ -161,10 +161,12 @@ struct SchemaValidation {
           continue
         }
       } else if !key.accepts(entry.key) {
+        let help =
+          suggestion(for: entry.key, among: key.choices) ?? Repair.hyphenationHelp(for: entry.key, as: key)
         report.add(
           Diagnostic(
             ProfileRules.invalidValue, "\(quoted(entry.key)) is not \(key.expected)", at: entry.keySpan,
-            help: suggestion(for: entry.key, among: key.choices) ?? exampleHelp))
+            help: help ?? exampleHelp))
       }
       if isComposed, listOperator == nil, entry.value.isUnset { continue }
       if entry.value.isLeftOut, value.mayBeEmpty { continue }
@@ -203,11 +205,13 @@ struct SchemaValidation {
       return validatePartialVariant(entries, schemas)
     }
     if present.count > 1 {
+      let isPort = present.allSatisfy { $0.key == "tcp" || $0.key == "udp" }
+      let help = isPort ? "declare two ports, one for each protocol" : "remove one of them"
       report.add(
         Diagnostic(
           ProfileRules.exclusiveKeys, "\(present[1].key) and \(first.key) cannot be combined",
           at: present[1].keySpan,
-          related: [Label("\(first.key) is here", at: first.keySpan)], help: "remove one of them"))
+          related: [Label("\(first.key) is here", at: first.keySpan)], help: help))
     }
     let others = Set(leading).subtracting([first.key])
     let rest = YAMLNode(content: .mapping(entries.filter { !others.contains($0.key) }), span: node.span)
@@ -284,7 +288,7 @@ struct SchemaValidation {
 
   /// The help for a value of which nobody can tell what was meant.
   private var exampleHelp: String? {
-    examples.last.map { "write your own value in this form: `\($0.key): \($0.value)`" }
+    examples.last.map { "use a value like the one in `\($0.key): \($0.value)`" }
   }
 
   func suggestion(for word: String, among known: [String]) -> String? {

@@ -21,9 +21,9 @@ enum SecretValueRules {
   static let unverifiableProbe = Rule(
     "PR108", "unverifiable-probe", .warning,
     finds:
-      "An https probe of a service that has only given certificates, none of them for the node's own name.",
+      "An https probe of a service that has only user-supplied certificates, none of them for the node's own name.",
     why:
-      "The probe asks for the node by its name and verifies the certificate, so every release would go back.",
+      "The probe asks for the node by its name and verifies the certificate, so every release would roll back.",
     example: "health: {ready: {https: web}}", instead: "health: {ready: {tcp: web}}",
     ignoreWhen: "The port has another certificate, which the node trusts.")
 }

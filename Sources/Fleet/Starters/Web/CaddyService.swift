@@ -41,7 +41,7 @@ struct CaddyService {
   func advice(on node: String, place: [String]) -> [String] {
     let request: [String] = ["--", "curl", "--insecure", "--connect-to", "::\(node):", "https://\(site)/"]
     return [
-      "before you deploy to a server, or to its replacement, point \(site) at it and open its ports 80 and 443: without a certificate, the whole node goes back",
+      "before you deploy to a server, or to its replacement, point \(site) at it and open its ports 80 and 443: without a certificate, the whole node rolls back",
       "in the lab, Caddy signs its own: `\(OfferedCommand(.labExec, place + request))`",
     ]
   }

@@ -51,7 +51,7 @@ public struct RevisedPlan: Sendable {
           records[machine].contains(where: { !$0.unified.isEmpty })
         {
           notes.append(
-            "\(machine.identity) gets iPXE, as its unified image went when it left the root; for Secure Boot, add --uki"
+            "\(machine.identity) gets iPXE, as its unified image was deleted when it left the PXE directory; for Secure Boot, add --uki"
           )
         }
         if !served.bootsByGRUB, loaders[machine]?.bootsByGRUB == true {
@@ -61,11 +61,11 @@ public struct RevisedPlan: Sendable {
         if served.unified != machine.unified { keptImages.insert(machine.identity) }
         continue
       }
-      notes.append("\(machine.identity) is left out, and the root keeps what it has: \(reason)")
+      notes.append("\(machine.identity) is left out, and the PXE directory keeps what it has: \(reason)")
     }
     if !keptImages.isEmpty {
       notes.append(
-        "the root keeps the unified images of \(keptImages.sorted().abridged()), as this publication cannot sign new ones"
+        "the PXE directory keeps the unified images of \(keptImages.sorted().abridged()), as this publication cannot sign new ones"
       )
     }
     let names: Set<String> = Set(edition.machines.map(\.identity))
@@ -134,7 +134,7 @@ public struct RevisedPlan: Sendable {
       "--dhcp": dhcp != former.dhcp, "--discover": discovery != former.discovery,
     ]
     notes += changes.filter(\.value).map {
-      "the root keeps its \($0.key), which only an operator's key may change"
+      "the PXE directory keeps its \($0.key), which only an operator's key may change"
     }
     plan.set(dhcp: former.dhcp)
   }
@@ -142,9 +142,11 @@ public struct RevisedPlan: Sendable {
   /// Refuses settings with which the machines' boot loaders cannot be served.
   private func checkLoaders() throws(CommandFailure) {
     if published.contains(where: \.bootsByGRUB), plan.loaders[GRUBTree.shim] == nil {
-      guard !rights.isLimited else { throw rights.refusal(to: "add GRUB to the root's boot loaders") }
+      guard !rights.isLimited else {
+        throw rights.refusal(to: "add GRUB to the PXE directory's boot loaders")
+      }
       throw CommandFailure(
-        status: .findings, message: "these machines boot GRUB, which the root no longer has",
+        status: .findings, message: "these machines boot GRUB, which the PXE directory no longer has",
         help: "add --grub, or --loader ipxe")
     }
     let names = published.filter { !$0.bootsByIPXE }.map(\.identity)
@@ -194,7 +196,7 @@ public struct RevisedPlan: Sendable {
         status: .findings,
         message:
           "with an IPv6 address as --server, all machines report over IPv6, but these were published for IPv4: \(others)",
-        help: "publish them in the same command, or use a root of its own for IPv6")
+        help: "publish them in the same command, or use a separate PXE directory for IPv6")
     }
     if !others.isEmpty, plan.dhcp == .own, former.dhcp != .own {
       notes.append(

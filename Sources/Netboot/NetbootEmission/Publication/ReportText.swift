@@ -7,9 +7,9 @@ public enum ReportText {
     guard let line = ReportLine.all(in: "GET /report/" + request).first else { return sentence(request) }
     switch line.what {
     case "fit" where line.node == "unknown": return "has no profile; `imagegen boot list` shows its hardware"
-    case "fit" where line["fit"] == "yes": return "fits its profile"
-    case "fit": return "does not fit its profile: " + sentence(line["reason"] ?? "")
-    case "left": return "restarts for its order"
+    case "fit" where line["fit"] == "yes": return "matches its profile"
+    case "fit": return "does not match its profile: " + sentence(line["reason"] ?? "")
+    case "left": return "restarts to install"
     case "claimed": return "has claimed its disks"
     case "stage": return "installation: " + sentence(line["stage"] ?? "")
     case "installed": return "is installed"

@@ -103,7 +103,7 @@ struct RemoteRoot: RootAccess {
       message: "\(host) does not answer as `imagegen boot receive` does: "
         + String(decoding: line.prefix(80), as: UTF8.self).debugDescription,
       help:
-        "see that the account's shell prints nothing at a login, and that a forced command of this key is that one"
+        "check that the account's shell prints nothing at a login, and that a forced command of this key is that one"
     )
   }
 
@@ -125,10 +125,10 @@ struct RemoteRoot: RootAccess {
     let help: String =
       switch answer.status {
       case _ where changes:
-        "the root has either all of the change or none; look at `\(imagegen: .bootList, "--to", shellWord(name))`"
+        "the PXE directory has either all of the change or none; look at `\(imagegen: .bootList, "--to", shellWord(name))`"
       case 2, 126, 127:
         "install imagegen 0.4.0 or later on that host, in the PATH of an ssh command, and check the key's forced command"
-      default: "nothing was changed; see that `ssh \(shellWord(host))` logs in, and run the command again"
+      default: "nothing was changed; check that `ssh \(shellWord(host))` logs in, and run the command again"
       }
     throw CommandFailure(
       status: .environment,

@@ -41,7 +41,8 @@ public struct RootReceiver {
     let places: Set<String> = Set([directory, root.path].map { HostFile.real(WorkingFolder().absolute($0)) })
     guard places.count == 1 else {
       throw CommandFailure(
-        status: .findings, message: "this key is for the root \(root.path), and not for \(directory)",
+        status: .findings,
+        message: "this key is for the PXE directory \(root.path), and not for \(directory)",
         help: "name that directory in --to, or use another key")
     }
     root.name = shellWord(name)

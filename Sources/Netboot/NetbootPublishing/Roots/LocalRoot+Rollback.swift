@@ -34,7 +34,7 @@ extension LocalRoot {
       try root.root.loggedReason(forGenerationAfter: number)?.hasPrefix(Self.rollbackReason) == true
     {
       outcome.notes.append(
-        "this undoes the previous rollback; to go further back, choose a generation from `boot list`, and run "
+        "this undoes the previous rollback; to roll back further, choose a generation from `boot list`, and run "
           + "`\(imagegen: .bootRollback, "GENERATION", "--to", name)`")
     }
     let published = try await root.publish(plan, over: served, why: Self.rollbackReason + "\(number)")

@@ -37,7 +37,7 @@ public struct LocalRoot: RootAccess {
 
   static func absence(of name: String) -> CommandFailure {
     CommandFailure(
-      status: .findings, message: "\(name) is not a boot server root",
+      status: .findings, message: "\(name) is not a PXE directory",
       help:
         "correct the directory (HOST:DIR for another host), or run `\(imagegen: .publish, "--all", "--to", name)` to create one"
     )
@@ -201,7 +201,7 @@ extension RootOutcome {
     generation = number
     guard former.isFirstFormat else { return }
     warnings.append(
-      "the root has a new format now, which imagegen 0.3.0 and earlier cannot read\n"
+      "the PXE directory has a new format now, which imagegen 0.3.0 and earlier cannot read\n"
         + "  help: upgrade imagegen on the boot server, and restart its service for reports: "
         + "`sudo systemctl restart imagegen-boot-reports`, or your own `imagegen boot reports --follow`; "
         + "it reads its log from the start, so no report is lost")

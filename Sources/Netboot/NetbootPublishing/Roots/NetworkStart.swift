@@ -30,7 +30,9 @@ extension RootView {
         status: .findings,
         message:
           "the machine of \(node.name.value) is armed as \(other.identity), with another profile than this one",
-        help: "end that order with `\(imagegen: .bootDisarm, other.identity, "--to", shellWord(root.text))`")
+        help:
+          "cancel that installation with `\(imagegen: .bootDisarm, other.identity, "--to", shellWord(root.text))`"
+      )
     }
     return own.map {
       NetworkStart(

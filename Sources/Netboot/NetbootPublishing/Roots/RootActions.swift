@@ -44,7 +44,7 @@ extension LocalRoot {
   }
 
   public nonisolated(nonsending) func withdraw(_ nonces: [String]) async throws(CommandFailure) {
-    if rights.onlyPublishes { throw rights.refusal(to: "end orders") }
+    if rights.onlyPublishes { throw rights.refusal(to: "cancel pending installations") }
     try await with { root async throws(BootRootError) in
       let served: PublishedRoot.Served = try root.served()
       var plan: BootPlan = served.plan
@@ -71,7 +71,7 @@ extension LocalRoot {
       if machine.state == .installed {
         plan.machines[index].holdInImage()
         notes.append(
-          "\(machine.identity) had no order, and now boots the image in place of its disk; "
+          "\(machine.identity) was not armed, and now boots the image in place of its disk; "
             + "to undo that, run `\(imagegen: .bootInstalled, machine.identity, "--to", name)`")
       } else if machine.order?.isClaimed == true {
         notes.append("\(machine.identity) has begun its installation, so its former system is gone")

@@ -23,7 +23,7 @@ public struct RootLocation: Sendable {
     let local: String = shellWord("./" + text)
     guard !RootReading.isRoot(text) else {
       warning =
-        "\(text) is a root on this machine, so no other host is asked\n"
+        "\(text) is a PXE directory on this machine, so no other host is asked\n"
         + "  help: write \(local) for this one, or move it away to reach the host"
       return
     }
@@ -48,7 +48,7 @@ public struct RootLocation: Sendable {
   public func requireLocal(for command: String) throws(CommandFailure) {
     guard let host else { return }
     throw .usage(
-      "\(command) needs a root on this machine, and \(text) is on another host",
+      "\(command) needs a PXE directory on this machine, and \(text) is on another host",
       help:
         "run it on \(host) with \(shellWord(directory)), or write \(shellWord("./" + text)) for a directory here"
     )

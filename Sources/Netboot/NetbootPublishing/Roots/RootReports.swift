@@ -58,7 +58,7 @@ extension LocalRoot {
       try root.root.keep(sightings)
       let changes: [(nodes: [String], what: String)] = [
         (plan.take(MachineReports(log: text, now: now)), "now boots from disk"),
-        (plan.endLapsedOrders(at: now), "its order has expired unused"),
+        (plan.endLapsedOrders(at: now), "its pending installation has expired unused"),
       ]
       guard (plan.machines, plan.departed) != (served.plan.machines, served.plan.departed) else { return nil }
       let number: Int = try await root.publish(plan, over: served, why: "reports")

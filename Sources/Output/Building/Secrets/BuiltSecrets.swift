@@ -134,7 +134,7 @@ public struct SecretOmissions: Sendable {
   /// What to do about the missing ones.
   public var help: String {
     guard !commands.isEmpty || generation != nil else {
-      return "restore the store that the previous build had, or name it with --secrets"
+      return "restore the secret store that the previous build had, or name it with --secrets"
     }
     let given: String = commands.sorted { ($0.count, $0) < ($1.count, $1) }.map { "`\($0)`" }.abridged(to: 10)
     return "run "

@@ -58,7 +58,7 @@ struct LastCopies: Sendable {
           "\(inputs.store.path) lacks secrets of the previous build, so \(inputs.former) keeps \(Self.list(kept))",
           at: nil,
           help:
-            "restore the store, or name it with --secrets; if it is lost, back up \(inputs.former): it may have the last copies"
+            "restore the secret store, or name it with --secrets; if it is lost, back up \(inputs.former): it may have the last copies"
         ))
     }
     guard !displaced.isEmpty else { return report }

@@ -14,7 +14,7 @@ struct SecretComparison {
       let isPlain = former.plain.contains(path)
       switch file.state {
       case .missing:
-        if file.record != nil { skip(path, "the secret is not in this store") }
+        if file.record != nil { skip(path, "the secret is not in this secret store") }
       case .written(let bytes):
         if stamp == nil || isPlain {
           contents[path] = bytes

@@ -19,7 +19,7 @@ extension FlakeLock {
           .damagedLock, "\(file.path) is damaged: \(error.message)",
           at: Span(source: file.source, start: error.offset, end: error.offset),
           help: "restore one version of it from git and run `imagegen pin \(fleet) --missing`, "
-            + "or run `imagegen pin \(fleet)`, which moves all inputs")
+            + "or run `imagegen pin \(fleet)`, which updates all inputs")
       }
     }
   }
@@ -64,7 +64,7 @@ struct LockCheck {
   }
 
   private var completion: String {
-    "run `imagegen pin \(fleet.name.value) --missing`, which moves no pinned input"
+    "run `imagegen pin \(fleet.name.value) --missing` to update flake.lock"
   }
 
   private mutating func takePins() {

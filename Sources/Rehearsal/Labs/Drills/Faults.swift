@@ -118,7 +118,7 @@ extension DrilledFleet {
     try await waitUntilReady(without: victim, "after the cable of \(victim) was cut")
     try await work()
     try change { lab throws(CommandFailure) in try lab.mend([victim]) }
-    try await waitUntilReady("after the cable of \(victim) was mended")
+    try await waitUntilReady("after the cable of \(victim) was reconnected")
   }
 
   /// Turns all nodes off, and on in reverse order. Returns the time until all are ready.
@@ -159,8 +159,10 @@ extension DrilledFleet {
       }
       seen.append("\(placement.name) on \(first)")
     }
-    let parts: [String] = [("went back from the first node", seen), ("stopped by its twin", stopped)]
-      .filter { !$1.isEmpty }.map { "\($0): \($1.joined(separator: ", "))" }
+    let parts: [String] = [
+      ("rolled back on the first node", seen), ("stopped by its trial instance", stopped),
+    ]
+    .filter { !$1.isEmpty }.map { "\($0): \($1.joined(separator: ", "))" }
     guard !parts.isEmpty else { throw .skipped("no service has a program that imagegen starts") }
     return parts.joined(separator: "; ")
   }

@@ -67,7 +67,7 @@ public struct BootTrials: Sendable {
     case .served:
       guard RootReading.isRoot(path) else {
         throw .usage(
-          "--from \(path) is not a boot server root",
+          "--from \(path) is not a PXE directory",
           help: "run `\(imagegen: .publish, "--all", "--to", path)` to create one")
       }
       do throws(HostError) {
@@ -138,7 +138,7 @@ public struct BootTrials: Sendable {
     }
     guard let machine = plan.machines.first(where: { $0.node == name && $0.fleet == node.fleet }) else {
       throw CommandFailure(
-        status: .findings, message: "node \(name) is not published in this root",
+        status: .findings, message: "node \(name) is not published in this PXE directory",
         help: "run `\(imagegen: .publish, name, "--to", keeper)`")
     }
     if case .installed = machine.state {

@@ -38,7 +38,7 @@ struct LastCopyCheck {
     for name in lacking.keys.sorted() where !discarded.contains(name) {
       let recovery: String =
         declared.contains(name)
-        ? "run `\(next.recover(name))` to copy it into the store"
+        ? "run `\(next.recover(name))` to copy it into the secret store"
         : "declare it in fleet.yaml again, and copy it with `\(imagegen: .secretsRecover)`"
       report.merge(
         node.finding(
@@ -51,7 +51,7 @@ struct LastCopyCheck {
       report.merge(
         node.finding(
           DepartureRules.lastCopy,
-          "has no value of \(name) that the store lacks, so --discard-secret has no effect",
+          "has no value of \(name) that the secret store lacks, so --discard-secret has no effect",
           help: "remove the option", severity: .warning))
     }
     return report

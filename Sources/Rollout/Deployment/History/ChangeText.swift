@@ -31,7 +31,7 @@ extension NodeChange.Result {
     case .inProgress: "in progress"
     case .done: "done"
     case .failed: "failed"
-    case .wentBack: "went back by itself"
+    case .wentBack: "rolled back automatically"
     }
   }
 }

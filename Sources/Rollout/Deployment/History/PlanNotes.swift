@@ -22,7 +22,7 @@ extension DeploymentPlan {
     }
     let (replaced, restored) = (names(\.stayingSecrets), names(\.restoredSecrets))
     lines.append(
-      "data and secrets do not go back"
+      "data and secrets are not rolled back"
         + (replaced.isEmpty ? "" : "; these keep their newer values: \(replaced)"))
     if !restored.isEmpty {
       lines.append("needed again, with the last values that the nodes had: \(restored)")

@@ -90,7 +90,7 @@ extension FleetDeployment {
       // No commit leads to a system that the node had before its first rollout.
       let stepwise =
         fleet.hasOwnFlake && usable.contains { history.deployment(of: $0) == nil }
-        ? "run `\(next.command(.rollback))`, which goes back one system each time; or " : ""
+        ? "run `\(next.command(.rollback))`, which rolls back one system each time; or " : ""
       return node.finding(
         HistoryRules.notKept, "does not keep \(wanted)" + (versions.isEmpty ? "" : ", only \(versions)"),
         help: stepwise + redeployment + "; or leave the node out with --without \(node.name)")

@@ -44,7 +44,7 @@ struct SequenceCheck {
     else {
       guard let rollback = answer.history.rollback(from: release) else { return Report() }
       return step.node.finding(
-        HistoryRules.takenBack, "gets \(release.version) again, which was taken back \(rollback.author)",
+        HistoryRules.takenBack, "gets \(release.version) again, which was rolled back \(rollback.author)",
         help:
           "fix or revert the change in the \(release.sequence == nil ? "flake" : "profiles") first, unless the release was not at fault"
       )

@@ -108,7 +108,7 @@ struct KeyHandover: Sendable {
       report.add(
         Diagnostic(
           SecretRules.unfinishedRekeying, "\(kind.text) \(kind.nodes.sorted().abridged)", at: nil,
-          help: "run `\(next.command(.deploy))`, and commit what that changes in the store"))
+          help: "run `\(next.command(.deploy))`, and commit what that changes in the secret store"))
     }
   }
 }

@@ -18,7 +18,8 @@ extension DeploymentNode {
     if let lease = answer.status?.lease, lease.run != run {
       return finding(
         RolloutRules.held, "is held by the rollout \(lease.run) since \(lease.since)",
-        help: "wait for it, then run `\(next.again)`; if it has died, its lease ends in \(lease.seconds) s")
+        help: "wait for it, then run `\(next.again)`; if it has died, its lease expires in \(lease.seconds) s"
+      )
     }
     guard !answer.isBusy else {
       return finding(

@@ -38,7 +38,7 @@ extension NodeRefusal {
         : "if that database is empty, run `systemctl stop \(name)` on the node, \(again)"
       return "\(replacement); to keep what is there instead, run \(skip)"
     case .confirmation:
-      return "run `\(next.command(.deploy, "--resume", "--yes"))`, or wait until the node has gone back"
+      return "run `\(next.command(.deploy, "--resume", "--yes"))`, or wait until the node has rolled back"
     }
   }
 }

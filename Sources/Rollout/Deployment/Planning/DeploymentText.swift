@@ -19,8 +19,8 @@ extension DeploymentPlan {
       case .restart: return "nothing to do: no node runs that service\n"
       case .rollback where choices.destination == .beforeLastRollout:
         return
-          "nothing to take back: no node runs an update of the last rollout; `\(next.command(.rollback))` goes further back\n"
-      case .rollback: return "nothing to take back: no node runs another release\n"
+          "nothing to roll back: no node runs an update of the last rollout; `\(next.command(.rollback))` rolls back further\n"
+      case .rollback: return "nothing to roll back: no node runs another release\n"
       }
     }
     var text =
@@ -110,7 +110,7 @@ extension DeploymentPlan {
     if step.activation != nil, step.restarts.isEmpty, step.reloads.isEmpty {
       cells.append("its dry run restarts nothing")
     }
-    cells += twins(of: step).map { "after a twin of \($0)" }
+    cells += twins(of: step).map { "after a trial instance of \($0)" }
     cells += tasks(before: step).map { "after task \($0.name)" }
     cells += tasks.filter { $0.units != nil && $0.node.name == step.node.name }.map {
       "with task \($0.task.name)"

@@ -121,7 +121,7 @@ extension FleetDeployment {
     let record: RunRecord? = try RunRecord(in: records)
     if isResumed, record?.isTakenBack == true {
       throw CommandFailure(
-        status: .findings, message: "the last rollout was taken back, or began to be",
+        status: .findings, message: "the last rollout was fully or partly rolled back",
         help: "run `\(next.command(.rollback, "--last", "--yes"))` to finish that, or "
           + "`\(next.command(.deploy, "--yes"))` to roll out again")
     }

@@ -10,14 +10,14 @@ extension DeploymentPlan {
       return effect.packages.isEmpty ? [] : ["installs " + effect.packages.joined(separator: ", ") + more]
     }
     if !lines.isEmpty {
-      lines.append("packages are installed before any node switches, and stay if it goes back")
+      lines.append("packages are installed before any node switches, and stay if it rolls back")
     }
     lines += told { effect in
       (effect.removedPackages.isEmpty
-        ? [] : ["removes \(effect.removedPackages.joined(separator: ", ")), which no rollback brings back"])
+        ? [] : ["removes \(effect.removedPackages.joined(separator: ", ")), which no rollback restores"])
         + (effect.aptObstacle.map { ["apt cannot tell more before it has read its lists again: \($0)"] } ?? [])
     }
-    if choices.goal == .upgrade { lines.append("an upgrade is not taken back") }
+    if choices.goal == .upgrade { lines.append("an upgrade is not rolled back") }
     lines += told {
       $0.stayingPackages.isEmpty ? [] : ["packages stay: " + $0.stayingPackages.joined(separator: ", ")]
     }
@@ -33,7 +33,7 @@ extension DeploymentPlan {
     }
     return lines + dataLines
       + tasks.filter(\.task.declared.isOneWay).map {
-        "task \($0.task.name) is one-way: a node that goes back by itself meets the new data"
+        "task \($0.task.name) is one-way: a node that rolls back automatically runs with the new data"
       }
   }
 

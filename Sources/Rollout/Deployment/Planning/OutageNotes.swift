@@ -29,7 +29,7 @@ extension DeploymentPlan {
     let key: String = isRelease && !nodes.allSatisfy(\.system.isWholeSystem) ? "try-first" : "socket"
     return notes + [
       "outage: \(bare.map(\.name.value).abridged) \(bare.count == 1 ? "has" : "each have") one node, so requests fail during the "
-        + (isRelease ? "restart, and until a broken release has gone back" : "restart")
+        + (isRelease ? "restart, and until a broken release has rolled back" : "restart")
         + (bare.contains { $0.isGenerated && $0.container == nil } ? "; see `imagegen explain \(key)`" : "")
     ]
   }

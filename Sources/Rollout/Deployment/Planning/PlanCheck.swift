@@ -128,7 +128,7 @@ struct PlanCheck {
       report.merge(
         node.finding(
           HostRules.unreadable,
-          "gets its release again, and cannot go back: \(RolloutTalk.printable(fault.reason))",
+          "gets its release again, and cannot roll back: \(RolloutTalk.printable(fault.reason))",
           help: nil, severity: .warning))
     }
     // The plan counts the voters itself, and knows which of them it repairs first. A bare machine gets its name later.

@@ -68,7 +68,8 @@ struct NodeSwitch: Sendable {
       // The command may need a file that the daemon's first start makes, and nothing can be interrupted yet.
       let isWaivable: Bool = !step.runs(service)
       if isWaivable, context.choices.skipped.contains(DeploymentChoices.validation) {
-        context.tell(node, "goes on without the validation of \(service.name), which does not run there yet")
+        context.tell(
+          node, "continues without the validation of \(service.name), which does not run there yet")
         continue
       }
       let waiver: String =
@@ -203,7 +204,7 @@ struct NodeSwitch: Sendable {
       else { break }
       guard state.isRunning else { return (state, waiting?.seconds ?? 0) }
       if state.failedAt != nil {
-        context.talk.update(node.name, reason: "the way back")
+        context.talk.update(node.name, reason: RolloutTalk.rollbackReason)
       } else if let reason = state.reason {
         waiting = state.isStopping ? nil : waiting ?? Stopwatch()
         show(reason)

@@ -11,8 +11,14 @@ public final class RolloutTalk: Sendable {
     var reason: String
     var told = Stopwatch()
 
-    func text(_ node: Name) -> String { "\(node): waiting \(clock.seconds) s for \(reason)" }
+    func text(_ node: Name) -> String {
+      if reason == RolloutTalk.rollbackReason { return "\(node): rolling back (\(clock.seconds) s)" }
+      return "\(node): waiting \(clock.seconds) s for \(reason)"
+    }
   }
+
+  /// The reason to report while a node rolls back.
+  static let rollbackReason: String = "the rollback"
 
   private struct State {
     var waits: [Name: Wait] = [:]

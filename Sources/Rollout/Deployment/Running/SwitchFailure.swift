@@ -26,7 +26,8 @@ extension NodeSwitch {
   var lost: Report {
     node.finding(
       RolloutRules.lost, "does not answer after the switch",
-      help: "check its network, then run `\(context.next.command(.status))`; the node goes back by itself")
+      help:
+        "check its network, then run `\(context.next.command(.status))`; the node rolls back automatically")
   }
 
   /// Shows the journal, has the node go back, and says what it runs then.
@@ -42,8 +43,8 @@ extension NodeSwitch {
     units += (failed.status?.broken ?? []).filter { !units.contains($0) }
     let suspect = await showJournal(of: units, until: problem.failedSwitch?.failedAt)
     if failed.status?.unconfirmed != nil {
-      context.tell(node, "goes back")
-      context.talk.update(node.name, reason: "the way back")
+      context.tell(node, "rolls back")
+      context.talk.update(node.name, reason: RolloutTalk.rollbackReason)
       _ = try? await updater.revert()
     }
     guard var answer = await settled() else { return lost }
@@ -60,7 +61,7 @@ extension NodeSwitch {
     let active = answer.status?.release.map { "release \($0.version) is active" } ?? "no release is active"
     guard answer.status?.isInterrupted != true, answer.status?.unconfirmed == nil else {
       return node.finding(
-        RolloutRules.lost, "could not go back: \(reason); \(active)",
+        RolloutRules.lost, "could not roll back: \(reason); \(active)",
         help: node.system.stuckHelp(context.next))
     }
     let late: [String] = await awaitFormerServices(after: answer)
@@ -73,7 +74,7 @@ extension NodeSwitch {
       ?? problem.outcome?.refusals.first?.help(context.next) ?? "\(remedy(for: units)), \(again)"
     let back =
       step.isFirst || context.choices.goal != .release || context.opener == node.name
-      ? "" : "; or take back the other nodes with `\(context.next.command(.rollback, "--last", "--yes"))`"
+      ? "" : "; or roll back the other nodes with `\(context.next.command(.rollback, "--last", "--yes"))`"
     return node.finding(
       RolloutRules.failed, "failed: \(reason); \(state)",
       help: help + waiver(for: problem.outcome) + back + SecretDelivery(step).suspicion(context.next))

@@ -32,11 +32,14 @@ struct TwinTrial: Sendable {
   func run(_ context: RunContext) async throws(ConnectionFailure) -> Report {
     let name: Name = service.name.value
     context.tell(
-      node, "tries \(name) with a twin" + (service.dataDirectories.isEmpty ? "" : ", on its live data"))
+      node,
+      "tests \(name) with a trial instance" + (service.dataDirectories.isEmpty ? "" : ", on its live data"))
     let wait: HealthWait = HealthWait(
       seconds: context.choices.confirmation(of: node), steady: max(1, node.steadySeconds(of: [name]))
-    ) { context.talk.update(step.node.name, reason: "the twin of \(name): \($0.text)") }
-    let verdict: TwinOrder.Verdict = try await context.talk.waiting(node.name, for: "the twin of \(name)") {
+    ) { context.talk.update(step.node.name, reason: "the trial instance of \(name): \($0.text)") }
+    let verdict: TwinOrder.Verdict = try await context.talk.waiting(
+      node.name, for: "the trial instance of \(name)"
+    ) {
       () throws(ConnectionFailure) in
       try await context.shell.run(order, release: step.target, wait, on: node.host)
     }
@@ -44,12 +47,12 @@ struct TwinTrial: Sendable {
     switch verdict {
     case .ready: return Report()
     case .untried(let reason):
-      (message, remedy) = ("cannot start the twin of \(name): \(reason)", "fix the cause")
+      (message, remedy) = ("cannot start the trial instance of \(name): \(reason)", "fix the cause")
     case .failed(let reason, let journal):
       let suspect: SandboxSuspect? = context.show(
         journal, of: twin.service.unit,
         in: ServiceSandbox(service, compatibility: node.profile.compatibility), on: node)
-      message = "keeps its release, as the twin of \(name) has failed: \(reason)"
+      message = "keeps its release, as the trial instance of \(name) has failed: \(reason)"
       remedy =
         suspect.map { "\($0.cause); \($0.remedy)" } ?? lack ?? step.socketAdvice(for: [name])
         ?? "fix the cause"
@@ -57,7 +60,7 @@ struct TwinTrial: Sendable {
     return node.finding(
       StackRules.failedTwin, RolloutTalk.printable(message),
       help: "\(remedy), then run `\(context.next.afterEdit)`; "
-        + "or switch without twins with `\(context.next.again) --skip \(DeploymentChoices.twins)`")
+        + "or switch without trial instances with `\(context.next.again) --skip \(DeploymentChoices.twins)`")
   }
 
   /// A twin starts no other service.

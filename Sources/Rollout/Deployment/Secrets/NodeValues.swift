@@ -96,7 +96,7 @@ struct NodeValues: Sendable {
       status: .findings,
       message: isCurrent
         ? "no node keeps an earlier value of \(name)"
-        : "no node runs a value of \(name) that is in this store",
+        : "no node runs a value of \(name) that is in this secret store",
       help: isCurrent
         ? "take it from git's history or a backup, and deploy that"
         : "run `\(deployment.next.recover("\(name)"))` to get the value that they have"

@@ -15,7 +15,7 @@ extension DeploymentPlan {
     let chosen = choices.secrets.restored.union(choices.secrets.replacedKeys)
     guard !chosen.isEmpty else { return [] }
     let restored = choices.secrets.restored.sorted().map {
-      "\($0) gets a replaced value back, in the store too: whoever knew it can use it again, and clients with "
+      "\($0) gets a replaced value back, in the secret store too: whoever knew it can use it again, and clients with "
         + "today's value are refused"
     }
     let keys = deliveries.grouped { $0.replacedKeys.map(\.file) }.compactMap(\.file.declaration?.name).filter(

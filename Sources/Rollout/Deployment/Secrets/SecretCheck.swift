@@ -52,16 +52,17 @@ struct SecretCheck {
       }
       if let new = node.secrets.store?.folder.newName(of: name) {
         return
-          "the store calls it \(new) now: pull; or, for an old commit, run `\(next.rename(new.description, to: name.description))`, \(again)"
+          "the secret store calls it \(new) now: pull; or, for an old commit, run `\(next.rename(new.description, to: name.description))`, \(again)"
       }
       guard file.key.flatMap({ history?.entries[$0] }) != nil else { return "run `\(supply)`, \(again)" }
-      return "update the store, or run `\(recovery(of: name))` to copy the value from the nodes"
+      return "update the secret store, or run `\(recovery(of: name))` to copy the value from the nodes"
         + (kind.isGiven ? "; for another value, run `\(supply)`" : "")
     }
     return helps.sorted { $0.key < $1.key }.reduce(into: Report()) { report, group in
       let what =
         isNeeded
-        ? "needs secrets that do not exist" : "has secrets that are not in this store, and not compared"
+        ? "needs secrets that do not exist"
+        : "has secrets that are not in this secret store, and not compared"
       report.merge(
         node.finding(
           RolloutRules.secrets, "\(what): \(group.value.names.abridged())", help: group.key,
@@ -71,7 +72,7 @@ struct SecretCheck {
 
   private func staleValue(of file: DeliveredFile, on nodes: [DeploymentNode]) -> Report {
     guard let store = nodes.first?.secrets.store?.folder, let stored = file.stored else { return Report() }
-    var help = "update the store from git or from whoever deployed last"
+    var help = "update the secret store from git or from whoever deployed last"
     var severity: Severity?
     switch file.role {
     case .declared(let name, _):

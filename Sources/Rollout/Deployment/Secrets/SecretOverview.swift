@@ -52,7 +52,7 @@ struct SecretOverview {
       let stale = changed.filter { history?.hasLeft($0) == true }
       let due = changed.filter { $0.stored != nil || $0.source == nil }.count - stale.count
       add("changedSecrets", changed, note: due > 0 ? "secrets to deploy: \(due)" : nil)
-      add("staleSecrets", stale, note: "stale in this store: \(stale.names.abridged())")
+      add("staleSecrets", stale, note: "stale in this secret store: \(stale.names.abridged())")
     }
     describeCertificates(node, answer, deployment, now: now)
     let (revoked, signers): (Set<String>, Set<String>) = (answer.trust.revoked, answer.trust.signers)

@@ -58,7 +58,7 @@ public struct StoreRecovery: Sendable {
       throw CommandFailure(
         status: .findings,
         message:
-          "\(deployment.secrets.path) is a second store, which cannot take nodes over from another store",
+          "\(deployment.secrets.path) is a second store, which cannot take nodes over from another secret store",
         help: "name the fleet's own store with --secrets")
     }
     var trusting: [DeploymentNode] = []
@@ -115,9 +115,11 @@ public struct StoreRecovery: Sendable {
     let replaced = new.keys.sorted().filter { store.values[$0] != nil }
     if let file = replaced.first(where: { store.values[$0].map(source.keeps) == false }) {
       costs.append(
-        "the value that the store has of \(name) is set aside as \(file.folder)/replaced-TIME.\(file.name)")
+        "the value that the secret store has of \(name) is set aside as \(file.folder)/replaced-TIME.\(file.name)"
+      )
     } else if !replaced.isEmpty {
-      costs.append("the value that the store has of \(name) remains only on the nodes, until its next change")
+      costs.append(
+        "the value that the secret store has of \(name) remains only on the nodes, until its next change")
     }
   }
 
@@ -133,7 +135,8 @@ public struct StoreRecovery: Sendable {
         + (old.isEmpty ? "" : ", and bundles signed by \(old.joined(separator: ", ")) are refused")
     ]
     if !trusts.allSatisfy(keepsThreshold) {
-      costs.append("one signature is enough from now on: the store has too few keys for the nodes' threshold")
+      costs.append(
+        "one signature is enough from now on: the secret store has too few keys for the nodes' threshold")
     }
     let changed = converted.flatMap { node in
       node.secrets.files(at: survey[node.name].map(node.secrets.changed) ?? [])
@@ -153,18 +156,19 @@ public struct StoreRecovery: Sendable {
   public var text: String {
     let isAnew = choices.secrets.startsAnew
     guard !report.hasErrors else {
-      return isAnew ? "cannot start anew now\n" : "nothing can be recovered now\n"
+      return isAnew ? "cannot adopt the new secret store now\n" : "nothing can be recovered now\n"
     }
     guard !isEmpty else {
       return "nothing to do: "
-        + (isAnew ? "the nodes trust this store\n" : "the store has what the nodes run\n")
+        + (isAnew ? "the nodes trust this secret store\n" : "the secret store has what the nodes run\n")
     }
     var steps = names.isEmpty ? [] : ["copy \(names.listed) from the nodes to \(deployment.secrets.path)"]
     if !converted.isEmpty {
       let trusted = keys.published.map(\.key.identifier).joined(separator: ", ")
       steps.append("have \(converted.map(\.name).listed) trust no release key but \(trusted)")
     }
-    return (isAnew ? "starts anew; no service restarts\n" : "recovers secrets; no node changes\n")
+    return
+      (isAnew ? "adopts the new secret store; no service restarts\n" : "recovers secrets; no node changes\n")
       + steps.enumerated().map { "\($0 + 1). \($1)\n" }.joined() + costs.map { "cost: \($0)\n" }.joined()
   }
 

@@ -44,7 +44,7 @@ struct TrustCheck {
           rotation(of: name, from: old, to: new, node.secrets.store?.folder).map {
             "run \($0), and deploy each step of the rotation before the next"
           }
-          ?? "get the store with the CA that the nodes use; if that is lost, run \(atOnce) to replace it with an interruption"
+          ?? "get the secret store with the CA that the nodes use; if that is lost, run \(atOnce) to replace it with an interruption"
         report.merge(
           node.finding(
             RolloutRules.distrust,

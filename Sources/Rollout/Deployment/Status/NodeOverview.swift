@@ -98,7 +98,7 @@ struct NodeOverview {
       }
     }
     if let seconds = status.unconfirmed {
-      add("unconfirmedSeconds", .integer(seconds), note: "unconfirmed, goes back in \(seconds) s")
+      add("unconfirmedSeconds", .integer(seconds), note: "unconfirmed, rolls back in \(seconds) s")
     }
     if let lease = status.lease { add("heldBy", .string(lease.run), note: "held by \(lease.run)") }
     if !status.isBootDefault { add("bootDefault", .bool(false), note: "boots another system") }

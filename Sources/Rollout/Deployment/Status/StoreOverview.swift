@@ -50,7 +50,7 @@ struct StoreOverview {
         ? nil : "still admits ssh keys that the profiles no longer have: \(gone.sorted().abridged())",
       replaced.isEmpty
         ? nil
-        : "runs other values than the store has, which a former operator may know: \(replaced.abridged())",
+        : "runs other values than the secret store has, which a former operator may know: \(replaced.abridged())",
     ]
     for text in texts.compactMap(\.self) {
       report.merge(

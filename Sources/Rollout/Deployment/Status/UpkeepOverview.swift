@@ -83,7 +83,7 @@ struct UpkeepOverview {
         node.finding(
           StackRules.failedSchedule, "has failed in the scheduled task \(task)",
           help:
-            "run `\(next.logs(of: unit + ".service", on: node.name.description))`, and `\(there("systemctl start"))` once it is mended"
+            "run `\(next.logs(of: unit + ".service", on: node.name.description))`, and `\(there("systemctl start"))` once it is fixed"
         ))
     }
     return .object([

@@ -19,7 +19,7 @@ struct FileTransfer: Sendable {
   /// - Returns: Why it did not arrive: the end of a sentence that begins with the node's name.
   func send(_ file: CheckedFile, to directory: String) async -> String? {
     let target: String = directory + "/" + file.name
-    var (most, progress, reason) = (-1, HostClock.milliseconds, "has other bytes than were sent")
+    var (most, progress, reason) = (-1, HostClock.milliseconds, "differs from what was sent")
     while HostClock.milliseconds - progress < Self.patience {
       do throws(ConnectionFailure) {
         let answer = try await shell.run(

@@ -65,7 +65,8 @@ struct WipedDisks: Sendable {
       "runs an installed system, and --wipe does not name " + unnamed.map(\.text).joined(separator: " and "),
       "to destroy all that is on the machine's \(disks.count == 1 ? "disk" : "disks"), use "
         + disks.map { "--wipe \($0.found.word)" }.joined(separator: " ")
-        + (disks.count == 1 ? "" : "; to keep a further disk with volumes of its own, set `keep: true` on it")
+        + (disks.count == 1
+          ? "" : "; to keep an additional disk with volumes of its own, set `keep: true` on it")
     )
   }
 }

@@ -101,7 +101,7 @@ struct InstallerWatch: Sendable {
       told = state.stages.count
     }
     throw Objection(
-      "\(reason); its installation goes on without this command",
+      "\(reason); its installation continues without this command",
       "look at its console; when the new system runs, run `\(imagegen: .deploy, node.name.value, "--yes")`")
   }
 
@@ -132,7 +132,7 @@ struct InstallerWatch: Sendable {
       case .success, .failure(.otherHostKey):
         throw Objection(
           "is installed, but has started another system",
-          "end the hoster's rescue mode and restart it; " + next)
+          "leave the provider's rescue mode and restart it; " + next)
       case .failure(let failure): reason = failure.message
       }
     }

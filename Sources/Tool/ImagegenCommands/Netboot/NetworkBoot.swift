@@ -24,7 +24,7 @@ enum NetworkBoot {
     let arguments = session.arguments
     guard let root = arguments.value("from") else {
       throw .usage(
-        "--netboot needs --from DIR, the root of a boot server",
+        "--netboot needs --from DIR, a PXE directory",
         help: "run `imagegen simulate --netboot --from DIR node01`")
     }
     let check = try RootCheck(root, option: "from")

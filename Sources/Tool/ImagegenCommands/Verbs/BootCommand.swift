@@ -48,7 +48,7 @@ enum BootCommand {
       }
       if let outcome = try await local.take(reports: log) { return tell(outcome) }
       session.tell(
-        "read \(log): no node has reported an installation; `\(imagegen: .bootList, "--to", shellWord(location.text))` shows what the machines have said"
+        "read \(log): no node has reported an installation; `\(imagegen: .bootList, "--to", shellWord(location.text))` shows what the machines have reported"
       )
     }
   }
@@ -67,7 +67,7 @@ enum BootCommand {
         ])
     }
     if HostTerminal.isTerminal(.standardOutput) {
-      session.tell("Generations of this root; the one with a star is served:")
+      session.tell("Generations of this PXE directory; the one with a star is served:")
     }
     var text: String = ""
     for generation in view.generations {

@@ -65,7 +65,7 @@ enum BuildCommand {
     }
     if secrets.withheld > 0 {
       session.tell(
-        "\(files(secrets.withheld)) left in the encrypted store for `deploy`; to install by hand, build with --extra-files"
+        "\(files(secrets.withheld)) left in the encrypted secret store for `deploy`; to install by hand, build with --extra-files"
       )
     }
     for line in installationAdvice(for: outcome, of: part, session: session) { session.tell("  " + line) }
@@ -99,7 +99,7 @@ enum BuildCommand {
       "`\(session.nextCommands(part, verb: verb, words: nodes + options).again)`"
     }
     if outputs.contains(.netboot), Session.lab == nil, !part.context.fleet.formed.value {
-      return command("publish", ["--to", "pxe"]) + " writes the root of a boot server"
+      return command("publish", ["--to", "pxe"]) + " writes a PXE directory"
     }
     return outputs.isDisjoint(with: [.bundle, .nixos])
       ? nil : command("deploy", []) + " shows what would change on running nodes"

@@ -245,7 +245,7 @@ struct DeployCommand {
     if asks, try !agrees(to: recovery.text, of: deployment) { return recovery.report }
     let report = try await recovery.carryOut(talk: session.rolloutTalk)
     if !report.hasErrors {
-      session.tell("done; commit or back up the store, then run `\(deployment.next.command(.deploy))`")
+      session.tell("done; commit or back up the secret store, then run `\(deployment.next.command(.deploy))`")
     }
     return report
   }

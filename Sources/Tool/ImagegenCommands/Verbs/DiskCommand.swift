@@ -8,10 +8,10 @@ internal import Pipeline
 /// `imagegen disk replace`: a new disk for the arrays of a running node.
 enum DiskCommand {
   static let spec = CommandSpec(
-    "disk", summary: "look after the disks of a running node",
+    "disk", summary: "manage the disks of a running node",
     subcommands: [
       CommandSpec(
-        "replace", summary: "make a new disk take the place of one that the node's arrays have lost",
+        "replace", summary: "replace a failed disk in the node's RAID arrays",
         discussion: """
           Partitions the disk as the profile says, makes it bootable, and adds it to the mdraid arrays of a Debian that \
           imagegen has installed. Shows its plan, and asks at a terminal. Refuses a disk that is in use, belongs to \

@@ -26,7 +26,7 @@ enum ISOCommand {
     }
     let expiry: String? = image.terms.validity.map { Timestamp(secondsSince1970: $0.upperBound).text }
     Console.say(
-      "The medium wipes these disks once, without another question:\n" + image.disks.table
+      "The ISO wipes these disks once, without further confirmation:\n" + image.disks.table
         + (expiry.map { "After \($0), it asks at the machine's console first.\n" } ?? ""))
     let order: [JSONValue.Member] =
       [.init("disks", image.disks.json)] + (expiry.map { [.init("expires", .string($0))] } ?? [])

@@ -10,7 +10,7 @@ internal import Host
 /// `imagegen image`.
 enum ImageCommand {
   static let spec = CommandSpec(
-    "image", summary: "write a disk image of a Debian node, or a medium that installs it",
+    "image", summary: "write a disk image of a Debian node, or an ISO that installs it",
     discussion: """
       --format qcow2 (the default) or raw chooses the kind of image; so does the extension of --to. Add --format json \
       for a result that programs read. The image follows the node's disk layout, boots with BIOS and UEFI, and has \
@@ -31,7 +31,7 @@ enum ImageCommand {
     examples: [
       .init("imagegen image web1", "write out/.images/FLEET/web1.qcow2"),
       .init("imagegen image web1 --format raw --to web1.img", "write a raw image to a file of your choice"),
-      .init("imagegen image db1 --format iso", "write a medium that installs any disk layout"),
+      .init("imagegen image db1 --format iso", "write an ISO that installs any disk layout"),
     ])
 
   /// The words of `--format` that name an image, and not a way to print.

@@ -73,7 +73,7 @@ enum ImportCommand {
       return try finish(&work, root: nil, session)
     }
     guard let root = arguments.value("from") else {
-      throw .usage("import discovered needs --from", help: "add --from ROOT, the root of the boot server")
+      throw .usage("import discovered needs --from", help: "add --from ROOT, the PXE directory")
     }
     guard arguments.flag("name") || !arguments.flag("role") else {
       throw .usage("--role is for new nodes, which only --name makes", help: "add --name, or remove --role")
@@ -133,7 +133,8 @@ enum ImportCommand {
       "\(verbs[$0.isNew ? 0 : 1]) \($0.path)\($0.keys.isEmpty ? "" : ": ")\($0.summary)\n"
     }
     if session.format == .text { try Console.print(lines.joined()) }
-    let passwords: String = work.newPasswords == 0 ? "" : "; new passwords in the store: \(work.newPasswords)"
+    let passwords: String =
+      work.newPasswords == 0 ? "" : "; new passwords in the secret store: \(work.newPasswords)"
     let total: String = "nodes: " + counts.map { "\($1) \($0)" }.joined(separator: ", ") + passwords
     session.tell(isTrial ? "nothing was written; without --dry-run, " + total : total)
     if !isTrial { nextSteps(after: work, root: root, session).forEach(session.tell) }

@@ -54,7 +54,7 @@ enum InstallCommand {
       + session.arguments.words(of: "profiles", "out", "secrets", "identity", "format", "jobs", "color")
     guard case .run(let arguments) = ToolTable.tool.parse(words) else {
       throw .usage(
-        "cannot go on with the release", help: "run `\(OfferedCommand(.deploy, nodes + ["--yes"]))`")
+        "cannot continue with the release", help: "run `\(OfferedCommand(.deploy, nodes + ["--yes"]))`")
     }
     return try Session(arguments)
   }

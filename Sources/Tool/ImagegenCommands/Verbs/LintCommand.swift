@@ -12,7 +12,7 @@ enum LintCommand {
     if let root = arguments.operands.first, arguments.operands.count == 1, RootCheck.isRoot(root) {
       guard !request.units.includesAllNodes else {
         throw .usage(
-          "--all cannot be combined with the root of a boot server", help: "lint them in separate runs")
+          "--all cannot be combined with a PXE directory", help: "lint them in separate runs")
       }
       return try await NetworkBoot.lint(session, root: root, request: request)
     }

@@ -187,7 +187,7 @@ struct PowerCommand {
 
   private var table: String {
     let columns: Int = options.change == nil ? 3 : options.root == nil ? 4 : 5
-    var lines: [[String]] = [["NODE", "BMC", "POWER", "PLAN", "IN THE ROOT"]]
+    var lines: [[String]] = [["NODE", "BMC", "POWER", "PLAN", "BOOT STATE"]]
     for row in rows {
       let bmc: String = row.node.power?.endpoint.description ?? "-"
       let state: String = row.state?.rawValue ?? "unknown"

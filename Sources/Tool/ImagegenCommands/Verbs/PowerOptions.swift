@@ -27,7 +27,7 @@ struct PowerOptions {
     guard device != .network || root != nil else {
       throw .usage(
         "--boot network needs --from: a machine that is armed there wipes its disks",
-        help: "add --from with the boot root, as DIR or [USER@]HOST:DIR")
+        help: "add --from with the PXE directory, as DIR or [USER@]HOST:DIR")
     }
     seconds = change == nil ? BMCSurvey.seconds : try arguments.timeoutInSeconds()
     if let word = arguments.values("pin").first(where: { BMCPin($0) == nil }) {

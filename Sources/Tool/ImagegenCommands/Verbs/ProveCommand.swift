@@ -16,7 +16,9 @@ enum ProveCommand {
     guard (arguments.value("from") == nil) != (arguments.value("to") == nil) else {
       throw .usage(
         "prove needs either --from DIR or --to DIR",
-        help: "use --from to boot what a root serves now, or --to to boot what publish --to would put there")
+        help:
+          "use --from to boot what a PXE directory serves now, or --to to boot what publish --to would put there"
+      )
     }
     try RootLocation(arguments.value("from") ?? arguments.value("to") ?? "").requireLocal(for: "prove")
     let patience = try arguments.timeoutInSeconds()

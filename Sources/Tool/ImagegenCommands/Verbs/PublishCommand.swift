@@ -31,7 +31,9 @@ enum PublishCommand {
     request.confirm = { [isAnswered = options.isAnswered] machines in
       Console.say(table(machines))
       if !session.arguments.flag("expires"), machines.contains(where: { $0.expiry == nil }) {
-        Console.warn("the order never expires; add --expires 1d, which is the default from `imagegen: 0.4.0`")
+        Console.warn(
+          "the pending installation never expires; add --expires 1d, which is the default from `imagegen: 0.4.0`"
+        )
       }
       return Console.agreesToWipe(
         "Wipe \(machines.count == 1 ? "this machine" : "these \(machines.count) machines")?",
@@ -80,23 +82,23 @@ enum PublishCommand {
   ) -> [String] {
     let root: String = shellWord(location.text)
     var steps: [String] = [outcome.enabling].compactMap(\.self).map {
-      "unless a boot server runs for this root, start one: `\(location.there($0))`"
+      "unless a boot server runs for this PXE directory, start one: `\(location.there($0))`"
     }
     for (folder, names) in published.awaited.sorted(by: { $0.key < $1.key }) {
       steps.append(
         "boot the machines of \(names.abridged()), which are not published without a MAC address and a disk, "
-          + "and take their reports: `\(imagegen: .importDiscovered, shellWord(folder), "--from", root)`")
+          + "and import their reports: `\(imagegen: .importDiscovered, shellWord(folder), "--from", root)`")
     }
     let operands = { (names: [String]) in names.count > 5 ? "NODE..." : names.joined(separator: " ") }
     guard !published.armed.isEmpty else {
       guard !outcome.waiting.isEmpty else { return steps }
       return steps + [
-        "boot the machines from the network, and see that they fit: `\(imagegen: .bootList, "--to", root)`",
+        "boot the machines from the network, and check that their hardware matches: `\(imagegen: .bootList, "--to", root)`",
         "allow their installation: `\(imagegen: .bootArm, operands(outcome.waiting), "--to", root)`",
       ]
     }
     steps.append(
-      "boot the machines from the network, and see how far they are: `\(imagegen: .bootList, "--to", root)`")
+      "boot the machines from the network, and check their progress: `\(imagegen: .bootList, "--to", root)`")
     for (fleet, machines) in Dictionary(grouping: published.armed, by: \.fleet).sorted(by: { $0.key < $1.key }
     ) {
       let (nixos, debian) = (
@@ -145,13 +147,13 @@ enum PublishCommand {
     }
     let unattended = machines.filter(\.installsItself).map(\.name)
     if !unattended.isEmpty {
-      text += "Debian is installed without another question on: \(unattended.joined(separator: ", "))\n"
+      text += "Debian is installed without further confirmation on: \(unattended.joined(separator: ", "))\n"
     }
     let lasting: [String] = machines.filter { $0.expiry == nil }.map(\.name)
     if let expiry = machines.compactMap(\.expiry).first {
       text +=
-        "The order expires at \(Timestamp(secondsSince1970: expiry).text); a later boot wipes nothing unasked.\n"
-      if !lasting.isEmpty { text += "It never expires for: \(lasting.joined(separator: ", "))\n" }
+        "Armed until \(Timestamp(secondsSince1970: expiry).text). After that, no disk is wiped without confirmation.\n"
+      if !lasting.isEmpty { text += "Armed without expiry: \(lasting.joined(separator: ", "))\n" }
     }
     return text
   }

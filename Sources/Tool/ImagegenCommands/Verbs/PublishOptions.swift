@@ -41,8 +41,8 @@ struct PublishOptions {
     self.arguments = arguments
     guard let path = arguments.value("to") else {
       throw .usage(
-        "\(arguments.verb) needs --to DIR, the root of the boot server",
-        help: "add --to and the directory of the boot server's root, such as --to /srv/pxe")
+        "\(arguments.verb) needs --to DIR, the PXE directory",
+        help: "add --to and the PXE directory, such as --to /srv/pxe")
     }
     let isMeant = { (word: String) in arguments.verb == "boot " + word || arguments.flag(word) }
     let hasLog = arguments.verb == "boot reports"
@@ -109,9 +109,9 @@ struct PublishOptions {
     } else if !nodes.isEmpty {
       // It would change what other nodes boot, which is more than was asked for.
       guard action != "rollback" else {
-        throw .usage("--rollback is about the whole root", help: "remove \(names)")
+        throw .usage("--rollback is about the whole PXE directory", help: "remove \(names)")
       }
-      notes.append("--\(action) is about the whole root, not only about \(names)")
+      notes.append("--\(action) is about the whole PXE directory, not only about \(names)")
     }
   }
 
@@ -127,7 +127,7 @@ struct PublishOptions {
       guard port != 80 else { return }
       return Console.say(
         "warning: only UEFI HTTP boot uses port \(port) of --server; iPXE, GRUB and the machines' reports use port 80\n"
-          + "  help: serve the root on both ports, or use --server \(parts[0])\n")
+          + "  help: serve the PXE directory on both ports, or use --server \(parts[0])\n")
     }
     throw .usage(
       "--server \(shellWord(server)) is not an IP address or a host name",

@@ -18,15 +18,17 @@ enum RackCommand {
   static let options: [OptionSpec] =
     [
       OptionSpec(
-        "from", .one("ROOT"), help: "boot and install the machines from this root: DIR or [USER@]HOST:DIR"),
-      OptionSpec("again", help: "with --from: also wipe machines that are installed, or on and unknown"),
+        "from", .one("ROOT"),
+        help: "boot and install the machines from this PXE directory: DIR or [USER@]HOST:DIR"),
+      OptionSpec("again", help: "with --from: reinstall, even if a running machine's state is unknown"),
       OptionSpec(
         "pin-reported", help: "with --from: trust the SSH host keys that machines report on the boot network"),
       OptionSpec(
-        "at-once", .one("N|P%"), help: "with --from: most machines that are installed together; default: 8"),
+        "at-once", .one("N|P%"),
+        help: "with --from: maximum number of machines that are installed together; default: 8"),
       OptionSpec(
         "expires", .one("TIME"),
-        help: "with --from: how long an order lasts, and a machine may be silent; default: 1h"),
+        help: "with --from: how long a node stays armed, and the timeout for its reports; default: 1h"),
       OptionSpec("without", .many("NODE"), help: "with --from: leave out this node"),
       OptionSpec(
         "interrupt", .many("GROUP"),
@@ -109,7 +111,7 @@ enum RackCommand {
       return true
     }
     throw CommandFailure(
-      status: .findings, message: "nothing was changed, as nobody has agreed to the new SSH host keys",
+      status: .findings, message: "nothing was changed, as the new SSH host keys were not accepted",
       help:
         "if you trust the boot network, add --pin-reported; otherwise use `\(imagegen: .bootArm)`, and read the consoles"
     )
@@ -145,7 +147,8 @@ enum RackCommand {
       try arguments.wipeRequest(expires: "1h"), try arguments.rootOptions()
     )
     guard request.wipe.lifetime != nil else {
-      throw .usage("the orders of install have to expire", help: "use a span of time, such as --expires 12h")
+      throw .usage(
+        "install cannot arm nodes without an expiry", help: "use a duration, such as --expires 12h")
     }
     request.atOnce = try arguments.atOnce() ?? request.atOnce
     request.tell = { session.tell($0) }

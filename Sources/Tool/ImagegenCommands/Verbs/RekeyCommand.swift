@@ -9,11 +9,11 @@ internal import SecretStore
 /// `imagegen secrets rekey` and `accept`: the two answers to what a former operator knows.
 enum RekeyCommand {
   static let rekey: CommandSpec = CommandSpec(
-    "rekey", summary: "after `operators remove`: replace the keys whose change locks nobody out",
+    "rekey", summary: "after `operators remove`: rotate the keys that can change without locking anyone out",
     discussion: """
-      Replaces the release key, the CAs whose keys are in the store with their certificates, and the host keys of nodes \
+      Replaces the release key, the CAs whose keys are in the secret store with their certificates, and the host keys of nodes \
       without NixOS, as far as a former operator knows them. The next `deploy` takes the nodes through the steps that this \
-      needs. Passwords, given values, data keys and all else that others may depend on are only listed.
+      needs. Passwords, user-supplied values, data keys and all else that others may depend on are only listed.
       """,
     operands: [OperandSpec("FLEET", .optional, help: "the fleet; default: the only one")],
     options: [
@@ -26,8 +26,9 @@ enum RekeyCommand {
   )
 
   static let accept: CommandSpec = CommandSpec(
-    "accept", summary: "leave something that a former operator knows, and end its warning",
-    discussion: "It holds for those who have left so far. The warning returns when another operator leaves.",
+    "accept", summary: "keep a secret without rotating it, and silence the warning",
+    discussion:
+      "This applies to the operators who have left so far. The warning returns when another operator leaves.",
     operands: [
       OperandSpec("NAME", .oneOrMore, help: "as the help of CE058 names it; with several fleets, FLEET/NAME")
     ],

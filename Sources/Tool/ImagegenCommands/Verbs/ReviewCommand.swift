@@ -5,12 +5,12 @@ internal import Diagnostics
 /// `imagegen review`: what the change between two commits does.
 enum ReviewCommand {
   static let spec = CommandSpec(
-    "review", summary: "say what a change in git does to units and fleets",
+    "review", summary: "show what a change in git does to units and fleets",
     discussion: """
       Compares HEAD, or the working tree, with the commit where it left BASE. Reports new errors and warnings, \
       findings that the change hides, units that no longer start, failures that reach further and weaker \
       sandboxes; for fleets also wipes, reboots, ports and restarts, and the operators and secrets \
-      that change in an encrypted store. Prints nothing if there are none. Needs no \
+      that change in an encrypted secret store. Prints nothing if there are none. Needs no \
       secrets, and runs nothing that the repository names.
       """,
     operands: [
@@ -21,7 +21,7 @@ enum ReviewCommand {
       OptionSpec(
         "fail-on", .many("LIMIT"),
         help:
-          "exit with 1 for a new error or warning, a hidden finding, a change in a store, or a class of diff; one of "
+          "exit with 1 for a new error or warning, a hidden finding, a change in a secret store, or a class of diff; one of "
           + ReviewLimit.words.joined(separator: ", "))
     ],
     examples: [

@@ -11,10 +11,10 @@ internal import SecretStore
 /// `imagegen secrets rename` and `remove`. The profiles change first, so that a second run can finish the first.
 struct SecretNameCommand {
   static let rename: CommandSpec = CommandSpec(
-    "rename", summary: "give a secret another name, in the profiles and in the store",
+    "rename", summary: "rename a secret, in the profiles and in the secret store",
     discussion: """
       The value stays, and services read it under the credentials that they have. If you have already changed the \
-      profiles, only the store changes. The nodes follow with the next release.
+      profiles, only the secret store changes. The nodes follow with the next release.
       """,
     operands: [
       OperandSpec("NAME", .one, help: ToolTable.secretName), OperandSpec("NEW", .one, help: "its new name"),
@@ -25,14 +25,14 @@ struct SecretNameCommand {
     examples: [.init("imagegen secrets rename shop/data data-key", "rename a key without changing it")])
 
   static let remove: CommandSpec = CommandSpec(
-    "remove", summary: "delete a secret from fleet.yaml, the store and later the nodes",
+    "remove", summary: "delete a secret from fleet.yaml, the secret store and later the nodes",
     discussion: """
       Names the places that still use it, and changes nothing while there are any. `deploy` deletes it from each node \
-      once no kept release needs it. For a key32 or the passphrase of a disk it asks, and the store keeps the value as \
+      once no kept release needs it. For a key32 or the passphrase of a disk it asks, and the secret store keeps the value as \
       replaced-TIME.NAME.
       """,
     operands: [OperandSpec("NAME", .one, help: ToolTable.secretName)],
-    options: [OptionSpec("yes", short: "y", help: "do not ask before removing a key that guards data")],
+    options: [OptionSpec("yes", short: "y", help: "do not ask before removing a key that encrypts data")],
     examples: [.init("imagegen secrets remove shop/old-token", "delete a token that no service uses")])
 
   private let session: Session

@@ -62,7 +62,7 @@ struct SecretValueCommand {
 
   private func show() throws(CommandFailure) -> ExitStatus {
     guard SecretFile(name) == nil || !arguments.flag("node") else {
-      throw .usage("\(name) names one file of the store", help: "remove --node")
+      throw .usage("\(name) names one file of the secret store", help: "remove --node")
     }
     let files = if let file = SecretFile(name) { [file] } else { Array(try single().files.reversed()) }
     var bytes: [UInt8] = []

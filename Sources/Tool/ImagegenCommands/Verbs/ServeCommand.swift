@@ -20,7 +20,7 @@ enum ServeCommand {
     }
     guard let path = arguments.value("from") else {
       throw .usage(
-        "serve needs --from DIR, the root of a boot server",
+        "serve needs --from DIR, a PXE directory",
         help: "run `\(imagegen: .serve, "--from", "DIR")`")
     }
     let check = try RootCheck(path, option: "from")

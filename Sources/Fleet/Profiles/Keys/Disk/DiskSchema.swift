@@ -13,14 +13,14 @@ enum DiskSchema {
     guard key == "keep" else { return nil }
     if title == disk.title {
       return "remove `keep`: the system disk is always formatted; "
-        + "put the data on a further disk in `disks`, and set `keep: true` there"
+        + "put the data on an additional disk in `disks`, and set `keep: true` there"
     }
     if [ownFile.title, wiped.title].contains(title) {
       return "remove `keep`; to keep a disk, leave it out of the disko file and of `wipes`"
     }
     let parts: [ObjectSchema] = [volume, partition, subvolume, logicalVolume, array, pool, dataset]
     return parts.contains { $0.title == title }
-      ? "move `keep` beside the `size` of a further disk in `disks`: only a whole disk can be kept" : nil
+      ? "move `keep` beside the `size` of an additional disk in `disks`: only a whole disk can be kept" : nil
   }
 
   private static let serial = Field(
@@ -70,7 +70,7 @@ enum DiskSchema {
         default: .described("`raid1` with layout mirror"), example: "raid10"),
       Field(
         "encryption", .object(encryption),
-        "Encrypts everything but the boot partition. Further disks with volumes of their own stay plain.",
+        "Encrypts everything but the boot partition. Additional disks with volumes of their own stay plain.",
         example: "{secret: disk-passphrase}"),
       Field(
         "unlock", .object(unlock), "How an encrypted disk is unlocked without its console, on NixOS.",
@@ -83,7 +83,7 @@ enum DiskSchema {
         example: "{/tmp: 2GiB}"),
       Field(
         "disks", .map(key: Grammar.name, value: .object(otherDisk)),
-        "Further disks, by name. Each is part of the layout unless it has volumes, partitions or a format of its own.",
+        "Additional disks, by name. Each is part of the layout unless it has volumes, partitions or a format of its own.",
         example: "{second: {device: /dev/disk/by-id/virtio-node01-b, size: 100GiB}}"),
       Field("volumes", volumes, "Volumes, by name.", example: "{root: 80GiB, data: rest}"),
       label,
@@ -135,7 +135,7 @@ enum DiskSchema {
     key: Grammar.name, value: .either(.scalar(Grammar.volumeSize), .object(volume)))
 
   private static let otherDisk = ObjectSchema(
-    "a further disk",
+    "an additional disk",
     [
       device(example: "/dev/disk/by-id/virtio-node01-b"),
       Field(

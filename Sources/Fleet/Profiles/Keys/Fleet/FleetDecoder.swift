@@ -104,9 +104,11 @@ struct FleetDecoder {
     if kind.value == .givenCertificate, let other = tree["authorities"]?[name.value.description] {
       report.add(
         Diagnostic(
-          ProfileRules.contradiction, "\(name.value) is both a CA and a given certificate", at: name.span,
+          ProfileRules.contradiction, "\(name.value) is both a CA and a user-supplied certificate",
+          at: name.span,
           related: [Label("the CA is here", at: other.span)],
-          help: "rename the given certificate: {certificate: \(name.value)} can only mean one of them"))
+          help: "rename the user-supplied certificate: {certificate: \(name.value)} can only mean one of them"
+        ))
     }
     return secret
   }

@@ -171,7 +171,7 @@ enum FleetSchema {
         "How long the certificates it issues are valid.", default: .value("825"), example: "365"),
       Field(
         "offline", .scalar(Grammar.boolean),
-        "Keeps the CA's key out of the store. `imagegen secrets --ca-key` takes it when a certificate is due.",
+        "Keeps the CA's key out of the secret store. `imagegen secrets --ca-key` takes it when a certificate is due.",
         default: .value("false"), example: "true"),
     ])
 

@@ -31,7 +31,7 @@ extension ServiceSchema {
                   example: "/etc/store/tls.key"),
                 Field(
                   "authority", .scalar(Grammar.path),
-                  "Path of the CA certificate. Required, except for a given certificate, which has none.",
+                  "Path of the CA certificate. Required, except for a user-supplied certificate, which has none.",
                   example: "/etc/store/ca.crt"),
               ])), "Paths for the files. If set, the service reads them itself.",
           default: .described("files in `secrets-directory`, passed to the service as credentials"),

@@ -175,7 +175,7 @@ extension ServiceResolution {
     evaluation.add(
       Diagnostic(
         SecretValueRules.unverifiableProbe,
-        "the probe asks for the node's own name, which the given certificate does not cover",
+        "the probe asks for the node's own name, which the user-supplied certificate does not cover",
         at: span, help: "use a tcp or http probe, or a command probe that runs `curl --resolve`"))
   }
 

@@ -28,7 +28,7 @@ extension ServiceSchema {
         example: "10s"),
       Field(
         "attempts", .scalar(Grammar.integer(1...100, "a number of starts")),
-        "How often a new release may exit before the node goes back.",
+        "How often a new release may exit before the node rolls back.",
         default: .described(
           "2 in a fleet with `imagegen: 0.3.0` or later, but for members of clusters; otherwise 6"),
         effect: .outputs([.bundle]), example: "4"),

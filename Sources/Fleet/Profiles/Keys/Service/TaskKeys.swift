@@ -15,7 +15,7 @@ extension ServiceSchema {
       Field(
         "when", .scalar(Grammar.choice(ServiceTask.Trigger.self)),
         """
-        When `imagegen deploy` runs it: on each node before its update, or after that and after its way back; on one \
+        When `imagegen deploy` runs it: on each node before its update, or after that and after its rollback; on one \
         node before or after a rollout; on the leader $MEMBER to hand over to $SUCCESSOR; or on another voter to remove \
         the node $MEMBER. A restore task brings a node's data back in `deploy --restore`. \
         The runbook's chaos drill uses a drill task to write and read.

@@ -6,7 +6,7 @@ internal import YAMLSources
 extension ServiceSchema {
   static let tryFirst: Field = Field(
     "try-first", .scalar(Grammar.boolean),
-    "Whether a twin of a new release has to become ready, on other ports, before the service stops. The twin sees live data. `socket` on a port covers the restart itself.",
+    "Whether a trial instance of a new release has to become ready, on other ports, before the service stops. The trial instance sees live data. `socket` on a port covers the restart itself.",
     default: .value("false"), effect: .command("deploy"), example: "true")
 }
 
@@ -39,7 +39,8 @@ extension ServiceResolution {
     ]
     return reasons.filter(\.holds).prefix(1).map { reason in
       Diagnostic(
-        OutageRules.unfitTwin, "\(service.name.value) cannot have a twin, as it \(reason.text)", at: span,
+        OutageRules.unfitTwin, "\(service.name.value) cannot have a trial instance, as it \(reason.text)",
+        at: span,
         help: "remove `try-first`; a `validate` command can check the release before the switch")
     }
   }
@@ -49,8 +50,9 @@ extension ServiceResolution {
     return service.ports.filter { $0.socket == nil && !passedPorts.contains($0.name.value) }.map { port in
       Diagnostic(
         OutageRules.unfitTwin,
-        "the twin of \(service.name.value) cannot get another port, as nothing tells the program of \(port.name.value)",
-        at: port.name.span, related: key.map { [Label("the twin is asked for here", at: $0)] } ?? [],
+        "the trial instance of \(service.name.value) cannot get another port, as nothing tells the program of \(port.name.value)",
+        at: port.name.span,
+        related: key.map { [Label("the trial instance is requested here", at: $0)] } ?? [],
         help:
           "write {port: \(port.name.value)} or {listen: \(port.name.value)} in place of the number, in `command`, `environment` or `files`"
       )
@@ -64,7 +66,8 @@ extension ServiceResolution {
       let numbers: [Substring] = word.scalarText?.split { !$0.isNumber && !$0.isLetter } ?? []
       return service.ports.first { numbers.contains("\($0.number.value)") }.map { port in
         Diagnostic(
-          OutageRules.unfitTwin, "the twin of \(service.name.value) would get port \(port.number.value) too",
+          OutageRules.unfitTwin,
+          "the trial instance of \(service.name.value) would get port \(port.number.value) too",
           at: word.span,
           help: "write {port: \(port.name.value)} in place of the number, or a variable that has it",
           severity: .warning)
@@ -81,7 +84,7 @@ extension ServiceResolution {
     return [
       Diagnostic(
         OutageRules.sharedData,
-        "the twin of \(service.name.value) can write to \(paths.map(\.value).abridged()) while the old release runs",
+        "the trial instance of \(service.name.value) can write to \(paths.map(\.value).abridged()) while the old release runs",
         at: key,
         help:
           "remove `try-first` if the program locks its data or migrates it when it starts; uploads and SQLite can be shared"
