@@ -1,7 +1,7 @@
 /// Keeps a large field behind one reference, and copies it when a holder that shares it changes it.
 ///
 /// The compiler repeats the code that copies and frees a struct in every type that holds it inline. See
-/// docs/decisions/large-values.md for where this pays.
+/// docs/decisions.md for where this pays.
 @propertyWrapper
 public struct Indirect<Value> {
   @usableFromInline final class Box {

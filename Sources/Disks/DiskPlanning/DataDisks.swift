@@ -1,7 +1,7 @@
 internal import Diagnostics
 public import FleetModel
 
-/// What is on the disks that hold no part of the system. A node boots without them: docs/decisions/data-disks.md.
+/// What is on the disks that hold no part of the system. A node boots without them: docs/decisions.md.
 public struct DataDisks: Sendable {
   /// A file system that the boot mounts.
   public struct Mount: Sendable {

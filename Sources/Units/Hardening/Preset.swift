@@ -222,7 +222,7 @@ extension Preset {
     ])
 
   /// The superuser's files, which hold the node's secrets, but none of the superuser's powers: the
-  /// step runs as root with an empty capability set (docs/decisions/first-boot.md).
+  /// step runs as root with an empty capability set (docs/decisions.md).
   static let firstBootStep = networkDaemon.relaxed(
     "first-boot-step", "a first-boot step that sends HTTPS requests, writes its marker file and exits")
 

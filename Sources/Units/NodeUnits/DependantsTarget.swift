@@ -2,7 +2,7 @@ import Diagnostics
 public import FleetModel
 import SystemdUnits
 
-/// The target through which a unit asks, at each of its starts, for the units that require it: docs/decisions/dependants.md.
+/// The target through which a unit asks, at each of its starts, for the units that require it: docs/decisions.md.
 struct DependantsTarget {
   static let suffix: String = "-dependants.target"
 

@@ -2,7 +2,7 @@ internal import Bundles
 internal import InstallerCalls
 
 /// Asks servers: over plain HTTP by itself, over HTTPS through the node's curl. No proxy is used and no redirection
-/// followed. docs/decisions/first-boot.md says why there are two ways.
+/// followed. docs/decisions.md says why there are two ways.
 struct WebClient {
   let calls: any InstallerCalls
   /// Of the authority that servers' certificates are held against; the system's own otherwise.

@@ -193,7 +193,7 @@ struct DataCheck {
         node.finding(
           DataRules.notRestored, "has its data already, so nothing is restored there",
           help:
-            "only if you want to give that data up, follow \"Return to a backup\" in docs/reference/rollouts/data.md",
+            "only if you want to give that data up, follow \"Return to a backup\" in docs/apps/backups.md",
           severity: .warning))
     }
     return report

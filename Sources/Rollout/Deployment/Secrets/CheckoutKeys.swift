@@ -129,7 +129,7 @@ struct CheckoutKeys: Sendable {
     case .otherKeys(let keys):
       let own = held.isEmpty ? "no private release key" : "the release key \(list(held))"
       let missed =
-        "; if a node has missed a new release key, copy that to it as docs/operating/certificates.md says"
+        "; if a node has missed a new release key, copy that to it as docs/operating/secrets.md says"
       return (
         "\(store.path) has \(own)" + (keys.isEmpty ? "" : ", and needs \(list(keys))"),
         lost + (isTrustedElsewhere ? missed : "")

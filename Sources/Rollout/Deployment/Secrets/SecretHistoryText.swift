@@ -1,6 +1,6 @@
 internal import Digests
 
-/// The record as a node stores it: lines of words, in which a shell finds the paths. See docs/reference/secret-store.md.
+/// The record as a node stores it: lines of words, in which a shell finds the paths. See docs/operating/secrets.md.
 extension SecretHistory {
   private static let format = "imagegen.secrets-history/1"
 
