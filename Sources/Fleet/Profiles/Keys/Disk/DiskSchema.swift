@@ -135,7 +135,7 @@ enum DiskSchema {
     key: Grammar.name, value: .either(.scalar(Grammar.volumeSize), .object(volume)))
 
   private static let otherDisk = ObjectSchema(
-    "an additional disk",
+    "a further disk",
     [
       device(example: "/dev/disk/by-id/virtio-node01-b"),
       Field(
