@@ -10,7 +10,7 @@ enum Variant: String {
   case unoptimised
   /// The installer of the unoptimised build. It is static too, and compiles in a third of the time.
   case unoptimisedInstaller = "unoptimised-installer"
-  /// For `scripts/checks/fuzz`.
+  /// For `Tests/Soak/fuzz`.
   case fuzzer
 }
 let variant: Variant? = Context.environment["IMAGEGEN_BUILD"].flatMap(Variant.init)
@@ -566,7 +566,7 @@ let package = Package(
   ]
 )
 
-// What is asked of packages of Debian, for `scripts/proofs/debian-packages` alone, which brings them.
+// What is asked of packages of Debian, for `Tests/Interop/debian-packages` alone, which brings them.
 if Context.environment["IMAGEGEN_DEBIAN_ROOT"] != nil {
   package.targets.append(
     .testTarget(

@@ -7,7 +7,10 @@ import Testing
   }
 
   /// Text files people and machines work with; golden output and lock files have their own tests.
-  private let code = ["*.swift", "*.c", "*.h", "*.py", "*.yaml", "*.json", "*.txt", "scripts", ".ci"]
+  private let code = [
+    "*.swift", "*.c", "*.h", "*.py", "*.yaml", "*.json", "*.txt", "scripts", ".ci", "Tests/Hosts",
+    "Tests/Interop", "Tests/Soak", "Tests/VM",
+  ]
 
   @Test func noPathOfAMachine() throws {
     // Parts are joined here so that this file may be searched as well.
@@ -26,10 +29,10 @@ import Testing
   }
 
   @Test func scriptsAreExecutable() throws {
-    let read = try Checkout.tracked(
-      "scripts/lib/compiler", "scripts/lib/part_queue", "scripts/packages", "scripts/parts.toml",
-      "scripts/passes.jsonl")
-    for file in try Checkout.tracked("scripts", ".ci") where !read.contains(file) {
+    let read = try Checkout.tracked("scripts/lib/compiler", "scripts/lib/test_runner", "scripts/packages")
+    let scripts = try Checkout.tracked(
+      "scripts", ".ci", "Tests/Hosts", "Tests/Interop", "Tests/Soak", "Tests/VM")
+    for file in scripts where !read.contains(file) {
       let mode = try Checkout.mode(file)
       #expect(mode & 0o111 == 0o111, "\(file) cannot be run")
       #expect(try Checkout.text(file).hasPrefix("#!"), "\(file) does not name its interpreter")

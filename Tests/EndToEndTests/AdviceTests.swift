@@ -48,7 +48,9 @@ import Testing
     let listed = try Workplace.with { try $0.require("explain", "--list").output }
     let known = Set(listed.split(separator: "\n").map { String($0.prefix(5)) })
     var found = Set<String>()
-    for source in try Self.sources(in: ["Sources", "scripts", "nix"]) {
+    for source in try Self.sources(in: [
+      "Sources", "scripts", "nix", "Tests/Hosts", "Tests/Interop", "Tests/VM",
+    ]) {
       let codes = Set(Self.codes(in: source.text))
       found.formUnion(codes)
       let unknown = codes.subtracting(known).subtracting(Self.examples[source.path] ?? [])
@@ -60,7 +62,7 @@ import Testing
   /// Codes that stand for a rule that does not exist, and serial numbers that look like codes.
   private static let examples = [
     "Sources/Fleet/FleetRules/ImportRules.swift": ["CZ001", "CZ002"],
-    "scripts/proofs/machines-delivery": ["CZ240"],
+    "Tests/VM/machines-delivery": ["CZ240"],
     "Sources/Units/UnitLint/Rules/SY/LintRunRules.swift": ["SY999"],
   ]
 

@@ -3,7 +3,7 @@ import Host
 import Repository
 import Testing
 
-/// disko's examples as profiles. What disko makes of them is recorded in a table by `scripts/proofs/disko-examples`, which needs
+/// disko's examples as profiles. What disko makes of them is recorded in a table by `Tests/Interop/disko-examples`, which needs
 /// disko; here each node's file must still be the one that was held against it.
 @Suite struct DiskoExampleTests {
   private static let folder = Repository.root + "/Tests/Output/DiskoExamples"
@@ -25,7 +25,7 @@ import Testing
         let bytes = try HostFile.read("\(nodes)/\(row[0])/disko.nix", limit: 1 << 20)
         #expect(
           SHA256.digest(of: bytes).description == row[3],
-          "\(row[0]) has another layout: run scripts/proofs/disko-examples with IMAGEGEN_RECORD=1")
+          "\(row[0]) has another layout: run Tests/Interop/disko-examples with IMAGEGEN_RECORD=1")
       }
     }
   }

@@ -12,7 +12,7 @@ import Testing
     "review": [],
     // It needs Debian's root file system; Tests/Systems/Images has one.
     "image": [],
-    // They ask nodes; scripts/rollout has some.
+    // They ask nodes; the lab's tests have some.
     "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [], "exec": [],
     "disk": [], "disk replace": [], "install": [], "remove": [], "eject": [], "secrets restore": [],
     "secrets recover": [],

@@ -3,7 +3,7 @@ import Encodings
 import Testing
 
 /// What nixos-anywhere does with its input that nobody expects: none of it can happen with what is written.
-/// `scripts/proofs/nixos-anywhere` gives the same to nixos-anywhere itself.
+/// `Tests/Interop/nixos-anywhere` gives the same to nixos-anywhere itself.
 @Suite struct InstallTrapTests {
   private struct Plan {
     let fleet: String

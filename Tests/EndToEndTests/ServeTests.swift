@@ -1,7 +1,7 @@
 import Host
 import Testing
 
-/// What `imagegen serve` refuses; `scripts/checks/netboot` boots machines from it.
+/// What `imagegen serve` refuses; `Tests/VM/netboot` boots machines from it.
 @Suite struct ServeTests {
   @Test func mistakesAreSaid() throws {
     try Workplace.with { place in

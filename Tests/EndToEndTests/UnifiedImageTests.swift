@@ -1,7 +1,7 @@
 import Host
 import Testing
 
-/// Unified kernel images, as binutils and sbsigntool see them; `scripts/proofs/netboot-secure` boots them.
+/// Unified kernel images, as binutils and sbsigntool see them; `Tests/VM/netboot-secure` boots them.
 @Suite struct UnifiedImageTests {
   private static let image = "pxe/current/efi/plasmacloud-node01.efi"
   private static let source = ["--to", "pxe", "--kernel", "host/boot/vmlinuz-6.1.0", "--server", "192.0.2.1"]

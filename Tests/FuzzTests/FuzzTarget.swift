@@ -3,7 +3,7 @@ import Glibc
 /// The reader that this process fuzzes: `$IMAGEGEN_READER`.
 ///
 /// If `$IMAGEGEN_SEEDS` names a directory, the process writes the seeds of every reader to a subdirectory of its name, and
-/// exits. `scripts/checks/fuzz` learns from it which readers there are.
+/// exits. `Tests/Soak/fuzz` learns from it which readers there are.
 private let reader: FuzzedReader = {
   if let directory = unsafe getenv("IMAGEGEN_SEEDS").map({ unsafe String(cString: $0) }) {
     for reader in FuzzedReader.allCases {

@@ -3,7 +3,7 @@ import Repository
 import SeededRandom
 import Testing
 
-/// What `scripts/checks/fuzz` starts from, without libFuzzer. A broken promise of a reader ends the run.
+/// What `Tests/Soak/fuzz` starts from, without libFuzzer. A broken promise of a reader ends the run.
 @Suite struct SeedTests {
   @Test(arguments: FuzzedReader.allCases)
   func `a reader keeps its promises for its seeds and for damaged copies`(_ reader: FuzzedReader) throws {
@@ -17,10 +17,10 @@ import Testing
     }
   }
 
-  @Test func `every reader is in a slow proof`() throws {
-    let table = try HostFile.read(Repository.root + "/scripts/parts.toml", limit: 1 << 20)
+  @Test func `every reader is in the soak suite`() throws {
+    let table = try HostFile.read(Repository.root + "/Tests/suites.toml", limit: 1 << 20)
     let words = String(decoding: table, as: UTF8.self).split(separator: "\n")
-      .filter { $0.hasPrefix("run = \"scripts/checks/fuzz ") }.flatMap { $0.split { !$0.isLetter } }
+      .filter { $0.contains("run = \"Tests/Soak/fuzz ") }.flatMap { $0.split { !$0.isLetter } }
     #expect(FuzzedReader.allCases.filter { !words.contains($0.rawValue[...]) } == [])
   }
 

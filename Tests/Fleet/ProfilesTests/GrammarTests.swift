@@ -65,7 +65,7 @@ import Testing
   }
 
   /// An editor must not underline what the tool takes. `$IMAGEGEN_SAMPLES` is the number of random texts, by which
-  /// `scripts/slow profile-patterns` asks for more.
+  /// `scripts/test soak profile-patterns` asks for more.
   @Test func patternsTakeWhatIsAccepted() throws {
     let count = HostEnvironment.value("IMAGEGEN_SAMPLES").flatMap { Int($0) } ?? 400
     let seed = SeededGenerator.seed

@@ -196,7 +196,7 @@ private final class End: Sendable {
   }
 
   /// Machines walk from the mutable name to what it names while generations come and go: as many as
-  /// `$IMAGEGEN_GENERATIONS` says, by which `scripts/slow boot-root-walks` asks for more.
+  /// `$IMAGEGEN_GENERATIONS` says, by which `scripts/test soak boot-root-walks` asks for more.
   @Test func noWalkMixesGenerations() async throws {
     let generations = HostEnvironment.value("IMAGEGEN_GENERATIONS").flatMap { Int($0) } ?? 10
     let folder = try HostFile.makeTemporaryDirectory(prefix: "boot-root")

@@ -4,7 +4,7 @@ import Host
 import NetbootEmission
 import Testing
 
-/// The boot image's links. `scripts/proofs/netboot-links` has bonds and VLANs, which not every host's kernel has.
+/// The boot image's links. `Tests/VM/netboot-links` has bonds and VLANs, which not every host's kernel has.
 struct LinkTests {
   private func link(_ name: String, _ kind: Link.Kind, _ addresses: [LinkAddress] = []) throws -> Link {
     Link(name: said(try #require(Name(name))), kind: kind, addresses: addresses, mtu: nil)

@@ -1,7 +1,7 @@
 import Host
 import Testing
 
-/// The file that extends AppArmor's profiles to releases. scripts/proofs/apparmor shows what a kernel makes of it.
+/// The file that extends AppArmor's profiles to releases. Tests/VM/apparmor shows what a kernel makes of it.
 @Suite struct ConfinementTests {
   private func install(_ bundle: String, _ demo: Demo) throws {
     let outcome = demo.run("install", bundle, "--secrets", demo.secrets, "--no-start")

@@ -1,4 +1,4 @@
-"""What `build` and `check` say about installing NixOS. scripts/proofs/nixos-anywhere gives the commands to the real program."""
+"""What `build` and `check` say about installing NixOS. Tests/Interop/nixos-anywhere gives the commands to the real program."""
 
 import json
 import re

@@ -1,4 +1,4 @@
-"""The output cloud-init, read by the real cloud-init, which its row in scripts/parts.toml unpacks. $IMAGEGEN is the program.
+"""The output cloud-init, read by the real cloud-init, which its row in Tests/suites.toml unpacks. $IMAGEGEN is the program.
 
 Only its schema and its readers run: nothing looks for a data source or configures this machine.
 """

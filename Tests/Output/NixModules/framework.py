@@ -1,4 +1,4 @@
-"""The flake's tests with NixOS's test framework and disko, for which there are no stand-ins. scripts/proofs/nix-evaluation runs this."""
+"""The flake's tests with NixOS's test framework and disko, for which there are no stand-ins. Tests/Interop/nix-evaluation runs this."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""Each node gets the installer of its architecture. scripts/proofs/install-aarch64 sets $QEMU_AARCH64 and runs this.
+"""Each node gets the installer of its architecture. Tests/Interop/install-aarch64 sets $QEMU_AARCH64 and runs this.
 
 node02 stands in for an aarch64 machine: its uname says so, and the lab's user namespace runs such programs through QEMU.
 """

@@ -1,4 +1,4 @@
-"""Services with `container`, run by Debian's Podman. CI runs `Life` and `Password`, and scripts/proofs/containers the rest."""
+"""Services with `container`, run by Debian's Podman."""
 
 import json
 import os

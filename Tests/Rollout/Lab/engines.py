@@ -1,4 +1,4 @@
-"""Images that the operator's podman, Docker or skopeo builds or fetches. scripts/proofs/containers runs these."""
+"""Images that the operator's podman, Docker or skopeo builds or fetches."""
 
 import json
 import os

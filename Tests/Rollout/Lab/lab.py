@@ -1,4 +1,4 @@
-"""Hosts of `imagegen lab`, and an operator with a project directory. scripts/rollout sets $IMAGEGEN."""
+"""Hosts of `imagegen lab`, and an operator with a project directory. scripts/test sets $IMAGEGEN."""
 
 import atexit
 import ctypes

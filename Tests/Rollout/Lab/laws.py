@@ -38,7 +38,7 @@ class GameCase(unittest.TestCase):
         with self.subTest(seed=seed):
             report = play(seed)
             print(f"\nseed {seed}: {report or 'the laws hold'}", flush=True)
-            self.assertFalse(report, f"repeat it with `SEEDS={seed} scripts/rollout laws.Seeds`")
+            self.assertFalse(report, f"repeat it with `SEEDS={seed} scripts/test lab laws.Seeds`")
 
 
 class Hands(GameCase):

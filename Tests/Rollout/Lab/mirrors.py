@@ -1,5 +1,5 @@
 """`status` and `disk replace` on a host whose disks are files, and whose /sys/block is made up. A lab has no arrays:
-scripts/proofs/machines-mirror has real ones."""
+Tests/VM/machines-mirror has real ones."""
 
 import json
 import os

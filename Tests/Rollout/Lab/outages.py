@@ -194,7 +194,7 @@ class OnNixOS(activation.ModuleCase):
 
 
 class Figures(OutageCase):
-    """For `scripts/slow app-outages`. A client that keeps its connection needs gunicorn's threads."""
+    """For `scripts/test bench`. A client that keeps its connection needs gunicorn's threads."""
 
     def test_failed_requests_by_key_and_release(self):
         releases = {"good": ({}, 0), "exits": ({"start": "raise OSError()"}, 1), "answers 500": ({"status": "500 Broken"}, 1)}

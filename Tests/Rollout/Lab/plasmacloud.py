@@ -10,7 +10,7 @@ OWN_NODES = {f"node0{number}": f"192.168.100.1{number}" for number in (1, 2, 3)}
 
 
 class AsItIs(LabCase):
-    """The fleet with its own addresses and all nine services, from where scripts/proofs/machines-runbook leaves it."""
+    """The fleet with its own addresses and all nine services, from where Tests/VM/machines-runbook leaves it."""
 
     example, packages = "profiles/plasmacloud", EQUIPPED
     nodes, network = OWN_NODES, "192.168.100.0/24"

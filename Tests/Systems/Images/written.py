@@ -1,4 +1,4 @@
-"""Images as the real programs read them. They need a root file system, so scripts/checks/boot-image runs these tests, as root."""
+"""Images as the real programs read them. They need a root file system, so Tests/VM/disk-image runs these tests, as root."""
 
 import os
 import pathlib

@@ -1,4 +1,4 @@
-"""What a user sees in Helix; scripts/proofs/editors runs it in a project with the fleet profiles/lab."""
+"""What a user sees in Helix; Tests/Interop/real-editors runs it in a project with the fleet profiles/lab."""
 
 import os
 import pathlib

@@ -1,4 +1,4 @@
--- What a user does in Neovim; scripts/proofs/editors runs it in a project with the fleet profiles/lab.
+-- What a user does in Neovim; Tests/Interop/real-editors runs it in a project with the fleet profiles/lab.
 local function await(what, condition)
   assert(vim.wait(30000, condition, 20), what)
 end

@@ -7,7 +7,7 @@ import Testing
 import UnitGraphs
 
 /// What must hold of all units of a few hundred packages of Debian. Built and run by
-/// `scripts/proofs/debian-packages` alone, which brings the packages.
+/// `Tests/Interop/debian-packages` alone, which brings the packages.
 @Suite struct DebianPackagesTests {
   /// Every byte of a file belongs to exactly one element, and every place of an assignment is in its file.
   @Test func `every unit file is read without loss`() throws {

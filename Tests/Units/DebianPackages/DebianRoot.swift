@@ -4,7 +4,7 @@ import SystemdUnits
 import Testing
 import UnitGraphs
 
-/// The root that `scripts/proofs/debian-packages` unpacks packages into, and what systemd says of it.
+/// The root that `Tests/Interop/debian-packages` unpacks packages into, and what systemd says of it.
 struct DebianRoot {
   /// The root's absolute path.
   let path: String

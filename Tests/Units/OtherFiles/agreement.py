@@ -1,7 +1,7 @@
 """Gives files with slips to the linter and to their own programs, and compares the verdicts.
 
 A file is refused if its program drops the file, a section, a line or a word of it. The linter must then report an error, and
-otherwise none. scripts/proofs/lint-agreement runs this for several versions; test_agreement.py runs a sample.
+otherwise none. Tests/Interop/lint-agreement runs this for several versions; test_agreement.py runs a sample.
 """
 import json
 import random

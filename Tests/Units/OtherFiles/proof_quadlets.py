@@ -1,4 +1,4 @@
-"""Holds the linter against Podman's generator. scripts/proofs/quadlet-generator runs this."""
+"""Holds the linter against Podman's generator. Tests/Interop/quadlet-generator runs this."""
 import json
 import os
 import re

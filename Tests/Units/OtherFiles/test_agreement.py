@@ -1,4 +1,4 @@
-"""A sample of what scripts/proofs/lint-agreement compares, with the systemd of this machine."""
+"""A sample of what Tests/Interop/lint-agreement compares, with the systemd of this machine."""
 import unittest
 
 from agreement import Systemd, compare

@@ -7,7 +7,7 @@ import UnitGraphs
 @testable import UnitLint
 
 /// All units that systemd's own package ships, which work: whatever is found in them at error level is an
-/// accusation of the innocent. Packages of others are looked at by `scripts/proofs/debian-packages`.
+/// accusation of the innocent. Packages of others are looked at by `Tests/Interop/debian-packages`.
 @Suite struct CorpusTests {
   private func corpus() throws -> [UnitFolderEntry] {
     var entries: [UnitFolderEntry] = []

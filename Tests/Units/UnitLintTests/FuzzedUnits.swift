@@ -4,7 +4,7 @@ import SystemdUnits
 import UnitGraphs
 import UnitLint
 
-/// The whole way from files of a unit folder to findings, for any bytes at all. `scripts/checks/fuzz units` calls it
+/// The whole way from files of a unit folder to findings, for any bytes at all. `Tests/Soak/fuzz units` calls it
 /// with what libFuzzer thinks up, and the tests with what was found that way before.
 ///
 /// One input is many files: the text behind a line `#=== PATH` is that file's, below `/usr` when the path

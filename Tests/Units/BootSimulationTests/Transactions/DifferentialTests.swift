@@ -4,7 +4,7 @@ import SystemdUnits
 import Testing
 import UnitGraphs
 
-/// Predictions are held against the installed systemd, on folders made at random. `scripts/checks/differential`
+/// Predictions are held against the installed systemd, on folders made at random. `Tests/Soak/boot-transactions`
 /// says how many with `IMAGEGEN_DIFFERENTIAL_SETS`, and from which seed on.
 @Suite struct DifferentialTests {
   /// Runs until every predicted outcome is seen. The rarest that eight units have, but for those that say so,
