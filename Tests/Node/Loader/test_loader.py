@@ -91,3 +91,9 @@ class Loader(unittest.TestCase):
         names = {"nowhere", "temporary", "users-home", "relative"}
         self.build(names, version="0.4.0")
         self.assertEqual(set(re.findall(r"refused\[ND0\d+\]: opt/([^/]+)", self.check(21))), names)
+
+    def test_an_uncached_library_is_accepted_after_the_offered_command(self):
+        self.build({"uncached"})
+        command = re.search("run `(.*?)` on the node", self.check(21))[1]
+        self.user.run(f"""cp -a $NODE $NODE.cached; /sbin/{command} -r $NODE.cached
+            imagegen-install check out/shop/web1/bundle/*.tar --root $NODE.cached""")

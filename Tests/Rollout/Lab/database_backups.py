@@ -71,6 +71,13 @@ for number in itertools.count():
         base.execute("insert into visits values (?)", [number])
         time.sleep(0.005)
 """
+IN_PLACE_WRITER = """
+import os, time
+descriptor = os.open("/var/lib/shop/pages", os.O_RDWR | os.O_CREAT)
+while True:
+    os.pwrite(descriptor, os.urandom(8192), 0)
+    time.sleep(0.01)
+"""
 
 
 class DatabaseCase(BackupCase):
@@ -219,6 +226,19 @@ health: {ready: {command: [/usr/bin/redis-cli, ping]}, steady: 0s}
         for _ in range(3):
             self.save()
         self.on("systemctl is-active writers")
+
+    def test_a_partial_snapshot_is_restored_with_the_offered_setting(self):
+        self.configure(self.start_shop())
+        self.type("imagegen lab deploy shop --yes")
+        self.get("order")
+        self.run_in_background("writer", IN_PLACE_WRITER)
+        self.wait_for("[ -s /var/lib/shop/pages ]")
+        self.assertIn("is only partial", self.type("! imagegen lab run web1 save"))
+        self.replace_host()
+        refusal = self.type("! imagegen lab deploy web1 --restore --yes")
+        self.configure(re.search("has only partial snapshots.*`(SNAPSHOT: .*?)`", refusal)[1])
+        self.type("imagegen lab deploy web1 --restore --yes")
+        self.assert_orders(1)
 
     def test_the_manual_sets_up_sftp(self):
         self.start_shop()
