@@ -8,7 +8,7 @@ from host_witness import Facts
 from lab import ROOT
 from wishes import PLACES
 
-PAGE = ROOT / "docs/reference/promises.md"
+PAGE = ROOT / "docs/reference/support.md"
 # What a package makes under another name than its own.
 UNLISTED = {"netbase": ("/etc/networks",), "dirmngr": ("/etc/systemd/user/sockets.target.wants",),
             "netavark": ("/etc/systemd/system/firewalld.service.wants",),
@@ -104,4 +104,4 @@ def records(past: Past, fact: str, path: str) -> bool:
 
 EXCEPTIONS: dict[str, Callable[[Past, str, str], bool]] = {
     "Packages": packages, "Accounts": accounts, "Data": data, "Revoked keys": revoked_keys, "Kept lines": kept_lines,
-    "What tasks and hands did": tasks_and_hands, "imagegen's own records": records}
+    "Changes by tasks or by hand": tasks_and_hands, "imagegen's own records": records}
