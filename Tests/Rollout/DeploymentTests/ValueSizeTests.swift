@@ -14,6 +14,6 @@ struct ValueSizeTests {
     ("RunContext", MemoryLayout<RunContext>.size, 160),
   ])
   func `a value that many types hold stays small`(type: String, bytes: Int, limit: Int) {
-    #expect(bytes <= limit, "mark the large fields of \(type) @Indirect: docs/decisions/large-values.md")
+    #expect(bytes <= limit, "mark the large fields of \(type) @Indirect: docs/decisions.md#large-values")
   }
 }

@@ -5,7 +5,7 @@ import SystemdUnits
 import Testing
 
 /// A service that was not started because what it requires had failed comes up once that does; and an
-/// operator can stop it. See docs/decisions/dependants.md.
+/// operator can stop it. See docs/decisions.md#dependants.
 @Suite(.serialized) struct DependantTests {
   private func units() throws -> [UnitFile] {
     var fixture = Fixture()
