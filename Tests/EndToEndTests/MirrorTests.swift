@@ -2,7 +2,7 @@ import Host
 import Repository
 import Testing
 
-/// A root is carried to another place by the commands of docs/reference/machines/network-boot.md.
+/// A PXE directory is copied to another place by the commands of docs/machines/network-boot.md.
 @Suite struct MirrorTests {
   /// Copied in its order the other place serves a whole generation after every step: the former one, then the new one.
   @Test func everyStepOfTheCopyServesAWholeGeneration() throws {
@@ -17,7 +17,7 @@ import Testing
       }
       let manual = String(
         decoding: try HostFile.read(
-          Repository.root + "/docs/reference/machines/network-boot.md", limit: 1 << 20),
+          Repository.root + "/docs/machines/network-boot.md", limit: 1 << 20),
         as: UTF8.self)
       let commands = manual.split(separator: "\n").filter { $0.hasPrefix("rsync ") }
         .map { String($0).replacing("pxe2:/srv/pxe", with: "other").replacing("/srv/pxe", with: "pxe") }

@@ -208,7 +208,7 @@ class RestrictedKey(ServerCase):
 
 class Guide(ServerCase):
     def test_its_key_lets_its_job_publish_and_not_arm(self):
-        guide = (REPOSITORY / "docs/machines/remote-boot-server.md").read_text().replace("/srv/pxe", str(self.office.root))
+        guide = (REPOSITORY / "docs/machines/network-boot.md").read_text().replace("/srv/pxe", str(self.office.root))
         self.authorize(re.search(r'restrict,command="[^"]*" ', guide)[0] + (self.home / "ci.pub").read_text())
         (job,) = (block for block in re.findall(r"(?s)```yaml\n(.*?)```", guide) if "imagegen publish" in block)
         self.publish(Fleet.of(1))
