@@ -77,7 +77,7 @@ COMMIT = "git add -A && git -c user.name=Operator -c user.email=operator@example
 
 
 def manual_block(section: str, beginning: str) -> str:
-    text = (pathlib.Path(__file__).parents[3] / "docs/apps/recipes.md").read_text().split(f"## {section}\n")[1]
+    text = (pathlib.Path(__file__).parents[3] / "docs/apps/https.md").read_text().split(f"## {section}\n")[1]
     return next(block for block in re.findall(r"(?s)```yaml\n(.*?)```", text) if block.startswith(beginning))
 
 
