@@ -114,7 +114,7 @@ class Files(RestoreCase):
 
     def test_the_manual_returns_a_running_node_to_its_backup(self):
         self.lab.follow(self.refusal, "--start-empty")
-        section = (ROOT / "docs/reference/rollouts/data.md").read_text().partition("## Return to a backup")[2]
+        section = (ROOT / "docs/apps/backups.md").read_text().partition("## Return to a backup")[2]
         self.lab.run(re.search(r"(?s)```sh\n(.*?)```", section)[1])
         self.assertEqual(self.served(), WHOLE)
 
