@@ -71,7 +71,9 @@ class Staging(PageCase):
         super().setUpClass()
         lab = cls.lab
         cls.reader.must("git init -q; echo /out/ >.gitignore; git commit -q --allow-empty -m Start")
-        cls.follow(pages.read("docs/operating/staging.md").blocks[:-1])
+        page = pages.read("docs/operating/lab.md")
+        section = page.text.split("## Staging beside production\n")[1]
+        cls.follow(pages.Page(page.path, section).blocks[:-1])
         staging = lab.project / "profiles/staging"
         (staging / "services").mkdir()
         for name, service in SERVICES.items():
@@ -147,7 +149,9 @@ class Repositories(PageCase):
     nodes: ClassVar = {"web1": "10.10.0.11"}
 
     def test_a_release_of_one_app_leaves_the_other_running(self) -> None:
-        lab, blocks = self.lab, pages.read("docs/apps/repositories.md").blocks
+        page = pages.read("docs/apps/packages.md")
+        section = page.text.split("## Apps from several repositories\n")[1]
+        lab, blocks = self.lab, pages.Page(page.path, section).blocks
         self.follow(blocks[:-1])
         self.first_deploy("apps", "web1")
         shop = lab.on("web1", "systemctl show -P InvocationID shop")
