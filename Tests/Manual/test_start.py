@@ -46,13 +46,41 @@ class Start(unittest.TestCase):
         self.assertEqual([path for path in paths if not (self.reader.start / path).exists()], [])
 
     def test_the_readme_begins_with_the_main_job(self) -> None:
-        screen = Page(README, self.page(README).text.split("\n## ")[0])
+        readme = self.page(README)
+        screen = Page(README, readme.text.split("\n## ")[0])
         self.assertEqual(screen.blocks[0].file, "profiles/plasmacloud/nodes/node01.yaml")
-        self.assertEqual([step.command for step in screen.steps], ["imagegen build node01"])
+        self.assertEqual(readme.steps[0].command, "imagegen build node01")
         self.assertRegex(screen.blocks[-1].text, r"(?s)^scripts/first-run .*\nscripts/test quick ")
         give_examples(self.reader)
-        self.reader.must(screen.steps[0].command)
-        self.assert_built(tree(screen))
+        self.assertIn("built plasmacloud/node01 in out/plasmacloud", self.reader.must(readme.steps[0].command))
+        self.assert_built(tree(readme))
+
+    def test_the_readme_shows_the_install_command_that_build_prints(self) -> None:
+        (command,) = [block.text for block in self.page(README).blocks if block.text.startswith("nixos-anywhere ")]
+        give_examples(self.reader)
+        printed_lines = [line.split() for line in self.reader.must("imagegen build node01").splitlines()]
+        self.assertIn(command.replace("\\\n", " ").split(), printed_lines)
+
+    def test_the_readme_quotes_a_real_service_and_its_unit(self) -> None:
+        section = self.page(README).text.split("\n## From a service to a unit\n")[1].split("\n## ")[0]
+        rows = re.findall(r"^\| `(.+?)` \| (.+) \|$", section, re.MULTILINE)
+        self.assertGreater(len(rows), 2)
+        give_examples(self.reader)
+        self.reader.must("imagegen build node01")
+        profile = (ROOT / "profiles/plasmacloud/services/iam.yaml").read_text()
+        unit = (self.reader.start / "out/plasmacloud/node01/units/iam.service").read_text()
+        for setting, directives in rows:
+            self.assertIn(setting, profile)
+            for directive in re.findall(r"`(.+?)`", directives):
+                self.assertEqual(pages.lacking([directive], unit), [])
+
+    def test_the_readme_starts_a_new_fleet_that_builds(self) -> None:
+        spans = self.page(README).spans
+        init, secrets = [span for span in spans if span.startswith(("imagegen init ", "imagegen secrets "))]
+        self.reader.must(init)
+        self.reader.must('sed -i "s|<YOUR_SSH_PUBLIC_KEY>|$(cat ~/.ssh/id_ed25519.pub)|" profiles/rack/fleet.yaml')
+        self.reader.must(secrets)
+        self.assertIn("nixos-anywhere --flake", self.reader.must("imagegen build node01"))
 
     def test_the_readme_describes_imagegen_as_its_help_does(self) -> None:
         sentence = " ".join(self.page(README).prose.split("\n\n")[1].split()).partition(". ")[0]
