@@ -44,9 +44,6 @@ validation:
   nav: {omitted_files: warn, not_found: warn, absolute_links: warn}
   links: {not_found: warn, anchors: warn, absolute_links: warn, unrecognized_links: warn}
 
-# decisions/README.md lists them.
-not_in_nav: /decisions/*.md
-
 nav:
   - Overview: README.md
   - Start:
@@ -59,35 +56,26 @@ nav:
       - machines/networks.md
       - machines/disks.md
       - machines/network-boot.md
-      - machines/remote-boot-server.md
-      - machines/delivery.md
+      - machines/rack.md
       - machines/install-debian.md
       - machines/nixos.md
       - machines/nixos-own-flake.md
   - Apps:
-      - apps/recipes.md
-      - apps/your-repository.md
       - apps/programs.md
-      - apps/outages.md
+      - apps/packages.md
+      - apps/https.md
       - apps/containers.md
       - apps/data-and-jobs.md
-      - apps/https.md
       - apps/backups.md
-      - apps/packages.md
-      - apps/repositories.md
-      - apps/from-ansible.md
   - Operating:
       - operating/deploy.md
       - operating/secrets.md
-      - operating/teams.md
-      - operating/staging.md
       - operating/access.md
       - operating/clusters.md
       - operating/changes.md
-      - operating/leaving.md
-      - operating/certificates.md
       - operating/lab.md
       - operating/troubleshooting.md
+      - operating/upgrading.md
   - Lint:
       - lint/linting.md
       - lint/ci-and-editors.md
@@ -95,46 +83,17 @@ nav:
   - Reference:
       - Commands: reference/commands.md
       - reference/profile-keys.md
-      - reference/profile-language.md
-      - reference/import.md
+      - reference/output.md
       - reference/units.md
       - reference/sandboxes.md
-      - reference/output.md
-      - reference/promises.md
-      - reference/secret-store.md
       - reference/installer.md
-      - reference/power.md
       - reference/lint-rules.md
-      - Other rules: reference/rules.md
       - Rules on the node: reference/node-rules.md
+      - Other rules: reference/rules.md
       - reference/support.md
       - reference/measurements.md
-      - Machines in detail:
-          - reference/machines/network-boot.md
-          - reference/machines/rack.md
-          - reference/machines/wiping.md
-          - reference/machines/debian.md
-          - reference/machines/disks.md
-          - reference/machines/nixos-installation.md
-          - reference/machines/nixos-system.md
-          - reference/machines/nixos-tests.md
-          - reference/machines/nixos-updates.md
-          - reference/machines/own-flake.md
-      - Rollouts in detail:
-          - reference/rollouts/course.md
-          - reference/rollouts/restarts.md
-          - reference/rollouts/releases.md
-          - reference/rollouts/sources.md
-          - reference/rollouts/files.md
-          - reference/rollouts/tasks.md
-          - reference/rollouts/data.md
-          - reference/rollouts/containers.md
-          - reference/rollouts/packages.md
-          - reference/rollouts/connections.md
-          - reference/rollouts/logins.md
-          - reference/rollouts/nixos.md
   - Development:
       - development.md
       - testing.md
       - architecture.md
-      - decisions/README.md
+      - decisions.md
