@@ -1,4 +1,4 @@
-# .github/workflows/deploy.yml of a repository with the fleet `shop`; see docs/operating/teams.md.
+# .github/workflows/deploy.yml of a repository with the fleet `shop`; see docs/operating/access.md.
 # The variable IMAGEGEN_DEB is the URL of the package that scripts/package writes.
 name: deploy
 on:

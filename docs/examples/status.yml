@@ -1,4 +1,4 @@
-# .github/workflows/status.yml of a repository with the fleet `shop`; see docs/operating/teams.md.
+# .github/workflows/status.yml of a repository with the fleet `shop`; see docs/operating/access.md.
 # It has the variable and the secrets of deploy.yml. GitHub mails the failure of a scheduled job to whoever last changed its time.
 name: status
 on:

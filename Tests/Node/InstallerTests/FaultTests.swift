@@ -6,7 +6,7 @@ import Testing
 
 /// A run is cut off before each of its calls, each call fails in every way, and power goes at every moment: the node
 /// has the release from before or the one that was to come, whole. `$IMAGEGEN_FAULTS=all` asks for all of it, which
-/// the slow proofs of the kind `installer-faults` do; otherwise it is a sample.
+/// the jobs `install-*` of the soak suite do; otherwise it is a sample.
 @Suite(.serialized) struct FaultTests {
   static let isFull = unsafe getenv("IMAGEGEN_FAULTS").map { unsafe String(cString: $0) } == "all"
   /// EIO, ENOSPC, EDQUOT, EROFS, EACCES, EPERM, ENOMEM, EMFILE, EINTR, EAGAIN, EEXIST, ELOOP, EXDEV, ETXTBSY, ENOSYS.

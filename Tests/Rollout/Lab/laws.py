@@ -1,4 +1,4 @@
-"""The five laws of docs/reference/support.md. CI runs `Exceptions` and `Seeds`, and two slow proofs the rest."""
+"""The five laws of docs/reference/support.md."""
 
 import atexit
 import itertools
