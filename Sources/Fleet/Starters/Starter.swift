@@ -80,7 +80,7 @@ public enum Starter {
     # For a program that was not written for a sandbox. The default, network-daemon, is stricter.
     sandbox: {preset: application}
     health:
-      # A node that does not answer so goes back to its last release.
+      # A node that fails this health check rolls back to its last release.
       ready: {http: api, path: /, host: localhost}
 
     """

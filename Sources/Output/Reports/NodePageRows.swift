@@ -26,13 +26,13 @@ struct NodePageRows {
         "System", "\(system) on \(target.architecture.value.rawValue), systemd \(target.systemdVersion.value)"
       ),
       ("Roles", node.roles.map(\.value.description).joined(separator: ", ")),
-      ("Joins its cluster through", node.isInCluster ? node.mode.value.rawValue : ""),
+      ("Cluster mode", node.isInCluster ? node.mode.value.rawValue : ""),
       ("Addresses", addresses.joined(separator: ", ")),
       ("Disk", node.disk.map { "\($0.first.designation), \($0.size.value)" } ?? ""),
       ("Services", "\(node.services.count), in \(units.count) unit\(units.count == 1 ? "" : "s")"),
-      ("Ports", ports.isEmpty ? "" : "\(ports.count), \(open) of them open to other machines"),
-      ("Most exposed", worst.map { "\($0.name), \(Self.score($0.exposure ?? 0))" } ?? ""),
-      ("Secrets", "\(node.deliveries.count) by name; this page contains none"),
+      ("Ports", ports.isEmpty ? "" : "\(ports.count) (\(open) of them open to other machines)"),
+      ("Most exposed", worst.map { "\($0.name) (\(Self.score($0.exposure ?? 0)) of 10)" } ?? ""),
+      ("Secrets", "\(node.deliveries.count) (this page shows only their names)"),
     ]
     return facts.filter { !$0.1.isEmpty }.map { [.head($0.0), .words($0.1)] }
   }

@@ -18,7 +18,7 @@ struct RunbookOperations {
     page.commands(["imagegen deploy \(fleet)    # show the plan", "imagegen deploy \(fleet) --yes"])
     page.heading(2, "Rollback")
     page.paragraph(
-      "A node whose release fails goes back by itself. To take back the others, too (their data stays):")
+      "A node whose release fails rolls back automatically. To roll back the others too (their data stays):")
     page.commands(["imagegen rollback \(fleet) --last --yes"])
     page.paragraph(
       "`imagegen history \(fleet)` shows the versions that `imagegen rollback \(fleet) VERSION` can return to."

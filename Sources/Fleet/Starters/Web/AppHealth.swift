@@ -14,7 +14,7 @@ enum AppHealth {
       site == nil && choosesAddress
       ? "127.0.0.2  # Like clients, this does not reach an app that listens only on 127.0.0.1." : "127.0.0.1"
     return """
-      # A node goes back to its last release unless the app answers so. If it has a page for that, name it in `path`
+      # A node rolls back if the app fails this health check. If the app has a page for that, name it in `path`
       # and delete `status`. `Host` has to be a name that it allows. If it does not speak HTTP, write `ready: {tcp: web}`.
       health:
         ready:
