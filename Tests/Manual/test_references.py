@@ -1,6 +1,7 @@
 """What the pages refer to exists."""
 
 import os
+import subprocess
 import unittest
 
 import pages
@@ -44,3 +45,9 @@ class References(unittest.TestCase):
                 if not (ROOT / path).exists():
                     faults.append(f"{page.path}: {path} does not exist")
         self.report(faults, count)
+
+    @unittest.skipIf(CHOICE, "it is about no page")
+    def test_every_page_that_a_message_a_generated_file_or_a_script_names_exists(self):
+        directories = ["Sources", "nix", "data", "profiles", "scripts", "docs/examples", "Tests/VM", "Tests/Interop", "Tests/Rollout"]
+        mentions = subprocess.check_output(["grep", "-rnoIE", r"\bdocs/[a-z/-]+\.md", *directories], cwd=ROOT, text=True).split()
+        self.report([mention for mention in mentions if not (ROOT / mention.split(":")[-1]).exists()], len(mentions))
