@@ -36,7 +36,7 @@ extension ToolTable {
       "ipxe", .one("DIR"), standard: "/usr/lib/ipxe", help: "directory with undionly.kpxe and snponly.efi"),
     OptionSpec(
       "server", .one("HOST"),
-      help: "boot server address, for UEFI HTTP boot; remembered until changed"),
+      help: "boot server address, for UEFI HTTP boot and --dhcp proxy or none; remembered until changed"),
     OptionSpec(
       "grub",
       help: """
