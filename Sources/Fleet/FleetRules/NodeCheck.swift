@@ -148,7 +148,8 @@ public enum NodeCheck {
         "\(port.transport.rawValue) port \(number) is already used by \(isOfSSH ? "sshd" : "systemd-resolved at 127.0.0.53")",
         at: port.number.span ?? port.name.span,
         help: isOfSSH
-          ? "use another port" : "set the port's `network`, so that the service listens on one address",
+          ? "use another port"
+          : "set the port's `network`, and let the program listen only on that address, which `{listen: PORT}` gives",
         severity: !node.ownModules.isEmpty ? .note : isOfSSH && node.target.isNixOS ? .error : .warning,
         node: node.name.value.description))
   }

@@ -9,7 +9,8 @@ enum ServiceGraphCheck {
     for name in names {
       for dependency in fleet.services[name]?.dependencies ?? [] where fleet.services[dependency.value] == nil
       {
-        let nearest = Suggestion.nearest(to: dependency.value.description, in: names.map(\.description))
+        let others = names.filter { $0 != name }.map(\.description)
+        let nearest = Suggestion.nearest(to: dependency.value.description, in: others)
         report.add(
           Diagnostic(
             FleetRules.requirementMissing, "\(name) depends on undeclared service \(dependency.value)",
@@ -26,8 +27,8 @@ enum ServiceGraphCheck {
         Diagnostic(
           FleetRules.serviceCycle, "services depend on each other: \(words.joined(separator: " → "))",
           at: cycle[0].span,
-          related: cycle.dropFirst().compactMap { step in
-            step.span.map { Label("and \(step.value) here", at: $0) }
+          related: zip(cycle, cycle.dropFirst()).compactMap { service, dependency in
+            dependency.span.map { Label("\(service.value) depends on \(dependency.value) here", at: $0) }
           },
           help: "remove one of these dependencies"))
     }

@@ -41,6 +41,9 @@ class Help(ProjectCase):
             self.assertIn(f"did you mean `imagegen {suggested}`?", self.type(f"imagegen {typed}", 2))
         self.assertNotIn("deploy", self.type("imagegen boot apply", 2))
 
+    def test_explain_lists_the_references(self):
+        self.assertRegex(self.type("imagegen explain references"), r"(?s)\{port: .*\{listen: .*\{secret: ")
+
     def test_deploy_shows_only_its_own_jobs(self):
         own = self.options("deploy", "Options")
         self.assertLessEqual(len(own), 20)

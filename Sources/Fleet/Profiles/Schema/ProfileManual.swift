@@ -11,7 +11,11 @@ public enum ProfileManual {
     public var others: [ProfileKey]
   }
 
+  /// Returns the keys that a word names. The word `references` names all references.
   public static func search(_ word: String) -> Answer {
+    if word == "references" {
+      return Answer(meant: keys.filter { $0.place == .reference && $0.path.count == 1 }, others: [])
+    }
     var words = word.split(separator: ".", omittingEmptySubsequences: false).map(key)
     guard words.allSatisfy({ !$0.isEmpty }) else { return Answer(meant: [], others: []) }
     let candidates = removePlace(from: &words)

@@ -51,7 +51,8 @@ enum DiskSchema {
     "a disk",
     [
       Field(
-        "layout", .scalar(Grammar.choice(DiskRequest.Layout.self)), required: true, "Layout of the disk.",
+        "layout", .scalar(Grammar.choice(DiskRequest.Layout.self)), required: true,
+        "What the `volumes`, such as `{root: rest}`, become: partitions (single-ext4), logical volumes (lvm, or encrypted with luks-lvm), subvolumes (btrfs), datasets (zfs), or logical volumes on a RAID with the other `disks` (mirror). The layout custom takes `partitions` instead.",
         example: "lvm"),
       device(), serial, capacity, firmware,
       Field(

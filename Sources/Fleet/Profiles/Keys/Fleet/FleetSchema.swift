@@ -146,7 +146,8 @@ enum FleetSchema {
         "ntp", .list(.scalar(Grammar.host), minimum: 0), "NTP servers.", effect: .interfaces(isFact: false),
         example: "[192.168.100.1]"),
       Field(
-        "names", .scalar(Grammar.choice(Network.NameResolution.self)), "How peers' names are resolved.",
+        "names", .scalar(Grammar.choice(Network.NameResolution.self)),
+        "How a node resolves the names of others. Its hosts file lists the members of its groups, and the nodes that its services refer to.",
         default: .value("hosts-file"), example: "dns"),
       Field(
         "mtu", .scalar(Grammar.integer(576...9216, "an MTU from 576 to 9216")),

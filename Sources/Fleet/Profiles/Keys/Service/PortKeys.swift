@@ -13,7 +13,7 @@ extension ServiceSchema {
           "network", .scalar(Grammar.name), "Network to bind to.", default: .described("all"), example: "lan"),
         Field(
           "from", .list(.scalar(Grammar.choice(Port.Scope.self)), minimum: 1),
-          "Who may connect. The node's `firewall` enforces it. With `[local]`, `{listen: …}` and `socket` also bind the port to the loopback interface.",
+          "Who may connect: `peers` are the hosts of the node's networks, and `clients` is anyone. The node's `firewall` enforces it. With `[local]`, `{listen: …}` and `socket` also bind the port to the loopback interface.",
           default: .described(
             "the node alone if it has a firewall, as the service listens on all interfaces"),
           example: "[peers, clients]"),
