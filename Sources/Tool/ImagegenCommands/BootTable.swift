@@ -17,7 +17,7 @@ extension ToolTable {
       OptionSpec("yes", help: "arm without asking"),
       OptionSpec(
         "interrupt", .many("GROUP"), help: "arm voters although this group may lose its quorum and its data"),
-    ] + wipeOptions(expires: "1d, or never if the fleet is older than imagegen 0.4.0")
+    ] + wipeOptions(expires: "never, but 1d for a fleet of imagegen 0.4.0 or later")
 
   private static let machines = OperandSpec("NODE", .any, help: "node name, FLEET/NODE, or a fleet's name")
   private static let allMachines = OptionSpec("all", short: "a", help: "all nodes of the boot server")

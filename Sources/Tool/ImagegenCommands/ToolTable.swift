@@ -270,7 +270,7 @@ enum ToolTable {
     operands: [
       OperandSpec(
         "CODE|KEY", .any,
-        help: "rule code as shown in a finding, rule name, or key such as disk.layout")
+        help: "rule code as shown in a finding, rule name, key such as disk.layout, or `references`")
     ],
     options: [OptionSpec("list", help: "list all rules, or those of a family such as GR")],
     examples: [
