@@ -62,7 +62,7 @@ import Testing
     let cells = try cells(page)
     for piece in [
       "stored-cluster.service", "tcp/8443", "peers", "1.3 OK", "2 of 3",
-      "9.6 UNSAFE", "open.service, 9.6", "/etc/demo/tls.crt", "0644",
+      "9.6 UNSAFE", "open.service (9.6 of 10)", "/etc/demo/tls.crt", "0644",
       "certificate of CA clients", "extra-files/etc/demo/tls.key",
     ] {
       #expect(cells.contains(piece), "\(piece)")
