@@ -154,8 +154,9 @@ class MachineCase(unittest.TestCase):
         self.type(f"cd dev && mv {one} hand && mv {other} {one} && mv hand {other}")
 
     def follow(self, refusal):
-        """Runs the command that it ends with."""
-        self.in_image(refusal.rpartition(", run ")[2].splitlines()[0].replace("/dev/vd", "dev/vd"))
+        """Runs the command that its first advice ends with."""
+        advice = next(line for line in refusal.splitlines() if ", run " in line)
+        self.in_image(advice.rpartition(", run ")[2].replace("/dev/vd", "dev/vd"))
 
     def boot(self, words=""):
         """The kernel lists the partitions of a sound table."""
