@@ -22,7 +22,7 @@ extension NodeSchema {
         "cluster-health", .scalar(Grammar.boolean), "Whether to check every endpoint at the end.",
         default: .value("true"), effect: .firstBoot, example: "false"),
       Field(
-        "cluster-health-timeout", .scalar(Grammar.limit), "Time limit for the cluster health check.",
+        "cluster-health-timeout", .scalar(Grammar.limit), "Timeout for the cluster health check.",
         default: .value("5min"), effect: .clusterHealth, example: "10min"),
     ])
 }
