@@ -23,7 +23,7 @@ class Help(ProjectCase):
         text = self.type("imagegen --help")
         command_row = re.compile(r"(?m)^  ([a-z]+)  ")
         main = command_row.findall(text)
-        self.assertEqual(main, "init check build publish install deploy status secrets lint explain".split())
+        self.assertEqual(main, ["init", "check", "build", "publish", "install", "deploy", "status", "secrets", "lint", "explain"])
         groups = text.split("Other commands:\n")[1].split("\n\n")[0]
         others = [name for line in groups.splitlines() for name in re.findall(r"\w+", line.split("  ")[-1])]
         self.assertCountEqual(main + others, command_row.findall(self.type("imagegen help all")))
