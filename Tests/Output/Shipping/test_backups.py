@@ -68,6 +68,14 @@ class Backups(ShopCase):
         self.add("services/archive.yaml", re.search("(?s)PR145.*?add `(.*?)`", self.user.run("imagegen check"))[1])
         self.assertNotIn("PR145", self.user.run("imagegen check"))
 
+    def test_a_backup_of_directories_is_told_of_a_postgresql_that_is_the_only_data(self):
+        self.add("services/db.yaml", DATABASE)
+        self.add("services/archive.yaml", "service: archive\nenvironment: {DIRECTORIES: {node: data-directories}}\n"
+                 "tasks: {restore: {when: restore, script: 'true'}}")
+        self.user.edit("[shop]", "[archive, db, shop]", "nodes/web1.yaml")
+        self.add("services/archive.yaml", re.search("(?s)PR145.*?add `(.*?)`", self.user.run("imagegen check"))[1])
+        self.assertNotIn("PR145", self.user.run("imagegen check"))
+
     def test_the_job_waits_for_what_the_backup_requires(self):
         self.add_backup()
         self.add("services/db.yaml", DATABASE)

@@ -49,7 +49,7 @@ struct BackupCheck {
   private mutating func checkIsRequired(_ database: Service, by scopes: [RestoreScope]) {
     let name = database.name.value
     let restorers = node.services.filter { $0.restoreTask != nil }
-    guard !scopes.contains(where: { $0.running.contains(name) }), !hasCustomDump(name, in: scopes),
+    guard !scopes.contains(where: { $0.running.contains(name) }),
       let backup = (standardBackup ?? restorers.first(where: \.isFilesOnly) ?? restorers.first)?.name
     else { return }
     report.add(
