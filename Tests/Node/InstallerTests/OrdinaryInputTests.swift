@@ -51,7 +51,8 @@ struct OrdinaryInputTests {
   @Test(arguments: [
     ("opt/demo/README", "Usage: demo <FILE>"), ("opt/demo/index.html", "<HTML>"),
     ("opt/demo/index.bin", "\0<ABC>"), ("opt/demo/config.xml", "<SERVER>\n  <PORT>80</PORT>\n</SERVER>\n"),
-    ("opt/demo/LICENSE.txt", "Copyright <YEAR>"),
+    ("opt/demo/LICENSE.txt", "Copyright <YEAR>"), ("opt/demo/LICENSE-2.0", "Copyright <YEAR>"),
+    ("opt/demo/README.Debian", "Usage: demo <FILE>"), ("opt/demo/COPYING.LESSER", "Copyright <YEAR>"),
     ("opt/demo/demo.conf", "  # listen <ADDRESS>\n"),
     ("etc/systemd/system/demo.service.d/20.conf", "[Service]\nExecStop=/bin/sh ${PORT} ${EXIT_CODE}\n"),
   ])

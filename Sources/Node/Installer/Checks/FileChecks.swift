@@ -108,8 +108,12 @@ extension Inspection {
   /// Returns whether a file is for readers, so that a word in angle brackets is ordinary text.
   private static func isDocument(_ path: String) -> Bool {
     let name = BundleManifest.lowercased(Places.name(path))
-    let isPlainText = name.hasSuffix(".txt") || !name.utf8.contains(UInt8(ascii: "."))
-    return isPlainText && ["readme", "license", "copying", "notice"].contains { name.hasPrefix($0) }
+    let endsInVersion = name.utf8.last.map { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) } ?? false
+    let isPlainText =
+      endsInVersion || !name.utf8.contains(UInt8(ascii: "."))
+      || [".txt", ".debian", ".source", ".lesser", ".lib"].contains { name.hasSuffix($0) }
+    return isPlainText
+      && ["readme", "license", "licence", "copying", "notice"].contains { name.hasPrefix($0) }
       || [".md", ".rst", ".html", ".htm"].contains { name.hasSuffix($0) }
   }
 
