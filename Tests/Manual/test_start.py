@@ -53,7 +53,8 @@ class Start(unittest.TestCase):
         self.assertRegex(screen.blocks[-1].text, r"(?s)^scripts/first-run .*\nscripts/test quick ")
         give_examples(self.reader)
         self.assertIn("built plasmacloud/node01 in out/plasmacloud", self.reader.must(readme.steps[0].command))
-        self.assert_built(tree(readme))
+        flake, node = [span for span in readme.spans if span.startswith("out/")]
+        self.assert_built([f"{flake}/flake.nix", *(f"{node}/{name}" for name in ("netboot", "units", "bundle", "report"))])
 
     def test_the_readme_shows_the_install_command_that_build_prints(self) -> None:
         (command,) = [block.text for block in self.page(README).blocks if block.text.startswith("nixos-anywhere ")]
