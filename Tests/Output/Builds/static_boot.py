@@ -5,6 +5,7 @@ Run this in a network namespace of its own. QEMU's DHCP server names the script,
 
 import functools
 import http.server
+import os
 import socket
 import subprocess
 import threading
@@ -42,7 +43,7 @@ class StaticBoot(BuildCase):
     def start_machine(self, options, network, ssh_endpoint, mac, serial):
         self.type("qemu-img create -q -f qcow2 disk.qcow2 100G; touch console")
         machine = self.enterContext(subprocess.Popen(
-            ["qemu-system-x86_64", *options, "-accel", "tcg", "-m", "4096", "-nodefaults", "-display", "none",
+            ["qemu-system-x86_64", *options, "-accel", os.environ.get("VM_ACCEL", "tcg"), "-m", "4096", "-nodefaults", "-display", "none",
              "-serial", "file:console", "-device", "virtio-rng-pci",
              "-drive", "if=none,id=disk,file=disk.qcow2", "-device", f"virtio-blk-pci,drive=disk,serial={serial}",
              "-netdev", network, "-device", f"virtio-net-pci,netdev=net,mac={mac},bootindex=1"], cwd=self.path))

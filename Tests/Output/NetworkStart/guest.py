@@ -1,6 +1,7 @@
 """A QEMU guest with Debian's kernel and this machine's systemd-networkd, whose network cards are cabled in pairs."""
 
 import contextlib
+import os
 import re
 import shutil
 import socket
@@ -108,7 +109,7 @@ def started(work: Path, texts: dict[str, str]) -> Iterator[Guest]:
     """A running guest that has these files."""
     make_root(work / "root", texts)
     subprocess.run(["sh", "-c", "find . | cpio -o -H newc --quiet -R 0:0 >../initrd"], cwd=work / "root", check=True)
-    words = ["qemu-system-x86_64", "-accel", "tcg", "-M", "q35", "-m", "512", "-display", "none", "-no-reboot", "-nic", "none"]
+    words = ["qemu-system-x86_64", "-accel", os.environ.get("VM_ACCEL", "tcg"), "-M", "q35", "-m", "512", "-display", "none", "-no-reboot", "-nic", "none"]
     words += ["-serial", "stdio", "-monitor", f"unix:{work}/monitor,server,nowait"]
     words += ["-kernel", f"/boot/vmlinuz-{kernel()}", "-initrd", f"{work}/initrd"]
     words += ["-append", "console=ttyS0 loglevel=1 panic=1 no_timer_check"]

@@ -32,7 +32,7 @@ class WrongClock(LabCase):
         self.lab.run(f"""cd "{SYSTEM}"; install -D $LAB/operator.pub root/.ssh/authorized_keys
             printf '{NETWORK}' >etc/systemd/network/lan.network; systemctl --root=. enable systemd-networkd
             mkfs.ext4 -q -d . $LAB/disk 2G; ip tuntap add guest mode tap; ip link set guest master br0 up""")
-        self.lab.start(f"""exec qemu-system-x86_64 -accel tcg -m 512 -nographic -rtc base=2020-01-01 -kernel {kernel} \
+        self.lab.start(f"""exec qemu-system-x86_64 -accel ${{VM_ACCEL:-tcg}} -m 512 -nographic -rtc base=2020-01-01 -kernel {kernel} \
             -initrd {kernel.replace("vmlinuz", "initrd.img")} -append 'root=/dev/vda rw console=ttyS0 quiet no_timer_check mitigations=off' \
             -drive file=$LAB/disk,format=raw,if=virtio -nic tap,ifname=guest,script=no,downscript=no,model=virtio""").until("login:")
         return self.lab.run(f"ssh-keygen -lf '{SYSTEM}/etc/ssh/ssh_host_ed25519_key.pub'").split()[1]
