@@ -91,6 +91,12 @@ class Hangs(WorkshopCase):
         output = self.run_tests(self.table.replace("default", "soak"), "soak", "--minutes", "0.05")
         self.assertRegex(output, "skipped: hangs, as .*\nskipped: other, as the 0.05 minutes were over")
 
+    def test_soak_reports_a_failure_in_a_job_that_would_outlast_its_minutes(self):
+        self.write("sweep.py", "import time\ndef test_first(): assert False\ndef test_second(): time.sleep(300)\n")
+        for row, minutes in ('pytest = "sweep.py"', "2"), ('run = "echo ✘ Test first recorded an issue; sleep 300"', "0.1"):
+            output = self.run_tests(f"[soak.sweep]\n{row}", "soak", "--minutes", minutes, status=1)
+            self.assertRegex(output, r"failed: sweep: .*\n1 passed, 1 failed\n$")
+
     def test_a_queue_that_is_stopped_lets_its_daemons_go_down(self):
         for number in signal.SIGTERM, signal.SIGKILL:
             self.hang(f"touch down{number}; exit")

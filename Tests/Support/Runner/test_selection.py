@@ -66,3 +66,8 @@ class Selection(WorkshopCase):
     def test_a_given_program_is_not_compiled(self):
         self.environment["IMAGEGEN"] = "/bin/true"
         self.run_tests('[vm]\nboot.run = "[[ $IMAGEGEN == /bin/true && ! -e compiled ]]"', "vm")
+
+    def test_an_option_or_variable_without_effect_is_refused(self):
+        self.assertIn("--minutes has no effect", self.run_tests("", "--list", "--minutes", "1", status=2))
+        self.environment["VM_ACCEL"] = "kvn"
+        self.assertIn("did you mean kvm?", self.run_tests("", "vm", status=2))

@@ -9,6 +9,7 @@ from workshop import ROOT
 sys.path.append(str(ROOT / "scripts/lib"))
 
 from test_runner.discovery import LAB, find_scripts
+from test_runner.figures import HEADER, PAGE
 from test_runner.table import Table
 
 TABLE = Table(includes_lab=False)
@@ -34,3 +35,8 @@ class ProjectTable(unittest.TestCase):
                  if not file.name.startswith("test_") and file.parent != ROOT / LAB and "    def test_" in file.read_text()]
         self.assertIn("Tests/Systems/Images/written.py", paths)
         self.assertEqual([path for path in paths if path not in commands], [])
+
+    def test_the_manual_has_the_row_of_each_figure(self):
+        rows = (ROOT / PAGE).read_text().split(HEADER)[1].split("\n\n")[0]
+        self.assertEqual(re.findall(r"(?m)^\| (.+?) \| (.+?) \|", rows),
+                         [(figure.task, figure.unit) for figure in TABLE.figures if figure.task])

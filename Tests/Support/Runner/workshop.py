@@ -18,6 +18,7 @@ class WorkshopCase(unittest.TestCase):
         for path in "scripts/test", "scripts/lib/pytest", "pyproject.toml", "Tests/conftest.py":
             self.write(path, (ROOT / path).read_text())
         self.write("scripts/setup", '#!/bin/sh\necho "$@" >>"$HERE/installed"\n')
+        self.write("Tests/figures.toml", "")
         self.environment = {"PATH": os.environ["PATH"], "HERE": str(self.directory)}
 
     def write(self, path, text):

@@ -12,7 +12,7 @@ import signal
 import subprocess
 import sys
 
-from . import logs, reports
+from . import figures, logs, reports
 from .execution import Result
 from .jobs import LOCAL_SUITES, ROOT, SUITES, Job, UsageError, require
 from .schedule import Queue
@@ -41,8 +41,17 @@ def parse_arguments() -> argparse.Namespace:
     arguments = parser.parse_intermixed_args()
     if not arguments.minutes > 0:
         parser.error("--minutes takes a number above 0")
+    if arguments.list and arguments.minutes != math.inf:
+        parser.error("--list runs nothing, so --minutes has no effect; remove one of them")
     arguments.suite = arguments.names.pop(0) if arguments.names and arguments.names[0] in SUITES else "default"
     return arguments
+
+
+def choose_accelerator() -> str:
+    accelerator = require(os.environ.get("VM_ACCEL") or "tcg", ["tcg", "kvm"], "VM_ACCEL cannot be")
+    if accelerator == "kvm" and not os.access("/dev/kvm", os.R_OK | os.W_OK):
+        raise UsageError("VM_ACCEL is kvm, but /dev/kvm cannot be opened; unset the variable to emulate the processor")
+    return accelerator
 
 
 def make_environment(suite: str) -> dict[str, str]:
@@ -60,6 +69,7 @@ def make_environment(suite: str) -> dict[str, str]:
         "PATH": f"{python.parent}:{os.environ['PATH']}:/usr/sbin:/sbin",
         "IMAGEGEN": str(ROOT / (os.environ.get("IMAGEGEN") or f".build/{build}/release/imagegen")),
         "IMAGEGEN_BUILD": build,
+        "VM_ACCEL": choose_accelerator(),
         "SCRATCH": os.environ.get("TMPDIR") or ("/dev/shm" if has_memory else "/tmp"),
     }
 
@@ -71,9 +81,18 @@ def package_groups(suite: str) -> list[str]:
     return ["test"] if suite in ("default", "ci") else ["test", "slow"]
 
 
-def run(jobs: list[Job], suite: str, minutes: float) -> int:
+def record_figures(queue: Queue) -> None:
+    """Writes what the benchmarks have measured into the manual."""
+    outputs = {name: result.output for name, result in queue.results.items() if "figure: " in result.output}
+    if outputs:
+        version = subprocess.check_output([queue.environment["IMAGEGEN"], "--version"], text=True).split()[1]
+        figures.update_manual(queue.figures, outputs, version)
+        print(f"the figures are in {figures.PAGE}")
+
+
+def run(table: Table, jobs: list[Job], suite: str, minutes: float) -> int:
     """Runs the jobs, and returns the exit status."""
-    queue = Queue(make_environment(suite), minutes, skips_late_jobs=suite == "soak")
+    queue = Queue(make_environment(suite), minutes, skips_late_jobs=suite == "soak", figures=table.figures)
     logs.DIRECTORY.mkdir(parents=True, exist_ok=True)
     for job in jobs:
         logs.forget_pass(job)
@@ -86,6 +105,8 @@ def run(jobs: list[Job], suite: str, minutes: float) -> int:
         queue.results["the run"] = Result(0, ["interrupted; add --resume to continue it"])
     finally:
         queue.stop()
+    if suite == "bench":
+        record_figures(queue)
     reports.print_summary(queue)
     return 1 if any(result.failures for result in queue.results.values()) else 0
 
@@ -105,7 +126,7 @@ def main() -> int:
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)
         reports.print_list(jobs)
         return 0
-    return run(add_prerequisites(table, jobs), arguments.suite, arguments.minutes)
+    return run(table, add_prerequisites(table, jobs), arguments.suite, arguments.minutes)
 
 
 try:

@@ -33,6 +33,12 @@ class Result:
     wall: float = 0
     processor: float = 0
     was_ended: bool = False
+    missed_goals: list[str] = dataclasses.field(default_factory=list)
+
+    @property
+    def has_swift_failure(self) -> bool:
+        """Whether a Swift test has reported a failure, which it does before its job ends."""
+        return bool(re.search(r"(?m)^✘ Test .* recorded an issue", self.output))
 
 
 def count(status: int, output: str) -> tuple[int, list[str]]:

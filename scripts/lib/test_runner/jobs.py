@@ -61,6 +61,9 @@ class Job:
             return f"{self.prefix} {self.run}"
         # A test times out before its job does, so that the log shows where it hung.
         options = [f"--timeout={self.timeout * 60 * 2 / 3:g}"]
+        if self.suite == "soak":
+            # pytest reports failures at its end, which a job that runs out of time never reaches.
+            options.append("--exitfirst")
         if self.keywords:
             options += ["-k", " or ".join(self.keywords)]
         return f"{self.prefix} scripts/lib/pytest {shlex.join(options)} {self.pytest}"

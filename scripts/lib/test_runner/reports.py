@@ -19,5 +19,8 @@ def print_summary(queue: Queue) -> None:
     print(f"the run took {queue.minute:.1f} minutes, and {sum(each.processor for each in results.values()):.0f} s of processor time")
     for name, reason in queue.skipped.items():
         print(f"skipped: {name}, as {reason}")
+    for name, result in results.items():
+        for line in result.missed_goals:
+            print(f"missed: {name}: {line}")
     failures = [f"failed: {name}: {line}"[:600] for name, result in results.items() for line in result.failures]
     print(*failures, f"{sum(result.passed for result in results.values())} passed, {len(failures)} failed", sep="\n")

@@ -8,6 +8,7 @@ import time
 
 from . import logs
 from .execution import Result, execute
+from .figures import Figure, judge
 from .jobs import Job
 
 
@@ -24,6 +25,7 @@ class Queue:
     deadline: float
     # Whether a job that misses the deadline is skipped, instead of failing.
     skips_late_jobs: bool
+    figures: list[Figure]
     results: dict[str, Result] = dataclasses.field(default_factory=dict)
     # The reason for each job that was skipped.
     skipped: dict[str, str] = dataclasses.field(default_factory=dict)
@@ -99,10 +101,12 @@ class Queue:
         return ended.job, result
 
     def _report(self, job: Job, result: Result) -> None:
-        if self.skips_late_jobs and result.was_ended and self.minute >= self.deadline:
+        if self.skips_late_jobs and self.minute >= self.deadline and result.was_ended and not result.has_swift_failure:
             self.skipped[job.name] = f"the {self.deadline:g} minutes were over while it ran; see {logs.log_path(job)}"
             return
         self.results[job.name] = result
+        if not result.failures:
+            result.failures, result.missed_goals = judge([each for each in self.figures if each.job == job.name], result.output)
         if not result.failures:
             logs.mark_passed(job)
         elif not job.live:

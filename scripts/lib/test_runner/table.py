@@ -7,7 +7,7 @@ import os
 import tomllib
 from typing import Any
 
-from . import discovery
+from . import discovery, figures
 from .jobs import PREPARATION, ROOT, SUITES, Input, Job, UsageError, require
 
 PATH: str = "Tests/suites.toml"
@@ -40,6 +40,9 @@ class Table:
                     order += self._apply_row(suite, name, row)
         self.jobs = {name: self.jobs[name] for name in [*order, *self.jobs] if name in self.jobs}
         self._check_dependencies()
+        self.figures: list[figures.Figure] = figures.load_figures()
+        for figure in self.figures:
+            require(figure.job, self.jobs, f"{figures.PATH} names the unknown job")
 
     def _add(self, job: Job) -> None:
         if other := self.jobs.get(job.name):

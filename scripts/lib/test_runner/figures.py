@@ -1,0 +1,79 @@
+"""Holds the figures that a job prints against Tests/figures.toml, and writes them into the manual."""
+
+import dataclasses
+import math
+import re
+import tomllib
+
+from .jobs import ROOT, UsageError
+
+PATH: str = "Tests/figures.toml"
+PAGE: str = "docs/reference/measurements.md"
+HEADER: str = "| task | measured in, or compared with | result | goal | version | benchmark |\n|---|---|---|---|---|---|\n"
+# A count of instructions may exceed its record by this factor.
+RECORD_MARGIN: float = 1.05
+
+
+@dataclasses.dataclass(frozen=True)
+class Figure:
+    """A number that a job must print. Tests/figures.toml explains the fields."""
+
+    job: str
+    name: str
+    limit: float = math.inf
+    record: float = math.inf
+    goal: float = math.inf
+    task: str = ""
+    unit: str = ""
+
+    def read_value(self, output: str) -> float | None:
+        """Returns the number in the job's output, or None if the job has printed none."""
+        match = re.search(rf"(?m)^figure: {re.escape(self.name)} (-?\d+(\.\d+)?(e[-+]\d+)?)( |$)", output)
+        return float(match[1]) if match else None
+
+
+def load_figures() -> list[Figure]:
+    try:
+        sections = tomllib.loads((ROOT / PATH).read_text())
+        figures = [Figure(job, name, **row) for job, rows in sections.items() for name, row in rows.items()]
+    except (OSError, ValueError, TypeError, AttributeError) as error:
+        raise UsageError(f"{PATH}: {error}; the first lines of the file explain each key") from error
+    for figure in figures:
+        if any(type(number) not in (int, float) for number in (figure.limit, figure.record, figure.goal)):
+            raise UsageError(f"{PATH}: [{figure.job}] {figure.name}: write its limit, record or goal as a number")
+    return figures
+
+
+def judge(figures: list[Figure], output: str) -> tuple[list[str], list[str]]:
+    """Returns the failures and the missed goals of one job."""
+    failures, missed_goals = [], []
+    for figure in figures:
+        value = figure.read_value(output)
+        limit = min(figure.limit, figure.record * RECORD_MARGIN)
+        if value is None:
+            failures.append(f"it printed no figure {figure.name}, which {PATH} lists")
+        elif value > limit:
+            failures.append(f"{figure.name} is {value:g}, and its limit in {PATH} is {limit:g}")
+        elif value > figure.goal:
+            missed_goals.append(f"{figure.name} is {value:g}, and the goal is {figure.goal:g}")
+    return failures, missed_goals
+
+
+def update_manual(figures: list[Figure], outputs: dict[str, str], version: str) -> None:
+    """Writes the manual's table from the output of each job. A figure that was not measured keeps its row."""
+    page = ROOT / PAGE
+    before, header, rest = page.read_text().partition(HEADER)
+    if not header:
+        raise UsageError(f"{PAGE} has no table for the figures; add these lines to it:\n{HEADER}")
+    table, _, after = f"\n{rest}".partition("\n\n")
+    rows = []
+    for figure in (each for each in figures if each.task):
+        start = f"| {figure.task} | {figure.unit} |"
+        value = figure.read_value(outputs.get(figure.job, ""))
+        if value is None:
+            rows += [row for row in table.splitlines() if row.startswith(start)]
+        else:
+            result = f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
+            goal = "" if math.isinf(figure.goal) else f"{figure.goal:g}"
+            rows.append(f"{start} {result} | {goal} | {version} | `{figure.job}` |")
+    page.write_text(before + header + "".join(f"{row}\n" for row in rows) + "\n" + after)
