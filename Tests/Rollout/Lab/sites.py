@@ -283,6 +283,8 @@ class Installation(SiteCase):
         self.assertRegex(lab.run(install), "(?s)not pinned: disko.*wipes these disks.*imagegen pin shop --missing")
         self.assertNotEqual(lab.fingerprint("node01"), own)
         self.assertEqual(re.findall(r"SHA256:\S+", lab.run("ssh-keygen -lf secrets/shop/known_hosts")), [lab.fingerprint("node01")])
+        # A real installation ends with a reboot, and OpenSSH 10 reads its host keys only when it starts.
+        lab.on("node01", "systemctl restart ssh")
         self.answers()
 
 
