@@ -44,6 +44,7 @@ class Figures(WorkshopCase):
         self.assertEqual(self.read(PAGE), page.replace("a copy | 1 |", "a copy | 0.123 |"))
 
     def test_an_error_in_the_figures_is_named_before_anything_runs(self):
-        for old, new, message in (("limit", "most", "'most'"), ("= 2", '= "2"', "as a number"), ("[lint]", "[lnt]", "mean lint")):
+        for old, new, message in (("limit", "limt", "mean limit"), ("= 2", '= "2"', "as a number"),
+                                  (', unit = "a copy"', "", "needs both"), ("[lint]", "[lnt]", "mean lint")):
             self.write("Tests/figures.toml", FIGURES.replace(old, new))
             self.assertRegex(self.bench(status=2), f"^scripts/test: Tests/figures.toml.*{message}")

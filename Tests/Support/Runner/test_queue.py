@@ -69,7 +69,7 @@ class Hangs(WorkshopCase):
     def test_a_job_is_ended_at_its_timeout_with_a_daemon_that_ignores_sigterm_and_the_others_finish(self):
         self.hang("")
         said = self.run_tests(self.table + "timeout = 0.1", "hangs", "other", status=1)
-        self.assertIn("== the end of hangs:\nwaiting for a machine\n", said)
+        self.assertIn("== the end of .build/logs/hangs.log:\nwaiting for a machine\n", said)
         self.assertRegex(said, r"failed: hangs: ended after \d+ s.*/hangs.log\n2 passed, 1 failed\n$")
         self.assertEqual(said.count("hangs: starts"), 1)
         self.assert_gone()

@@ -41,7 +41,7 @@ class Selection(WorkshopCase):
         self.run_tests("", "lab", "cluster::second")
         self.run_tests("", "lab", "--resume")
         self.assertEqual(self.read("ran").split(), ["second", "first", "second"])
-        self.run_tests("", "lab", "cluster::nothing", status=1)
+        self.assertIn("it ran no test", self.run_tests("", "lab", "cluster::nothing", status=1))
 
     def test_a_job_of_another_suite_runs_with_the_offered_command(self):
         table = '[vm]\nboot.run = "true"'

@@ -87,7 +87,7 @@ def record_figures(queue: Queue) -> None:
     if outputs:
         version = subprocess.check_output([queue.environment["IMAGEGEN"], "--version"], text=True).split()[1]
         figures.update_manual(queue.figures, outputs, version)
-        print(f"the figures are in {figures.PAGE}")
+        print(f"the rows of the measured figures are rewritten in {figures.PAGE}")
 
 
 def run(table: Table, jobs: list[Job], suite: str, minutes: float) -> int:

@@ -17,6 +17,7 @@ PR_SET_PDEATHSIG, PR_SET_CHILD_SUBREAPER = 1, 36
 ENDINGS = (signal.SIGALRM, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 # Seconds between SIGTERM and SIGKILL, in which a lab goes down.
 GRACE = 10
+PYTEST_FOUND_NO_TEST: int = 5
 # How a test runner says how many tests it ran, and the lines that name a test that failed.
 RUNNERS = [
     (r"^(\d+) passed, \d+ failed$", r"^failed: .*"),
@@ -50,7 +51,7 @@ def count(status: int, output: str) -> tuple[int, list[str]]:
             # Swift counts the tests that ran, and the others those that passed.
             ran = int(totals[-1] or 0) + (len(failures) if "passed" in total else 0)
             break
-    if ran == 0 and not status:
+    if ran == 0 and status in (0, PYTEST_FOUND_NO_TEST):
         failures = ["it ran no test"]
     if status and not failures:
         failures = [f"status {status}"]
@@ -100,7 +101,7 @@ def execute(job: Job, seconds: float, environment: dict[str, str], log: pathlib.
     libc.prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     libc.prctl(PR_SET_PDEATHSIG, signal.SIGTERM, 0, 0, 0)
     environment = environment | {each.variable: str(each.path) for each in job.inputs}
-    line = f'{{ {job.command}\n}} 2>&1 | tee "$0"' if job.live else f'exec >>"$0" 2>&1\n{job.command}'
+    line = f'{{ {job.command}\n}} 2>&1 | tee "$1"' if job.live else f'exec >>"$1" 2>&1\n{job.command}'
     log.write_text("")
     began, status = time.monotonic(), None
     with contextlib.suppress(TimeoutError):
@@ -109,7 +110,7 @@ def execute(job: Job, seconds: float, environment: dict[str, str], log: pathlib.
             if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:
                 signal.signal(number, stop_waiting)
         signal.setitimer(signal.ITIMER_REAL, seconds)
-        shell = subprocess.Popen(["bash", "-o", "pipefail", "-c", line, log], env=environment, stdin=subprocess.DEVNULL)
+        shell = subprocess.Popen(["bash", "-o", "pipefail", "-c", line, job.name, log], env=environment, stdin=subprocess.DEVNULL)
         while (ended := os.wait())[0] != shell.pid:
             pass
         status = shell.returncode = os.waitstatus_to_exitcode(ended[1])

@@ -4,8 +4,9 @@ import dataclasses
 import math
 import re
 import tomllib
+from typing import Any
 
-from .jobs import ROOT, UsageError
+from .jobs import ROOT, UsageError, require
 
 PATH: str = "Tests/figures.toml"
 PAGE: str = "docs/reference/measurements.md"
@@ -35,13 +36,22 @@ class Figure:
 def load_figures() -> list[Figure]:
     try:
         sections = tomllib.loads((ROOT / PATH).read_text())
-        figures = [Figure(job, name, **row) for job, rows in sections.items() for name, row in rows.items()]
-    except (OSError, ValueError, TypeError, AttributeError) as error:
-        raise UsageError(f"{PATH}: {error}; the first lines of the file explain each key") from error
-    for figure in figures:
-        if any(type(number) not in (int, float) for number in (figure.limit, figure.record, figure.goal)):
-            raise UsageError(f"{PATH}: [{figure.job}] {figure.name}: write its limit, record or goal as a number")
-    return figures
+        return [_read_figure(job, name, row) for job, rows in sections.items() for name, row in rows.items()]
+    except (OSError, ValueError) as error:
+        raise UsageError(f"{PATH}: {error}") from error
+    except AttributeError as error:
+        raise UsageError(f"{PATH}: write each figure as NAME = {{KEY = VALUE}} below [JOB]") from error
+
+
+def _read_figure(job: str, name: str, row: dict[str, Any]) -> Figure:
+    place = f"{PATH}: [{job}] {name}"
+    for key, value in row.items():
+        require(key, ["limit", "record", "goal", "task", "unit"], f"{place} has the unknown key")
+        if key in ("limit", "record", "goal") and type(value) not in (int, float):
+            raise UsageError(f"{place}: write its {key} as a number")
+    if ("task" in row) != ("unit" in row):
+        raise UsageError(f"{place}: a row of the manual needs both `task` and `unit`; add the other one")
+    return Figure(job, name, **row)
 
 
 def judge(figures: list[Figure], output: str) -> tuple[list[str], list[str]]:

@@ -15,7 +15,7 @@ def print_summary(queue: Queue) -> None:
     results = queue.results
     for name, result in results.items():
         if result.failures and result.output:
-            print(f"== the end of {name}:", *(line[:300] for line in result.output.splitlines()[-30:]), sep="\n")
+            print(f"== the end of .build/logs/{name}.log:", *(line[:300] for line in result.output.splitlines()[-30:]), sep="\n")
     print(f"the run took {queue.minute:.1f} minutes, and {sum(each.processor for each in results.values()):.0f} s of processor time")
     for name, reason in queue.skipped.items():
         print(f"skipped: {name}, as {reason}")

@@ -107,6 +107,7 @@ class Queue:
         self.results[job.name] = result
         if not result.failures:
             result.failures, result.missed_goals = judge([each for each in self.figures if each.job == job.name], result.output)
+            result.passed = max(0, result.passed - len(result.failures))
         if not result.failures:
             logs.mark_passed(job)
         elif not job.live:
