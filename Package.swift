@@ -139,6 +139,35 @@ let package = Package(
     .systemLibrary(
       name: "CLibArchive", path: "Sources/Base/CLibArchive",
       providers: [.apt(["libarchive-dev"])]),
+    module("Base/SystemdUnits", ["Diagnostics", "Encodings"]),
+    module("Base/Artifacts", ["Diagnostics", "Digests"]),
+    module("Base/DiagnosticRendering", ["Diagnostics", "Digests", "Encodings"]),
+
+    // Node: what runs on a node without NixOS
+    module("Node/Bundles", ["CSodium", "Digests", "Encodings"]),
+    .systemLibrary(
+      name: "CSodium", path: "Sources/Node/CSodium",
+      providers: [.apt(["libsodium-dev"])]),
+    module("Node/BundleReading", ["Bundles", "Compression", "Digests", "InstallerCalls"]),
+    module(
+      "Node/Installer", ["BundleReading", "Bundles", "Digests", "Encodings", "InstallerCalls"],
+      resources: true),
+    module("Node/InstallerCalls", ["CInstallerCalls"]),
+    .target(
+      name: "CInstallerCalls", path: "Sources/Node/CInstallerCalls",
+      cSettings: [.unsafeFlags(["-ffunction-sections", "-Os"], release)]),
+    .target(
+      name: "CInstallerStart", path: "Sources/Node/CInstallerStart", exclude: ["sections.ld"],
+      cSettings: [
+        .define("IMAGEGEN_ON_NODE", release),
+        .unsafeFlags(["-ffunction-sections", "-fdata-sections", "-fno-builtin", "-Os"], release),
+      ]),
+    .executableTarget(
+      name: "imagegen-install",
+      dependencies: ["CInstallerCalls", "CInstallerStart", "CSHA256", "CSodium", "CZstd"],
+      path: "Sources/Node/imagegen-install", exclude: ["Resources", "modules/Installer/Resources"],
+      swiftSettings: strictInstaller, linkerSettings: [.unsafeFlags(staticLink, release)],
+      plugins: ["Resources"]),
 
     // Fleet: what a fleet is: profiles, rules, secrets
     module("Fleet/YAMLSources", ["CLibYAML", "Diagnostics"]),
@@ -163,25 +192,14 @@ let package = Package(
     module(
       "Fleet/SecretKeeping",
       ["Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "SecretGeneration", "SecretStore"]),
-    module(
-      "Fleet/Starters",
-      [
-        "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NodeConnections", "Pipeline",
-        "Profiles", "SecretStore", "YAMLSources",
-      ],
-      resources: true),
-    module(
-      "Fleet/NodeImport",
-      [
-        "Diagnostics", "Encodings", "FleetModel", "FleetRules", "Host", "NetbootEmission",
-        "NetbootPublishing",
-        "Pipeline", "Profiles", "SecretKeeping", "SecretStore",
-      ]),
     .target(
       name: "COpenSSL", path: "Sources/Fleet/COpenSSL", linkerSettings: [.linkedLibrary("crypto")]),
 
+    // Disks: layouts, planned to the sector
+    module("Disks/DiskPlanning", ["Diagnostics", "Digests", "FleetModel"], resources: true),
+    module("Disks/DiskGuard", ["Diagnostics", "Digests", "DiskPlanning", "FleetModel"], resources: true),
+
     // Units: systemd units: syntax, graph, rules, boots
-    module("Units/SystemdUnits", ["Diagnostics", "Encodings"]),
     module("Units/UnitGraphs", ["Diagnostics", "Encodings", "SystemdUnits"]),
     module("Units/UnitLint", ["Diagnostics", "Encodings", "Hardening", "SystemdUnits", "UnitGraphs"]),
     module("Units/CompanionLint", ["Diagnostics", "SystemdUnits", "UnitGraphs", "UnitLint"]),
@@ -194,85 +212,22 @@ let package = Package(
         "Hardening", "SystemdUnits",
       ],
       resources: true),
-    module(
-      "Units/UnitInspection",
-      [
-        "AllRules", "BootSimulation", "CompanionLint", "DiagnosticRendering", "Diagnostics", "Encodings",
-        "FleetModel",
-        "Hardening", "Host", "NodeUnits", "Pictures", "Pipeline", "Profiles", "SystemdUnits", "UnitGraphs",
-        "UnitLint",
-      ]),
-    module(
-      "Units/ChangeReview",
-      [
-        "Building", "DiagnosticRendering", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
-        "Pipeline", "Profiles", "SecretStore", "SystemdUnits", "UnitGraphs", "UnitInspection",
-      ]),
 
-    // Disks: layouts, planned to the sector
-    module("Disks/DiskPlanning", ["Diagnostics", "Digests", "FleetModel"], resources: true),
-    module("Disks/DiskGuard", ["Diagnostics", "Digests", "DiskPlanning", "FleetModel"], resources: true),
-
-    // Systems: what a machine's disks hold, however it gets there
+    // Output: what `build` writes
     module(
-      "Systems/DebianInstallation",
+      "Output/DebianInstallation",
       [
         "Archives", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings", "FleetModel",
         "NodeUnits", "SystemdUnits",
       ],
       resources: true),
     module(
-      "Systems/SystemAssembly",
-      [
-        "Building", "DebianInstallation", "Diagnostics", "Encodings", "FleetModel", "Host", "Pipeline",
-        "Profiles",
-        "SecretStore",
-      ]),
-    module(
-      "Systems/PortableInstaller",
-      [
-        "Archives", "BootImages", "DebianInstallation", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning",
-        "Encodings", "FleetModel", "Host", "NetbootEmission", "SystemAssembly",
-      ], resources: true),
-    module(
-      "Systems/DiskImages",
-      [
-        "Archives", "DebianInstallation", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings",
-        "FleetModel", "Host", "Pipeline", "PortableInstaller", "Profiles", "SecretStore", "SystemAssembly",
-      ], resources: true),
-
-    // Netboot: booting from the network
-    module(
-      "Netboot/NetbootEmission",
+      "Output/NetbootEmission",
       ["Archives", "Artifacts", "Diagnostics", "Digests", "DiskGuard", "Encodings", "FleetModel"],
       resources: true),
-    module("Netboot/NetbootCheck", ["Diagnostics"]),
     module(
-      "Netboot/BootImages",
+      "Output/BootImages",
       ["Archives", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NetbootEmission"]),
-    module(
-      "Netboot/BootRoots",
-      [
-        "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NetbootCheck",
-        "NetbootEmission", "SecretGeneration", "SecretStore",
-      ]),
-    module(
-      "Netboot/NetbootPublishing",
-      [
-        "Archives", "BootImages", "BootRoots", "Building", "DebianInstallation", "Diagnostics", "Digests",
-        "DiskGuard", "DiskPlanning", "Encodings", "FleetModel", "Host", "MachineInstallation", "NetbootCheck",
-        "NetbootEmission", "Pipeline", "Profiles", "SecretStore", "SystemAssembly", "SystemdUnits",
-      ], resources: true),
-    module(
-      "Netboot/RackInstallation",
-      [
-        "Building", "DebianInstallation", "Deployment", "Diagnostics", "DiskGuard", "Encodings", "FleetModel",
-        "Host", "MachineInstallation", "NetbootEmission", "NetbootPublishing", "Pipeline", "Power",
-        "Profiles",
-      ]),
-
-    // Output: what `build` writes
-    module("Output/Artifacts", ["Diagnostics", "Digests"]),
     module(
       "Output/NodeFiles",
       [
@@ -315,35 +270,18 @@ let package = Package(
         "NodeFiles", "NodeUnits",
         "Pipeline", "Profiles", "Publishing", "SecretGeneration", "SecretKeeping", "SecretStore",
       ], resources: true),
+    module("Output/ScriptProbes", ["Encodings", "FleetModel"], resources: true),
 
-    // Node: what runs on a node without NixOS
-    module("Node/Bundles", ["CSodium", "Digests", "Encodings"]),
-    .systemLibrary(
-      name: "CSodium", path: "Sources/Node/CSodium",
-      providers: [.apt(["libsodium-dev"])]),
-    module("Node/BundleReading", ["Bundles", "Compression", "Digests", "InstallerCalls"]),
+    // Netboot: booting from the network
+    module("Netboot/NetbootCheck", ["Diagnostics"]),
     module(
-      "Node/Installer", ["BundleReading", "Bundles", "Digests", "Encodings", "InstallerCalls"],
-      resources: true),
-    module("Node/InstallerCalls", ["CInstallerCalls"]),
-    .target(
-      name: "CInstallerCalls", path: "Sources/Node/CInstallerCalls",
-      cSettings: [.unsafeFlags(["-ffunction-sections", "-Os"], release)]),
-    .target(
-      name: "CInstallerStart", path: "Sources/Node/CInstallerStart", exclude: ["sections.ld"],
-      cSettings: [
-        .define("IMAGEGEN_ON_NODE", release),
-        .unsafeFlags(["-ffunction-sections", "-fdata-sections", "-fno-builtin", "-Os"], release),
+      "Netboot/BootRoots",
+      [
+        "Bundles", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NetbootCheck",
+        "NetbootEmission", "SecretGeneration", "SecretStore",
       ]),
-    .executableTarget(
-      name: "imagegen-install",
-      dependencies: ["CInstallerCalls", "CInstallerStart", "CSHA256", "CSodium", "CZstd"],
-      path: "Sources/Node/imagegen-install", exclude: ["Resources", "modules/Installer/Resources"],
-      swiftSettings: strictInstaller, linkerSettings: [.unsafeFlags(staticLink, release)],
-      plugins: ["Resources"]),
 
     // Rollout: releases on running nodes
-    module("Rollout/ScriptProbes", ["Encodings", "FleetModel"], resources: true),
     module("Rollout/RolloutPlanning", ["Diagnostics", "FleetModel"]),
     module(
       "Rollout/Power", ["Diagnostics", "Encodings", "FleetModel", "Host", "RolloutPlanning", "SecretStore"]),
@@ -359,8 +297,43 @@ let package = Package(
         "ScriptProbes", "SecretGeneration",
         "SecretKeeping", "SecretStore", "SystemdUnits",
       ]),
+
+    // Provisioning: installing a system on a machine
     module(
-      "Rollout/MachineInstallation",
+      "Provisioning/SystemAssembly",
+      [
+        "Building", "DebianInstallation", "Diagnostics", "Encodings", "FleetModel", "Host", "Pipeline",
+        "Profiles",
+        "SecretStore",
+      ]),
+    module(
+      "Provisioning/PortableInstaller",
+      [
+        "Archives", "BootImages", "DebianInstallation", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning",
+        "Encodings", "FleetModel", "Host", "NetbootEmission", "SystemAssembly",
+      ], resources: true),
+    module(
+      "Provisioning/DiskImages",
+      [
+        "Archives", "DebianInstallation", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings",
+        "FleetModel", "Host", "Pipeline", "PortableInstaller", "Profiles", "SecretStore", "SystemAssembly",
+      ], resources: true),
+    module(
+      "Provisioning/NetbootPublishing",
+      [
+        "Archives", "BootImages", "BootRoots", "Building", "DebianInstallation", "Diagnostics", "Digests",
+        "DiskGuard", "DiskPlanning", "Encodings", "FleetModel", "Host", "MachineInstallation", "NetbootCheck",
+        "NetbootEmission", "Pipeline", "Profiles", "SecretStore", "SystemAssembly", "SystemdUnits",
+      ], resources: true),
+    module(
+      "Provisioning/RackInstallation",
+      [
+        "Building", "DebianInstallation", "Deployment", "Diagnostics", "DiskGuard", "Encodings", "FleetModel",
+        "Host", "MachineInstallation", "NetbootEmission", "NetbootPublishing", "Pipeline", "Power",
+        "Profiles",
+      ]),
+    module(
+      "Provisioning/MachineInstallation",
       [
         "DebianInstallation", "Deployment", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning",
         "Encodings", "FleetModel", "Host", "NetbootEmission", "NodeConnections", "Pipeline",
@@ -378,9 +351,36 @@ let package = Package(
       ], resources: true),
 
     // Tool: the command line
+    module(
+      "Tool/Starters",
+      [
+        "Diagnostics", "Digests", "Encodings", "FleetModel", "Host", "NodeConnections", "Pipeline",
+        "Profiles", "SecretStore", "YAMLSources",
+      ],
+      resources: true),
+    module(
+      "Tool/NodeImport",
+      [
+        "Diagnostics", "Encodings", "FleetModel", "FleetRules", "Host", "NetbootEmission",
+        "NetbootPublishing",
+        "Pipeline", "Profiles", "SecretKeeping", "SecretStore",
+      ]),
+    module(
+      "Tool/UnitInspection",
+      [
+        "AllRules", "BootSimulation", "CompanionLint", "DiagnosticRendering", "Diagnostics", "Encodings",
+        "FleetModel",
+        "Hardening", "Host", "NodeUnits", "Pictures", "Pipeline", "Profiles", "SystemdUnits", "UnitGraphs",
+        "UnitLint",
+      ]),
+    module(
+      "Tool/ChangeReview",
+      [
+        "Building", "DiagnosticRendering", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host",
+        "Pipeline", "Profiles", "SecretStore", "SystemdUnits", "UnitGraphs", "UnitInspection",
+      ]),
     module("Tool/CommandLineKit", ["CGetopt", "Diagnostics"]),
     .target(name: "CGetopt", path: "Sources/Tool/CGetopt"),
-    module("Tool/DiagnosticRendering", ["Diagnostics", "Digests", "Encodings"]),
     module(
       "Tool/AllRules",
       [
@@ -433,7 +433,7 @@ let package = Package(
     tests(of: "Fleet/BringUp", ["Diagnostics", "FleetModel", "SeededRandom"]),
     tests(of: "Fleet/SecretStore", ["FleetModel", "Host"]),
     tests(of: "Fleet/SecretGeneration", ["Diagnostics", "FleetModel", "Host", "SecretStore"]),
-    tests(of: "Units/SystemdUnits", ["Diagnostics", "Encodings", "Host", "Repository", "SeededRandom"]),
+    tests(of: "Base/SystemdUnits", ["Diagnostics", "Encodings", "Host", "Repository", "SeededRandom"]),
     tests(
       of: "Units/UnitGraphs",
       ["Diagnostics", "Encodings", "Host", "Repository", "SeededRandom", "SystemdUnits"]),
@@ -457,21 +457,21 @@ let package = Package(
         "SystemdUnits",
         "UnitLint",
       ]),
-    tests(of: "Units/UnitInspection", ["Diagnostics", "Host", "SystemdUnits", "UnitGraphs"]),
+    tests(of: "Tool/UnitInspection", ["Diagnostics", "Host", "SystemdUnits", "UnitGraphs"]),
     tests(of: "Disks/DiskPlanning", ["Diagnostics", "FleetModel", "Host", "SeededRandom"]),
     tests(
-      of: "Systems/DebianInstallation",
+      of: "Output/DebianInstallation",
       [
         "Diagnostics", "DiskPlanning", "Encodings", "FleetModel", "Host", "NixEmission",
         "Pipeline", "Profiles", "SeededRandom",
       ]),
     tests(
-      of: "Netboot/NetbootEmission",
+      of: "Output/NetbootEmission",
       ["Archives", "Artifacts", "Diagnostics", "Digests", "Encodings", "FleetModel", "Host"]),
     tests(of: "Netboot/NetbootCheck", ["Diagnostics", "Encodings", "NetbootEmission"]),
     tests(of: "Rehearsal/Labs", ["BootRoots", "Digests", "Encodings", "FleetModel", "NetbootEmission"]),
     tests(of: "Netboot/BootRoots", ["Digests", "Host"]),
-    tests(of: "Output/Artifacts", ["Diagnostics"]),
+    tests(of: "Base/Artifacts", ["Diagnostics"]),
     tests(
       of: "Output/NodeFiles",
       [
@@ -523,7 +523,7 @@ let package = Package(
     tests(
       of: "Rollout/Deployment", ["Bundles", "Diagnostics", "Encodings", "FleetModel", "Hardening", "Host"]),
     tests(
-      of: "Rollout/MachineInstallation",
+      of: "Provisioning/MachineInstallation",
       [
         "Archives", "Deployment", "Diagnostics", "Digests", "DiskGuard", "DiskPlanning", "Encodings",
         "FleetModel", "Host",
@@ -532,7 +532,7 @@ let package = Package(
       ]),
     tests(of: "Tool/AllRules", ["Bundles", "Diagnostics", "Host", "Profiles", "Repository", "YAMLSources"]),
     tests(of: "Tool/CommandLineKit", ["Host", "SeededRandom"]),
-    tests(of: "Tool/DiagnosticRendering", ["Diagnostics", "Encodings", "Host", "SeededRandom"]),
+    tests(of: "Base/DiagnosticRendering", ["Diagnostics", "Encodings", "Host", "SeededRandom"]),
 
     // Tests across modules.
     shared("Repository"),

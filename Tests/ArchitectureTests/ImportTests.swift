@@ -63,7 +63,7 @@ import Testing
   @Test func `the architecture page lists every module in its place`() throws {
     #expect(table.modules.map(\.name).repeated.isEmpty)
     let libraries = table.modules.compactMap { module in
-      module.library.map { "\(module.path.prefix { $0 != "/" })/\($0)" }
+      module.library.map { "\(module.subject)/\($0)" }
     }
     #expect(Set(table.modules.map(\.path) + libraries) == Set(try directories("Sources")))
     for module in table.modules {
@@ -90,6 +90,14 @@ import Testing
         #expect(!libraries.contains(other), "\(module.name) imports \(other), which has its importer")
         #expect(layer.map { $0 < module.layer } == true, "\(module.name) (\(module.layer)) imports \(other)")
       }
+    }
+  }
+
+  @Test func `a subject imports only the subjects that are listed before it`() throws {
+    for (index, module) in table.modules.enumerated() {
+      let target = try #require(manifest.targets.first { $0.name == module.name })
+      let later = table.modules[index...].filter { $0.subject != module.subject }.map(\.name)
+      #expect(try imports(of: target).intersection(later) == [], "\(module.path) imports a later subject")
     }
   }
 

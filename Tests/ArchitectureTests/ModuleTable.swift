@@ -9,6 +9,7 @@ struct ModuleTable {
     var description: String
 
     var name: String { path.split(separator: "/").last.map(String.init) ?? path }
+    var subject: Substring { path.prefix { $0 != "/" } }
   }
 
   let modules: [Module]

@@ -3,8 +3,8 @@ import Testing
 /// Work that has one place, which layers alone do not say.
 @Suite struct SeparationTests {
   @Test func `making a system needs nothing of serving it`() throws {
-    let serving = Set(try Checkout.folders("Sources/Netboot"))
-    let files = try Checkout.files(below: "Sources/Systems/DebianInstallation", ending: [".swift"])
+    let serving = Set(try Checkout.folders("Sources/Netboot") + ["BootImages", "NetbootEmission"])
+    let files = try Checkout.files(below: "Sources/Output/DebianInstallation", ending: [".swift"])
     #expect(!files.isEmpty)
     for file in files {
       let imported = SwiftText(upToLastImport: try Checkout.text(file)).imports
@@ -13,7 +13,10 @@ import Testing
   }
 
   @Test func `a rollout and an installation each ask in one place which system a node has`() throws {
-    let asking = try Checkout.files(below: "Sources/Rollout", ending: [".swift"]).sorted().flatMap { file in
+    let files = try ["Sources/Rollout", "Sources/Provisioning/MachineInstallation"].flatMap {
+      try Checkout.files(below: $0, ending: [".swift"]).sorted()
+    }
+    let asking = try files.flatMap { file in
       try Checkout.text(file).ranges(of: "isNixOS").map { _ in file.split(separator: "/").last }
     }
     #expect(asking == ["NodeSystem.swift", "InstallMethod.swift"])

@@ -192,7 +192,8 @@ import Testing
         for option in Set(Self.ownOptions(in: source.text)) {
           count += 1
           let verbs =
-            source.path.hasPrefix("Sources/Rollout/")
+            ["Sources/Rollout/", "Sources/Provisioning/MachineInstallation/"].contains(
+              where: source.path.hasPrefix)
             ? ["deploy", "install", "rollback", "secrets", "status", "run", "logs", "disk", "remove"] : nil
           let isKnown =
             source.path.hasPrefix("Sources/Node/")

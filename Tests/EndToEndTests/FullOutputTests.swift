@@ -10,7 +10,7 @@ import Testing
     "init": [], "prove": [], "serve": [], "pin": [], "lsp": [],
     // It needs a repository; Tests/Units/Review has one.
     "review": [],
-    // It needs Debian's root file system; Tests/Systems/Images has one.
+    // It needs Debian's root file system; Tests/Provisioning/Images has one.
     "image": [],
     // They ask nodes; the lab's tests have some.
     "status": [], "history": [], "rollback": [], "run": [], "logs": [], "ssh": [], "exec": [],

@@ -110,7 +110,7 @@ import Testing
     "operators": "fleet out secrets", "operators add": "NAME FILE fleet out secrets",
     "operators remove": "NAME fleet out secrets", "operators list": "fleet out secrets",
     "operators key": "fleet out secrets",
-    // --to needs Debian's root file system; Tests/Systems/Images tries its places.
+    // --to needs Debian's root file system; Tests/Provisioning/Images tries its places.
     "image": "NODE allow-key dry-run expires installer mirror out secrets to wipe yes",
     "prove": "NODE accel firmware grub installer ipxe kernel loader modules out secrets server timeout",
     "publish": """

@@ -55,7 +55,7 @@ import YAMLSources
     "NB046": "only a running installation fails",
     "NB047": "publish alone arms nodes: see RackTests",
     "NB048": "build reads its previous results, and check does not: see Tests/Output/Builds",
-    "NB050": "only `image` asks for an image: see Tests/Systems/Images",
+    "NB050": "only `image` asks for an image: see Tests/Provisioning/Images",
     "NB055": "only an installation asks for it: see PortableInstallerTests",
     "NB056": "only a node that is to be installed needs it: see SourceTests and Tests/Tool/Commands",
     "NB057": "only an installation is given a mirror: see SourceTests",

@@ -196,6 +196,6 @@ class MachineCase(unittest.TestCase):
         said = self.type(f"""for file in facts {published()}/sbin/*; do words+=("${{file##*/}}" "$(cat $file)"$'\\n'); done
             IMAGEGEN_ROOT=$PWD; export IMAGEGEN_ROOT; ln -sfn /proc proc
             for name in sshd ip; do ln -sf /bin/true tools/$name; done
-            sh {ROOT}/Sources/Rollout/MachineInstallation/Resources/running-machine.sh "${{words[@]}}" """).stdout
+            sh {ROOT}/Sources/Provisioning/MachineInstallation/Resources/running-machine.sh "${{words[@]}}" """).stdout
         self.assertIn("complete yes", said)
         return "\n".join(line for line in said.splitlines() if line.startswith(("refusal ", "unfit ")))

@@ -28,7 +28,7 @@ class GuestCase(unittest.TestCase):
     def setUp(self):
         self.path = pathlib.Path(tempfile.mkdtemp(prefix="guest."))
         self.addCleanup(shutil.rmtree, self.path)
-        for folder in "Disks/DiskGuard", "Netboot/NetbootEmission":
+        for folder in "Disks/DiskGuard", "Output/NetbootEmission":
             for script in (SOURCES / folder).glob("Resources/imagegen-*.sh"):
                 self.write(f"bin/{script.stem}", script.read_text())
         for name, text in STAND_INS.items():

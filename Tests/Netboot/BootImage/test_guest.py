@@ -78,7 +78,7 @@ class Installations(GuestCase):
         self.assertEqual(self.told(), ["fit", "stage", "waiting", "fit", "claimed", "installed", "waiting"])
 
     def test_a_medium_installs_a_late_disk_too(self):
-        script = (SOURCES / "Systems/PortableInstaller/Resources/follow.sh").read_text()
+        script = (SOURCES / "Provisioning/PortableInstaller/Resources/follow.sh").read_text()
         script = script.replace("=/run/imagegen", "=$IMAGEGEN_RUN").replace(" /install", " $IMAGEGEN_INSTALL")
         self.write("bin/imagegen-follow", script.replace("until reason=", "wait; until reason="))
         for name, text in {"imagegen-medium": "echo sr0", "imagegen-watch": "", "umount": "rm -r install",

@@ -7,7 +7,7 @@ import threading
 
 from node import NodeCase
 
-SCRIPT = pathlib.Path(__file__).parents[3] / "Sources/Rollout/ScriptProbes/Resources/nixos-health.sh"
+SCRIPT = pathlib.Path(__file__).parents[3] / "Sources/Output/ScriptProbes/Resources/nixos-health.sh"
 HOST = "shop.example"
 MIB = 1 << 20
 

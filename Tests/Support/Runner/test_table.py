@@ -33,7 +33,7 @@ class ProjectTable(unittest.TestCase):
         commands = COMMANDS + "".join((ROOT / job.run).read_text() for job in find_scripts())
         paths = [str(file.relative_to(ROOT)) for file in ROOT.glob("Tests/**/*.py")
                  if not file.name.startswith("test_") and file.parent != ROOT / LAB and "    def test_" in file.read_text()]
-        self.assertIn("Tests/Systems/Images/written.py", paths)
+        self.assertIn("Tests/Provisioning/Images/written.py", paths)
         self.assertEqual([path for path in paths if path not in commands], [])
 
     def test_the_manual_has_the_row_of_each_figure(self):

@@ -56,7 +56,7 @@ import Testing
     #expect(made.status == 0, "\(String(decoding: made.errors, as: UTF8.self))")
     #expect(
       try HostFile.read(folder + "/table", limit: 1 << 20)
-        == HostFile.read(root + "/Sources/Units/SystemdUnits/DirectiveTable.swift", limit: 1 << 20))
+        == HostFile.read(root + "/Sources/Base/SystemdUnits/DirectiveTable.swift", limit: 1 << 20))
   }
 
   /// Every version asked has its lines, and none is known before it came or after it went.

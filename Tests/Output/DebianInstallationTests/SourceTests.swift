@@ -4,7 +4,7 @@ import Testing
 
 @testable import DebianInstallation
 
-/// Where an installed Debian gets packages and the time. Tests/Systems/Images reads the sources of real images.
+/// Where an installed Debian gets packages and the time. Tests/Provisioning/Images reads the sources of real images.
 @Suite struct SourceTests {
   private static let mirror: String = "http://m.example/debian"
   private static let snapshot: String = "https://snapshot.debian.org/archive/debian/20260101T000000Z"
