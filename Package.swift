@@ -422,7 +422,7 @@ let package = Package(
     tests(of: "Base/Diagnostics"),
     tests(of: "Base/Encodings", ["SeededRandom"]),
     tests(of: "Base/Digests", ["Host"]),
-    tests(of: "Base/Host"),
+    tests(of: "Base/Host", ["Diagnostics", "Encodings"]),
     tests(of: "Base/Compression", ["Host"]),
     tests(of: "Base/Archives", ["CLibArchive", "Digests", "Host"]),
     tests(of: "Fleet/YAMLSources", ["Diagnostics", "SeededRandom"]),

@@ -6,3 +6,7 @@ extension CommandFailure {
     CommandFailure(status: .environment, message: error.message, help: nil)
   }
 }
+
+extension HostError: CommandError {
+  public var failure: CommandFailure { .environment(self) }
+}

@@ -63,7 +63,7 @@ public enum SecretFlaw: Error, Hashable, Sendable {
 }
 
 /// Why the store could not do what was asked. No message holds a secret byte.
-public indirect enum SecretError: Error, Hashable, Sendable {
+public indirect enum SecretError: CommandError, Hashable, Sendable {
   /// The file is not there.
   case missing(SecretFile)
   /// The file is there and must not be used.

@@ -2,7 +2,7 @@ public import Diagnostics
 public import Host
 
 /// Why a boot server's root was not written. It serves what it served before.
-public enum BootRootError: Error, Hashable, Sendable {
+public enum BootRootError: CommandError, Hashable, Sendable {
   /// The host refused.
   case host(HostError)
   /// Another run writes to the root; its process, where the system says.

@@ -4,7 +4,7 @@ public import Host
 public import SecretStore
 
 /// Why nothing was published. The former results are as they were.
-public enum PublishingError: Error, Hashable, Sendable {
+public enum PublishingError: CommandError, Hashable, Sendable {
   /// The host refused.
   case host(HostError)
   /// Another run writes to the folder; its process, where the system says.

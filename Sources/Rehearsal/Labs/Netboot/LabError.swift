@@ -2,7 +2,7 @@ public import Diagnostics
 public import Host
 
 /// Why a lab does not run.
-public enum LabError: Error {
+public enum LabError: CommandError {
   /// The host refused something.
   case host(HostError)
   /// A program is not there; the package that has it.
